@@ -14,8 +14,11 @@ namespace frag::trainer {
 struct Submission {
   bool wait = false;    // until the job has ended; prints each round
   std::string weights;  // file for the final weights; empty: none
-  // Called again and again while waiting; may throw. If it is set, the caller starts the workers.
-  std::function<void()> watch{};
+  // Called with the newest status (at first an empty one) before each request for the next; may
+  // throw. If it is set, the caller starts the workers.
+  std::function<void(const rounds::JobStatus&)> watch{};
+  // Called once after the last round; returns when the summary may be printed.
+  std::function<void(const rounds::JobStatus&)> finish{};
 };
 
 // Errors as prepare_job() and AggregatorLink; Errc::partial if the job was stopped.

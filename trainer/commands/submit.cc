@@ -58,16 +58,16 @@ void print_problems(const rounds::JobStatus& status, std::int64_t& told) {
 }
 
 // Prints each closed round and each problem; returns the status of the finished job.
-rounds::JobStatus follow(AggregatorLink& link, std::int64_t job,
-                         const std::function<void()>& watch) {
+rounds::JobStatus follow(AggregatorLink& link, std::int64_t job, const Submission& submission) {
   RetryPolicy retry(link.url());
   std::int64_t printed = 0, told = 0;
   std::string trouble;
   bool first = true;
+  rounds::JobStatus status;
   while (true) {
-    if (watch) watch();
-    const rounds::JobStatus status = retry.persist([&] { return link.status(job); });
-    if (first && !watch && status.workers.empty()) {
+    if (submission.watch) submission.watch(status);
+    status = retry.persist([&] { return link.status(job); });
+    if (first && !submission.watch && status.workers.empty()) {
       std::printf("no workers yet; start one with: fragtrain worker --aggregator %s\n",
                   link.url().c_str());
     }
@@ -81,9 +81,12 @@ rounds::JobStatus follow(AggregatorLink& link, std::int64_t job,
     if (std::exchange(trouble, status.trouble) != status.trouble && !status.trouble.empty())
       std::printf("cannot continue: %s\n", status.trouble.c_str());
     std::fflush(stdout);
-    if (status.state == "finished") return status;
+    if (status.state == "finished") break;
     if (wait_for_stop(kFollowPeriod)) throw_if_stopped();
   }
+  if (!submission.finish) return status;
+  submission.finish(status);
+  return retry.persist([&] { return link.status(job); });
 }
 
 // A job without weights blocks later jobs, so the error says how to end it.
@@ -136,7 +139,7 @@ void submit_job(const JobFile& file, AggregatorLink& link, const Submission& sub
                 file.module->name.c_str(), file.module->sha256.c_str());
   }
   if (!submission.wait) return;
-  const rounds::JobStatus status = follow(link, job, submission.watch);
+  const rounds::JobStatus status = follow(link, job, submission);
   std::printf("\n%s", format_job(status).c_str());
   if (!submission.weights.empty() && (!status.stopped || totals_of(status).closed > 0)) {
     const std::string bytes =

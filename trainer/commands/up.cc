@@ -57,9 +57,14 @@ class Site {
       const std::size_t at = output.find(kSaid), end = output.find('\n', at);
       if (at != std::string::npos && end != std::string::npos)
         return output.substr(at + kSaid.size(), end - at - kSaid.size());
-      require_running();
-      if (wait_for_stop(std::chrono::milliseconds(20))) throw_if_stopped();
+      pause();
     }
+  }
+
+  // Waits until a program that was started has ended.
+  void wait_for(const std::string& name) {
+    ChildProcess& process = *std::ranges::find(children_, name, &Child::name)->process;
+    while (process.status() != 0) pause();
   }
 
   // Errc::unavailable, with its last words, if a program failed.
@@ -82,31 +87,73 @@ class Site {
     std::unique_ptr<ChildProcess> process;
   };
 
+  void pause() {
+    require_running();
+    if (wait_for_stop(std::chrono::milliseconds(20))) throw_if_stopped();
+  }
+
   TemporaryFolder folder_{"fragtrain-up"};
   std::vector<Child> children_;
 };
 
-void start_workers(Site& site, const JobFile& file, const std::string& aggregator, int count) {
-  const int cores = static_cast<int>(std::max(1u, std::thread::hardware_concurrency()));
-  std::vector<std::string> shared = {"fragtrain",    "worker",
-                                     "--aggregator", aggregator,
-                                     "--threads",    std::to_string(std::max(1, cores / count))};
-  if (file.module) {
-    const fs::path module = site.folder() / "module.pt";
-    write_file_atomic(module, file.module->bytes);
-    shared.insert(shared.end(), {"--module", module});
+// The workers and the evaluator of a job.
+class Workers {
+ public:
+  Workers(Site& site, const JobFile& file, const std::string& aggregator, int count)
+      : site_(site), count_(count) {
+    const int cores = static_cast<int>(std::thread::hardware_concurrency());
+    const std::string threads = std::to_string(std::max(1, cores / count));
+    command_ = {"fragtrain", "worker", "--aggregator", aggregator, "--threads", threads};
+    if (file.module) {
+      const fs::path module = site.folder() / "module.pt";
+      write_file_atomic(module, file.module->bytes);
+      command_.insert(command_.end(), {"--module", module});
+    }
+    if (file.job.evaluation) {
+      start(kEvaluator, {"--evaluate"});
+    } else {
+      start_training();
+    }
   }
-  for (int i = 1; i <= count; ++i) {
-    const std::string name = "worker-" + std::to_string(i);
-    std::vector<std::string> command = shared;
-    command.insert(command.end(), {"--name", name, "--keep", site.folder() / name});
-    site.start(name, command);
+
+  // Training waits until the evaluator has joined the job, because it cannot join a finished one.
+  void watch(const rounds::JobStatus& status) {
+    site_.require_running();
+    if (!training_ && has_evaluator(status)) start_training();
   }
-  if (!file.job.evaluation) return;
-  std::vector<std::string> command = shared;
-  command.insert(command.end(), {"--evaluate", "--name", "evaluator"});
-  site.start("evaluator", command);
-}
+
+  // Waits until the last version is measured.
+  void finish(const rounds::JobStatus& status) {
+    if (has_evaluator(status)) site_.wait_for(kEvaluator);
+  }
+
+ private:
+  static constexpr const char* kEvaluator = "evaluator";
+
+  static bool has_evaluator(const rounds::JobStatus& status) {
+    return std::ranges::count(status.workers, kEvaluator, &rounds::WorkerStatus::name) > 0;
+  }
+
+  void start(const std::string& name, const std::vector<std::string>& options) {
+    std::vector<std::string> command = command_;
+    command.insert(command.end(), {"--name", name});
+    command.insert(command.end(), options.begin(), options.end());
+    site_.start(name, command);
+  }
+
+  void start_training() {
+    training_ = true;
+    for (int i = 1; i <= count_; ++i) {
+      const std::string name = "worker-" + std::to_string(i);
+      start(name, {"--keep", site_.folder() / name});
+    }
+  }
+
+  Site& site_;
+  const int count_;
+  std::vector<std::string> command_;  // what all of them share
+  bool training_ = false;
+};
 
 void run(const UpArguments& arguments) {
   JobFile file = read_job_file(arguments.job_file);
@@ -121,11 +168,14 @@ void run(const UpArguments& arguments) {
   const std::string aggregator =
       site.serve("fragagg", {"fragagg", "--state", site.folder() / "rounds", "--port", "0"});
   std::printf("aggregator  %s  (open it in a browser)\n", aggregator.c_str());
-  const int workers = arguments.workers > 0 ? arguments.workers : static_cast<int>(file.job.nodes);
-  start_workers(site, file, aggregator, workers);
+  const int count = arguments.workers > 0 ? arguments.workers : static_cast<int>(file.job.nodes);
+  Workers workers(site, file, aggregator, count);
   AggregatorLink link(aggregator, "");
   submit_job(file, link,
-             {.wait = true, .weights = weights, .watch = [&site] { site.require_running(); }});
+             {.wait = true,
+              .weights = weights,
+              .watch = [&](const rounds::JobStatus& status) { workers.watch(status); },
+              .finish = [&](const rounds::JobStatus& status) { workers.finish(status); }});
 }
 
 }  // namespace

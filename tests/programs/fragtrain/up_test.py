@@ -25,7 +25,9 @@ count = 20
 def check_job(folder):
     (folder / "short.toml").write_text(JOB.format(rounds=2), encoding="utf-8")
     said = program("fragtrain", "up", "short.toml", "--data", "gels.frag", cwd=folder)
-    assert "2 of 2 rounds closed" in said and "evaluator" in said, said
+    assert "2 of 2 rounds closed" in said, said
+    measured = re.findall(r"^(\d) +\d +20 ", said.partition("measured after")[2], re.MULTILINE)
+    assert measured == ["1", "2"], said
     assert (folder / "short.safetensors").exists()
 
 
