@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """With --distributed, several processes give the numbers of one, for `fit` and for a worker.
 
-If one of them is killed, the others end and name it, and a single process can resume the run.
+If one of them is killed or stopped, the others end and name it, and one process can resume the run.
 """
 import csv
 import os
@@ -95,18 +95,28 @@ def check_worker(folder):
     assert numpy.abs(learned[0] - learned[1]).max() < BOUND
 
 
-def check_lost_rank(folder):
+def check_lost_rank(folder, rank, fault):
+    run = f"lost-{rank}-{fault.name}"
     settings = ["--input", "32", "--count", "64", "--epochs", "100000"]
-    processes = start(folder, 2, "lost", *settings)
-    while not (folder / "lost/checkpoint.safetensors").exists():
-        time.sleep(0.05)
-    processes[1].kill()
-    said = processes[0].communicate(timeout=30)[1]
-    assert processes[0].returncode == 6 and f"process {processes[1].pid}) ended" in said, said
-    assert "--resume" in said, said
-    epochs = len(losses_of(folder / "lost"))
-    alone = start(folder, 1, "lost", *settings, "--resume")[0]
-    while len(losses_of(folder / "lost")) <= epochs:
+    others = start(folder, 3, run, *settings)
+    lost = others.pop(rank)
+    try:
+        while not (folder / run / "history.csv").exists() or len(losses_of(folder / run)) < 4:
+            time.sleep(0.05)
+        lost.send_signal(fault)
+        began = time.monotonic()
+        for process in others:
+            said = process.communicate(timeout=120)[1]
+            assert process.returncode == 6 and f"process {lost.pid}) ended" in said, said
+            assert "--resume" in said, said
+        print(f"{fault.name} to rank {rank}: the run ended after {time.monotonic() - began:.1f} s")
+    finally:
+        for process in (lost, *others):
+            process.kill()
+            process.wait()
+    epochs = len(losses_of(folder / run))
+    alone = start(folder, 1, run, *settings, "--resume")[0]
+    while len(losses_of(folder / run)) <= epochs:
         assert alone.poll() is None, alone.stderr.read()
         time.sleep(0.05)
     alone.send_signal(signal.SIGINT)
@@ -123,7 +133,8 @@ def main():
             (folder / "job.toml").write_text(JOB.replace("http://127.0.0.1:1", mirror))
             check_worker(folder)
         check_numbers(folder)
-        check_lost_rank(folder)
+        check_lost_rank(folder, 2, signal.SIGKILL)
+        check_lost_rank(folder, 0, signal.SIGSTOP)
 
 
 main()
