@@ -23,7 +23,7 @@ p { max-width: 46rem; margin: .5rem 0; }
 code { font-size: .85rem; overflow-wrap: anywhere; }
 .soft, figcaption { color: var(--soft); }
 .figures { display: flex; flex-wrap: wrap; gap: 1rem 2.5rem; margin: 1.5rem 0; padding: 0; }
-.figures div { display: flex; flex-direction: column-reverse; }
+.figures div { display: flex; flex-direction: column-reverse; justify-content: flex-end; }
 .figures dt { color: var(--soft); font-size: .9rem; }
 .figures dd { margin: 0; font-size: 1.6rem; font-variant-numeric: tabular-nums; line-height: 1.2; }
 .wide { overflow-x: auto; margin: 1rem 0; }
@@ -64,6 +64,9 @@ img { max-width: 100%; height: auto; display: block; }
 .good { color: var(--good); }
 .bad { color: var(--bad); }
 @media (max-width: 40rem) {
+  .figures { display: grid; grid-template-columns: repeat(3, 1fr); gap: .6rem 1rem; }
+  .figures dd { font-size: 1.25rem; }
+  caption { max-width: calc(100vw - 2rem); }
   th, td { padding-right: .6rem; }
   .bar { width: 5rem; }
   .row img { width: 5rem; height: 5rem; }

@@ -132,8 +132,8 @@ std::string html_line_chart(const std::string& caption, const std::vector<double
         std::to_string(i) + "\"><path d=\"M0 3L20 3\"/></g></svg> " + html_text(lines[i].name) +
         newest_of(lines[i]) + "</span>";
   }
-  return "<figure>" + svg_of(caption, content) + "<figcaption>" + html_text(caption) + "<br>" +
-         keys + "</figcaption></figure>\n";
+  return "<figure><figcaption>" + html_text(caption) + "<br>" + keys + "</figcaption>" +
+         svg_of(caption, content) + "</figure>\n";
 }
 
 std::string html_calibration_chart(const std::string& caption, const Calibration& calibration) {
@@ -154,8 +154,8 @@ std::string html_calibration_chart(const std::string& caption, const Calibration
                format_fixed(bin.confidence, 3) + ", accuracy " + format_fixed(bin.accuracy, 3) +
                "</title></circle>";
   }
-  return "<figure>" + svg_of(caption, content + "</g>") + "<figcaption>" + html_text(caption) +
-         "</figcaption></figure>\n";
+  return "<figure><figcaption>" + html_text(caption) + "</figcaption>" +
+         svg_of(caption, content + "</g>") + "</figure>\n";
 }
 
 const char* const kChartStyle = R"(

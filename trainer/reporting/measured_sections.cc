@@ -171,7 +171,7 @@ std::string measures_section(const RunReport& report) {
                      " of split \"" + html_text(evaluation.split) +
                      "\": " + count_of(evaluation.network.sources.measures.count, "source") +
                      " in " + count_of(evaluation.network.groups, "group") + ", dataset <code>" +
-                     html_text(evaluation.dataset) +
+                     html_text(evaluation.dataset.substr(0, 12)) +
                      "</code>. The intervals cover 95\u00a0% and are computed over groups, because "
                      "fragments of one group resemble each other.</p>\n";
   for (const std::string& warning : evaluation.warnings)

@@ -96,20 +96,39 @@ std::string accuracy_chart(const std::vector<SimulatedJob>& jobs) {
                          "round");
 }
 
-std::string hours_chart(const std::vector<SimulatedJob>& jobs) {
+struct TimeUnit {
+  std::string name;
+  double seconds;
+};
+
+// The largest unit of which the longest job takes at least three.
+TimeUnit time_unit_of(const std::vector<SimulatedJob>& jobs) {
+  double longest = 0;
+  for (const SimulatedJob& job : jobs) {
+    if (!job.round_ends.empty()) longest = std::max(longest, job.round_ends.back());
+  }
+  for (const TimeUnit& unit : {TimeUnit{"hours", 3600}, TimeUnit{"minutes", 60}}) {
+    if (longest >= 3 * unit.seconds) return unit;
+  }
+  return {"seconds", 1};
+}
+
+std::string time_chart(const std::vector<SimulatedJob>& jobs) {
   std::size_t most = 0;
   for (const SimulatedJob& job : jobs) most = std::max(most, job.round_ends.size());
   std::vector<double> places;
   for (std::size_t round = 1; round <= most; ++round) places.push_back(static_cast<double>(round));
   if (places.empty()) return "";
+  const TimeUnit unit = time_unit_of(jobs);
   std::vector<ChartLine> lines;
   for (const SimulatedJob& job : drawn_of(jobs)) {
     ChartLine line{short_text(job, jobs), std::vector<std::optional<double>>(most)};
-    for (std::size_t r = 0; r < job.round_ends.size(); ++r) line.values[r] = job.round_ends[r] / 60;
+    for (std::size_t r = 0; r < job.round_ends.size(); ++r)
+      line.values[r] = job.round_ends[r] / unit.seconds;
     lines.push_back(std::move(line));
   }
-  return html_line_chart(caption_of("Virtual minutes until a round has closed", jobs), places,
-                         lines, ChartRange::from_zero, "round");
+  return html_line_chart(caption_of("Virtual " + unit.name + " until a round has closed", jobs),
+                         places, lines, ChartRange::from_zero, "round");
 }
 
 bool measured(const std::vector<SimulatedJob>& jobs) {
@@ -238,7 +257,7 @@ std::string trade_page(const std::string& title, const std::vector<SimulatedJob>
   return html_page(title, std::string(kChartStyle) + kPageStyle, header,
                    html_table("Costs and results; the aggregator received and sent these bytes",
                               made_of(rows.front(), page_heading), cells) +
-                       "<div class=\"pair\">" + accuracy_chart(jobs) + hours_chart(jobs) +
+                       "<div class=\"pair\">" + accuracy_chart(jobs) + time_chart(jobs) +
                        "</div>\n");
 }
 

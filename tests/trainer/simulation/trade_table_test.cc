@@ -79,6 +79,14 @@ TEST_CASE("a chart of eight quorums has a line for each") {
   CHECK(lines_of(page_of(8)) == 8);
 }
 
+TEST_CASE("a chart shows time in a unit that suits the job") {
+  const auto [seconds, unit] =
+      GENERATE(table<double, std::string>({{5, "seconds"}, {600, "minutes"}, {86400, "hours"}}));
+  SimulatedJob job = job_of(9, seconds);
+  job.round_ends = {seconds};
+  CHECK_THAT(trade_page("job", {job}), Catch::Matchers::Contains("Virtual " + unit + " until"));
+}
+
 TEST_CASE("a chart that omits quorums says so") {
   CHECK_THAT(page_of(9), Catch::Matchers::Contains("for the first 8 of 9 jobs"));
 }
