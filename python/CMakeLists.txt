@@ -11,8 +11,10 @@ set(package ${CMAKE_BINARY_DIR}/python/libfrag)
 pybind11_add_module(frag_python MODULE NO_EXTRAS
   src/arrays.cc src/dataset.cc src/module.cc src/operations.cc)
 set_target_properties(frag_python PROPERTIES
-  OUTPUT_NAME _native LIBRARY_OUTPUT_DIRECTORY ${package} UNITY_BUILD OFF)
+  OUTPUT_NAME _native LIBRARY_OUTPUT_DIRECTORY ${package})
 target_link_libraries(frag_python PRIVATE frag_options $<LINK_ONLY:frag_api>)
+# The module only passes calls on.
+target_compile_options(frag_python PRIVATE $<$<CONFIG:Release>:-O1>)
 # Other modules in the process may contain other versions of the same libraries.
 target_link_options(frag_python PRIVATE LINKER:--exclude-libs,ALL LINKER:--as-needed)
 

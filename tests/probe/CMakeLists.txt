@@ -4,6 +4,7 @@
 add_executable(probe export.cc main.cc measures.cc network.cc optimizer.cc rules.cc)
 target_link_libraries(probe PRIVATE frag_options frag_learning frag_image ${TORCH_LIBRARIES})
 target_include_directories(probe SYSTEM PRIVATE ${TORCH_INCLUDE_DIRS})
+target_compile_options(probe PRIVATE $<$<CONFIG:Release>:-O1>)  # LibTorch computes
 
 frag_script_test("rules match numpy" RELEASE_ONLY SCRIPT rules_test.py ARGS $<TARGET_FILE:probe>)
 frag_script_test("measures match numpy" FULL SCRIPT measures_test.py ARGS $<TARGET_FILE:probe>)
