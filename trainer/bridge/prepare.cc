@@ -100,7 +100,13 @@ Next:
      <daemon>
        <cmd>frag_bridge --aggregator http://127.0.0.1:8090 --mirror http://HOST:PORT</cmd>
      </daemon>
-3. Run in the project's folder: bin/xadd && bin/update_versions && bin/start
+3. Change these in config.xml, so that hosts get work soon and strangers cannot upload files:
+     <min_sendwork_interval>1</min_sendwork_interval>
+     <dont_generate_upload_certificates>0</dont_generate_upload_certificates>
+     <ignore_upload_certificates>0</ignore_upload_certificates>
+     <cmd>feeder -d 3 --sleep_interval 1</cmd>
+     <cmd>transitioner -d 3 --sleep_interval 1</cmd>
+4. Run in the project's folder: bin/xadd && bin/update_versions && bin/start
 )";
 
 void write_script(const fs::path& path, const std::string& text) {

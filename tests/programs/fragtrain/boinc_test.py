@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Debian's BOINC clients train a job, although one is killed and another one suspended.
 
-`fragagg replay` computes the same weights again from the results, and `fragtrain task` one of the
+`fragagg replay` computes the same weights again from the results, and `fragtrain task` each of the
 results.
 
     boinc_test.py [HOSTS [ROUNDS [PROJECT URL KEY]]]
@@ -13,11 +13,13 @@ key of a volunteer.
 import contextlib
 import json
 import os
+import re
 import shutil
 import struct
 import subprocess
 import sys
 import tempfile
+import threading
 import time
 from pathlib import Path
 
@@ -36,7 +38,8 @@ nodes = {HOSTS}
 rounds = {ROUNDS}
 quorum = {(HOSTS - 1) / HOSTS - 0.01:.2f}
 lease_s = 300
-keep = {ROUNDS}
+keep = 0
+keep_weights = 0
 [local]
 epochs = 4
 batch = 10
@@ -60,6 +63,14 @@ def insert(path, before, text):
         path.write_text(content.replace(before, text + before, 1))
 
 
+def change(path, text):
+    """Replaces the settings and commands of an XML file by those in the text."""
+    content = path.read_text()
+    for line, start in re.findall(r"((<cmd>\w+|<\w+>).*)", text):
+        content = re.sub(start + r"[^<]*</\w+>", line, content)
+    path.write_text(content)
+
+
 @contextlib.contextmanager
 def real_project(project):
     """Starts a real project with what `fragboinc prepare` prints."""
@@ -72,6 +83,7 @@ def real_project(project):
     insert(project / "project.xml", "</boinc>", application)
     insert(project / "config.xml", "</config>", settings)
     insert(project / "config.xml", "</daemons>", daemons)
+    change(project / "config.xml", text.partition("3. Change")[2])
     one_task = "<max_jobs_in_progress><project><total_limit><jobs>1</jobs></total_limit></project>"
     (project / "config_aux.xml").write_text(f"<config>{one_task}</max_jobs_in_progress></config>\n")
     for command in ("bin/xadd", "yes | bin/update_versions", "bin/start"):
@@ -93,7 +105,7 @@ def runs_task(client):
 
 
 def disturb(clients, start):
-    """Kills a client during its task and starts it again; suspends another one until the end."""
+    """Kills a client during its task and starts it again; suspends another one for 20 seconds."""
     wait(lambda: runs_task(clients[0]), "no task runs on the first client")
     clients[0].kill()
     clients[0] = start(0)
@@ -106,24 +118,26 @@ class Leases(dict):
 
     def __init__(self, project):
         super().__init__()
-        self.project = project
+        threading.Thread(target=self.collect, args=[project / "download"], daemon=True).start()
 
-    def look(self):
-        for path in (self.project / "download").rglob("frag_*.json"):
+    def collect(self, downloads):
+        while True:
             with contextlib.suppress(FileNotFoundError, json.JSONDecodeError):
-                lease = json.loads(path.read_text())
-                self[lease["task"]] = lease
+                for path in downloads.rglob("frag_*.json"):
+                    lease = json.loads(path.read_text())
+                    self[lease["task"]] = lease
+            time.sleep(0.5)
 
 
-def check_result(folder, port, leases):
+def check_result(folder, port, leases, result):
     """A volunteer's result has the bits that the same task gives by hand."""
-    result = next((folder / "rounds/results").glob("1-1-*"))  # TASK-DIGEST.safetensors
-    task_id = result.name.rsplit("-", 1)[0]
+    task_id = result.name.rsplit("-", 1)[0]  # TASK-DIGEST.safetensors
     task = folder / "task.json"
     task.write_text(json.dumps(leases[task_id]))
-    (folder / "start.safetensors").write_bytes(request(port, "GET", "/v1/weights/0")[1])
+    start = request(port, "GET", f"/v1/weights/{leases[task_id]['weights']}")[1]
+    (folder / "start.safetensors").write_bytes(start)
     words = ["--weights", folder / "start.safetensors", "--data", folder / "gels.frag"]
-    made = folder / "made.safetensors"
+    made = folder / f"{task_id}.safetensors"
     program("fragtrain", "task", task, *words, "-o", made, "--threads", 1, "--device", "cpu")
     assert numbers_of(made.read_bytes()) == numbers_of(result.read_bytes()), task_id
 
@@ -162,21 +176,22 @@ def main():
         clients = [start(number) for number in range(HOSTS)]
         stack.callback(lambda: [client.stop() for client in clients])
         leases = Leases(project)
-        leases.look()
         disturb(clients, start)
         if REAL:
             for command in ("bin/stop", "bin/start"):
                 subprocess.run([command], cwd=project, check=True, stdout=subprocess.DEVNULL)
 
         def status():
-            leases.look()
             return call(aggregator.port, "GET", "/v1/status")
 
-        wait(lambda: status()["state"] == "finished", status())
+        wait(lambda: status()["state"] == "finished", status(), seconds=120 * ROUNDS)
         rounds = status()["history"]
         print("seconds of the rounds:", *(round(one["seconds"]) for one in rounds))
         assert all(one["state"] == "closed" and one["reissued"] == 0 for one in rounds), rounds
-        check_result(folder, aggregator.port, leases)
+        results = sorted((folder / "rounds/results").iterdir())
+        assert len(results) == sum(one["taken"] for one in rounds), results
+        for result in results:
+            check_result(folder, aggregator.port, leases, result)
         aggregator.stop()
         replay = [os.path.join(BIN, "fragagg"), "replay", "--state", str(folder / "rounds")]
         subprocess.run(replay, check=True, stdout=subprocess.DEVNULL)
