@@ -79,8 +79,8 @@ if(FRAG_TRAINER)
     data/ahead_reader.cc data/sample_reader.cc evaluation/baseline.cc evaluation/evaluation.cc
     evaluation/prediction_file.cc evaluation/warnings.cc jobs/final_weights.cc jobs/job_check.cc
     jobs/job_defaults.cc jobs/job_file.cc jobs/prepared_job.cc pretrained/pretrained.cc
-    probing/features.cc probing/probe.cc predicting/class_map.cc predicting/class_outlines.cc
-    predicting/geojson.cc
+    pretrained/timm.cc probing/features.cc probing/probe.cc predicting/class_map.cc
+    predicting/class_outlines.cc predicting/geojson.cc
     predicting/picture.cc predicting/prediction.cc predicting/prediction_table.cc
     reporting/charts.cc reporting/measured_sections.cc reporting/run_record.cc
     reporting/run_report.cc reporting/settings_section.cc runs/checkpoint.cc

@@ -87,6 +87,7 @@ if(FRAG_TRAINER)
     SCRIPT fragtrain/eval_test.py)
   frag_script_test("fragtrain export writes networks that Python loads" FULL
     SCRIPT fragtrain/export_test.py)
+  frag_script_test("weights from timm give timm's logits" FULL SCRIPT fragtrain/timm_test.py)
   frag_script_test("fragtrain predict classifies files, folders and datasets" RELEASE_ONLY
     SCRIPT fragtrain/predict_test.py)
   frag_script_test("fragtrain report writes one page with the numbers of eval" RELEASE_ONLY

@@ -16,6 +16,7 @@
 #include "trainer/network/compute_impl.h"
 #include "trainer/network/group.h"
 #include "trainer/network/models/initial.h"
+#include "trainer/network/models/layers.h"
 #include "trainer/network/models/script.h"
 #include "trainer/network/models/stages.h"
 #include "trainer/network/named_tensors.h"
@@ -71,6 +72,7 @@ std::shared_ptr<models::Model> build(const ModelCard& card, const std::string& w
   const models::Shape shape = model_shape(card);
   if (card.model == kTorchScript) return build_script(card, shape, what, module);
   const auto model = kind_of(card, what).build(shape);
+  if (card.norm_epsilon) models::set_norm_epsilon(*model, *card.norm_epsilon);
   // Otherwise oneDNN's convolutions would spend a third of their time reordering weights.
   for (at::Tensor& parameter : model->parameters()) {
     if (parameter.dim() == 4)

@@ -90,7 +90,7 @@ void Optimiser::move(Slot& slot, double learning_rate) const {
   if (kind_ == OptimiserKind::adamw) {
     slot.parameter.mul_(1.0 - learning_rate * weight_decay_);
   } else if (weight_decay_ > 0) {
-    gradient = gradient.add(slot.parameter, weight_decay_);
+    gradient.add_(slot.parameter, weight_decay_);
   }
   switch (kind_) {
     case OptimiserKind::sgd:

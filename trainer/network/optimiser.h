@@ -29,7 +29,7 @@ class Optimiser {
   // Call before every backward pass.
   void clear_gradients();
 
-  // Updates every parameter that has a gradient.
+  // Updates every parameter that has a gradient. May change the gradients.
   void step(double learning_rate);
 
   // Exchanges the parameters with their moving averages, if there are any.

@@ -8,6 +8,7 @@
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
 #include "trainer/pretrained/refuse.h"
+#include "trainer/pretrained/timm.h"
 #include "trainer/pretrained/torch_file.h"
 #include "trainer/settings/module_file.h"
 
@@ -50,7 +51,7 @@ std::vector<double> levels_in(const Json& config, const char* key, double lowest
   return levels;
 }
 
-void read_scaling(Pretrained& pretrained, const fs::path& config) {
+void read_configuration(Pretrained& pretrained, const fs::path& config) {
   pretrained.mean.clear();
   pretrained.deviation.clear();
   for (const double mean : kImageNetMean) pretrained.mean.push_back(mean * kLevels);
@@ -59,6 +60,7 @@ void read_scaling(Pretrained& pretrained, const fs::path& config) {
   if (!fs::exists(config)) return;
   const Json json = parse_json(read_file(config), "the configuration");
   if (!json.is_object() || !json.contains("pretrained_cfg")) return;
+  pretrained.architecture = json_get_or<std::string>(json, "architecture", "", "the configuration");
   pretrained.mean = levels_in(json["pretrained_cfg"], "mean", 0);
   pretrained.deviation = levels_in(json["pretrained_cfg"], "std", 1 / kLevels);
 }
@@ -135,19 +137,28 @@ Pretrained read_pretrained(const fs::path& place) {
   if (pretrained.card) {
     pretrained.mean = pretrained.card->mean;
     pretrained.deviation = pretrained.card->deviation;
+    pretrained.norm_epsilon = pretrained.card->norm_epsilon;
     return pretrained;
   }
   const fs::path config = path.parent_path() / "config.json";
   try {
-    read_scaling(pretrained, config);
+    read_configuration(pretrained, config);
   } catch (const Error& error) {
     refuse(config.string() + ": " + error.what());
   }
+  pretrained.norm_epsilon = timm_norm_epsilon(pretrained.weights.layout, pretrained.architecture);
+  rename_timm_tensors(pretrained.weights.layout);
   return pretrained;
 }
 
 std::string model_of(const Pretrained& pretrained, const std::optional<std::string>& given) {
   if (!given && !pretrained.card) {
+    if (const auto model = model_of_timm(pretrained.architecture)) return *model;
+    if (!pretrained.architecture.empty()) {
+      throw Error(Errc::usage, pretrained.name + " is for the unknown model " +
+                                   printable(pretrained.architecture) +
+                                   "; use weights for a model that `fragtrain models` lists");
+    }
     throw Error(Errc::usage,
                 pretrained.name + " does not name its model; name it, such as --model resnet18");
   }
@@ -214,6 +225,7 @@ ModelWeights begun_with(const Pretrained& pretrained, const ModelCard& card, Mod
 Network network_from(const Pretrained& pretrained, ModelCard card, std::uint64_t seed) {
   card.mean = for_channels(pretrained.mean, card.channels);
   card.deviation = for_channels(pretrained.deviation, card.channels);
+  card.norm_epsilon = pretrained.norm_epsilon;
   if (pretrained.card) card.sources.add(pretrained.card->sources);
   const Network random(card, seed);
   return {card, begun_with(pretrained, card, random.numbers(), head_tensors(card)),

@@ -23,15 +23,17 @@ struct Pretrained {
   // does not tell.
   std::vector<double> mean;
   std::vector<double> deviation;
+  std::optional<double> norm_epsilon = {};  // as in ModelCard
+  std::string architecture = {};            // timm's name of the model; empty if unknown
 };
 
 // Reads a run folder, a safetensors file, a file of torch.save() (torch_file.h), or a folder of a
-// model hub: model.safetensors or pytorch_model.bin, with mean and deviation in config.json. Throws
+// model hub: model.safetensors or pytorch_model.bin, with timm's config.json. Throws
 // Errc::not_found, or Errc::bad_input that names the file.
 Pretrained read_pretrained(const std::filesystem::path& place);
 
-// The name of their model: `given`, or that in the card. Throws Errc::usage if neither names a
-// model, or if it is a TorchScript module.
+// The name of their model: `given`, or that in the card or in config.json. Throws Errc::usage if
+// none names one of our models, or if it is a TorchScript module.
 std::string model_of(const Pretrained& pretrained, const std::optional<std::string>& given);
 
 // The input size that they were trained with: the card's, or the model's usual one.

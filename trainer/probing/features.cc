@@ -105,9 +105,11 @@ LabelledFeatures features_of(const Network& network, const FragmentSet& set) {
 Features features_of(const Network& network, const std::string& weights, Access& access,
                      const SampleSpec& sample) {
   const ModelCard& card = network.card();
-  const Json identity{weights,         card.model,     card.input,     card.channels,
-                      card.bits,       card.mean,      card.deviation, access.catalog().id(),
-                      to_json(sample), "with textures"};
+  const Json identity{weights,         card.model,
+                      card.input,      card.channels,
+                      card.bits,       card.mean,
+                      card.deviation,  access.catalog().id(),
+                      to_json(sample), card.norm_epsilon.value_or(0)};
   const std::string key = sha256_hex(identity.dump());
   FileCache cache(cache_folder(), kCacheBytes);
   if (const auto path = cache.find(key, kExtension)) {

@@ -68,6 +68,7 @@ Json to_json(const ModelCard& card) {
   if (!card.module_sha256.empty()) json["module_sha256"] = card.module_sha256;
   if (card.textures) json["textures"] = to_json(*card.textures);
   if (card.temperature != 1) json["temperature"] = card.temperature;
+  if (card.norm_epsilon) json["norm_epsilon"] = *card.norm_epsilon;
   return json;
 }
 
@@ -95,6 +96,11 @@ ModelCard model_card_from_json(const Json& json, const std::string& what) {
   if (json.contains("textures"))
     card.textures = texture_distribution_from_json(json["textures"], what + ": key \"textures\"");
   card.temperature = json_get_or<double>(json, "temperature", 1, what);
+  if (json.contains("norm_epsilon")) {
+    card.norm_epsilon = json_get<double>(json, "norm_epsilon", what);
+    require(card.norm_epsilon > 0.0 && card.norm_epsilon < 1.0, what,
+            "key \"norm_epsilon\" must be between 0 and 1");
+  }
 
   require((card.model == kTorchScript) == is_sha256(card.module_sha256), what,
           "key \"module_sha256\" must be 64 hexadecimal digits if the model is \"torchscript\", "

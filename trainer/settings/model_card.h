@@ -13,6 +13,7 @@
 //   "sources"       the sources that it was trained on (training_sources.h)
 //   "textures"      what its training fragments look like (texture_distribution.h)
 //   "temperature"   logits are divided by it before they become probabilities; absent: 1
+//   "norm_epsilon"  what batch norms add to the variance; absent: the model's own
 // If "model" is "torchscript", also "module_sha256": the digest of the module's file. "recipe"
 // holds the keys of docs/reference/recipes.md that say how fragments are cut and from what; older
 // files have none.
@@ -49,6 +50,7 @@ struct ModelCard {
   std::string module_sha256 = {};  // of the TorchScript file; empty for other models
   std::optional<TextureDistribution> textures = {};  // absent if unknown
   double temperature = 1;                            // above 0; see measures/calibration.h
+  std::optional<double> norm_epsilon = {};           // in (0, 1); absent: the model's own
 
   bool operator==(const ModelCard&) const = default;
 };

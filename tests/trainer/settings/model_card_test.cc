@@ -48,6 +48,15 @@ TEST_CASE("a card names the decoder of its images; without one it is the first")
   CHECK(model_card_from_json(to_json(card), "test") == card);
 }
 
+TEST_CASE("a card names the epsilon of batch norms only if the weights bring their own") {
+  ModelCard card = model_card_from_json(good(), "test");
+  CHECK_FALSE(to_json(card).contains("norm_epsilon"));
+  card.norm_epsilon = 1e-5;
+  CHECK(model_card_from_json(to_json(card), "test") == card);
+  card.norm_epsilon = 0;
+  CHECK_THROWS_WITH(model_card_from_json(to_json(card), "test"), Catch::Contains("norm_epsilon"));
+}
+
 TEST_CASE("a card keeps its temperature and textures; older ones have neither") {
   ModelCard card = model_card_from_json(good(), "test");
   CHECK(card.temperature == 1);

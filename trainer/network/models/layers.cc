@@ -85,6 +85,8 @@ class BatchNorm : public Layer {
         variance_(register_buffer("running_var", at::ones(channels, weight_options()))),
         batches_(register_buffer("num_batches_tracked", at::zeros({}, at::kLong))) {}
 
+  void set_epsilon(double epsilon) { options_.epsilon = epsilon; }
+
   at::Tensor forward(const at::Tensor& x) override {
     if (x.is_meta()) return x;
     const bool by_batch = is_training() && x.numel() > x.size(1);
@@ -245,7 +247,8 @@ class Residual : public Chain {
   }
 
   at::Tensor forward(const at::Tensor& x) override {
-    const at::Tensor sum = Chain::forward(x) + (shortcut_ ? shortcut_->forward(x) : x);
+    const at::Tensor shortcut = shortcut_ ? shortcut_->forward(x) : x;
+    const at::Tensor sum = Chain::forward(x).add_(shortcut);
     return after_ ? after_->forward(sum) : sum;
   }
 
@@ -289,12 +292,21 @@ LayerPtr batch_norm(std::int64_t channels, const NormOptions& options) {
   return std::make_shared<BatchNorm>(channels, options);
 }
 
+void set_norm_epsilon(Layer& network, double epsilon) {
+  for (const auto& module : network.modules()) {
+    if (auto* norm = dynamic_cast<BatchNorm*>(module.get())) norm->set_epsilon(epsilon);
+  }
+}
+
 LayerPtr relu() {
-  return std::make_shared<Mapping>([](const at::Tensor& x) { return at::relu(x); }, "relu");
+  return std::make_shared<Mapping>([](const at::Tensor& x) { return x.relu_(); }, "relu");
 }
 
 LayerPtr relu6() {
-  return std::make_shared<Mapping>([](const at::Tensor& x) { return at::relu6(x); }, "relu6");
+  // The gradient needs the input, so LibTorch would copy it before overwriting it.
+  return std::make_shared<Mapping>(
+      [](const at::Tensor& x) { return x.requires_grad() ? at::relu6(x) : x.clamp_(0, 6); },
+      "relu6");
 }
 
 LayerPtr gelu() {

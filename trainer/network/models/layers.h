@@ -88,9 +88,13 @@ std::shared_ptr<Weighted> linear(std::int64_t in, std::int64_t out);
 // Batch norm. If a batch holds a single number per channel, it has no variance; the running
 // statistics are then used instead and left unchanged.
 LayerPtr batch_norm(std::int64_t channels, const NormOptions& options = {});
+// Sets the epsilon of all batch norms in `network`.
+void set_norm_epsilon(Layer& network, double epsilon);
 
+// These two may overwrite their input, so it must be a result that no other layer uses.
 LayerPtr relu();
 LayerPtr relu6();  // at most 6
+
 LayerPtr gelu();
 LayerPtr hard_swish();
 LayerPtr hard_sigmoid();
@@ -131,7 +135,8 @@ class Chain : public Model {
 
 std::shared_ptr<Chain> chain(const std::vector<Named>& layers);
 
-// body(x) + x, or + shortcut(x) if given (named "downsample"); then `after`, if given.
+// body(x) + x, or + shortcut(x) if given (named "downsample"); then `after`, if given. The sum
+// overwrites the result of `body`.
 LayerPtr residual(const std::vector<Named>& body, LayerPtr shortcut = nullptr,
                   LayerPtr after = nullptr);
 

@@ -84,8 +84,8 @@ std::shared_ptr<Model> build_resnet(const Resnet& resnet, const Shape& shape) {
   if (resnet.stem == ResnetStem::strided) {
     layers = {{"conv1", plain_conv(shape.channels, 64, 7, 2)},
               {"bn1", batch_norm(64)},
-              relu(),
-              max_pool(3, 2, 1)};
+              max_pool(3, 2, 1),
+              relu()};  // the same as before the pool, on a quarter of the numbers
   } else {
     layers = {{"conv1", plain_conv(shape.channels, 64, 3, 1)}, {"bn1", batch_norm(64)}, relu()};
   }
