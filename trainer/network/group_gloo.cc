@@ -22,6 +22,8 @@ using Store = c10::intrusive_ptr<c10d::Store>;
 
 constexpr std::chrono::minutes kMeeting{5};
 constexpr std::chrono::hours kLongestStep{24};  // RankWatch notices lost ranks long before
+constexpr int kFewRanks = 8;
+constexpr std::int64_t kFewNumbers = 8192;
 
 std::string name_of_process() {
   std::array<char, 256> host{};
@@ -94,6 +96,11 @@ class Gloo : public Group::Impl {
     return [this, work] { guard([&] { work->wait(); }); };
   }
 
+  void sum(at::Tensor& tensor) override {
+    if (place_.ranks > kFewRanks || tensor.numel() > kFewNumbers) return start_sum(tensor)();
+    guard([&] { sum_directly(tensor); });
+  }
+
   void copy_from_first(at::Tensor& tensor) override {
     guard([&] {
       std::vector<at::Tensor> tensors{tensor};
@@ -115,6 +122,23 @@ class Gloo : public Group::Impl {
   }
 
  private:
+  // Each rank sends its numbers to all others. Gloo's ring would take several turns on another
+  // thread, and a step has two such sums for each batch norm.
+  void sum_directly(at::Tensor& tensor) {
+    std::vector<at::Tensor> own{tensor}, terms;
+    std::vector<c10::intrusive_ptr<c10d::Work>> transfers;
+    for (int rank = 0; rank < place_.ranks; ++rank) {
+      std::vector<at::Tensor> term{terms.emplace_back(tensor.clone())};
+      if (rank == place_.rank) continue;
+      transfers.push_back(group_->recv(term, rank, 0));
+      transfers.push_back(group_->send(own, rank, 0));
+    }
+    for (const auto& transfer : transfers) transfer->wait();
+    // All ranks add in the same order, so they round alike.
+    tensor.zero_();
+    for (const at::Tensor& term : terms) tensor.add_(term);
+  }
+
   std::vector<std::string> exchange_names() {
     const std::string own = name_of_process();
     store_->set("name/" + std::to_string(place_.rank), Bytes(own.begin(), own.end()));

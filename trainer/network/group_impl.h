@@ -17,7 +17,8 @@ struct Group::Impl {
   using Waiting = std::function<void()>;
   // Starts to add up a tensor in place, over all ranks; call the result to wait for the end.
   virtual Waiting start_sum(at::Tensor& tensor) = 0;
-  void sum(at::Tensor& tensor) { start_sum(tensor)(); }
+  // The same, and waits.
+  virtual void sum(at::Tensor& tensor) = 0;
   virtual void copy_from_first(at::Tensor& tensor) = 0;
   // Runs `work`, which communicates. If that fails because a rank is gone, this process ends.
   virtual void guard(const std::function<void()>& work) = 0;
