@@ -20,8 +20,10 @@ std::int64_t JointTraining::begin(const Batch& share, const std::vector<double>&
   batch_ = {.first = first_of_rank(position, group_.rank(), ranks) - position,
             .step = ranks,
             .size = size,
+            .fragments = static_cast<std::int64_t>(sums[0]),
+            .placeholder = share.size() == 0,
             .sum = [this](at::Tensor& tensor) { group_.impl().sum(tensor); }};
-  return static_cast<std::int64_t>(sums[0]);
+  return batch_.fragments;
 }
 
 void JointTraining::add_up(double& term, std::int64_t& count) {

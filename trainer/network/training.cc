@@ -26,7 +26,8 @@
 namespace frag::trainer {
 namespace {
 
-constexpr std::size_t kNamedFragments = 5;  // fragments of a batch named in a message
+constexpr std::size_t kNamedFragments = 5;    // fragments of a batch named in a message
+constexpr std::int64_t kIgnoredLabel = -100;  // adds nothing to the loss
 
 std::uint64_t derived_seed(std::uint64_t seed, std::int64_t epoch, std::uint64_t purpose) {
   return mix64(mix64(mix64(seed + 1) + static_cast<std::uint64_t>(epoch)) + purpose);
@@ -111,7 +112,7 @@ struct Training::Impl {
         class_weights.defined() ? c10::make_optional(class_weights) : c10::nullopt;
     const at::Tensor loss = at::cross_entropy_loss(
         shifts.defined() ? logits + shifts : logits, targets, weights,
-        joint ? at::Reduction::Sum : at::Reduction::Mean, -100, settings.label_smoothing);
+        joint ? at::Reduction::Sum : at::Reduction::Mean, kIgnoredLabel, settings.label_smoothing);
     return joint ? joint->term_of(loss) : loss;
   }
 
@@ -149,6 +150,14 @@ struct Training::Impl {
     return done;
   }
 
+  // A rank without fragments must still join every sum. Some of LibTorch's layers fail on empty
+  // tensors, so it computes one row that does not count.
+  Step step_without_fragments(double learning_rate) {
+    const ModelCard& card = network.card;
+    const at::Tensor pixels = at::zeros({1, card.channels, card.input, card.input}, network.device);
+    return step({.pixels = pixels}, at::tensor(kIgnoredLabel).to(network.device), learning_rate);
+  }
+
   // For the step that begins after `done` of the epoch's positions.
   double learning_rate(std::int64_t done, std::uint64_t positions) const {
     const double share = static_cast<double>(done) / static_cast<double>(positions);
@@ -184,8 +193,9 @@ struct Training::Impl {
       const std::int64_t epoch = settings.first_epoch + position.epoch;
       const std::uint64_t seed = dropout_seed(settings.seed, epoch, position.step);
       at::manual_seed(seed);
-      const Step done = step(mixed(network.tensor_of(batch), settings, seed),
-                             tensor_of_labels(batch, network.device), rate);
+      const Step done = batch.size() == 0 ? step_without_fragments(rate)
+                                          : step(mixed(network.tensor_of(batch), settings, seed),
+                                                 tensor_of_labels(batch, network.device), rate);
       if (!std::isfinite(done.loss)) refuse_loss(batch, position);
       position.fragments += count;
       position.loss += done.loss * static_cast<double>(count);

@@ -19,12 +19,14 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "aggregator"))
 from fragagg_process import Fragagg, call, request
 from programs import BIN, fragd, program
 
-# Rounding grows from step to step. Batch norm on small batches multiplies it, so that network
-# learns slowly here.
+# Rounding grows from step to step. Batch norm on small batches multiplies it, so these networks
+# learn slowly here. The last batches leave some ranks with one fragment, or none.
 NETWORKS = {
-    "small": ["--input", "32", "--count", "320", "--batch", "32", "--epochs", "5"],
+    "small": ["--input", "32", "--count", "289", "--batch", "32", "--epochs", "5"],
     "mobilenet_v3_small": ["--input", "32", "--count", "64", "--batch", "16", "--epochs", "3",
                            "--lr", "0.0001"],
+    "resnet18_small": ["--input", "8", "--count", "5", "--batch", "4", "--epochs", "1",
+                       "--lr", "0.000001"],
 }
 BOUND = 1e-4
 JOB = """mirrors = ["http://127.0.0.1:1"]

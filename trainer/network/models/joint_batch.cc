@@ -26,7 +26,7 @@ Statistics statistics_of(const JointBatch& batch, const at::Tensor& x) {
   const std::int64_t channels = x.size(1);
   const auto count = static_cast<double>(x.numel() / channels);
   at::Tensor sums = at::zeros({2 * channels + 1}, at::kDouble);
-  if (count > 0) {
+  if (!batch.placeholder) {
     const auto [mean, variance] = at::batch_norm_update_stats(x, {}, {}, 0);
     const at::Tensor centre = mean.to(at::kDouble);
     sums.narrow(0, 0, channels).copy_(count * centre);
@@ -54,6 +54,8 @@ struct JointNorm : torch::autograd::Function<JointNorm> {
     context->save_for_backward({x, weight, mean, variance});
     context->saved_data["count"] = count;
     context->saved_data["epsilon"] = epsilon;
+    // The statistics do not cover a placeholder, so it could grow without limit.
+    if (t_batch->placeholder) return at::zeros_like(x);
     return std::get<0>(
         at::native_batch_norm(x, weight, bias, mean, variance, /*training=*/false, 0, epsilon));
   }
@@ -63,16 +65,18 @@ struct JointNorm : torch::autograd::Function<JointNorm> {
     const at::Tensor &x = saved[0], &weight = saved[1], &mean = saved[2], &variance = saved[3];
     const double count = context->saved_data["count"].toDouble();
     const double epsilon = context->saved_data["epsilon"].toDouble();
-    // As if mean and variance did not depend on x; what follows adds that they do.
-    auto [of_x, of_weight, of_bias] =
+    const auto [unused, of_weight, of_bias] =
         at::native_batch_norm_backward(gradients[0], x, weight, mean, variance, {}, {},
-                                       /*train=*/false, epsilon, {true, true, true});
+                                       /*train=*/false, epsilon, {false, true, true});
     at::Tensor sums = at::cat({of_weight, of_bias}).to(at::kDouble);
     t_batch->sum(sums);
+    if (t_batch->placeholder) return {at::zeros_like(x), of_weight, of_bias, {}, {}, {}, {}};
     const std::vector<at::Tensor> means = (sums / count).to(at::kFloat).chunk(2);
     const at::Tensor inverse = (variance + epsilon).rsqrt();
     const at::Tensor slope = -weight * inverse * inverse * means[0];
-    of_x.add_(scaled(x, slope, -weight * inverse * means[1] - slope * mean));
+    // x acts through the mean and the variance, and directly.
+    const at::Tensor of_x = scaled(x, slope, -weight * inverse * means[1] - slope * mean);
+    of_x.movedim(1, -1).addcmul_(gradients[0].movedim(1, -1), weight * inverse);
     return {of_x, of_weight, of_bias, {}, {}, {}, {}};
   }
 };
@@ -110,7 +114,6 @@ at::Tensor drop_out(const at::Tensor& x, double probability) {
   const JointBatch& batch = *t_batch;
   std::vector<std::int64_t> shape = x.sizes().vec();
   const std::int64_t rows = shape[0];
-  if (rows == 0) return x;
   // Damaged fragments leave gaps, so the last rows may lie beyond the batch.
   const std::int64_t end = batch.first + (rows - 1) * batch.step + 1;
   shape[0] = std::max(batch.size, end);

@@ -16,6 +16,8 @@ struct JointBatch {
   std::int64_t first = 0;
   std::int64_t step = 1;
   std::int64_t size = 0;
+  std::int64_t fragments = 0;  // of all processes: `size` without the damaged ones
+  bool placeholder = false;    // this process has no fragment, and its one row does not count
   std::function<void(at::Tensor&)> sum;  // in place, over all processes
 };
 

@@ -3,6 +3,7 @@
 
 #include <ATen/Context.h>
 #include <ATen/Functions.h>
+#include <c10/util/accumulate.h>
 #include <torch/nn/functional/normalization.h>
 
 #include <utility>
@@ -89,7 +90,9 @@ class BatchNorm : public Layer {
 
   at::Tensor forward(const at::Tensor& x) override {
     if (x.is_meta()) return x;
-    const bool by_batch = is_training() && x.numel() > x.size(1);
+    // One number per channel has no variance. All ranks must agree on that, whatever their share.
+    const std::int64_t rows = joint_batch() != nullptr ? joint_batch()->fragments : x.size(0);
+    const bool by_batch = is_training() && rows * c10::multiply_integers(x.sizes().slice(2)) > 1;
     if (by_batch) batches_.add_(1);
     if (by_batch && joint_batch() != nullptr) {
       return joint_batch_norm(*joint_batch(), x, {weight_, bias_, mean_, variance_},
