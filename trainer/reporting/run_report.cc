@@ -114,16 +114,15 @@ std::string with_interval(double value, const std::optional<Interval>& interval)
 }
 
 std::string write_run_report(const RunReport& report) {
-  std::string body;
+  std::string body = curves_section(report.record);
   if (report.measured != nullptr) {
-    body += measures_section(report) + confusion_section(report);
+    body += measures_section(report) + confusion_section(report) + hardest_section(report) +
+            sources_section(report);
   } else {
     body +=
         "<p>This page has no measurements. To measure, add a dataset or a mirror after the "
         "run.</p>\n";
   }
-  body += curves_section(report.record);
-  if (report.measured != nullptr) body += hardest_section(report) + sources_section(report);
   return html_page(report.title, std::string(kChartStyle) + kRunStyle, headline(report),
                    body + settings_section(report));
 }
