@@ -5,7 +5,7 @@
 //   probe export MODEL CHANNELS EDGE STEPS FOLDER
 //
 // Initialises a network from a fixed seed and trains it for STEPS steps, so that its batch norms
-// have statistics. Writes FOLDER/model.pt, the TorchScript module, and FOLDER/said.safetensors with
+// have statistics. Writes model.pt and model.onnx to FOLDER, and said.safetensors with
 //   exact, large, small                        fragments of the network's input size, larger and
 //                                              smaller: integers [n, channels, height, width]
 //   exact_logits, large_logits, small_logits   the network's logits for them
@@ -139,5 +139,6 @@ void probe::exported(const Words& words) {
   recorder.record("large", shape.edge * 2 + 5, shape.edge * 4, stream);
   recorder.record("small", shape.edge - 3, shape.edge + 9, stream);
   write_file_atomic(folder + "/model.pt", network.torchscript());
+  write_file_atomic(folder + "/model.onnx", network.onnx());
   write_file_atomic(folder + "/said.safetensors", recorder.file());
 }

@@ -1,9 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Exported TorchScript networks give the same logits in PyTorch as in libfrag, within 1e-5.
+"""Exported networks give the same logits in PyTorch and ONNX Runtime as in libfrag.
 
     export_test.py PROBE MODEL:CHANNELS:EDGE:STEPS...
 
-PROBE is the built program probe; see export.cc.
+PROBE is the built program probe; see export.cc. ONNX Runtime comes from the folder $FRAG_OTHERS
+that tests/install-others makes.
 """
 import json
 import os
@@ -18,7 +19,14 @@ os.environ["OMP_WAIT_POLICY"] = "passive"
 import numpy as np
 import torch
 
-TOLERANCE = 1e-5
+sys.path.append(os.path.join(os.environ.get("FRAG_OTHERS", "/nowhere"), "python"))
+try:
+    import onnxruntime
+except ModuleNotFoundError:
+    onnxruntime = None
+    print("ONNX RUNTIME WAS NOT TESTED; see tests/install-others", file=sys.stderr)
+
+TOLERANCE, ONNX_TOLERANCE = 1e-5, 1e-4
 TYPES = {"F32": "<f4", "I64": "<i8"}
 
 
@@ -74,11 +82,21 @@ def check_other_sizes(model, module, said):
             assert difference(expected, logits) < share * variation, (size, expected, logits)
 
 
+def check_onnx(model, path, said):
+    runtime = onnxruntime.InferenceSession(str(path))
+    logits, = runtime.run(["logits"], {"pixels": said["exact"].astype(np.float32)})
+    found = difference(said["exact_logits"], logits)
+    print(f"{model}: ONNX Runtime differs by {found:.1e} of the largest logit")
+    assert found < ONNX_TOLERANCE
+
+
 def check(probe, model, channels, edge, steps):
     with tempfile.TemporaryDirectory() as name:
         folder = Path(name)
         subprocess.run([probe, "export", model, channels, edge, steps, folder], check=True)
         said = read_safetensors(folder / "said.safetensors")
+        if onnxruntime:
+            check_onnx(model, folder / "model.onnx", said)
         module = torch.jit.load(str(folder / "model.pt"))
     assert list(module.classes) == ["cells", 'fibres "long"', "grün"], module.classes
     assert (module.input_size, module.channels) == (int(edge), int(channels))

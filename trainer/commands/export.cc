@@ -38,7 +38,7 @@ void run(const ExportArguments& arguments) {
 
 void add_export(cli::Command& program) {
   cli::Command& command =
-      add_learning_command(program, "export", "fragtrain export run --to torchscript -o gels.pt");
+      add_learning_command(program, "export", "fragtrain export run --to onnx -o gels.onnx");
   const auto arguments = std::make_shared<ExportArguments>();
   add_weights(command, arguments->weights);
   command

@@ -11,7 +11,7 @@ import sys
 import tempfile
 from pathlib import Path
 
-TIMM = Path(os.environ.get("FRAG_OTHERS", "/nowhere")) / "timm"
+TIMM = Path(os.environ.get("FRAG_OTHERS", "/nowhere")) / "python"
 if not TIMM.exists():
     print("SKIPPED: FRAG_OTHERS names no folder with timm; see tests/install-others",
           file=sys.stderr)
