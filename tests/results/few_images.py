@@ -14,13 +14,13 @@ from statistics import mean
 
 from bench import each
 from figures import share
-from rounds import CIFAR
+from rounds import CIFAR, simulated
 
-LEARNED = "--from $FRAG_PRETRAINED --model resnet18 --input 96"
+RESNET, LITE0 = "resnet18.a1_in1k", "efficientnet_lite0.ra_in1k"
 WAYS = {
     "scratch": "fit --model small --optimizer nesterov --lr 0.1 --batch 64 --clip 1",
-    "tuned": f"fit {LEARNED} --batch 32",
-    "probe": f"probe {LEARNED}",
+    "tuned": "fit",
+    "probe": "probe",
 }
 
 
@@ -55,8 +55,8 @@ def write_labels(dataset, path, per_class, seed):
         csv.writer(file).writerows([("path", "class", "split"), *rows])
 
 
-def few(images, per_class=0, *, seeds=(1, 2, 3), fragments=20000):
-    """Trains from scratch on `fragments`, and on a twentieth as many from learned weights."""
+def few(images, per_class=0, *, seeds=(1, 2, 3), fragments=20000, weights=RESNET, edge=96, batch=32):
+    """Trains from scratch on `fragments`, and from learned weights in a tenth of the steps."""
 
     def dataset_of(bench, seed):
         name = f"few-{images.name}-{per_class or 'all'}-{seed}"
@@ -68,23 +68,28 @@ def few(images, per_class=0, *, seeds=(1, 2, 3), fragments=20000):
 
     def size_of(way, classes):
         """(epochs, fragments per epoch)"""
-        total = fragments if way == "scratch" else fragments // 20
+        total = fragments if way == "scratch" else fragments * batch // 64 // 10
         count = min(2000, total, per_class * classes if images.whole and per_class else total)
         return total // count, count
 
     def scores(bench, name, way, seed):
         info = json.loads((bench.folder / f"{name}.frag/dataset.json").read_text())
         epochs, count = (1, 60) if bench.short else size_of(way, len(info["classes"]))
-        run, training = f"{name}-{way}.safetensors", f"--count {count}"
+        title = f"{name}-{way}-{edge}"
+        run, training = f"{title}.safetensors", f"--count {count}"
         if way != "probe":
-            run, training = f"{name}-{way}", f"{training} --epochs {epochs} {images.training}"
+            run, training = title, f"{training} --epochs {epochs} {images.training}"
+        if way == "tuned":
+            training += f" --batch {batch}"
         if way == "scratch":
             training += f" --input {images.input}"
+        else:
+            training += f" --from $FRAG_PRETRAINED/{weights} --input {edge}"
         command = f"fragtrain {WAYS[way]} {name}.frag {training} --seed {seed} --threads 1 -o {{}}"
         bench.make(run, command)
         tested = 60 if bench.short else 1000
         test = f"fragtrain eval {run} {name}.frag --count {tested} --threads 1 --json"
-        return bench.json(f"{name}-{way}-test", test)
+        return bench.json(f"{title}-test", test)
 
     def row(bench):
         names = {seed: dataset_of(bench, seed) for seed in seeds}
@@ -113,18 +118,55 @@ CIFAR_10 = Images(
     unpack=CIFAR,
 )
 
+# EfficientNet-Lite0 on all of CIFAR-10, in 2,000 steps.
+
+
+def tuned_alone(bench):
+    network = f"--from $FRAG_PRETRAINED/{LITE0} --input 128 --freeze 4"
+    settings = "--optimizer adamw --lr 0.0003 --batch 24 --clip 1 --augment mirror"
+    size = "--epochs 1 --count 48000 --seed 1 --threads 1"
+    return bench.make("tuned", f"fragtrain fit {CIFAR(bench)} {network} {settings} {size} -o {{}}")
+
+
+def tuned_by_nodes(bench):
+    job = {"from": f"{bench.environment['FRAG_PRETRAINED']}/{LITE0}", "input": 128}
+    job |= {"nodes": 6, "rounds": 100, "sample": {"count": 160, "seed": 1}}
+    # Adam divides by the noise of gradients, so smaller batches need a higher rate.
+    local = {"optimizer": "adamw", "learning_rate": 0.0006, "batch": 8, "clip": 1}
+    job |= {"local": {**local, "freeze": 4, "augment": "mirror"}, "rule": {"name": "mean"}}
+    simulated(bench, "tuned-nodes", CIFAR(bench), fleet="--workers 6", tested=100, **job)
+    return bench.folder / "tuned-nodes.safetensors"
+
+
+def on_all_test_images(train):
+    def row(bench):
+        weights = train(bench)
+        test = f"fragtrain eval {weights.name} {CIFAR(bench)} --count 10000 --threads 1 --json"
+        return [share(bench.json(f"{weights.stem}-test", test)["accuracy"])]
+
+    return row
+
+
 TABLES = {
     "few-images": (
-        ["images", "small from scratch", "ResNet-18 from weights", "its last layer", "baseline"],
+        ["images", "small from scratch", "from weights", "last layer only", "baseline"],
         {
             "KTH-TIPS grey, 8 per class": few(KTH, 8),
             "KTH-TIPS grey, 32 per class": few(KTH, 32),
             "KTH-TIPS grey, all": few(KTH),
             "blood smears in grey, 4 per class": few(SMEARS, 4),
             "blood smears in grey, 8 per class": few(SMEARS, 8),
+            "blood smears in grey, all, Lite0": few(SMEARS, weights=LITE0, edge=224, batch=64),
             "CIFAR-10, 8 per class": few(CIFAR_10, 8, seeds=(1,)),
             "CIFAR-10, 32 per class": few(CIFAR_10, 32, seeds=(1,)),
             "CIFAR-10, all": few(CIFAR_10, seeds=(1,), fragments=200000),
         },
-    )
+    ),
+    "fine-tuning": (
+        ["job", "accuracy"],
+        {
+            "one machine, batches of 24": on_all_test_images(tuned_alone),
+            "6 nodes, batches of 8": on_all_test_images(tuned_by_nodes),
+        },
+    ),
 }

@@ -5,7 +5,7 @@ from pathlib import Path
 from figures import of_folds, of_split
 
 COLUMNS = [
-    "dataset", "split", "fragments", "votes", "baseline: fragments", "baseline: votes", "chance",
+    "images", "split", "fragments", "votes", "baseline: fragments", "baseline: votes", "chance",
     "tested on", "epochs",
 ]  # fmt: skip
 THREADS = 2  # a fixed setting, because the number of threads changes rounding

@@ -9,7 +9,7 @@ row that was interrupted continues with the command that did not end.
 
 FRAG_BIN_DIR        folder of the programs (default: build/test/bin)
 FRAG_TEST_DATA      folder of the images (default: ../shared/data)
-FRAG_PRETRAINED     weights of ResNet-18 for ImageNet, such as a copy of timm/resnet18.a1_in1k
+FRAG_PRETRAINED     folder with copies of timm's resnet18.a1_in1k and efficientnet_lite0.ra_in1k
 FRAG_FASHION_MNIST  folder of Fashion-MNIST (default: /usr/share/datasets/fashion-mnist)
 """
 import argparse
@@ -38,7 +38,7 @@ def commit():
 
 
 def columns_of(table):
-    return ["job" if table in rounds.TABLES else "images", *TABLES[table][0][1:], "commit"]
+    return [*TABLES[table][0], "commit"]
 
 
 def parse():

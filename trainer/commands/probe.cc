@@ -41,8 +41,7 @@ void run(const ProbeArguments& arguments) {
 
 void add_probe(cli::Command& program) {
   cli::Command& command = add_learning_command(
-      program, "probe",
-      "fragtrain probe gels.frag --from resnet18/ --model resnet18 -o gels.safetensors");
+      program, "probe", "fragtrain probe gels.frag --from resnet18/ -o gels.safetensors");
   const auto arguments = std::make_shared<ProbeArguments>();
   ProbeRequest& request = arguments->request;
   add_dataset(command, arguments->places);
@@ -54,7 +53,7 @@ void add_probe(cli::Command& program) {
       .required();
   command.option("--model", request.model, "Name of their model (see `fragtrain models`)")
       .value_name("MODEL")
-      .default_text("that of an earlier run");
+      .default_text("the one that the weights name");
   command.option("-o,--output", arguments->output, "Weights file to write, for eval and predict")
       .value_name("FILE")
       .required();
