@@ -135,12 +135,12 @@ std::string padded(const Call& call, const Numbers& ends, double value) {
 }
 
 std::string pool(const Call& call, const char* type, const std::string& x, const Numbers& padding,
-                 bool ceiling) {
+                 bool ceiling, std::vector<Attribute> attributes = {}) {
   const Numbers kernel = call.numbers(1);
   const Numbers strides = call.has(2) ? call.numbers(2) : Numbers{};
-  std::vector<Attribute> attributes = {{"kernel_shape", kernel},
-                                       {"strides", strides.empty() ? kernel : strides},
-                                       {"pads", both_ends(padding)}};
+  attributes.push_back({"kernel_shape", kernel});
+  attributes.push_back({"strides", strides.empty() ? kernel : strides});
+  attributes.push_back({"pads", both_ends(padding)});
   if (ceiling) attributes.push_back({"ceil_mode", 1});
   return call.add(type, {x}, attributes);
 }
@@ -151,13 +151,15 @@ std::string largest(const Call& call) {
 }
 
 // Zeros beyond the edge count. OpenCV ignores the attribute for that, so they are added before.
+// ONNX Runtime still needs it, because it merges both steps.
 std::string mean_pool(const Call& call) {
   if (call.has(6)) refuse("a pool has its own divisor");
   const Numbers padding = call.numbers(3);
   if (!call.is_true(5) || padding == Numbers{0, 0})
     return pool(call, "AveragePool", call[0], padding, call.is_true(4));
   const Numbers ends = {0, 0, padding[0], padding[1], 0, 0, padding[0], padding[1]};
-  return pool(call, "AveragePool", padded(call, ends, 0), {0, 0}, call.is_true(4));
+  return pool(call, "AveragePool", padded(call, ends, 0), {0, 0}, call.is_true(4),
+              {{"count_include_pad", 1}});
 }
 
 // [cells, places]: the share of each place in each cell, as LibTorch cuts them.
