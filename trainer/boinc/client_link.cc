@@ -11,6 +11,7 @@
 #include <cstdio>
 #include <cstdlib>
 #include <cstring>
+#include <fstream>
 #include <string>
 
 #include "frag/stop.h"
@@ -60,12 +61,29 @@ double cpu_seconds() {
   return seconds(usage.ru_utime) + seconds(usage.ru_stime);
 }
 
+// Whether `ancestor` started this process, perhaps through scripts. True if /proc does not tell.
+bool descends_from(int ancestor) {
+  constexpr std::string_view kParent = "PPid:";
+  for (int process = ::getppid(); process != ancestor;) {
+    if (process <= 1) return false;
+    std::ifstream facts("/proc/" + std::to_string(process) + "/status");
+    std::string line;
+    while (!line.starts_with(kParent))
+      if (!std::getline(facts, line)) return true;
+    process = std::stoi(line.substr(kParent.size()));
+  }
+  return true;
+}
+
 }  // namespace
 
-ClientLink::ClientLink(const Slot& slot)
-    : memory_(map(slot.folder() / "boinc_mmap_file")),
-      client_(::getppid()),
-      cpu_before_(slot.cpu_seconds()) {
+ClientLink::ClientLink(const Slot& slot) : client_(::getppid()), cpu_before_(slot.cpu_seconds()) {
+  // If the client died while this program was loading, the memory belongs to its successor.
+  if (slot.client() != 0 && !descends_from(slot.client())) {
+    request_stop();
+    return;
+  }
+  memory_ = map(slot.folder() / "boinc_mmap_file");
   if (memory_ != nullptr) thread_ = std::thread([this] { run(); });
 }
 

@@ -15,8 +15,8 @@ namespace frag::boinc {
 
 class ClientLink {
  public:
-  // Listens on its own thread. When the client wants the program to end, or has been silent for 30
-  // seconds, requests a stop (frag/stop.h).
+  // Listens on its own thread. When the client wants the program to end, is gone, or has been
+  // silent for 30 seconds, requests a stop (frag/stop.h).
   explicit ClientLink(const Slot& slot);
   ~ClientLink();
   ClientLink(const ClientLink&) = delete;

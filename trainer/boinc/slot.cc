@@ -22,6 +22,7 @@ Slot::Slot(std::filesystem::path folder) : folder_(std::move(folder)) {
   const pugi::xml_node data = document.child("app_init_data");
   project_ = data.child_value("project_dir");
   threads_ = std::max(1, static_cast<int>(data.child("ncpus").text().as_double(1)));
+  client_ = data.child("client_pid").text().as_int();
   cpu_seconds_ = data.child("wu_cpu_time").text().as_double();
 }
 

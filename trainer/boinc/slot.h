@@ -24,6 +24,8 @@ class Slot {
 
   int threads() const { return threads_; }             // granted by the client
   double cpu_seconds() const { return cpu_seconds_; }  // used before the work unit was restarted
+  // The process id of the client that last started a program here; 0 if unknown.
+  int client() const { return client_; }
   // The project's folder, which outlasts the work unit; empty without a client.
   const std::filesystem::path& project() const { return project_; }
 
@@ -35,6 +37,7 @@ class Slot {
   const std::filesystem::path folder_;
   std::filesystem::path project_;
   int threads_ = 1;
+  int client_ = 0;
   double cpu_seconds_ = 0;
 };
 

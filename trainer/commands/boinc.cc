@@ -7,6 +7,7 @@
 #include <memory>
 
 #include "libfrag/base/file_lock.h"
+#include "libfrag/base/stop.h"
 #include "trainer/boinc/client_link.h"
 #include "trainer/boinc/slot.h"
 #include "trainer/commands/commands.h"
@@ -30,6 +31,7 @@ void do_work_unit(const boinc::Slot& slot, const TaskSources& sources) {
   boinc::ClientLink client(slot);
   // A program whose client was killed needs a moment to notice it.
   const FileLock lock = FileLock::wait(slot.folder() / "boinc_lockfile");
+  throw_if_stopped();
   const FileTask task{
       .lease = slot.file("task.json"),
       .weights = slot.file("start.safetensors"),
@@ -39,6 +41,12 @@ void do_work_unit(const boinc::Slot& slot, const TaskSources& sources) {
       .modules = sources.modules,
       .keep = "",
   };
+  // A client that died before it saw the end of the task starts the program again.
+  if (std::filesystem::exists(task.output)) {
+    std::filesystem::remove(task.checkpoint);
+    std::printf("result.safetensors exists; the task is already done\n");
+    return;
+  }
   const DoneTask done = do_file_task(task, [&](const TaskProgress& progress) {
     const auto all = static_cast<double>(progress.all);
     client.report(static_cast<double>(progress.steps) / all,

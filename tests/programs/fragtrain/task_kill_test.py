@@ -76,6 +76,13 @@ def finish(folder, slot, waits):
     return kills
 
 
+def check_done_once(folder, slot):
+    """A finished task that is started again keeps its result."""
+    written = (slot / "result.safetensors").stat().st_mtime_ns
+    assert start(folder, slot).wait() == 0
+    assert (slot / "result.safetensors").stat().st_mtime_ns == written
+
+
 def main():
     moments = random.Random(SEED)
     with tempfile.TemporaryDirectory() as name:
@@ -90,6 +97,7 @@ def main():
         began = time.monotonic()
         assert start(folder, whole).wait() == 0
         seconds = time.monotonic() - began
+        check_done_once(folder, whole)
 
         kills = 0
         while kills < KILLS:
@@ -99,7 +107,6 @@ def main():
             assert read(slot / "result.safetensors")[1] == read(whole / "result.safetensors")[1]
             left = {path.name for path in slot.iterdir()}
             assert not any("checkpoint" in name or name.endswith(".part") for name in left), left
-
 
 
 main()

@@ -12,6 +12,7 @@
 #include <thread>
 
 #include "frag/stop.h"
+#include "libfrag/base/file.h"
 #include "libfrag/base/stop.h"
 #include "tests/support/support.h"
 
@@ -100,5 +101,16 @@ TEST_CASE("a client can end a program, even a suspended one") {
   client.order("<quit/>\n");
   link.wait_while_suspended();
   CHECK(stop_requested());
+  withdraw_stop();
+}
+
+TEST_CASE("a program runs only if the slot's client started it") {
+  const Client client;
+  const bool orphan = GENERATE(false, true);
+  const std::string process = std::to_string(orphan ? ::getpid() : ::getppid());
+  write_file_atomic(client.slot().folder() / "init_data.xml",
+                    "<app_init_data><client_pid>" + process + "</client_pid></app_init_data>");
+  const ClientLink link(client.slot());
+  CHECK(stop_requested() == orphan);
   withdraw_stop();
 }
