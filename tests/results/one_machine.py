@@ -13,16 +13,18 @@ THREADS = 2  # a fixed setting, because the number of threads changes rounding
 TRAINING = "--model small --optimizer nesterov --lr 0.1 --batch 64"
 # Without clipping, training on blood smears in colour diverges.
 TEXTURES = "--clip 1"
+GREY = "--channels gray --contrast stretch"
+LEARNED = "--from $FRAG_PRETRAINED/resnet18.a1_in1k --input 96 --batch 64"
 
 
-def trained(bench, dataset, split, *, options, epochs, count, tested, folds=0):
+def trained(bench, dataset, split, *, options, epochs, count, tested, folds=0, network=TRAINING):
     """Trains a network, or one per fold, and returns its cells without the first one."""
     if bench.short:
         epochs, count, tested = 1, 60, 60
-    run = f"{Path(dataset).stem}-small"
+    run = f"{Path(dataset).stem}-run"
     size = f"--epochs {epochs} --count {count} --seed 1 --threads {THREADS}"
     parts = f"--folds {folds} " if folds else ""
-    bench.make(run, f"fragtrain fit {dataset} {TRAINING} {options} {parts}{size} -o {{}}")
+    bench.make(run, f"fragtrain fit {dataset} {network} {options} {parts}{size} -o {{}}")
     test = f"{dataset} --count {tested} --threads {THREADS} --json"
     if not folds:
         bench.json(run, f"fragtrain eval {run} {test}")
@@ -59,11 +61,11 @@ def kth_tips(recipe, groups):
     return row
 
 
-def blood_smears(dataset, options=""):
+def blood_smears(dataset, options="", **training):
     def row(bench):
         settings = f'--recipe manifests/blood-smears.toml --split "5 folds" {options}'
         bench.make(dataset, f"frag cut $FRAG_TEST_DATA/blood-smears {{}} {settings}")
-        size = {"epochs": 6, "count": 1000, "tested": 1000, "folds": 5}
+        size = {"epochs": 6, "count": 1000, "tested": 1000, "folds": 5, **training}
         return trained(bench, dataset, "by image, 5 folds", options=TEXTURES, **size)
 
     return row
@@ -91,8 +93,9 @@ TABLES = {
         COLUMNS,
         {
             "blood smears in colour, 4 classes": blood_smears("smears.frag"),
-            "blood smears in grey, 4 classes": blood_smears(
-                "smears-gray.frag", "--channels gray --contrast stretch"
+            "blood smears in grey, 4 classes": blood_smears("smears-gray.frag", GREY),
+            "blood smears in grey, from weights": blood_smears(
+                "smears-learned.frag", GREY, network=LEARNED, epochs=1, count=600
             ),
         },
     ),
