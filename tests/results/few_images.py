@@ -19,7 +19,7 @@ from rounds import CIFAR, simulated
 RESNET, LITE0 = "resnet18.a1_in1k", "efficientnet_lite0.ra_in1k"
 WAYS = {
     "scratch": "fit --model small --optimizer nesterov --lr 0.1 --batch 64 --clip 1",
-    "tuned": "fit",
+    "tuned": "fit --batch 32",
     "probe": "probe",
 }
 
@@ -55,7 +55,7 @@ def write_labels(dataset, path, per_class, seed):
         csv.writer(file).writerows([("path", "class", "split"), *rows])
 
 
-def few(images, per_class=0, *, seeds=(1, 2, 3), fragments=20000, weights=RESNET, edge=96, batch=32):
+def few(images, per_class=0, *, seeds=(1, 2, 3), fragments=20000):
     """Trains from scratch on `fragments`, and from learned weights in a tenth of the steps."""
 
     def dataset_of(bench, seed):
@@ -68,23 +68,21 @@ def few(images, per_class=0, *, seeds=(1, 2, 3), fragments=20000, weights=RESNET
 
     def size_of(way, classes):
         """(epochs, fragments per epoch)"""
-        total = fragments if way == "scratch" else fragments * batch // 64 // 10
+        total = fragments if way == "scratch" else fragments // 2 // 10  # batches are half as large
         count = min(2000, total, per_class * classes if images.whole and per_class else total)
         return total // count, count
 
     def scores(bench, name, way, seed):
         info = json.loads((bench.folder / f"{name}.frag/dataset.json").read_text())
         epochs, count = (1, 60) if bench.short else size_of(way, len(info["classes"]))
-        title = f"{name}-{way}-{edge}"
+        title = f"{name}-{way}"
         run, training = f"{title}.safetensors", f"--count {count}"
         if way != "probe":
             run, training = title, f"{training} --epochs {epochs} {images.training}"
-        if way == "tuned":
-            training += f" --batch {batch}"
         if way == "scratch":
             training += f" --input {images.input}"
         else:
-            training += f" --from $FRAG_PRETRAINED/{weights} --input {edge}"
+            training += f" --from $FRAG_PRETRAINED/{RESNET} --input 96"
         command = f"fragtrain {WAYS[way]} {name}.frag {training} --seed {seed} --threads 1 -o {{}}"
         bench.make(run, command)
         tested = 60 if bench.short else 1000
@@ -156,7 +154,7 @@ TABLES = {
             "KTH-TIPS grey, all": few(KTH),
             "blood smears in grey, 4 per class": few(SMEARS, 4),
             "blood smears in grey, 8 per class": few(SMEARS, 8),
-            "blood smears in grey, all, Lite0": few(SMEARS, weights=LITE0, edge=224, batch=64),
+            "blood smears in grey, all": few(SMEARS),
             "CIFAR-10, 8 per class": few(CIFAR_10, 8, seeds=(1,)),
             "CIFAR-10, 32 per class": few(CIFAR_10, 32, seeds=(1,)),
             "CIFAR-10, all": few(CIFAR_10, seeds=(1,), fragments=200000),
