@@ -134,7 +134,7 @@ class Gloo : public Group::Impl {
       transfers.push_back(group_->send(own, rank, 0));
     }
     for (const auto& transfer : transfers) transfer->wait();
-    // All ranks add in the same order, so they round alike.
+    // All ranks add in the same order, so they get the same bits.
     tensor.zero_();
     for (const at::Tensor& term : terms) tensor.add_(term);
   }
