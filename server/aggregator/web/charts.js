@@ -37,11 +37,12 @@ function options_of(title, settings = {}) {
   const soft = colour("--soft");
   return {
     ...base_options(),
-    interaction: { mode: "index", intersect: false },
+    // Lines have different rounds, so their points with the same index do not belong together.
+    interaction: { mode: linear ? "nearest" : "index", axis: "x", intersect: false },
     plugins: {
       title: { display: true, text: title, align: "start", color: colour("--ink"),
         font: { weight: "normal", size: 13 }, padding: { bottom: 2 } },
-      legend: legend(),
+      legend: { ...legend(), labels: { usePointStyle: true, boxHeight: 8 } },
       tooltip: { callbacks: {
         title: (items) => (items[0] ? `round ${linear ? items[0].parsed.x : items[0].label}` : ""),
         label: (item) => ` ${item.dataset.label}: ${text(item.parsed.y)}`,
@@ -49,6 +50,7 @@ function options_of(title, settings = {}) {
     },
     scales: {
       x: { type: linear ? "linear" : "category", stacked, grid: { display: false },
+        title: { display: true, text: "round", color: soft, padding: 0 },
         ticks: { color: soft, maxRotation: 0, autoSkip: true, autoSkipPadding: 12, precision: 0 } },
       y: { stacked, beginAtZero: true, suggestedMax: top, grid: { color: colour("--line") },
         ticks: { color: soft, maxTicksLimit: 6, ...ticks } },
@@ -72,6 +74,7 @@ function draw(name, description, type, data, options) {
 const bars = (label, groups, key, fill) => ({
   label, data: groups.map((group) => mean(group.map((round) => round[key]))),
   backgroundColor: fill, maxBarThickness: 28, categoryPercentage: .95, barPercentage: .9,
+  pointStyle: "rect",
 });
 
 const tidy = (value) => number(Math.round(100 * value) / 100);
@@ -81,7 +84,8 @@ function draw_rounds(status) {
   const { size, groups } = grouped(status.history, width / PIXELS);
   const level = (label, values, ink, dash) => ({
     type: "line", label, stack: label, data: values, borderColor: ink, borderWidth: 1.5,
-    borderDash: dash, pointRadius: groups.length === 1 ? 3 : 0,
+    borderDash: dash, pointStyle: groups.length === 1 ? "circle" : "line",
+    pointRadius: groups.length === 1 ? 3 : 0,
   });
   const counts = groups.map((group) => mean(group.map((round) => round.nodes)));
   const nodes = level("nodes", counts, colour("--soft"), [1, 3]);
@@ -97,7 +101,7 @@ function draw_rounds(status) {
   const shown = status.history.length, all = rounds_so_far(status);
   $("rounds-note").textContent = [
     shown < all ? `The newest ${number(shown)} of ${number(all)} rounds.` : "",
-    size > 1 ? `Each bar is the mean of ${size} rounds.` : "",
+    size > 1 ? `Each bar above is the mean of ${size} rounds.` : "",
   ].join(" ").trim();
 }
 

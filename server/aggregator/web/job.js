@@ -132,14 +132,23 @@ function show_rounds(status) {
 const heard_text = (seconds) => (seconds < 60 ? "< 1 min ago"
   : `${seconds_text(60 * Math.floor(seconds / 60)).replace(" 0 s", "")} ago`);
 
-function show_workers(workers) {
+// "3 lost, 6 training"
+function states_text(workers) {
+  const states = workers.map(state_of);
+  return [...new Set(states)]
+    .map((state) => `${number(states.filter((one) => one === state).length)} ${state}`).join(", ");
+}
+
+function show_workers(all) {
+  // Lost workers come first, because only the top of a long table is visible.
+  const workers = [...all].sort((a, b) => (b.state === "gone") - (a.state === "gone"));
   const rows = workers.map((worker) => [
     worker.name, make("td", { class: worker.state }, state_of(worker)),
     number(worker.taken), number(worker.late),
     worker.speed > 0 ? worker.speed.toFixed(1) : "",
     make("td", { class: "heard" }, heard_text(worker.heard)),
   ]);
-  const caption = workers.length ? `${number(workers.length)} so far`
+  const caption = workers.length ? states_text(workers)
     : `No workers yet. Start some: fragtrain worker --aggregator ${location.origin}`;
   fill_table($("workers"), caption,
     ["Worker", "State", "Taken", "Late", "Fragments/s", "Last contact"],

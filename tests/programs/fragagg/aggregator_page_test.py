@@ -180,6 +180,7 @@ def check_look(tab, rounds, width, scheme):
     assert bars <= max(3, width / 5), bars
     labels = tab.value(f"{chart}.datasets.map((one) => one.label)")
     assert labels == ["nodes", "quorum", "taken", "late", "refused"], labels
+    assert text_of(tab, "workers").startswith("3 lost, 6 training, 3 waiting")
     background = tab.value("getComputedStyle(document.body).backgroundColor")
     assert (background == "rgb(23, 25, 30)") == (scheme == "dark"), background
 
@@ -200,6 +201,20 @@ def check_looks(address, url, shown, folder):
                     name = f"aggregator-{rounds}-{width}-{scheme}.png"
                     tab.screenshot(os.path.join(folder, name))
                 assert tab.complaints == [], tab.complaints
+
+
+def check_tooltip(address, url, shown):
+    """A tooltip shows one round, although only every fifth round is measured."""
+    shown["status"] = status_of(30)
+    tab = open_tab(address, url)
+    wait_job(tab, 1, "the job")
+    rounds = tab.value("""(() => {
+        const chart = Chart.getChart('loss-chart'), { interaction } = chart.options;
+        const at = { native: true, x: chart.scales.x.getPixelForValue(10), y: chart.height / 2 };
+        return chart.getElementsAtEventForMode(at, interaction.mode, interaction)
+            .map(({ datasetIndex, index }) => chart.data.datasets[datasetIndex].data[index].x);
+    })()""")
+    assert rounds == [10, 10], rounds
 
 
 def check_live(address, url, shown):
@@ -293,6 +308,7 @@ def main():
         try:
             with fake_aggregator(f"http://127.0.0.1:{aggregator.port}") as (url, shown):
                 check_live(address, url, shown)
+                check_tooltip(address, url, shown)
                 check_looks(address, url, shown, folder)
         finally:
             aggregator.kill()
