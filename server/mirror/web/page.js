@@ -109,14 +109,20 @@ async function watch_load() {
 
 // --- Start ---------------------------------------------------------------------------------------
 
+function show_about({ description, license, citation, doi }) {
+  const path = doi?.split("/").map(encodeURIComponent).join("/");
+  const link = doi && make("a", { href: `https://doi.org/${path}`, rel: "noreferrer" }, `DOI ${doi}`);
+  const facts = [description, license && `Licence: ${license}`, citation && `Cite as: ${citation}`];
+  $("about").replaceChildren(
+    ...[...facts, link].filter((one) => one).map((one) => make("p", {}, one)));
+}
+
 function choose_dataset(id) {
   state.dataset = state.datasets.find((one) => one.id === id);
   const { name, recipe: { about = {} } } = state.dataset;
   document.title = $("title").textContent = name;
   $("title").title = `Dataset ${id}`;
-  const facts = [about.description, about.license, about.doi && `DOI ${about.doi}`];
-  $("about").textContent = facts.filter((one) => one).join(" · ");
-  $("about").hidden = $("about").textContent === "";
+  show_about(about);
   $("main").hidden = false;
   draw_balance();
   open_sources();

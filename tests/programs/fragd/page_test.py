@@ -55,7 +55,8 @@ def check_page(tab, dataset, url, folder):
             wait_loaded(tab)
             text = tab.value("document.body.textContent")
             assert tab.value("document.getElementById('title').textContent") == dataset["name"]
-            assert dataset["id"] not in text
+            assert dataset["id"] not in text and "Cite as: <i>Gels</i>, 2026" in text
+            assert each(tab, "#about a", "one.href") == ["https://doi.org/10.1000/a%231"]
             assert all(name in text for name in dataset["classes"]), text
             widths = each(tab, "#fragments img", "one.naturalWidth")
             assert len(widths) == 24 and all(widths), widths
@@ -167,7 +168,11 @@ def main():
         program("frag", "synth", images, "--size", "800x600", "--per-class", "6")
         first = sorted(os.listdir(images))[0]
         os.rename(os.path.join(images, first), os.path.join(images, "a, <b>: 100% & c"))
-        program("frag", "cut", images, dataset, "--tile", "96", "--min-detail", "20")
+        recipe = os.path.join(work, "recipe.toml")
+        with open(recipe, "w", encoding="utf-8") as file:
+            file.write('[about]\ncitation = "<i>Gels</i>, 2026"\ndoi = "10.1000/a#1"\n')
+        program("frag", "cut", images, dataset, "--recipe", recipe, "--tile", "96",
+                "--min-detail", "20")
         with fragd(dataset) as (_, url), browser() as address:
             tab = open_tab(address, url + "/")
             described = get(url + "/v1/dataset")
