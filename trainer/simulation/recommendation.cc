@@ -41,7 +41,9 @@ std::string format_recommendation(const std::vector<SimulatedJob>& jobs) {
   const std::string time = format_seconds(chosen.outcome.seconds);
   const SimulatedJob& best = *std::ranges::max_element(jobs, less_accurate);
   if (!last_accuracy(best))
-    return what + ".\nIts workers train the most per second; accuracy was not measured.\n";
+    return what +
+           ".\nIts workers train the most per second; accuracy was not measured.\n"
+           "To compare accuracies, simulate a job with [evaluation], without --times-only.\n";
   if (&best == &chosen) return what + ".\nIt is the most accurate, after " + time + ".\n";
   return what + ".\nIt takes " + time + " instead of " + format_seconds(best.outcome.seconds) +
          ", for " + format_fixed(*last_accuracy(best) - *last_accuracy(chosen), 3) +
