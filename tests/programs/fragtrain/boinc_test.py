@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """Debian's BOINC clients train a job, although one is killed and another one suspended.
 
-`fragagg replay` computes the same weights again from the results, and `fragtrain task` each of the
-results.
+`fragagg replay` computes the same weights again from the results, and `fragtrain worker` from the
+same tasks.
 
     boinc_test.py [HOSTS [ROUNDS [PROJECT URL KEY]]]
 
@@ -11,7 +11,6 @@ changes as `fragboinc prepare` says, URL its address without a slash at the end,
 key of a volunteer.
 """
 import contextlib
-import json
 import os
 import re
 import shutil
@@ -19,7 +18,6 @@ import struct
 import subprocess
 import sys
 import tempfile
-import threading
 import time
 from pathlib import Path
 
@@ -43,6 +41,7 @@ keep_weights = 0
 [local]
 epochs = 4
 batch = 10
+state = "mean"
 [sample]
 count = 300
 """
@@ -113,33 +112,49 @@ def disturb(clients, start):
     clients[1].command("--set_run_mode", "never", "20")
 
 
-class Leases(dict):
-    """The tasks that the project sends, by id. It deletes their files when they are done."""
-
-    def __init__(self, project):
-        super().__init__()
-        threading.Thread(target=self.collect, args=[project / "download"], daemon=True).start()
-
-    def collect(self, downloads):
-        while True:
-            with contextlib.suppress(FileNotFoundError, json.JSONDecodeError):
-                for path in downloads.rglob("frag_*.json"):
-                    lease = json.loads(path.read_text())
-                    self[lease["task"]] = lease
-            time.sleep(0.5)
+def url_of(aggregator):
+    return f"http://127.0.0.1:{aggregator.port}"
 
 
-def check_result(folder, port, leases, result):
-    """A volunteer's result has the bits that the same task gives by hand."""
-    task_id = result.name.rsplit("-", 1)[0]  # TASK-DIGEST.safetensors
-    task = folder / "task.json"
-    task.write_text(json.dumps(leases[task_id]))
-    start = request(port, "GET", f"/v1/weights/{leases[task_id]['weights']}")[1]
-    (folder / "start.safetensors").write_bytes(start)
-    words = ["--weights", folder / "start.safetensors", "--data", folder / "gels.frag"]
-    made = folder / f"{task_id}.safetensors"
-    program("fragtrain", "task", task, *words, "-o", made, "--threads", 1, "--device", "cpu")
-    assert numbers_of(made.read_bytes()) == numbers_of(result.read_bytes()), task_id
+def status_of(aggregator):
+    return call(aggregator.port, "GET", "/v1/status")
+
+
+def submit(stack, folder, state):
+    """Returns a new aggregator with the job."""
+    aggregator = Fragagg(folder / state)
+    stack.callback(aggregator.process.kill)
+    program("fragtrain", "submit", folder / "job.toml", "--aggregator", url_of(aggregator))
+    return aggregator
+
+
+def repeat_round(aggregator, number, parts):
+    """Workers do these partitions of the open round, while idle members hold the others."""
+    port, held = aggregator.port, {}
+    for member in range(HOSTS):
+        token = call(port, "POST", "/v1/workers", {"name": f"idle-{number}-{member}"})["token"]
+        lease = call(port, "POST", "/v1/tasks", {}, token)["lease"]
+        held[lease["part"]] = lease["task"], token
+    for task, token in map(held.get, parts):
+        call(port, "DELETE", f"/v1/tasks/{task}", token=token)
+    words = ["worker", "--aggregator", url_of(aggregator), "--threads", "1", "--device", "cpu"]
+    workers = [subprocess.Popen([os.path.join(BIN, "fragtrain"), *words]) for _ in parts]
+    try:
+        wait(lambda: status_of(aggregator)["weights"] >= number, "the workers closed no round")
+    finally:
+        for worker in workers:
+            worker.terminate()
+            worker.wait()
+
+
+def check_weights(volunteers, results, workers):
+    """Workers reach the weights of the volunteers, bit for bit, if they do the same tasks."""
+    tasks = [path.name.split("-") for path in results.iterdir()]  # JOB-ROUND-PART-...
+    for number in range(1, ROUNDS + 1):
+        repeat_round(workers, number, [int(task[2]) for task in tasks if int(task[1]) == number])
+    theirs, ours = (request(one.port, "GET", f"/v1/weights/{status_of(one)['weights']}")[1]
+                    for one in (volunteers, workers))
+    assert numbers_of(theirs) == numbers_of(ours)
 
 
 def main():
@@ -157,14 +172,12 @@ def main():
         else:
             make_project(project)
             program("fragboinc", "prepare", "--project", project)
-        aggregator = Fragagg(folder / "rounds")
-        stack.callback(aggregator.process.kill)
-        url = f"http://127.0.0.1:{aggregator.port}"
         _, mirror = stack.enter_context(fragd(str(folder / "gels.frag")))
         (folder / "job.toml").write_text(JOB.replace("http://127.0.0.1:1", mirror))
-        program("fragtrain", "submit", folder / "job.toml", "--aggregator", url)
+        aggregator = submit(stack, folder, "rounds")
         address = REAL[1] if REAL else stack.enter_context(Scheduler(project)).url
         key = REAL[2] if REAL else "0" * 32
+        url = url_of(aggregator)
         words = ["run", "--project", project, "--aggregator", url, "--mirror", mirror]
         command = [os.path.join(BIN, "fragboinc"), *map(str, words)]
         stack.enter_context(server(*command, said=r"(waits for a host)", stream="stdout"))
@@ -175,23 +188,15 @@ def main():
 
         clients = [start(number) for number in range(HOSTS)]
         stack.callback(lambda: [client.stop() for client in clients])
-        leases = Leases(project)
         disturb(clients, start)
         if REAL:
             for command in ("bin/stop", "bin/start"):
                 subprocess.run([command], cwd=project, check=True, stdout=subprocess.DEVNULL)
-
-        def status():
-            return call(aggregator.port, "GET", "/v1/status")
-
-        wait(lambda: status()["state"] == "finished", status(), seconds=120 * ROUNDS)
-        rounds = status()["history"]
+        wait(lambda: status_of(aggregator)["state"] == "finished", "no end", seconds=120 * ROUNDS)
+        rounds = status_of(aggregator)["history"]
         print("seconds of the rounds:", *(round(one["seconds"]) for one in rounds))
         assert all(one["state"] == "closed" and one["reissued"] == 0 for one in rounds), rounds
-        results = sorted((folder / "rounds/results").iterdir())
-        assert len(results) == sum(one["taken"] for one in rounds), results
-        for result in results:
-            check_result(folder, aggregator.port, leases, result)
+        check_weights(aggregator, folder / "rounds/results", submit(stack, folder, "again"))
         aggregator.stop()
         replay = [os.path.join(BIN, "fragagg"), "replay", "--state", str(folder / "rounds")]
         subprocess.run(replay, check=True, stdout=subprocess.DEVNULL)
