@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cctype>
 #include <cmath>
 #include <cstdio>
 
@@ -21,14 +22,52 @@ std::string css_colour(Colour colour) {
   return text.data();
 }
 
+// "Learning curves" -> "learning-curves"
+std::string anchor_of(std::string heading) {
+  std::ranges::transform(heading, heading.begin(), [](unsigned char letter) {
+    return std::isalnum(letter) != 0 ? static_cast<char>(std::tolower(letter)) : '-';
+  });
+  return heading;
+}
+
+// Gives each <h2> of `body` an id, and returns links to them. Texts are escaped, so they cannot
+// contain the tag.
+std::string link_sections(std::string& body) {
+  constexpr std::string_view kOpen = "<h2>";
+  std::string links;
+  for (std::size_t at = body.find(kOpen); at != std::string::npos; at = body.find(kOpen, at)) {
+    const std::size_t begin = at + kOpen.size();
+    const std::string heading = body.substr(begin, body.find('<', begin) - begin);
+    links += "<a href=\"#" + anchor_of(heading) + "\">" + heading + "</a>\n";
+    body.replace(at, kOpen.size(), "<h2 id=\"" + anchor_of(heading) + "\">");
+  }
+  return links.empty() ? "" : "<nav aria-label=\"Sections\">\n" + links + "</nav>\n";
+}
+
+std::string words_of(const Json& value) {
+  if (value.is_null() || value == "") return "-";
+  if (value.is_string()) return value.get<std::string>();
+  if (value.is_number_float()) {
+    std::array<char, 16> text{};
+    std::snprintf(text.data(), text.size(), "%g", value.get<double>());
+    return text.data();
+  }
+  if (!value.is_structured()) return value.dump();
+  std::vector<std::string> parts;
+  for (const auto& [key, part] : value.items())
+    parts.push_back((value.is_object() ? key + " " : "") + words_of(part));
+  return join(parts, ", ");
+}
+
 }  // namespace
 
 std::string html_page(const std::string& title, const std::string& more_style,
-                      const std::string& header, const std::string& body) {
+                      const std::string& header, std::string body) {
+  const std::string links = link_sections(body);
   return "<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n"
          "<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n<title>" +
          html_text(title) + "</title>\n<style>" + kReportStyle + more_style +
-         "</style>\n</head>\n<body>\n<header>\n" + header + "</header>\n<main>\n" + body +
+         "</style>\n</head>\n<body>\n<header>\n" + header + links + "</header>\n<main>\n" + body +
          "</main>\n</body>\n</html>\n";
 }
 
@@ -167,6 +206,13 @@ std::string html_table(const std::string& caption, const std::vector<std::string
     html += "</tr>\n";
   }
   return html + "</tbody></table></div>\n";
+}
+
+std::string html_key_table(const std::string& caption, const Json& object) {
+  std::vector<std::vector<std::string>> rows;
+  for (const auto& [key, value] : object.items())
+    rows.push_back({"<code>" + html_text(key) + "</code>", html_text(words_of(value))});
+  return "<div class=\"keys\">" + html_table(caption, {"Key", "Value"}, rows) + "</div>\n";
 }
 
 }  // namespace frag

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "libfrag/base/json.h"
 #include "libfrag/image/draw.h"
 #include "libfrag/image/image.h"
 
@@ -18,9 +19,9 @@ namespace frag {
 extern const char* const kReportStyle;
 
 // A complete page that loads no other files: `title` is plain text, `more_style` follows
-// kReportStyle, `header` and `body` are HTML.
+// kReportStyle, `header` and `body` are HTML. The header ends with a link to each <h2> of the body.
 std::string html_page(const std::string& title, const std::string& more_style,
-                      const std::string& header, const std::string& body);
+                      const std::string& header, std::string body);
 
 // A row of large numbers with their names; both are plain text.
 std::string html_figures(const std::vector<std::pair<std::string, std::string>>& figures);
@@ -59,5 +60,9 @@ std::string html_swatch(Colour colour);
 // whose heading starts with '#' (which is not shown) contain numbers.
 std::string html_table(const std::string& caption, const std::vector<std::string>& headings,
                        const std::vector<std::vector<std::string>>& rows);
+
+// A table with a row per key of a JSON object. Values are words: no brackets, and at most six
+// digits of a fraction.
+std::string html_key_table(const std::string& caption, const Json& object);
 
 }  // namespace frag

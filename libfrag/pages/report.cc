@@ -5,7 +5,6 @@
 
 #include <algorithm>
 #include <array>
-#include <cmath>
 #include <ctime>
 #include <map>
 #include <set>
@@ -106,10 +105,23 @@ std::string day_of(const DatasetFolder& folder) {
   return text.data();
 }
 
+// The description, and the terms on which others may use the dataset.
+std::string about_paragraphs(const About& about) {
+  std::string html;
+  for (const auto& [label, text] : {std::pair{"", about.description},
+                                    {"Licence: ", about.license},
+                                    {"Cite as: ", about.citation},
+                                    {"DOI: ", about.doi}}) {
+    if (!text.empty()) html += "<p>" + html_text(label + text) + "</p>\n";
+  }
+  return html;
+}
+
 std::string head(const DatasetFolder& folder, const Counts& counts, const std::string& title) {
   const Catalog& catalog = folder.catalog();
   return "<h1>" + html_text(title) + "</h1>\n<p class=\"soft\">Written on " + day_of(folder) +
-         ". Dataset <code>" + html_text(catalog.id().substr(0, kShortId)) + "</code>" + "</p>\n" +
+         ". Dataset <code>" + html_text(catalog.id().substr(0, kShortId)) + "</code></p>\n" +
+         about_paragraphs(catalog.recipe().about) +
          html_figures(
              {{"sources", format_count(catalog.sources().size())},
               {"groups", format_count(counts.groups)},
@@ -192,29 +204,12 @@ std::string size_distribution(const Catalog& catalog, const Counts& counts) {
                     {"Size", "#Sources", "#Share", "of all sources"}, rows);
 }
 
-// A JSON value in words: objects without braces, numbers without a trailing ".0".
-std::string plain(const Json& value) {
-  if (value.is_null()) return "-";
-  if (value.is_string()) return value.get<std::string>().empty() ? "-" : value.get<std::string>();
-  if (value.is_number_float() && value.get<double>() == std::floor(value.get<double>()))
-    return format_fixed(value.get<double>(), 0);
-  if (!value.is_structured()) return value.dump();
-  std::vector<std::string> parts;
-  for (const auto& [key, part] : value.items())
-    parts.push_back(value.is_object() ? key + " " + plain(part) : plain(part));
-  return join(parts, ", ");
-}
-
 std::string recipe_table(const Catalog& catalog) {
-  std::vector<std::vector<std::string>> rows = {
-      {"dataset", "<code>" + html_text(catalog.id()) + "</code>"}};
-  if (!catalog.parent().empty())
-    rows.push_back({"made from", "<code>" + html_text(catalog.parent()) + "</code>"});
-  const Json keys = to_json(catalog.recipe());
-  for (const auto& [key, value] : keys.items())
-    rows.push_back({"<code>" + html_text(key) + "</code>", html_text(plain(value))});
-  return "<h2>Recipe</h2>\n" +
-         html_table("The dataset's id, and all keys of its recipe", {"Key", "Value"}, rows);
+  Json keys{{"dataset", catalog.id()}};
+  if (!catalog.parent().empty()) keys["made from"] = catalog.parent();
+  keys.update(to_json(catalog.recipe()));
+  keys.erase("about");
+  return "<h2>Recipe</h2>\n" + html_key_table("The dataset's id and its recipe", keys);
 }
 
 std::string title_of(const DatasetFolder& folder, const ReportOptions& options) {

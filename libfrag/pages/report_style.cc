@@ -21,6 +21,8 @@ h2 { margin: 3rem 0 .75rem; font-size: 1.3rem; border-bottom: 1px solid var(--li
 h3 { margin: 1.25rem 0 .4rem; font-size: 1rem; overflow-wrap: anywhere; }
 p { max-width: 46rem; margin: .5rem 0; }
 code { font-size: .85rem; overflow-wrap: anywhere; }
+a { color: var(--bar); }
+nav { display: flex; flex-wrap: wrap; gap: .2rem 1.2rem; margin: 1rem 0; font-size: .9rem; }
 .soft, figcaption { color: var(--soft); }
 .figures { display: flex; flex-wrap: wrap; gap: 1rem 2.5rem; margin: 1.5rem 0; padding: 0; }
 .figures div { display: flex; flex-direction: column-reverse; justify-content: flex-end; }
@@ -33,6 +35,9 @@ th, td { text-align: left; padding: .3rem 1.2rem .3rem 0; border-bottom: 1px sol
   vertical-align: top; font-weight: normal; }
 thead th { font-weight: 600; }
 tbody th, td { overflow-wrap: break-word; }
+.keys tbody th { width: 13rem; }
+.keys td { overflow-wrap: anywhere; }
+.keys code { white-space: nowrap; }
 details { margin: 1rem 0; }
 .verdict + .verdict, .verdict + details { margin-top: 0; }
 summary { cursor: pointer; }
@@ -68,6 +73,7 @@ img { max-width: 100%; height: auto; display: block; }
   .figures dd { font-size: 1.25rem; }
   caption { max-width: calc(100vw - 2rem); }
   th, td { padding-right: .6rem; }
+  .keys tbody th { width: 9rem; }
   .bar { width: 5rem; }
   .row img { width: 5rem; height: 5rem; }
   table { font-size: .9rem; }
@@ -76,6 +82,7 @@ img { max-width: 100%; height: auto; display: block; }
   :root { --paper: #fff; --ink: #000; --soft: #444; --line: #bbb; --track: #e6e8ec; --bar: #0072b2;
     --good: #00704f; --bad: #b03a00; }
   body { max-width: none; padding: 0; font-size: 10pt; }
+  nav { display: none; }
   h2 { break-after: avoid; }
   figure, tr, .examples { break-inside: avoid; }
   .row img { width: 2.4cm; height: 2.4cm; }

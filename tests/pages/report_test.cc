@@ -25,6 +25,30 @@ TEST_CASE("base64 matches the vectors of RFC 4648") {
   CHECK(base64("\xff\xfe") == "//4=");
 }
 
+TEST_CASE("a page links to its sections") {
+  CHECK_THAT(html_page("", "", "", "<h2>Two words</h2>"),
+             Catch::Contains("<a href=\"#two-words\">Two words</a>") &&
+                 Catch::Contains("<h2 id=\"two-words\">Two words</h2>"));
+}
+
+TEST_CASE("a table of keys rounds fractions, but not whole numbers") {
+  CHECK_THAT(html_key_table("", {{"mean", {210.04486848958334, 1.0}}, {"seed", 123456789}}),
+             Catch::Contains("<td>210.045, 1</td>") && Catch::Contains("<td>123456789</td>"));
+}
+
+TEST_CASE("a report begins with the description and the licence") {
+  const TempDir dir;
+  test::write_image_set(dir / "images", 2, 4, 100, 80);
+  CutOptions options = test::small_cut(dir, "d.frag");
+  options.recipe.about.description = "Gels & films";
+  options.recipe.about.license = "CC0-1.0";
+  cut(options);
+  const std::string html = write_report(DatasetFolder(options.dataset));
+  CHECK_THAT(html.substr(0, html.find("</header>")),
+             Catch::Contains("<p>Gels &amp; films</p>\n<p>Licence: CC0-1.0</p>\n") &&
+                 !Catch::Contains("DOI"));
+}
+
 TEST_CASE("a report names every class, split and recipe key") {
   const TempDir dir;
   const DatasetFolder folder(test::small_dataset(dir));

@@ -61,5 +61,8 @@ def check(page):
     for address in ("http:", "https:", "url(", "@import", "//"):
         outside = page.source if address != "//" else "".join(page.text)
         assert address not in outside, address
+    links = {attributes["href"][1:] for tag, attributes in page.tags if tag == "a"}
+    ids = [attributes["id"] for _, attributes in page.tags if "id" in attributes]
+    assert links <= set(ids) and len(set(ids)) == len(ids), (links, ids)
     assert tags.count("h1") == 1 and tags.count("table") == tags.count("caption")
     assert page.tags[0] == ("html", {"lang": "en"})

@@ -64,7 +64,9 @@ TEST_CASE("a line chart has a point per value, and a gap for each missing value"
                       {{"train <1>", {0.5, 0.4, std::nullopt, 0.2}}, {"val", {1.0, 0.9, 0.8, 0.7}}},
                       ChartRange::from_zero);
   CHECK(count_in(html, "<circle") == 7);
-  CHECK(count_in(html, "M") == 5);  // two segments and one, and two keys
+  CHECK(count_in(html, "M") == 9);  // two segments and one, two keys, and a strip per epoch
+  CHECK_THAT(html, Catch::Contains("<title>epoch 2\ntrain &lt;1&gt;: 0.4\nval: 0.9</title>") &&
+                       Catch::Contains("<title>epoch 3\nval: 0.8</title>"));
   CHECK(html.find("train &lt;1&gt;") != std::string::npos);
   CHECK(html.find("train <1>") == std::string::npos);
   CHECK(html_line_chart("Loss", {}, {}, ChartRange::share).empty());

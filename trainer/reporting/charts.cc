@@ -15,6 +15,7 @@ constexpr double kLeft = 44, kTop = 12, kRight = 408, kBottom = 196;
 constexpr double kWidth = 420, kHeight = 230;
 constexpr int kTicks = 4;
 constexpr std::size_t kMostPlaceNames = 6;
+constexpr std::ptrdiff_t kMostLargePoints = 60;  // more would merge into a thick line
 
 std::string svg_number(double value) {
   return format_fixed(value, 1);
@@ -79,9 +80,11 @@ std::string svg_of(const std::string& caption, const std::string& content) {
          content + "</svg>";
 }
 
-// Connects successive values by paths, and marks every value with a point and its number.
+// Connects successive values by paths, and marks every value with a point.
 std::string draw_line(const Plot& plot, const std::vector<double>& places, const ChartLine& line,
                       std::size_t number) {
+  const auto values = std::ranges::count_if(line.values, [](auto one) { return one.has_value(); });
+  const char* radius = values > kMostLargePoints ? "1" : "2.6";
   std::string path, points;
   bool pen_down = false;
   for (std::size_t i = 0; i < places.size(); ++i) {
@@ -90,13 +93,32 @@ std::string draw_line(const Plot& plot, const std::vector<double>& places, const
       const std::string at = svg_number(plot.x(places[i])) + " " + svg_number(plot.y(*value));
       path += (pen_down ? "L" : "M") + at;
       points += "<circle cx=\"" + svg_number(plot.x(places[i])) + "\" cy=\"" +
-                svg_number(plot.y(*value)) + "\" r=\"2.6\"><title>" + html_text(line.name) + " " +
-                tick_text(*value) + "</title></circle>";
+                svg_number(plot.y(*value)) + "\" r=\"" + radius + "\"/>";
     }
     pen_down = value.has_value();
   }
   return "<g class=\"line" + std::to_string(number) + "\"><path d=\"" + path + "\"/>" + points +
          "</g>";
+}
+
+// An invisible strip per place. Under the pointer, it names the values of all lines.
+std::string draw_strips(const Plot& plot, const std::vector<double>& places,
+                        const std::vector<ChartLine>& lines, const std::string& counted) {
+  std::string svg;
+  double left = kLeft;
+  for (std::size_t i = 0; i < places.size(); ++i) {
+    const double right = i + 1 < places.size() ? plot.x((places[i] + places[i + 1]) / 2) : kRight;
+    std::string values = html_text(counted) + " " + tick_text(places[i]);
+    for (const ChartLine& line : lines) {
+      if (const auto& value = line.values[i])
+        values += "\n" + html_text(line.name) + ": " + tick_text(*value);
+    }
+    svg += "<path class=\"strip\" d=\"M" + svg_number(left) + " " + svg_number(kTop) + "V" +
+           svg_number(kBottom) + "H" + svg_number(right) + "V" + svg_number(kTop) + "Z\"><title>" +
+           values + "</title></path>";
+    left = right;
+  }
+  return svg;
 }
 
 // ": 0.983", which is hard to read off the chart.
@@ -133,7 +155,7 @@ std::string html_line_chart(const std::string& caption, const std::vector<double
         newest_of(lines[i]) + "</span>";
   }
   return "<figure><figcaption>" + html_text(caption) + "<br>" + keys + "</figcaption>" +
-         svg_of(caption, content) + "</figure>\n";
+         svg_of(caption, content + draw_strips(plot, places, lines, counted)) + "</figure>\n";
 }
 
 std::string html_calibration_chart(const std::string& caption, const Calibration& calibration) {
@@ -166,6 +188,8 @@ const char* const kChartStyle = R"(
 .chart { display: block; width: 100%; max-width: 34rem; height: auto; }
 .chart text { font: 11px system-ui, "DejaVu Sans", sans-serif; fill: var(--soft); }
 .grid { stroke: var(--line); stroke-width: 1; }
+.strip { fill: var(--soft); fill-opacity: 0; }
+.strip:hover { fill-opacity: .15; }
 .even { stroke: var(--soft); stroke-dasharray: 4 4; fill: none; }
 .line0 { --stroke: var(--bar); } .line1 { --stroke: var(--second); }
 .line2 { --stroke: var(--third); } .line3 { --stroke: var(--fourth); }

@@ -82,7 +82,7 @@ std::string class_table(const RunReport& report) {
          optional_text(run.evaluation.network.roc_auc.classes[c]), format_count(classes[c].support),
          format_count(groups[c]) + (enough ? "" : " <span class=\"bad\">too few</span>")});
   }
-  return html_table("Per class; with too few groups, no interval can be computed",
+  return html_table("Per class; an interval needs " + count_of(kLeastGroups, "group"),
                     {"Class", "#Precision", "#Recall", "#F1", "#ROC AUC", "#Fragments", "#Groups"},
                     rows);
 }

@@ -75,7 +75,7 @@ std::string headline(const RunReport& report) {
     figures.emplace_back("epochs", format_count(report.record.history.front().values.size()));
   return "<h1>" + html_text(report.title) + "</h1>\n<p class=\"soft\">Model <code>" +
          html_text(report.card.model) + "</code>" +
-         (report.written.empty() ? "" : ", trained until " + html_text(report.written)) + "</p>\n" +
+         (report.written.empty() ? "" : ", trained on " + html_text(report.written)) + "</p>\n" +
          html_figures(figures);
 }
 

@@ -13,25 +13,6 @@ namespace {
 
 using HtmlRows = std::vector<std::vector<std::string>>;
 
-// Numbers with as few digits as possible, lists without brackets.
-std::string value_text(const Json& value) {
-  if (value.is_null()) return "-";
-  if (value.is_string()) return value.get<std::string>();
-  if (value.is_number_unsigned()) return format_count(value.get<std::uint64_t>());
-  if (!value.is_structured()) return value.dump();
-  std::vector<std::string> parts;
-  for (const auto& [key, part] : value.items())
-    parts.push_back((value.is_object() ? key + " " : "") + value_text(part));
-  return join(parts, ", ");
-}
-
-std::string key_table(const std::string& caption, const Json& json) {
-  HtmlRows rows;
-  for (const auto& [key, value] : json.items())
-    rows.push_back({"<code>" + html_text(key) + "</code>", html_text(value_text(value))});
-  return html_table(caption, {"Key", "Value"}, rows);
-}
-
 std::vector<double> numbers_of(const HistoryColumn& column) {
   std::vector<double> numbers;
   for (const auto& value : column.values) numbers.push_back(value.value_or(0));
@@ -46,9 +27,10 @@ std::vector<ChartLine> lines_ending(const RunRecord& record, const std::string& 
     bool any = false;
     for (const auto& value : column.values) any = any || value.has_value();
     if (!any) continue;
-    std::string name = column.name;
-    for (char& letter : name) letter = letter == '_' ? ' ' : letter;
-    lines.push_back({name, column.values});
+    // "val_loss" is "val"; "loss" alone is that of the training.
+    const std::size_t end = column.name.find('_');
+    lines.push_back(
+        {end == std::string::npos ? "train" : column.name.substr(0, end), column.values});
   }
   return lines;
 }
@@ -72,17 +54,21 @@ std::string history_table(const RunRecord& record) {
 std::string settings_section(const RunReport& report) {
   std::string html = "<h2>Settings</h2>\n";
   const Json& run = report.record.run;
-  for (const char* part : {"settings", "results"}) {
+  for (const auto& [part, caption] :
+       {std::pair{"settings", "How it was trained"}, {"results", "Results of the training"}}) {
     if (run.is_object() && run.contains(part) && run[part].is_object())
-      html += key_table(
-          part == std::string("settings") ? "How it was trained" : "Results of the training",
-          run[part]);
+      html += html_key_table(caption, run[part]);
   }
   Json card = to_json(report.card);
+  // Digests and hundreds of numbers, which only programs read.
+  card.erase("textures");
+  if (card.contains("sources")) card["sources"] = Json(card["sources"]["count"]);
   for (const char* key : {"program", "parameters", "places"}) {
     if (run.is_object() && run.contains(key)) card[key] = run[key];
   }
-  return html + key_table("The network", card);
+  if (card.value("parameters", Json()).is_number_unsigned())
+    card["parameters"] = format_count(card["parameters"].get<std::uint64_t>());
+  return html + html_key_table("The network", card);
 }
 
 std::string curves_section(const RunRecord& record) {
@@ -100,7 +86,6 @@ std::string curves_section(const RunRecord& record) {
 }
 
 const char* const kRunStyle = R"(
-tbody th code { white-space: nowrap; overflow-wrap: normal; }
 tbody th { overflow-wrap: anywhere; min-width: 8rem; }
 .heat { display: block; margin: -.3rem 0; padding: .3rem .4rem; }
 .number .bar { width: 4rem; margin-right: .4rem; }

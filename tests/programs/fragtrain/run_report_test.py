@@ -60,6 +60,7 @@ def check_measured(folder):
     for one in answer["classes"]:
         numbers = f"{one['name']} {one['precision']:.3f} {one['recall']:.3f} {one['f1']:.3f}"
         assert numbers in words, one
+    assert "textures" not in words and not re.search(r"\.\d{10}", words), "numbers for programs"
     assert words.count("2 too few") == 3  # groups of a class, so no intervals
     for name, row in zip(KINDS, answer["confusion"]):
         assert f"{name} {' '.join(map(str, row))} " in words, (name, row)
@@ -81,7 +82,7 @@ def check_hardest(folder, page, words):
     with open(folder / "eval.csv", encoding="utf-8", newline="") as file:
         rows = list(csv.DictReader(file))
     hardest = sorted(rows, key=lambda row: float(row["p_" + row["truth"]]))[:24]
-    ids = re.findall(r"id (\d+)", words.split("The hardest fragments")[1].split("Sources")[0])
+    ids = re.findall(r"id (\d+)", words.split("The hardest fragments")[-1].split("Sources")[0])
     assert ids == [row["id"] for row in hardest], (ids, hardest)
     right = {}
     for row in rows:
