@@ -10,12 +10,21 @@ frag_script_test("rules match numpy" RELEASE_ONLY SCRIPT rules_test.py ARGS $<TA
 frag_script_test("measures match numpy" FULL SCRIPT measures_test.py ARGS $<TARGET_FILE:probe>)
 frag_script_test("optimizers match PyTorch" RELEASE_ONLY
   SCRIPT optimizers_test.py ARGS $<TARGET_FILE:probe>)
-frag_script_test("small: networks match torchvision" RELEASE_ONLY
-  SCRIPT networks_test.py ARGS $<TARGET_FILE:probe> small)
-foreach(family tcnn alexnet vgg11 vgg resnet resnet152 inception mobilenet efficientnet convnext)
-  frag_script_test("${family}: networks match torchvision" FULL
+
+function(frag_network_test family when)
+  frag_script_test("${family}: networks match torchvision" ${when}
     SCRIPT networks_test.py ARGS $<TARGET_FILE:probe> ${family})
+  # Deep networks amplify rounding, so the reference must have the same version of LibTorch.
+  if(FRAG_TORCH)
+    set_tests_properties("script: ${family}: networks match torchvision" PROPERTIES
+      ENVIRONMENT_MODIFICATION PYTHONPATH=path_list_prepend:${FRAG_TORCH}/..)
+  endif()
+endfunction()
+frag_network_test(small RELEASE_ONLY)
+foreach(family tcnn alexnet vgg11 vgg resnet resnet152 inception mobilenet efficientnet convnext)
+  frag_network_test(${family} FULL)
 endforeach()
+
 frag_script_test("exported networks give equal logits in Python" RELEASE_ONLY
   SCRIPT export_test.py ARGS $<TARGET_FILE:probe> small:1:64:1 small:3:20:1 mlp:3:28:1 tcnn1:1:64:1)
 frag_script_test("exported large networks give equal logits in Python" FULL
