@@ -131,6 +131,9 @@ def submit(stack, folder, state):
 def repeat_round(aggregator, number, parts):
     """Workers do these partitions of the open round, while idle members hold the others."""
     port, held = aggregator.port, {}
+    # An ended worker may still hold a lease of this round. Joining under its name releases that.
+    for earlier in status_of(aggregator)["workers"]:
+        call(port, "POST", "/v1/workers", {"name": earlier["name"]})
     for member in range(HOSTS):
         token = call(port, "POST", "/v1/workers", {"name": f"idle-{number}-{member}"})["token"]
         lease = call(port, "POST", "/v1/tasks", {}, token)["lease"]
