@@ -27,11 +27,12 @@ batch = 16
 count = 30
 seed = 1
 """
-CUT_AT = 150_000  # bytes of a body: about half of the model's
+CUT_AT = 150_000  # bytes of a connection: about half of the model's
+PREAMBLE = 10_000  # the most that headers and earlier messages take of these bytes
 
 
 class Proxy:
-    """Passes connections on to a server. Cuts the first long body in each direction at CUT_AT."""
+    """Passes connections on to a server. Cuts the first long one in each direction at CUT_AT."""
 
     def __init__(self, port):
         self.target, self.requests, self.uncut = port, [], {"up", "down"}
@@ -56,11 +57,12 @@ class Proxy:
                 if way == "up":
                     lines = rb"^(?:GET|PUT|HEAD) .*|^(?:Range|Content-Range): .*"
                     self.requests += re.findall(lines, data, re.M)
-                passed += len(data)
-                if way in self.uncut and passed > CUT_AT:
+                if way in self.uncut and passed + len(data) > CUT_AT:
                     self.uncut.discard(way)
+                    sink.sendall(data[:CUT_AT - passed])
                     break
                 sink.sendall(data)
+                passed += len(data)
         except OSError:
             pass
         for end in (source, sink):
@@ -97,10 +99,9 @@ def main():
             whole, _ = final_weights(folder, mirror, through_proxy=False)
             cut, requests = final_weights(folder, mirror, through_proxy=True)
     assert whole == cut, "the break changed the weights"
-    ranges = [request for request in requests if request.startswith("Range: bytes=")]
-    assert len(ranges) == 1 and int(re.search(r"\d+", ranges[0])[0]) > 100_000, requests
-    ranges = [request for request in requests if request.startswith("Content-Range:")]
-    assert len(ranges) == 1 and int(re.search(r"\d+", ranges[0])[0]) > 50_000, requests
+    for header in ("Range:", "Content-Range:"):
+        resumed = [int(re.search(r"\d+", line)[0]) for line in requests if line.startswith(header)]
+        assert len(resumed) == 1 and CUT_AT - PREAMBLE < resumed[0] < CUT_AT, requests
 
 
 if __name__ == "__main__":
