@@ -43,18 +43,21 @@ ${entries}  };
   return()
 endif()
 
-set(FRAG_EMBED_SCRIPT ${CMAKE_CURRENT_LIST_FILE})
-# Files that the pages of all servers use.
-set(FRAG_WEB_BASE base.css asking.js chart_style.js loading.js)
-list(TRANSFORM FRAG_WEB_BASE PREPEND ${CMAKE_SOURCE_DIR}/libfrag/http/server/web/)
+include_guard(GLOBAL)
+# Writes all of these sources without compiling anything, for ./tidy.
+add_custom_target(embedded_files)
 
 function(frag_embed target function)
   set(output ${CMAKE_CURRENT_BINARY_DIR}/${function}.cc)
   list(TRANSFORM ARGN PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/ OUTPUT_VARIABLE inputs)
-  list(APPEND inputs ${FRAG_WEB_BASE})
+  foreach(shared IN ITEMS base.css asking.js chart_style.js loading.js)
+    list(APPEND inputs ${CMAKE_SOURCE_DIR}/libfrag/http/server/web/${shared})
+  endforeach()
   add_custom_command(OUTPUT ${output}
     COMMAND ${CMAKE_COMMAND} "-DOUTPUT=${output}" "-DFUNCTION=${function}" "-DFILES=${inputs}"
-            -P ${FRAG_EMBED_SCRIPT}
-    DEPENDS ${inputs} ${FRAG_EMBED_SCRIPT} VERBATIM)
+            -P ${CMAKE_CURRENT_FUNCTION_LIST_FILE}
+    DEPENDS ${inputs} ${CMAKE_CURRENT_FUNCTION_LIST_FILE} VERBATIM)
   target_sources(${target} PRIVATE ${output})
+  add_custom_target(${function} DEPENDS ${output})
+  add_dependencies(embedded_files ${function})
 endfunction()

@@ -36,7 +36,7 @@ target_include_directories(frag_options INTERFACE
 target_compile_definitions(frag_options INTERFACE FRAG_VERSION="${PROJECT_VERSION}")
 if(CMAKE_UNITY_BUILD)
   # This warning is about types in headers. In a unity build, it takes every source for a header.
-  target_compile_options(frag_options INTERFACE -Wno-subobject-linkage)
+  target_compile_options(frag_options INTERFACE $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)
   # Compiling a unit needs less than 1 GiB; below that, g++ need not collect garbage.
   target_compile_options(frag_options INTERFACE
     $<$<CXX_COMPILER_ID:GNU>:--param=ggc-min-heapsize=1048576>)

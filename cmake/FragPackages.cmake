@@ -58,6 +58,8 @@ if(FRAG_TRAINER AND FRAG_TORCH)
   set(TORCH_LIBRARIES frag_torch)
 elseif(FRAG_TRAINER)
   find_package(Torch REQUIRED)
+  # LibTorch 1.13 uses vector<IValue> before it defines IValue. In C++20, clang rejects that.
+  target_compile_options(torch INTERFACE $<$<CXX_COMPILER_ID:Clang>:-includeATen/core/ivalue.h>)
 endif()
 if(FRAG_TRAINER)
   find_package(Protobuf REQUIRED)

@@ -37,7 +37,7 @@ std::size_t number_in(const std::string& text) {
 
 }  // namespace
 
-Workbench::Workbench(const std::filesystem::path& folder, std::string token)
+Workbench::Workbench(const std::filesystem::path& folder, std::string_view token)
     : folder_(folder),
       token_digest_(sha256_hex(token)),
       page_(workbench_page_files()),

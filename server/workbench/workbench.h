@@ -5,6 +5,7 @@
 
 #include <filesystem>
 #include <string>
+#include <string_view>
 
 #include "libfrag/base/digest.h"
 #include "libfrag/http/server/page.h"
@@ -18,7 +19,7 @@ namespace frag::workbench {
 class Workbench {
  public:
   // Every request for data needs the token. Errc::not_found if there is no such folder.
-  Workbench(const std::filesystem::path& folder, std::string token);
+  Workbench(const std::filesystem::path& folder, std::string_view token);
 
   http::Response handle(http::Request& request);
 

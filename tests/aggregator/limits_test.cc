@@ -172,7 +172,7 @@ TEST_CASE("a part at the wrong offset is refused with the right offset") {
   Disk disk;
   CHECK(http_status([&] { Upload(body_of("abc", false), disk.slots, "a", 10); }) == 400);
   try {
-    Upload(body_of("e", true, "bytes 4-4/5"), disk.slots, "a", 10);
+    const Upload upload(body_of("e", true, "bytes 4-4/5"), disk.slots, "a", 10);
     FAIL("taken");
   } catch (const http::HttpError& error) {
     CHECK(error.status() == 409);

@@ -64,14 +64,13 @@ TEST_CASE("lattice points of rotated tiles agree with floating point to within a
     const TileCells cells = cells_of(grid, angle, frame);
     const std::size_t point = random.below(cells.size());
     const double radians = angle.degrees() * std::numbers::pi / 180;
-    const double px =
-        static_cast<double>(frame.x) / 4096 + (static_cast<double>(point % 16) + 0.5) * 16;
-    const double py =
-        static_cast<double>(frame.y) / 4096 + (static_cast<double>(point / 16) + 0.5) * 16;
+    const auto centre = [](std::size_t index) { return static_cast<double>(index) + 0.5; };
+    const double px = static_cast<double>(frame.x) / 4096 + centre(point % 16) * 16;
+    const double py = static_cast<double>(frame.y) / 4096 + centre(point / 16) * 16;
     const double x = width / 2.0 + std::cos(radians) * px - std::sin(radians) * py;
     const double y = height / 2.0 + std::sin(radians) * px + std::cos(radians) * py;
-    const double column = static_cast<double>(cells[point] % grid.columns()) + 0.5;
-    const double row = static_cast<double>(cells[point] / grid.columns()) + 0.5;
+    const double column = centre(cells[point] % grid.columns());
+    const double row = centre(cells[point] / grid.columns());
     CHECK(std::abs(x / 7 - column) <= 0.501);
     CHECK(std::abs(y / 7 - row) <= 0.501);
   }

@@ -122,7 +122,7 @@ TEST_CASE("fetching from a folder gives the fragments of draw()") {
   const std::vector<FragmentId> ids = dataset.draw(kSample);
   Fetcher fetcher({path.string()}, dataset.id());
   std::uint64_t position = 5;
-  fetcher.fetch({.spec = kSample, .skip = 5}, [&](FetchedFragment fragment) {
+  fetcher.fetch({.spec = kSample, .skip = 5}, [&](const FetchedFragment& fragment) {
     REQUIRE(fragment.position == position);
     REQUIRE(fragment.id == ids[position++]);
     REQUIRE(fragment.pixels == dataset.render(fragment.id));

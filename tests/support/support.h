@@ -93,7 +93,7 @@ Error error_of(const std::function<void()>& work);
 // Ends the test visibly if the real images are missing.
 #define REQUIRE_TEST_DATA(folder)                                     \
   const auto folder = frag::test::test_data();                        \
-  if (folder.empty()) {                                               \
+  if ((folder).empty()) {                                             \
     WARN("SKIPPED: set FRAG_TEST_DATA to the folder of real images"); \
     return;                                                           \
   }

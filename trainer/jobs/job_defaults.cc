@@ -86,7 +86,7 @@ void set_new_defaults(rounds::JobSpec& job, const Json& given) {
     job.local.logit_adjustment = 1;
   if (!given.contains("rule")) job.rule = usual_rule(job, usual_rule_of(job));
   if (job.compression.wire == rounds::Wire::dgc) {
-    const Json compression = given["compression"];
+    const Json& compression = given["compression"];
     if (!compression.contains("ratio")) job.compression.ratio = kSentShare;
     if (!compression.contains("momentum")) job.compression.momentum = 0;
     if (!compression.contains("warmup")) job.compression.warmup = 0;

@@ -30,7 +30,7 @@ std::unique_ptr<Group::Impl> connect(const RankPlace&, const std::string&) {
 }
 #endif
 
-Group::Group(const RankPlace& place, std::string advice)
+Group::Group(const RankPlace& place, const std::string& advice)
     : place_(place), impl_(connect(place, advice)) {
   g_group = this;
 }

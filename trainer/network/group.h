@@ -20,7 +20,7 @@ class Group {
   // Waits up to five minutes until all ranks are there; Errc::unavailable if some are not. If a
   // rank ends or stops answering later, this process ends within 30 seconds with a message that
   // names the rank and ends with `advice`.
-  Group(const RankPlace& place, std::string advice);
+  Group(const RankPlace& place, const std::string& advice);
   ~Group();
   Group(const Group&) = delete;
   Group& operator=(const Group&) = delete;

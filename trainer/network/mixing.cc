@@ -32,7 +32,8 @@ Mixture cut(const at::Tensor& pixels, double share, std::mt19937_64& random) {
   const auto [top, bottom] = range(height);
   const auto [left, right] = range(width);
   at::Tensor out = pixels.clone();
-  const auto part = [&, top = top, bottom = bottom, left = left, right = right](at::Tensor from) {
+  const auto part = [&, top = top, bottom = bottom, left = left,
+                     right = right](const at::Tensor& from) {
     return from.slice(2, top, bottom).slice(3, left, right);
   };
   part(out).copy_(part(pixels.flip(0)));

@@ -23,13 +23,12 @@ void remove_file(const std::filesystem::path& path) {
 
 }  // namespace
 
-SimulatedTraining::SimulatedTraining(const PreparedJob& job, std::vector<std::string> places,
+SimulatedTraining::SimulatedTraining(const PreparedJob& job, const std::vector<std::string>& places,
                                      const std::optional<ModuleFile>& module)
     : job_(job),
       module_(module ? &*module : nullptr),
       folder_("fragtrain-simulate"),
-      reader_(
-          {.mirrors = places.empty() ? job.job.mirrors : std::move(places), .data = "", .who = ""}),
+      reader_({.mirrors = places.empty() ? job.job.mirrors : places, .data = "", .who = ""}),
       sizes_(job.sampler) {}
 
 std::filesystem::path SimulatedTraining::weights_path(std::int64_t version) const {

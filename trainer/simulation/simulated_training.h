@@ -26,7 +26,7 @@ namespace frag::trainer {
 class SimulatedTraining : public SimulatedWork {
  public:
   // `places` as in prepare_job. Throws Errc::io if there is no place for temporary files (TMPDIR).
-  SimulatedTraining(const PreparedJob& job, std::vector<std::string> places,
+  SimulatedTraining(const PreparedJob& job, const std::vector<std::string>& places,
                     const std::optional<ModuleFile>& module);
 
   std::pair<std::string, std::uint64_t> first_weights() override;

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <cmath>
 #include <optional>
 #include <span>
 
@@ -55,7 +56,7 @@ double longest(const std::vector<SimulatedJob>& jobs) {
 
 std::string bar(double share) {
   std::string text;
-  const auto cells = static_cast<std::size_t>(share * static_cast<double>(kBarCells) + 0.5);
+  const auto cells = static_cast<std::size_t>(std::lround(share * static_cast<double>(kBarCells)));
   for (std::size_t i = 0; i < std::max<std::size_t>(1, cells); ++i) text += "\u2588";
   return text;
 }

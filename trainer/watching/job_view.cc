@@ -2,6 +2,7 @@
 #include "trainer/watching/job_view.h"
 
 #include <algorithm>
+#include <cmath>
 #include <ctime>
 
 #include "libfrag/base/text.h"
@@ -168,7 +169,7 @@ std::string sparkline(const std::vector<double>& values, std::size_t width) {
   const double range = *greatest - *least;
   std::string line;
   for (auto value = begin; value != values.end(); ++value)
-    line += kBlocks[range > 0 ? static_cast<int>((*value - *least) / range * 7.0 + 0.5) : 3];
+    line += kBlocks[range > 0 ? std::lround((*value - *least) / range * 7.0) : 3];
   return line;
 }
 

@@ -37,8 +37,8 @@ class Client {
 
   Slot slot() const { return Slot(folder_.path()); }
 
-  void order(const char* message) {
-    std::strcpy(memory_ + 1, message);
+  void order(const std::string& message) {
+    std::memcpy(memory_ + 1, message.c_str(), message.size() + 1);
     std::atomic_ref<char>(memory_[0]).store(1);
     wait([&] { return std::atomic_ref<char>(memory_[0]).load() == 0; });
   }

@@ -24,7 +24,7 @@ struct Statistics {
 // In doubles, because the squares of both terms nearly cancel.
 Statistics statistics_of(const JointBatch& batch, const at::Tensor& x) {
   const std::int64_t channels = x.size(1);
-  const auto count = static_cast<double>(x.numel() / channels);
+  const double count = static_cast<double>(x.numel()) / static_cast<double>(channels);
   at::Tensor sums = at::zeros({2 * channels + 1}, at::kDouble);
   if (!batch.placeholder) {
     const auto [mean, variance] = at::batch_norm_update_stats(x, {}, {}, 0);

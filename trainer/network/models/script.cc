@@ -22,7 +22,7 @@ std::string first_line(const char* text) {
 
 class Script : public Model {
  public:
-  explicit Script(torch::jit::Module script) : script_(std::move(script)) {
+  explicit Script(const torch::jit::Module& script) : script_(script) {
     for (const auto& item : script_.named_parameters()) {
       owner_of(item.name).register_parameter(own_name(item.name), item.value,
                                              item.value.requires_grad());
