@@ -60,18 +60,23 @@ class MirrorAccess : public Access {
       return by_fragments(wanted, request, visit);
     ReadRequest rest = request;
     rest.damaged = {};
+    std::uint64_t next = request.skip;  // not in `rest`, which the rendering threads read
+    bool visiting = false;
     try {
       by_sources(wanted, rest, [&](Fragment fragment) {
-        const std::uint64_t next = fragment.position + request.step;
+        visiting = true;
         visit(std::move(fragment));
-        rest.skip = next;
+        visiting = false;
+        next += request.step;
       });
     } catch (const Error& error) {
+      if (visiting) throw;
       // The local decoder disagrees with the dataset, or no mirror has the file: mirrors may still
       // render.
       if (error.code() != Errc::bad_input && error.code() != Errc::unavailable) throw;
       notes_.push_back(std::string(error.what()) +
                        "; fetching the remaining fragments as rendered pixels");
+      rest.skip = next;
       by_fragments(wanted, rest, visit);
     }
   }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "libfrag/fetching/access.h"
 
+#include <algorithm>
 #include <atomic>
 #include <catch2/catch.hpp>
 #include <future>
@@ -82,6 +83,24 @@ TEST_CASE("a read can skip leading positions and change fragments before they ar
   }
 }
 
+TEST_CASE("a long read gives each fragment its position") {
+  const TempDir dir;
+  const auto dataset = test::small_dataset(dir);
+  const TestMirror mirror(dataset);
+  const std::uint64_t step = GENERATE(1, 3);
+  const SampleSpec spec{.count = 2000, .repeats = Repeats::allow};  // several render batches
+  std::vector<std::uint64_t> expected;
+  for (std::uint64_t position = 2; position < *spec.count; position += step)
+    expected.push_back(position);
+  for (const std::string& place : {dataset.string(), mirror.url()}) {
+    std::vector<std::uint64_t> positions;
+    open_access({place})->read({.spec = spec, .skip = 2, .step = step},
+                               [&](const Fragment& one) { positions.push_back(one.position); });
+    INFO(place);
+    CHECK(std::ranges::equal(positions, expected));
+  }
+}
+
 TEST_CASE("a mirror of another dataset is skipped and named") {
   const TempDir dir;
   const auto wanted = test::small_dataset(dir, 3, 4, 1), other = test::small_dataset(dir, 3, 4, 2);
@@ -153,12 +172,14 @@ TEST_CASE("an exception from the visitor is not blamed on a mirror") {
   const TempDir dir;
   const TestMirror mirror(test::small_dataset(dir));
   const auto access = open_access({mirror.url()});
-  SampleSpec spec;
-  spec.count = 5;
-  CHECK(error_of([&] {
-          access->read({.spec = spec},
-                       [](const Fragment&) { throw Error(Errc::interrupted, "enough"); });
-        }).code() == Errc::interrupted);
+  const Errc code = GENERATE(Errc::interrupted, Errc::bad_input, Errc::unavailable);
+  int visits = 0;
+  const auto refuse = [&](const Fragment&) {
+    ++visits;
+    throw Error(code, "enough");
+  };
+  CHECK(error_of([&] { access->read({.spec = {.count = 60}}, refuse); }).code() == code);
+  CHECK(visits == 1);
   CHECK(access->notes().empty());
 }
 

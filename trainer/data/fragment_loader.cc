@@ -60,6 +60,7 @@ class FragmentLoader::EpochReader {
         static_cast<std::uint64_t>(first_of_rank(step * plan_.batch, plan_.rank, plan_.ranks));
     const std::uint64_t wanted = first < size_ ? (size_ - first + ranks - 1) / ranks : 0;
     ReadRequest request{.spec = spec_, .skip = first, .step = ranks};
+    next_ = first;
     passed_on_ = static_cast<std::uint64_t>(step);
     if (plan_.augment.rotate) request.free_turns = augmentation_seed(plan_.seed, epoch_, 0);
     request.prepare = [this](const Fragment& fragment, const Image& pixels) {
@@ -97,8 +98,14 @@ class FragmentLoader::EpochReader {
                                 why);
   }
 
+  // Positions decide where batches end, so a wrong one would silently drop fragments.
   void advance(std::uint64_t position) {
-    pass_on_until(std::min(size_, position + static_cast<std::uint64_t>(plan_.ranks)));
+    if (position != next_) {
+      throw Error(Errc::internal, "the sample delivered position " + std::to_string(position) +
+                                      " instead of " + std::to_string(next_));
+    }
+    next_ += static_cast<std::uint64_t>(plan_.ranks);
+    pass_on_until(std::min(size_, next_));
   }
 
   // Passes on the batches whose positions all lie before `next`.
@@ -116,6 +123,7 @@ class FragmentLoader::EpochReader {
   const std::int64_t epoch_;
   SampleSpec spec_;
   std::uint64_t size_ = 0;
+  std::uint64_t next_ = 0;       // position that this rank expects
   std::uint64_t passed_on_ = 0;  // batches of the epoch
   Batch batch_;
   LeftOut left_out_;

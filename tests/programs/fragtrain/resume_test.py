@@ -17,7 +17,7 @@ from pathlib import Path
 
 os.environ["OMP_WAIT_POLICY"] = "passive"
 
-from programs import program
+from programs import fragd, program
 FRAGTRAIN = Path(os.environ["FRAG_BIN_DIR"]) / "fragtrain"
 EPOCHS = 3
 SETTINGS = {
@@ -100,6 +100,15 @@ def check_interrupt(dataset, folder, whole):
     same(run, whole)
 
 
+def check_mirror(dataset, folder):
+    """A mirror gives the weights of its folder, also if an epoch needs several render batches."""
+    settings = ["--model", "mlp", "--epochs", 1, "--warmup", 0, "--count", 600, "--batch", 32]
+    fit(dataset, folder / "local", *settings)
+    with fragd(str(dataset)) as (_, mirror):
+        fit(mirror, folder / "remote", *settings)
+    same(folder / "remote", folder / "local")
+
+
 def check_differences(dataset, other, folder, whole):
     """Other settings or another dataset are refused by name, and the run is unchanged."""
     run = folder / "kept"
@@ -177,6 +186,7 @@ def main():
         fit(dataset, folder / "whole")
         check_kills(dataset, folder, folder / "whole", time.monotonic() - start)
         check_interrupt(dataset, folder, folder / "whole")
+        check_mirror(dataset, folder)
         check_differences(dataset, folder / "two.frag", folder, folder / "whole")
         check_not_a_number(dataset, folder)
         check_early_stop(dataset, folder)
