@@ -126,6 +126,7 @@ void add_info(cli::Command& program) {
   command.flag("--croissant", arguments->croissant,
                "Print a description for catalogues of datasets (Croissant); save it as "
                "croissant.json in the dataset's folder");
+  command.prints_data([arguments] { return arguments->croissant || arguments->sources; });
   command.action([arguments] { run(*arguments); });
 }
 

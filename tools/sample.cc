@@ -120,6 +120,7 @@ void add_sample(cli::Command& program) {
   command.option("-o,--output", arguments->output, "Tar file to write; - for standard output")
       .value_name("FILE");
   command.flag("--ids", arguments->ids, "Print the ids of the fragments instead");
+  command.prints_data([arguments] { return arguments->ids; });
   command.action([arguments] { run(*arguments); });
 }
 

@@ -182,6 +182,10 @@ void Command::explain_surplus(const std::string& advice) {
   spec_->surplus_advice = advice;
 }
 
+void Command::prints_data(std::function<bool()> condition) {
+  spec_->prints_data = std::move(condition);
+}
+
 void Command::before(std::function<void()> work) {
   spec_->before = std::move(work);
 }

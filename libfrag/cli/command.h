@@ -90,6 +90,9 @@ class Command {
   // What to do if there are too many arguments. Ends that error's message.
   void explain_surplus(const std::string& advice);
 
+  // Says if standard output carries data, which --quiet must not drop. With --json it always does.
+  void prints_data(std::function<bool()> condition);
+
   // Sets what runs before the action of this command or a subcommand, and the action.
   void before(std::function<void()> work);
   void action(std::function<void()> work);

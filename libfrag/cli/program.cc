@@ -2,6 +2,7 @@
 #include "libfrag/cli/program.h"
 
 #include <algorithm>
+#include <filesystem>
 #include <iostream>
 
 #include "libfrag/base/progress.h"
@@ -44,10 +45,18 @@ void answer_words(const CommandSpec& program, const std::vector<std::string>& ar
     throw HelpWanted{&command_named(program, {arguments.begin() + 1, arguments.end()})};
 }
 
+bool prints_data(const CommandSpec& command) {
+  const auto is_json = [](const auto& option) {
+    return option->given && option->name() == "--json";
+  };
+  return std::ranges::any_of(command.options, is_json) ||
+         (command.prints_data && command.prints_data());
+}
+
 int run(Command& command, const std::vector<std::string>& arguments, SafeOutput& output) {
   CommandSpec& program = command.spec();
   bool quiet = false;
-  command.flag("-q,--quiet", quiet, "Print only errors and warnings");
+  command.flag("-q,--quiet", quiet, "Print only errors, warnings and data such as JSON");
   if (!arguments.empty() && arguments.front() == "--complete") {
     std::cout << completions(program, {arguments.begin() + 1, arguments.end()});
     return 0;
@@ -55,10 +64,8 @@ int run(Command& command, const std::vector<std::string>& arguments, SafeOutput&
   try {
     answer_words(program, arguments);
     const auto chosen = parse_command_line(program, arguments, {});
-    if (quiet) {
-      output.silence();
-      Progress::hide_all();
-    }
+    if (quiet) Progress::hide_all();
+    if (quiet && !prints_data(*chosen.back())) output.silence();
     for (const CommandSpec* one : chosen) {
       if (one->before) one->before();
     }
@@ -83,6 +90,8 @@ int run_program(Command& program, int argc, char** argv) {
     return status;
   } catch (const Error& error) {
     return report(program.spec(), error.what(), error.code());
+  } catch (const std::filesystem::filesystem_error& error) {
+    return report(program.spec(), error.path1().string() + ": " + error.code().message(), Errc::io);
   } catch (const std::exception& error) {
     return report(program.spec(), std::string("internal error: ") + error.what(), Errc::internal);
   }

@@ -53,6 +53,7 @@ struct CommandSpec {
   std::vector<std::unique_ptr<OptionSpec>> options;
   std::vector<std::shared_ptr<CommandSpec>> commands;
   std::function<void()> before, action;
+  std::function<bool()> prints_data;  // may be empty
   bool options_after_command = false;
 
   bool needs_command() const { return !commands.empty() && !action; }
