@@ -57,6 +57,20 @@ std::int64_t scaled(std::int64_t edge, double from, double to) {
   return std::max<std::int64_t>(1, std::llround(static_cast<double>(edge) * from / to));
 }
 
+Footprint footprint_of(const PageInfo& page, const Box& box, const Source& row,
+                       const Recipe& recipe) {
+  const double downsample = level_of(page, row.level).downsample;
+  const auto full = [&](std::int64_t pixels) { return static_cast<double>(pixels) * downsample; };
+  const double micrometres = recipe.micrometres_per_pixel > 0
+                                 ? recipe.micrometres_per_pixel
+                                 : page.micrometres_per_pixel * downsample;
+  return {.x = full(box.x),
+          .y = full(box.y),
+          .pixel_width = full(box.width) / static_cast<double>(row.width),
+          .pixel_height = full(box.height) / static_cast<double>(row.height),
+          .micrometres_per_pixel = recipe.resize ? 0 : micrometres};
+}
+
 // The darkest sample becomes 0 and the brightest 255, so that few levels are lost.
 Image spread_over_8_bit(Image pixels) {
   Histogram histogram(pixels.bits());
@@ -116,6 +130,7 @@ SourcePixels::SourcePixels(ImageFile file, const Source& row, const Recipe& reci
   const PageLevel level = level_of(page, row.level);
   box_ = row.box.value_or(Box{0, 0, level.width, level.height});
   require_inside(box_, level);
+  footprint_ = footprint_of(page, box_, row, recipe);
   // Decoder 1 reduces samples to 8 bits before it corrects their contrast.
   options_.bits = contrast_ != Contrast::none && file_.decoder() >= Decoder::v2 ? 16 : row.bits;
   if (!stretch_.empty() && stretch_.size() != std::max<std::size_t>(1, separate_))

@@ -18,6 +18,14 @@
 
 namespace frag {
 
+// Where a source lies on its page, in the page's pixels at full resolution. The source's point
+// (u, v) is at (x + u * pixel_width, y + v * pixel_height).
+struct Footprint {
+  double x = 0, y = 0;
+  double pixel_width = 1, pixel_height = 1;
+  double micrometres_per_pixel = 0;  // of the source; 0: unknown
+};
+
 class SourcePixels {
  public:
   // Sources with more bytes of pixels than this are read by region if their format allows it.
@@ -31,6 +39,7 @@ class SourcePixels {
 
   std::int64_t width() const { return width_; }
   std::int64_t height() const { return height_; }
+  const Footprint& footprint() const { return footprint_; }
   // True if whole() would take more than `whole_bytes` and region() reads only the requested
   // pixels.
   bool by_region() const { return by_region_; }
@@ -62,6 +71,7 @@ class SourcePixels {
   std::uint32_t page_;
   ReadOptions options_;
   Box box_;  // in the level's pixels
+  Footprint footprint_;
   std::int64_t width_, height_;
   std::int64_t channels_;
   int bits_;

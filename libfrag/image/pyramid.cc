@@ -63,11 +63,11 @@ void write(const std::string& path, const std::string& description, std::int64_t
 }  // namespace
 
 void write_ome_tiff(const std::filesystem::path& path, const std::string& name, std::int64_t width,
-                    std::int64_t height, const ReadPart& read) {
+                    std::int64_t height, double micrometres_per_pixel, const ReadPart& read) {
   const std::string unfinished = path.string() + kUnfinished;
   Source source{.read = read, .mutex = {}, .failure = nullptr};
   try {
-    write(unfinished, write_ome(name, width, height), width, height, source);
+    write(unfinished, write_ome(name, width, height, micrometres_per_pixel), width, height, source);
   } catch (const vips::VError& error) {
     std::filesystem::remove(unfinished);
     const std::string why = first_complaint(error);

@@ -17,8 +17,9 @@ namespace frag {
 using ReadPart = std::function<Image(const Box& part)>;
 
 // Writes an image of width x height pixels as a pyramidal OME-TIFF with JPEG tiles, which holds
-// only some rows in memory. Replaces `path` atomically. Throws what `read` throws, and Errc::io.
+// only some rows in memory. A scale of 0 means unknown. Replaces `path` atomically. Throws what
+// `read` throws, and Errc::io.
 void write_ome_tiff(const std::filesystem::path& path, const std::string& name, std::int64_t width,
-                    std::int64_t height, const ReadPart& read);
+                    std::int64_t height, double micrometres_per_pixel, const ReadPart& read);
 
 }  // namespace frag

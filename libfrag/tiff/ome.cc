@@ -170,7 +170,8 @@ std::vector<OmeImage> read_ome(std::string_view description, std::uint32_t direc
   return images;
 }
 
-std::string write_ome(const std::string& name, std::int64_t width, std::int64_t height) {
+std::string write_ome(const std::string& name, std::int64_t width, std::int64_t height,
+                      double micrometres_per_pixel) {
   pugi::xml_document document;
   pugi::xml_node ome = document.append_child("OME");
   ome.append_attribute("xmlns") = "http://www.openmicroscopy.org/Schemas/OME/2016-06";
@@ -186,6 +187,10 @@ std::string write_ome(const std::string& name, std::int64_t width, std::int64_t 
   pixels.append_attribute("SizeC") = 3;
   pixels.append_attribute("SizeZ") = 1;
   pixels.append_attribute("SizeT") = 1;
+  if (micrometres_per_pixel > 0) {
+    pixels.append_attribute("PhysicalSizeX") = micrometres_per_pixel;
+    pixels.append_attribute("PhysicalSizeY") = micrometres_per_pixel;
+  }
   pugi::xml_node channel = pixels.append_child("Channel");
   channel.append_attribute("ID") = "Channel:0:0";
   channel.append_attribute("SamplesPerPixel") = 3;

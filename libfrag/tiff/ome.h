@@ -34,7 +34,8 @@ struct OmeImage {
 std::vector<OmeImage> read_ome(std::string_view description, std::uint32_t directories,
                                std::uint32_t samples);
 
-// The description of an 8-bit RGB image in one directory.
-std::string write_ome(const std::string& name, std::int64_t width, std::int64_t height);
+// The description of an 8-bit RGB image in one directory. A scale of 0 is left out.
+std::string write_ome(const std::string& name, std::int64_t width, std::int64_t height,
+                      double micrometres_per_pixel);
 
 }  // namespace frag

@@ -27,10 +27,11 @@ Image slope(const Box& box) {
 
 TEST_CASE("an OME-TIFF has levels, and the pixels that it was given") {
   const test::TempDir dir;
-  write_ome_tiff(dir / "map.ome.tif", "cells <1>", 1500, 1100, slope);
+  write_ome_tiff(dir / "map.ome.tif", "cells <1>", 1500, 1100, 0.25, slope);
   const ImageFile file = ImageFile::from_path(dir / "map.ome.tif");
   const PageInfo info = file.info(0);
   CHECK(info.levels.size() == 3);
+  CHECK(info.micrometres_per_pixel == 0.25);
   CHECK((info.width == 1500 && info.height == 1100));
   const Image pixels = file.read_region(0, {}, {1200, 800, 8, 8});
   const Image expected = slope({1200, 800, 8, 8});
@@ -40,7 +41,7 @@ TEST_CASE("an OME-TIFF has levels, and the pixels that it was given") {
 TEST_CASE("an OME-TIFF whose pixels cannot be read is not written") {
   const test::TempDir dir;
   const Error error = test::error_of([&] {
-    write_ome_tiff(dir / "map.ome.tif", "cells", 600, 600,
+    write_ome_tiff(dir / "map.ome.tif", "cells", 600, 600, 0,
                    [](const Box&) -> Image { throw Error(Errc::bad_input, "damaged tile"); });
   });
   CHECK(error.what() == std::string("damaged tile"));

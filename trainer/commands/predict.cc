@@ -9,6 +9,7 @@
 #include "libfrag/base/progress.h"
 #include "libfrag/base/stop.h"
 #include "libfrag/base/text.h"
+#include "libfrag/base/unicode.h"
 #include "libfrag/image/encode.h"
 #include "trainer/commands/commands.h"
 #include "trainer/predicting/class_map.h"
@@ -62,7 +63,7 @@ Recipe recipe_of(const ModelCard& card) {
 class FileNames {
  public:
   explicit FileNames(std::filesystem::path folder) : folder_(std::move(folder)) {
-    std::filesystem::create_directories(folder_);
+    make_folders(folder_);
   }
 
   std::string next(const std::string& picture) {
@@ -71,12 +72,16 @@ class FileNames {
       if (part == "/" || part == "." || part == "..") continue;
       stem += (stem.empty() ? "" : "_") + part.string();
     }
+    if (stem.size() > kLongestStem) stem.erase(0, stem.size() - kLongestStem);
+    while (!is_utf8(stem)) stem.erase(0, 1);  // the rest of a character
     std::string name = stem;
     for (int i = 2; !taken_.insert(name).second; ++i) name = stem + "-" + std::to_string(i);
     return folder_ / name;
   }
 
  private:
+  static constexpr std::size_t kLongestStem = 220;  // file systems allow 255 bytes
+
   std::filesystem::path folder_;
   std::set<std::string> taken_;
 };
@@ -91,11 +96,17 @@ class Predict {
     const PictureRules rules{.recipe = recipe_of(network_.card()),
                              .angles = arguments.angles,
                              .split = arguments.split,
-                             .decoder = network_.card().decoder};
+                             .decoder = network_.card().decoder,
+                             .whole_paths = arguments.places.size() > 1};
     for (const std::string& place : arguments.places)
       sources_.push_back(open_pictures(place, rules));
     if (!arguments.output.empty()) table_.emplace(arguments.output);
-    if (!arguments.fragments.empty()) fragments_.emplace(arguments.fragments);
+    if (!arguments.fragments.empty()) {
+      if (arguments.fragments == arguments.output)
+        throw Error(Errc::usage,
+                    "--output and --fragments are both " + arguments.output + "; name two files");
+      fragments_.emplace(arguments.fragments);
+    }
     if (!arguments.maps.empty()) maps_.emplace(arguments.maps);
     if (!arguments.outlines.empty()) outlines_.emplace(arguments.outlines);
     called_.resize(network_.card().classes.size());
@@ -245,26 +256,32 @@ void add_predict(cli::Command& program) {
       .default_text("standard output");
   command.option("--fragments", arguments->fragments, "CSV file to write, one line per fragment")
       .value_name("FILE");
-  command
-      .option("--map", arguments->maps,
+  const cli::Option maps =
+      command
+          .option(
+              "--map", arguments->maps,
               "Folder for maps: images with the classes of their fragments, and with the evidence "
               "for their class")
-      .value_name("DIR");
+          .value_name("DIR");
   command
       .option("--map-form", arguments->map_form,
-              "png: at most 2,048 pixels per edge, with a legend; ome-tiff: the whole resolution, "
+              "png: at most 2,048 pixels per edge, with a legend; ome-tiff: the resolution of the "
+              "fragments, "
               "as a pyramid for QuPath and OMERO")
       .value_name("FORM")
-      .choices({kPng, kOmeTiff});
-  command
-      .option("--geojson", arguments->outlines,
-              "Folder for GeoJSON files: each fragment's outline and class, for QuPath")
-      .value_name("DIR");
+      .choices({kPng, kOmeTiff})
+      .needs(maps);
+  const cli::Option outlines =
+      command
+          .option("--geojson", arguments->outlines,
+                  "Folder for GeoJSON files: each fragment's outline and class, for QuPath")
+          .value_name("DIR");
   command
       .option("--geojson-form", arguments->outline_form,
               "tiles: one outline per fragment; regions: one for neighbouring fragments of a class")
       .value_name("FORM")
-      .choices({kTiles, kRegions});
+      .choices({kTiles, kRegions})
+      .needs(outlines);
   command
       .option("--angles", arguments->angles,
               "Angles of the fragments in degrees: first:last:step, or a list")
@@ -275,6 +292,7 @@ void add_predict(cli::Command& program) {
   add_compute(command, arguments->threads, arguments->device);
   command.flag("--skip-bad", arguments->skip_bad, "Exit with 0 although images were left out");
   command.flag("--json", arguments->json, "Print JSON");
+  command.prints_data([arguments] { return arguments->output.empty(); });
   set_action(command, [arguments] {
     use_compute(arguments->threads, arguments->device);
     Predict(*arguments).run();

@@ -224,7 +224,8 @@ void write_map(const std::filesystem::path& path, const Picture& picture, const 
   const std::int64_t width = picture.tiling.width(), height = picture.tiling.height();
   const DecodedSource& pixels = *picture.pixels;
   const Image seen = overview_of(picture, overlay.colours.width(), overlay.colours.height());
-  write_ome_tiff(path, picture.name, width, height, [&](const Box& box) {
+  const double scale = picture.footprint ? picture.footprint->micrometres_per_pixel : 0;
+  write_ome_tiff(path, picture.name, width, height, scale, [&](const Box& box) {
     const Image part = pixels.whole ? part_of(*pixels.whole, box) : pixels.by_region->region(box);
     return laid_over(on_screen(part, seen), box.x, box.y, width, overlay);
   });

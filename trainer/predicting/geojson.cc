@@ -14,6 +14,11 @@
 namespace frag::trainer {
 namespace {
 
+// A point of the image in the pixels of its file, which a viewer shows.
+Json point_of(const Footprint& footprint, double x, double y) {
+  return {footprint.x + x * footprint.pixel_width, footprint.y + y * footprint.pixel_height};
+}
+
 Json ring_of(const Picture& picture, const TileAddress& tile) {
   const Tiling& tiling = picture.tiling;
   const TilePlace place = place_of(tiling.width(), tiling.height(), picture.angles[tile.angle],
@@ -21,8 +26,9 @@ Json ring_of(const Picture& picture, const TileAddress& tile) {
   Json ring = Json::array();
   for (std::size_t i = 0; i <= place.corners.size(); ++i) {  // a ring ends where it begins
     const SourcePoint& corner = place.corners[i % place.corners.size()];
-    ring.push_back({static_cast<double>(corner.x) / double{kPositionUnit},
-                    static_cast<double>(corner.y) / double{kPositionUnit}});
+    ring.push_back(point_of(*picture.footprint,
+                            static_cast<double>(corner.x) / double{kPositionUnit},
+                            static_cast<double>(corner.y) / double{kPositionUnit}));
   }
   return ring;
 }
@@ -64,7 +70,7 @@ std::vector<std::string> tile_features(const Picture& picture, const PicturePred
 // The corners of cells are those of the tiles' own parts, which meet without gaps.
 class Corners {
  public:
-  Corners(const Picture& picture, const AngleGrid& grid) {
+  Corners(const Picture& picture, const AngleGrid& grid) : footprint_(*picture.footprint) {
     const auto edge = [](std::int64_t at, std::int64_t size) {
       return static_cast<double>(at) / double{kSubpixel} + static_cast<double>(size) / 2;
     };
@@ -77,9 +83,12 @@ class Corners {
     y_.push_back(static_cast<double>(height));
   }
 
-  Json at(const GridCorner& corner) const { return {x_[corner.column], y_[corner.row]}; }
+  Json at(const GridCorner& corner) const {
+    return point_of(footprint_, x_[corner.column], y_[corner.row]);
+  }
 
  private:
+  Footprint footprint_;
   std::vector<double> x_, y_;
 };
 
@@ -118,6 +127,10 @@ std::vector<std::string> region_features(const Picture& picture,
 
 std::string geojson_of(const Picture& picture, const PicturePrediction& prediction,
                        const ModelCard& card, OutlineForm form) {
+  if (!picture.footprint) {
+    throw Error(Errc::usage, "a stripped dataset does not record where its pixels were in " +
+                                 picture.name + "; for --geojson, give the image files");
+  }
   const std::uint32_t angle = picture.tiling.locate(picture.tiles.front()).angle;
   if (form == OutlineForm::regions && picture.angles[angle].millidegrees != 0)
     throw Error(Errc::usage, "regions need upright fragments; leave out --angles");

@@ -15,8 +15,8 @@ enum class OutlineForm {
   regions,  // neighbouring fragments of one class together, with their mean probability
 };
 
-// Outlines in pixels of the image, with their class and its colour. Only the first angle is used;
-// Errc::usage for regions if it is not 0.
+// Outlines in pixels of the file at full resolution, with their class and its colour. Only the
+// first angle is used. Errc::usage for regions if it is not 0, and without a footprint.
 std::string geojson_of(const Picture& picture, const PicturePrediction& prediction,
                        const ModelCard& card, OutlineForm form);
 

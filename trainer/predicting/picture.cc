@@ -2,6 +2,7 @@
 #include "trainer/predicting/picture.h"
 
 #include <algorithm>
+#include <array>
 #include <filesystem>
 #include <utility>
 
@@ -90,6 +91,7 @@ class FilePictures : public PictureSource {
       if (source.kept.empty() || source.kept.front().bits[number]) picture.tiles.push_back(number);
     }
     const SourcePixels pixels(image, row, recipe);
+    picture.footprint = pixels.footprint();
     auto decoded = std::make_shared<DecodedSource>();
     if (pixels.by_region()) {
       decoded->by_region = pixels;
@@ -110,7 +112,8 @@ class FilePictures : public PictureSource {
 // The sources of a dataset, cut as recorded there.
 class DatasetPictures : public PictureSource {
  public:
-  DatasetPictures(const std::string& place, const PictureRules& rules) : folder_(place) {
+  DatasetPictures(const std::string& place, const PictureRules& rules)
+      : folder_(place), prefix_(rules.whole_paths ? place : "") {
     const Catalog& catalog = folder_.catalog();
     for (std::uint32_t i = 0; i < catalog.sources().size(); ++i) {
       if (rules.split.empty() || catalog.sources().split(i) == rules.split) sources_.push_back(i);
@@ -128,7 +131,7 @@ class DatasetPictures : public PictureSource {
   void read(std::size_t i, const Visit& visit, const LeftOut& left_out) const override {
     const Catalog& catalog = folder_.catalog();
     const std::uint32_t source = sources_[i];
-    Picture picture{.name = catalog.sources()[source].name,
+    Picture picture{.name = prefix_ / catalog.sources()[source].name,
                     .pixels = nullptr,
                     .angles = catalog.angles(),
                     .tiling = catalog.tiling(source),
@@ -138,6 +141,7 @@ class DatasetPictures : public PictureSource {
       return left_out(picture.name, "all its fragments at these angles are excluded");
     try {
       picture.pixels = read_source(folder_, source);
+      if (!catalog.stripped()) picture.footprint = folder_.open_source(source).footprint();
     } catch (const Error& error) {
       if (error.code() != Errc::bad_input) throw;
       return left_out(picture.name, error.what());
@@ -174,14 +178,22 @@ class DatasetPictures : public PictureSource {
   }
 
   const DatasetFolder folder_;
+  const fs::path prefix_;  // of names
   std::vector<std::uint32_t> sources_;
   std::vector<std::uint32_t> angles_;  // indices into the dataset's angles
 };
 
-std::vector<NamedPath> images_in(const fs::path& folder) {
+// An earlier prediction may have left them among the images.
+bool is_map(const std::string& name) {
+  constexpr std::array kEndings{".map.png", ".evidence.png", ".map.ome.tif", ".evidence.ome.tif"};
+  return std::ranges::any_of(kEndings, [&](const char* ending) { return name.ends_with(ending); });
+}
+
+std::vector<NamedPath> images_in(const fs::path& folder, bool whole_paths) {
   std::vector<NamedPath> files;
   for (const std::string& name : walk_folder(folder).files) {
-    if (kind_of_file(folder, name).is == FileKind::image) files.push_back({name, folder / name});
+    if (is_map(name) || kind_of_file(folder, name).is != FileKind::image) continue;
+    files.push_back({whole_paths ? (folder / name).string() : name, folder / name});
   }
   if (files.empty())
     throw Error(Errc::not_found, folder.string() + ": this folder contains no image");
@@ -193,12 +205,13 @@ std::vector<NamedPath> images_in(const fs::path& folder) {
 std::unique_ptr<PictureSource> open_pictures(const std::string& place, const PictureRules& rules) {
   if (!fs::exists(place))
     throw Error(Errc::not_found, place + ": this image, folder or dataset does not exist");
-  if (!fs::is_directory(place)) {
-    return std::make_unique<FilePictures>(std::vector<NamedPath>{{place, place}}, rules);
-  }
   if (fs::exists(fs::path(place) / kDatasetFile))
     return std::make_unique<DatasetPictures>(place, rules);
-  return std::make_unique<FilePictures>(images_in(place), rules);
+  if (!rules.split.empty())
+    throw Error(Errc::usage, place + " is not a dataset and has no splits; leave out --split");
+  if (!fs::is_directory(place))
+    return std::make_unique<FilePictures>(std::vector<NamedPath>{{place, place}}, rules);
+  return std::make_unique<FilePictures>(images_in(place, rules.whole_paths), rules);
 }
 
 TileFrame own_part(const Picture& picture, const TileAddress& tile) {

@@ -27,6 +27,8 @@ struct Picture {
   Tiling tiling;                     // for its width and height, at `angles`
   std::int64_t stride = 0;           // pixels between neighbouring fragments
   std::vector<std::uint64_t> tiles;  // indices into `tiling`, ascending; at least one
+  // Absent in stripped datasets, which no longer have the files.
+  std::optional<Footprint> footprint{};
 };
 
 // The part of the image that is nearer to a tile's centre than to any other's. Without a neighbour
@@ -39,6 +41,7 @@ struct PictureRules {
   std::string angles = "0";          // rotation of the fragments, as in a recipe
   std::string split = {};            // for datasets: only the sources of this split; empty: all
   Decoder decoder = kNewestDecoder;  // for files: as for the network's fragments
+  bool whole_paths = false;          // names begin with their folder, to tell several folders apart
 };
 
 class PictureSource {
@@ -56,11 +59,11 @@ class PictureSource {
   virtual void read(std::size_t i, const Visit& visit, const LeftOut& left_out) const = 0;
 };
 
-// `place` is an image file, a folder of image files (other and hidden files in it are ignored), or
-// a dataset folder, whose sources are cut by its own recipe at those of its angles that `rules`
-// names. An image smaller than a fragment is classified as a whole, as its only fragment. Throws
-// Errc::not_found if `place` does not exist or has no image; Errc::usage for angles or a split that
-// a dataset does not have.
+// `place` is an image file, a folder of image files (other files, hidden files and maps are
+// ignored), or a dataset folder, whose sources are cut by its own recipe at those of its angles
+// that `rules` names. An image smaller than a fragment is classified as a whole, as its only
+// fragment. Throws Errc::not_found if `place` does not exist or has no image; Errc::usage for
+// angles or a split that `place` does not have.
 std::unique_ptr<PictureSource> open_pictures(const std::string& place, const PictureRules& rules);
 
 }  // namespace frag::trainer

@@ -214,6 +214,34 @@ def check_geojson(folder, fragments):
     assert sum(counts) == 15, counts
 
 
+def check_outlines_in_file(folder):
+    """Outlines are in the pixels of the file, although the recipe crops and scales it."""
+    recipe = ["--fit", "whole", "--resize", "32x32", "--crop", "left=40,top=30,bottom=10"]
+    for name, more in ("cropped.frag", []), ("stripped.frag", ["--strip"]):
+        program("frag", "cut", folder / "images", folder / name, *recipe, *more)
+    settings = ["--model", "mlp", "--epochs", 1, "--threads", 1]
+    program("fragtrain", "fit", folder / "cropped.frag", "-o", folder / "cropped", *settings)
+    for place, form in ("images/cells/cells-002.png", "tiles"), ("cropped.frag", "regions"):
+        words = ["--geojson", folder / f"cropped-{form}", "--geojson-form", form]
+        predict(folder, folder / place, *words, run="cropped")
+        file = next((folder / f"cropped-{form}").iterdir())
+        (ring,) = json.loads(file.read_text())["features"][0]["geometry"]["coordinates"]
+        assert np.allclose([np.min(ring, 0), np.max(ring, 0)], [[40, 30], [300, 190]]), ring
+    said = predict(folder, folder / "stripped.frag", "--geojson", folder / "none", status=2).stderr
+    assert "give the image files" in said, said
+
+
+def check_names(folder):
+    """Equal names in several folders stay apart, long ones fit a file, and maps are no input."""
+    places = [folder / ("細" * 45), folder / "other"]
+    for place in places:
+        place.mkdir()
+        shutil.copy(folder / "images/cells/cells-001.png", place / ("胞" * 45 + ".png"))
+    for _ in range(2):
+        table = predict(folder, *places, "--map", places[1] / "maps", "--quiet").stdout
+        assert [Path(row["image"]).parent for row in csv.DictReader(table.splitlines())] == places
+
+
 def check_older_weights(folder):
     """If a card has no recipe, the fragment size in it is used, with a message."""
     (folder / "old").mkdir()
@@ -243,6 +271,8 @@ def main():
         check_small_and_bad(folder)
         check_map(folder, fragments)
         check_geojson(folder, fragments)
+        check_outlines_in_file(folder)
+        check_names(folder)
         check_older_weights(folder)
 
 

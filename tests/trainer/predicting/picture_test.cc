@@ -3,7 +3,9 @@
 
 #include "libfrag/cutting/cut.h"
 #include "libfrag/dataset/folder.h"
+#include "libfrag/image/draw.h"
 #include "libfrag/image/pixel_digest.h"
+#include "libfrag/image/pyramid.h"
 #include "tests/support/support.h"
 #include "trainer/settings/model_card.h"
 
@@ -66,4 +68,25 @@ TEST_CASE("networks of 0.1.0 see images as they were decoded then") {
   const Recipe recipe = parse_recipe("fit = 'whole'\ncontrast = 'stretch'", "recipe");
   CHECK(pixels_of(file, {.recipe = recipe, .decoder = Decoder::v1}) !=
         pixels_of(file, {.recipe = recipe, .decoder = Decoder::v2}));
+}
+
+TEST_CASE("an image knows where it lies in its file, at any level and scale") {
+  const auto [recipe, x, factor] = GENERATE(
+      table<std::string, double, double>({{"crop = 'left=20'", 20, 1},
+                                          {"level = 1\ncrop = 'left=20'", 40, 2},
+                                          {"level = 1\nmicrometres_per_pixel = 2", 0, 4}}));
+  const test::TempDir dir;
+  const std::string file = dir / "slide.ome.tif";
+  write_ome_tiff(file, "slide", 1200, 800, 0.5, [](const Box& box) {
+    return Canvas(box.width, box.height, kPaper).image().clone();
+  });
+  Footprint found;
+  open_pictures(file, {.recipe = parse_recipe("tile = 64\n" + recipe, "recipe")})
+      ->read(
+          0, [&](const Picture& picture) { found = picture.footprint.value(); },
+          [](const std::string& name, const std::string& why) { FAIL(name << ": " << why); });
+  INFO(recipe);
+  CHECK((found.x == x && found.y == 0));
+  CHECK((found.pixel_width == factor && found.pixel_height == factor));
+  CHECK(found.micrometres_per_pixel == 0.5 * factor);
 }
