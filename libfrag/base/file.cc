@@ -204,6 +204,11 @@ void AtomicFile::commit() {
   committed_ = true;
 }
 
+void require_writable(const std::filesystem::path& path) {
+  if (std::filesystem::is_other(path) || names_open_file(path)) return;  // a pipe opens only once
+  const AtomicFile abandoned(path);
+}
+
 FileReader::FileReader(const std::filesystem::path& path)
     : path_(path), fd_(open_for_reading(path)) {
   try {

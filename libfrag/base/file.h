@@ -30,6 +30,10 @@ void sync_directory(const std::filesystem::path& directory);
 // Creates a folder and its parents. Errc::io if that fails.
 void make_folders(const std::filesystem::path& folder);
 
+// Throws what write_file_atomic() would for a missing folder or permission, and changes nothing.
+// For results of long work.
+void require_writable(const std::filesystem::path& path);
+
 // False if the file exists, but its permissions forbid reading it.
 bool may_read(const std::filesystem::path& path);
 

@@ -22,6 +22,7 @@ struct ProbeArguments {
 
 void run(const ProbeArguments& arguments) {
   use_compute(arguments.threads, arguments.device);
+  require_writable(arguments.output);
   const auto access = open_access(arguments.places);
   const auto began = std::chrono::steady_clock::now();
   const Probe fitted = probe(arguments.request, *access);

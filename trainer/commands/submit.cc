@@ -16,7 +16,6 @@
 #include "trainer/jobs/prepared_job.h"
 #include "trainer/link/aggregator_link.h"
 #include "trainer/link/retry_policy.h"
-#include "trainer/runs/run_folder.h"
 #include "trainer/watching/job_table.h"
 
 namespace frag::trainer {
@@ -126,6 +125,7 @@ void submit_job(const JobFile& file, AggregatorLink& link, const Submission& sub
                  "fragtrain: note: workers ignore folders in \"mirrors\"; start them with "
                  "--mirror FOLDER\n");
   }
+  if (!submission.weights.empty()) check_final_weights(submission.weights, file.module);
   const PreparedJob prepared = prepare_job(file);
   const std::int64_t job = link.submit(prepared.job);
   send_first_weights(link, job, prepared.weights);
@@ -154,8 +154,6 @@ namespace {
 
 void run(const SubmitArguments& arguments) {
   const JobFile file = read_job_file(arguments.job_file);
-  const std::string& weights = arguments.submission.weights;
-  if (file.module && !weights.empty()) check_module_beside(weights, *file.module);
   AggregatorLink link(arguments.aggregator, arguments.token);
   submit_job(file, link, arguments.submission);
 }

@@ -155,27 +155,63 @@ class Workers {
   bool training_ = false;
 };
 
+// The aggregator's state ends with this process, so the weights are saved as rounds close.
+class NewestWeights {
+ public:
+  NewestWeights(AggregatorLink& link, const JobFile& file, fs::path path)
+      : link_(link), file_(file), path_(std::move(path)) {}
+
+  void keep(const rounds::JobStatus& status) {
+    const std::int64_t closed = rounds::totals_of(status).closed;
+    if (closed == round_) return;
+    try {
+      write_final_weights(path_, link_.weights(status.weights), file_.job, file_.module);
+      round_ = closed;
+    } catch (const Error& error) {
+      // A newer version may have replaced it already; the next status names that one.
+      if (error.code() != Errc::not_found && error.code() != Errc::unavailable) throw;
+    }
+  }
+
+  std::int64_t round() const { return round_; }  // 0: nothing is saved
+
+ private:
+  AggregatorLink& link_;
+  const JobFile& file_;
+  const fs::path path_;
+  std::int64_t round_ = 0;
+};
+
 void run(const UpArguments& arguments) {
-  JobFile file = read_job_file(arguments.job_file);
+  Site site;
+  const std::string mirror =
+      arguments.data.empty() ? "" : site.serve("fragd", {"fragd", arguments.data, "--port", "0"});
+  const JobFile file = read_job_file(arguments.job_file, mirror);
   std::string weights = arguments.weights;
   if (weights.empty()) weights = file.job.name + ".safetensors";
-  if (file.module) check_module_beside(weights, *file.module);
-  Site site;
-  if (!arguments.data.empty()) {
-    file.job.mirrors = {site.serve("fragd", {"fragd", arguments.data, "--port", "0"})};
-    std::printf("mirror      %s\n", file.job.mirrors.front().c_str());
-  }
+  if (!mirror.empty()) std::printf("mirror      %s\n", mirror.c_str());
   const std::string aggregator =
       site.serve("fragagg", {"fragagg", "--state", site.folder() / "rounds", "--port", "0"});
   std::printf("aggregator  %s  (open it in a browser)\n", aggregator.c_str());
   const int count = arguments.workers > 0 ? arguments.workers : static_cast<int>(file.job.nodes);
   Workers workers(site, file, aggregator, count);
   AggregatorLink link(aggregator, "");
-  submit_job(file, link,
-             {.wait = true,
-              .weights = weights,
-              .watch = [&](const rounds::JobStatus& status) { workers.watch(status); },
-              .finish = [&](const rounds::JobStatus& status) { workers.finish(status); }});
+  NewestWeights newest(link, file, weights);
+  const auto watch = [&](const rounds::JobStatus& status) {
+    newest.keep(status);
+    workers.watch(status);
+  };
+  try {
+    submit_job(file, link,
+               {.wait = true,
+                .weights = weights,
+                .watch = watch,
+                .finish = [&](const rounds::JobStatus& status) { workers.finish(status); }});
+  } catch (const Error& error) {
+    if (newest.round() == 0 || error.code() == Errc::partial) throw;
+    throw Error(error.code(), error.what() + ("; " + weights) + " holds the weights of round " +
+                                  std::to_string(newest.round()));
+  }
 }
 
 }  // namespace
@@ -193,7 +229,7 @@ void add_up(cli::Command& program) {
   command.option("--workers", arguments->workers, "Number of workers")
       .range(1, 1000)
       .default_text("the job's nodes");
-  command.option("-o,--output", arguments->weights, "File for the final weights")
+  command.option("-o,--output", arguments->weights, "File for the weights; updated as rounds close")
       .value_name("FILE")
       .default_text("the job's name, with .safetensors");
   set_action(command, [arguments] { run(*arguments); });

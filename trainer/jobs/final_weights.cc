@@ -7,6 +7,12 @@
 
 namespace frag::trainer {
 
+void check_final_weights(const std::filesystem::path& path,
+                         const std::optional<ModuleFile>& module) {
+  require_writable(path);
+  if (module) check_module_beside(path, *module);
+}
+
 void write_final_weights(const std::filesystem::path& path, const std::string& version,
                          const rounds::JobSpec& job, const std::optional<ModuleFile>& module) {
   if (job.local.state == rounds::OptimizerState::mean) {

@@ -12,6 +12,10 @@
 
 namespace frag::trainer {
 
+// Throws what write_final_weights() would, before a job has trained for nothing.
+void check_final_weights(const std::filesystem::path& path,
+                         const std::optional<ModuleFile>& module);
+
 // `version` is a file of the aggregator, which may also hold the optimizer's averaged memory.
 // Throws Errc::usage if another module is already next to `path`, and Errc::io.
 void write_final_weights(const std::filesystem::path& path, const std::string& version,

@@ -252,10 +252,11 @@ std::optional<ModuleFile> take_module(Json& json, const std::string& name, const
 
 }  // namespace
 
-JobFile parse_job_file(std::string_view toml, const std::string& name) {
+JobFile parse_job_file(std::string_view toml, const std::string& name, const std::string& mirror) {
   Lines lines;
   const TomlValue table = parse_toml(toml, name);
   Json json = table_to_json(table, known_keys_of(table, name), name, lines);
+  if (!mirror.empty()) json["mirrors"] = Json::array({mirror});
   JobFile file;
   file.input = take_input(json, name, lines);
   file.dirichlet = take_dirichlet(json, name, lines);
@@ -282,8 +283,8 @@ JobFile parse_job_file(std::string_view toml, const std::string& name) {
   return file;
 }
 
-JobFile read_job_file(const std::filesystem::path& path) {
-  JobFile file = parse_job_file(read_file(path, kSizeLimit), path.string());
+JobFile read_job_file(const std::filesystem::path& path, const std::string& mirror) {
+  JobFile file = parse_job_file(read_file(path, kSizeLimit), path.string(), mirror);
   if (file.job.name == path.string()) file.job.name = printable(path.stem().string());
   return file;
 }

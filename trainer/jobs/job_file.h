@@ -31,9 +31,11 @@ struct JobFile {
 // the model and the optimizer; in [evaluation] the groups or the fold that [sample] holds out; for
 // `name` the name in messages; for `model` "small". Throws Errc::bad_input with file and line for
 // invalid TOML, an unknown key and a value of the wrong type or out of range; Errc::usage for an
-// unknown model; Errc::not_found if a module's file is missing.
-JobFile parse_job_file(std::string_view toml, const std::string& name);
+// unknown model; Errc::not_found if a module's file is missing. If `mirror` is not empty, it
+// replaces the file's mirrors.
+JobFile parse_job_file(std::string_view toml, const std::string& name,
+                       const std::string& mirror = "");
 
-JobFile read_job_file(const std::filesystem::path& path);
+JobFile read_job_file(const std::filesystem::path& path, const std::string& mirror = "");
 
 }  // namespace frag::trainer

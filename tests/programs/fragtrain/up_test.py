@@ -10,8 +10,7 @@ import urllib.request
 
 from programs import BIN, program
 
-JOB = """mirrors = ["http://mirror.invalid"]
-input = 32
+JOB = """input = 32
 nodes = 2
 rounds = {rounds}
 [sample]
@@ -31,6 +30,13 @@ def check_job(folder):
     assert (folder / "short.safetensors").exists()
 
 
+def check_output_first(folder):
+    """A file that cannot be written is refused before the job trains."""
+    (folder / "endless.toml").write_text(JOB.format(rounds=100000), encoding="utf-8")
+    words = ["up", "endless.toml", "--data", "gels.frag", "-o", "absent/w.safetensors"]
+    assert "absent" in program("fragtrain", *words, cwd=folder, status=4)
+
+
 def check_stop(folder):
     (folder / "long.toml").write_text(JOB.format(rounds=100000), encoding="utf-8")
     command = [os.path.join(BIN, "fragtrain"), "up", "long.toml", "--data", "gels.frag"]
@@ -40,6 +46,8 @@ def check_stop(folder):
             addresses += re.findall(r"http://\S+", line)
             if line.startswith("round 1:"):
                 break
+        while not (folder / "long.safetensors").exists():  # a stop must not lose the weights
+            assert process.stdout.readline()
         for address in addresses:
             urllib.request.urlopen(address + "/healthz").close()
         process.send_signal(signal.SIGINT)
@@ -60,6 +68,7 @@ def main():
         words = [folder / "images", folder / "gels.frag", "--tile", 64, "--split", "34/33/33"]
         program("frag", "cut", *words)
         check_job(folder)
+        check_output_first(folder)
         check_stop(folder)
 
 
