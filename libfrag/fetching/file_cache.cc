@@ -30,8 +30,8 @@ FileCache::FileCache(fs::path folder, std::uint64_t most_bytes)
   std::error_code problem;
   fs::create_directories(folder_, problem);
   if (problem) {
-    throw Error(Errc::io, "cannot create the source cache in " + folder_.string() + ": " +
-                              problem.message() + "; choose another folder with --cache");
+    throw Error(Errc::io, "cannot create the cache " + folder_.string() + ": " + problem.message() +
+                              "; set XDG_CACHE_HOME to another folder");
   }
 }
 

@@ -78,6 +78,7 @@ class FragmentLoader::EpochReader {
                               batch_);
       advance(fragment.position);
     };
+    pass_on_until(std::min(size_, first));  // if there are more ranks than fragments in a batch
     if (wanted > 0) loader_.access_.read(request, add);
     pass_on_until(size_);
     if (left_out_.fragments > 0 && left_out_.fragments == wanted) {

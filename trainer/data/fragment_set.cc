@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <cstdio>
 #include <limits>
 #include <map>
 
@@ -124,7 +125,11 @@ bool draws_from(const SampleSpec& pool, std::string_view split) {
   return pool.side == SampleSide::test ? that_fold : split.starts_with("fold") && !that_fold;
 }
 
-std::uint64_t largest_count(const Catalog& catalog, const SampleSpec& pool) {
+namespace {
+
+// Classes without fragments are left out.
+std::map<std::uint32_t, std::uint64_t> fragments_by_class(const Catalog& catalog,
+                                                          const SampleSpec& pool) {
   std::map<std::uint32_t, std::uint64_t> by_class;
   for (std::uint32_t i = 0; i < catalog.sources().size(); ++i) {
     if (!draws_from(pool, catalog.sources().split(i))) continue;
@@ -132,6 +137,25 @@ std::uint64_t largest_count(const Catalog& catalog, const SampleSpec& pool) {
       if (run.count > 0) by_class[run.class_number] += run.count;
     }
   }
+  return by_class;
+}
+
+}  // namespace
+
+void warn_of_absent_classes(const Catalog& catalog, const SampleSpec& pool) {
+  const auto by_class = fragments_by_class(catalog, pool);
+  std::vector<std::string> absent;
+  for (std::uint32_t number = 0; number < catalog.classes().size(); ++number) {
+    if (!by_class.contains(number)) absent.push_back(catalog.classes()[number]);
+  }
+  if (absent.empty()) return;
+  std::fprintf(stderr,
+               "fragtrain: warning: the network cannot learn %s: %s has no such fragments\n",
+               join(absent, ", ").c_str(), describe_pool(pool).c_str());
+}
+
+std::uint64_t largest_count(const Catalog& catalog, const SampleSpec& pool) {
+  const auto by_class = fragments_by_class(catalog, pool);
   if (by_class.empty()) {
     throw Error(Errc::not_found, "the dataset has no " + describe_pool(pool) + "; its splits are " +
                                      join(catalog.splits(), ", "));

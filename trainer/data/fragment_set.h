@@ -69,6 +69,9 @@ PixelStatistics pixel_statistics(const FragmentSet& set);
 FragmentSet read_fragments(Access& access, const SampleSpec& spec, InputShape shape,
                            const std::string& what, const std::function<bool()>& cancelled = {});
 
+// Names the classes without fragments in `pool` on standard error, if there are any.
+void warn_of_absent_classes(const Catalog& catalog, const SampleSpec& pool);
+
 // The most fragments that a sample can have without repeats, balanced as `pool` says, drawn from
 // `pool` (a split, a fold, or all other folds): the smallest class's count times the number of
 // classes in the pool, or all fragments. Throws Errc::not_found if the pool has no source.

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "trainer/probing/features.h"
 
+#include <cstdio>
+#include <optional>
 #include <utility>
 
 #include "libfrag/base/digest.h"
@@ -77,6 +79,27 @@ Features read(const std::filesystem::path& path) {
   return read;
 }
 
+// The cache only saves time, so its faults do not end a probe.
+std::optional<Features> find_cached(const std::string& key) {
+  try {
+    const auto path = FileCache(cache_folder(), kCacheBytes).find(key, kExtension);
+    return path ? std::optional(read(*path)) : std::nullopt;
+  } catch (const Error&) {
+    return std::nullopt;
+  }
+}
+
+void keep_in_cache(const std::string& key, const Features& features) {
+  try {
+    FileCache cache(cache_folder(), kCacheBytes);
+    const std::filesystem::path file = cache.place_for(key);
+    write_file_atomic(file, written(features));
+    cache.keep(file, key, kExtension);
+  } catch (const Error& error) {
+    std::fprintf(stderr, "fragtrain: note: features are not cached: %s\n", error.what());
+  }
+}
+
 }  // namespace
 
 TensorInfo last_layer(const Network& network) {
@@ -111,19 +134,10 @@ Features features_of(const Network& network, const std::string& weights, Access&
                       card.deviation,  access.catalog().id(),
                       to_json(sample), card.norm_epsilon.value_or(0)};
   const std::string key = sha256_hex(identity.dump());
-  FileCache cache(cache_folder(), kCacheBytes);
-  if (const auto path = cache.find(key, kExtension)) {
-    try {
-      return read(*path);
-    } catch (const Error&) {
-      cache.drop(*path);
-    }
-  }
+  if (std::optional<Features> cached = find_cached(key)) return std::move(*cached);
   const FragmentSet set = read_fragments(access, sample, network.input(), "features");
   Features features{.set = features_of(network, set), .textures = texture_distribution(set)};
-  const std::filesystem::path file = cache.place_for(key);
-  write_file_atomic(file, written(features));
-  cache.keep(file, key, kExtension);
+  keep_in_cache(key, features);
   return features;
 }
 

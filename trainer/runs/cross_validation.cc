@@ -70,6 +70,11 @@ std::vector<History> fit_all(const FitConfig& config, Access& access) {
   require_utf8(config.model.value_or(""), "fit.toml");
   require_utf8(config.from, "fit.toml");
   const std::vector<FitPlan> plans = plans_of(config, access.catalog());
+  for (const FitPlan& plan : plans) {
+    if (!is_part_of_run(config.from, plan.run)) continue;
+    throw Error(Errc::usage, "this run would overwrite " + config.from +
+                                 ", which it begins with; write it to another folder");
+  }
   // Check before the first fold is trained, not when an existing folder is reached.
   if (config.folds && config.existing != Existing::resume) RunFolder(config.run, config.existing);
   std::vector<History> histories;

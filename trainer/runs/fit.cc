@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "trainer/runs/fit.h"
 
+#include <algorithm>
 #include <chrono>
 #include <cstdio>
 #include <memory>
@@ -31,6 +32,7 @@ class Fit {
   History run();
 
  private:
+  void require_equal_ranks() const;
   std::optional<Checkpoint> saved_state() const;
   void begin();
   void go_on_from(const Checkpoint& checkpoint);
@@ -68,6 +70,7 @@ class Fit {
 };
 
 History Fit::run() {
+  if (group_ != nullptr) require_equal_ranks();
   try {
     if (const auto checkpoint = saved_state()) {
       go_on_from(*checkpoint);
@@ -85,6 +88,21 @@ History Fit::run() {
                     (kept_ ? ". To resume:\n  " + task_.config().command : std::string()));
   }
   return history_;
+}
+
+// A stale copy of the dataset on one machine could train on the others' test images.
+void Fit::require_equal_ranks() const {
+  const std::string differing =
+      differences(Json::parse(group_->share(identity_.dump())), identity_);
+  std::vector<double> differs(static_cast<std::size_t>(group_->ranks()));
+  differs[static_cast<std::size_t>(group_->rank())] = differing.empty() ? 0 : 1;
+  group_->sum(differs);
+  const auto first = std::ranges::find(differs, 1);
+  if (first == differs.end()) return;
+  const auto rank = differing.empty() ? first - differs.begin() : group_->rank();
+  throw Error(Errc::usage, "rank " + std::to_string(rank) + " differs from rank 0" +
+                               (differing.empty() ? "" : ": " + differing) +
+                               "; give all ranks the same dataset and options");
 }
 
 // Rank 0 reads the run's folder, because other machines may not have it.
@@ -139,6 +157,7 @@ void Fit::train() {
     if (const std::string note = bits_note(task_.access().catalog(), network_->input());
         !note.empty())
       std::fprintf(stderr, "fragtrain: note: %s\n", note.c_str());
+    if (writes()) warn_of_absent_classes(task_.access().catalog(), task_.plan().training);
     validation_ = task_.draw_validation(network_->input());
     loader_ = std::make_unique<FragmentLoader>(task_.access(), network_->normaliser(),
                                                task_.loader_plan(network_->input()));

@@ -55,6 +55,8 @@ FitTask::FitTask(const FitConfig& config, Access& access, const FitPlan& plan)
                 "--patience needs a split \"val\" to validate on; the dataset has the splits " +
                     join(access.catalog().splits(), ", "));
   }
+  if (settings_.freeze != 0 && !pretrained_ && !module_)
+    throw Error(Errc::usage, "--freeze would keep random weights; give learned ones with --from");
   if (settings_.augment.rotate && access.catalog().recipe().fit == frag::Fit::whole) {
     throw Error(Errc::usage,
                 "--augment rotate needs the surroundings of a fragment, but here a fragment is a "

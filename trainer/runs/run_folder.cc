@@ -117,6 +117,12 @@ fs::path RunFolder::checkpoint_path() const {
   return path_ / kCheckpoint;
 }
 
+bool is_part_of_run(const fs::path& place, const fs::path& run) {
+  std::error_code absent;
+  return fs::equivalent(place, run, absent) ||
+         (is_run_file(place.filename()) && fs::equivalent(place, run / place.filename(), absent));
+}
+
 rounds::WeightsFile load_weights(const fs::path& path) {
   if (!fs::exists(path))
     throw Error(Errc::not_found, path.string() + ": this run or weights file does not exist");

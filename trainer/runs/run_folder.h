@@ -69,6 +69,9 @@ class RunFolder {
   Existing existing_;
 };
 
+// True if `place` is the folder `run`, or one of the files that a run writes there.
+bool is_part_of_run(const std::filesystem::path& place, const std::filesystem::path& run);
+
 // The weights of a RUN or of a weights file; `path` as the user wrote it.
 rounds::WeightsFile load_weights(const std::filesystem::path& path);
 

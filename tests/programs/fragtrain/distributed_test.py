@@ -49,11 +49,13 @@ def free_port():
 
 
 def launch(folder, ranks, *words):
+    """Starts the processes of a group; {rank} in a word becomes the number of each."""
     group = {"MASTER_ADDR": "127.0.0.1", "MASTER_PORT": str(free_port()), "WORLD_SIZE": str(ranks)}
     command = [os.path.join(BIN, "fragtrain"), *words, "--distributed", "--threads", "1"]
     streams = {"stdout": subprocess.DEVNULL, "stderr": subprocess.PIPE, "text": True}
-    environments = [os.environ | group | {"RANK": str(rank)} for rank in range(ranks)]
-    return [subprocess.Popen(command, cwd=folder, env=one, **streams) for one in environments]
+    return [subprocess.Popen([word.format(rank=rank) for word in command], cwd=folder,
+                             env=os.environ | group | {"RANK": str(rank)}, **streams)
+            for rank in range(ranks)]
 
 
 def start(folder, ranks, run, *words):
@@ -77,6 +79,18 @@ def check_numbers(folder):
         for other in losses[1:]:
             difference = max(abs(a - b) for a, b in zip(losses[0], other))
             assert difference < BOUND, (model, difference, losses)
+
+
+def check_unequal_ranks(folder):
+    """Ranks with different datasets refuse to train together."""
+    program("frag", "cut", "images", "stale.frag", "--tile", 64, "--seed", 2, cwd=folder)
+    for rank, dataset in enumerate(["gels.frag", "stale.frag"]):
+        (folder / f"rank{rank}.frag").symlink_to(dataset)
+    first, second = launch(folder, 2, "fit", "rank{rank}.frag", "-o", "unequal")
+    assert "rank 1 differs from rank 0: dataset was" in second.communicate()[1]
+    assert "rank 1 differs from rank 0" in first.communicate()[1]
+    assert first.returncode == second.returncode == 2
+    assert not (folder / "unequal").exists()
 
 
 def check_worker(folder):
@@ -135,6 +149,7 @@ def main():
             (folder / "job.toml").write_text(JOB.replace("http://127.0.0.1:1", mirror))
             check_worker(folder)
         check_numbers(folder)
+        check_unequal_ranks(folder)
         check_lost_rank(folder, 2, signal.SIGKILL)
         check_lost_rank(folder, 0, signal.SIGSTOP)
 

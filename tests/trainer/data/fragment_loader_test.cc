@@ -128,6 +128,18 @@ TEST_CASE("ranks read disjoint shares of each batch, with the same augmentation"
   }
 }
 
+TEST_CASE("a rank's batch is empty if none of its positions is in it") {
+  const TempDir dir;
+  const auto access = open_access({test::small_dataset(dir).string()});
+  const Normaliser normaliser = plain_normaliser();
+  LoaderPlan plan = plan_of(6);
+  plan.batch = 1;
+  plan.rank = 2;
+  plan.ranks = 3;
+  FragmentLoader loader(*access, normaliser, plan);
+  CHECK(load_epoch(loader, 0).sizes == std::vector<std::size_t>{0, 0, 1, 0, 0, 1});
+}
+
 TEST_CASE("an epoch's outline counts its classes") {
   const TempDir dir;
   const auto access = open_access({test::small_dataset(dir).string()});

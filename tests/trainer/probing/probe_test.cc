@@ -57,6 +57,12 @@ TEST_CASE("a second probe needs no images, because their features are kept") {
   CHECK(images.probed().network.weights() == first);
 }
 
+TEST_CASE("a probe works without a cache") {
+  const StripedImages images;
+  write_file_atomic(images.dir / "cache", "a file where the folder should be");
+  CHECK(images.probed().fragments == 90);
+}
+
 TEST_CASE("a feature that is nearly always the same gets no large weight") {
   // The first feature tells both classes apart; the second is 0, except for one fragment.
   LabelledFeatures set{.values = {}, .labels = {}, .width = 2};

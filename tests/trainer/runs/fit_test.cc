@@ -9,6 +9,7 @@
 #include "tests/support/support.h"
 #include "trainer/evaluation/evaluation.h"
 #include "trainer/predicting/prediction.h"
+#include "trainer/runs/cross_validation.h"
 #include "trainer/runs/run_folder.h"
 
 using namespace frag;
@@ -125,4 +126,22 @@ TEST_CASE("a run that began with 8 bits of a 16-bit dataset resumes with 8 bits"
   fit(FitTask(config, *access, plan));
   const Network network(load_weights(config.run), "run");
   CHECK(network.card().bits == 8);
+}
+
+TEST_CASE("a run does not overwrite the weights that it begins with") {
+  const DeepImages images;
+  FitConfig config = images.config();
+  config.epochs = 1;
+  train(config);
+  config.existing = Existing::overwrite;
+  config.from = config.run + GENERATE(as<std::string>(), "", "/weights.safetensors");
+  CHECK_THROWS_WITH(fit_all(config, *open_access(config.places)),
+                    Catch::Contains("would overwrite"));
+}
+
+TEST_CASE("random weights cannot be frozen") {
+  const DeepImages images;
+  FitConfig config = images.config();
+  config.freeze = "backbone";
+  CHECK_THROWS_WITH(train(config), Catch::Contains("--from"));
 }
