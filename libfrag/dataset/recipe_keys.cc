@@ -344,11 +344,11 @@ const RecipeKey& key_named(const std::string& name) {
 }
 
 void set_from_text(Recipe& recipe, const RecipeKey& key, const std::string& text) {
-  const Json number = parse_if_json(text);
+  const Json json = parse_if_json(text);
   try {
     try {
-      if (number.is_number()) return key.set(recipe, number);
-    } catch (const Error&) {  // text that looks like a number
+      if (json.is_number() || json.is_structured()) return key.set(recipe, json);
+    } catch (const Error&) {  // text that only looks like JSON
     }
     key.set(recipe, text);
   } catch (const Error& error) {

@@ -33,16 +33,31 @@ std::string name_of(const Json& step) {
   return name;
 }
 
+// The value as people type it: "labels.csv" for {"from": "csv", "file": "labels.csv"}.
+std::string option_text(const RecipeKey& key, const Json& value) {
+  for (const Json& part : value) {
+    if (!part.is_string()) continue;
+    try {
+      Recipe recipe;
+      key.set(recipe, part);
+      if (key.get(recipe) == value) return part.get<std::string>();
+    } catch (const Error&) {  // this part means nothing alone
+    }
+  }
+  return value.is_string() ? value.get<std::string>() : value.dump();
+}
+
 // The recipe as options of a command that need no file.
 std::vector<std::string> recipe_options(const Json& step) {
   const Recipe recipe = parse_recipe(text_of(step, "recipe"), "recipe"), usual;
   std::vector<std::string> words;
   for (const RecipeKey& key : recipe_keys()) {
     const Json value = key.get(recipe);
-    const bool is_derived = key.name == std::string_view("stride");  // from the overlap
+    const bool is_derived = key.name == std::string_view("stride") && recipe.stride == 0;
     if (is_derived || value == key.get(usual)) continue;
     words.push_back(std::string("--") + key.name);
-    words.push_back(value.is_string() ? value.get<std::string>() : value.dump());
+    std::ranges::replace(words.back(), '_', '-');
+    words.push_back(option_text(key, value));
   }
   return words;
 }
@@ -74,7 +89,7 @@ std::vector<std::string> command_of(const Json& step, const WorkFolder& folder) 
     return command;
   }
   if (what == "cut") {
-    text_of(step, "recipe");  // the caller saves it
+    parse_recipe(text_of(step, "recipe"), "recipe");  // before the caller replaces the old one
     return {"frag",    "cut",       existing(step, "images", folder), dataset, "--recipe", recipe,
             "--force", "--skip-bad"};
   }

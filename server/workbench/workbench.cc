@@ -74,6 +74,8 @@ Workbench::Workbench(const std::filesystem::path& folder, std::string_view token
 
 Response Workbench::handle(Request& request) {
   try {
+    if (!http::is_local_name(request.header("host").value_or("localhost")))
+      throw HttpError(421, "open the address that frag workbench printed");
     http::refuse_other_sites(request, {});
     if (http::Page::is_at(request.path)) return page_.answer(request);
     const bool has_key = request.path.starts_with("/results/");  // result() checks it

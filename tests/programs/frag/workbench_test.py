@@ -72,6 +72,22 @@ def check_clicks(tab, folder, saved):
     assert tab.complaints == [], tab.complaints
 
 
+def check_labels(tab, folder):
+    """The preview shows the classes of a table, and of an expression."""
+    rows = [f"{path.relative_to(folder / 'gels')},kind-{path.parent.name}\n"
+            for path in folder.glob("gels/*/*.png")]
+    (folder / "gels/labels.csv").write_text("path,class\n" + "".join(rows), encoding="utf-8")
+    for labels, shown, option in (("table", "kind-cells", "--labels labels.csv"),
+                                  ("expression", "cells", "--labels '(?P<class>")):
+        tab.value(f"document.getElementById('labels').value = '{labels}'")
+        tab.value("document.getElementById('labels').onchange()")
+        tab.wait("document.getElementById('classes').dataset.loaded || "
+                 "document.getElementById('problem').textContent", "the classes")
+        assert text_of(tab, "problem") == "", text_of(tab, "problem")
+        assert tab.value("document.querySelector('#counts tbody th').textContent") == shown
+        assert option in text_of(tab, "commands"), text_of(tab, "commands")
+
+
 def status_of(url, step=None, **headers):
     body = None if step is None else json.dumps(step).encode()
     try:
@@ -109,7 +125,9 @@ def main():
         program("frag", "synth", folder / "gels", "--size", "200x150", "--per-class", 4)
         with workbench(folder) as address, browser() as chromium:
             check_strangers(address)
-            check_clicks(open_tab(chromium, address), folder, saved)
+            tab = open_tab(chromium, address)
+            check_clicks(tab, folder, saved)
+            check_labels(tab, folder)
 
 
 main()
