@@ -42,12 +42,11 @@ Json file_object(const std::string& file, const char* format, const std::string&
 }
 
 Json field(const std::string& records, const std::string& name, const char* type,
-           const Json& source) {
-  return {{"@type", "cr:Field"},
-          {"@id", records + "/" + name},
-          {"name", name},
-          {"dataType", type},
-          {"source", source}};
+           const Json& source = {}) {
+  Json json{
+      {"@type", "cr:Field"}, {"@id", records + "/" + name}, {"name", name}, {"dataType", type}};
+  if (!source.is_null()) json["source"] = source;
+  return json;
 }
 
 Json record_set(const std::string& name, const std::string& description, Json fields) {
@@ -56,6 +55,15 @@ Json record_set(const std::string& name, const std::string& description, Json fi
           {"name", name},
           {"description", description},
           {"field", std::move(fields)}};
+}
+
+Json table_of_classes(const std::vector<std::string>& names) {
+  Json fields = {field("classes", "number", "sc:Integer"), field("classes", "name", "sc:Text")};
+  Json table = record_set("classes", "The names of the classes", std::move(fields));
+  table["key"] = {{"@id", "classes/number"}};
+  for (std::size_t i = 0; i < names.size(); ++i)
+    table["data"].push_back({{"classes/number", i}, {"classes/name", names[i]}});
+  return table;
 }
 
 Json table_of_sources() {
@@ -129,6 +137,7 @@ Json croissant(const DatasetFolder& dataset) {
     json["distribution"].push_back(images_in(catalog));
     json["recordSet"].push_back(table_of_images());
   }
+  json["recordSet"].push_back(table_of_classes(catalog.classes()));
   return json;
 }
 

@@ -20,3 +20,12 @@ TEST_CASE("a dataset's description names its files with their digests") {
     CHECK(file["sha256"] == digests.at(file["contentUrl"].get<std::string>()));
   }
 }
+
+TEST_CASE("a dataset's description names its classes") {
+  const test::TempDir dir;
+  const DatasetFolder dataset(test::small_dataset(dir));
+  const Json classes = croissant(dataset)["recordSet"].back()["data"];
+  REQUIRE(classes.size() == dataset.catalog().classes().size());
+  CHECK(classes[1] ==
+        Json{{"classes/number", 1}, {"classes/name", dataset.catalog().classes()[1]}});
+}
