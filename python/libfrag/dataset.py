@@ -29,7 +29,8 @@ class Dataset:
 
     places: a dataset folder; one or more WebDataset tars; or one or more mirrors (http://, https://
         or ftp:// URLs), which are used together. Source images from mirrors are cached.
-    split: "train", "val", "test", "fold0", ...
+    split: "train", "val", "test", "fold0", ... With `fold`, "test" is that fold
+        and "train" the others.
     count: fragments per epoch, over all ranks. Default: as many as `balance` allows.
     seed: another one gives other draws.
     balance: "class" for equal counts per class, "none" for all fragments, or a weight per class.
@@ -37,7 +38,7 @@ class Dataset:
     size: height and width in pixels to which fragments are resized. Default: as they are.
     channels: 1 (grey) or 3 (RGB). Default: as in the dataset.
     transform: called with each image that is taken by its position.
-    sample: other keys of docs/reference/sampling.md, such as fold=2, side="test".
+    sample: other keys of docs/reference/sampling.md, such as fold=2.
 
     Every machine draws the same fragments in the same order. An item is an image, uint8 or uint16
     of shape (height, width, channels), and its label, an index into `classes`:
@@ -70,7 +71,10 @@ class Dataset:
         self.rank, self.ranks = rank, ranks
         self.transform = transform
         self._opening = _texts(places), dataset_id, cache_bytes
-        pool = {} if "fold" in sample else {"split": split}
+        if "fold" not in sample:
+            pool = {"split": split}
+        else:
+            pool = {} if split == "train" else {"side": split}
         self._sample = {**pool, "count": count, "seed": seed, "balance": balance, **sample}
         self._shape = size or 0, channels or 0
         # Workers of a DataLoader see when the epoch changes.
@@ -122,10 +126,12 @@ class Dataset:
     @property
     def ids(self) -> np.ndarray:
         """The fragments of this epoch and rank, in order: uint64 of shape (len(self),)."""
+        return self._ids_of_all_ranks()[self.rank :: self.ranks]
+
+    def _ids_of_all_ranks(self) -> np.ndarray:
         dataset, epoch = self._dataset, self.epoch
         if self._drawn is None or self._drawn[0] != epoch:
-            drawn = dataset.draw(self._sample_text(epoch))
-            self._drawn = epoch, drawn[self.rank :: self.ranks]
+            self._drawn = epoch, dataset.draw(self._sample_text(epoch))
         return self._drawn[1]
 
     def __len__(self) -> int:

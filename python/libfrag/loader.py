@@ -26,7 +26,8 @@ class Loader:
     complete epoch, the dataset's `epoch` is one higher.
 
     batch_size: fragments per batch; the last batch may have fewer.
-    drop_last: leave out a last batch with fewer.
+    drop_last: leave out a last batch with fewer. Then all ranks have as many batches, which
+        DistributedDataParallel needs.
     threads: that render. Default: one per core.
 
     To resume in the middle of an epoch, save state_dict() and pass it to load_state_dict().
@@ -59,8 +60,10 @@ class Loader:
         return -(-self._end() // self.batch_size)
 
     def _end(self) -> int:
-        items = len(self.dataset)
-        return items - items % self.batch_size if self.drop_last else items
+        if not self.drop_last:
+            return len(self.dataset)
+        items = len(self.dataset._ids_of_all_ranks()) // self.dataset.ranks
+        return items - items % self.batch_size
 
     def _taken(self, place: tuple[int, int]) -> int:
         return place[1] if place[0] == self.dataset.epoch else 0

@@ -132,6 +132,11 @@ class LoaderTest(unittest.TestCase):
         self.assertEqual([len(labels) for _, labels in loader], [40, 40])
         self.assertEqual(len(loader), 2)
 
+    def test_drop_last_gives_all_ranks_as_many_batches(self):
+        shares = [self.dataset(count=79, rank=rank, ranks=2) for rank in range(2)]
+        loaders = [libfrag.Loader(share, 20, drop_last=True) for share in shares]
+        self.assertEqual([len(list(loader)) for loader in loaders], [1, 1])
+
     def test_a_state_of_another_sample_is_refused(self):
         state = libfrag.Loader(self.dataset(), 8).state_dict()
         with self.assertRaisesRegex(libfrag.Error, "the state is of sample"):

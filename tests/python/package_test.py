@@ -36,6 +36,12 @@ class PackageTest(unittest.TestCase):
         dataset.epoch = 3
         self.assertEqual(dataset.ids.tolist(), [int(id) for id in ids])
 
+    def test_the_test_split_of_a_fold_is_that_fold(self):
+        libfrag.split(self.gels, folds=3)
+        held_out = libfrag.Dataset(self.gels, "test", fold=1, balance="none").ids
+        fold = libfrag.Dataset(self.gels, "fold1", balance="none").ids
+        self.assertEqual(set(held_out), set(fold))
+
     def test_reads_tars_and_mirrors_as_the_folder(self):
         dataset = libfrag.Dataset(self.gels, balance="none")
         tars = self.folder / "tars"
