@@ -161,21 +161,33 @@ class NewestWeights {
   NewestWeights(AggregatorLink& link, const JobFile& file, fs::path path)
       : link_(link), file_(file), path_(std::move(path)) {}
 
-  void keep(const rounds::JobStatus& status) {
-    const std::int64_t closed = rounds::totals_of(status).closed;
-    if (closed == round_) return;
-    try {
-      write_final_weights(path_, link_.weights(status.weights), file_.job, file_.module);
-      round_ = closed;
-    } catch (const Error& error) {
-      // A newer version may have replaced it already; the next status names that one.
-      if (error.code() != Errc::not_found && error.code() != Errc::unavailable) throw;
+  void keep(std::int64_t job) {
+    // A pipe takes only one file: the final one.
+    if (fs::exists(path_) && !fs::is_regular_file(fs::symlink_status(path_))) return;
+    if (const auto newer = fetch_newer(job)) {
+      write_final_weights(path_, newer->bytes, file_.job, file_.module);
+      round_ = newer->round;
     }
   }
 
   std::int64_t round() const { return round_; }  // 0: nothing is saved
 
  private:
+  struct Version {
+    std::int64_t round;
+    std::string bytes;
+  };
+
+  std::optional<Version> fetch_newer(std::int64_t job) {
+    try {
+      const rounds::JobStatus status = link_.status(job);
+      const std::int64_t closed = rounds::totals_of(status).closed;
+      if (closed > round_) return Version{closed, link_.weights(status.weights)};
+    } catch (const Error&) {  // a newer version has replaced it, or the job's watch reports why
+    }
+    return std::nullopt;
+  }
+
   AggregatorLink& link_;
   const JobFile& file_;
   const fs::path path_;
@@ -198,8 +210,8 @@ void run(const UpArguments& arguments) {
   AggregatorLink link(aggregator, "");
   NewestWeights newest(link, file, weights);
   const auto watch = [&](const rounds::JobStatus& status) {
-    newest.keep(status);
     workers.watch(status);
+    if (status.job > 0) newest.keep(status.job);
   };
   try {
     submit_job(file, link,

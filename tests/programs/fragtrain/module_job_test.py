@@ -62,7 +62,7 @@ def worker(folder, url, name, *modules, status=0):
 
 def check_refusals(folder, url):
     """A problem with the module is reported before the job is submitted."""
-    def refused(model, reason, status, output="new/final.safetensors"):
+    def refused(model, reason, status, output="refused.safetensors"):
         toml = (folder / "job.toml").read_text()
         (folder / "refused.toml").write_text(toml.replace("net.pt", model))
         words = ["refused.toml", "--aggregator", url, "--wait", "-o", output]

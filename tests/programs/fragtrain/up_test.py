@@ -30,6 +30,16 @@ def check_job(folder):
     assert (folder / "short.safetensors").exists()
 
 
+def check_quick_rounds(folder):
+    """Versions that vanish before they are saved do no harm, and a pipe gets only the last one."""
+    job = "input = 8\nnodes = 1\nrounds = 40\nkeep_weights = 1\n[sample]\ncount = 3\n"
+    (folder / "quick.toml").write_text(job, encoding="utf-8")
+    words = ["up", "quick.toml", "--data", "gels.frag"]
+    program("fragtrain", *words, cwd=folder)
+    piped = [os.path.join(BIN, "fragtrain"), *words, "-o", "/dev/stdout", "--quiet"]
+    assert subprocess.check_output(piped, cwd=folder) == (folder / "quick.safetensors").read_bytes()
+
+
 def check_output_first(folder):
     """A file that cannot be written is refused before the job trains."""
     (folder / "endless.toml").write_text(JOB.format(rounds=100000), encoding="utf-8")
@@ -68,6 +78,7 @@ def main():
         words = [folder / "images", folder / "gels.frag", "--tile", 64, "--split", "34/33/33"]
         program("frag", "cut", *words)
         check_job(folder)
+        check_quick_rounds(folder)
         check_output_first(folder)
         check_stop(folder)
 
