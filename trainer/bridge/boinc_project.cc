@@ -146,6 +146,8 @@ void collect_result(const Folder& folder, const std::filesystem::path& file) {
 }
 
 void collect_failure(const Folder& folder, const std::string& unit) {
+  if (unit.find('/') != std::string::npos)
+    throw Error(Errc::usage, "\"" + unit + "\" is not the name of a work unit");
   write_file_atomic(folder.results() / (unit + kFailure), "");
 }
 

@@ -27,6 +27,8 @@ void run(const ExportArguments& arguments) {
                            : arguments.form == "onnx"     ? network.onnx()
                                                           : network.weights();
   write_file_atomic(arguments.output, file);
+  // After /dev/stdout, the line would become part of the file.
+  if (!std::filesystem::is_regular_file(std::filesystem::symlink_status(arguments.output))) return;
   const ModelCard& card = network.card();
   std::printf("%s: %s, %s, input %lldx%lld px, %s, %s\n", arguments.output.c_str(),
               card.model.c_str(), card.channels == 1 ? "grey" : "colour",

@@ -20,6 +20,8 @@
 namespace frag::trainer {
 namespace {
 
+namespace fs = std::filesystem;
+
 constexpr const char *kPng = "png", *kOmeTiff = "ome-tiff";
 constexpr const char *kTiles = "tiles", *kRegions = "regions";
 
@@ -62,13 +64,11 @@ Recipe recipe_of(const ModelCard& card) {
 // Unique names of files about images, without an extension; folders become part of the name.
 class FileNames {
  public:
-  explicit FileNames(std::filesystem::path folder) : folder_(std::move(folder)) {
-    make_folders(folder_);
-  }
+  explicit FileNames(fs::path folder) : folder_(std::move(folder)) { make_folders(folder_); }
 
   std::string next(const std::string& picture) {
     std::string stem;
-    for (const std::filesystem::path& part : std::filesystem::path(picture)) {
+    for (const fs::path& part : fs::path(picture)) {
       if (part == "/" || part == "." || part == "..") continue;
       stem += (stem.empty() ? "" : "_") + part.string();
     }
@@ -82,7 +82,7 @@ class FileNames {
  private:
   static constexpr std::size_t kLongestStem = 220;  // file systems allow 255 bytes
 
-  std::filesystem::path folder_;
+  fs::path folder_;
   std::set<std::string> taken_;
 };
 
@@ -102,7 +102,8 @@ class Predict {
       sources_.push_back(open_pictures(place, rules));
     if (!arguments.output.empty()) table_.emplace(arguments.output);
     if (!arguments.fragments.empty()) {
-      if (arguments.fragments == arguments.output)
+      if (table_ && fs::weakly_canonical(fs::absolute(arguments.fragments)) ==
+                        fs::weakly_canonical(fs::absolute(arguments.output)))
         throw Error(Errc::usage,
                     "--output and --fragments are both " + arguments.output + "; name two files");
       fragments_.emplace(arguments.fragments);

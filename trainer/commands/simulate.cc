@@ -153,7 +153,11 @@ std::string suggest_quorum(const SimulatedJob& trained, const PreparedJob& job,
 
 void run(const SimulateArguments& arguments) {
   use_compute(arguments.threads, arguments.device);
-  const JobFile file = read_job_file(arguments.job_file);
+  const JobFile file =
+      read_job_file(arguments.job_file, arguments.places.empty() ? "" : arguments.places.front());
+  for (const std::string& output : {arguments.weights, arguments.page}) {
+    if (!output.empty()) require_writable(output);
+  }
   const FleetSettings fleet = fleet_of(arguments, file.job);
   const PreparedJob prepared = prepare_job(file, arguments.places);
   if (prepared.job.asynchronous() && !arguments.quorums.empty() && arguments.rules.empty()) {
