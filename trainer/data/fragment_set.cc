@@ -140,8 +140,6 @@ std::map<std::uint32_t, std::uint64_t> fragments_by_class(const Catalog& catalog
   return by_class;
 }
 
-}  // namespace
-
 void warn_of_absent_classes(const Catalog& catalog, const SampleSpec& pool) {
   const auto by_class = fragments_by_class(catalog, pool);
   std::vector<std::string> absent;
@@ -152,6 +150,29 @@ void warn_of_absent_classes(const Catalog& catalog, const SampleSpec& pool) {
   std::fprintf(stderr,
                "fragtrain: warning: the network cannot learn %s: %s has no such fragments\n",
                join(absent, ", ").c_str(), describe_pool(pool).c_str());
+}
+
+void warn_of_seen_sources(const Catalog& catalog, const SampleSpec& pool,
+                          const TrainingSources& earlier) {
+  if (!earlier.known()) return;
+  std::uint64_t seen = 0;
+  for (std::uint32_t i = 0; i < catalog.sources().size(); ++i) {
+    if (draws_from(pool, catalog.sources().split(i))) continue;
+    if (earlier.contains(catalog.sources()[i].pixels).value_or(false)) ++seen;
+  }
+  if (seen == 0) return;
+  std::fprintf(stderr,
+               "fragtrain: warning: the first weights were trained on %s, so scores there will be "
+               "too high\n",
+               count_of(seen, "held-out source").c_str());
+}
+
+}  // namespace
+
+void warn_about_pool(const Catalog& catalog, const SampleSpec& pool,
+                     const TrainingSources& earlier) {
+  warn_of_absent_classes(catalog, pool);
+  warn_of_seen_sources(catalog, pool, earlier);
 }
 
 std::uint64_t largest_count(const Catalog& catalog, const SampleSpec& pool) {

@@ -69,8 +69,10 @@ PixelStatistics pixel_statistics(const FragmentSet& set);
 FragmentSet read_fragments(Access& access, const SampleSpec& spec, InputShape shape,
                            const std::string& what, const std::function<bool()>& cancelled = {});
 
-// Names the classes without fragments in `pool` on standard error, if there are any.
-void warn_of_absent_classes(const Catalog& catalog, const SampleSpec& pool);
+// Warns on standard error if `pool` lacks a class, or if the first weights, which were trained on
+// `earlier`, have seen sources outside of it.
+void warn_about_pool(const Catalog& catalog, const SampleSpec& pool,
+                     const TrainingSources& earlier);
 
 // The most fragments that a sample can have without repeats, balanced as `pool` says, drawn from
 // `pool` (a split, a fold, or all other folds): the smallest class's count times the number of

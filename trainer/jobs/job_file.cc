@@ -276,6 +276,11 @@ JobFile parse_job_file(std::string_view toml, const std::string& name, const std
   set_new_defaults(file.job, given);
   file.usual_schedule = !json["local"].contains("schedule") && !json["local"].contains("warmup");
   if (any_dataset) file.job.dataset.clear();
+  if (file.job.local.freeze != 0 && !file.pretrained && !file.module) {
+    throw Error(
+        Errc::bad_input,
+        name + ": key \"freeze\" would keep random weights; give learned ones with \"from\"");
+  }
   if (file.job.mirrors.empty())
     throw Error(Errc::bad_input, name +
                                      ": key \"mirrors\" must name at least one mirror, such as " +

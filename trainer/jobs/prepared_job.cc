@@ -44,6 +44,8 @@ Network first_network(const JobFile& file, Access& access, const Sampler& sample
   const InputShape shape = natural_shape(catalog, file.input.value_or(usual));
   if (const std::string note = bits_note(catalog, shape); !note.empty())
     std::fprintf(stderr, "fragtrain: note: %s\n", note.c_str());
+  warn_about_pool(catalog, sample,
+                  file.pretrained ? file.pretrained->sources() : TrainingSources());
   const FragmentSet fragments = read_fragments(access, sample, shape, "pixel statistics");
   if (!file.module) {
     ModelCard card = make_card(file.job.model, catalog, fragments);

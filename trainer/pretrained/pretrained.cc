@@ -226,7 +226,8 @@ Network network_from(const Pretrained& pretrained, ModelCard card, std::uint64_t
   card.mean = for_channels(pretrained.mean, card.channels);
   card.deviation = for_channels(pretrained.deviation, card.channels);
   card.norm_epsilon = pretrained.norm_epsilon;
-  if (pretrained.card) card.sources.add(pretrained.card->sources);
+  // The earlier sources alone would pass for the whole list.
+  if (card.sources.known()) card.sources.add(pretrained.sources());
   const Network random(card, seed);
   return {card, begun_with(pretrained, card, random.numbers(), head_tensors(card)),
           pretrained.name};

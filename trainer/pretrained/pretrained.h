@@ -25,6 +25,8 @@ struct Pretrained {
   std::vector<double> deviation;
   std::optional<double> norm_epsilon = {};  // as in ModelCard
   std::string architecture = {};            // timm's name of the model; empty if unknown
+
+  TrainingSources sources() const { return card ? card->sources : TrainingSources(); }
 };
 
 // Reads a run folder, a safetensors file, a file of torch.save() (torch_file.h), or a folder of a

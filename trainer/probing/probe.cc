@@ -31,7 +31,7 @@ Probe probe(const ProbeRequest& request, Access& access) {
   const InputShape shape =
       natural_shape(catalog, request.input.value_or(input_of(pretrained, model)));
   const SampleSpec training = sample_of(request, catalog, request.split);
-  warn_of_absent_classes(catalog, training);
+  warn_about_pool(catalog, training, pretrained.sources());
   ModelCard card = make_card(model, catalog, FragmentSet(shape));
   card.sources = sources_of(catalog, training);
   Network network = network_from(pretrained, std::move(card), request.seed);

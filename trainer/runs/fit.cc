@@ -157,7 +157,7 @@ void Fit::train() {
     if (const std::string note = bits_note(task_.access().catalog(), network_->input());
         !note.empty())
       std::fprintf(stderr, "fragtrain: note: %s\n", note.c_str());
-    if (writes()) warn_of_absent_classes(task_.access().catalog(), task_.plan().training);
+    if (writes()) task_.warn();
     validation_ = task_.draw_validation(network_->input());
     loader_ = std::make_unique<FragmentLoader>(task_.access(), network_->normaliser(),
                                                task_.loader_plan(network_->input()));

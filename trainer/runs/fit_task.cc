@@ -79,6 +79,11 @@ Json FitTask::identity() const {
   return json;
 }
 
+void FitTask::warn() const {
+  warn_about_pool(access_.catalog(), plan_.training,
+                  pretrained_ ? pretrained_->sources() : TrainingSources());
+}
+
 std::string FitTask::toml() const {
   const auto count = config_.folds ? config_.count : std::optional(count_);
   return fit_toml(config_, settings_, shape_.edge, count, compute_threads());

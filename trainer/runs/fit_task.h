@@ -41,6 +41,9 @@ class FitTask {
   // with an equal identity.
   Json identity() const;
 
+  // Prints what makes the results of this training doubtful.
+  void warn() const;
+
   // The content of fit.toml.
   std::string toml() const;
 

@@ -173,6 +173,14 @@ def check_folds(dataset, folder):
         assert (folder / "half" / name).read_bytes() == (folder / "folds" / name).read_bytes(), name
 
 
+def check_seen_fold(dataset, folder):
+    """Weights that were trained on the held-out fold give a warning."""
+    words = command(dataset, folder / "seen", "--from", folder / "folds/fold0",
+                    "--folds", 2, "--epochs", 1, "--warmup", 0, "--count", 8)
+    said = subprocess.run(words, capture_output=True, text=True, check=True).stderr
+    assert said.count("the first weights were trained on") == 1, said
+
+
 def main():
     with tempfile.TemporaryDirectory() as name:
         folder = Path(name)
@@ -191,6 +199,7 @@ def main():
         check_not_a_number(dataset, folder)
         check_early_stop(dataset, folder)
         check_folds(dataset, folder)
+        check_seen_fold(dataset, folder)
 
 
 main()
