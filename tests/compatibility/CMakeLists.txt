@@ -7,4 +7,6 @@ frag_test(compatibility
 if(FRAG_TRAINER)
   frag_test(compatibility_training SOURCES training_test.cc USES training aggregator test_support
     RELEASE_ONLY training_test.cc)
+  frag_script_test("what 0.2.0 stored opens, and its run and its job finish" RELEASE_ONLY
+    SCRIPT release_0_2_0_test.py)
 endif()
