@@ -4,8 +4,8 @@
 frag_library(base
   SOURCES base/child_process.cc base/csv_cell.cc base/digest.cc base/energy.cc base/environment.cc
           base/error.cc base/file.cc base/file_lock.cc base/json.cc base/permutation.cc
-          base/progress.cc base/signature.cc base/stop.cc base/temporary_folder.cc
-          base/text.cc base/unicode.cc
+          base/progress.cc base/signature.cc base/stop.cc base/temporary_folder.cc base/text.cc
+          base/unicode.cc
   LIBRARIES OpenSSL::Crypto PkgConfig::UTF8PROC PkgConfig::XXHASH)
 target_link_libraries(frag_base PUBLIC nlohmann_json::nlohmann_json)
 
@@ -34,8 +34,8 @@ frag_library(http O1
 
 frag_library(http_server O1
   SOURCES http/server/browser_guard.cc http/server/connections.cc http/server/exchange_io.cc
-          http/server/forwarded.cc http/server/metrics.cc http/server/page.cc
-          http/server/router.cc http/server/server.cc
+          http/server/forwarded.cc http/server/metrics.cc http/server/page.cc http/server/router.cc
+          http/server/server.cc
   USES http
   LIBRARIES frag_civetweb)
 set(FRAG_CHART_JS /usr/share/javascript/chart.js/Chart.min.js
@@ -44,8 +44,7 @@ target_compile_definitions(frag_http_server PRIVATE FRAG_CHART_JS="${FRAG_CHART_
 
 frag_library(http_client O1
   SOURCES http/client/client.cc http/client/connection.cc http/client/curl.cc
-          http/client/download.cc http/client/file_request.cc http/client/s3.cc
-          http/client/url.cc
+          http/client/download.cc http/client/file_request.cc http/client/s3.cc http/client/url.cc
   USES http
   LIBRARIES CURL::libcurl PkgConfig::GLIB pugixml::pugixml)
 
@@ -63,11 +62,12 @@ frag_library(tiff O1
 set_source_files_properties(image/kernel/render_kernel.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 frag_library(image
   SOURCES image/blur.cc image/contrast.cc image/convert.cc image/deflate_literals.cc image/draw.cc
-          image/encode.cc image/formats.cc image/image.cc image/jpeg_decode.cc image/metadata.cc
-          image/pixel_scale.cc image/png_filter.cc image/pyramid.cc image/raw_sets.cc
-          image/read.cc image/render.cc image/kernel/render_kernel.cc image/resize.cc
-          image/samples.cc image/synth.cc image/tiff_images.cc image/turned_rows.cc
-          image/vips_file.cc image/vips_misread.cc image/vips_open.cc image/vips_page.cc
+          image/encode.cc image/formats/formats.cc image/formats/jpeg_decode.cc
+          image/formats/raw_sets.cc image/formats/read.cc image/formats/samples.cc
+          image/formats/tiff_images.cc image/formats/vips_file.cc image/formats/vips_misread.cc
+          image/formats/vips_open.cc image/formats/vips_page.cc image/image.cc
+          image/kernel/render_kernel.cc image/metadata.cc image/pixel_scale.cc image/png_filter.cc
+          image/pyramid.cc image/render.cc image/resize.cc image/synth.cc image/turned_rows.cc
           image/vips_session.cc
   USES geometry tiff
   LIBRARIES hwy::hwy PkgConfig::VIPS opencv_core opencv_imgproc PkgConfig::TURBOJPEG
@@ -90,23 +90,29 @@ frag_library(split
           split/united_groups.cc
   USES base)
 
-frag_library(dataset
-  SOURCES dataset/about.cc dataset/annotations.cc dataset/catalog.cc dataset/cell_grid.cc
-          dataset/csv.cc
-          dataset/detail_map.cc dataset/draw_annotations.cc dataset/file_walk.cc dataset/folder.cc
-          dataset/fragment_bits.cc dataset/fragment_shape.cc
-          dataset/image_files.cc
-          dataset/image_sets.cc dataset/label_map.cc dataset/label_rule.cc dataset/label_table.cc
-          dataset/labels.cc dataset/path_rule.cc dataset/recipe.cc dataset/recipe_keys.cc
-          dataset/recipe_toml.cc dataset/renderer.cc dataset/scan_notes.cc
-          dataset/source_pixels.cc dataset/source_cache.cc dataset/source_rows.cc
-          dataset/source_store.cc dataset/source_table.cc dataset/tables.cc
+frag_library(recipe
+  SOURCES recipe/about.cc recipe/cell_grid.cc recipe/detail_map.cc recipe/label_rule.cc
+          recipe/path_rule.cc recipe/recipe.cc recipe/recipe_keys.cc recipe/recipe_toml.cc
   USES image split toml
+  LIBRARIES PkgConfig::RE2)
+
+frag_library(dataset
+  SOURCES dataset/catalog.cc dataset/folder.cc dataset/fragment_bits.cc dataset/fragment_shape.cc
+          dataset/renderer.cc dataset/source_cache.cc dataset/source_pixels.cc
+          dataset/source_rows.cc dataset/source_store.cc dataset/source_table.cc dataset/tables.cc
+  USES recipe
+  LIBRARIES simdjson::simdjson)
+
+frag_library(labels
+  SOURCES labels/annotations.cc labels/csv.cc labels/draw_annotations.cc labels/file_walk.cc
+          labels/image_files.cc labels/image_sets.cc labels/label_map.cc labels/label_table.cc
+          labels/labels.cc labels/scan_notes.cc
+  USES dataset
   LIBRARIES PkgConfig::RE2 simdjson::simdjson frag_csv)
 
 frag_library(sampling
-  SOURCES sampling/draw.cc sampling/id_set.cc sampling/lane.cc sampling/pool.cc sampling/sampler.cc
-          sampling/lane_order.cc
+  SOURCES sampling/draw.cc sampling/id_set.cc sampling/lane.cc sampling/lane_order.cc
+          sampling/pool.cc sampling/sampler.cc
   USES dataset sample_spec)
 
 frag_library(archive O1
@@ -119,9 +125,9 @@ frag_library(archive O1
 frag_library(exporting O1
   SOURCES exporting/croissant.cc exporting/fragment_stream.cc exporting/fragment_table.cc
           exporting/member_texts.cc exporting/pack.cc exporting/pack_coordinates.cc
-          exporting/pack_image_folder.cc
-          exporting/pack_manifest.cc exporting/pack_order.cc exporting/pack_shards.cc
-          exporting/sample_export.cc exporting/sample_layout.cc exporting/threads.cc
+          exporting/pack_image_folder.cc exporting/pack_manifest.cc exporting/pack_order.cc
+          exporting/pack_shards.cc exporting/sample_export.cc exporting/sample_layout.cc
+          exporting/threads.cc
   USES archive sampling
   LIBRARIES TBB::tbb)
 
@@ -135,29 +141,32 @@ frag_library(cutting O1
   SOURCES cutting/anonymiser.cc cutting/coverage.cc cutting/cut.cc cutting/cut_report.cc
           cutting/early_split.cc cutting/examine.cc cutting/existing.cc cutting/file_state.cc
           cutting/group_notes.cc cutting/group_rule.cc cutting/group_table.cc cutting/journal.cc
-          cutting/kept_splits.cc
-          cutting/known_files.cc cutting/plan.cc cutting/plan_cost.cc cutting/remarks.cc
-          cutting/resplit.cc cutting/resume.cc cutting/splits.cc cutting/staging.cc
-          cutting/store_writer.cc
-          cutting/synth_set.cc cutting/table_builder.cc cutting/tile_classes.cc
-  USES exporting split
+          cutting/kept_splits.cc cutting/known_files.cc cutting/plan.cc cutting/plan_cost.cc
+          cutting/remarks.cc cutting/resplit.cc cutting/resume.cc cutting/splits.cc
+          cutting/staging.cc cutting/store_writer.cc cutting/synth_set.cc cutting/table_builder.cc
+          cutting/tile_classes.cc
+  USES exporting labels split
   LIBRARIES TBB::tbb)
 
 frag_library(pages O1
   SOURCES pages/html.cc pages/on_screen.cc pages/panels.cc pages/preview.cc pages/report.cc
-          pages/report_audit.cc pages/report_files.cc pages/report_pictures.cc pages/report_style.cc
+          pages/report_audit.cc pages/report_files.cc pages/report_pictures.cc
+          pages/report_style.cc
   USES checking cutting)
 
+# WebDataset tars on a local disk.
+frag_library(shards O1
+  SOURCES shards/local_shards.cc shards/open_files.cc shards/shard_catalog.cc
+          shards/shard_classes.cc shards/shard_store.cc
+  USES exporting)
+
 frag_library(fetching O1
-  SOURCES fetching/access.cc fetching/at_once.cc fetching/fetch_output.cc fetching/file_transfer.cc
-          fetching/health.cc fetching/local_shards.cc fetching/mirror_address.cc
-          fetching/mirror_copy.cc
-          fetching/mirror_provider.cc fetching/mirrors.cc fetching/open_files.cc fetching/places.cc
-          fetching/relay.cc fetching/remote_store.cc fetching/sample_fetch.cc
-          fetching/shard_catalog.cc fetching/shard_classes.cc fetching/shard_set.cc
-          fetching/shard_store.cc fetching/store_reader.cc fetching/file_cache.cc
-          fetching/cross_check.cc
-  USES exporting http_client)
+  SOURCES fetching/access.cc fetching/at_once.cc fetching/cross_check.cc fetching/fetch_output.cc
+          fetching/file_cache.cc fetching/file_transfer.cc fetching/health.cc
+          fetching/mirror_address.cc fetching/mirror_copy.cc fetching/mirror_provider.cc
+          fetching/mirrors.cc fetching/places.cc fetching/relay.cc fetching/remote_store.cc
+          fetching/sample_fetch.cc fetching/shard_set.cc fetching/store_reader.cc
+  USES http_client shards)
 
 # Implements the public headers in libfrag/include/frag/.
 frag_library(api O1
@@ -166,23 +175,26 @@ frag_library(api O1
   USES checking cutting fetching
   LIBRARIES TBB::tbb)
 
+frag_library(weights
+  SOURCES weights/half.cc weights/model_weights.cc weights/safetensors.cc weights/weights_reader.cc
+  USES base)
+
 frag_library(rounds
   SOURCES rounds/aggregate.cc rounds/coordination/acceptance.cc rounds/coordination/change.cc
           rounds/coordination/job_report.cc rounds/coordination/jobs.cc
-          rounds/coordination/usual_norm.cc
           rounds/coordination/leases.cc rounds/coordination/measurements.cc
           rounds/coordination/membership.cc rounds/coordination/parts.cc
           rounds/coordination/places.cc rounds/coordination/retention.cc
-          rounds/coordination/rounds.cc rounds/coordinator.cc rounds/coordinator_workers.cc
-          rounds/dgc.cc rounds/fields.cc rounds/half.cc rounds/job_spec.cc rounds/memory_store.cc
-          rounds/messages.cc rounds/mismatch.cc rounds/model_weights.cc rounds/ordered_work.cc
-          rounds/result_check.cc rounds/result_reader.cc rounds/result_writer.cc
-          rounds/rule_memory.cc rounds/rules/adag.cc rounds/rules/async.cc
-          rounds/rules/asynchronous.cc rounds/rules/averaging.cc rounds/rules/catalog.cc
-          rounds/rules/diloco.cc rounds/rules/downpour.cc rounds/rules/dynsgd.cc
-          rounds/rules/elastic.cc rounds/rules/entry.cc rounds/rules/fedadam.cc
-          rounds/rules/fedavgm.cc rounds/rules/fedbuff.cc rounds/rules/fedprox.cc
-          rounds/rules/mean.cc rounds/rules/median.cc rounds/rules/norm_clip.cc
-          rounds/rules/sorted_columns.cc rounds/rules/trimmed_mean.cc rounds/rules/weighted_sums.cc
-          rounds/safetensors.cc rounds/state.cc rounds/status_tag.cc rounds/weights_reader.cc
-  USES sample_spec)
+          rounds/coordination/rounds.cc rounds/coordination/usual_norm.cc rounds/coordinator.cc
+          rounds/dgc.cc rounds/fields.cc rounds/job_spec.cc rounds/memory_store.cc
+          rounds/messages.cc rounds/mismatch.cc rounds/ordered_work.cc rounds/result_check.cc
+          rounds/result_reader.cc rounds/result_writer.cc rounds/rule_memory.cc
+          rounds/rules/adag.cc rounds/rules/async.cc rounds/rules/asynchronous.cc
+          rounds/rules/averaging.cc rounds/rules/catalog.cc rounds/rules/diloco.cc
+          rounds/rules/downpour.cc rounds/rules/dynsgd.cc rounds/rules/elastic.cc
+          rounds/rules/entry.cc rounds/rules/fedadam.cc rounds/rules/fedavgm.cc
+          rounds/rules/fedbuff.cc rounds/rules/fedprox.cc rounds/rules/mean.cc
+          rounds/rules/median.cc rounds/rules/norm_clip.cc rounds/rules/sorted_columns.cc
+          rounds/rules/trimmed_mean.cc rounds/rules/weighted_sums.cc rounds/state.cc
+          rounds/status_tag.cc
+  USES sample_spec weights)

@@ -20,11 +20,12 @@ if(FRAG_TESTS)
     USES geometry)
   frag_test(tiff SOURCES tiff/layout_test.cc tiff/ome_test.cc USES tiff test_support)
   frag_test(image
-    SOURCES image/contrast_test.cc image/convert_test.cc image/encode_test.cc image/formats_test.cc
+    SOURCES image/contrast_test.cc image/convert_test.cc image/encode_test.cc
+            image/formats/formats_test.cc image/formats/raw_sets_test.cc image/formats/read_test.cc
+            image/formats/samples_test.cc image/formats/vips_faults_test.cc
+            image/formats/vips_file_test.cc image/formats/vips_misread_test.cc
             image/metadata_test.cc image/pixel_scale_test.cc image/pyramid_test.cc
-            image/raw_sets_test.cc image/read_test.cc image/render_test.cc image/samples_test.cc
-            image/synth_test.cc image/turned_rows_test.cc image/vips_faults_test.cc
-            image/vips_file_test.cc image/vips_misread_test.cc
+            image/render_test.cc image/synth_test.cc image/turned_rows_test.cc
     USES image test_support
     LIBRARIES hwy::hwy opencv_core opencv_imgcodecs opencv_imgproc PkgConfig::VIPS
               PkgConfig::LIBDEFLATE)
@@ -34,12 +35,12 @@ if(FRAG_TESTS)
     USES comparing test_support
     LIBRARIES opencv_core opencv_imgproc)
   frag_test(dataset
-    SOURCES dataset/annotations_test.cc dataset/cell_grid_test.cc dataset/csv_test.cc
-            dataset/detail_map_test.cc dataset/folder_test.cc dataset/fragment_bits_test.cc
-            dataset/label_map_test.cc dataset/label_rule_test.cc dataset/label_table_test.cc
-            dataset/labels_test.cc dataset/recipe_test.cc dataset/renderer_test.cc
-            dataset/source_cache_test.cc dataset/tables_test.cc
-    USES dataset test_support)
+    SOURCES dataset/folder_test.cc dataset/fragment_bits_test.cc dataset/renderer_test.cc
+            dataset/source_cache_test.cc dataset/tables_test.cc labels/annotations_test.cc
+            labels/csv_test.cc labels/label_map_test.cc labels/label_table_test.cc
+            labels/labels_test.cc recipe/cell_grid_test.cc recipe/detail_map_test.cc
+            recipe/label_rule_test.cc recipe/recipe_test.cc
+    USES labels test_support)
   frag_test(split
     SOURCES split/assign_test.cc split/audit_test.cc split/balance_test.cc
             split/personal_names_test.cc split/united_groups_test.cc
@@ -49,48 +50,45 @@ if(FRAG_TESTS)
     USES records test_support)
   frag_test(sample_spec SOURCES sample_spec/sample_spec_test.cc USES sample_spec test_support)
   frag_test(sampling
-    SOURCES sampling/holdout_test.cc sampling/policies_test.cc sampling/random_sets.cc
-            sampling/sampler_test.cc sampling/lane_order_test.cc sampling/uniformity_test.cc
+    SOURCES sampling/holdout_test.cc sampling/lane_order_test.cc sampling/policies_test.cc
+            sampling/random_sets.cc sampling/sampler_test.cc sampling/uniformity_test.cc
             sampling/vectors_test.cc sampling/weights_test.cc
     USES sampling test_support
     FULL sampling/uniformity_test.cc)
   frag_test(archive
-    SOURCES archive/sample_tar_test.cc archive/shard_check_test.cc archive/shard_index_test.cc
-            archive/brace_pattern_test.cc archive/tar_header_test.cc archive/tar_test.cc
+    SOURCES archive/brace_pattern_test.cc archive/sample_tar_test.cc archive/shard_check_test.cc
+            archive/shard_index_test.cc archive/tar_header_test.cc archive/tar_test.cc
             archive/webdataset_test.cc
     USES archive test_support)
   frag_test(exporting
     SOURCES exporting/croissant_test.cc exporting/fragment_stream_test.cc
-            exporting/fragment_table_test.cc
-            exporting/pack_manifest_test.cc exporting/pack_order_test.cc exporting/pack_test.cc
-            exporting/sample_layout_test.cc
+            exporting/fragment_table_test.cc exporting/pack_manifest_test.cc
+            exporting/pack_order_test.cc exporting/pack_test.cc exporting/sample_layout_test.cc
     USES checking exporting test_support)
   frag_test(checking
     SOURCES checking/check_test.cc checking/diff_test.cc checking/verify_test.cc
     USES checking cutting test_support)
   frag_test(cutting
     SOURCES cutting/append_test.cc cutting/coverage_test.cc cutting/cut_channels_test.cc
-            cutting/cut_labels_test.cc
-            cutting/cut_pixels_test.cc cutting/cut_storage_test.cc cutting/cut_test.cc
-            cutting/group_notes_test.cc cutting/group_rule_test.cc
-            cutting/group_table_test.cc cutting/plan_test.cc
-            cutting/resplit_test.cc cutting/store_writer_test.cc
+            cutting/cut_labels_test.cc cutting/cut_pixels_test.cc cutting/cut_storage_test.cc
+            cutting/cut_test.cc cutting/group_notes_test.cc cutting/group_rule_test.cc
+            cutting/group_table_test.cc cutting/plan_test.cc cutting/resplit_test.cc
+            cutting/store_writer_test.cc
     USES cutting test_support)
   frag_test(pages
     SOURCES pages/on_screen_test.cc pages/preview_test.cc pages/report_test.cc
     USES pages test_support)
   frag_test(fetching
-    SOURCES fetching/access_test.cc fetching/at_once_test.cc fetching/fault_proxy.cc
-            fetching/health_test.cc fetching/fault_runs_test.cc fetching/mirror_copy_test.cc
-            fetching/mirrors_test.cc
-            fetching/sample_fetch_test.cc fetching/cross_check_test.cc
-            fetching/local_shards_test.cc fetching/shard_set_test.cc fetching/shard_store_test.cc
+    SOURCES fetching/access_test.cc fetching/at_once_test.cc fetching/cross_check_test.cc
+            fetching/fault_proxy.cc fetching/fault_runs_test.cc fetching/health_test.cc
+            fetching/mirror_copy_test.cc fetching/mirrors_test.cc fetching/sample_fetch_test.cc
+            fetching/shard_set_test.cc shards/local_shards_test.cc shards/shard_store_test.cc
     USES checking fetching http_client http_server mirror test_support)
   frag_test(http
     SOURCES http/client/client_test.cc http/client/file_request_test.cc http/client/limits_test.cc
-            http/server/browser_guard_test.cc http/server/connections_test.cc http/query_test.cc
-            http/ranges_test.cc http/server/router_test.cc http/server/server_limits_test.cc
-            http/server/server_test.cc
+            http/query_test.cc http/ranges_test.cc http/server/browser_guard_test.cc
+            http/server/connections_test.cc http/server/router_test.cc
+            http/server/server_limits_test.cc http/server/server_test.cc
     USES http_client http_server test_support)
   frag_test(mirror
     SOURCES mirror/access_log_test.cc mirror/front_test.cc mirror/mirror_test.cc
@@ -109,13 +107,13 @@ if(FRAG_TESTS)
   add_subdirectory(aggregator)
   # Without LibTorch: these tests start servers, whose threads would have too little stack.
   frag_test(trainer_link
-    SOURCES trainer/link/aggregator_link_test.cc trainer/link/heartbeat_test.cc
-            trainer/watching/job_table_test.cc trainer/watching/job_view_test.cc
-            trainer/link/retry_policy_test.cc
+    SOURCES trainer/jobs/link/aggregator_link_test.cc trainer/jobs/link/heartbeat_test.cc
+            trainer/jobs/link/retry_policy_test.cc trainer/jobs/watching/job_table_test.cc
+            trainer/jobs/watching/job_view_test.cc
     USES watching http_server test_support)
   frag_test(boinc
-    SOURCES trainer/boinc/client_link_test.cc trainer/boinc/slot_test.cc
-            trainer/bridge/bridge_test.cc
+    SOURCES trainer/jobs/boinc/client_link_test.cc trainer/jobs/boinc/slot_test.cc
+            trainer/jobs/bridge/bridge_test.cc
     USES aggregator boinc bridge test_support)
   add_subdirectory(trainer/evaluation/measures)
   if(FRAG_TRAINER)

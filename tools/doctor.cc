@@ -20,8 +20,8 @@
 #include "libfrag/base/text.h"
 #include "libfrag/cli/help.h"
 #include "libfrag/fetching/file_cache.h"
-#include "libfrag/image/formats.h"
-#include "libfrag/image/read.h"
+#include "libfrag/image/formats/formats.h"
+#include "libfrag/image/formats/read.h"
 #include "libfrag/image/render.h"
 #include "tools/commands.h"
 

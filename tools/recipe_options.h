@@ -9,7 +9,7 @@
 
 #include "frag/cut.h"
 #include "libfrag/cli/command.h"
-#include "libfrag/dataset/recipe.h"
+#include "libfrag/recipe/recipe.h"
 
 namespace frag {
 

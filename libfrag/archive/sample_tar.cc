@@ -10,8 +10,8 @@
 #include "libfrag/base/json.h"
 #include "libfrag/base/text.h"
 #include "libfrag/image/encode.h"
+#include "libfrag/image/formats/read.h"
 #include "libfrag/image/pixel_digest.h"
-#include "libfrag/image/read.h"
 
 namespace frag {
 namespace {

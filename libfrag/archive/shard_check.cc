@@ -10,8 +10,8 @@
 #include "libfrag/base/digest.h"
 #include "libfrag/base/error.h"
 #include "libfrag/base/json.h"
+#include "libfrag/image/formats/read.h"
 #include "libfrag/image/image.h"
-#include "libfrag/image/read.h"
 
 namespace frag {
 namespace {

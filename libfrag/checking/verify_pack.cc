@@ -9,7 +9,7 @@
 #include "libfrag/exporting/fragment_table.h"
 #include "libfrag/exporting/pack_layouts.h"
 #include "libfrag/exporting/pack_manifest.h"
-#include "libfrag/image/read.h"
+#include "libfrag/image/formats/read.h"
 
 namespace frag {
 namespace {

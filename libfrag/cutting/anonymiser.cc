@@ -10,7 +10,7 @@
 #include "libfrag/base/error.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
-#include "libfrag/dataset/csv.h"
+#include "libfrag/labels/csv.h"
 
 namespace frag {
 namespace {

@@ -25,8 +25,8 @@
 #include "libfrag/cutting/staging.h"
 #include "libfrag/cutting/table_builder.h"
 #include "libfrag/dataset/folder.h"
-#include "libfrag/dataset/labels.h"
 #include "libfrag/dataset/layout.h"
+#include "libfrag/labels/labels.h"
 
 namespace frag {
 namespace {

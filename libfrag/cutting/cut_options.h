@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "frag/cut.h"
-#include "libfrag/dataset/recipe.h"
 #include "libfrag/dataset/source_pixels.h"
+#include "libfrag/recipe/recipe.h"
 
 namespace frag {
 

@@ -7,7 +7,7 @@
 #include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
 #include "libfrag/cutting/group_rule.h"
-#include "libfrag/image/formats.h"
+#include "libfrag/image/formats/formats.h"
 #include "libfrag/split/assign.h"
 
 namespace frag {

@@ -5,8 +5,8 @@
 
 #include <vector>
 
-#include "libfrag/dataset/labels.h"
-#include "libfrag/dataset/recipe.h"
+#include "libfrag/labels/labels.h"
+#include "libfrag/recipe/recipe.h"
 
 namespace frag {
 

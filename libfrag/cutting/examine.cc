@@ -9,13 +9,13 @@
 #include "libfrag/base/error.h"
 #include "libfrag/base/file.h"
 #include "libfrag/cutting/tile_classes.h"
-#include "libfrag/dataset/image_sets.h"
 #include "libfrag/dataset/source_pixels.h"
 #include "libfrag/image/contrast.h"
 #include "libfrag/image/convert.h"
 #include "libfrag/image/encode.h"
-#include "libfrag/image/formats.h"
+#include "libfrag/image/formats/formats.h"
 #include "libfrag/image/pixel_digest.h"
+#include "libfrag/labels/image_sets.h"
 
 namespace frag {
 namespace {

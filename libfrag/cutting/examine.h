@@ -14,11 +14,11 @@
 
 #include "frag/cut.h"
 #include "libfrag/cutting/file_state.h"
-#include "libfrag/dataset/labels.h"
-#include "libfrag/dataset/recipe.h"
 #include "libfrag/dataset/source_pixels.h"
 #include "libfrag/dataset/source_table.h"
-#include "libfrag/image/read.h"
+#include "libfrag/image/formats/read.h"
+#include "libfrag/labels/labels.h"
+#include "libfrag/recipe/recipe.h"
 
 namespace frag {
 

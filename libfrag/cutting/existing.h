@@ -9,7 +9,7 @@
 
 #include "libfrag/cutting/cut_options.h"
 #include "libfrag/dataset/folder.h"
-#include "libfrag/dataset/labels.h"
+#include "libfrag/labels/labels.h"
 
 namespace frag {
 

@@ -6,7 +6,7 @@
 #include "libfrag/base/digest.h"
 #include "libfrag/base/error.h"
 #include "libfrag/base/json.h"
-#include "libfrag/dataset/image_sets.h"
+#include "libfrag/labels/image_sets.h"
 
 namespace frag {
 namespace {

@@ -10,7 +10,7 @@
 #include <span>
 #include <string>
 
-#include "libfrag/dataset/labels.h"
+#include "libfrag/labels/labels.h"
 
 namespace frag {
 

@@ -6,7 +6,7 @@
 
 #include "libfrag/base/error.h"
 #include "libfrag/base/file.h"
-#include "libfrag/dataset/csv.h"
+#include "libfrag/labels/csv.h"
 #include "libfrag/split/united_groups.h"
 
 namespace frag {

@@ -14,7 +14,7 @@
 
 #include "libfrag/cutting/anonymiser.h"
 #include "libfrag/dataset/folder.h"
-#include "libfrag/dataset/labels.h"
+#include "libfrag/labels/labels.h"
 
 namespace frag {
 

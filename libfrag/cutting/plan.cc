@@ -18,10 +18,10 @@
 #include "libfrag/cutting/splits.h"
 #include "libfrag/cutting/table_builder.h"
 #include "libfrag/cutting/tile_classes.h"
-#include "libfrag/dataset/image_sets.h"
-#include "libfrag/dataset/labels.h"
 #include "libfrag/dataset/source_pixels.h"
-#include "libfrag/image/read.h"
+#include "libfrag/image/formats/read.h"
+#include "libfrag/labels/image_sets.h"
+#include "libfrag/labels/labels.h"
 
 namespace frag {
 namespace {

@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "libfrag/cutting/cut.h"
-#include "libfrag/dataset/recipe.h"
+#include "libfrag/recipe/recipe.h"
 
 namespace frag {
 

@@ -21,7 +21,7 @@
 #include "libfrag/dataset/layout.h"
 #include "libfrag/dataset/source_pixels.h"
 #include "libfrag/exporting/fragment_table.h"
-#include "libfrag/image/formats.h"
+#include "libfrag/image/formats/formats.h"
 #include "libfrag/image/render.h"
 
 namespace frag {

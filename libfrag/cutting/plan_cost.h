@@ -9,7 +9,7 @@
 
 #include "libfrag/cutting/plan.h"
 #include "libfrag/dataset/catalog.h"
-#include "libfrag/dataset/labels.h"
+#include "libfrag/labels/labels.h"
 
 namespace frag {
 

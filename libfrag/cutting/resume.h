@@ -9,7 +9,7 @@
 
 #include "libfrag/cutting/journal.h"
 #include "libfrag/cutting/staging.h"
-#include "libfrag/dataset/labels.h"
+#include "libfrag/labels/labels.h"
 
 namespace frag {
 

@@ -20,8 +20,8 @@
 #include "libfrag/cutting/known_files.h"
 #include "libfrag/cutting/store_writer.h"
 #include "libfrag/dataset/folder.h"
-#include "libfrag/dataset/labels.h"
 #include "libfrag/dataset/tables.h"
+#include "libfrag/labels/labels.h"
 
 namespace frag {
 

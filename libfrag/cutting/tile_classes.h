@@ -13,9 +13,9 @@
 #include <vector>
 
 #include "libfrag/cutting/examine.h"
-#include "libfrag/dataset/detail_map.h"
-#include "libfrag/dataset/label_map.h"
-#include "libfrag/image/read.h"
+#include "libfrag/image/formats/read.h"
+#include "libfrag/labels/label_map.h"
+#include "libfrag/recipe/detail_map.h"
 
 namespace frag {
 

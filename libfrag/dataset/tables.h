@@ -12,9 +12,9 @@
 #include <vector>
 
 #include "libfrag/dataset/fragment_bits.h"
-#include "libfrag/dataset/recipe.h"
 #include "libfrag/dataset/source_table.h"
 #include "libfrag/image/page.h"
+#include "libfrag/recipe/recipe.h"
 #include "libfrag/split/splitter.h"
 
 namespace frag {

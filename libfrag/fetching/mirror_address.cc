@@ -6,11 +6,11 @@
 #include "libfrag/base/digest.h"
 #include "libfrag/base/error.h"
 #include "libfrag/base/json.h"
-#include "libfrag/dataset/about.h"
 #include "libfrag/dataset/layout.h"
 #include "libfrag/exporting/pack_manifest.h"
 #include "libfrag/fetching/health.h"
 #include "libfrag/http/client/url.h"
+#include "libfrag/recipe/about.h"
 
 namespace frag {
 namespace {

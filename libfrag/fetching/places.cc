@@ -10,7 +10,7 @@
 #include "libfrag/fetching/file_cache.h"
 #include "libfrag/fetching/mirrors.h"
 #include "libfrag/fetching/remote_store.h"
-#include "libfrag/fetching/shard_store.h"
+#include "libfrag/shards/shard_store.h"
 
 namespace frag {
 namespace {

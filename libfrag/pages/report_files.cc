@@ -10,7 +10,7 @@
 #include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
 #include "libfrag/cutting/cut.h"
-#include "libfrag/dataset/csv.h"
+#include "libfrag/labels/csv.h"
 #include "libfrag/pages/html.h"
 #include "libfrag/pages/report_parts.h"
 

@@ -12,7 +12,7 @@
 #include "libfrag/rounds/ordered_work.h"
 #include "libfrag/rounds/result_reader.h"
 #include "libfrag/rounds/rule_memory.h"
-#include "libfrag/rounds/weights_reader.h"
+#include "libfrag/weights/weights_reader.h"
 
 namespace frag::rounds {
 namespace {

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-//
-// Jobs, time and closing rounds. The calls of workers are in coordinator_workers.cc.
 #include "libfrag/rounds/coordinator.h"
 
 #include <algorithm>
 
 #include "libfrag/base/error.h"
+#include "libfrag/rounds/millis.h"
 
 namespace frag::rounds {
 
@@ -154,6 +153,238 @@ std::int64_t Coordinator::newest_job() const {
 std::optional<WeightsRecord> Coordinator::weights(std::int64_t version) const {
   const auto found = state_.weights.find(version);
   return found == state_.weights.end() ? std::nullopt : std::optional(found->second);
+}
+
+Joined Coordinator::join(const std::string& name, const std::string& joined_by) {
+  Change joining = change();
+  const Joined joined = membership_.join(joining, name, joined_by);
+  if (const TaskRecord* task = leases_.held_by(joined.worker)) {
+    joining.batch.tasks.push_back(*task);
+    joining.batch.tasks.back().state = TaskState::dead;
+  }
+  commit(joining);
+  for (const TaskRecord& given_up : joining.batch.tasks) leases_.end(given_up.id);
+  for (const std::int64_t gone : joining.batch.forgotten) membership_.forget(gone);
+  measurements_.give_up(joined.worker);
+  membership_.end_rest(joined.worker);
+  ++openings_;
+  hear(joined.worker, 0);
+  return joined;
+}
+
+std::optional<WorkerRecord> Coordinator::here(const std::string& name) const {
+  const WorkerRecord* worker = membership_.named(name);
+  const bool is_here = worker != nullptr && membership_.is_here(worker->id, clock_());
+  return is_here ? std::optional(*worker) : std::nullopt;
+}
+
+void Coordinator::hear(std::int64_t worker, Millis wait) {
+  membership_.hear(worker, wait, clock_());
+}
+
+const JobRecord* Coordinator::job_of_worker(std::int64_t worker) {
+  if (state_.workers.at(worker).job == 0) {
+    const JobRecord* open = state_.unfinished_job();
+    if (open == nullptr || open->state == JobState::awaiting_weights) return nullptr;
+    Change entered = change();
+    membership_.enter(entered, worker, open->id);
+    commit(entered);
+  }
+  return &state_.jobs.at(state_.workers.at(worker).job);
+}
+
+OfferKind Coordinator::present(std::int64_t worker, Millis wait, bool evaluates) {
+  hear(worker, wait);
+  const auto job = state_.jobs.find(state_.workers.at(worker).job);
+  const bool over = job != state_.jobs.end() && job->second.state == JobState::finished &&
+                    (!evaluates || due_measurements(state_, job->second).empty());
+  return over ? OfferKind::finished : OfferKind::wait;
+}
+
+Offer<Lease> Coordinator::next_task(std::int64_t worker, Millis wait) {
+  advance();
+  const JobRecord* job = job_of_worker(worker);
+  hear(worker, wait);
+  if (job == nullptr) return {};
+  if (job->state == JobState::finished) return {OfferKind::finished, {}};
+  if (state_.open_round() == nullptr) return {};
+  // A worker that already holds a task asks again if it never got the answer. It gets the same
+  // task.
+  if (const TaskRecord* task = leases_.held_by(worker)) {
+    leases_.renew(*task, clock_());
+    return {OfferKind::task, parts_.lease_of(*task)};
+  }
+  const bool waits = job->state == JobState::paused || membership_.is_resting(worker) ||
+                     parts_.has_done_enough(worker) || parts_.awaits_turn();
+  return waits ? Offer<Lease>{} : grant(*job, worker);
+}
+
+Offer<Lease> Coordinator::grant(const JobRecord& job, std::int64_t worker) {
+  Change granted = change();
+  const WorkerIds here = membership_.here(granted.now);
+  const std::optional<std::int64_t> part = parts_.part_for(job, worker, here);
+  if (!part) return {};
+  const auto newest = job.spec.asynchronous() ? store_.newest_task(job.id, *part) : std::nullopt;
+  const TaskRecord task =
+      parts_.issue(granted, worker, *part, parts_.count_for(job, worker, here), newest);
+  commit(granted);
+  leases_.renew(task, granted.now);
+  return {OfferKind::task, parts_.lease_of(task)};
+}
+
+TaskRecord Coordinator::task_of(const std::string& id) {
+  const auto found = state_.tasks.find(id);
+  if (found != state_.tasks.end()) return found->second;
+  std::optional<TaskRecord> stored = store_.find_task(id);
+  if (!stored) throw Error(Errc::not_found, "there is no task " + id);
+  return *stored;
+}
+
+double Coordinator::heartbeat(std::int64_t worker, const std::string& id) {
+  advance();
+  hear(worker, 0);
+  TaskRecord task = task_of(id);
+  if (task.worker != worker)
+    throw Error(Errc::refused, "task " + id + " belongs to another worker");
+  if (const auto why = acceptance_.unwanted(task)) throw Error(Errc::refused, *why);
+  // Return a dead lease to its worker if the part is still free, so that its work is not lost.
+  const RoundRecord* round = state_.open_round();
+  if (task.state == TaskState::dead && round != nullptr && leases_.held_by(worker) == nullptr &&
+      parts_.free(task.part)) {
+    task.state = TaskState::leased;
+    task.round = round->round;
+    Change revived = change();
+    revived.batch.tasks.push_back(task);
+    commit(revived);
+  }
+  if (!held(task)) throw Error(Errc::refused, "the lease of task " + id + " is no longer held");
+  leases_.renew(task, clock_());
+  return state_.jobs.at(task.job).spec.lease_s;
+}
+
+void Coordinator::give_up(std::int64_t worker, const std::string& id) {
+  advance();
+  hear(worker, 0);
+  const TaskRecord* task = leases_.held_by(worker);
+  if (task == nullptr || task->id != id) return;
+  Change given_up = change();
+  given_up.batch.tasks.push_back(*task);
+  given_up.batch.tasks.back().state = TaskState::dead;
+  given_up.tell(task->job, task->round, "given_up",
+                state_.workers.at(worker).name + ", part " + std::to_string(task->part));
+  commit(given_up);
+  leases_.end(id);
+  ++openings_;
+}
+
+TaskRecord Coordinator::judge(std::int64_t worker, const std::string& id) {
+  advance();
+  hear(worker, 0);
+  TaskRecord task = task_of(id);
+  const Judgement judgement = acceptance_.judge(task, worker);
+  if (judgement.can_count()) return task;
+  Change refused = change();
+  acceptance_.count_refusal(refused, task, worker, judgement);
+  commit(refused);
+  if (judgement.standing == Standing::late) leases_.end(id);
+  throw Error(Errc::refused, judgement.why);
+}
+
+Admission Coordinator::admit(std::int64_t worker, const std::string& id) {
+  const TaskRecord task = judge(worker, id);
+  // An upload may take longer than a lease lasts, so it starts with a full length.
+  if (state_.tasks.contains(id) && held(task)) leases_.renew(task, clock_());
+  Admission admission = acceptance_.admission_of(task);
+  if (const double limit = usual_norm_.limit(state_.jobs.at(task.job)); limit > 0)
+    admission.norm_limit = limit;
+  return admission;
+}
+
+void Coordinator::refuse_another(const TaskRecord& task) {
+  Change repeated = change();
+  acceptance_.count_repeated(repeated, task);
+  commit(repeated);
+  throw Error(Errc::refused, "task " + task.id + " already has a different result");
+}
+
+Verdict Coordinator::accept(std::int64_t worker, const std::string& id,
+                            const CheckedResult& result) {
+  const TaskRecord task = judge(worker, id);
+  const bool again = task.state == TaskState::accepted;
+  if (again && task.digest != result.digest) refuse_another(task);
+  Change accepted = change();
+  if (again) {
+    acceptance_.count_repeated(accepted, task);
+  } else {
+    acceptance_.accept(accepted, task, result);
+  }
+  commit(accepted);
+  if (again) return Verdict::again;
+  for (const TaskRecord& done : accepted.batch.tasks) leases_.end(done.id);
+  if (state_.jobs.at(task.job).spec.asynchronous()) ++openings_;
+  return Verdict::accepted;
+}
+
+void Coordinator::reject(std::int64_t worker, const std::string& id, const std::string& why) {
+  const TaskRecord task = judge(worker, id);
+  if (task.state == TaskState::accepted) refuse_another(task);
+  Change rejected = change();
+  acceptance_.reject(rejected, task, why);
+  commit(rejected);
+  leases_.end(id);
+  ++openings_;
+  // Let other workers try first: whatever made this result invalid would probably spoil the
+  // worker's next one.
+  membership_.rest(worker, rejected.now + millis(state_.jobs.at(task.job).spec.lease_s));
+  if (acceptance_.all_refused())
+    stop(task.job, "all results of round " + std::to_string(task.round) + " were refused: " + why);
+}
+
+Offer<EvaluationLease> Coordinator::next_evaluation(std::int64_t worker, Millis wait) {
+  advance();
+  const JobRecord* job = job_of_worker(worker);
+  hear(worker, wait);
+  if (job == nullptr) return {};
+  const std::optional<WeightsRecord> next = measurements_.next_for(*job, worker);
+  if (next) {
+    measurements_.claim(*next, worker, clock_());
+    return {OfferKind::task, Measurements::lease_of(*job, *next)};
+  }
+  const bool done = job->state == JobState::finished && due_measurements(state_, *job).empty();
+  return {done ? OfferKind::finished : OfferKind::wait, {}};
+}
+
+const WeightsRecord& Coordinator::weights_of(std::int64_t version) const {
+  const auto found = state_.weights.find(version);
+  if (found != state_.weights.end()) return found->second;
+  throw Error(Errc::not_found, "there are no weights of version " + std::to_string(version));
+}
+
+double Coordinator::renew_claim(std::int64_t worker, std::int64_t version) {
+  advance();
+  hear(worker, 0);
+  const WeightsRecord& weights = weights_of(version);
+  measurements_.renew(weights, worker, clock_());
+  return state_.jobs.at(weights.job).spec.lease_s;
+}
+
+void Coordinator::give_up_claim(std::int64_t worker) {
+  hear(worker, 0);
+  measurements_.give_up(worker);
+  ++openings_;
+}
+
+void Coordinator::measured(std::int64_t worker, const Measurement& measurement) {
+  advance();
+  hear(worker, 0);
+  const JobRecord& job = state_.jobs.at(weights_of(measurement.weights).job);
+  Change recorded = change();
+  measurements_.record(recorded, worker, measurement);
+  if (commit(recorded)) ++openings_;
+  measurements_.release(measurement.weights);
+  if (job.state == JobState::finished || closes_last(job.id)) return;
+  if (const std::string why = reason_to_stop(state_, job); !why.empty())
+    stop(job.id, why, StopCause::rule);
 }
 
 }  // namespace frag::rounds

@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Checks whether a file can be weights, and whether a result can be added to them.
+// Checks whether a result can be added to weights.
 #include <algorithm>
-#include <cstring>
 #include <map>
 
 #include "libfrag/rounds/result_reader.h"
-#include "libfrag/rounds/safetensors.h"
+#include "libfrag/weights/safetensors.h"
 
 namespace frag::rounds {
 namespace {
@@ -66,42 +65,6 @@ std::string tensor_mismatch(const TensorInfo& given, const TensorInfo& wanted) {
 }
 
 }  // namespace
-
-std::optional<std::uint64_t> first_not_finite(std::string_view floats) {
-  constexpr std::uint32_t kExponent = 0x7f800000;
-  // There is no branch within a block, so the usual case is one pass at memory speed.
-  constexpr std::size_t kBlock = 4096;
-  const std::size_t count = floats.size() / 4;
-  const auto bits_at = [&](std::size_t i) {
-    std::uint32_t bits = 0;
-    std::memcpy(&bits, floats.data() + i * 4, sizeof bits);
-    return bits & kExponent;
-  };
-  for (std::size_t start = 0; start < count; start += kBlock) {
-    const std::size_t stop = std::min(start + kBlock, count);
-    std::uint32_t found = 0;
-    for (std::size_t i = start; i < stop; ++i)
-      found |= static_cast<std::uint32_t>(bits_at(i) == kExponent);
-    for (std::size_t i = start; found != 0 && i < stop; ++i) {
-      if (bits_at(i) == kExponent) return i;
-    }
-  }
-  return std::nullopt;
-}
-
-std::string not_weights(const TensorLayout& layout) {
-  if (layout.tensors.empty()) return "the file has no tensors";
-  for (const TensorInfo& tensor : layout.tensors) {
-    if (tensor.dtype != DType::f32 && tensor.dtype != DType::i64) {
-      return tensor_named(tensor.name) + " is " + name_of(tensor.dtype) +
-             "; weights are F32 and I64";
-    }
-    if (tensor.name.starts_with(kSparsePrefix)) {
-      return tensor_named(tensor.name) + " has a name that only results may have: rename it";
-    }
-  }
-  return {};
-}
 
 std::string layout_mismatch(const TensorLayout& result, const TensorLayout& base) {
   ByName given;

@@ -14,11 +14,11 @@
 #include "libfrag/base/error.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
-#include "libfrag/rounds/half.h"
-#include "libfrag/rounds/model_weights.h"
 #include "libfrag/rounds/result_reader.h"
 #include "libfrag/rounds/ternary.h"
-#include "libfrag/rounds/weights_reader.h"
+#include "libfrag/weights/half.h"
+#include "libfrag/weights/model_weights.h"
+#include "libfrag/weights/weights_reader.h"
 
 namespace frag::rounds {
 namespace {

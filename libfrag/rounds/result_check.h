@@ -9,7 +9,7 @@
 #include <string>
 
 #include "libfrag/rounds/messages.h"
-#include "libfrag/rounds/safetensors.h"
+#include "libfrag/weights/safetensors.h"
 
 namespace frag::rounds {
 

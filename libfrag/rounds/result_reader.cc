@@ -7,9 +7,9 @@
 #include <string_view>
 
 #include "libfrag/base/error.h"
-#include "libfrag/rounds/half.h"
 #include "libfrag/rounds/ternary.h"
-#include "libfrag/rounds/weights_reader.h"
+#include "libfrag/weights/half.h"
+#include "libfrag/weights/weights_reader.h"
 
 namespace frag::rounds {
 namespace {

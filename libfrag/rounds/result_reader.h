@@ -33,11 +33,10 @@
 #include <vector>
 
 #include "libfrag/base/file.h"
-#include "libfrag/rounds/safetensors.h"
+#include "libfrag/weights/safetensors.h"
 
 namespace frag::rounds {
 
-inline constexpr const char* kSparsePrefix = "sparse.";
 inline constexpr const char* kSparseIndices = "sparse.indices";
 inline constexpr const char* kSparseValues = "sparse.values";
 inline constexpr const char* kSparseSteps = "sparse.steps";
@@ -88,5 +87,9 @@ class ResultReader {
   std::uint64_t values_ = 0;
   std::vector<std::int32_t> fences_;  // every kEntriesAtOnce-th index, to find entries quickly
 };
+
+// Why a result with this layout cannot be added to weights with the layout `base`: its names,
+// shapes, types or kinds do not fit. Empty if it can.
+std::string layout_mismatch(const TensorLayout& result, const TensorLayout& base);
 
 }  // namespace frag::rounds

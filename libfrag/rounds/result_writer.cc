@@ -5,9 +5,9 @@
 #include <deque>
 #include <map>
 
-#include "libfrag/rounds/half.h"
 #include "libfrag/rounds/result_reader.h"
 #include "libfrag/rounds/ternary.h"
+#include "libfrag/weights/half.h"
 
 namespace frag::rounds {
 namespace {

@@ -10,7 +10,7 @@
 
 #include "libfrag/rounds/dgc.h"
 #include "libfrag/rounds/messages.h"
-#include "libfrag/rounds/model_weights.h"
+#include "libfrag/weights/model_weights.h"
 
 namespace frag::rounds {
 

@@ -16,7 +16,7 @@
 #include <string>
 #include <vector>
 
-#include "libfrag/rounds/safetensors.h"
+#include "libfrag/weights/safetensors.h"
 
 namespace frag::rounds {
 

@@ -13,8 +13,8 @@
 #include <vector>
 
 #include "libfrag/base/file.h"
-#include "libfrag/rounds/safetensors.h"
-#include "libfrag/rounds/weights_reader.h"
+#include "libfrag/weights/safetensors.h"
+#include "libfrag/weights/weights_reader.h"
 
 namespace frag::rounds {
 

@@ -3,9 +3,9 @@
 # fragagg does not need LibTorch. Only this target links SQLite. The service is a library so that
 # tests can run it in their own process.
 add_library(frag_aggregator STATIC
-  authorizer.cc disk_reserve.cc handlers.cc handlers_control.cc upload_slots.cc job_files.cc
-  job_tables.cc rate_limit.cc replay.cc service.cc sqlite.cc sqlite_rows.cc sqlite_store.cc
-  state_directory.cc token_file.cc upload.cc watch_handlers.cc watch_metrics.cc)
+  authorizer.cc disk_reserve.cc handlers.cc job_files.cc job_tables.cc rate_limit.cc replay.cc
+  service.cc sqlite.cc sqlite_rows.cc sqlite_store.cc state_directory.cc token_file.cc upload.cc
+  upload_slots.cc watch_handlers.cc watch_metrics.cc)
 target_link_libraries(frag_aggregator
   PUBLIC frag_http_server frag_records frag_rounds
   PRIVATE frag_options SQLite::SQLite3)

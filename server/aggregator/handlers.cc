@@ -5,15 +5,17 @@
 
 #include <algorithm>
 #include <chrono>
+#include <string>
 #include <utility>
 
 #include "libfrag/base/error.h"
 #include "libfrag/base/file.h"
+#include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
 #include "libfrag/http/ranges.h"
+#include "libfrag/http/server/browser_guard.h"
 #include "libfrag/rounds/result_check.h"
-#include "libfrag/rounds/weights_reader.h"
-#include "server/aggregator/service-inl.h"
+#include "libfrag/weights/weights_reader.h"
 #include "server/aggregator/service.h"
 #include "server/aggregator/upload.h"
 
@@ -28,6 +30,41 @@ using http::Response;
 // all of them.
 constexpr std::int64_t kRoundsTold = 500;
 constexpr std::uint64_t kResultSlack = std::uint64_t{1} << 20;
+
+// Limits of JSON bodies, which are read into memory. Only a job can be large: it lists mirrors,
+// class weights and nodes.
+constexpr std::uint64_t kJobLimit = std::uint64_t{1} << 20;
+constexpr std::uint64_t kJsonLimit = 4096;
+constexpr double kUsualPoll = 20;
+// Time between two checks of a full disk.
+constexpr std::chrono::seconds kDiskPause{1};
+
+// {} if there is no body.
+Json read_optional_json(const http::Request& request, std::uint64_t limit = kJsonLimit) {
+  const std::string body = http::read_body(request, limit);
+  if (body.empty()) return Json::object();
+  http::require_json_type(request);
+  return parse_json(body, "the request's body");
+}
+
+Json read_json(const http::Request& request, std::uint64_t limit = kJsonLimit) {
+  http::require_json_type(request);
+  return parse_json(http::read_body(request, limit), "the request's body");
+}
+
+std::int64_t number_in_path(const http::Request& request, const char* name) {
+  const std::string& text = request.captures.at(name);
+  const auto number = parse_integer(text);
+  if (!number || *number < 0)
+    throw http::HttpError(404, "there is no " + std::string(name) + " " + text);
+  return *number;
+}
+
+double poll_seconds(const http::Request& request) {
+  const Json json = read_optional_json(request);
+  return std::clamp(json_get_or<double>(json, "wait_s", kUsualPoll, "the request's body"), 0.0,
+                    kLongestPoll);
+}
 
 // Why these weights cannot be trained; empty if they can.
 std::string fault_of(const std::filesystem::path& path) {
@@ -58,6 +95,52 @@ Response with_offset(int status, std::uint64_t offset) {
 }
 
 }  // namespace
+
+template <class Use>
+auto Service::coordinate(const Use& use) {
+  const std::lock_guard lock(mutex_);
+  // Wakes waiting threads even if `use` throws: a refused call also changes counters, and every
+  // call can expire leases.
+  struct Waker {
+    Service& service;
+    std::uint64_t changes, openings;
+    ~Waker() { service.wake(changes, openings); }
+  } const waker{*this, coordinator_.changes(), coordinator_.openings()};
+  return use(coordinator_);
+}
+
+// Calls `ask(worker, wait)` and, if it offers nothing, waits for an opening. Both happen under the
+// same lock, so that no opening is missed. While the disk is full, workers get no task but stay
+// connected. Freed disk space wakes no thread, so waiting threads check it every kDiskPause.
+template <class Ask>
+http::Response Service::offer(http::Request& request, Roles roles, const Ask& ask) {
+  using std::chrono::duration;
+  using Steady = std::chrono::steady_clock;
+  const std::int64_t worker = require_worker(request, roles);
+  const double seconds = poll_seconds(request);
+  const auto until =
+      Steady::now() + std::chrono::duration_cast<Steady::duration>(duration<double>(seconds));
+  const auto wait = static_cast<rounds::Millis>(seconds * 1000);
+  std::unique_lock lock(mutex_);
+  for (bool in_time = true;; in_time = Steady::now() < until) {
+    const std::uint64_t changes = coordinator_.changes(), openings = coordinator_.openings();
+    const bool has_space = disk_.trouble().empty();
+    decltype(ask(worker, wait)) offered{};
+    if (has_space) {
+      offered = ask(worker, wait);
+    } else {
+      offered.kind = coordinator_.present(worker, wait, roles == kEvaluate);
+    }
+    wake(changes, openings);
+    if (offered.kind == rounds::OfferKind::task) {
+      return http::Response::json({{"state", "task"}, {"lease", to_json(offered.lease)}});
+    }
+    if (offered.kind == rounds::OfferKind::finished)
+      return http::Response::json({{"state", "finished"}});
+    if (!in_time || stopping_) return http::Response::json({{"state", "wait"}});
+    openings_.wait_until(lock, has_space ? until : std::min(until, Steady::now() + kDiskPause));
+  }
+}
 
 void Service::wake(std::uint64_t changes, std::uint64_t openings) {
   if (coordinator_.changes() != changes || coordinator_.openings() != openings)
@@ -281,6 +364,52 @@ Response Service::put_result(Request& request) {
 Response Service::result_offset(Request& request) {
   const std::int64_t worker = require_worker(request);
   return with_offset(200, slots_.kept_bytes(upload_name(worker, request.captures.at("task"))));
+}
+
+Response Service::control_job(Request& request, const std::string& verb) {
+  authorizer_.require(request, kSubmit);
+  const std::int64_t job = number_in_path(request, "job");
+  const Json json = read_optional_json(request);
+  const auto why =
+      json_get_or<std::string>(json, "reason", "no reason given", "the request's body");
+  if (verb == "stop") stop_job(job, why);
+  return Response::json(coordinate([&](rounds::Coordinator& c) {
+    if (verb == "pause") c.pause(job, why);
+    if (verb == "resume") c.resume(job);
+    return Json{{"job", job}, {"state", c.state_of(job)}, {"stopped", c.was_stopped(job)}};
+  }));
+}
+
+Response Service::next_evaluation(Request& request) {
+  return offer(request, kEvaluate, [this](std::int64_t worker, rounds::Millis wait) {
+    return coordinator_.next_evaluation(worker, wait);
+  });
+}
+
+Response Service::renew_claim(Request& request) {
+  const std::int64_t worker = require_worker(request, kEvaluate);
+  const std::int64_t version = number_in_path(request, "version");
+  const double lease =
+      coordinate([&](rounds::Coordinator& c) { return c.renew_claim(worker, version); });
+  return Response::json({{"lease_s", lease}});
+}
+
+Response Service::give_up_claim(Request& request) {
+  const std::int64_t worker = require_worker(request, kEvaluate);
+  coordinate([&](rounds::Coordinator& c) { c.give_up_claim(worker); });
+  return Response::json({{"state", "given_up"}});
+}
+
+Response Service::put_measurement(Request& request) {
+  const std::int64_t worker = require_worker(request, kEvaluate);
+  const std::int64_t version = number_in_path(request, "version");
+  const rounds::Measurement measurement = rounds::measurement_from_json(read_json(request));
+  if (measurement.weights != version) {
+    throw HttpError(400, "the measurement is for weights " + std::to_string(measurement.weights) +
+                             ", but the path names weights " + std::to_string(version));
+  }
+  coordinate([&](rounds::Coordinator& c) { c.measured(worker, measurement); });
+  return Response::json({{"state", "accepted"}});
 }
 
 }  // namespace frag::aggregator

@@ -17,7 +17,6 @@
 #include "libfrag/http/server/server.h"
 #include "libfrag/rounds/aggregate.h"
 #include "libfrag/rounds/rules/catalog.h"
-#include "server/aggregator/service-inl.h"
 
 namespace frag::aggregator {
 namespace {

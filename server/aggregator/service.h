@@ -23,7 +23,7 @@
 #include "libfrag/http/server/router.h"
 #include "libfrag/rounds/aggregate.h"
 #include "libfrag/rounds/coordinator.h"
-#include "libfrag/rounds/safetensors.h"
+#include "libfrag/weights/safetensors.h"
 #include "server/aggregator/authorizer.h"
 #include "server/aggregator/disk_reserve.h"
 #include "server/aggregator/job_files.h"
@@ -34,6 +34,9 @@
 #include "server/aggregator/watch_handlers.h"
 
 namespace frag::aggregator {
+
+// Seconds. Shorter than the time after which our clients close a silent connection.
+inline constexpr double kLongestPoll = 25;
 
 struct ServiceOptions {
   std::filesystem::path state;

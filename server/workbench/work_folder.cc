@@ -3,10 +3,10 @@
 
 #include <algorithm>
 
-#include "libfrag/dataset/file_walk.h"
-#include "libfrag/dataset/image_files.h"
 #include "libfrag/dataset/layout.h"
 #include "libfrag/http/message.h"
+#include "libfrag/labels/file_walk.h"
+#include "libfrag/labels/image_files.h"
 
 namespace frag::workbench {
 namespace {

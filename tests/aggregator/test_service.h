@@ -11,7 +11,7 @@
 
 #include "libfrag/http/client/client.h"
 #include "libfrag/http/server/server.h"
-#include "libfrag/rounds/weights_reader.h"
+#include "libfrag/weights/weights_reader.h"
 #include "server/aggregator/service.h"
 #include "tests/rounds/campaign.h"
 #include "tests/rounds/weights.h"

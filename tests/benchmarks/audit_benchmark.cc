@@ -17,8 +17,8 @@
 #include "libfrag/base/random.h"
 #include "libfrag/comparing/view_search.h"
 #include "libfrag/image/convert.h"
-#include "libfrag/image/formats.h"
-#include "libfrag/image/read.h"
+#include "libfrag/image/formats/formats.h"
+#include "libfrag/image/formats/read.h"
 #include "tests/comparing/copies.h"
 
 namespace {

@@ -12,7 +12,7 @@
 #include "libfrag/base/file.h"
 #include "libfrag/base/random.h"
 #include "libfrag/image/encode.h"
-#include "libfrag/image/read.h"
+#include "libfrag/image/formats/read.h"
 
 namespace {
 

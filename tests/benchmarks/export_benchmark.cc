@@ -22,7 +22,7 @@
 #include "libfrag/base/file.h"
 #include "libfrag/image/convert.h"
 #include "libfrag/image/encode.h"
-#include "libfrag/image/read.h"
+#include "libfrag/image/formats/read.h"
 #include "libfrag/image/synth.h"
 #include "libfrag/image/turned_rows.h"
 

@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "tests/trainer/learning_sets.h"
-#include "trainer/worker/local_task.h"
+#include "trainer/jobs/worker/local_task.h"
 
 using namespace frag;
 using namespace frag::trainer;

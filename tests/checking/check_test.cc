@@ -11,7 +11,7 @@
 #include "libfrag/dataset/layout.h"
 #include "libfrag/exporting/threads.h"
 #include "libfrag/image/encode.h"
-#include "libfrag/image/read.h"
+#include "libfrag/image/formats/read.h"
 #include "libfrag/image/resize.h"
 #include "libfrag/image/synth.h"
 #include "tests/support/support.h"

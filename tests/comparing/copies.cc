@@ -8,7 +8,7 @@
 #include "libfrag/base/random.h"
 #include "libfrag/image/convert.h"
 #include "libfrag/image/encode.h"
-#include "libfrag/image/read.h"
+#include "libfrag/image/formats/read.h"
 #include "libfrag/image/resize.h"
 
 namespace frag::test {

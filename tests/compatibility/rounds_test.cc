@@ -4,7 +4,7 @@
 #include <catch2/catch.hpp>
 
 #include "libfrag/rounds/coordinator.h"
-#include "libfrag/rounds/weights_reader.h"
+#include "libfrag/weights/weights_reader.h"
 #include "server/aggregator/replay.h"
 #include "server/aggregator/sqlite_store.h"
 #include "server/aggregator/state_directory.h"

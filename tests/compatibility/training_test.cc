@@ -15,7 +15,7 @@
 #include "trainer/runs/cross_validation.h"
 #include "trainer/runs/fit_toml.h"
 #include "trainer/runs/run_folder.h"
-#include "trainer/sweeping/sweep_file.h"
+#include "trainer/runs/sweeping/sweep_file.h"
 
 using namespace frag;
 using namespace frag::trainer;

@@ -2,7 +2,7 @@
 //
 // A CIFAR batch. The first byte of the input selects the format: odd for CIFAR-10, even for
 // CIFAR-100.
-#include "libfrag/image/raw_sets.h"
+#include "libfrag/image/formats/raw_sets.h"
 #include "tests/fuzz/fuzz.h"
 
 FRAG_FUZZ(bytes) {

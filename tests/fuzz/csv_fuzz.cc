@@ -4,7 +4,7 @@
 // folder.
 #include <tuple>
 
-#include "libfrag/dataset/label_table.h"
+#include "libfrag/labels/label_table.h"
 #include "tests/fuzz/fuzz.h"
 
 FRAG_FUZZ(bytes) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Annotations. Accepted ones can be drawn, and every drawn value is a class or kNone.
-#include "libfrag/dataset/label_map.h"
+#include "libfrag/labels/label_map.h"
 #include "tests/fuzz/fuzz.h"
 
 FRAG_FUZZ(bytes) {

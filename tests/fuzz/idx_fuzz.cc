@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // An IDX file, plain or gzip. An accepted file has all pixels that its header declares.
-#include "libfrag/image/raw_sets.h"
+#include "libfrag/image/formats/raw_sets.h"
 #include "tests/fuzz/fuzz.h"
 
 namespace {

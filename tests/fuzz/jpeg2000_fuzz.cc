@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // The header of a JPEG 2000 file.
-#include "libfrag/image/vips_misread.h"
+#include "libfrag/image/formats/vips_misread.h"
 #include "tests/fuzz/fuzz.h"
 
 FRAG_FUZZ(bytes) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "libfrag/rounds/safetensors.h"
+#include "libfrag/weights/safetensors.h"
 #include "tests/fuzz/fuzz.h"
 
 FRAG_FUZZ(bytes) {

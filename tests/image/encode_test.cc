@@ -14,7 +14,7 @@
 #include "libfrag/base/file.h"
 #include "libfrag/base/random.h"
 #include "libfrag/image/convert.h"
-#include "libfrag/image/read.h"
+#include "libfrag/image/formats/read.h"
 #include "libfrag/image/render.h"
 #include "tests/support/support.h"
 

@@ -4,7 +4,7 @@
 #include <catch2/catch.hpp>
 #include <cstdlib>
 
-#include "libfrag/image/read.h"
+#include "libfrag/image/formats/read.h"
 #include "tests/support/support.h"
 
 using namespace frag;

@@ -10,7 +10,7 @@
 #include "libfrag/base/random.h"
 #include "libfrag/geometry/box.h"
 #include "libfrag/image/encode.h"
-#include "libfrag/image/read.h"
+#include "libfrag/image/formats/read.h"
 #include "tests/support/support.h"
 
 namespace frag::test {

@@ -9,7 +9,7 @@
 #include "libfrag/dataset/renderer.h"
 #include "libfrag/http/client/client.h"
 #include "libfrag/http/server/server.h"
-#include "libfrag/image/read.h"
+#include "libfrag/image/formats/read.h"
 #include "tests/support/support.h"
 
 using namespace frag;

@@ -3,7 +3,7 @@
 
 #include <catch2/catch.hpp>
 
-#include "libfrag/image/read.h"
+#include "libfrag/image/formats/read.h"
 #include "server/mirror/mirror.h"
 #include "tests/support/support.h"
 

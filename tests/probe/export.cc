@@ -16,10 +16,10 @@
 #include "libfrag/base/file.h"
 #include "libfrag/base/random.h"
 #include "libfrag/image/image.h"
-#include "libfrag/rounds/safetensors.h"
+#include "libfrag/weights/safetensors.h"
 #include "tests/probe/probe.h"
 #include "trainer/network/network.h"
-#include "trainer/network/training.h"
+#include "trainer/training/training.h"
 
 using namespace frag;
 using namespace frag::trainer;

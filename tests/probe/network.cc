@@ -19,7 +19,7 @@
 #include <fstream>
 #include <iostream>
 
-#include "libfrag/rounds/safetensors.h"
+#include "libfrag/weights/safetensors.h"
 #include "tests/probe/probe.h"
 #include "trainer/network/models/layers.h"
 #include "trainer/network/models/model.h"

@@ -18,7 +18,7 @@
 #include "libfrag/rounds/aggregate.h"
 #include "libfrag/rounds/result_check.h"
 #include "libfrag/rounds/rules/catalog.h"
-#include "libfrag/rounds/weights_reader.h"
+#include "libfrag/weights/weights_reader.h"
 #include "tests/probe/probe.h"
 
 using namespace frag;

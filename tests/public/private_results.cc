@@ -6,7 +6,7 @@
 #include "libfrag/checking/check.h"
 #include "libfrag/dataset/folder.h"
 #include "libfrag/dataset/renderer.h"
-#include "libfrag/image/read.h"
+#include "libfrag/image/formats/read.h"
 #include "libfrag/sampling/sampler.h"
 #include "tests/support/support.h"
 

@@ -11,8 +11,8 @@
 #include <vector>
 
 #include "libfrag/base/file.h"
-#include "libfrag/rounds/half.h"
-#include "libfrag/rounds/safetensors.h"
+#include "libfrag/weights/half.h"
+#include "libfrag/weights/safetensors.h"
 
 namespace frag::rounds::testing {
 

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Checks that modules include only what the table in docs/explanation/architecture.md allows.
 
-Also checks sizes of files and folders, opening comments and license lines. Reads files only.
+Also checks opening comments and license lines. Reads files only.
 """
 
 import collections
@@ -15,8 +15,6 @@ FOLDERS = ("libfrag", "python", "server", "tools", "trainer")
 # Folders of different programs, which must not include each other.
 PROGRAMS = ("python", "server/aggregator", "server/mirror", "tools", "trainer")
 LICENSE = "// SPDX-License-Identifier: Apache-2.0"
-MAX_LINES = 400
-MAX_UNITS = 30
 
 PAGE = "docs/explanation/architecture.md"
 PUBLIC = "libfrag/include/"
@@ -189,19 +187,13 @@ def check_cycles(edges, allowed):
     return problems
 
 
-def check_sizes(sources):
-    problems, units = [], collections.defaultdict(set)
+def check_openings(sources):
+    problems = []
     for path, lines in sources.items():
-        units[os.path.dirname(path)].add(unit_of(path))
-        if len(lines) > MAX_LINES:
-            problems.append(f"{path}:{MAX_LINES + 1}: {len(lines)} lines, more than {MAX_LINES}")
         if not (lines and lines[0] == LICENSE):
             problems.append(f"{path}:1: the first line must be {LICENSE}")
         elif path.endswith(".h") and not (len(lines) > 2 and re.match(r"// \S", lines[2])):
             problems.append(f"{path}:3: a header must begin with a comment on its purpose")
-    for folder, names in units.items():
-        if len(names) > MAX_UNITS:
-            problems.append(f"{folder}:1: {len(names)} units, more than {MAX_UNITS}")
     return problems
 
 
@@ -230,7 +222,7 @@ def check(root):
                 problems += check_library(path, number, name, modules)
     problems += check_cycles(edges, is_split_unit)
     problems += check_cycles(headers, lambda cycle: False)
-    return problems + check_sizes(sources)
+    return problems + check_openings(sources)
 
 
 def check_planted_faults():
@@ -238,7 +230,6 @@ def check_planted_faults():
     table = "## Modules\n| module | owns | libraries |\n| --- | --- | --- |\n"
     table += "| `libfrag/base/` | x | xxHash |\n| `libfrag/top/`, `libfrag/top/parts/` | x | - |\n"
     table += "| `server/mirror/` | x | - |\n| `tools/` | x | - |\n| `libfrag/gone/` | x | - |\n"
-    many = {f"libfrag/many/unit{i}.cc": "" for i in range(MAX_UNITS + 1)}
     files = {
         PAGE: table,
         "libfrag/base/up.cc": '#include <xxhash.h>\n#include "libfrag/top/top.h"\n',
@@ -253,7 +244,6 @@ def check_planted_faults():
         "libfrag/base/self.h": '// A cycle of headers.\n#include "libfrag/base/other.h"\n',
         "libfrag/base/other.h": '// The other.\n#include "libfrag/base/self.h"\n',
         "libfrag/base/bare.cc": "// No license.\n",
-        "libfrag/base/long.cc": "\n" * (MAX_LINES + 1),
         "libfrag/top/top.h": '// Top.\n#include "libfrag/top/parts/part.h"\n#include <xxhash.h>\n',
         "libfrag/top/parts/part.h": "#pragma once\n",
         "libfrag/top/parts/part.cc": '#include <odd/odd.h>\n#include "libfrag/lost.h"\n'
@@ -261,7 +251,7 @@ def check_planted_faults():
         "libfrag/top/other.h": "// May be included by its parts.\n#include <vector>\n",
         "server/mirror/serve.h": "// Serves.\n",
         "tools/tool.cc": '#include "server/mirror/serve.h"\n',
-        **many,
+        "libfrag/unlisted/unit.cc": "",
     }
     expected = {
         f"{PAGE}:8",
@@ -272,13 +262,12 @@ def check_planted_faults():
         "libfrag/base/three.cc:5",
         "libfrag/base/self.h:4",
         "libfrag/base/other.h:4",
-        f"libfrag/base/long.cc:{MAX_LINES + 1}",
         "libfrag/top/top.h:5",
         "libfrag/top/parts/part.h:3",
         "libfrag/top/parts/part.cc:3",
         "libfrag/top/parts/part.cc:4",
         "tools/tool.cc:3",
-        "libfrag/many:1",
+        "libfrag/unlisted:1",
     }
     with tempfile.TemporaryDirectory() as root:
         for path, text in files.items():

@@ -12,9 +12,9 @@
 #include <vector>
 
 #include "libfrag/base/error.h"
-#include "libfrag/dataset/recipe.h"
 #include "libfrag/geometry/box.h"
 #include "libfrag/image/image.h"
+#include "libfrag/recipe/recipe.h"
 
 namespace frag {
 struct CutOptions;

@@ -4,24 +4,24 @@
 frag_test(trainer
   SOURCES data/ahead_reader_test.cc data/batch_test.cc data/fragment_loader_test.cc
           data/fragment_set_test.cc data/sample_reader_test.cc data/texture_test.cc
-          evaluation/baseline_test.cc evaluation/evaluation_test.cc jobs/job_check_test.cc
-          jobs/job_file_test.cc jobs/prepared_job_test.cc network/loss_test.cc
-          network/models_learn_test.cc network/models_test.cc network/network_test.cc
-          network/onnx_test.cc network/training_test.cc network/tuning_test.cc
-          predicting/class_outlines_test.cc predicting/picture_test.cc
-          pretrained/pretrained_test.cc pretrained/torch_file_test.cc
-          probing/probe_test.cc reporting_test.cc runs/checkpoint_test.cc
-          runs/cross_validation_test.cc runs/fit_report_test.cc
-          runs/fit_test.cc runs/fit_toml_test.cc runs/history_test.cc runs/run_folder_test.cc
-          settings/augmentation_test.cc settings/model_card_test.cc
-          settings/rank_place_test.cc settings/schedule_test.cc
-          simulation/one_node_test.cc simulation/simulated_training_test.cc
-          simulation/recommendation_test.cc simulation/trade_table_test.cc
-          simulation/variant_test.cc simulation/virtual_rounds_test.cc
-          sweeping/sweep_bag_test.cc sweeping/sweep_file_test.cc sweeping/sweep_plan_test.cc
-          sweeping/sweep_table_test.cc worker/class_shares_test.cc worker/evaluator_test.cc
-          worker/local_task_test.cc worker/task_checkpoint_test.cc
-          worker/task_memory_test.cc
+          evaluation/baseline_test.cc evaluation/evaluation_test.cc export/onnx_test.cc
+          jobs/job_check_test.cc jobs/job_file_test.cc jobs/prepared_job_test.cc
+          jobs/simulation/one_node_test.cc jobs/simulation/recommendation_test.cc
+          jobs/simulation/simulated_training_test.cc jobs/simulation/trade_table_test.cc
+          jobs/simulation/variant_test.cc jobs/simulation/virtual_rounds_test.cc
+          jobs/worker/class_shares_test.cc jobs/worker/evaluator_test.cc
+          jobs/worker/local_task_test.cc jobs/worker/task_checkpoint_test.cc
+          jobs/worker/task_memory_test.cc network/models_learn_test.cc network/models_test.cc
+          network/network_test.cc predicting/class_outlines_test.cc predicting/picture_test.cc
+          runs/checkpoint_test.cc runs/cross_validation_test.cc runs/fit_report_test.cc
+          runs/fit_test.cc runs/fit_toml_test.cc runs/history_test.cc
+          runs/reporting/reporting_test.cc runs/run_folder_test.cc runs/sweeping/sweep_bag_test.cc
+          runs/sweeping/sweep_file_test.cc runs/sweeping/sweep_plan_test.cc
+          runs/sweeping/sweep_table_test.cc settings/augmentation_test.cc
+          settings/model_card_test.cc settings/rank_place_test.cc settings/schedule_test.cc
+          training/loss_test.cc training/training_test.cc training/tuning_test.cc
+          transfer/pretrained/pretrained_test.cc transfer/pretrained/torch_file_test.cc
+          transfer/probing/probe_test.cc
   USES training test_support
   LIBRARIES opencv_dnn
-  FULL network/models_learn_test.cc network/onnx_test.cc)
+  FULL network/models_learn_test.cc export/onnx_test.cc)

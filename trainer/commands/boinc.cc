@@ -8,10 +8,10 @@
 
 #include "libfrag/base/file_lock.h"
 #include "libfrag/base/stop.h"
-#include "trainer/boinc/client_link.h"
-#include "trainer/boinc/slot.h"
 #include "trainer/commands/commands.h"
-#include "trainer/worker/file_task.h"
+#include "trainer/jobs/boinc/client_link.h"
+#include "trainer/jobs/boinc/slot.h"
+#include "trainer/jobs/worker/file_task.h"
 
 namespace frag::trainer {
 namespace {

@@ -5,8 +5,8 @@
 #include <optional>
 
 #include "trainer/commands/commands.h"
-#include "trainer/link/aggregator_link.h"
-#include "trainer/link/retry_policy.h"
+#include "trainer/jobs/link/aggregator_link.h"
+#include "trainer/jobs/link/retry_policy.h"
 
 namespace frag::trainer {
 namespace {

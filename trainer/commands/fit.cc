@@ -3,7 +3,7 @@
 #include <memory>
 
 #include "trainer/commands/commands.h"
-#include "trainer/network/group.h"
+#include "trainer/ranks/group.h"
 #include "trainer/runs/cross_validation.h"
 
 namespace frag::trainer {

@@ -14,7 +14,7 @@
 #include "trainer/commands/commands.h"
 #include "trainer/commands/learning_commands.h"
 #include "trainer/network/compute.h"
-#include "trainer/network/group.h"
+#include "trainer/ranks/group.h"
 
 namespace frag::trainer {
 namespace {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "trainer/probing/probe.h"
+#include "trainer/transfer/probing/probe.h"
 
 #include <chrono>
 #include <cstdio>

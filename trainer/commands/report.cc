@@ -12,7 +12,7 @@
 #include "libfrag/base/text.h"
 #include "libfrag/cli/connection_options.h"
 #include "trainer/commands/commands.h"
-#include "trainer/reporting/run_report.h"
+#include "trainer/runs/reporting/run_report.h"
 #include "trainer/runs/run_folder.h"
 
 namespace frag::trainer {

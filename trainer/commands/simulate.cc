@@ -12,12 +12,12 @@
 #include "libfrag/cli/connection_options.h"
 #include "trainer/commands/commands.h"
 #include "trainer/jobs/final_weights.h"
+#include "trainer/jobs/link/aggregator_link.h"
 #include "trainer/jobs/prepared_job.h"
-#include "trainer/link/aggregator_link.h"
-#include "trainer/simulation/recommendation.h"
-#include "trainer/simulation/simulated_training.h"
-#include "trainer/simulation/trade_table.h"
-#include "trainer/simulation/variant.h"
+#include "trainer/jobs/simulation/recommendation.h"
+#include "trainer/jobs/simulation/simulated_training.h"
+#include "trainer/jobs/simulation/trade_table.h"
+#include "trainer/jobs/simulation/variant.h"
 
 namespace frag::trainer {
 namespace {

@@ -5,9 +5,9 @@
 
 #include "libfrag/base/file.h"
 #include "trainer/commands/commands.h"
-#include "trainer/link/aggregator_link.h"
-#include "trainer/watching/job_table.h"
-#include "trainer/watching/job_watch.h"
+#include "trainer/jobs/link/aggregator_link.h"
+#include "trainer/jobs/watching/job_table.h"
+#include "trainer/jobs/watching/job_watch.h"
 
 namespace frag::trainer {
 namespace {

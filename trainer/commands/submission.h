@@ -7,7 +7,7 @@
 #include <string>
 
 #include "trainer/jobs/job_file.h"
-#include "trainer/link/aggregator_link.h"
+#include "trainer/jobs/link/aggregator_link.h"
 
 namespace frag::trainer {
 

@@ -13,10 +13,10 @@
 #include "trainer/commands/submission.h"
 #include "trainer/data/sample_reader.h"
 #include "trainer/jobs/final_weights.h"
+#include "trainer/jobs/link/aggregator_link.h"
+#include "trainer/jobs/link/retry_policy.h"
 #include "trainer/jobs/prepared_job.h"
-#include "trainer/link/aggregator_link.h"
-#include "trainer/link/retry_policy.h"
-#include "trainer/watching/job_table.h"
+#include "trainer/jobs/watching/job_table.h"
 
 namespace frag::trainer {
 namespace {

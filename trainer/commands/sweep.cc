@@ -7,8 +7,8 @@
 #include "libfrag/base/text.h"
 #include "libfrag/cli/connection_options.h"
 #include "trainer/commands/commands.h"
-#include "trainer/sweeping/sweep.h"
-#include "trainer/sweeping/sweep_file.h"
+#include "trainer/runs/sweeping/sweep.h"
+#include "trainer/runs/sweeping/sweep_file.h"
 
 namespace frag::trainer {
 namespace {

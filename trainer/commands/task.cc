@@ -6,7 +6,7 @@
 #include "libfrag/base/progress.h"
 #include "libfrag/cli/connection_options.h"
 #include "trainer/commands/commands.h"
-#include "trainer/worker/file_task.h"
+#include "trainer/jobs/worker/file_task.h"
 
 namespace frag::trainer {
 namespace {

@@ -5,10 +5,10 @@
 #include <memory>
 
 #include "trainer/commands/commands.h"
-#include "trainer/network/group.h"
-#include "trainer/worker/helper.h"
-#include "trainer/worker/task_memory.h"
-#include "trainer/worker/worker.h"
+#include "trainer/jobs/worker/helper.h"
+#include "trainer/jobs/worker/task_memory.h"
+#include "trainer/jobs/worker/worker.h"
+#include "trainer/ranks/group.h"
 
 namespace frag::trainer {
 namespace {

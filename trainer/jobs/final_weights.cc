@@ -2,8 +2,8 @@
 #include "trainer/jobs/final_weights.h"
 
 #include "libfrag/base/file.h"
+#include "trainer/jobs/worker/kept_optimiser.h"
 #include "trainer/runs/run_folder.h"
-#include "trainer/worker/kept_optimiser.h"
 
 namespace frag::trainer {
 

@@ -6,7 +6,7 @@
 #include <random>
 
 #include "libfrag/sampling/sampler.h"
-#include "trainer/worker/task_plan.h"
+#include "trainer/jobs/worker/task_plan.h"
 
 namespace frag::trainer {
 namespace {

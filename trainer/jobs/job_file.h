@@ -13,8 +13,8 @@
 #include <vector>
 
 #include "libfrag/rounds/messages.h"
-#include "trainer/pretrained/pretrained.h"
 #include "trainer/settings/module_file.h"
+#include "trainer/transfer/pretrained/pretrained.h"
 
 namespace frag::trainer {
 

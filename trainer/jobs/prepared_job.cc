@@ -6,9 +6,9 @@
 
 #include "trainer/jobs/job_check.h"
 #include "trainer/jobs/job_defaults.h"
-#include "trainer/probing/probe.h"
-#include "trainer/worker/kept_optimiser.h"
-#include "trainer/worker/task_plan.h"
+#include "trainer/jobs/worker/kept_optimiser.h"
+#include "trainer/jobs/worker/task_plan.h"
+#include "trainer/transfer/probing/probe.h"
 
 namespace frag::trainer {
 namespace {

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "libfrag/rounds/model_weights.h"
+#include "libfrag/weights/model_weights.h"
 
 namespace frag::trainer {
 

@@ -14,13 +14,13 @@
 #include "trainer/data/texture.h"
 #include "trainer/evaluation/measures/probabilities.h"
 #include "trainer/network/compute_impl.h"
-#include "trainer/network/group.h"
 #include "trainer/network/models/initial.h"
 #include "trainer/network/models/layers.h"
 #include "trainer/network/models/script.h"
 #include "trainer/network/models/stages.h"
 #include "trainer/network/named_tensors.h"
 #include "trainer/network/network_impl.h"
+#include "trainer/ranks/group.h"
 
 namespace frag::trainer {
 namespace {

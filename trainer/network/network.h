@@ -14,7 +14,7 @@
 #include <string>
 #include <vector>
 
-#include "libfrag/rounds/model_weights.h"
+#include "libfrag/weights/model_weights.h"
 #include "trainer/data/batch.h"
 #include "trainer/data/fragment_set.h"
 #include "trainer/network/compute.h"

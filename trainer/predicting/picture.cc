@@ -9,10 +9,10 @@
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
 #include "libfrag/cutting/examine.h"
-#include "libfrag/dataset/file_walk.h"
 #include "libfrag/dataset/folder.h"
-#include "libfrag/dataset/image_files.h"
 #include "libfrag/dataset/layout.h"
+#include "libfrag/labels/file_walk.h"
+#include "libfrag/labels/image_files.h"
 
 namespace frag::trainer {
 namespace {

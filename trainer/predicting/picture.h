@@ -13,9 +13,9 @@
 #include <string>
 #include <vector>
 
-#include "libfrag/dataset/recipe.h"
 #include "libfrag/dataset/source_cache.h"
 #include "libfrag/geometry/tiling.h"
+#include "libfrag/recipe/recipe.h"
 
 namespace frag::trainer {
 

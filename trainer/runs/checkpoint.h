@@ -3,7 +3,7 @@
 // RUN/checkpoint.safetensors: everything `fragtrain fit --resume` needs, in one file that is
 // complete or absent.
 //
-// A safetensors file (libfrag/rounds/safetensors.h), without pickles: the network's tensors as
+// A safetensors file (libfrag/weights/safetensors.h), without pickles: the network's tensors as
 // "network.NAME", the optimizer's memory as "optimiser.NAME", and a card
 //   {"checkpoint": 1, "card": MODEL CARD, "settings": {...}, "threads": 2,
 //    "position": {"epoch", "step", "fragments", "loss", "correct", "seconds"},
@@ -15,9 +15,9 @@
 #include <string>
 
 #include "libfrag/base/json.h"
-#include "libfrag/rounds/safetensors.h"
-#include "trainer/network/training.h"
+#include "libfrag/weights/safetensors.h"
 #include "trainer/runs/history.h"
+#include "trainer/training/training.h"
 
 namespace frag::trainer {
 

@@ -12,9 +12,9 @@
 #include "libfrag/base/text.h"
 #include "trainer/evaluation/measures/calibration.h"
 #include "trainer/evaluation/measures/scores.h"
-#include "trainer/network/group.h"
-#include "trainer/network/training.h"
+#include "trainer/ranks/group.h"
 #include "trainer/runs/fit_report.h"
+#include "trainer/training/training.h"
 
 namespace frag::trainer {
 namespace {

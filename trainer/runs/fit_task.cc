@@ -2,9 +2,9 @@
 #include "trainer/runs/fit_task.h"
 
 #include "libfrag/base/text.h"
-#include "trainer/network/group.h"
-#include "trainer/probing/probe.h"
+#include "trainer/ranks/group.h"
 #include "trainer/runs/fit_toml.h"
+#include "trainer/transfer/probing/probe.h"
 
 namespace frag::trainer {
 namespace {

@@ -10,8 +10,8 @@
 #include "libfrag/fetching/access.h"
 #include "trainer/data/fragment_loader.h"
 #include "trainer/data/fragment_set.h"
-#include "trainer/pretrained/pretrained.h"
 #include "trainer/runs/fit_config.h"
+#include "trainer/transfer/pretrained/pretrained.h"
 
 namespace frag::trainer {
 

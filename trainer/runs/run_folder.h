@@ -20,7 +20,7 @@
 #include <string>
 
 #include "libfrag/base/json.h"
-#include "libfrag/rounds/safetensors.h"
+#include "libfrag/weights/safetensors.h"
 #include "trainer/runs/checkpoint.h"
 #include "trainer/runs/history.h"
 #include "trainer/settings/module_file.h"

@@ -3,7 +3,7 @@
 // The model card in a weights file: with it, the file alone is enough to evaluate or fine-tune the
 // network.
 //
-// The card is JSON in the file's metadata (libfrag/rounds/safetensors.h):
+// The card is JSON in the file's metadata (libfrag/weights/safetensors.h):
 //   {"model": "small", "classes": ["a", "b"], "channels": 1, "input": 64,
 //    "mean": [118.2], "std": [40.1], "dataset": "<64 hexadecimal digits>", "fragment": 256,
 //    "recipe": {"tile": 256, ...}}
@@ -25,8 +25,8 @@
 #include <vector>
 
 #include "libfrag/base/json.h"
-#include "libfrag/dataset/recipe.h"
 #include "libfrag/image/page.h"
+#include "libfrag/recipe/recipe.h"
 #include "trainer/settings/texture_distribution.h"
 #include "trainer/settings/training_sources.h"
 

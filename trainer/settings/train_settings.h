@@ -73,7 +73,7 @@ struct TrainSettings {
   double ema = 0;
   double largest_norm = 0;     // clip the gradient norm to this; 0: off
   double label_smoothing = 0;  // in [0, 1): share of each target spread over all classes
-  double mixup = 0;            // alpha; 0: off (trainer/network/mixing.h)
+  double mixup = 0;            // alpha; 0: off (trainer/training/mixing.h)
   double cutmix = 0;           // alpha; 0: off
   ClassWeighting class_weighting = ClassWeighting::none;
   double logit_adjustment = 0;             // tau in class_weights.h

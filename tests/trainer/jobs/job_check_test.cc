@@ -5,7 +5,7 @@
 
 #include "libfrag/fetching/access.h"
 #include "tests/support/support.h"
-#include "trainer/worker/task_plan.h"
+#include "trainer/jobs/worker/task_plan.h"
 
 using namespace frag;
 using namespace frag::trainer;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "trainer/network/training.h"
+#include "trainer/training/training.h"
 
 #include <algorithm>
 #include <catch2/catch.hpp>
@@ -8,6 +8,7 @@
 #include <limits>
 #include <numeric>
 
+#include "libfrag/rounds/result_reader.h"
 #include "tests/support/support.h"
 #include "tests/trainer/learning_sets.h"
 #include "trainer/evaluation/measures/probabilities.h"

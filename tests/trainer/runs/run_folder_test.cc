@@ -6,7 +6,7 @@
 #include "libfrag/base/file.h"
 #include "tests/support/support.h"
 #include "tests/trainer/learning_sets.h"
-#include "trainer/network/training.h"
+#include "trainer/training/training.h"
 
 using namespace frag;
 using namespace frag::trainer;

@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The interface between ImageFile (read.h) and the decoders: libvips (vips_file.h) and our own
+// (raw_sets.h). Private to libfrag/image. Thread-safe.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+
+#include "libfrag/geometry/box.h"
+#include "libfrag/image/formats/formats.h"
+#include "libfrag/image/image.h"
+#include "libfrag/image/page.h"
+
+namespace frag {
+
+class PagedFile {
+ public:
+  explicit PagedFile(ImageFormat format) : format_(format) {}
+  virtual ~PagedFile() = default;
+  PagedFile(const PagedFile&) = delete;
+  PagedFile& operator=(const PagedFile&) = delete;
+
+  ImageFormat format() const { return format_; }
+  virtual std::uint32_t pages() const = 0;
+  // Everywhere, `page` is below pages().
+  virtual PageInfo info(std::uint32_t page) const = 0;
+  // `options.level` exists and contains `box`. The box has at most kMaxPixels; so does the level,
+  // unless the page is read by region.
+  virtual Image read(std::uint32_t page, const ReadOptions& options, const Box& box) const = 0;
+  // The number of thumbnails, masks, labels and overviews, which are not pages.
+  virtual std::size_t companions() const { return 0; }
+  // See ImageFile.
+  virtual bool doubtful() const { return false; }
+  virtual std::optional<int> label(std::uint32_t) const { return std::nullopt; }
+  virtual std::optional<int> superclass(std::uint32_t) const { return std::nullopt; }
+
+ private:
+  ImageFormat format_;
+};
+
+}  // namespace frag

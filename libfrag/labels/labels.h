@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Finds the images and their labels. libfrag/recipe/label_rule.h defines where labels come from.
+//
+// A folder is read by one thread; rules are immutable after construction.
+#pragma once
+
+#include <cstdint>
+#include <filesystem>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "libfrag/geometry/box.h"
+#include "libfrag/recipe/label_rule.h"
+
+namespace frag {
+
+// A file, or a page or box of one, that becomes a source.
+struct LabelledFile {
+  std::filesystem::path path;  // to open
+  std::string name;            // relative to the image folder, with forward slashes
+  // empty if the class is given within the source or per page of the file
+  std::string class_name;
+  // nullopt: not given; each file with all its pages and boxes is a group
+  std::optional<std::string> group;
+  std::optional<std::string> split;  // nullopt: not given
+  std::optional<std::int64_t> page;  // from 0; nullopt: every page
+  std::optional<Box> box;            // in pixels of the upright page; nullopt: the whole page
+  std::filesystem::path labels;      // the mask or annotations file; empty for other rules
+  double micrometres_per_pixel = 0;  // of a page that does not say so itself; 0: not given
+};
+
+// Why an image that exists, or that a table lists, is not a source.
+enum class LeftOutFor {
+  unlisted,     // the table does not list it
+  missing,      // the table lists it, but it does not exist
+  no_match,     // its path does not match the expression or has no class folder
+  other_class,  // its class is not in the rule's classes
+  no_labels,    // it has no mask or annotations
+  bad_name,     // its name is not UTF-8
+  dead_link,    // a link to a missing file
+  unreadable,   // a folder without read permission
+};
+
+const char* name_of(LeftOutFor reason);
+
+// The reason for LeftOutFor::bad_name: a table of sources is UTF-8.
+inline constexpr const char* kNotUtf8 = "its name is not UTF-8; rename it";
+
+struct LeftOut {
+  std::string name;  // relative to the image folder
+  LeftOutFor reason = LeftOutFor::unlisted;
+  std::string text;  // the reason for people, and what to do
+};
+
+// A file that is not an image, or is hidden.
+struct PassedOver {
+  std::string name;  // relative to the image folder; folders end in a slash
+  std::string text;  // the reason
+  // It may be meant as an image: neither hidden nor usual next to images.
+  bool unexpected = false;
+};
+
+struct SourceScan {
+  std::vector<LabelledFile> files;  // sorted by name, page and box
+  std::vector<LeftOut> left_out;    // sorted by name
+  std::vector<PassedOver> passed;   // sorted by name
+  std::vector<std::string> notes;   // possible mistakes, described for people
+};
+
+// The sources in the folder `images` under `rule`, which must be valid. Hidden files and folders
+// and files that are not images (see image_files.h) are passed over, and masks are not sources;
+// with a table, exactly the files that it lists are sources. Symbolic links to folders are followed
+// only directly in `images`.
+//
+// Errc::not_found if `images` is not a folder or the table is missing; Errc::bad_input if no source
+// remains, the table is malformed, a path captures an invalid class or split, or two sources would
+// share a mask; Errc::io.
+SourceScan scan_sources(const std::filesystem::path& images, const LabelRule& rule);
+
+// scan_sources() with the default rule: all image files in the folders of `images`, each of which
+// is a class. Sorted by name, so that every machine gives them the same numbers. Errc::bad_input if
+// there are none.
+std::vector<LabelledFile> scan_class_folders(const std::filesystem::path& images);
+
+}  // namespace frag

@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "libfrag/labels/scan_notes.h"
+
+#include <algorithm>
+#include <set>
+
+#include "libfrag/base/text.h"
+#include "libfrag/base/unicode.h"
+#include "libfrag/recipe/path_rule.h"
+
+namespace frag {
+namespace {
+
+namespace fs = std::filesystem;
+
+// The first few of many names.
+std::string some_of(const std::set<std::string>& names) {
+  constexpr std::size_t kShown = 4;
+  std::vector<std::string> shown(names.begin(), names.end());
+  if (shown.size() <= kShown) return join(shown, ", ");
+  const std::size_t more = shown.size() - kShown;
+  shown.resize(kShown);
+  return join(shown, ", ") + " and " + std::to_string(more) + " more";
+}
+
+// A note if there is only one class folder and all its images are in subfolders, which may be the
+// actual classes.
+std::string note_on_level(const fs::path& images, const SourceScan& scan) {
+  std::set<std::string> classes, below;
+  for (const LabelledFile& file : scan.files) {
+    const std::vector<std::string> parts = split_text(file.name, '/');
+    classes.insert(parts.front());
+    if (classes.size() > 1) return {};
+    below.insert(parts.size() > 2 ? parts[1] : "");
+  }
+  const std::string one = "all images are of one class, \"" + *classes.begin() + "\"";
+  if (below.size() < 2 || below.contains("")) return one;
+  return one + ", and are in its subfolders (" + some_of(below) +
+         "); if those are the classes, cut " + (images / *classes.begin()).string();
+}
+
+// A note if the class folders are named like splits, and the classes may be one level deeper.
+std::string note_on_split_folders(const SourceScan& scan) {
+  std::set<std::string> folders;
+  for (const LabelledFile& file : scan.files) {
+    const std::vector<std::string> parts = split_text(file.name, '/');
+    if (parts.size() < 3 || !split_named(parts.front())) return {};
+    folders.insert(parts.front());
+  }
+  if (folders.size() < 2) return {};
+  return "the folders " + some_of(folders) +
+         " are classes, but are named like splits; to take splits from them and classes from their "
+         "subfolders, give --labels '(?P<split>[^/]+)/(?P<class>[^/]+)/'";
+}
+
+// A note on folders next to the class folders that gave no source and are not reported otherwise.
+std::string note_on_empty(const FolderWalk& walk, const SourceScan& scan) {
+  std::set<std::string> empty;
+  for (const std::string& folder : walk.folders) empty.insert(printable(folder));
+  const auto remove = [&empty](const std::string& name) {
+    if (!empty.empty()) empty.erase(name.substr(0, name.find('/') + 1));
+  };
+  for (const LabelledFile& file : scan.files) remove(file.name);
+  for (const LeftOut& left : scan.left_out) remove(left.name);
+  if (empty.empty()) return {};
+  return std::string("there is no image in ") +
+         (empty.size() == 1 ? "the folder " : "the folders ") + some_of(empty) +
+         (empty.size() == 1 ? "; it is not a class" : "; they are not classes");
+}
+
+std::string note_on_formats(const SourceScan& scan) {
+  const auto unexpected = [](const PassedOver& file) { return file.unexpected; };
+  const auto first = std::find_if(scan.passed.begin(), scan.passed.end(), unexpected);
+  if (first == scan.passed.end()) return {};
+  const auto count =
+      static_cast<std::uint64_t>(std::count_if(first, scan.passed.end(), unexpected));
+  return count_of(count, "file") + (count == 1 ? " is ignored: " : " are ignored; the first is ") +
+         first->name + ": " + first->text;
+}
+
+}  // namespace
+
+const char* text_of(Passed::Why why) {
+  switch (why) {
+    case Passed::hidden:
+      return "hidden: its name begins with a dot";
+    case Passed::dead_link:
+      return "a link to a missing file";
+    case Passed::linked_folder:
+      return "a link to a folder; such links are followed only directly in the image folder";
+    case Passed::special:
+      return "not a regular file";
+    case Passed::unreadable:
+      return "no permission to read this folder";
+  }
+  return "";
+}
+
+std::vector<std::string> notes_on_folders(const fs::path& images, const LabelRule& rule,
+                                          const FolderWalk& walk, const SourceScan& scan) {
+  std::vector<std::string> notes;
+  if (rule.from == LabelsFrom::folder)
+    notes = {note_on_level(images, scan), note_on_split_folders(scan), note_on_empty(walk, scan)};
+  // A table says itself which files are images.
+  if (rule.from != LabelsFrom::csv) notes.push_back(note_on_formats(scan));
+  std::erase(notes, "");
+  return notes;
+}
+
+}  // namespace frag

@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/transfer/probing/probe.h"
+
+#include <catch2/catch.hpp>
+#include <cmath>
+
+#include "libfrag/base/file.h"
+#include "libfrag/cutting/cut.h"
+#include "tests/support/support.h"
+#include "tests/trainer/learning_sets.h"
+
+using namespace frag;
+using namespace frag::trainer;
+
+namespace {
+
+// A dataset of stripes of three widths, and random weights: even these tell widths apart.
+struct StripedImages {
+  test::TempDir dir;
+  ProbeRequest request{.from = (dir / "random.safetensors").string(), .count = 90};
+
+  StripedImages() {
+    ::setenv("XDG_CACHE_HOME", (dir / "cache").c_str(), 1);
+    for (std::uint32_t i = 0; i < 30; ++i) {
+      test::write_png(dir / ("images/" + std::to_string(i % 3) + "/" + std::to_string(i) + ".png"),
+                      test::striped_image(i % 3, i, 64));
+    }
+    CutOptions options = test::small_cut(dir);
+    options.recipe.split = "60/20/20";
+    cut(options);
+    const Network network(test::striped_card(test::striped_set(9)), 1);
+    write_file_atomic(dir / "random.safetensors", network.weights());
+  }
+
+  Probe probed() const {
+    const auto access = open_access({(dir / "dataset").string()});
+    return probe(request, *access);
+  }
+};
+
+}  // namespace
+
+TEST_CASE("a probe learns classes that its weights were not trained on") {
+  const StripedImages images;
+  const Probe fitted = images.probed();
+  CHECK(fitted.fragments == 90);
+  CHECK(fitted.network.card().classes == std::vector<std::string>{"0", "1", "2"});
+  REQUIRE(fitted.validation);
+  CHECK(fitted.validation->accuracy > 0.9);
+}
+
+TEST_CASE("a second probe needs no images, because their features are kept") {
+  const StripedImages images;
+  const std::string first = images.probed().network.weights();
+  const auto store = images.dir / "dataset/store/00000.tar";
+  write_file_atomic(store, std::string(std::filesystem::file_size(store), '\0'));
+  CHECK(images.probed().network.weights() == first);
+}
+
+TEST_CASE("a probe works without a cache") {
+  const StripedImages images;
+  write_file_atomic(images.dir / "cache", "a file where the folder should be");
+  CHECK(images.probed().fragments == 90);
+}
+
+TEST_CASE("a feature that is nearly always the same gets no large weight") {
+  // The first feature tells both classes apart; the second is 0, except for one fragment.
+  LabelledFeatures set{.values = {}, .labels = {}, .width = 2};
+  for (std::uint32_t i = 0; i < 100; ++i) {
+    set.labels.push_back(i % 2);
+    set.values.push_back(i % 2 == 0 ? -1.0f : 1.0f);
+    set.values.push_back(i == 0 ? 1e-4f : 0.0f);
+  }
+  const LinearHead head = fit_head(set, 2, 0.01);
+  CHECK(std::abs(head.weight[1]) < std::abs(head.weight[0]));
+}
+
+TEST_CASE("the last layer is the minimum of its loss") {
+  // Two classes at -1 and 1: by symmetry the bias is 0, and the derivative by the weight w is
+  // decay w - 1 / (1 + exp(2 w)) for each class.
+  const LabelledFeatures set{.values = {-1, 1}, .labels = {0, 1}, .width = 1};
+  const LinearHead head = fit_head(set, 2, 0.1);
+  const double weight = head.weight[1];
+  CHECK(head.weight[0] == Approx(-weight));
+  CHECK(head.bias[0] == Approx(0).margin(1e-6));
+  CHECK(0.1 * weight == Approx(1 / (1 + std::exp(2 * weight)) / 1).epsilon(1e-4));
+  CHECK(score(head, set).accuracy == 1);
+}

@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// A Network as an ONNX file. Its input is pixels as they are, so that OpenCV's blobFromImage()
+// prepares them.
+#include <ATen/Functions.h>
+
+#include "trainer/export/onnx/module.h"
+#include "trainer/network/models/script_writer.h"
+#include "trainer/network/network_impl.h"
+
+namespace frag::trainer {
+
+std::string Network::onnx() const {
+  const ModelCard& card = impl_->card;
+  const auto by_channel = [&](const std::vector<double>& numbers) {
+    return at::tensor(numbers, at::kDouble).mul_(levels_per_unit(card.bits)).view({1, -1, 1, 1});
+  };
+  const std::vector<std::int64_t> sizes = {card.channels, card.input, card.input};
+  onnx::Graph graph;
+  const std::string pixels = graph.input("pixels", sizes);
+  const std::string centred = graph.add("Sub", {pixels, graph.constant(by_channel(card.mean))});
+  const std::string normal =
+      graph.add("Div", {centred, graph.constant(by_channel(card.deviation))});
+  std::string logits = onnx::convert(models::write_script(*impl_->model), normal, sizes, graph);
+  if (card.temperature != 1) logits = graph.add("Div", {logits, graph.constant(card.temperature)});
+  graph.output("logits", logits, static_cast<std::int64_t>(card.classes.size()));
+  const auto described = to_json(card);
+  return graph.file({{"classes", described["classes"].dump()}, {"card", described.dump()}});
+}
+
+}  // namespace frag::trainer

@@ -1,0 +1,155 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/jobs/bridge/prepare.h"
+
+#include "libfrag/base/error.h"
+#include "libfrag/base/file.h"
+#include "trainer/jobs/bridge/boinc_project.h"
+#include "trainer/jobs/bridge/folder.h"
+
+namespace frag::bridge {
+namespace {
+
+namespace fs = std::filesystem;
+
+// Weights keep their place until the bridge removes them: the project would delete them with the
+// first finished unit. Quorum 1, because two hosts would send the same bytes.
+constexpr char kInput[] = R"(<input_template>
+<file_info>
+<number>0</number>
+</file_info>
+<file_info>
+<number>1</number>
+<no_delete/>
+</file_info>
+<workunit>
+<file_ref>
+<file_number>0</file_number>
+<open_name>task.json</open_name>
+</file_ref>
+<file_ref>
+<file_number>1</file_number>
+<open_name>start.safetensors</open_name>
+</file_ref>
+<target_nresults>1</target_nresults>
+<min_quorum>1</min_quorum>
+<max_success_results>1</max_success_results>
+<max_error_results>3</max_error_results>
+<max_total_results>4</max_total_results>
+<rsc_fpops_est>1e11</rsc_fpops_est>
+<rsc_fpops_bound>1e17</rsc_fpops_bound>
+<rsc_memory_bound>1e9</rsc_memory_bound>
+<rsc_disk_bound>4e9</rsc_disk_bound>
+</workunit>
+</input_template>
+)";
+
+// Files of an application version can never change, so a new version needs new names.
+constexpr char kProgram[] = "fragtrain-boinc-1";
+constexpr char kStart[] = R"(#!/bin/sh
+program=$(command -v fragtrain) || {
+  printf '3600\nfragtrain is not installed on this machine\nnotice\n' >boinc_temporary_exit
+  exit 0
+}
+exec "$program" boinc "$@"
+)";
+constexpr char kVersion[] = R"(<version>
+<file>
+<physical_name>fragtrain-boinc-1</physical_name>
+<main_program/>
+</file>
+<api_version>7.20.5</api_version>
+<needs_network/>
+</version>
+)";
+constexpr const char* kPlatforms[] = {"x86_64-pc-linux-gnu", "aarch64-unknown-linux-gnu"};
+
+// The validator reads 0 as valid, 3 as "ask again later" and every other status as invalid.
+constexpr char kCheck[] = R"("$fragboinc" check --project "$project" "$@"
+case $? in
+  0) exit 0 ;;
+  3) exit 1 ;;
+  *) exit 3 ;;
+esac
+)";
+
+// The assimilator would end for good after another status.
+constexpr char kAssimilate[] = R"("$fragboinc" collect --project "$project" "$@"
+exit 0
+)";
+constexpr char kBridge[] = R"(exec "$fragboinc" run --project "$project" "$@"
+)";
+
+constexpr char kNext[] = R"(
+Next:
+1. Add to project.xml, inside <boinc>:
+     <app>
+       <name>fragtrain</name>
+       <user_friendly_name>Fragments</user_friendly_name>
+     </app>
+2. Add to config.xml, inside <config>:
+     <next_rpc_delay>3</next_rpc_delay>
+     <maintenance_delay>60</maintenance_delay>
+   and inside <daemons>:
+     <daemon>
+       <cmd>script_validator --app fragtrain --no_credit --sleep_interval 1 )"
+                         R"(--init_script frag_check</cmd>
+     </daemon>
+     <daemon>
+       <cmd>script_assimilator --app fragtrain --sleep_interval 1 --script frag_assimilate</cmd>
+     </daemon>
+     <daemon>
+       <cmd>frag_bridge --aggregator http://127.0.0.1:8090 --mirror http://HOST:PORT</cmd>
+     </daemon>
+3. Change these in config.xml, so that hosts get work soon and strangers cannot upload files:
+     <min_sendwork_interval>1</min_sendwork_interval>
+     <dont_generate_upload_certificates>0</dont_generate_upload_certificates>
+     <ignore_upload_certificates>0</ignore_upload_certificates>
+     <cmd>feeder -d 3 --sleep_interval 1</cmd>
+     <cmd>transitioner -d 3 --sleep_interval 1</cmd>
+4. Run in the project's folder: bin/xadd && bin/update_versions && bin/start
+)";
+
+void write_script(const fs::path& path, const std::string& text) {
+  write_file_atomic(path, text);
+  fs::permissions(path, fs::perms(0755));
+}
+
+void write_calling_script(const fs::path& project, const char* name, const char* text) {
+  const std::string program = fs::read_symlink("/proc/self/exe");
+  write_script(project / "bin" / name, "#!/bin/sh\nproject='" + project.string() +
+                                           "'\nfragboinc='" + program + "'\n" + text);
+}
+
+void expect_project(const fs::path& project) {
+  for (const char* needed : {"config.xml", "bin/create_work"}) {
+    if (fs::exists(project / needed)) continue;
+    throw Error(Errc::usage, project.string() + " is not a BOINC project: it has no " + needed +
+                                 "; create one with BOINC's make_project");
+  }
+  if (project.string().find('\'') != std::string::npos)
+    throw Error(Errc::usage, project.string() + ": the project's path must not contain a quote");
+}
+
+}  // namespace
+
+std::string prepare_project(const fs::path& given) {
+  const Folder folder{fs::absolute(given).lexically_normal()};
+  const fs::path& project = folder.project;
+  expect_project(project);
+  make_folders(folder.weights());
+  make_folders(folder.results());
+  fs::permissions(folder.path(), fs::perms(0700));
+  write_file_atomic(project / kInputTemplate, kInput);
+  write_calling_script(project, "frag_check", kCheck);
+  write_calling_script(project, "frag_assimilate", kAssimilate);
+  write_calling_script(project, "frag_bridge", kBridge);
+  for (const char* platform : kPlatforms) {
+    const fs::path version = project / "apps" / kApplication / "1.0" / platform;
+    make_folders(version);
+    write_script(version / kProgram, kStart);
+    write_file_atomic(version / "version.xml", kVersion);
+  }
+  return project.string() + " is prepared.\n" + kNext;
+}
+
+}  // namespace frag::bridge

@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/jobs/worker/kept_optimiser.h"
+
+#include <iterator>
+
+namespace frag::trainer {
+namespace {
+
+const std::string kOptimiserTensors = "optimizer.";  // in files; never changes
+
+// Only counts of steps are integers; a float holds them exactly up to 16 million.
+std::vector<float> as_floats(const rounds::TensorNumbers& numbers) {
+  if (numbers.integers.empty()) return numbers.floats;
+  return {numbers.integers.begin(), numbers.integers.end()};
+}
+
+// Calls use(tensor, its numbers, its kept name).
+template <class Weights, class Use>
+void each_tensor(Weights& weights, const Use& use) {
+  for (std::size_t i = 0; i < weights.numbers.size(); ++i) {
+    const rounds::TensorInfo& tensor = weights.layout.tensors[i];
+    use(tensor, weights.numbers[i], kOptimiserTensors + tensor.name);
+  }
+}
+
+}  // namespace
+
+KeptNumbers take_optimiser(KeptNumbers& kept) {
+  KeptNumbers taken;
+  for (auto next = kept.begin(); next != kept.end();) {
+    const auto one = next++;
+    if (one->first.starts_with(kOptimiserTensors)) taken.insert(kept.extract(one));
+  }
+  return taken;
+}
+
+KeptNumbers optimiser_of(const Training& training) {
+  KeptNumbers kept;
+  const rounds::ModelWeights memory = training.optimiser_numbers();
+  each_tensor(memory, [&](const auto&, const auto& numbers, const std::string& name) {
+    kept[name] = as_floats(numbers);
+  });
+  return kept;
+}
+
+KeptNumbers optimiser_in(const rounds::ModelWeights& weights) {
+  KeptNumbers kept;
+  for (std::size_t i = 0; i < weights.numbers.size(); ++i) {
+    const std::string& name = weights.layout.tensors[i].name;
+    if (name.starts_with(kOptimiserTensors)) kept[name] = as_floats(weights.numbers[i]);
+  }
+  return kept;
+}
+
+rounds::ModelWeights with_optimiser(rounds::ModelWeights weights, const Training& training) {
+  rounds::ModelWeights memory = training.optimiser_numbers();
+  each_tensor(memory, [&](rounds::TensorInfo tensor, auto& numbers, const std::string& name) {
+    tensor.name = name;
+    weights.layout.tensors.push_back(tensor);
+    weights.numbers.push_back(std::move(numbers));
+  });
+  return weights;
+}
+
+rounds::ModelWeights without_optimiser(const rounds::ModelWeights& weights) {
+  rounds::ModelWeights rest;
+  rest.layout.card = weights.layout.card;
+  for (std::size_t i = 0; i < weights.numbers.size(); ++i) {
+    if (weights.layout.tensors[i].name.starts_with(kOptimiserTensors)) continue;
+    rest.layout.tensors.push_back(weights.layout.tensors[i]);
+    rest.numbers.push_back(weights.numbers[i]);
+  }
+  return rest;
+}
+
+void resume_optimiser(Training& training, const KeptNumbers& kept) {
+  if (kept.empty()) return;
+  const std::string what = "the optimizer's kept state";
+  rounds::ModelWeights memory = training.optimiser_numbers();
+  each_tensor(
+      memory, [&](const auto& tensor, rounds::TensorNumbers& numbers, const std::string& name) {
+        const auto found = kept.find(name);
+        if (found == kept.end() || found->second.size() != tensor.elements())
+          throw Error(Errc::bad_input, what + ": \"" + name + "\" does not fit the network");
+        if (tensor.kind == rounds::TensorKind::counter) {
+          numbers.integers.clear();
+          for (const float count : found->second)
+            numbers.integers.push_back(static_cast<std::int64_t>(count));
+        } else {
+          numbers.floats = found->second;
+        }
+      });
+  training.restore({}, memory, what);
+}
+
+}  // namespace frag::trainer

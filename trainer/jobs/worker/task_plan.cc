@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/jobs/worker/task_plan.h"
+
+#include <algorithm>
+
+#include "libfrag/base/digest.h"
+
+namespace frag::trainer {
+namespace {
+
+// With even batches, the first partition has the seed of the job, as `fragtrain fit` would.
+std::uint64_t seed_of(const SampleSpec& sample, rounds::BatchOrder batches) {
+  if (batches == rounds::BatchOrder::even) {
+    if (sample.part == 0) return sample.seed;
+    return sha256_word("local|" + std::to_string(sample.seed) + "|" + std::to_string(sample.part));
+  }
+  return sha256_word("local|" + std::to_string(sample.seed) + "|" + std::to_string(sample.round) +
+                     "|" + std::to_string(sample.part));
+}
+
+Augmentation augmentation_of(const rounds::LocalSettings& local) {
+  try {
+    const Augmentation augmentation = parse_augmentation(local.augment);
+    if (!augmentation.rotate) return augmentation;
+  } catch (const Error& error) {
+    throw Error(Errc::bad_input, std::string("key \"augment\": ") + error.what());
+  }
+  throw Error(Errc::bad_input,
+              "key \"augment\": jobs do not support \"rotate\", because a local set holds "
+              "fragments that are already rendered");
+}
+
+OptimiserKind optimiser_of(const rounds::LocalSettings& local) {
+  const auto found = std::find(kOptimiserNames.begin(), kOptimiserNames.end(), local.optimizer);
+  if (found == kOptimiserNames.end()) {
+    throw Error(Errc::bad_input, "key \"optimizer\": unknown name " + local.optimizer);
+  }
+  return static_cast<OptimiserKind>(found - kOptimiserNames.begin());
+}
+
+TrainSettings training_of(const rounds::Lease& lease, double proximal) {
+  const rounds::LocalSettings& local = lease.local;
+  TrainSettings settings{.batch = local.batch,
+                         .optimiser = optimiser_of(local),
+                         .learning_rate = local.learning_rate,
+                         .momentum = local.momentum,
+                         .weight_decay = local.weight_decay,
+                         .schedule = local.schedule == rounds::JobSchedule::cosine
+                                         ? Schedule::cosine
+                                         : Schedule::constant,
+                         .warmup = local.warmup,
+                         .epochs = local.epochs,
+                         .even_batches = local.batches == rounds::BatchOrder::even,
+                         .seed = seed_of(lease.sample, local.batches),
+                         .augment = augmentation_of(local),
+                         .proximal = proximal,
+                         .largest_norm = local.clip,
+                         .logit_adjustment = local.logit_adjustment,
+                         .freeze = local.freeze,
+                         .keep_statistics = local.keep_statistics};
+  if (lease.rounds > 0) {
+    const auto rounds = static_cast<double>(lease.rounds);
+    settings.schedule_start = static_cast<double>(lease.round - 1) / rounds;
+    settings.schedule_length = 1 / rounds;
+  }
+  return settings;
+}
+
+bool owes(const rounds::LocalPull& pull, const rounds::Compression& compression) {
+  return compression.wire == rounds::Wire::dgc || pull.elastic.has_value();
+}
+
+}  // namespace
+
+TaskPlan plan_task(const rounds::Lease& lease) {
+  const rounds::LocalPull pull = rounds::local_pull(lease.rule, lease.local);
+  TaskPlan plan{.lease = lease,
+                .pace = rounds::rule_info(lease.rule.name).pace,
+                .training = training_of(lease, pull.proximal),
+                .pull = pull,
+                .owes = owes(pull, lease.compression),
+                .wanted = wanted_of(lease)};
+  plan.keeps = plan.owes || lease.local.state == rounds::OptimizerState::worker;
+  if (!pull.elastic || lease.compression.wire != rounds::Wire::dgc) return plan;
+  throw Error(Errc::bad_input, "rule \"" + lease.rule.name +
+                                   "\" needs the complete change, but compression \"dgc\" sends "
+                                   "only a part of it; use \"fp32\" or \"fp16\"");
+}
+
+bool owes_between_tasks(const rounds::RuleSpec& rule, const rounds::LocalSettings& local,
+                        const rounds::Compression& compression) {
+  return owes(rounds::local_pull(rule, local), compression);
+}
+
+WantedSet wanted_of(const rounds::Lease& lease) {
+  return {.dataset = lease.dataset,
+          .mirrors = lease.mirrors,
+          .sample = lease.sample,
+          .title = "round " + std::to_string(lease.round)};
+}
+
+}  // namespace frag::trainer

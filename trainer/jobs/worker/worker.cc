@@ -1,0 +1,178 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/jobs/worker/worker.h"
+
+#include <chrono>
+
+#include "libfrag/base/stop.h"
+#include "libfrag/base/text.h"
+#include "libfrag/rounds/result_writer.h"
+#include "trainer/data/ahead_reader.h"
+#include "trainer/jobs/link/heartbeat.h"
+#include "trainer/jobs/worker/lease_checks.h"
+#include "trainer/jobs/worker/local_task.h"
+#include "trainer/jobs/worker/membership.h"
+
+namespace frag::trainer {
+namespace {
+
+// Limits the share of time spent on training, so that the machine stays usable.
+class Throttle {
+ public:
+  // `share` in (0, 1]; 1 never pauses.
+  explicit Throttle(double share) : share_(share), resumed_(Clock::now()) {}
+
+  // Starts to measure the time of training.
+  void start() { resumed_ = Clock::now(); }
+
+  // Pauses in proportion to the time trained since start() or the last pause, until a signal at
+  // most.
+  void pause() {
+    if (share_ < 1.0) {
+      const std::chrono::duration<double> worked = Clock::now() - resumed_;
+      wait_for_stop(
+          std::chrono::duration_cast<std::chrono::milliseconds>(worked * (1.0 / share_ - 1.0)));
+    }
+    resumed_ = Clock::now();
+  }
+
+ private:
+  using Clock = std::chrono::steady_clock;
+
+  double share_;
+  Clock::time_point resumed_;
+};
+
+class Worker {
+ public:
+  explicit Worker(const WorkerOptions& options)
+      : modules_(read_modules(options.modules)),
+        memory_(options.keep),
+        throttle_(options.throttle),
+        looks_ahead_(options.throttle == 1),
+        reader_({.mirrors = options.mirrors, .data = options.data, .who = options.name}),
+        membership_(options.aggregator, options.token, options.name) {}
+
+  void run();
+
+ private:
+  void do_lease(const rounds::Lease& lease);
+  HeartbeatOptions beating(const TaskPlan& plan);
+  TaskResult train(const TaskInput& input, const AfterStep& after_step);
+  void look_ahead(const TaskPlan& plan, const ModelCard& card);
+  void report(const rounds::Lease& lease, const TaskResult& result, const ResultAnswer& answer);
+
+  const std::vector<ModuleFile> modules_;
+  TaskMemory memory_;
+  Throttle throttle_;
+  const bool looks_ahead_;  // off if the worker is throttled
+  AheadReader reader_;
+  // The current lease's set, as predicted from the previous lease.
+  std::optional<WantedSet> predicted_;
+  Membership membership_;  // after reader_, because a worker without data must not join
+
+  std::int64_t taken_ = 0;
+  std::int64_t late_ = 0;
+};
+
+void Worker::run() {
+  membership_.serve<rounds::Lease>(
+      [this](double wait_s) { return membership_.link().ask_for_task(wait_s); },
+      [this](const rounds::Lease& lease) { do_lease(lease); });
+  membership_.say("the job has ended; " + count_of(static_cast<std::uint64_t>(taken_), "result") +
+                  " taken, " + std::to_string(late_) + " late");
+  memory_.forget_others(TaskMemory::kNoJob);
+}
+
+void Worker::do_lease(const rounds::Lease& lease) {
+  const ModuleFile* module = module_of_job(lease.job, lease.module_sha256, modules_);
+  const TaskPlan plan = plan_task(lease);
+  const Heartbeat heartbeat(beating(plan));
+  const rounds::ModelWeights& start = membership_.weights(lease.weights);
+  const ModelCard card = card_of_lease(lease, start.layout);
+  const FragmentSet set = heartbeat.read_while_wanted([&](const std::function<bool()>& cancelled) {
+    return reader_.read(plan.wanted, card, cancelled);
+  });
+  look_ahead(plan, card);
+  throttle_.start();
+  const auto after_step = [&](const TaskProgress&) {
+    heartbeat.expect_wanted();
+    throttle_.pause();
+  };
+  const TaskInput input{.plan = plan, .start = start, .card = card, .set = set, .module = module};
+  const TaskResult result = train(input, after_step);
+  report(lease, result, membership_.persist([&] {
+    return membership_.link().send_result(lease.task, result.file);
+  }));
+}
+
+TaskResult Worker::train(const TaskInput& input, const AfterStep& after_step) {
+  try {
+    return do_task(input, memory_, after_step);
+  } catch (const LossNotFinite& error) {
+    membership_.say(std::string("training diverged: ") + error.what());
+    return diverged_result(input);
+  }
+}
+
+// Continues with a lost lease while its result may still count, because the aggregator accepts a
+// result for a part that no other worker has delivered; also while the next task needs the kept
+// state.
+HeartbeatOptions Worker::beating(const TaskPlan& plan) {
+  const rounds::Lease& lease = plan.lease;
+  const bool over_with_round = plan.pace == rounds::Pace::rounds && !plan.owes;
+  const auto why_over = [round = lease.round, over_with_round](const JobBrief& job) -> std::string {
+    if (job.state == "finished") return "the job has ended";
+    if (over_with_round && job.closed >= round)
+      return "round " + std::to_string(round) + " has closed";
+    return "";
+  };
+  return {.url = membership_.link().url(),
+          .token = membership_.token(),
+          .join_token = membership_.join_token(),
+          .path = path_of(lease),
+          .job = lease.job,
+          .lease_s = lease.lease_s,
+          .why_over = why_over};
+}
+
+// Reads the next task's set while this one trains. A worker usually keeps its part, so the next set
+// is known, except with asynchronous rules. If parts change hands, rounds are missed or sample
+// sizes follow the workers' speeds, the prediction is wrong. Then nothing is read ahead until a
+// prediction is right again.
+void Worker::look_ahead(const TaskPlan& plan, const ModelCard& card) {
+  const bool as_predicted = !predicted_ || *predicted_ == plan.wanted;
+  rounds::Lease next = plan.lease;
+  ++next.round;
+  ++next.sample.round;
+  predicted_ = wanted_of(next);
+  if (looks_ahead_ && as_predicted && plan.pace == rounds::Pace::rounds)
+    reader_.begin(*predicted_, card);
+}
+
+void Worker::report(const rounds::Lease& lease, const TaskResult& result,
+                    const ResultAnswer& answer) {
+  std::string line = "round " + std::to_string(lease.round) + ", part " +
+                     std::to_string(lease.part) + ": " + format_task(result) + ", ";
+  switch (answer.verdict) {
+    case Verdict::accepted:
+      ++taken_;
+      line += "taken";
+      break;
+    case Verdict::late:
+      ++late_;
+      line += "late (" + answer.reason + ")";
+      break;
+    case Verdict::refused:
+      line += "refused (" + answer.reason + ")";
+      break;
+  }
+  membership_.say(line);
+}
+
+}  // namespace
+
+void run_worker(const WorkerOptions& options) {
+  Worker(options).run();
+}
+
+}  // namespace frag::trainer

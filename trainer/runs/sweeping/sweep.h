@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// A sweep: trains the runs of a bag one after the other, each like `fragtrain fit --resume`.
+#pragma once
+
+#include <cstdio>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "trainer/runs/cross_validation.h"
+#include "trainer/runs/sweeping/sweep_bag.h"
+#include "trainer/runs/sweeping/sweep_table.h"
+
+namespace frag::trainer {
+
+struct SweepRun {
+  std::string name;        // in the bag
+  SweptSettings settings;  // contained in `config`
+  FitConfig config;
+};
+
+// Gives each run its name and folder, and keeps only the first of equal runs, with a note on
+// standard error. Throws Errc::usage that begins with `file` and the run's settings if these
+// contradict each other or do not fit the dataset, or if there is no validation to rank by. All
+// runs read from `access`.
+std::vector<SweepRun> settle_runs(std::vector<SweepRun> runs, const std::string& file,
+                                  const SweepBag& bag, Access& access);
+
+enum class FailedRuns { keep, retry };
+
+// One thread at a time; the constructor's arguments must outlive it.
+class Sweep {
+ public:
+  // `runs`: at least one, settled. `lines` receives a line for each run.
+  Sweep(const std::vector<SweepRun>& runs, const SweepBag& bag, Access& access, FailedRuns failed,
+        std::FILE* lines);
+
+  // Trains until every run is finished or taken by another process. If a run fails because of its
+  // own settings or files, the failure is recorded and the next run starts. An error that would
+  // affect every run ends the sweep, and so does a stop signal (Errc::interrupted, with the command
+  // that resumes). The table is replaced after every run.
+  void train();
+
+  std::vector<SweepRow> rows() const;
+  Watch watch() const;
+
+ private:
+  bool is_over(const SweepRun& run) const;
+  bool take(std::size_t index);
+  SweepRecord train_run(const SweepRun& run);
+  void say(std::size_t index, const SweepRecord& record) const;
+  void write_table() const;
+
+  const std::vector<SweepRun>& runs_;
+  const SweepBag& bag_;
+  Access& access_;
+  std::FILE* const lines_;
+  std::map<std::string, SweepRecord> to_retry_;  // per run: earlier failures to retry
+};
+
+}  // namespace frag::trainer

@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Weights of an earlier training, or published ones, from which a new network begins (transfer
+// learning).
+#pragma once
+
+#include <filesystem>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "libfrag/weights/model_weights.h"
+#include "trainer/network/network.h"
+
+namespace frag::trainer {
+
+struct Pretrained {
+  std::string name;    // of the file, for messages
+  std::string digest;  // of its content
+  rounds::ModelWeights weights;
+  std::optional<ModelCard> card;  // if this program wrote them
+  // What the weights expect per channel, in the unit of ModelCard: those of ImageNet if the file
+  // does not tell.
+  std::vector<double> mean;
+  std::vector<double> deviation;
+  std::optional<double> norm_epsilon = {};  // as in ModelCard
+  std::string architecture = {};            // timm's name of the model; empty if unknown
+
+  TrainingSources sources() const { return card ? card->sources : TrainingSources(); }
+};
+
+// Reads a run folder, a safetensors file, a file of torch.save() (torch_file.h), or a folder of a
+// model hub: model.safetensors or pytorch_model.bin, with timm's config.json. Throws
+// Errc::not_found, or Errc::bad_input that names the file.
+Pretrained read_pretrained(const std::filesystem::path& place);
+
+// The name of their model: `given`, or that in the card or in config.json. Throws Errc::usage if
+// none names one of our models, or if it is a TorchScript module.
+std::string model_of(const Pretrained& pretrained, const std::optional<std::string>& given);
+
+// The input size that they were trained with: the card's, or the model's usual one.
+std::int64_t input_of(const Pretrained& pretrained, const std::string& model);
+
+// A network with these weights for the model, classes and channels of `card`. Its mean and
+// deviation are those that the weights expect. The last layer is random, unless the weights are for
+// the same classes. Weights for colour are summed for grey, and those for grey are spread over the
+// colours. Throws Errc::bad_input that lists the tensors that do not fit.
+Network network_from(const Pretrained& pretrained, ModelCard card, std::uint64_t seed);
+
+}  // namespace frag::trainer

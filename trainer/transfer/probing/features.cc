@@ -1,0 +1,144 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/transfer/probing/features.h"
+
+#include <cstdio>
+#include <optional>
+#include <utility>
+
+#include "libfrag/base/digest.h"
+#include "libfrag/base/file.h"
+#include "libfrag/fetching/file_cache.h"
+#include "trainer/data/texture.h"
+
+namespace frag::trainer {
+namespace {
+
+using rounds::TensorInfo;
+
+constexpr char kExtension[] = ".safetensors";
+constexpr std::uint64_t kCacheBytes = std::uint64_t{2} << 30;
+
+std::filesystem::path cache_folder() {
+  return usual_cache_folder().parent_path() / "features";
+}
+
+// The same network with a last layer that returns its input, as if each feature were a class.
+Network feature_network(const Network& network) {
+  rounds::ModelWeights weights = network.numbers();
+  const std::string last = last_layer(network).name;
+  const std::int64_t width = last_layer(network).shape[1];
+  ModelCard card = network.card();
+  card.classes.clear();
+  for (std::int64_t i = 0; i < width; ++i) card.classes.push_back(std::to_string(i));
+  const std::set<std::string> head = head_tensors(network.card());
+  for (std::size_t t = 0; t < weights.numbers.size(); ++t) {
+    TensorInfo& tensor = weights.layout.tensors[t];
+    if (!head.contains(tensor.name)) continue;
+    tensor.shape[0] = width;
+    std::vector<float>& numbers = weights.numbers[t].floats;
+    numbers.assign(tensor.elements(), 0.0f);
+    if (tensor.name != last) continue;
+    for (std::int64_t i = 0; i < width; ++i)
+      numbers[static_cast<std::size_t>(i * (width + 1))] = 1.0f;
+  }
+  return {std::move(card), weights, "features"};
+}
+
+std::string written(const Features& features) {
+  const LabelledFeatures& set = features.set;
+  const auto count = static_cast<std::int64_t>(set.labels.size());
+  rounds::ModelWeights file;
+  file.layout.tensors = {{.name = "labels",
+                          .dtype = rounds::DType::i64,
+                          .kind = rounds::TensorKind::counter,
+                          .shape = {count}},
+                         {.name = "features", .shape = {count, set.width}}};
+  file.numbers = {{.floats = {}, .integers = {set.labels.begin(), set.labels.end()}},
+                  {.floats = set.values, .integers = {}}};
+  file.layout.card = Json::object();
+  if (features.textures) file.layout.card["textures"] = to_json(*features.textures);
+  return rounds::write_weights(file);
+}
+
+Features read(const std::filesystem::path& path) {
+  const std::string what = path.string();
+  const rounds::ModelWeights file = rounds::read_weights(rounds::parse_weights(read_file(path)));
+  const Json& card = file.layout.card;
+  const TensorInfo* features = file.layout.find("features");
+  const TensorInfo* labels = file.layout.find("labels");
+  if (features == nullptr || labels == nullptr || features->shape.size() != 2 ||
+      labels->shape != std::vector{features->shape[0]})
+    throw Error(Errc::bad_input, what + " holds no features");
+  const auto& numbers = file.of(*labels).integers;
+  Features read{.set = {.values = file.of(*features).floats,
+                        .labels = {numbers.begin(), numbers.end()},
+                        .width = features->shape[1]},
+                .textures = {}};
+  if (card.contains("textures"))
+    read.textures = texture_distribution_from_json(card["textures"], what);
+  return read;
+}
+
+// The cache only saves time, so its faults do not end a probe.
+std::optional<Features> find_cached(const std::string& key) {
+  try {
+    const auto path = FileCache(cache_folder(), kCacheBytes).find(key, kExtension);
+    return path ? std::optional(read(*path)) : std::nullopt;
+  } catch (const Error&) {
+    return std::nullopt;
+  }
+}
+
+void keep_in_cache(const std::string& key, const Features& features) {
+  try {
+    FileCache cache(cache_folder(), kCacheBytes);
+    const std::filesystem::path file = cache.place_for(key);
+    write_file_atomic(file, written(features));
+    cache.keep(file, key, kExtension);
+  } catch (const Error& error) {
+    std::fprintf(stderr, "fragtrain: note: features are not cached: %s\n", error.what());
+  }
+}
+
+}  // namespace
+
+TensorInfo last_layer(const Network& network) {
+  const std::set<std::string> head = head_tensors(network.card());
+  if (head.size() != 2)
+    throw Error(Errc::usage, network.card().model + " does not have one last linear layer");
+  const rounds::TensorLayout layout = network.numbers().layout;
+  const TensorInfo& first = *layout.find(*head.begin());
+  return first.shape.size() == 2 ? first : *layout.find(*head.rbegin());
+}
+
+Network with_head(const Network& network, const LinearHead& head) {
+  const std::string last = last_layer(network).name;
+  rounds::ModelWeights weights = network.numbers();
+  for (const std::string& name : head_tensors(network.card()))
+    weights.of(*weights.layout.find(name)).floats = name == last ? head.weight : head.bias;
+  return {network.card(), weights, "last layer"};
+}
+
+LabelledFeatures features_of(const Network& network, const FragmentSet& set) {
+  return {.values = feature_network(network).logits(set),
+          .labels = set.labels(),
+          .width = last_layer(network).shape[1]};
+}
+
+Features features_of(const Network& network, const std::string& weights, Access& access,
+                     const SampleSpec& sample) {
+  const ModelCard& card = network.card();
+  const Json identity{weights,         card.model,
+                      card.input,      card.channels,
+                      card.bits,       card.mean,
+                      card.deviation,  access.catalog().id(),
+                      to_json(sample), card.norm_epsilon.value_or(0)};
+  const std::string key = sha256_hex(identity.dump());
+  if (std::optional<Features> cached = find_cached(key)) return std::move(*cached);
+  const FragmentSet set = read_fragments(access, sample, network.input(), "features");
+  Features features{.set = features_of(network, set), .textures = texture_distribution(set)};
+  keep_in_cache(key, features);
+  return features;
+}
+
+}  // namespace frag::trainer

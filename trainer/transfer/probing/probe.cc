@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/transfer/probing/probe.h"
+
+#include <limits>
+
+#include "trainer/evaluation/measures/calibration.h"
+#include "trainer/transfer/pretrained/pretrained.h"
+#include "trainer/transfer/probing/features.h"
+
+namespace frag::trainer {
+namespace {
+
+// From strong to weak, relative to one fragment per class and feature. Without a split "val" it is
+// the middle one.
+constexpr double kDecays[] = {1.0, 0.1, 0.01, 0.001};
+constexpr double kUsualDecay = 0.1;
+
+SampleSpec sample_of(const ProbeRequest& request, const Catalog& catalog,
+                     const std::string& split) {
+  SampleSpec sample{.split = split, .count = {}, .seed = request.seed};
+  sample.count = usual_count(catalog, sample, request.count.value_or(kUsualFragments));
+  return sample;
+}
+
+}  // namespace
+
+Probe probe(const ProbeRequest& request, Access& access) {
+  const Catalog& catalog = access.catalog();
+  const Pretrained pretrained = read_pretrained(request.from);
+  const std::string model = model_of(pretrained, request.model);
+  const InputShape shape =
+      natural_shape(catalog, request.input.value_or(input_of(pretrained, model)));
+  const SampleSpec training = sample_of(request, catalog, request.split);
+  warn_about_pool(catalog, training, pretrained.sources());
+  ModelCard card = make_card(model, catalog, FragmentSet(shape));
+  card.sources = sources_of(catalog, training);
+  Network network = network_from(pretrained, std::move(card), request.seed);
+
+  const auto classes = static_cast<std::int64_t>(catalog.classes().size());
+  const Features fragments = features_of(network, pretrained.digest, access, training);
+  network.set_textures(fragments.textures);
+  const std::size_t count = fragments.set.labels.size();
+  const auto fitted = [&](double decay) { return fit_head(fragments.set, classes, decay); };
+  if (request.split == "val" || !has_split(catalog, "val"))
+    return {with_head(network, fitted(kUsualDecay)), count, kUsualDecay};
+
+  const Features held =
+      features_of(network, pretrained.digest, access, sample_of(request, catalog, "val"));
+  LinearHead best;
+  double decay = 0;
+  HeadScore least{.loss = std::numeric_limits<double>::infinity()};
+  for (const double tried : kDecays) {
+    LinearHead head = fitted(tried);
+    const HeadScore reached = score(head, held.set);
+    if (reached.loss >= least.loss) continue;
+    best = std::move(head);
+    decay = tried;
+    least = reached;
+  }
+  Network probed = with_head(network, best);
+  probed.set_temperature(
+      fitted_temperature(logits_of(best, held.set), catalog.classes().size(), held.set.labels));
+  return {std::move(probed), count, decay, least};
+}
+
+Network begin_with(const Pretrained& pretrained, ModelCard card, std::uint64_t seed,
+                   const FragmentSet& sample) {
+  const bool knows_classes = pretrained.card && pretrained.card->classes == card.classes;
+  const auto classes = static_cast<std::int64_t>(card.classes.size());
+  Network network = network_from(pretrained, std::move(card), seed);
+  if (knows_classes || head_tensors(network.card()).size() != 2) return network;
+  return with_head(network, fit_head(features_of(network, sample), classes, kUsualDecay));
+}
+
+}  // namespace frag::trainer
