@@ -5,7 +5,8 @@
     tests/results/results.py [--write] [--row NAME] [TABLE...]
 
 Prints each row as Markdown, and the commands that it runs. build/results keeps what they make, so a
-row that was interrupted continues with the command that did not end.
+row that was interrupted continues with the command that did not end. --write also names this
+machine's processor below the table.
 
 FRAG_BIN_DIR        folder of the programs (default: build/test/bin)
 FRAG_TEST_DATA      folder of the images (default: ../shared/data)
@@ -13,32 +14,32 @@ FRAG_PRETRAINED     folder with copies of timm's resnet18.a1_in1k and efficientn
 FRAG_FASHION_MNIST  folder of Fashion-MNIST (default: /usr/share/datasets/fashion-mnist)
 """
 import argparse
+import os
+import re
 import subprocess
 import sys
 import time
+from pathlib import Path
 
-sys.dont_write_bytecode = True  # __pycache__ would make the commit in the tables dirty
+sys.dont_write_bytecode = True  # keeps __pycache__ out of the sources
 import few_images
 import one_machine
 import page
 import rounds
-from bench import ROOT, Bench, folder_of_programs, surroundings
+from bench import Bench, folder_of_programs, surroundings
 
 TABLES = {**one_machine.TABLES, **few_images.TABLES, **rounds.TABLES}
 
 
-def commit():
-    """Returns git's description of the commit. A changed page does not make it dirty."""
-
-    def git(*arguments):
-        return subprocess.check_output(["git", "-C", ROOT, *arguments], text=True).strip()
-
-    changed = git("status", "--porcelain", "--", ".", ":!docs/explanation/results.md")
-    return git("describe", "--always", "--tags") + ("-dirty" if changed else "")
+def processor(cpuinfo, cores):
+    """Describes a processor by the text of /proc/cpuinfo, which may lack the model."""
+    model = re.search(r"^model name\s*:\s*(\S.*)", cpuinfo, flags=re.M)
+    name = " ".join(model[1].split()) if model else "model not recorded"
+    return f"{cores} core{'s' if cores > 1 else ''}, {name}"
 
 
 def columns_of(table):
-    return [*TABLES[table][0], "commit"]
+    return TABLES[table][0]
 
 
 def parse():
@@ -63,20 +64,22 @@ def main():
         for table in given.tables:
             print(table, *(f"\n  {name}" for name in TABLES[table][1]), sep="")
         return
-    environment, described = surroundings(), commit()
+    environment = surroundings()
+    machine = processor(Path("/proc/cpuinfo").read_text(), len(os.sched_getaffinity(0)))
     bench = Bench(folder_of_programs(environment), environment)
     for table in given.tables:
-        columns, rows = columns_of(table), TABLES[table][1]
+        columns, rows, measured = columns_of(table), TABLES[table][1], {}
         for name in [given.row] if given.row in rows else rows if not given.row else []:
             began = time.monotonic()
             try:
-                text = page.line([name, *rows[name](bench), described])
+                text = page.line([name, *rows[name](bench)])
             except subprocess.CalledProcessError as error:
                 sys.exit(f"results.py: {name}: exit status {error.returncode}: {error.cmd[-1]}")
             print(text, end="", flush=True)
             print(f"{name}: {(time.monotonic() - began) / 60:.1f} min", file=sys.stderr)
             if given.write:
-                page.write(table, columns, list(rows), {name: text})
+                measured[name] = text
+                page.write(table, columns, list(rows), measured, machine)
 
 
 if __name__ == "__main__":

@@ -146,10 +146,6 @@ LOCAL = {"batch": 16, "optimizer": "nesterov", "learning_rate": 0.05}
 # As many batches by an asynchronous rule: 200 tasks of 19, or 380 short ones of 10.
 STEPS = {"rounds": 200, "local": {**LOCAL, "steps": 19}}
 WINDOW = {"rounds": 380, "local": {**LOCAL, "steps": 10}}
-OLD = {
-    "local": {**LOCAL, "batches": "shuffled", "state": "fresh", "logit_adjustment": 0},
-    "rule": {"name": "mean"},
-}
 
 
 def ruled(name, **settings):
@@ -306,7 +302,6 @@ TABLES = {
         {
             "fedavgm (default)": ruled("default"),
             "fedavgm, quorum 0.8": ruled("quorum08", quorum=0.8),
-            "settings of 0.1.0": ruled("old", **OLD),
             "mean": rule("mean"),
             "fedprox": rule("fedprox"),
             "norm_clip": rule("norm_clip"),
@@ -335,7 +330,6 @@ TABLES = {
     "evenness": (
         ["job", "even", "Dirichlet 1", "Dirichlet 0.5", "Dirichlet 0.1"],
         {
-            "small, settings of 0.1.0": uneven("old", fashion, seeds=MORE_SEEDS, **OLD),
             "small, mean": uneven("mean", fashion, EVERY, **MEAN),
             "small": uneven("default", fashion, seeds=MORE_SEEDS),
             "small, 50 nodes, mean": uneven("mean50", fashion, EVERY, 60, nodes=50, **MEAN),

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """The script behind docs/explanation/results.md.
 
-Its commands run, its sums are right, and the page has a place for every table.
+Its commands run, its sums are right, and the page has every table in the form that it writes.
 """
 import os
 import sys
@@ -56,10 +56,27 @@ def check_page():
     text = page.PAGE.read_text()
     for table, (_, rows) in results.TABLES.items():
         names, columns = list(rows), results.columns_of(table)
-        changed = page.with_rows(text, table, columns, names, {names[-1]: f"| {names[-1]} | 1 |\n"})
-        again = page.with_rows(changed, table, columns, names, {names[0]: f"| {names[0]} | 2 |\n"})
+        form = (table, columns, names)
+        assert page.with_rows(text, *form, {}, "A") == text, f"{table} has other rows or columns"
+        changed = page.with_rows(text, *form, {names[-1]: f"| {names[-1]} | 1 |\n"}, "A")
+        again = page.with_rows(changed, *form, {names[0]: f"| {names[0]} | 2 |\n"}, "A")
         assert again.index(f"| {names[0]} | 2 |") <= again.index(f"| {names[-1]} |"), table
         assert len(names) == 1 or f"| {names[-1]} | 1 |" in again, table
+
+
+def check_processors():
+    """A table names the processors of the rows that it has, each once."""
+
+    def after(text, names, processor):
+        rows = {name: f"| {name} | 1 |\n" for name in names}
+        return page.with_rows(text, "t", ["job", "accuracy"], ["a", "b"], rows, processor)
+
+    text = after(after("<!-- results of t -->\n<!-- end of t -->", "a", "Old"), "b", "Old")
+    assert "Command: `tests/results/results.py t`.\nProcessor: Old.\n<!--" in text, text
+    assert "Processor: Old.\nProcessor: New.\n" in after(text, "a", "New"), text
+    assert "Old" not in after(text, "ab", "New"), text
+    assert results.processor("cpu family\t: 6\nmodel name\t: Some  CPU\n", 2) == "2 cores, Some CPU"
+    assert results.processor("", 1) == "1 core, model not recorded"
 
 
 def check_rows(folder):
@@ -67,7 +84,7 @@ def check_rows(folder):
     bench = Bench(folder / "bench", surroundings(), short=True)
     for table, name in (("synth", "frag synth, 3 classes"), ("rules", "async")):
         cells = results.TABLES[table][1][name](bench)
-        assert len(cells) == len(results.columns_of(table)) - 2, cells
+        assert len(cells) == len(results.columns_of(table)) - 1, cells
         made = sorted((folder / "bench").iterdir())
         results.TABLES[table][1][name](bench)
         assert made == sorted((folder / "bench").iterdir()), "something was made again"
@@ -78,4 +95,5 @@ with tempfile.TemporaryDirectory() as work:
     check_difference(Path(work))
     check_intervals()
     check_page()
+    check_processors()
     check_rows(Path(work))
