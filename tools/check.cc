@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <iostream>
 #include <memory>
+#include <optional>
 #include <set>
 
 #include "frag/error.h"
@@ -11,6 +12,7 @@
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
 #include "libfrag/checking/check.h"
+#include "libfrag/comparing/view_search.h"
 #include "libfrag/cutting/group_notes.h"
 #include "libfrag/dataset/folder.h"
 #include "libfrag/split/audit.h"
@@ -27,7 +29,17 @@ struct CheckArguments {
   std::string groups;
   CheckOptions options;
   bool json = false;
+  // Scripts for 0.1.0 pass these and read them back from the JSON. They have no effect.
+  std::optional<int> near_bits;
+  std::optional<double> likeness;
 };
+
+void add_keys_of_hashes(Json& json, const CheckArguments& arguments, const AuditReport& report) {
+  json["thresholds"] = {{"near_bits", arguments.near_bits.value_or(15)},
+                        {"likeness", arguments.likeness.value_or(0.7)}};
+  json["compared"]["symmetries"] = kSymmetries;
+  json["compared"]["hash_lookups"] = report.hash_lookups;
+}
 
 void print_compared(const AuditReport& report) {
   const auto leaks_of = [&report](FindingKind kind) {
@@ -141,10 +153,13 @@ void print_warnings(const std::vector<AuditWarning>& warnings) {
 void run(const CheckArguments& arguments) {
   const DatasetFolder dataset(arguments.dataset);
   const AuditReport report = check(dataset, arguments.options);
-  const std::vector<std::string> notes = notes_on_groups(dataset.catalog());
+  std::vector<std::string> notes = notes_on_groups(dataset.catalog());
+  if (arguments.near_bits || arguments.likeness)
+    notes.emplace_back("--near and --likeness have no effect; images are compared by their detail");
   print_notes(notes);
   if (arguments.json) {
     Json json = to_json(report);
+    add_keys_of_hashes(json, arguments, report);
     json["notes"] = notes;
     std::cout << json_text(json) << "\n";
   } else {
@@ -185,6 +200,10 @@ void add_check(cli::Command& program) {
       .option("--groups", arguments->groups,
               "Write a table of the images that belong together, for frag split --groups")
       .value_name("FILE");
+  command.option("--near", arguments->near_bits, "No effect; accepted for scripts of 0.1.0")
+      .range(0, 64);
+  command.option("--likeness", arguments->likeness, "No effect; accepted for scripts of 0.1.0")
+      .range(0.001, 1.0);
   command.action([arguments] { run(*arguments); });
 }
 

@@ -37,6 +37,7 @@ class Checker {
     }
     report.dataset = folder_.catalog().id();
     report.candidates = found.candidates;
+    report.hash_lookups = found.hash_lookups;
     for (const ViewPair& pair : found.pairs)
       report.little += pair.verdict == ViewVerdict::little && is_across(pair) ? 1 : 0;
     warn(report);

@@ -42,6 +42,9 @@ class ViewSearch {
     const std::vector<Candidate> candidates = find_candidates();
     ViewPairs result;
     result.candidates = candidates.size();
+    const auto searched = static_cast<std::uint64_t>(
+        std::ranges::count_if(sketches_, [](const Sketch& one) { return !one.view.even; }));
+    result.hash_lookups = kSymmetries * searched * (searched - 1);
     result.pairs = compare(candidates);
     for (const ViewPair& pair : result.pairs) {
       partners_[pair.first].push_back(pair.second);

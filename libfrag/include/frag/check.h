@@ -93,6 +93,8 @@ struct AuditReport {
   // split of whole groups has a leak.
   std::vector<std::pair<std::string, std::string>> united;
   std::vector<AuditWarning> warnings;
+  // Hashes of images that were compared, in all turns and mirror images, to find the candidates.
+  std::uint64_t hash_lookups = 0;
 
   // True if no leak was found. Warnings do not count.
   bool clean() const { return findings.empty(); }
