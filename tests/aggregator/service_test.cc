@@ -176,7 +176,9 @@ TEST_CASE("without tokens, pages of other sites can neither read nor change anyt
   CHECK(status({"Origin: http://evil.example"}) == 403);
   Worker worker(aggregator, "a");
   const std::string path = aggregator.url("/v1/evaluations/1");
-  CHECK(worker.client().put(path, "{}", {"Content-Type: text/plain"}).status == 415);
+  const std::string own_page = "Origin: " + aggregator.url("");
+  CHECK(worker.client().put(path, "{}", {"Content-Type: text/plain", own_page}).status == 415);
+  CHECK(worker.client().put(path, "{}", {"Content-Type: text/plain"}).status == 400);  // was read
 }
 
 }  // namespace frag::aggregator

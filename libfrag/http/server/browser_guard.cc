@@ -70,6 +70,7 @@ void refuse_other_sites(const Request& request, const std::vector<std::string>& 
 }
 
 void require_json_type(const Request& request) {
+  if (!request.header("origin")) return;
   const std::string type = request.header("content-type").value_or("");
   if (lower(trimmed(std::string_view(type).substr(0, type.find(';')))) == "application/json")
     return;

@@ -22,8 +22,9 @@ bool is_local_name(std::string_view authority);
 // sent the request. Links to this server are allowed. A request without Host passes.
 void refuse_other_sites(const Request& request, const std::vector<std::string>& names);
 
-// HttpError 415 unless the body is declared as application/json. Browsers send this type to other
-// sites only with their permission, which libfrag's servers never give.
+// HttpError 415 if a web page sent a body that is not declared as application/json. Browsers send
+// this type to other sites only with their permission, which libfrag's servers never give. They add
+// Origin to every request with a body, so one without Origin is from a program and passes.
 void require_json_type(const Request& request);
 
 }  // namespace frag::http

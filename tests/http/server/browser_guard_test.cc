@@ -47,9 +47,10 @@ TEST_CASE("requests of pages of other sites are refused, but links to the server
     CHECK(status_of({{"host", host}, {"origin", origin}}, "POST") == 403);
 }
 
-TEST_CASE("a JSON body must be declared, which pages of other sites cannot do") {
+TEST_CASE("a page must declare a JSON body, which those of other sites cannot do") {
   const auto accepts = [](const std::string& type) {
     Request request;
+    request.headers["origin"] = "http://127.0.0.1:8090";
     request.headers["content-type"] = type;
     try {
       require_json_type(request);
@@ -63,4 +64,11 @@ TEST_CASE("a JSON body must be declared, which pages of other sites cannot do") 
   for (const char* type :
        {"", "text/plain", "application/x-www-form-urlencoded", "application/json5"})
     CHECK_FALSE(accepts(type));
+}
+
+TEST_CASE("a program need not declare a JSON body") {
+  Request request;
+  CHECK_NOTHROW(require_json_type(request));
+  request.headers["content-type"] = "application/x-www-form-urlencoded";  // as from curl -d
+  CHECK_NOTHROW(require_json_type(request));
 }

@@ -112,7 +112,8 @@ def check_strangers(address):
     for step in ([], {"do": "cut", "name": "gels", "images": "gels"}, {"do": "rm", "name": "gels"},
                  {"do": "check", "name": "../gels"}):
         assert status_of(url + "/v1/runs", step, **asked) == 400, step
-    assert status_of(url + "/v1/runs", {"do": "check", "name": "gels"}, **allowed) == 415
+    undeclared = {**allowed, "Origin": url}
+    assert status_of(url + "/v1/runs", {"do": "check", "name": "gels"}, **undeclared) == 415
 
 
 def main():
