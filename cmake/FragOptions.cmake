@@ -11,7 +11,7 @@ if(NOT CMAKE_BUILD_TYPE)
 endif()
 
 # Use ccache if it is installed. These settings let it reuse results in other checkouts, and with
-# precompiled headers.
+# precompiled headers. Its cache is in ~/.cache/ccache.
 find_program(FRAG_CCACHE ccache)
 if(FRAG_CCACHE AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
   set(CMAKE_CXX_COMPILER_LAUNCHER ${CMAKE_COMMAND} -E env
@@ -34,6 +34,8 @@ endif()
 target_include_directories(frag_options INTERFACE
   ${CMAKE_SOURCE_DIR} ${CMAKE_SOURCE_DIR}/libfrag/include)
 target_compile_definitions(frag_options INTERFACE FRAG_VERSION="${PROJECT_VERSION}")
+# Otherwise __FILE__ would make compiled files differ between checkouts.
+target_compile_options(frag_options INTERFACE -fmacro-prefix-map=${CMAKE_SOURCE_DIR}/=)
 if(CMAKE_UNITY_BUILD)
   # This warning is about types in headers. In a unity build, it takes every source for a header.
   target_compile_options(frag_options INTERFACE $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)
@@ -55,7 +57,7 @@ if(FRAG_SANITIZE)
     -fsanitize=${FRAG_SANITIZE} -fno-omit-frame-pointer -fno-sanitize-recover=all)
   if(FRAG_SANITIZE MATCHES "undefined")
     # These checks at every use of a pointer cost up to 40 % of g++'s time. AddressSanitizer finds
-    # null pointers anyway, and the fuzzers (clang) check alignment in the parsers.
+    # null pointers anyway, and the preset asan (clang) checks alignment.
     target_compile_options(frag_options INTERFACE
       $<$<CXX_COMPILER_ID:GNU>:-fno-sanitize=null,alignment>)
   endif()

@@ -4,7 +4,8 @@
 # still include what they need, because the preset `dev` builds without precompiled headers.
 #
 # With O1, a release build compiles the target with -O1 instead of -O3, which takes a third less
-# time: for tests, and for code that decides, prints and waits, not for code that computes.
+# time: for tests, and for code that decides, prints and waits, not for code that computes. With
+# sanitizers, clang compiles such a target with -O0, which takes half of the time.
 if(FRAG_PRECOMPILE)
   file(GENERATE OUTPUT ${CMAKE_BINARY_DIR}/precompiled.cc CONTENT "")
   # Headers keep the optimization level with which they were precompiled, so each level has its own.
@@ -27,6 +28,8 @@ function(frag_precompile target)
   if(CMAKE_BUILD_TYPE STREQUAL "Release" AND "O1" IN_LIST ARGN)
     set(level O1)
     target_compile_options(${target} PRIVATE -O1)
+  elseif(FRAG_SANITIZE AND NOT FRAG_PRECOMPILE AND "O1" IN_LIST ARGN)
+    target_compile_options(${target} PRIVATE -O0)
   endif()
   if(FRAG_PRECOMPILE)
     target_precompile_headers(${target} REUSE_FROM frag_precompiled_${level})

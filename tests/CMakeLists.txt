@@ -3,8 +3,9 @@
 # tests/MODULE/FILE_test.cc tests libfrag/MODULE/FILE. tests/programs/ tests the built programs.
 if(FRAG_TESTS)
   include(FragTest)
-  frag_library(test_support SOURCES support/support.cc USES cutting)
-  target_compile_definitions(frag_test_support PRIVATE FRAG_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
+  frag_library(source_file SOURCES support/source_file.cc)
+  target_compile_definitions(frag_source_file PRIVATE FRAG_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
+  frag_library(test_support O1 SOURCES support/support.cc USES cutting source_file)
 
   frag_test(base
     SOURCES base/child_process_test.cc base/digest_test.cc base/energy_test.cc base/error_test.cc

@@ -5,6 +5,7 @@
 
 #include "tests/aggregator/refusals.h"
 #include "tests/rounds/weights.h"
+#include "tests/support/source_file.h"
 
 namespace frag::aggregator {
 
@@ -50,7 +51,7 @@ TEST_CASE("an invalid file of fragagg is refused by line and name") {
 }
 
 TEST_CASE("the installed configuration of fragagg is valid and needs no token") {
-  const Options options = merged({"--config", FRAG_SOURCE_DIR "/server/aggregator/fragagg.toml"});
+  const Options options = merged({"--config", test::source_file("server/aggregator/fragagg.toml")});
   CHECK(options.state == "/var/lib/fragagg");
   CHECK(options.listen.trust_proxy.empty());
 }

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "libfrag/base/file.h"
+#include "tests/support/source_file.h"
 
 using namespace frag;
 
@@ -22,7 +23,7 @@ TEST_CASE("every error code has its own nonzero exit status") {
 }
 
 TEST_CASE("docs/reference/errors.md lists every exit status") {
-  const std::string page = read_file(FRAG_SOURCE_DIR "/docs/reference/errors.md");
+  const std::string page = read_file(test::source_file("docs/reference/errors.md"));
   for (const Errc code : kAll) {
     const std::string row =
         "| " + std::to_string(exit_status(code)) + " | `" + name_of(code) + "` |";

@@ -6,13 +6,14 @@
 #include <filesystem>
 #include <string>
 
+#include "tests/support/source_file.h"
 #include "tests/support/support.h"
 
 namespace frag::test {
 
 inline std::filesystem::path fixture(const std::string& name,
                                      const std::string& version = "0.1.0") {
-  return std::filesystem::path(FRAG_SOURCE_DIR "/tests/compatibility") / version / name;
+  return std::filesystem::path(source_file("tests/compatibility")) / version / name;
 }
 
 // A copy in `dir`, for code that writes to the folder that it reads.

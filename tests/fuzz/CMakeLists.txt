@@ -2,6 +2,17 @@
 #
 # A libFuzzer target for each parser of untrusted data. ./check --full runs each for some seconds.
 # inputs/ holds the initial inputs and every crash that was found.
+add_custom_target(fuzzers)
+
+# The modules with parsers tell libFuzzer which branches an input takes. Others do not, because the
+# same build runs the tests, which that would slow down.
+foreach(module aggregator archive base dataset exporting http http_server image labels recipe rounds
+               sample_spec tiff toml torch_file weights)
+  target_compile_options(frag_${module} PRIVATE -fsanitize=fuzzer-no-link)
+endforeach()
+set_source_files_properties(${CMAKE_SOURCE_DIR}/libfrag/image/kernel/render_kernel.cc
+  TARGET_DIRECTORY frag_image PROPERTIES COMPILE_OPTIONS -fno-sanitize=fuzzer-no-link)
+
 function(frag_fuzzer name)
   cmake_parse_arguments(ARG "" "" "USES" ${ARGN})
   add_executable(fuzz_${name} ${name}_fuzz.cc)
@@ -9,6 +20,7 @@ function(frag_fuzzer name)
   target_link_libraries(fuzz_${name} PRIVATE frag_options ${ARG_USES})
   target_compile_options(fuzz_${name} PRIVATE -fsanitize=fuzzer)
   target_link_options(fuzz_${name} PRIVATE -fsanitize=fuzzer)
+  add_dependencies(fuzzers fuzz_${name})
 endfunction()
 
 frag_fuzzer(recipe USES recipe)

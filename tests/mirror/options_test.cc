@@ -3,6 +3,7 @@
 
 #include <catch2/catch.hpp>
 
+#include "tests/support/source_file.h"
 #include "tests/support/support.h"
 
 using namespace frag;
@@ -64,5 +65,5 @@ TEST_CASE("an invalid file is refused by line and name") {
 }
 
 TEST_CASE("the installed configuration is valid") {
-  CHECK(from_config(FRAG_SOURCE_DIR "/server/mirror/fragd.toml").datasets.size() == 1);
+  CHECK(from_config(test::source_file("server/mirror/fragd.toml")).datasets.size() == 1);
 }

@@ -12,6 +12,7 @@
 #include "libfrag/base/random.h"
 #include "libfrag/rounds/job_spec.h"
 #include "libfrag/rounds/rules/catalog.h"
+#include "tests/support/source_file.h"
 
 namespace frag::rounds {
 namespace {
@@ -326,7 +327,7 @@ TEST_CASE("the message names an invalid rule or setting") {
 }
 
 TEST_CASE("docs/reference/rules.md describes every rule and setting") {
-  const std::string page = read_file(std::string(FRAG_SOURCE_DIR) + "/docs/reference/rules.md");
+  const std::string page = read_file(test::source_file("docs/reference/rules.md"));
   for (const RuleInfo& info : list_rules()) {
     CHECK_THAT(page, Contains("**`" + info.name + "`**"));
     for (const RuleSetting& setting : info.settings) CHECK_THAT(page, Contains("`" + setting.key));

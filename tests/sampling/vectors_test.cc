@@ -5,11 +5,12 @@
 
 #include "libfrag/base/file.h"
 #include "tests/sampling/random_sets.h"
+#include "tests/support/source_file.h"
 
 using namespace frag;
 
 TEST_CASE("every test vector of docs/reference/sampling.md is drawn") {
-  const std::string document = read_file(FRAG_SOURCE_DIR "/docs/reference/sampling.md");
+  const std::string document = read_file(test::source_file("docs/reference/sampling.md"));
   const std::string fence = "```json vectors\n";
   const std::size_t begin = document.find(fence) + fence.size();
   const Json vectors =

@@ -14,6 +14,7 @@
 #include "libfrag/cutting/cut.h"
 #include "libfrag/exporting/threads.h"
 #include "libfrag/image/encode.h"
+#include "tests/support/source_file.h"
 
 namespace frag::test {
 
@@ -175,7 +176,7 @@ fs::path small_dataset(const TempDir& folder, int classes, int per_class, std::u
 
 fs::path test_data() {
   const char* place = std::getenv("FRAG_TEST_DATA");
-  const fs::path folder = place != nullptr ? place : FRAG_SOURCE_DIR "/../shared/data";
+  const fs::path folder = place != nullptr ? place : source_file("../shared/data");
   return fs::is_directory(folder) ? folder : fs::path();
 }
 

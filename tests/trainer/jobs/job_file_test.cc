@@ -5,6 +5,7 @@
 
 #include "libfrag/base/file.h"
 #include "libfrag/rounds/rules/catalog.h"
+#include "tests/support/source_file.h"
 #include "tests/support/support.h"
 #include "trainer/jobs/job_defaults.h"
 
@@ -55,7 +56,7 @@ TEST_CASE("a module's path becomes its digest, and a module's default settings a
 }
 
 TEST_CASE("the example in manifests/ can be read") {
-  const JobFile file = read_job_file(FRAG_SOURCE_DIR "/manifests/job.toml");
+  const JobFile file = read_job_file(test::source_file("manifests/job.toml"));
   CHECK(file.job.rounds == 6);
   CHECK(file.job.nodes == 4);
   CHECK(file.job.needed() == 3);
@@ -65,8 +66,8 @@ TEST_CASE("the example in manifests/ can be read") {
 }
 
 TEST_CASE("the example in manifests/ shows every key of a job") {
-  const std::string text = read_file(FRAG_SOURCE_DIR "/manifests/job.toml");
-  rounds::JobSpec job = read_job_file(FRAG_SOURCE_DIR "/manifests/job.toml").job;
+  const std::string text = read_file(test::source_file("manifests/job.toml"));
+  rounds::JobSpec job = read_job_file(test::source_file("manifests/job.toml")).job;
   job.compression.wire = rounds::Wire::dgc;
   const Json json = rounds::to_json(job);
   const auto shown = [&text](const std::string& key) {

@@ -3,6 +3,7 @@
 
 #include <catch2/catch.hpp>
 
+#include "tests/support/source_file.h"
 #include "tests/support/support.h"
 
 using namespace frag;
@@ -55,7 +56,7 @@ TEST_CASE("a random search accepts lists, intervals of two scales, and whole num
 }
 
 TEST_CASE("the example of a sweep in manifests/ can be read") {
-  const SweepFile file = read_sweep_file(FRAG_SOURCE_DIR "/manifests/sweep.toml");
+  const SweepFile file = read_sweep_file(test::source_file("manifests/sweep.toml"));
   REQUIRE(file.random);
   CHECK(file.swept.size() >= 3);
 }

@@ -8,6 +8,7 @@
 
 #include "libfrag/base/error.h"
 #include "libfrag/base/file.h"
+#include "tests/support/source_file.h"
 
 using namespace frag;
 using namespace frag::trainer;
@@ -16,7 +17,7 @@ using Catch::Matchers::Contains;
 namespace {
 
 std::string file_of(const std::string& name) {
-  return read_file(std::string(FRAG_SOURCE_DIR) + "/tests/fuzz/inputs/torch_file/" + name + ".pth");
+  return read_file(test::source_file("tests/fuzz/inputs/torch_file/") + name + ".pth");
 }
 
 const std::vector<float> kWeight{-2.5, -1.5, -0.5, 0.5, 1.5, 2.5};
