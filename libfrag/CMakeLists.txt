@@ -3,9 +3,9 @@
 # The modules, from the lowest to the highest. A module uses only modules above it in this file.
 frag_library(base
   SOURCES base/child_process.cc base/csv_cell.cc base/digest.cc base/energy.cc base/environment.cc
-          base/error.cc base/file.cc base/file_lock.cc base/json.cc base/permutation.cc
-          base/progress.cc base/signature.cc base/stop.cc base/temporary_folder.cc base/text.cc
-          base/unicode.cc
+          base/error.cc base/fields.cc base/file.cc base/file_lock.cc base/json.cc
+          base/permutation.cc base/progress.cc base/signature.cc base/stop.cc
+          base/temporary_folder.cc base/text.cc base/unicode.cc
   LIBRARIES OpenSSL::Crypto PkgConfig::UTF8PROC PkgConfig::XXHASH)
 target_link_libraries(frag_base PUBLIC nlohmann_json::nlohmann_json)
 
@@ -26,6 +26,9 @@ frag_library(records O1
 frag_library(sample_spec O1
   SOURCES sample_spec/sample_query.cc sample_spec/sample_spec.cc
   USES base)
+
+# The table of training settings.
+frag_library(train_spec O1 SOURCES train_spec/train_keys.cc USES base)
 
 # HTTP messages, for server and client.
 frag_library(http O1
@@ -176,7 +179,8 @@ frag_library(api O1
   LIBRARIES TBB::tbb)
 
 frag_library(weights
-  SOURCES weights/half.cc weights/model_weights.cc weights/safetensors.cc weights/weights_reader.cc
+  SOURCES weights/half.cc weights/model_weights.cc weights/optimiser_tensors.cc
+          weights/safetensors.cc weights/weights_reader.cc
   USES base)
 
 frag_library(rounds
@@ -186,7 +190,7 @@ frag_library(rounds
           rounds/coordination/membership.cc rounds/coordination/parts.cc
           rounds/coordination/places.cc rounds/coordination/retention.cc
           rounds/coordination/rounds.cc rounds/coordination/usual_norm.cc rounds/coordinator.cc
-          rounds/dgc.cc rounds/fields.cc rounds/job_spec.cc rounds/memory_store.cc
+          rounds/dgc.cc rounds/job_spec.cc rounds/local_settings.cc rounds/memory_store.cc
           rounds/messages.cc rounds/mismatch.cc rounds/ordered_work.cc rounds/result_check.cc
           rounds/result_reader.cc rounds/result_writer.cc rounds/rule_memory.cc
           rounds/rules/adag.cc rounds/rules/async.cc rounds/rules/asynchronous.cc
@@ -197,4 +201,4 @@ frag_library(rounds
           rounds/rules/median.cc rounds/rules/norm_clip.cc rounds/rules/sorted_columns.cc
           rounds/rules/trimmed_mean.cc rounds/rules/weighted_sums.cc rounds/state.cc
           rounds/status_tag.cc
-  USES sample_spec weights)
+  USES sample_spec train_spec weights)

@@ -79,8 +79,8 @@ if(FRAG_TRAINER)
   add_library(frag_training STATIC
     data/ahead_reader.cc data/sample_reader.cc evaluation/baseline.cc evaluation/evaluation.cc
     evaluation/prediction_file.cc evaluation/warnings.cc jobs/final_weights.cc jobs/job_check.cc
-    jobs/job_defaults.cc jobs/job_file.cc jobs/prepared_job.cc jobs/simulation/fleet.cc
-    jobs/simulation/recommendation.cc jobs/simulation/sample_sizes.cc
+    jobs/job_defaults.cc jobs/job_file.cc jobs/job_keys.cc jobs/prepared_job.cc
+    jobs/simulation/fleet.cc jobs/simulation/recommendation.cc jobs/simulation/sample_sizes.cc
     jobs/simulation/simulated_training.cc jobs/simulation/trade_table.cc jobs/simulation/variant.cc
     jobs/simulation/virtual_rounds.cc jobs/worker/class_shares.cc jobs/worker/elastic_pull.cc
     jobs/worker/evaluator.cc jobs/worker/file_task.cc jobs/worker/helper.cc

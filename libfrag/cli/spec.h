@@ -44,6 +44,12 @@ struct OptionSpec {
   void take(std::vector<std::string> texts);
 };
 
+// A key of a file that a command reads, for the reference.
+struct FileKey {
+  std::string table;  // "local"; empty before the first table
+  std::string name, help, default_text;
+};
+
 struct CommandSpec {
   std::string name;   // "cut"
   std::string title;  // "frag cut"

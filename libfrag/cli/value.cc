@@ -57,6 +57,15 @@ Value::Take take_into(std::vector<Variable>& variable) {
 }
 
 template <class Number>
+Value::Take converting(std::function<void(Number)> take) {
+  return [take = std::move(take)](const std::string& text) {
+    Number number{};
+    convert(text, number);
+    take(number);
+  };
+}
+
+template <class Number>
 std::string text_of(const std::optional<Number>& number) {
   return number ? number_text(static_cast<double>(*number)) : "";
 }
@@ -94,6 +103,14 @@ Value::Value(std::vector<std::string>& variable) : Value(take_into(variable), "T
 
 Value::Value(std::vector<double>& variable) : Value(take_into(variable), "N", "") {
   clear_ = [&variable] { variable.clear(); };
+}
+
+Value Value::integer(std::function<void(std::int64_t)> take) {
+  return {converting(std::move(take)), "N", ""};
+}
+
+Value Value::number(std::function<void(double)> take) {
+  return {converting(std::move(take)), "N", ""};
 }
 
 void Value::set(const std::vector<std::string>& texts) const {

@@ -35,6 +35,9 @@ class Value {
   Value(std::vector<double>& variable);
   // Passes the text to `take` instead.
   explicit Value(Take take);
+  // Passes a number to `take`.
+  static Value integer(std::function<void(std::int64_t)> take);
+  static Value number(std::function<void(double)> take);
 
   // Converts and stores the texts of one parse. Errc::usage if a text has the wrong type.
   void set(const std::vector<std::string>& texts) const;

@@ -5,7 +5,7 @@
 #include <cmath>
 
 #include "libfrag/base/error.h"
-#include "libfrag/rounds/fields.h"
+#include "libfrag/base/fields.h"
 #include "libfrag/rounds/rules/catalog.h"
 
 namespace frag::rounds {
@@ -17,9 +17,6 @@ constexpr std::int64_t kCountLimit = 1'000'000;
 constexpr const char* kBelowQuorumWords[] = {"extend", "close", "pause"};
 constexpr const char* kWorkWords[] = {"equal", "speed"};
 constexpr const char* kWireWords[] = {"fp32", "fp16", "dgc"};
-constexpr const char* kBatchOrderWords[] = {"shuffled", "even"};
-constexpr const char* kStateWords[] = {"fresh", "worker", "mean"};
-constexpr const char* kScheduleWords[] = {"constant", "cosine"};
 
 template <class Enum, std::size_t count>
 const char* word_of(const char* const (&words)[count], Enum value) {
@@ -79,6 +76,18 @@ StopRule stop_from_json(const Json& json) {
   throw Error(Errc::bad_input, "job: " + why);
 }
 
+TrainSpec local_of_job(const Json& json, std::int64_t rounds) {
+  TrainSpec local = local_from_json(json, "job: local");
+  if (local.schedule == Schedule::step) {
+    if (!json.contains("step_every")) local.step_every = usual_step_every(rounds);
+    return local;
+  }
+  for (const std::string key : {"step_every", "step_factor"}) {
+    if (json.contains(key)) refuse("key \"" + key + "\" has no effect without the schedule step");
+  }
+  return local;
+}
+
 void check_evaluation(const JobSpec& job) {
   if (!job.evaluation || disjoint(job.sample, job.evaluation->sample)) return;
   refuse(
@@ -107,6 +116,11 @@ void check_dgc(const JobSpec& job, bool elastic) {
     refuse(
         "key \"state\" is \"mean\", which sends the optimizer's state in full, but \"dgc\" sends "
         "little: use \"worker\"");
+  }
+  if (job.local.ema > 0) {
+    refuse(
+        "key \"ema\" sends the moving average of the weights in full, but \"dgc\" sends little: "
+        "leave it out, or use \"fp16\"");
   }
   if (job.compression.ratio > kMostSparse) {
     refuse(
@@ -181,63 +195,6 @@ std::int64_t JobSpec::needed() const {
   const auto parts =
       static_cast<std::int64_t>(std::ceil(quorum * static_cast<double>(nodes) - kSlack));
   return std::clamp<std::int64_t>(parts, 1, nodes);
-}
-
-constexpr char kBackboneWord[] = "backbone";
-
-Json to_json(const LocalSettings& local) {
-  Json json{{"epochs", local.epochs},
-            {"steps", local.steps},
-            {"batch", local.batch},
-            {"optimizer", local.optimizer},
-            {"learning_rate", local.learning_rate},
-            {"momentum", local.momentum},
-            {"weight_decay", local.weight_decay},
-            {"clip", local.clip},
-            {"augment", local.augment}};
-  // Written only if set, so that jobs of earlier versions keep their bytes.
-  const LocalSettings absent;
-  if (local.batches != absent.batches) json["batches"] = word_of(kBatchOrderWords, local.batches);
-  if (local.state != absent.state) json["state"] = word_of(kStateWords, local.state);
-  if (local.schedule != absent.schedule) json["schedule"] = word_of(kScheduleWords, local.schedule);
-  if (local.warmup != absent.warmup) json["warmup"] = local.warmup;
-  if (local.logit_adjustment != absent.logit_adjustment)
-    json["logit_adjustment"] = local.logit_adjustment;
-  if (local.freeze != absent.freeze)
-    json["freeze"] = local.freeze == kBackbone ? Json(kBackboneWord) : Json(local.freeze);
-  if (local.keep_statistics) json["keep_statistics"] = true;
-  return json;
-}
-
-LocalSettings local_from_json(const Json& json, const std::string& what) {
-  const Fields fields(json, what);
-  LocalSettings local;
-  if (fields.has("epochs")) local.epochs = fields.integer("epochs", 1, kCountLimit);
-  if (fields.has("steps")) local.steps = fields.integer("steps", 0, kCountLimit);
-  if (fields.has("batch")) local.batch = fields.integer("batch", 1, kCountLimit);
-  if (fields.has("optimizer")) {
-    local.optimizer = kOptimizers[fields.word<std::size_t>("optimizer", kOptimizers)];
-  }
-  if (fields.has("learning_rate")) local.learning_rate = fields.number("learning_rate", 0, 1e6);
-  if (fields.has("momentum")) local.momentum = fields.number("momentum", 0, 1);
-  if (fields.has("weight_decay")) local.weight_decay = fields.number("weight_decay", 0, 1e6);
-  if (fields.has("clip")) local.clip = fields.number("clip", 0, 1e6);
-  if (fields.has("augment")) local.augment = fields.text("augment");
-  if (fields.has("batches")) local.batches = fields.word<BatchOrder>("batches", kBatchOrderWords);
-  if (fields.has("state")) local.state = fields.word<OptimizerState>("state", kStateWords);
-  if (fields.has("schedule")) {
-    local.schedule = fields.word<JobSchedule>("schedule", kScheduleWords);
-  }
-  if (fields.has("warmup")) local.warmup = fields.number("warmup", 0, 0.999);
-  if (fields.has("logit_adjustment")) {
-    local.logit_adjustment = fields.number("logit_adjustment", 0, 10);
-  }
-  if (fields.has("freeze")) {
-    local.freeze =
-        fields.at("freeze") == kBackboneWord ? kBackbone : fields.integer("freeze", 0, kCountLimit);
-  }
-  if (fields.has("keep_statistics")) local.keep_statistics = fields.truth("keep_statistics");
-  return local;
 }
 
 Json to_json(const RuleSpec& rule) {
@@ -347,13 +304,7 @@ JobSpec stored_job_spec_from_json(const Json& json) {
   }
   if (fields.has("at_least")) job.at_least = fields.integer("at_least", 1, 10'000);
   if (fields.has("work")) job.work = fields.word<Work>("work", kWorkWords);
-  if (fields.has("local")) {
-    job.local = local_from_json(fields.at("local"), "job: local");
-    Fields(fields.at("local"), "job: local")
-        .refuse_others({"epochs", "steps", "batch", "optimizer", "learning_rate", "momentum",
-                        "weight_decay", "clip", "augment", "batches", "state", "schedule", "warmup",
-                        "logit_adjustment", "freeze", "keep_statistics"});
-  }
+  if (fields.has("local")) job.local = local_of_job(fields.at("local"), job.rounds);
   if (fields.has("sample")) job.sample = sample_spec_from_json(fields.at("sample"));
   fix_holdout(job.sample);
   job.rule =

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "libfrag/base/json.h"
+#include "libfrag/rounds/local_settings.h"
 #include "libfrag/rounds/rule_spec.h"
 #include "libfrag/sample_spec/sample_spec.h"
 
@@ -82,7 +83,7 @@ struct JobSpec {
   BelowQuorum below_quorum = BelowQuorum::extend;
   std::int64_t at_least = 1;  // results that BelowQuorum::close needs to close a round
   Work work = Work::equal;
-  LocalSettings local;
+  TrainSpec local;
   // The aggregator sets round, part and parts. part_weights is empty or has `nodes` rows.
   // holdout_round is set, so that a holdout is the same in all rounds.
   SampleSpec sample;
@@ -115,10 +116,7 @@ JobSpec job_spec_from_json(const Json& json);
 // because an earlier version may have been less strict.
 JobSpec stored_job_spec_from_json(const Json& json);
 
-// These are also part of leases. Messages begin with `what`. Unknown keys of local settings are
-// ignored.
-Json to_json(const LocalSettings& local);
-LocalSettings local_from_json(const Json& json, const std::string& what);
+// These are also part of leases. Messages begin with `what`.
 Json to_json(const RuleSpec& rule);
 RuleSpec rule_from_json(const Json& json, const std::string& what);
 Json to_json(const Compression& compression);

@@ -8,7 +8,7 @@
 #include <string_view>
 
 #include "libfrag/base/error.h"
-#include "libfrag/rounds/fields.h"
+#include "libfrag/base/fields.h"
 
 namespace frag::rounds {
 namespace {
@@ -134,6 +134,7 @@ std::vector<T> list_from_json(const Fields& fields, const char* key, T (*read)(c
 }  // namespace
 
 Json to_json(const Lease& lease) {
+  const Json compression = with_notice(to_json(lease.compression), keys_after_0_2(lease.local));
   Json json = with_module(Json{{"task", lease.task},
                                {"job", lease.job},
                                {"round", lease.round},
@@ -146,7 +147,7 @@ Json to_json(const Lease& lease) {
                                {"local", to_json(lease.local)},
                                {"sample", to_json(lease.sample)},
                                {"rule", to_json(lease.rule)},
-                               {"compression", to_json(lease.compression)},
+                               {"compression", compression},
                                {"accepted", lease.accepted}},
                           lease.module_sha256);
   if (lease.rounds > 0) json["rounds"] = lease.rounds;
@@ -170,7 +171,8 @@ Lease lease_from_json(const Json& json) {
   lease.local = local_from_json(fields.at("local"), "lease: local");
   lease.sample = sample_spec_from_json(fields.at("sample"));
   lease.rule = rule_from_json(fields.at("rule"), "lease: rule");
-  lease.compression = compression_from_json(fields.at("compression"), "lease: compression");
+  lease.compression =
+      compression_from_json(without_notice(fields.at("compression")), "lease: compression");
   lease.accepted = fields.text("accepted");
   return lease;
 }
@@ -194,6 +196,8 @@ ResultReport result_report_from_json(const Json& json) {
 }
 
 Json to_json(const EvaluationLease& lease) {
+  Json sample = to_json(lease.sample);
+  if (lease.averaged) sample = with_notice(std::move(sample), {"ema"});
   return with_module(Json{{"job", lease.job},
                           {"round", lease.round},
                           {"weights", lease.weights},
@@ -201,7 +205,7 @@ Json to_json(const EvaluationLease& lease) {
                           {"model", lease.model},
                           {"dataset", lease.dataset},
                           {"mirrors", lease.mirrors},
-                          {"sample", to_json(lease.sample)}},
+                          {"sample", sample}},
                      lease.module_sha256);
 }
 
@@ -216,7 +220,9 @@ EvaluationLease evaluation_lease_from_json(const Json& json) {
   if (fields.has("module_sha256")) lease.module_sha256 = fields.digest("module_sha256");
   lease.dataset = fields.text("dataset");
   lease.mirrors = fields.texts("mirrors");
-  lease.sample = sample_spec_from_json(fields.at("sample"));
+  const Json sample = without_notice(fields.at("sample"));
+  lease.sample = sample_spec_from_json(sample);
+  lease.averaged = sample != fields.at("sample");
   return lease;
 }
 

@@ -74,7 +74,7 @@ struct Lease {
   std::string dataset;
   std::vector<std::string> mirrors;
   std::int64_t rounds = 0;  // of the job, if local.scheduled(); else 0
-  LocalSettings local;
+  TrainSpec local;
   SampleSpec sample;
   RuleSpec rule;
   Compression compression;
@@ -90,7 +90,8 @@ struct Lease {
   }
 };
 
-// Leases and statuses may come from a newer aggregator, so unknown keys are ignored.
+// Leases and statuses may come from a newer aggregator, so unknown keys are ignored, except
+// among the settings.
 Json to_json(const Lease& lease);
 Lease lease_from_json(const Json& json);
 
@@ -105,6 +106,7 @@ struct EvaluationLease {
   std::string dataset;
   std::vector<std::string> mirrors;
   SampleSpec sample;
+  bool averaged = false;  // the version holds moving averages, which are to be measured
 };
 
 Json to_json(const EvaluationLease& lease);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The settings of rules and of local training. They are separate because both job_spec.h and rules/
+// The settings of rules. They are separate because both job_spec.h and rules/
 // need them. Plain values; any thread.
 #pragma once
 
@@ -10,52 +10,9 @@
 #include <string>
 #include <vector>
 
+#include "libfrag/train_spec/train_spec.h"
+
 namespace frag::rounds {
-
-// The order of a local set's batches.
-enum class BatchOrder {
-  shuffled,  // plainly, as jobs of 0.1.0 do
-  even,      // as drawn, like `fragtrain fit`; further passes spread each class over all batches
-};
-
-// What the optimizer remembers from one task to the next: momentum, means, squares.
-enum class OptimizerState {
-  fresh,   // nothing, as in jobs of 0.1.0
-  worker,  // each worker keeps its own
-  mean,    // it is averaged and travels with the weights, as buffers named "optimizer.*"
-};
-
-// How the learning rate changes over all rounds of a job.
-enum class JobSchedule { constant, cosine };
-
-// All layers but the last. In files it is the word "backbone".
-inline constexpr std::int64_t kBackbone = -1;
-
-// How a worker trains on its local fragments. A default is what a job without the key means.
-struct LocalSettings {
-  std::int64_t epochs = 1;
-  std::int64_t steps = 0;  // if above 0, train this many batches instead of whole epochs
-  std::int64_t batch = 32;
-  std::string optimizer = "sgd";  // one of kOptimizers
-  double learning_rate = 0.01;
-  double momentum = 0.9;  // for sgd and nesterov
-  double weight_decay = 0.0;
-  double clip = 0;                // clip the gradient's L2 norm to this value; 0: off
-  std::string augment = "turns";  // a list as `fragtrain fit --augment` takes it
-  BatchOrder batches = BatchOrder::shuffled;
-  OptimizerState state = OptimizerState::fresh;
-  JobSchedule schedule = JobSchedule::constant;
-  double warmup = 0;            // share of the job, in [0, 1), in which the rate rises from a tenth
-  double logit_adjustment = 0;  // see class_weights.h; 1 suits nodes with different classes
-  std::int64_t freeze = 0;      // stages of the network that keep their weights, or kBackbone
-  bool keep_statistics = false;  // of batch norms, for networks that begin with learned weights
-
-  bool operator==(const LocalSettings&) const = default;
-
-  bool scheduled() const { return schedule != JobSchedule::constant || warmup > 0; }
-};
-
-inline constexpr const char* kOptimizers[] = {"sgd", "nesterov", "adam", "adamw", "adagrad"};
 
 // A rule from rules/catalog.h with the values of its settings.
 struct RuleSpec {

@@ -12,10 +12,10 @@
 
 #include "libfrag/base/digest.h"
 #include "libfrag/base/error.h"
+#include "libfrag/base/fields.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/file_lock.h"
 #include "libfrag/base/text.h"
-#include "libfrag/rounds/fields.h"
 
 namespace frag::aggregator {
 namespace {
@@ -70,7 +70,7 @@ std::string utc_now() {
 }
 
 Token token_from_json(const Json& json, const std::string& what) {
-  const rounds::Fields fields(json, what);
+  const Fields fields(json, what);
   fields.refuse_others({"name", "roles", "sha256", "added"});
   Token token;
   token.name = fields.text("name");
@@ -131,7 +131,7 @@ Json to_json(const std::vector<Token>& tokens) {
 }
 
 std::vector<Token> tokens_from_json(const Json& json, const std::string& what) {
-  const rounds::Fields fields(json, what);
+  const Fields fields(json, what);
   fields.refuse_others({"tokens"});
   const Json& list = fields.at("tokens");
   if (!list.is_array()) fields.fail("tokens", "is not a list");

@@ -22,7 +22,7 @@ namespace {
 
 constexpr std::int64_t kSteps = 60, kFirst = 10;
 
-rounds::Lease lease_of(std::int64_t round, rounds::OptimizerState state) {
+rounds::Lease lease_of(std::int64_t round, OptimizerState state) {
   rounds::Lease lease;
   const auto name = [](std::int64_t of) { return "1-" + std::to_string(of) + "-0-1"; };
   lease.task = name(round);
@@ -31,7 +31,7 @@ rounds::Lease lease_of(std::int64_t round, rounds::OptimizerState state) {
   lease.round = round;
   lease.model = "small";
   lease.local = {.steps = kSteps, .batch = 16};
-  lease.local.optimizer = "nesterov";
+  lease.local.optimizer = OptimiserKind::nesterov;
   lease.local.state = state;
   lease.sample.round = static_cast<std::uint64_t>(round);
   return lease;
@@ -42,8 +42,7 @@ double median(std::vector<double> values) {
   return values[values.size() / 2];
 }
 
-void time_tasks(const char* name, rounds::OptimizerState state, TaskMemory& memory,
-                std::int64_t tasks) {
+void time_tasks(const char* name, OptimizerState state, TaskMemory& memory, std::int64_t tasks) {
   using Clock = std::chrono::steady_clock;
   const FragmentSet set = test::striped_set(kSteps * 16);
   const ModelCard card = test::striped_card(set);
@@ -71,7 +70,7 @@ int main(int argc, char** argv) {
   keep_freed_memory();
   set_compute_threads(1);
   TaskMemory memory(argv[1]);
-  time_tasks("kept", rounds::OptimizerState::worker, memory, tasks);
-  time_tasks("fresh", rounds::OptimizerState::fresh, memory, tasks);
+  time_tasks("kept", OptimizerState::worker, memory, tasks);
+  time_tasks("fresh", OptimizerState::fresh, memory, tasks);
   return 0;
 }

@@ -55,7 +55,7 @@ int main(int argc, char** argv) {
   first.count = 200;
   Network network(
       make_card(model.name, access->catalog(), read_fragments(*access, first, plan.shape, "")), 1);
-  const TrainSettings settings{.batch = plan.batch, .learning_rate = 1e-3, .augment = plan.augment};
+  const TrainSettings settings{{.batch = plan.batch, .learning_rate = 1e-3}};
   Training training(network, settings);
   const FragmentSet set = read_fragments(*access, first, plan.shape, "");
   SetFeed once(set, network.normaliser(), settings, access->catalog().classes().size());

@@ -63,11 +63,9 @@ TEST_CASE("a training that 0.1.0 began can be resumed") {
   config.run = run.string();
   config.model = fixture("stopped/module.pt").string();
   config.input = 32;
-  config.epochs = 400;
   config.count = 120;
-  config.batch = 12;
   config.seed = 5;
-  config.optimiser = "adamw";
+  config.training = {{"epochs", 400}, {"batch", 12}, {"optimizer", "adamw"}};
   config.checkpoint_every = 3;
   config.existing = Existing::resume;
   config.quiet = true;
@@ -89,8 +87,8 @@ TEST_CASE("a job file of 0.1.0 gives the recorded job, but with today's defaults
   aggregator::SqliteStore store(fixture_copy(dir, "state") / "rounds.sqlite");
   const rounds::JobSpec recorded = store.load().jobs.front().spec;
   job.dataset = recorded.dataset;
-  CHECK(recorded.local.batches == rounds::BatchOrder::shuffled);
-  CHECK(recorded.local.state == rounds::OptimizerState::fresh);
+  CHECK(recorded.local.batches == BatchOrder::shuffled);
+  CHECK(recorded.local.state == OptimizerState::fresh);
   job.local.batches = recorded.local.batches;
   job.local.state = recorded.local.state;
   CHECK(recorded.local.logit_adjustment == 0);

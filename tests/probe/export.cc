@@ -121,7 +121,7 @@ Network trained_network(const std::string& model, InputShape shape, std::int64_t
                             .mean = statistics.mean,
                             .deviation = statistics.deviation},
                   7);
-  Training training(network, {.batch = 8, .learning_rate = 1e-4, .epochs = steps});
+  Training training(network, {{.epochs = steps, .batch = 8, .learning_rate = 1e-4}});
   for (std::int64_t step = 0; step < steps; ++step) training.epoch(set, step);
   return network;
 }

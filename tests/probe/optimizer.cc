@@ -56,9 +56,9 @@ void print_numbers(const at::Tensor& tensor) {
 void probe::optimizer(const Words& words) {
   const auto number = [&words](std::size_t i) { return std::stod(words.at(i)); };
   const TwoTensors model;
-  Optimiser optimiser(model, {.optimiser = optimizer_named(words.at(0)),
-                              .momentum = number(2),
-                              .weight_decay = number(3)});
+  Optimiser optimiser(model, {{.optimizer = optimizer_named(words.at(0)),
+                               .momentum = number(2),
+                               .weight_decay = number(3)}});
   for (int step = 1; step <= static_cast<int>(number(4)); ++step) {
     optimiser.clear_gradients();
     at::Tensor(model.w).mutable_grad() = gradient(model.w, step, std::sin);

@@ -7,7 +7,7 @@ frag_test(rounds
           coordinator_async_random_test.cc coordinator_async_test.cc coordinator_control_test.cc
           coordinator_evaluation_test.cc coordinator_keeping_test.cc coordinator_parts_test.cc
           coordinator_random_test.cc coordinator_results_test.cc coordinator_test.cc dgc_test.cc
-          messages_test.cc ordered_work_test.cc result_check_test.cc result_reader_test.cc
-          result_writer_test.cc rules_test.cc
+          local_settings_test.cc messages_test.cc ordered_work_test.cc result_check_test.cc
+          result_reader_test.cc result_writer_test.cc rules_test.cc
           ../weights/half_test.cc ../weights/model_weights_test.cc ../weights/safetensors_test.cc
   USES rounds)

@@ -26,18 +26,18 @@ JobSpec example_job() {
   job.work = Work::speed;
   job.local = {.epochs = 3,
                .batch = 16,
-               .optimizer = "adamw",
+               .optimizer = OptimiserKind::adamw,
                .learning_rate = 0.05,
                .momentum = 0.8,
                .weight_decay = 1e-4,
+               .schedule = Schedule::cosine,
+               .warmup = 0.1,
                .clip = 1.5,
                .augment = "none",
+               .freeze = kBackbone,
                .batches = BatchOrder::even,
                .state = OptimizerState::worker,
-               .schedule = JobSchedule::cosine,
-               .warmup = 0.1,
-               .logit_adjustment = 1,
-               .freeze = kBackbone};
+               .logit_adjustment = 1};
   job.rule = complete({"mean", {{"by_fragments", 1}}});
   job.compression = {Wire::dgc, 0.01, 0.5, 3};
   job.evaluation = Evaluation{2, {.split = "test", .count = 60}};
@@ -88,7 +88,7 @@ TEST_CASE("a job survives the conversion to JSON and back") {
 }
 
 TEST_CASE("local settings of 0.1.0 mean what they meant, and keep their keys") {
-  const LocalSettings local = local_from_json(Json::object(), "test");
+  const TrainSpec local = local_from_json(Json::object(), "test");
   CHECK(local.batches == BatchOrder::shuffled);
   CHECK(local.state == OptimizerState::fresh);
   CHECK_FALSE(local.scheduled());
@@ -119,7 +119,7 @@ TEST_CASE("a job needs only a name, a model and a dataset") {
   const JobSpec job =
       job_spec_from_json({{"name", "n"}, {"model", "m"}, {"dataset", std::string(64, '0')}});
   CHECK(job.quorum == JobSpec().quorum);
-  CHECK(job.local == LocalSettings());
+  CHECK(job.local == TrainSpec());
 }
 
 TEST_CASE("the message names a missing key of a job") {

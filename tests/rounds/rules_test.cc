@@ -72,7 +72,7 @@ Floats shuffled(const Floats& floats, SplitMix64& random) {
   return mixed;
 }
 
-std::string refusal(const RuleSpec& rule, const LocalSettings& local = {}) {
+std::string refusal(const RuleSpec& rule, const TrainSpec& local = {}) {
   try {
     local_pull(complete(rule), local);
     return {};
@@ -224,9 +224,9 @@ TEST_CASE("adag: the change is divided by the window") {
 }
 
 TEST_CASE("aeasgd, eamsgd: worker and server move towards each other by the same amount") {
-  LocalSettings local;
+  TrainSpec local;
   local.learning_rate = 0.1;
-  local.optimizer = "nesterov";
+  local.optimizer = OptimiserKind::nesterov;
   for (const char* name : {"aeasgd", "eamsgd"}) {
     // a = 5 x 0.1 = 1/2, W = 14, C = 10: E = 2, so the worker moves to 12 and sends -2.
     CHECK(local_pull(complete({name, {}}), local).elastic == 0.5);

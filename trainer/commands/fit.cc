@@ -22,81 +22,45 @@ void run(FitConfig config, bool distributed) {
     std::fprintf(stderr, "fragtrain: %s\n", note.c_str());
 }
 
-template <class Names>
-std::vector<std::string> words(const Names& names) {
-  return {std::begin(names), std::end(names)};
+// Stores the option's value in `given`, under its key.
+cli::Value value_of(const TrainKey& key, Json& given) {
+  const auto store = [&given, &key](const auto& value) { given[key.name] = value; };
+  switch (key.value.type) {
+    case TrainValue::Type::integer:
+      return cli::Value::integer(store);
+    case TrainValue::Type::number:
+      return cli::Value::number(store);
+    case TrainValue::Type::truth:
+      return cli::Value([store](const std::string& text) { store(text == "true"); });
+    case TrainValue::Type::text:
+      break;
+  }
+  return cli::Value(cli::Value::Take(store));
 }
 
-void add_optimiser(cli::Command& command, FitConfig& config) {
-  const std::string own = "the model's";
-  command.option("--optimizer", config.optimiser, "Rule that updates the weights")
-      .value_name("NAME")
-      .choices(words(kOptimiserNames));
-  command.option("--learning-rate,--lr", config.learning_rate, "Learning rate")
-      .range(0.0, 1e6)
-      .default_text(own + ", lower for adam, adamw and adagrad");
-  command.option("--momentum", config.momentum, "Momentum of sgd and nesterov")
-      .range(0.0, 1.0)
-      .default_text(own);
-  command.option("--weight-decay", config.weight_decay, "Weight decay; decoupled for adamw")
-      .range(0.0, 1e6)
-      .default_text(own + "; 0.01 for adamw");
-  command.option("--clip", config.clip, "Clip the gradient norm to this value; 0: off")
-      .range(0.0, 1e12);
+void add_training(cli::Command& command, Json& given) {
+  for (const TrainKey& key : train_keys()) {
+    if (key.jobs_only) continue;
+    const TrainValue& value = key.value;
+    const std::string alias = key.alias == nullptr ? "" : std::string(",--") + key.alias;
+    cli::Option option =
+        command.option(option_of(key) + alias, value_of(key, given), key.help)
+            .group("Training")
+            .default_text(key.usual != nullptr ? key.usual : key.text_in(usual_in_runs()))
+            .choices(value.words);
+    if (value.most > value.least) option.range(value.least, value.most);
+    if (key.value_name != nullptr) option.value_name(key.value_name);
+  }
 }
 
-void add_schedule(cli::Command& command, FitConfig& config) {
-  command.option("--schedule", config.schedule, "How the learning rate changes over the epochs")
-      .value_name("NAME")
-      .choices(words(kScheduleNames));
-  command
-      .option(
-          "--warmup", config.warmup,
-          "Length of the warm-up from a tenth of the learning rate: 5% of all steps, or 2 epochs")
-      .value_name("LENGTH")
-      .default_text("5% for cosine, otherwise 0");
-  command.option("--step-every", config.step_every, "Epochs between steps of --schedule step")
-      .range(1e-3, 1e6)
-      .default_text("a third of --epochs");
-  command
-      .option("--step-factor", config.step_factor,
-              "Factor for the learning rate at each step of --schedule step")
-      .range(1e-6, 1e6);
-  command
-      .option("--ema", config.ema,
-              "Keep a moving average of the weights, with this decay per step; 0.999 is usual")
-      .value_name("DECAY")
-      .range(0.0, 0.999999);
+void add_validation(cli::Command& command, FitConfig& config) {
   command
       .option("--patience", config.patience,
               "Stop after this many epochs without a better validation result; 0: never")
       .range(0, 1000000);
   command.option("--watch", config.watch, "Validation measure that decides which epoch is the best")
       .value_name("MEASURE")
-      .choices(words(kWatchNames));
-}
-
-void add_loss(cli::Command& command, FitConfig& config) {
-  command
-      .option("--label-smoothing", config.label_smoothing,
-              "Share of each target that is spread evenly over all classes")
-      .range(0.0, 0.999);
-  command
-      .option("--mixup", config.mixup,
-              "Blend each fragment with another one, by shares from Beta(A, A); 0.2 is usual")
-      .value_name("A")
-      .range(0.0, 10.0);
-  command
-      .option("--cutmix", config.cutmix,
-              "Replace a rectangle of each fragment by that of another one, with an area from "
-              "Beta(A, A); 1 is usual. With --mixup, each step uses one of the two")
-      .value_name("A")
-      .range(0.0, 10.0);
-  command
-      .option("--class-weights", config.class_weights,
-              "Weight of each class in the loss: none, balanced (inverse to its share of the "
-              "sample), or one number per class: 1,2,0.5")
-      .value_name("LIST");
+      .choices({std::begin(kWatchNames), std::end(kWatchNames)});
 }
 
 void add_fragments(cli::Command& command, FitConfig& config) {
@@ -108,42 +72,14 @@ void add_fragments(cli::Command& command, FitConfig& config) {
               "RUN/fold1, ...")
       .range(2, 100)
       .excludes(split);
-  command.option("--epochs", config.epochs, "Number of epochs, each over a new sample")
-      .range(1, 1000000);
   command.option("--count", config.count, "Fragments per epoch, balanced over classes")
       .positive()
       .default_text("up to 3000");
-  command.option("--batch", config.batch, "Fragments per step")
-      .range(1, 1 << 20)
-      .default_text("the model's");
   command.option("--input", config.input, "Edge of the network's input in pixels")
       .range(1, 4096)
       .default_text("the model's");
-  command
-      .option(
-          "--augment", config.augment,
-          "Random changes to each fragment: none, or a comma-separated list of mirror, turns "
-          "(quarter turns and mirroring), rotate (any angle), light, blur, noise, colour (of the "
-          "stain) and erase (a rectangle); light:0.3 sets a strength")
-      .value_name("LIST");
   command.option("--seed", config.seed,
                  "Seed of weights, samples, order, augmentation and dropout");
-}
-
-void add_transfer(cli::Command& command, FitConfig& config) {
-  command
-      .option("--from", config.from,
-              "Begin with these weights instead of random ones: an earlier run, or published "
-              "weights for the model (.safetensors, .pth, or a folder from a model hub)")
-      .value_name("PLACE");
-  command
-      .option("--freeze", config.freeze,
-              "Keep the weights of the first N stages, or of the backbone: all layers but the last")
-      .value_name("N|backbone");
-  command
-      .option("--layer-decay", config.layer_decay,
-              "Learning rate of each stage, as a share of that of the next one")
-      .range(0.01, 1.0);
 }
 
 void add_keeping(cli::Command& command, FitConfig& config, const std::shared_ptr<bool>& resume,
@@ -165,20 +101,18 @@ void add_fit_settings(cli::Command& command, FitConfig& config) {
               "Name of a model (see `fragtrain models`), or a TorchScript file (.pt)")
       .value_name("MODEL")
       .default_text("that of --from, otherwise small");
-  add_transfer(command, config);
+  command
+      .option("--from", config.from,
+              "Begin with these weights instead of random ones: an earlier run, or published "
+              "weights for the model (.safetensors, .pth, or a folder from a model hub)")
+      .value_name("PLACE");
   add_fragments(command, config);
-  add_optimiser(command, config);
-  add_schedule(command, config);
-  add_loss(command, config);
+  add_training(command, config.training);
+  add_validation(command, config);
   command
       .option("--checkpoint-every", config.checkpoint_every,
               "Steps between checkpoints within an epoch; 0: only after each epoch")
       .range(0, 1000000000);
-  command
-      .option("--precision", config.precision,
-              "full: 32 bits; mixed: bfloat16 for convolutions and matrix products")
-      .value_name("NAME")
-      .choices(words(kPrecisionNames));
   add_compute(command, config.threads, config.device);
 }
 

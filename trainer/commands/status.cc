@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "libfrag/base/file.h"
+#include "libfrag/weights/optimiser_tensors.h"
 #include "trainer/commands/commands.h"
 #include "trainer/jobs/link/aggregator_link.h"
 #include "trainer/jobs/watching/job_table.h"
@@ -21,6 +22,13 @@ struct StatusArguments {
   bool watch = false;
 };
 
+// Other programs would not know that the moving averages are the result.
+std::string for_use(std::string version) {
+  rounds::WeightsFile file = rounds::parse_weights(std::move(version));
+  if (!rounds::has_averages(file.layout)) return std::move(file.file);
+  return rounds::write_weights(rounds::trained_network(rounds::read_weights(file)));
+}
+
 void run(const StatusArguments& arguments) {
   AggregatorLink link(arguments.aggregator, arguments.token);
   if (arguments.watch) {
@@ -30,7 +38,7 @@ void run(const StatusArguments& arguments) {
   if (!arguments.weights.empty()) {
     if (status.weights < 0)
       throw Error(Errc::not_found, "job " + std::to_string(status.job) + " has no weights yet");
-    write_file_atomic(arguments.weights, link.weights(status.weights));
+    write_file_atomic(arguments.weights, for_use(link.weights(status.weights)));
   }
   if (arguments.json) {
     std::printf("%s\n", rounds::to_json(status).dump(2).c_str());

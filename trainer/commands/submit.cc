@@ -32,8 +32,8 @@ constexpr const char* kSubmitExample =
     "  [sample]\n"
     "  count = 600                          # fragments per worker and round\n"
     "\n"
-    "Only mirrors is required. manifests/job.toml shows every key; it is installed in\n"
-    "share/libfrag.";
+    "Only mirrors is required. docs/reference/job-keys.md lists every key; it is installed in\n"
+    "share/doc/libfrag.";
 
 struct SubmitArguments {
   std::string job_file;

@@ -11,8 +11,12 @@ namespace frag::trainer {
 
 SetFeed::SetFeed(const FragmentSet& set, const Normaliser& normaliser,
                  const TrainSettings& settings, std::size_t classes)
-    : set_(set), normaliser_(normaliser), settings_(settings), classes_(classes) {
-  if (settings.augment.rotate) {
+    : set_(set),
+      normaliser_(normaliser),
+      settings_(settings),
+      augment_(parse_augmentation(settings.augment)),
+      classes_(classes) {
+  if (augment_.rotate) {
     throw Error(Errc::usage,
                 "these fragments are stored as pixels and cannot be rotated; remove \"rotate\"");
   }
@@ -31,7 +35,7 @@ EpochOutline SetFeed::begin(std::int64_t epoch, std::int64_t step) {
 std::vector<std::uint32_t> SetFeed::order_of(std::int64_t epoch) const {
   const std::uint64_t seed =
       mix64(mix64(settings_.seed + 1) + static_cast<std::uint64_t>(settings_.first_epoch + epoch));
-  if (!settings_.even_batches) return shuffled_order(set_.size(), seed);
+  if (settings_.batches == BatchOrder::shuffled) return shuffled_order(set_.size(), seed);
   if (epoch > 0) return even_order(set_.labels(), seed);
   std::vector<std::uint32_t> order(set_.size());
   std::iota(order.begin(), order.end(), 0u);
@@ -57,9 +61,9 @@ void SetFeed::add(std::size_t position) {
   for (std::int64_t y = 0; y < edge; ++y)
     std::copy_n(set_.pixels(index) + y * row, row, pixels.row(y));
   const std::uint64_t seed = augmentation_seed(settings_.seed, epoch_, position);
-  change_pixels(pixels, settings_.augment, seed);
-  normaliser_.add(pixels, drawn_symmetry(settings_.augment, seed), set_.labels()[index],
-                  set_.ids()[index], batch_);
+  change_pixels(pixels, augment_, seed);
+  normaliser_.add(pixels, drawn_symmetry(augment_, seed), set_.labels()[index], set_.ids()[index],
+                  batch_);
 }
 
 }  // namespace frag::trainer

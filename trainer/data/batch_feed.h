@@ -40,7 +40,7 @@ class BatchFeed {
   virtual LeftOut left_out() const { return {}; }
 };
 
-// The fragments of a set, reshuffled for each epoch, or as TrainSettings::even_batches says.
+// The fragments of a set, reshuffled for each epoch, or as TrainSpec::batches says.
 class SetFeed : public BatchFeed {
  public:
   // `set` and `normaliser` must outlive it. Throws Errc::usage for an augmentation that needs the
@@ -58,6 +58,7 @@ class SetFeed : public BatchFeed {
   const FragmentSet& set_;
   const Normaliser& normaliser_;
   const TrainSettings settings_;
+  const Augmentation augment_;
   const std::size_t classes_;
   std::int64_t epoch_ = 0;
   std::vector<std::uint32_t> order_;

@@ -2,6 +2,7 @@
 #include "trainer/jobs/final_weights.h"
 
 #include "libfrag/base/file.h"
+#include "libfrag/weights/optimiser_tensors.h"
 #include "trainer/jobs/worker/kept_optimiser.h"
 #include "trainer/runs/run_folder.h"
 
@@ -15,8 +16,9 @@ void check_final_weights(const std::filesystem::path& path,
 
 void write_final_weights(const std::filesystem::path& path, const std::string& version,
                          const rounds::JobSpec& job, const std::optional<ModuleFile>& module) {
-  if (job.local.state == rounds::OptimizerState::mean) {
-    const auto network = without_optimiser(rounds::read_weights(rounds::parse_weights(version)));
+  if (sends_optimiser(job.local)) {
+    const auto network =
+        rounds::trained_network(rounds::read_weights(rounds::parse_weights(version)));
     write_file_atomic(path, rounds::write_weights(network));
   } else {
     write_file_atomic(path, version);

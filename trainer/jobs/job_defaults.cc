@@ -64,8 +64,8 @@ double gain_of(const rounds::JobSpec& job) {
   return 1;
 }
 
-bool has_momentum(const rounds::LocalSettings& local) {
-  return (local.optimizer == "sgd" || local.optimizer == "nesterov") && local.momentum > 0;
+bool has_momentum(const TrainSpec& local) {
+  return local.has_momentum() && local.momentum > 0;
 }
 
 }  // namespace
@@ -79,10 +79,12 @@ rounds::RuleSpec usual_rule(const rounds::JobSpec& job, const std::string& name)
 
 void set_new_defaults(rounds::JobSpec& job, const Json& given) {
   const Json local = given.value("local", Json::object());
-  if (!local.contains("batches")) job.local.batches = rounds::BatchOrder::even;
-  if (!local.contains("state")) job.local.state = rounds::OptimizerState::worker;
-  // With other balances, the network shall learn how frequent the classes are.
-  if (!local.contains("logit_adjustment") && job.sample.balance == Balance::by_class)
+  if (!local.contains("batches")) job.local.batches = BatchOrder::even;
+  if (!local.contains("state")) job.local.state = OptimizerState::worker;
+  // With other balances, the network shall learn how frequent the classes are. Balanced class
+  // weights already make up for uneven nodes, and both together would overcorrect.
+  if (!local.contains("logit_adjustment") && job.sample.balance == Balance::by_class &&
+      job.local.class_weighting != ClassWeighting::balanced)
     job.local.logit_adjustment = 1;
   if (!given.contains("rule")) job.rule = usual_rule(job, usual_rule_of(job));
   if (job.compression.wire == rounds::Wire::dgc) {
@@ -119,7 +121,7 @@ std::vector<std::string> learning_warnings(const rounds::JobSpec& job) {
                        format_fixed(kGoodStep * (1 - job.local.momentum), 4));
   }
   if (job.local.steps > 0 && job.local.steps < kShortTask && has_momentum(job.local) &&
-      job.local.state == rounds::OptimizerState::fresh) {
+      job.local.state == OptimizerState::fresh) {
     warnings.push_back("the optimizer forgets its momentum after every " +
                        std::to_string(job.local.steps) +
                        " batches; set state = \"worker\" in [local]");
@@ -130,10 +132,10 @@ std::vector<std::string> learning_warnings(const rounds::JobSpec& job) {
 void set_usual_schedule(rounds::JobSpec& job, std::int64_t steps) {
   // A job that ends early would stop before the rate has fallen.
   const bool may_stop = job.stop.target || job.stop.patience > 0;
-  job.local.schedule = rounds::JobSchedule::constant;
+  job.local.schedule = Schedule::constant;
   job.local.warmup = 0;
   if (job.asynchronous() || may_stop || job.rounds * steps < kLongJob) return;
-  job.local.schedule = rounds::JobSchedule::cosine;
+  job.local.schedule = Schedule::cosine;
   job.local.warmup = kJobRise;
 }
 

@@ -8,8 +8,10 @@
 #include "libfrag/base/unicode.h"
 #include "libfrag/rounds/rules/catalog.h"
 #include "libfrag/toml/toml.h"
+#include "libfrag/train_spec/train_keys.h"
 #include "trainer/evaluation/evaluation.h"
 #include "trainer/jobs/job_defaults.h"
+#include "trainer/jobs/job_keys.h"
 #include "trainer/network/network.h"
 #include "trainer/runs/fit_config.h"
 
@@ -34,15 +36,6 @@ Json json_of(const TomlEntry& entry, const std::string& name) {
   }
 }
 
-// The keys allowed in a sample. The aggregator sets round, part and parts for each lease.
-Json known_sample_keys() {
-  Json keys = to_json(SampleSpec{.count = 1});
-  for (const char* key : {"round", "part", "parts"}) keys.erase(key);
-  for (const char* key : {"policy", "keep", "holdout", "side", "fold"}) keys[key] = 1;
-  keys["balance"] = nullptr;
-  return keys;
-}
-
 // The rule's name; nullptr if the file has none.
 const TomlEntry* rule_name(const TomlValue& file) {
   const TomlEntry* rule = file.find("rule");
@@ -50,39 +43,24 @@ const TomlEntry* rule_name(const TomlValue& file) {
   return name != nullptr && name->value.kind == TomlValue::Kind::text ? name : nullptr;
 }
 
-Json known_rule_keys(const TomlValue& file) {
-  Json keys{{"name", ""}};
-  const TomlEntry* name = rule_name(file);
-  if (name == nullptr) return keys;
-  for (const rounds::RuleSetting& setting :
-       rounds::rule_info(name->value.scalar.get<std::string>()).settings)
-    keys[setting.key] = setting.usual;
-  keys["settings"] = "paper";
-  return keys;
-}
-
-// The known keys, as an example: JobSpec's own and those only `submit` reads. An object stands for
-// a table, null for a key that may be a value or a table.
+// The known keys, as an example. An object stands for a table, null for a key that may be a value
+// or a table.
 Json known_keys(const TomlValue& file) {
-  rounds::JobSpec example;
-  example.compression.wire = rounds::Wire::dgc;
-  example.compression.ternary = true;
-  example.stop.target = 1;
-  example.local = {.batches = rounds::BatchOrder::even,
-                   .state = rounds::OptimizerState::worker,
-                   .schedule = rounds::JobSchedule::cosine,
-                   .warmup = 0.1,
-                   .logit_adjustment = 1,
-                   .freeze = 1,
-                   .keep_statistics = true};
-  Json keys = rounds::to_json(example);
-  keys["from"] = "";
-  keys["input"] = 64;
-  keys["rule"] = known_rule_keys(file);
-  keys["sample"] = known_sample_keys();
-  keys["sample"]["dirichlet"] = 1;
-  keys["sample"]["weights"] = nullptr;
-  keys["evaluation"] = {{"every", 1}, {"sample", known_sample_keys()}};
+  Json keys = Json::object();
+  for (const cli::FileKey& key : job_keys())
+    (key.table.empty() ? keys : keys[key.table])[key.name] = "";
+  if (const TomlEntry* name = rule_name(file)) {
+    for (const rounds::RuleSetting& setting :
+         rounds::rule_info(name->value.scalar.get<std::string>()).settings)
+      keys["rule"][setting.key] = "";
+  } else {
+    keys["rule"].erase("settings");
+  }
+  Json& sample = keys["sample"];
+  sample["balance"] = sample["weights"] = nullptr;
+  Json measured = sample;
+  for (const char* key : {"dirichlet", "weights"}) measured.erase(key);
+  keys["evaluation"]["sample"] = measured;
   return keys;
 }
 
@@ -101,15 +79,25 @@ std::vector<std::string> names_of(const Json& keys) {
   return names;
 }
 
-Json table_to_json(const TomlValue& table, const Json& known, const std::string& name,
-                   Lines& lines) {
+// The name of the setting, if `key` is its alias.
+std::string without_alias(const std::string& key) {
+  for (const TrainKey& setting : train_keys()) {
+    if (setting.alias != nullptr && key == setting.alias) return setting.name;
+  }
+  return key;
+}
+
+Json table_to_json(const TomlValue& table, const Json& known, const std::string& name, Lines& lines,
+                   bool is_local = false) {
   Json json = Json::object();
   for (const TomlEntry& entry : table.table) {
     const std::uint32_t line = entry.place.line;
-    const bool is_alias = entry.key == "lr" && known.contains("learning_rate");
-    const std::string key = is_alias ? "learning_rate" : entry.key;
+    const std::string key = is_local ? without_alias(entry.key) : entry.key;
+    if (const std::string why = why_not_local(key); is_local && !why.empty())
+      fail(name, line, "key \"" + key + "\" cannot be in [local]: " + why);
     if (!known.contains(key)) fail(name, line, unknown_key(key, names_of(known)));
-    if (json.contains(key)) fail(name, line, "learning_rate and its alias lr are the same key");
+    if (json.contains(key))
+      fail(name, line, key + " and its alias " + find_train_key(key)->alias + " are the same key");
     const Json& example = known[key];
     const bool is_table = entry.value.is_table();
     if (!example.is_null() && example.is_object() != is_table) {
@@ -117,8 +105,9 @@ Json table_to_json(const TomlValue& table, const Json& known, const std::string&
            "key \"" + key + "\" must be " + (is_table ? "a value, not a table" : "a table"));
     }
     lines[key] = line;
-    json[key] = example.is_object() ? table_to_json(entry.value, example, name, lines)
-                                    : json_of(entry, name);
+    json[key] = example.is_object()
+                    ? table_to_json(entry.value, example, name, lines, key == "local")
+                    : json_of(entry, name);
   }
   return json;
 }
@@ -188,28 +177,6 @@ void take_rule_settings(Json& json, const std::string& name, const Lines& lines)
   json["rule"].erase("settings");
 }
 
-// Missing training settings come from the model and from the optimizer's defaults for it.
-void fill_local(Json& json, const ModelInfo& model, const std::optional<Pretrained>& pretrained) {
-  Json& local = json["local"];
-  if (local.is_null()) local = Json::object();
-  const std::string optimizer = local.value("optimizer", Json("sgd")).is_string()
-                                    ? local.value("optimizer", std::string("sgd"))
-                                    : std::string();
-  const bool known =
-      std::find(kOptimiserNames.begin(), kOptimiserNames.end(), optimizer) != kOptimiserNames.end();
-  if (!known) return;  // JobSpec reports the unknown name
-  const std::string from = pretrained ? pretrained->name : "";
-  const TrainSettings usual = train_settings({.from = from, .optimiser = optimizer}, model, {});
-  const auto fill = [&local](const char* key, const Json& value) {
-    if (!local.contains(key)) local[key] = value;
-  };
-  fill("batch", usual.batch);
-  fill("learning_rate", usual.learning_rate);
-  fill("momentum", usual.momentum);
-  fill("weight_decay", usual.weight_decay);
-  if (usual.keep_statistics) fill("keep_statistics", true);
-}
-
 // Unless `holdout` needs the seed of training, the seed is that of `fragtrain eval`, so that both
 // measure on the same fragments.
 void fill_evaluation_seed(Json& json) {
@@ -268,8 +235,11 @@ JobFile parse_job_file(std::string_view toml, const std::string& name, const std
   const bool any_dataset = !json.contains("dataset");
   if (any_dataset) json["dataset"] = kAnyDataset;
   file.module = take_module(json, name, lines);
-  if (json["model"].is_string())
-    fill_local(json, model_info(json["model"].get<std::string>()), file.pretrained);
+  if (!json.contains("local")) json["local"] = Json::object();
+  if (json["model"].is_string()) {
+    json["local"] = with_defaults_of_model(
+        json["local"], model_info(json["model"].get<std::string>()), file.pretrained.has_value());
+  }
   const Json given = json;
   take_rule_settings(json, name, lines);
   file.job = spec_from_json(json, name, lines);

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// JOB.toml: the input of `fragtrain submit`. Its keys are JobSpec's (libfrag/rounds/job_spec.h),
-// one table per member struct, plus `from`, `input` and [sample]'s `dirichlet`. `model` may be the
-// path of a TorchScript file. manifests/job.toml is an example with every key.
+// JOB.toml: the input of `fragtrain submit`. job_keys.h lists its keys, and
+// manifests/job.toml is an example.
 #pragma once
 
 #include <cstdint>

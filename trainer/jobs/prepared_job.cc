@@ -56,12 +56,14 @@ Network first_network(const JobFile& file, Access& access, const Sampler& sample
   return {make_card(*file.module, catalog, fragments), sample.seed, &*file.module};
 }
 
-std::string weights_with_optimiser(Network& network, const rounds::JobSpec& job) {
+// Also refuses settings that do not suit the network, which every worker would do.
+std::string first_weights(Network& network, const rounds::JobSpec& job) {
   rounds::Lease lease;
   lease.local = job.local;
   lease.rule = job.rule;
   const Training training(network, plan_task(lease).training);
-  return rounds::write_weights(with_optimiser(network.numbers(), training));
+  if (!sends_optimiser(job.local)) return network.weights();
+  return rounds::write_weights(with_optimiser(network.numbers(), training, job.local.state));
 }
 
 }  // namespace
@@ -94,9 +96,7 @@ PreparedJob prepare_job(const JobFile& file, const std::vector<std::string>& pla
   for (const std::string& warning : learning_warnings(prepared.job))
     std::fprintf(stderr, "fragtrain: warning: %s\n", warning.c_str());
   Network network = first_network(file, *access, *prepared.sampler);
-  prepared.weights = prepared.job.local.state == rounds::OptimizerState::mean
-                         ? weights_with_optimiser(network, prepared.job)
-                         : network.weights();
+  prepared.weights = first_weights(network, prepared.job);
   return prepared;
 }
 

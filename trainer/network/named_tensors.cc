@@ -6,6 +6,8 @@
 
 #include <set>
 
+#include "libfrag/weights/optimiser_tensors.h"
+
 namespace frag::trainer {
 
 using rounds::DType;
@@ -83,7 +85,7 @@ void load_tensors(const std::vector<NamedTensor>& tensors, const ModelWeights& w
     names.insert(info.name);
   }
   for (const TensorInfo& info : weights.layout.tensors) {
-    if (!names.contains(info.name) && !info.name.starts_with(kOptimiserPrefix)) {
+    if (!names.contains(info.name) && !info.name.starts_with(rounds::kOptimiserPrefix)) {
       throw Error(Errc::bad_input, what + ": the model has no tensor \"" + info.name + "\"");
     }
   }

@@ -24,10 +24,6 @@ NamedTensor named_tensor(const std::string& name, const at::Tensor& tensor,
 
 rounds::ModelWeights numbers_of(const std::vector<NamedTensor>& tensors, const Json& card);
 
-// Jobs may average the optimizer's memory with the weights, in tensors with this prefix. They are
-// no part of a model.
-inline constexpr char kOptimiserPrefix[] = "optimizer.";
-
 // Copies the weights into all `tensors`. Throws Errc::bad_input that begins with `what` if a tensor
 // is missing, has another shape or type, or if the weights contain other tensors than these
 // and the optimizer's.

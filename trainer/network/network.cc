@@ -11,6 +11,7 @@
 
 #include "libfrag/base/stop.h"
 #include "libfrag/base/text.h"
+#include "libfrag/weights/optimiser_tensors.h"
 #include "trainer/data/texture.h"
 #include "trainer/evaluation/measures/probabilities.h"
 #include "trainer/network/compute_impl.h"
@@ -232,7 +233,7 @@ Network::Network(const rounds::ModelWeights& weights, const std::string& what,
     : Network(model_card_from_json(weights.layout.card, what), weights, what, module) {}
 
 Network::Network(const rounds::WeightsFile& file, const std::string& what, const ModuleFile* module)
-    : Network(rounds::read_weights(file), what, module) {}
+    : Network(rounds::trained_network(rounds::read_weights(file)), what, module) {}
 
 Network::~Network() = default;
 Network::Network(Network&&) noexcept = default;

@@ -86,7 +86,8 @@ class Network {
   Network(ModelCard card, const rounds::ModelWeights& weights, const std::string& what,
           const ModuleFile* module = nullptr);
 
-  // Uses the card in the weights. Throws Errc::bad_input if they have none.
+  // Uses the card in the weights. Throws Errc::bad_input if they have none. A file may be a
+  // version of a job, which is read as trained_network() says.
   Network(const rounds::ModelWeights& weights, const std::string& what,
           const ModuleFile* module = nullptr);
   Network(const rounds::WeightsFile& file, const std::string& what,

@@ -57,7 +57,8 @@ FitTask::FitTask(const FitConfig& config, Access& access, const FitPlan& plan)
   }
   if (settings_.freeze != 0 && !pretrained_ && !module_)
     throw Error(Errc::usage, "--freeze would keep random weights; give learned ones with --from");
-  if (settings_.augment.rotate && access.catalog().recipe().fit == frag::Fit::whole) {
+  if (parse_augmentation(settings_.augment).rotate &&
+      access.catalog().recipe().fit == frag::Fit::whole) {
     throw Error(Errc::usage,
                 "--augment rotate needs the surroundings of a fragment, but here a fragment is a "
                 "whole image; use turns instead");
@@ -86,7 +87,7 @@ void FitTask::warn() const {
 
 std::string FitTask::toml() const {
   const auto count = config_.folds ? config_.count : std::optional(count_);
-  return fit_toml(config_, settings_, shape_.edge, count, compute_threads());
+  return fit_toml(config_, model_, settings_, shape_.edge, count, compute_threads());
 }
 
 FragmentSet FitTask::draw(SampleSpec pool, std::uint64_t most, InputShape shape,
@@ -101,7 +102,7 @@ LoaderPlan FitTask::loader_plan(InputShape shape) const {
                   .epochs = settings_.epochs,
                   .batch = settings_.batch,
                   .shape = shape,
-                  .augment = settings_.augment,
+                  .augment = parse_augmentation(settings_.augment),
                   .seed = settings_.seed,
                   .threads = spare_threads()};
   if (const Group* group = Group::current()) {

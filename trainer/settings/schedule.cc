@@ -18,8 +18,13 @@ double learning_rate_share(const TrainSettings& settings, double epochs_done) {
       if (progress < settings.warmup) return rise;
       return 0.5 * (1.0 + std::cos(std::numbers::pi * (progress - settings.warmup) /
                                    (1.0 - settings.warmup)));
-    case Schedule::step:
-      return rise * std::pow(settings.step_factor, std::floor(epochs_done / settings.step_every));
+    case Schedule::step: {
+      // A round must not seem to begin before its first step because of rounding.
+      const double done = settings.rounds > 0
+                              ? progress * static_cast<double>(settings.rounds) + 1e-9
+                              : epochs_done;
+      return rise * std::pow(settings.step_factor, std::floor(done / settings.step_every));
+    }
   }
   return 1.0;
 }

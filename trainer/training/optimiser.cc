@@ -36,7 +36,7 @@ void move_by_moments(at::Tensor& parameter, at::Tensor& mean, at::Tensor& square
 
 Optimiser::Optimiser(const models::Model& model, const TrainSettings& settings,
                      const std::map<std::string, double>& rates)
-    : kind_(settings.optimiser),
+    : kind_(settings.optimizer),
       momentum_(settings.momentum),
       weight_decay_(settings.weight_decay),
       ema_(settings.ema) {
@@ -70,9 +70,13 @@ void Optimiser::step(double learning_rate) {
     move(slot, learning_rate * slot.rate);
     if (ema_ == 0) continue;
     // As in TensorFlow, so that a short training does not remember its random start.
-    const auto steps = static_cast<double>(slot.steps);
+    const auto steps = static_cast<double>(slot.steps + slot.uncounted);
     slot.average.lerp_(slot.parameter, 1 - std::min(ema_, (1 + steps) / (10 + steps)));
   }
+}
+
+void Optimiser::continue_averages(std::int64_t steps) {
+  for (Slot& slot : slots_) slot.uncounted = steps - slot.steps;
 }
 
 void Optimiser::swap_averages() {

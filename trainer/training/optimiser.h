@@ -20,7 +20,7 @@ namespace frag::trainer {
 
 class Optimiser {
  public:
-  // Uses optimiser, momentum, weight_decay and ema from the settings. Shares the model's
+  // Uses optimizer, momentum, weight_decay and ema from the settings. Shares the model's
   // parameters. `rates` holds the share of the learning rate that a parameter takes, if it is
   // not 1.
   Optimiser(const models::Model& model, const TrainSettings& settings,
@@ -31,6 +31,9 @@ class Optimiser {
 
   // Updates every parameter that has a gradient. May change the gradients.
   void step(double learning_rate);
+
+  // The moving averages have already followed this many steps, whatever the memory has counted.
+  void continue_averages(std::int64_t steps);
 
   // Exchanges the parameters with their moving averages, if there are any.
   void swap_averages();
@@ -52,6 +55,7 @@ class Optimiser {
     at::Tensor second;  // square
     at::Tensor average;
     std::int64_t steps = 0;
+    std::int64_t uncounted = 0;  // steps of the average, less `steps`
   };
 
   std::vector<NamedTensor> tensors(const at::Tensor& steps) const;

@@ -14,6 +14,7 @@
 
 #include "libfrag/base/random.h"
 #include "libfrag/base/stop.h"
+#include "libfrag/train_spec/train_keys.h"
 #include "trainer/network/compute_impl.h"
 #include "trainer/network/network_impl.h"
 #include "trainer/settings/class_weights.h"
@@ -77,6 +78,7 @@ struct Training::Impl {
         settings(settings_in),
         tuning(*network.model, network.card, settings),
         optimiser(*network.model, settings, tuning.rates()) {
+    check_class_weights(settings, network.card.classes);
     if (Group* group = Group::current()) join(*group);
     if (settings.proximal <= 0) return;
     for (const at::Tensor& parameter : network.model->parameters()) {
@@ -143,8 +145,8 @@ struct Training::Impl {
       loss.backward();
     }
     add_pull();
-    if (settings.largest_norm > 0) {
-      torch::nn::utils::clip_grad_norm_(network.model->parameters(), settings.largest_norm);
+    if (settings.clip > 0) {
+      torch::nn::utils::clip_grad_norm_(network.model->parameters(), settings.clip);
     }
     optimiser.step(learning_rate);
     return done;
@@ -253,6 +255,10 @@ Training::Averaged::Averaged(Training& training) : training_(training) {
 
 Training::Averaged::~Averaged() {
   training_.impl_->optimiser.swap_averages();
+}
+
+void Training::continue_averages(std::int64_t steps) {
+  impl_->optimiser.continue_averages(steps);
 }
 
 TrainPosition Training::position() const {

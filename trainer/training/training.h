@@ -78,6 +78,10 @@ class Training {
     Training& training_;
   };
 
+  // For a task of a job: the moving averages have already followed this many steps. Call it after
+  // the optimizer has got its memory from earlier tasks.
+  void continue_averages(std::int64_t steps);
+
   // The optimizer's memory: as numbers, and as a safetensors file.
   rounds::ModelWeights optimiser_numbers() const;
   std::string optimiser_state() const { return rounds::write_weights(optimiser_numbers()); }

@@ -32,7 +32,7 @@ Tuning::Tuning(const models::Model& model, const ModelCard& card, const TrainSet
   for (std::int64_t i = 0; i < count; ++i) {
     for (const std::string& name : stages[static_cast<std::size_t>(i)].parameters) {
       rates_[name] = std::pow(settings.layer_decay, count - 1 - i);
-      const bool frozen = i < settings.freeze || settings.freeze == rounds::kBackbone;
+      const bool frozen = i < settings.freeze || settings.freeze == kBackbone;
       if (frozen && !head.contains(name)) frozen_.insert(name);
     }
   }

@@ -16,7 +16,7 @@ RuleEntry adag_entry() {
           [](const RuleSpec&, const Step& step) {
             return make_one_result_rule(step, static_cast<double>(step.window));
           },
-          [](const RuleSpec&, const LocalSettings& local) {
+          [](const RuleSpec&, const TrainSpec& local) {
             if (local.steps < 1) {
               throw Error(Errc::bad_input,
                           "rule \"adag\" divides by the number of batches: set \"steps\" of "

@@ -77,7 +77,7 @@ std::optional<std::int64_t> results_a_step(const RuleSpec& rule) {
   return buffer == rule.settings.end() ? 1 : static_cast<std::int64_t>(buffer->second);
 }
 
-LocalPull local_pull(const RuleSpec& rule, const LocalSettings& local) {
+LocalPull local_pull(const RuleSpec& rule, const TrainSpec& local) {
   const RuleEntry& entry = rule_entry(rule.name);
   return entry.pull == nullptr ? LocalPull{} : entry.pull(rule, local);
 }

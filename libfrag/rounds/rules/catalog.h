@@ -29,7 +29,7 @@ RuleSpec complete(const RuleSpec& given);
 std::optional<std::int64_t> results_a_step(const RuleSpec& rule);
 
 // Errc::bad_input if the rule does not work with these local settings. `rule` must be complete.
-LocalPull local_pull(const RuleSpec& rule, const LocalSettings& local);
+LocalPull local_pull(const RuleSpec& rule, const TrainSpec& local);
 
 // `rule` must be complete. The step needs at least one contribution, or exactly results_a_step() if
 // that is set.

@@ -32,14 +32,14 @@ std::unique_ptr<Rule> make_elastic(const RuleSpec&, const Step& step) {
   return make_one_result_rule(step, 1);
 }
 
-LocalPull elastic_pull(const RuleSpec& rule, const LocalSettings& local) {
+LocalPull elastic_pull(const RuleSpec& rule, const TrainSpec& local) {
   const double share = rule.setting("rho") * local.learning_rate;
   if (!(share > 0 && share <= 1)) {
     throw Error(Errc::bad_input, "rule \"" + rule.name +
                                      "\" moves by rho x learning_rate, which is " +
                                      Json(share).dump() + ": it must be above 0 and at most 1");
   }
-  if (rule.name == "eamsgd" && local.optimizer != "nesterov") {
+  if (rule.name == "eamsgd" && local.optimizer != OptimiserKind::nesterov) {
     throw Error(
         Errc::bad_input,
         "rule \"eamsgd\" trains with Nesterov's momentum: set \"optimizer\" of \"local\" to "

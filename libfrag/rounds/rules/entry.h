@@ -15,7 +15,7 @@ struct RuleEntry {
   RuleInfo info;
   std::unique_ptr<Rule> (*make)(const RuleSpec& rule, const Step& step);
   // What the rule changes in local training; checks the job's local settings. nullptr: nothing.
-  LocalPull (*pull)(const RuleSpec& rule, const LocalSettings& local) = nullptr;
+  LocalPull (*pull)(const RuleSpec& rule, const TrainSpec& local) = nullptr;
 };
 
 // Each is defined in the file named after the rule (aeasgd and eamsgd in elastic.cc).

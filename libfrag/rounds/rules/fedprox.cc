@@ -16,7 +16,7 @@ RuleEntry fedprox_entry() {
        {{"mu", 0.01, 0, 1000, "factor in mu/2 |W - W_start|^2, which workers add to their loss"},
         by_fragments_setting()}},
       mean_entry().make,
-      [](const RuleSpec& rule, const LocalSettings&) {
+      [](const RuleSpec& rule, const TrainSpec&) {
         return LocalPull{.proximal = rule.setting("mu"), .elastic = {}};
       }};
 }

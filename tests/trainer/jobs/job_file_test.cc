@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "trainer/jobs/job_file.h"
 
+#include <set>
+
 #include <catch2/catch.hpp>
 
 #include "libfrag/base/file.h"
@@ -8,6 +10,7 @@
 #include "tests/support/source_file.h"
 #include "tests/support/support.h"
 #include "trainer/jobs/job_defaults.h"
+#include "trainer/jobs/job_keys.h"
 
 using namespace frag;
 using namespace frag::trainer;
@@ -65,29 +68,36 @@ TEST_CASE("the example in manifests/ can be read") {
   CHECK(file.job.stop.target == 0.98);
 }
 
-TEST_CASE("the example in manifests/ shows every key of a job") {
-  const std::string text = read_file(test::source_file("manifests/job.toml"));
+TEST_CASE("the table of keys has every key of a job") {
   rounds::JobSpec job = read_job_file(test::source_file("manifests/job.toml")).job;
-  job.compression.wire = rounds::Wire::dgc;
+  job.compression = {.wire = rounds::Wire::dgc, .ternary = true};
+  std::set<std::string> listed;
+  for (const cli::FileKey& key : job_keys()) listed.insert(key.table + "." + key.name);
   const Json json = rounds::to_json(job);
-  const auto shown = [&text](const std::string& key) {
-    INFO(key);
-    CHECK((text.find("\n" + key + " = ") != std::string::npos ||
-           text.find("\n# " + key + " = ") != std::string::npos ||
-           text.find("\n[" + key + "]") != std::string::npos));
-  };
   for (const auto& [key, value] : json.items()) {
-    shown(key);
-    if (value.is_object() && key != "sample") {
-      for (const auto& [inner, unused] : value.items()) {
-        if (inner != "sample") shown(inner);
-      }
-    }
+    INFO(key);
+    if (!value.is_object()) CHECK(listed.contains("." + key));
+    if (!value.is_object() || key == "sample" || key == "rule") continue;
+    for (const auto& inner : value.items()) CHECK(listed.contains(key + "." + inner.key()));
   }
-  for (const char* key : {"split", "fold", "count", "seed", "policy", "keep", "holdout", "side",
-                          "balance", "repeats", "dirichlet", "weights"}) {
-    shown(key);
-  }
+}
+
+TEST_CASE("a setting that cannot work in a job is refused with the reason") {
+  const std::string good = "mirrors = [\"http://m:1\"]\n[local]\n";
+  CHECK(job_problem(good + "patience = 3\n") ==
+        "job.toml:3: key \"patience\" cannot be in [local]: workers do not validate; put it into "
+        "[stop], and add [evaluation]");
+  CHECK_THAT(job_problem(good + "step_every = 2\n"),
+             Catch::StartsWith("job.toml:3: ") && Catch::Contains("without the schedule step"));
+  CHECK_THAT(job_problem(good + "ema = 0.9\n[compression]\nwire = \"dgc\"\n"),
+             Catch::StartsWith("job.toml:3: ") && Catch::Contains("moving average"));
+}
+
+TEST_CASE("a job's warm-up is a share, as a number or in percent") {
+  const std::string good = "mirrors = [\"http://m:1\"]\n[local]\n";
+  CHECK(parse_job_file(good + "warmup = 0.5\n", "j").job.local.warmup == 0.5);
+  CHECK(parse_job_file(good + "warmup = \"5%\"\n", "j").job.local.warmup == 0.05);
+  CHECK(job_problem(good + "warmup = 2\n").starts_with("job.toml:3: "));
 }
 
 TEST_CASE("a rule accepts its own settings, whole numbers included, and refuses others") {
@@ -98,7 +108,7 @@ TEST_CASE("a rule accepts its own settings, whole numbers included, and refuses 
   CHECK(file.job.rule.setting("mu") == 1.0);
   CHECK(file.job.deadline_s == 60);
   CHECK(job_problem(good + "[rule]\nname = \"mean\"\nmu = 1\n") ==
-        "job.toml:4: unknown key \"mu\"; the keys are name, by_fragments, settings");
+        "job.toml:4: unknown key \"mu\"; the keys are name, settings, by_fragments");
   CHECK(
       job_problem(good + "[rule]\nname = \"average\"\n").rfind("job.toml:3: there is no rule", 0) ==
       0);
@@ -107,16 +117,16 @@ TEST_CASE("a rule accepts its own settings, whole numbers included, and refuses 
 TEST_CASE("a new job keeps the optimizer's state and gives the server momentum") {
   const std::string good = "mirrors = [\"http://m:1\"]\n";
   const JobFile file = parse_job_file(good + "nodes = 4\n", "j");
-  CHECK(file.job.local.batches == rounds::BatchOrder::even);
-  CHECK(file.job.local.state == rounds::OptimizerState::worker);
+  CHECK(file.job.local.batches == BatchOrder::even);
+  CHECK(file.job.local.state == OptimizerState::worker);
   CHECK(file.job.rule == rounds::complete({"fedavgm", {{"momentum", 0.7}, {"average", 0.25}}}));
   CHECK(parse_job_file(good, "j").job.rule.name == "mean");  // one node
   CHECK(parse_job_file(good + "nodes = 4\n[compression]\nwire = \"dgc\"\n", "j").job.rule.name ==
         "mean");
   const auto local =
       parse_job_file(good + "[local]\nstate = \"fresh\"\nbatches = \"shuffled\"\n", "j").job.local;
-  CHECK(local.batches == rounds::BatchOrder::shuffled);
-  CHECK(local.state == rounds::OptimizerState::fresh);
+  CHECK(local.batches == BatchOrder::shuffled);
+  CHECK(local.state == OptimizerState::fresh);
 }
 
 TEST_CASE("a new job adjusts logits, unless it shall learn how frequent classes are") {
@@ -124,6 +134,8 @@ TEST_CASE("a new job adjusts logits, unless it shall learn how frequent classes 
   CHECK(parse_job_file(good, "j").job.local.logit_adjustment == 1);
   const std::string natural = good + "[sample]\nbalance = \"none\"\n";
   CHECK(parse_job_file(natural, "j").job.local.logit_adjustment == 0);
+  const std::string weighted = good + "[local]\nclass_weights = \"balanced\"\n";
+  CHECK(parse_job_file(weighted, "j").job.local.logit_adjustment == 0);
 }
 
 TEST_CASE("a new job sends the signs of the largest changes, and an old one their values") {
@@ -157,9 +169,9 @@ TEST_CASE("long jobs have a schedule, unless they may end early") {
     set_usual_schedule(job, steps);
     return job.local.schedule;
   };
-  CHECK(schedule_of(20, 19, 0) == rounds::JobSchedule::constant);
-  CHECK(schedule_of(18, 190, 0) == rounds::JobSchedule::cosine);
-  CHECK(schedule_of(18, 190, 3) == rounds::JobSchedule::constant);
+  CHECK(schedule_of(20, 19, 0) == Schedule::constant);
+  CHECK(schedule_of(18, 190, 0) == Schedule::cosine);
+  CHECK(schedule_of(18, 190, 3) == Schedule::constant);
   const std::string good = "mirrors = [\"http://m:1\"]\n[local]\n";
   CHECK(parse_job_file(good, "j").usual_schedule);
   CHECK_FALSE(parse_job_file(good + "schedule = \"constant\"\n", "j").usual_schedule);

@@ -29,7 +29,7 @@ TEST_CASE("a job can begin with the weights of a run") {
                                           "\"\nmirrors = [\"http://127.0.0.1:1\"]\n" +
                                           "[local]\nfreeze = \"backbone\"\n[sample]\ncount = 6\n",
                                       "job.toml");
-  CHECK(file.job.local.freeze == rounds::kBackbone);
+  CHECK(file.job.local.freeze == kBackbone);
   const PreparedJob prepared = prepare_job(file, {test::small_dataset(folder).string()});
   const auto first = rounds::read_weights(rounds::parse_weights(prepared.weights));
   const auto expected = run.numbers();

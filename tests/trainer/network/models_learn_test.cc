@@ -19,7 +19,7 @@ namespace {
 int epochs_to_learn(const std::string& model, std::int64_t edge, double learning_rate, int most) {
   const FragmentSet set = striped_set(32, 1, edge);
   Network network(striped_card(set, model), 1);
-  Training training(network, {.batch = 8, .learning_rate = learning_rate, .augment = {}});
+  Training training(network, {{.batch = 8, .learning_rate = learning_rate, .augment = "none"}});
   for (int epoch = 0; epoch < most; ++epoch) {
     training.epoch(set, epoch);
     if (accuracy_of(set.labels(), network.predict(set)) == 1.0) return epoch + 1;
@@ -47,7 +47,7 @@ TEST_CASE("an auxiliary head's loss reaches its weights only during training") {
   const rounds::ModelWeights start = network.numbers();
   const auto before = network.predict(set);
   CHECK(network.predict(set) == before);
-  Training(network, {.batch = 2, .learning_rate = 0.01}).epoch(set, 0);
+  Training(network, {{.batch = 2, .learning_rate = 0.01}}).epoch(set, 0);
   const rounds::ModelWeights now = network.numbers();
   const rounds::TensorInfo& head = *start.layout.find("AuxLogits.conv1.conv.weight");
   CHECK(now.of(head).floats != start.of(head).floats);

@@ -98,7 +98,7 @@ TEST_CASE("every model accepts its smallest input and refuses a smaller one by n
 TEST_CASE("running statistics survive a weights file") {
   const FragmentSet set = striped_set(16, 1, 16);
   Network network(striped_card(set, "resnet18_small"), 1);
-  Training(network, {.batch = 8, .learning_rate = 0.01}).epoch(set, 0);
+  Training(network, {{.batch = 8, .learning_rate = 0.01}}).epoch(set, 0);
   const std::string file = network.weights();
   const rounds::WeightsFile weights = rounds::parse_weights(file);
   CHECK(weights.layout.find("bn1.running_var")->kind == rounds::TensorKind::buffer);
@@ -111,7 +111,7 @@ TEST_CASE("running statistics survive a weights file") {
 TEST_CASE("a last batch of one fragment leaves the running statistics finite") {
   const FragmentSet set = striped_set(9, 1, 32);  // maps of 1x1 pixel before the mean
   Network network(striped_card(set, "resnet18"), 1);
-  Training(network, {.batch = 4, .learning_rate = 0.01}).epoch(set, 0);
+  Training(network, {{.batch = 4, .learning_rate = 0.01}}).epoch(set, 0);
   const auto weights = rounds::parse_weights(network.weights());
   for (const auto& info : weights.layout.tensors) {
     if (info.dtype != rounds::DType::f32) continue;

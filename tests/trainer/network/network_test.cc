@@ -103,7 +103,7 @@ TEST_CASE("the start minus the change is the trained network") {
   const FragmentSet set = test::striped_set(12);
   const rounds::ModelWeights start = Network(test::striped_card(set), 5).numbers();
   Network network(start, "start");
-  Training(network, {.batch = 4}).epoch(set, 0);
+  Training(network, {{.batch = 4}}).epoch(set, 0);
   const rounds::ModelWeights trained = network.numbers();
   const rounds::ModelWeights change = rounds::change_from(start, trained);
   CHECK(rounds::layout_mismatch(change.layout, start.layout).empty());

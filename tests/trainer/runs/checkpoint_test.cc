@@ -84,13 +84,13 @@ TEST_CASE("every optimizer resumes after any step to the same bits") {
   const test::TempDir folder;
   for (const OptimiserKind kind : {OptimiserKind::sgd, OptimiserKind::nesterov, OptimiserKind::adam,
                                    OptimiserKind::adamw, OptimiserKind::adagrad}) {
-    const TrainSettings settings{.batch = 8,
-                                 .optimiser = kind,
-                                 .learning_rate = 0.003,
-                                 .weight_decay = 0.01,
-                                 .schedule = Schedule::cosine,
-                                 .epochs = 2,
-                                 .seed = 3};
+    const TrainSettings settings{{.epochs = 2,
+                                  .batch = 8,
+                                  .optimizer = kind,
+                                  .learning_rate = 0.003,
+                                  .weight_decay = 0.01,
+                                  .schedule = Schedule::cosine},
+                                 3};
     const std::string whole = train_through(set, settings);
     for (const int steps : {1, 3, 5}) {
       INFO(kOptimiserNames[static_cast<std::size_t>(kind)] << " after " << steps);
@@ -104,7 +104,7 @@ TEST_CASE("dropout is the same after a checkpoint within an epoch") {
   const auto weights = [&set](bool in_two) {
     ModelCard card = striped_card(set);
     card.model = "mobilenet_v3_small";
-    const TrainSettings settings{.batch = 4, .learning_rate = 1e-3};
+    const TrainSettings settings{{.batch = 4, .learning_rate = 1e-3}};
     Network first(card, 1);
     Training training(first, settings);
     std::string kept;
@@ -194,7 +194,8 @@ TEST_CASE("a checkpoint with a history of another length is refused") {
 TEST_CASE("the memory of another optimizer is refused") {
   const FragmentSet set = striped_set(6);
   Network network(striped_card(set), 1);
-  const std::string adam = Training(network, {.optimiser = OptimiserKind::adam}).optimiser_state();
+  const std::string adam =
+      Training(network, {{.optimizer = OptimiserKind::adam}}).optimiser_state();
   Training training(network, {});
   const Error error =
       test::error_of([&] { training.restore({}, rounds::parse_weights(adam), "kept"); });

@@ -50,9 +50,9 @@ struct DeepImages {
   FitConfig config() const {
     return {.places = {dataset},
             .run = (dir / "run").string(),
-            .epochs = 8,
             .count = 96,
             .input = 32,
+            .training = {{"epochs", 8}},
             .quiet = true};
   }
 };
@@ -73,7 +73,7 @@ double accuracy_on(Network& network, const std::string& place) {
 TEST_CASE("a network learns what only the low byte of 16-bit images tells") {
   const DeepImages images;
   FitConfig config = images.config();
-  config.augment = GENERATE("turns", "turns,light,blur:0.3,noise");
+  config.training["augment"] = GENERATE("turns", "turns,light,blur:0.3,noise");
   train(config);
   Network network(load_weights(config.run), "run");
   CHECK(network.card().bits == 16);
@@ -101,7 +101,7 @@ TEST_CASE("a network learns what only the low byte of 16-bit images tells") {
 TEST_CASE("a run that began with 8 bits of a 16-bit dataset resumes with 8 bits") {
   const DeepImages images;
   FitConfig config = images.config();
-  config.epochs = 2;
+  config.training["epochs"] = 2;
   const auto access = open_access(config.places);
   const FitPlan plan{.training = {.count = {}}, .run = config.run};
   {
@@ -131,7 +131,7 @@ TEST_CASE("a run that began with 8 bits of a 16-bit dataset resumes with 8 bits"
 TEST_CASE("a run does not overwrite the weights that it begins with") {
   const DeepImages images;
   FitConfig config = images.config();
-  config.epochs = 1;
+  config.training["epochs"] = 1;
   train(config);
   config.existing = Existing::overwrite;
   config.from = config.run + GENERATE(as<std::string>(), "", "/weights.safetensors");
@@ -142,6 +142,6 @@ TEST_CASE("a run does not overwrite the weights that it begins with") {
 TEST_CASE("random weights cannot be frozen") {
   const DeepImages images;
   FitConfig config = images.config();
-  config.freeze = "backbone";
+  config.training["freeze"] = "backbone";
   CHECK_THROWS_WITH(train(config), Catch::Contains("--from"));
 }

@@ -53,7 +53,8 @@ TEST_CASE("fit.toml has a line for every setting, with the model's defaults fill
   config.places = {"gels \"a\""};
   config.run = "run";
   config.seed = ~std::uint64_t{0};
-  const auto entries = cli::parse_settings(fit_toml(config, settings_with(config), 64, 90, 2), "f");
+  const auto entries = cli::parse_settings(
+      fit_toml(config, model_info("small"), settings_with(config), 64, 90, 2), "f");
   const auto value = [&](const std::string& key) -> std::string {
     for (const cli::Setting& entry : entries) {
       if (entry.key == key) return entry.values.front();
@@ -70,41 +71,48 @@ TEST_CASE("fit.toml has a line for every setting, with the model's defaults fill
   CHECK(value("folds") == "none");
 }
 
+TEST_CASE("fit.toml keeps a momentum of 0, which is not the default") {
+  const FitConfig config{.training = {{"momentum", 0.0}}};
+  CHECK_THAT(fit_toml(config, model_info("small"), settings_with(config), 64, 90, 2),
+             Catch::Contains("\nmomentum = 0.0\n"));
+}
+
 TEST_CASE("each optimizer has its own default learning rate and weight decay") {
-  CHECK(settings_with({.optimiser = "nesterov"}).learning_rate == 0.02);
-  CHECK(settings_with({.optimiser = "adam"}).learning_rate == 0.001);
-  CHECK(settings_with({.optimiser = "adam"}, "tcnn3").learning_rate == 0.0001);
-  CHECK(settings_with({.optimiser = "adagrad"}).learning_rate == 0.01);
-  CHECK(settings_with({.optimiser = "adamw"}).weight_decay == 0.01);
-  CHECK(settings_with({.optimiser = "adamw", .learning_rate = 0.5}).learning_rate == 0.5);
+  CHECK(settings_with({.training = {{"optimizer", "nesterov"}}}).learning_rate == 0.02);
+  CHECK(settings_with({.training = {{"optimizer", "adam"}}}).learning_rate == 0.001);
+  CHECK(settings_with({.training = {{"optimizer", "adam"}}}, "tcnn3").learning_rate == 0.0001);
+  CHECK(settings_with({.training = {{"optimizer", "adagrad"}}}).learning_rate == 0.01);
+  CHECK(settings_with({.training = {{"optimizer", "adamw"}}}).weight_decay == 0.01);
+  CHECK(
+      settings_with({.training = {{"optimizer", "adamw"}, {"learning_rate", 0.5}}}).learning_rate ==
+      0.5);
 }
 
 TEST_CASE("a warm-up is a share of all steps, or epochs") {
-  CHECK(settings_with({.epochs = 8, .warmup = "2"}).warmup == 0.25);
-  CHECK(settings_with({.warmup = "12.5%"}).warmup == 0.125);
+  CHECK(settings_with({.training = {{"epochs", 8}, {"warmup", "2"}}}).warmup == 0.25);
+  CHECK(settings_with({.training = {{"warmup", "12.5%"}}}).warmup == 0.125);
   CHECK(settings_with({}).warmup == 0.05);
-  CHECK(settings_with({.schedule = "step"}).warmup == 0);
-  CHECK(settings_problem({.epochs = 3, .warmup = "3"}).find("a number of epochs below 3") !=
-        std::string::npos);
-  CHECK(settings_problem({.warmup = "soon"}).find("--warmup soon") == 0);
-  CHECK(settings_problem({.warmup = "-1%"}).find("--warmup -1%") == 0);
+  CHECK(settings_with({.training = {{"schedule", "step"}}}).warmup == 0);
+  CHECK(settings_problem({.training = {{"epochs", 3}, {"warmup", "3"}}})
+            .find("a number of epochs below 3") != std::string::npos);
+  CHECK(settings_problem({.training = {{"warmup", "soon"}}}).find("--warmup soon") == 0);
+  CHECK(settings_problem({.training = {{"warmup", "-1%"}}}).find("--warmup -1%") == 0);
 }
 
 TEST_CASE("class weights need one number above 0 per class") {
-  CHECK(settings_with({.class_weights = "1, 2,0.5"}).class_weights ==
+  CHECK(settings_with({.training = {{"class_weights", "1, 2,0.5"}}}).class_weights ==
         std::vector<double>{1, 2, 0.5});
-  CHECK(settings_problem({.class_weights = "1,2"}).find("2 numbers for 3 classes: a, b, c") !=
-        std::string::npos);
-  CHECK(settings_problem({.class_weights = "1,0,2"}).find("\"0\" is not a number above 0") !=
-        std::string::npos);
-  CHECK(settings_problem({.class_weights = "equal"}).find("\"equal\" is not a number") !=
-        std::string::npos);
+  CHECK(settings_problem({.training = {{"class_weights", "1,2"}}})
+            .find("2 numbers for 3 classes: a, b, c") != std::string::npos);
+  CHECK(settings_problem({.training = {{"class_weights", "1,0,2"}}})
+            .find("\"0\" is not a number above 0") != std::string::npos);
+  CHECK(settings_problem({.training = {{"class_weights", "equal"}}})
+            .find("\"equal\" is not a number") != std::string::npos);
 }
 
 TEST_CASE("momentum is accepted only for optimizers that use it") {
-  CHECK(
-      settings_problem({.optimiser = "adam", .momentum = 0.9}).find("--momentum applies only to") ==
-      0);
-  CHECK(settings_problem({.optimiser = "nesterov", .momentum = 0.0}).find("above 0") !=
-        std::string::npos);
+  CHECK(settings_problem({.training = {{"optimizer", "adam"}, {"momentum", 0.9}}})
+            .find("--momentum applies only to") == 0);
+  CHECK(settings_problem({.training = {{"optimizer", "nesterov"}, {"momentum", 0.0}}})
+            .find("above 0") != std::string::npos);
 }

@@ -50,14 +50,14 @@ TEST_CASE("the loss is the mean of -ln p") {
 TEST_CASE("label smoothing spreads a share of every target over all classes") {
   const double plain = (2 * kLn[0] + kLn[1] + kLn[2]) / 4;
   const double even = (kLn[0] + kLn[1] + kLn[2]) / 3;
-  CHECK(loss_with({.label_smoothing = 0.3}) == Approx(0.7 * plain + 0.3 * even).epsilon(1e-6));
+  CHECK(loss_with({{.label_smoothing = 0.3}}) == Approx(0.7 * plain + 0.3 * even).epsilon(1e-6));
 }
 
 TEST_CASE("mixed fragments count for the classes of both") {
   // The order of the batch is reversed for the second class, so over all, each class has its share.
   const double plain = (2 * kLn[0] + kLn[1] + kLn[2]) / 4;
-  CHECK(loss_with({.mixup = 1}) == Approx(plain).epsilon(1e-6));
-  CHECK(loss_with({.cutmix = 1}) == Approx(plain).epsilon(1e-6));
+  CHECK(loss_with({{.mixup = 1}}) == Approx(plain).epsilon(1e-6));
+  CHECK(loss_with({{.cutmix = 1}}) == Approx(plain).epsilon(1e-6));
 }
 
 TEST_CASE("mixed fragments train other weights, the same for equal seeds") {
@@ -67,17 +67,17 @@ TEST_CASE("mixed fragments train other weights, the same for equal seeds") {
     Training(network, settings).epoch(set, 0);
     return network.weights();
   };
-  CHECK((trained({.mixup = 0.4}) != trained({})));
-  CHECK((trained({.cutmix = 1}) != trained({})));
-  CHECK((trained({.mixup = 0.4, .cutmix = 1}) == trained({.mixup = 0.4, .cutmix = 1})));
+  CHECK((trained({{.mixup = 0.4}}) != trained({})));
+  CHECK((trained({{.cutmix = 1}}) != trained({})));
+  CHECK((trained({{.mixup = 0.4, .cutmix = 1}}) == trained({{.mixup = 0.4, .cutmix = 1}})));
 }
 
 TEST_CASE("class weights make the loss a weighted mean") {
-  CHECK(loss_with({.class_weighting = ClassWeighting::given, .class_weights = {1, 2, 5}}) ==
+  CHECK(loss_with({{.class_weighting = ClassWeighting::given, .class_weights = {1, 2, 5}}}) ==
         Approx((2 * kLn[0] + 2 * kLn[1] + 5 * kLn[2]) / (1 + 1 + 2 + 5)).epsilon(1e-6));
 }
 
 TEST_CASE("balanced weights give each class a third of the loss") {
-  CHECK(loss_with({.class_weighting = ClassWeighting::balanced}) ==
+  CHECK(loss_with({{.class_weighting = ClassWeighting::balanced}}) ==
         Approx((kLn[0] + kLn[1] + kLn[2]) / 3).epsilon(1e-6));
 }

@@ -16,7 +16,7 @@ using frag::test::striped_set;
 TEST_CASE("32 fragments are memorised within 60 epochs") {
   const FragmentSet set = striped_set(32);
   Network network(striped_card(set), 1);
-  Training training(network, {.batch = 8, .learning_rate = 0.02, .augment = {}});
+  Training training(network, {{.batch = 8, .learning_rate = 0.02, .augment = "none"}});
   double accuracy = 0;
   int epochs = 0;
   while (accuracy < 1.0 && epochs < 60) {
@@ -31,9 +31,8 @@ TEST_CASE("equal seeds train to equal bits, other seeds do not") {
   const FragmentSet set = striped_set(24);
   const auto train = [&set](std::uint64_t seed) {
     Network network(striped_card(set), 1);
-    Training training(
-        network,
-        {.batch = 5, .schedule = Schedule::cosine, .epochs = 2, .seed = seed, .largest_norm = 1});
+    Training training(network,
+                      {{.epochs = 2, .batch = 5, .schedule = Schedule::cosine, .clip = 1}, seed});
     for (std::int64_t epoch = 0; epoch < 2; ++epoch) training.epoch(set, epoch);
     return network.weights();
   };
@@ -45,7 +44,7 @@ TEST_CASE("equal seeds train to equal bits, other seeds do not") {
 TEST_CASE("a stop signal ends an epoch after the running step") {
   const FragmentSet set = striped_set(24);
   Network network(striped_card(set), 1);
-  Training training(network, {.batch = 8});
+  Training training(network, {{.batch = 8}});
   std::int64_t steps = 0;
   const auto stop_after_two = [&steps](std::int64_t) {
     if (++steps == 2) request_stop();
@@ -59,7 +58,8 @@ TEST_CASE("mixed precision memorises fragments, too") {
   const FragmentSet set = striped_set(24);
   Network network(striped_card(set), 1);
   Training training(
-      network, {.batch = 8, .learning_rate = 0.02, .augment = {}, .precision = Precision::mixed});
+      network,
+      {{.batch = 8, .learning_rate = 0.02, .augment = "none", .precision = Precision::mixed}});
   double accuracy = 0;
   for (std::int64_t epoch = 0; epoch < 60 && accuracy < 1; ++epoch)
     accuracy = training.epoch(set, epoch).accuracy;
@@ -70,7 +70,7 @@ TEST_CASE("mixed precision ends with its step") {
   const FragmentSet set = striped_set(8);
   const auto logits_after = [&set](Precision precision) {
     Network trained(striped_card(set), 1), other(striped_card(set), 2);
-    Training(trained, {.batch = 8, .precision = precision}).epoch(set, 0);
+    Training(trained, {{.batch = 8, .precision = precision}}).epoch(set, 0);
     return other.logits(set);
   };
   CHECK(logits_after(Precision::mixed) == logits_after(Precision::full));
@@ -88,7 +88,7 @@ TEST_CASE("an unknown device is refused by name") {
 TEST_CASE("after_batch receives every fragment count and can end the epoch") {
   const FragmentSet set = striped_set(10);
   Network network(striped_card(set), 1);
-  Training training(network, {.batch = 4});
+  Training training(network, {{.batch = 4}});
   std::vector<std::int64_t> heard;
   training.epoch(set, 0, [&heard](std::int64_t fragments) { heard.push_back(fragments); });
   CHECK(heard == std::vector<std::int64_t>{4, 4, 2});
@@ -101,7 +101,7 @@ TEST_CASE("a loss that is not finite stops the training and says where") {
   FragmentSet set({.edge = 32, .channels = 1});
   for (std::uint32_t i = 0; i < 12; ++i) set.add(test::striped_image(i % 3, i), i % 3, i, 100 + i);
   Network network(striped_card(set), 1);
-  Training training(network, {.batch = 4, .learning_rate = 1e30});
+  Training training(network, {{.batch = 4, .learning_rate = 1e30}});
   const Error error = test::error_of([&] {
     for (std::int64_t epoch = 0; epoch < 3; ++epoch) training.epoch(set, epoch);
   });
@@ -118,7 +118,7 @@ TEST_CASE("the average of the weights follows them, and is shown while it is ask
     return weights.of(*weights.layout.find("head.bias")).floats[0];
   };
   const float start = bias();
-  Training training(network, {.batch = 4, .momentum = 0, .ema = 0.9});
+  Training training(network, {{.batch = 4, .momentum = 0, .ema = 0.9}});
   training.epoch(set, 0);  // one step, after which the decay is still 2 / 11
   const float trained = bias();
   REQUIRE(trained != start);

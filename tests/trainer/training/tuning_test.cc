@@ -35,21 +35,21 @@ const std::set<std::string> kHead{"head.weight", "head.bias"};
 }  // namespace
 
 TEST_CASE("a frozen backbone keeps its weights") {
-  CHECK(changed_by({.batch = 4, .freeze = rounds::kBackbone}) == kHead);
+  CHECK(changed_by({{.batch = 4, .freeze = kBackbone}}) == kHead);
 }
 
 TEST_CASE("a frozen batch norm keeps its statistics") {
-  CHECK(changed_by({.batch = 4, .freeze = rounds::kBackbone}, "resnet18_small") ==
+  CHECK(changed_by({{.batch = 4, .freeze = kBackbone}}, "resnet18_small") ==
         std::set<std::string>{"fc.weight", "fc.bias"});
 }
 
 TEST_CASE("frozen stages are the first ones") {
-  const auto changed = changed_by({.batch = 4, .freeze = 2});
+  const auto changed = changed_by({{.batch = 4, .freeze = 2}});
   CHECK(changed == std::set<std::string>{"conv3.weight", "conv3.bias", "head.weight", "head.bias"});
 }
 
 TEST_CASE("batch norms can keep their statistics while all layers learn") {
-  const auto changed = changed_by({.batch = 4, .keep_statistics = true}, "resnet18_small");
+  const auto changed = changed_by({{.batch = 4, .keep_statistics = true}}, "resnet18_small");
   CHECK(changed.contains("bn1.weight"));
   CHECK_FALSE(changed.contains("bn1.running_mean"));
 }
@@ -59,7 +59,7 @@ TEST_CASE("with layer decay, each stage learns more slowly than the next one") {
     const FragmentSet set = test::striped_set(4);
     Network network(test::striped_card(set), 1);
     const auto before = network.numbers();
-    Training(network, {.batch = 4, .momentum = 0, .layer_decay = decay}).epoch(set, 0);
+    Training(network, {{.batch = 4, .momentum = 0, .layer_decay = decay}}).epoch(set, 0);
     const auto after = network.numbers();
     const auto& info = *before.layout.find(name);
     return after.of(info).floats[0] - before.of(info).floats[0];
@@ -70,6 +70,6 @@ TEST_CASE("with layer decay, each stage learns more slowly than the next one") {
 }
 
 TEST_CASE("more stages than the network has cannot be frozen") {
-  CHECK_THROWS_WITH(changed_by({.freeze = 4}),
+  CHECK_THROWS_WITH(changed_by({{.freeze = 4}}),
                     Contains("small has 4 stages (conv1, conv2, conv3, head), so at most 3"));
 }

@@ -18,6 +18,8 @@ void set_rule(rounds::JobSpec& job, const std::string& rule) {
   const std::int64_t results = job.rounds * results_of_step(job), rounds = job.rounds;
   job.rule = usual_rule(job, rule);
   job.rounds = std::max<std::int64_t>(1, results / results_of_step(job));
+  if (job.local.schedule == Schedule::step)
+    job.local.step_every *= static_cast<double>(job.rounds) / static_cast<double>(rounds);
   if (job.evaluation)
     job.evaluation->every = std::max<std::int64_t>(1, job.evaluation->every * job.rounds / rounds);
   // Not every rule permits the usual limit of norms.

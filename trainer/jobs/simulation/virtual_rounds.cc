@@ -243,7 +243,7 @@ double VirtualRounds::request_seconds(std::uint64_t bytes) {
 }
 
 double VirtualRounds::seconds_of(const VirtualWorker& worker, const rounds::Lease& lease) {
-  const rounds::LocalSettings& local = lease.local;
+  const TrainSpec& local = lease.local;
   const std::int64_t fragments =
       local.steps > 0 ? local.steps * local.batch : work_.fragments(lease) * local.epochs;
   const double training = static_cast<double>(fragments) / (fleet_.rate * worker.speed);

@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "libfrag/base/text.h"
+#include "libfrag/weights/optimiser_tensors.h"
 #include "trainer/data/sample_reader.h"
 #include "trainer/evaluation/measures/probabilities.h"
 #include "trainer/evaluation/measures/scores.h"
@@ -98,7 +99,7 @@ const FragmentSet& Evaluator::draw(const rounds::EvaluationLease& lease, const M
 rounds::Measurement measure_version(const rounds::EvaluationLease& lease,
                                     const rounds::ModelWeights& weights, const FragmentSet& set,
                                     const ModuleFile* module) {
-  Network network(card_of_lease(lease, weights.layout), weights,
+  Network network(card_of_lease(lease, weights.layout), rounds::trained_network(weights),
                   "weights version " + std::to_string(lease.weights), module);
   rounds::Measurement measured{.round = lease.round,
                                .weights = lease.weights,

@@ -1,12 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "trainer/jobs/worker/kept_optimiser.h"
 
+#include <algorithm>
 #include <iterator>
+
+#include "libfrag/weights/optimiser_tensors.h"
 
 namespace frag::trainer {
 namespace {
 
-const std::string kOptimiserTensors = "optimizer.";  // in files; never changes
+using rounds::kOptimiserPrefix;
+
+bool is_average(const std::string& name) {
+  return name.starts_with(rounds::kAveragePrefix);
+}
 
 // Only counts of steps are integers; a float holds them exactly up to 16 million.
 std::vector<float> as_floats(const rounds::TensorNumbers& numbers) {
@@ -19,7 +26,7 @@ template <class Weights, class Use>
 void each_tensor(Weights& weights, const Use& use) {
   for (std::size_t i = 0; i < weights.numbers.size(); ++i) {
     const rounds::TensorInfo& tensor = weights.layout.tensors[i];
-    use(tensor, weights.numbers[i], kOptimiserTensors + tensor.name);
+    use(tensor, weights.numbers[i], kOptimiserPrefix + tensor.name);
   }
 }
 
@@ -29,16 +36,21 @@ KeptNumbers take_optimiser(KeptNumbers& kept) {
   KeptNumbers taken;
   for (auto next = kept.begin(); next != kept.end();) {
     const auto one = next++;
-    if (one->first.starts_with(kOptimiserTensors)) taken.insert(kept.extract(one));
+    if (one->first.starts_with(kOptimiserPrefix)) taken.insert(kept.extract(one));
   }
   return taken;
+}
+
+KeptNumbers own_part(KeptNumbers memory) {
+  std::erase_if(memory, [](const auto& one) { return is_average(one.first); });
+  return memory;
 }
 
 KeptNumbers optimiser_of(const Training& training) {
   KeptNumbers kept;
   const rounds::ModelWeights memory = training.optimiser_numbers();
   each_tensor(memory, [&](const auto&, const auto& numbers, const std::string& name) {
-    kept[name] = as_floats(numbers);
+    if (!is_average(name)) kept[name] = as_floats(numbers);
   });
   return kept;
 }
@@ -47,14 +59,20 @@ KeptNumbers optimiser_in(const rounds::ModelWeights& weights) {
   KeptNumbers kept;
   for (std::size_t i = 0; i < weights.numbers.size(); ++i) {
     const std::string& name = weights.layout.tensors[i].name;
-    if (name.starts_with(kOptimiserTensors)) kept[name] = as_floats(weights.numbers[i]);
+    if (name.starts_with(kOptimiserPrefix)) kept[name] = as_floats(weights.numbers[i]);
   }
   return kept;
 }
 
-rounds::ModelWeights with_optimiser(rounds::ModelWeights weights, const Training& training) {
+bool sends_optimiser(const TrainSpec& local) {
+  return local.state == OptimizerState::mean || local.ema > 0;
+}
+
+rounds::ModelWeights with_optimiser(rounds::ModelWeights weights, const Training& training,
+                                    OptimizerState state) {
   rounds::ModelWeights memory = training.optimiser_numbers();
   each_tensor(memory, [&](rounds::TensorInfo tensor, auto& numbers, const std::string& name) {
+    if (state != OptimizerState::mean && !is_average(name)) return;
     tensor.name = name;
     weights.layout.tensors.push_back(tensor);
     weights.numbers.push_back(std::move(numbers));
@@ -62,23 +80,15 @@ rounds::ModelWeights with_optimiser(rounds::ModelWeights weights, const Training
   return weights;
 }
 
-rounds::ModelWeights without_optimiser(const rounds::ModelWeights& weights) {
-  rounds::ModelWeights rest;
-  rest.layout.card = weights.layout.card;
-  for (std::size_t i = 0; i < weights.numbers.size(); ++i) {
-    if (weights.layout.tensors[i].name.starts_with(kOptimiserTensors)) continue;
-    rest.layout.tensors.push_back(weights.layout.tensors[i]);
-    rest.numbers.push_back(weights.numbers[i]);
-  }
-  return rest;
-}
-
 void resume_optimiser(Training& training, const KeptNumbers& kept) {
   if (kept.empty()) return;
   const std::string what = "the optimizer's kept state";
+  const bool only_averages =
+      std::ranges::all_of(kept, [](const auto& one) { return is_average(one.first); });
   rounds::ModelWeights memory = training.optimiser_numbers();
   each_tensor(
       memory, [&](const auto& tensor, rounds::TensorNumbers& numbers, const std::string& name) {
+        if (only_averages && !is_average(name)) return;
         const auto found = kept.find(name);
         if (found == kept.end() || found->second.size() != tensor.elements())
           throw Error(Errc::bad_input, what + ": \"" + name + "\" does not fit the network");

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // The optimizer's memory from one task to the next: among the numbers that a worker keeps
-// (task_memory.h), or averaged with the weights.
+// (task_memory.h), or averaged with the weights. Moving averages always travel with the weights,
+// because they are the job's result.
 #pragma once
 
 #include "trainer/jobs/worker/task_memory.h"
@@ -12,15 +13,20 @@ namespace frag::trainer {
 // Removes the optimizer's numbers from `kept` and returns them.
 KeptNumbers take_optimiser(KeptNumbers& kept);
 
+// What a worker keeps of the memory: all but the moving averages.
+KeptNumbers own_part(KeptNumbers memory);
 KeptNumbers optimiser_of(const Training& training);
 
-// Does nothing if `kept` is empty. Throws Errc::bad_input if it belongs to another network.
+// Does nothing if `kept` is empty, and leaves the rest if it holds only moving averages. Throws
+// Errc::bad_input if it belongs to another network.
 void resume_optimiser(Training& training, const KeptNumbers& kept);
 
-// For OptimizerState::mean: the memory in a version of the weights, weights with the memory after a
-// task, the first weights of a job, and final weights with the model alone.
+// The memory in a version of the weights.
 KeptNumbers optimiser_in(const rounds::ModelWeights& weights);
-rounds::ModelWeights with_optimiser(rounds::ModelWeights weights, const Training& training);
-rounds::ModelWeights without_optimiser(const rounds::ModelWeights& weights);
+
+// Whether any of the memory travels with the weights, and the weights with that part.
+bool sends_optimiser(const TrainSpec& local);
+rounds::ModelWeights with_optimiser(rounds::ModelWeights weights, const Training& training,
+                                    OptimizerState state);
 
 }  // namespace frag::trainer

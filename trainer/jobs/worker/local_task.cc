@@ -67,9 +67,8 @@ TaskResult do_task(const TaskInput& input, TaskMemory& memory, const AfterStep& 
   const TaskKey key = key_of(plan.lease);
   memory.forget_others(key.job);
   KeptNumbers kept = begin_from(memory, key, plan);
-  const KeptNumbers optimiser = plan.lease.local.state == rounds::OptimizerState::mean
-                                    ? optimiser_in(start)
-                                    : take_optimiser(kept);
+  KeptNumbers optimiser = take_optimiser(kept);
+  optimiser.merge(optimiser_in(start));
   std::optional<ElasticPull> pull;
   if (plan.pull.elastic) pull.emplace(plan.pull, start, std::exchange(kept, {}));
 
@@ -90,7 +89,8 @@ TaskResult do_task(const TaskInput& input, TaskMemory& memory, const AfterStep& 
   if (plan.keeps) {
     KeptTask next = pull ? pull->kept() : std::move(part.kept);
     // After a refused result, the optimizer continues as if the task had not been.
-    if (plan.lease.local.state == rounds::OptimizerState::worker) {
+    if (plan.lease.local.state == OptimizerState::worker) {
+      optimiser = own_part(std::move(optimiser));
       next.before.insert(optimiser.begin(), optimiser.end());
       next.refused.insert(optimiser.begin(), optimiser.end());
       next.taken.merge(trained.optimiser);

@@ -58,7 +58,8 @@ void expect_finite(const rounds::ModelWeights& weights) {
 TrainSettings settings_of(const TaskPlan& plan, std::int64_t steps, std::int64_t steps_per_epoch) {
   TrainSettings settings = plan.training;
   settings.epochs = (steps + steps_per_epoch - 1) / steps_per_epoch;
-  if (settings.even_batches) settings.first_epoch = (plan.lease.draws() - 1) * settings.epochs;
+  if (settings.batches == BatchOrder::even)
+    settings.first_epoch = (plan.lease.draws() - 1) * settings.epochs;
   // The last epoch may be incomplete, but the schedule must end with the last step.
   settings.schedule_length *=
       static_cast<double>(settings.epochs * steps_per_epoch) / static_cast<double>(steps);
@@ -141,6 +142,7 @@ Trained train_locally(Network& network, const TaskPlan& plan, const FragmentSet&
   Training training(network, settings);
   resume_optimiser(training, optimiser);
   if (group != nullptr) share_memory(*group, training);
+  training.continue_averages(std::max<std::int64_t>(0, plan.lease.draws() - 1) * steps);
   SetFeed epochs(set, network.normaliser(), settings, network.card().classes.size());
   WindowFeed window(epochs, steps);
   TaskProgress progress{.all = steps};
@@ -177,10 +179,10 @@ Trained train_locally(Network& network, const TaskPlan& plan, const FragmentSet&
                              .seconds = seconds_of(history)},
                   .images_per_second = last.images_per_second,
                   .optimiser = {}};
-  const rounds::OptimizerState state = plan.lease.local.state;
-  if (state == rounds::OptimizerState::worker) trained.optimiser = optimiser_of(training);
-  if (state == rounds::OptimizerState::mean)
-    trained.weights = with_optimiser(std::move(trained.weights), training);
+  const OptimizerState state = plan.lease.local.state;
+  if (state == OptimizerState::worker) trained.optimiser = optimiser_of(training);
+  if (sends_optimiser(plan.lease.local))
+    trained.weights = with_optimiser(std::move(trained.weights), training, state);
   if (plan.owes) expect_finite(trained.weights);  // what is kept would spoil every later task
   return trained;
 }

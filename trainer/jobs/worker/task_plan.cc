@@ -9,8 +9,8 @@ namespace frag::trainer {
 namespace {
 
 // With even batches, the first partition has the seed of the job, as `fragtrain fit` would.
-std::uint64_t seed_of(const SampleSpec& sample, rounds::BatchOrder batches) {
-  if (batches == rounds::BatchOrder::even) {
+std::uint64_t seed_of(const SampleSpec& sample, BatchOrder batches) {
+  if (batches == BatchOrder::even) {
     if (sample.part == 0) return sample.seed;
     return sha256_word("local|" + std::to_string(sample.seed) + "|" + std::to_string(sample.part));
   }
@@ -18,10 +18,9 @@ std::uint64_t seed_of(const SampleSpec& sample, rounds::BatchOrder batches) {
                      "|" + std::to_string(sample.part));
 }
 
-Augmentation augmentation_of(const rounds::LocalSettings& local) {
+void check_augmentation(const TrainSpec& local) {
   try {
-    const Augmentation augmentation = parse_augmentation(local.augment);
-    if (!augmentation.rotate) return augmentation;
+    if (!parse_augmentation(local.augment).rotate) return;
   } catch (const Error& error) {
     throw Error(Errc::bad_input, std::string("key \"augment\": ") + error.what());
   }
@@ -30,34 +29,12 @@ Augmentation augmentation_of(const rounds::LocalSettings& local) {
               "fragments that are already rendered");
 }
 
-OptimiserKind optimiser_of(const rounds::LocalSettings& local) {
-  const auto found = std::find(kOptimiserNames.begin(), kOptimiserNames.end(), local.optimizer);
-  if (found == kOptimiserNames.end()) {
-    throw Error(Errc::bad_input, "key \"optimizer\": unknown name " + local.optimizer);
-  }
-  return static_cast<OptimiserKind>(found - kOptimiserNames.begin());
-}
-
 TrainSettings training_of(const rounds::Lease& lease, double proximal) {
-  const rounds::LocalSettings& local = lease.local;
-  TrainSettings settings{.batch = local.batch,
-                         .optimiser = optimiser_of(local),
-                         .learning_rate = local.learning_rate,
-                         .momentum = local.momentum,
-                         .weight_decay = local.weight_decay,
-                         .schedule = local.schedule == rounds::JobSchedule::cosine
-                                         ? Schedule::cosine
-                                         : Schedule::constant,
-                         .warmup = local.warmup,
-                         .epochs = local.epochs,
-                         .even_batches = local.batches == rounds::BatchOrder::even,
-                         .seed = seed_of(lease.sample, local.batches),
-                         .augment = augmentation_of(local),
-                         .proximal = proximal,
-                         .largest_norm = local.clip,
-                         .logit_adjustment = local.logit_adjustment,
-                         .freeze = local.freeze,
-                         .keep_statistics = local.keep_statistics};
+  check_augmentation(lease.local);
+  TrainSettings settings{lease.local};
+  settings.seed = seed_of(lease.sample, lease.local.batches);
+  settings.proximal = proximal;
+  settings.rounds = lease.rounds;
   if (lease.rounds > 0) {
     const auto rounds = static_cast<double>(lease.rounds);
     settings.schedule_start = static_cast<double>(lease.round - 1) / rounds;
@@ -80,14 +57,14 @@ TaskPlan plan_task(const rounds::Lease& lease) {
                 .pull = pull,
                 .owes = owes(pull, lease.compression),
                 .wanted = wanted_of(lease)};
-  plan.keeps = plan.owes || lease.local.state == rounds::OptimizerState::worker;
+  plan.keeps = plan.owes || lease.local.state == OptimizerState::worker;
   if (!pull.elastic || lease.compression.wire != rounds::Wire::dgc) return plan;
   throw Error(Errc::bad_input, "rule \"" + lease.rule.name +
                                    "\" needs the complete change, but compression \"dgc\" sends "
                                    "only a part of it; use \"fp32\" or \"fp16\"");
 }
 
-bool owes_between_tasks(const rounds::RuleSpec& rule, const rounds::LocalSettings& local,
+bool owes_between_tasks(const rounds::RuleSpec& rule, const TrainSpec& local,
                         const rounds::Compression& compression) {
   return owes(rounds::local_pull(rule, local), compression);
 }

@@ -31,7 +31,7 @@ TaskPlan plan_task(const rounds::Lease& lease);
 
 // Whether a worker still owes the job what the previous task kept, so that losing it loses work:
 // unsent changes, or its own weights. An optimizer can start from zero.
-bool owes_between_tasks(const rounds::RuleSpec& rule, const rounds::LocalSettings& local,
+bool owes_between_tasks(const rounds::RuleSpec& rule, const TrainSpec& local,
                         const rounds::Compression& compression);
 
 WantedSet wanted_of(const rounds::Lease& lease);

@@ -7,6 +7,7 @@
 #include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
+#include "libfrag/weights/optimiser_tensors.h"
 #include "trainer/settings/module_file.h"
 #include "trainer/transfer/pretrained/refuse.h"
 #include "trainer/transfer/pretrained/timm.h"
@@ -129,7 +130,10 @@ Pretrained read_pretrained(const fs::path& place) {
     pretrained.weights = is_torch_file(file) ? read_torch_file(file)
                                              : rounds::read_weights(rounds::parse_weights(file));
     const Json& card = pretrained.weights.layout.card;
-    if (!card.is_null()) pretrained.card = model_card_from_json(card, "model card");
+    if (!card.is_null()) {
+      pretrained.card = model_card_from_json(card, "model card");
+      pretrained.weights = rounds::trained_network(std::move(pretrained.weights));
+    }
     strip_module(pretrained.weights);
   } catch (const Error& error) {
     refuse(path.string() + ": " + error.what());

@@ -6,6 +6,7 @@
 #include <cstdlib>
 
 #include "libfrag/base/file.h"
+#include "libfrag/weights/optimiser_tensors.h"
 #include "tests/support/support.h"
 #include "trainer/data/fragment_loader.h"
 #include "trainer/jobs/simulation/simulated_training.h"
@@ -19,70 +20,113 @@ namespace {
 
 constexpr std::int64_t kRounds = 5;
 
-// The settings of one_fit() as a job.
-std::string one_node_job(const std::string& schedule) {
-  return "mirrors = ['http://127.0.0.1:1']\ninput = 16\nnodes = 1\nrounds = 5\nquorum = 1.0\n"
-         "[local]\nbatch = 8\noptimizer = 'nesterov'\nlearning_rate = 0.02\nmomentum = 0.9\n"
-         "augment = 'turns,noise'\n" +
-         schedule + "[sample]\ncount = 27\nseed = 3\n";
+// The settings that a run and a job have in common, with these changes.
+Json settings_with(const Json& changes) {
+  Json settings{{"batch", 8},
+                {"optimizer", "nesterov"},
+                {"learning_rate", 0.02},
+                {"momentum", 0.9},
+                {"augment", "turns,noise"}};
+  settings.update(changes);
+  return settings;
 }
 
-FitConfig one_fit(const std::string& run, const std::string& schedule) {
-  return {.run = run,
-          .epochs = kRounds,
-          .count = 27,
-          .seed = 3,
-          .input = 16,
-          .batch = 8,
-          .optimiser = "nesterov",
-          .learning_rate = 0.02,
-          .momentum = 0.9,
-          .schedule = schedule,
-          .warmup = "0%",
-          .augment = "turns,noise",
-          .quiet = true};
+JobFile one_node_job(const Json& changes) {
+  std::string toml =
+      "mirrors = ['http://127.0.0.1:1']\ninput = 16\nnodes = 1\nrounds = 5\nquorum = 1.0\n"
+      "[sample]\ncount = 27\nseed = 3\n[local]\n";
+  const Json settings = settings_with(changes);
+  for (const auto& [key, value] : settings.items()) toml += key + " = " + value.dump() + "\n";
+  return parse_job_file(toml, "job");
+}
+
+FitConfig one_fit(const std::string& run, const Json& changes) {
+  Json training = settings_with(changes);
+  training["epochs"] = kRounds;
+  return {.run = run, .count = 27, .seed = 3, .input = 16, .training = training, .quiet = true};
 }
 
 rounds::ModelWeights last_weights(const PreparedJob& job, const std::string& dataset) {
   SimulatedTraining work(job, {dataset}, std::nullopt);
   run_virtual_rounds(job.job, {.workers = 1}, work, nullptr);
-  return rounds::read_weights(rounds::parse_weights(work.newest_weights()));
+  return rounds::trained_network(
+      rounds::read_weights(rounds::parse_weights(work.newest_weights())));
 }
 
 std::vector<float> parameters_of_model(const rounds::ModelWeights& weights) {
   return rounds::floats_of(weights, rounds::parameters_of(weights.layout));
 }
 
+double distance(const std::vector<float>& one, const std::vector<float>& other) {
+  REQUIRE(one.size() == other.size());
+  double difference = 0, norm = 0;
+  for (std::size_t i = 0; i < one.size(); ++i) {
+    difference += std::pow(static_cast<double>(one[i]) - other[i], 2);
+    norm += std::pow(static_cast<double>(other[i]), 2);
+  }
+  return std::sqrt(difference / norm);
+}
+
+// Trains with the same settings in a run and in a job.
+struct OneNode {
+  test::TempDir dir;
+  std::string dataset = test::small_dataset(dir).string();
+
+  std::vector<float> fitted(const Json& settings) const {
+    const test::TempDir run;
+    const FitConfig config = one_fit(run / "run", settings);
+    const FitPlan plan{.training = {.split = "train", .count = {}}, .run = config.run};
+    fit(FitTask(config, *open_access({dataset}), plan));
+    return parameters_of_model(rounds::read_weights(load_weights(config.run)));
+  }
+
+  std::vector<float> trained(const Json& settings) const {
+    const JobFile file = one_node_job(settings);
+    return parameters_of_model(last_weights(prepare_job(file, {dataset}), dataset));
+  }
+};
+
 }  // namespace
 
-TEST_CASE("one node in rounds ends with the weights of `fragtrain fit`") {
-  const std::string schedule = GENERATE(as<std::string>{}, "constant", "cosine");
-  const test::TempDir dir;
-  const std::string dataset = test::small_dataset(dir).string();
-  const auto access = open_access({dataset});
-  const FitConfig config = one_fit(dir / "run", schedule);
-  const FitPlan plan{.training = {.split = "train", .count = {}}, .run = config.run};
-  fit(FitTask(config, *access, plan));
-  const auto fitted = parameters_of_model(rounds::read_weights(
-      rounds::parse_weights(read_file(RunFolder(config.run, Existing::resume).weights_path()))));
-
-  const JobFile file =
-      parse_job_file(one_node_job("schedule = '" + schedule + "'\nwarmup = 0\n"), "job");
-  const auto trained = parameters_of_model(last_weights(prepare_job(file, {dataset}), dataset));
-  REQUIRE(trained.size() == fitted.size());
-  double difference = 0, norm = 0;
-  for (std::size_t i = 0; i < fitted.size(); ++i) {
-    difference += std::pow(static_cast<double>(trained[i]) - fitted[i], 2);
-    norm += std::pow(static_cast<double>(fitted[i]), 2);
+TEST_CASE_METHOD(OneNode, "one node in rounds ends with the weights of `fragtrain fit`") {
+  const Json plain{{"schedule", "constant"}, {"warmup", "0%"}};
+  const std::vector<float> usual = fitted(plain);
+  CHECK(distance(trained(plain), usual) < 1e-5);
+  for (const char* changed :
+       {R"({"schedule": "cosine"})", R"({"warmup": "30%"})", R"({"schedule": "step"})",
+        R"({"schedule": "step", "step_every": 3, "step_factor": 0.5})",
+        R"({"label_smoothing": 0.3})", R"({"ema": 0.99})", R"({"mixup": 1})", R"({"cutmix": 1})",
+        R"({"class_weights": "1,3,0.5"})", R"({"layer_decay": 0.5})"}) {
+    INFO(changed);
+    Json settings = plain;
+    settings.update(Json::parse(changed));
+    const std::vector<float> wanted = fitted(settings);
+    CHECK(distance(wanted, usual) > 1e-4);
+    CHECK(distance(trained(settings), wanted) < 1e-5);
   }
-  INFO(schedule << ": " << std::sqrt(difference / norm));
-  CHECK(std::sqrt(difference / norm) < 1e-5);
+}
+
+// In bfloat16, the rounding between two rounds would grow into a difference.
+TEST_CASE_METHOD(OneNode, "a job computes in mixed precision if asked to") {
+  const double apart = distance(trained({{"precision", "mixed"}}), trained(Json::object()));
+  CHECK(apart > 1e-5);
+  CHECK(apart < 0.05);
+}
+
+TEST_CASE_METHOD(OneNode, "a moving average spans the rounds, wherever the optimizer's memory is") {
+  const std::string state = GENERATE(as<std::string>{}, "fresh", "mean");
+  // Without momentum, the optimizer has no memory that a fresh one would miss.
+  const Json settings{
+      {"schedule", "constant"}, {"optimizer", "sgd"}, {"momentum", 0}, {"ema", 0.99}};
+  Json of_job = settings;
+  of_job["state"] = state;
+  CHECK(distance(trained(of_job), fitted(settings)) < 1e-5);
 }
 
 TEST_CASE("one node in rounds gets the batches of `fragtrain fit`") {
   const test::TempDir dir;
   const auto access = open_access({test::small_dataset(dir).string()});
-  const rounds::JobSpec job = parse_job_file(one_node_job(""), "job").job;
+  const rounds::JobSpec job = one_node_job(Json::object()).job;
   const InputShape shape = natural_shape(access->catalog(), 16);
   const Normaliser normaliser({.model = "small",
                                .classes = access->catalog().classes(),

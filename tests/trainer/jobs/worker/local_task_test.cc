@@ -6,6 +6,7 @@
 
 #include "libfrag/rounds/result_reader.h"
 #include "libfrag/rounds/result_writer.h"
+#include "libfrag/weights/optimiser_tensors.h"
 #include "tests/support/support.h"
 #include "tests/trainer/jobs/worker/task_scene.h"
 #include "trainer/jobs/worker/kept_optimiser.h"
@@ -106,20 +107,20 @@ TEST_CASE("every setting of the lease reaches the training") {
   rounds::Lease lease = lease_of_part(0);
   lease.local = {.epochs = 3,
                  .batch = 4,
-                 .optimizer = "adamw",
+                 .optimizer = OptimiserKind::adamw,
                  .learning_rate = 0.5,
                  .momentum = 0.25,
                  .weight_decay = 0.125,
                  .clip = 2,
                  .augment = "mirror,noise"};
   const TrainSettings settings = plan_task(with_rule(lease, {"fedprox", {{"mu", 0.75}}})).training;
-  CHECK(settings.optimiser == OptimiserKind::adamw);
+  CHECK(settings.optimizer == OptimiserKind::adamw);
   CHECK(settings.batch == 4);
   CHECK(settings.learning_rate == 0.5);
   CHECK(settings.momentum == 0.25);
   CHECK(settings.weight_decay == 0.125);
-  CHECK(settings.largest_norm == 2);
-  CHECK(settings.augment == Augmentation{.mirror = true, .noise = 0.05});
+  CHECK(settings.clip == 2);
+  CHECK(settings.augment == "mirror,noise");
   CHECK(settings.proximal == 0.75);
   lease.local.augment = "rotate";
   CHECK(test::error_of([&] { plan_task(lease); }).code() == Errc::bad_input);
@@ -129,7 +130,7 @@ TEST_CASE("every setting of the lease reaches the training") {
 
 TEST_CASE("an optimizer continues from the worker's last task") {
   TaskScene scene;
-  const auto second = [&](rounds::OptimizerState state, const std::string& accepted) {
+  const auto second = [&](OptimizerState state, const std::string& accepted) {
     TaskMemory memory;
     rounds::Lease first = lease_of_round(1, ""), next = lease_of_round(2, accepted);
     first.local.state = next.local.state = state;
@@ -138,24 +139,24 @@ TEST_CASE("an optimizer continues from the worker's last task") {
     CHECK(scene.parameters(scene.result(next, memory)) == numbers);  // a repeated task
     return numbers;
   };
-  const auto fresh = second(rounds::OptimizerState::fresh, "1-1-0-1");
-  CHECK(norm(second(rounds::OptimizerState::worker, "1-1-0-1")) > 1.05 * norm(fresh));
-  CHECK(second(rounds::OptimizerState::worker, "") == fresh);  // the first result did not count
+  const auto fresh = second(OptimizerState::fresh, "1-1-0-1");
+  CHECK(norm(second(OptimizerState::worker, "1-1-0-1")) > 1.05 * norm(fresh));
+  CHECK(second(OptimizerState::worker, "") == fresh);  // the first result did not count
 }
 
 TEST_CASE("the mean optimizer travels with the weights") {
   TaskScene scene;
   rounds::Lease lease = lease_of_round(1, "");
   const auto fresh = scene.parameters(scene.result(lease));
-  lease.local.state = rounds::OptimizerState::mean;
+  lease.local.state = OptimizerState::mean;
   Network network(scene.card, scene.start, "test");
   Training training(network, plan_task(lease).training);
-  scene.start = with_optimiser(scene.start, training);
+  scene.start = with_optimiser(scene.start, training, lease.local.state);
   const auto first = scene.result(lease);
   CHECK(scene.parameters(first) == fresh);
   CHECK(rounds::layout_mismatch(first.layout, scene.start.layout).empty());
   training.epoch(scene.set, 0);
-  scene.start = with_optimiser(without_optimiser(scene.start), training);
+  scene.start = with_optimiser(rounds::trained_network(scene.start), training, lease.local.state);
   CHECK(norm(scene.parameters(scene.result(lease))) > 1.05 * norm(fresh));
 }
 
@@ -166,7 +167,7 @@ TEST_CASE("an optimizer starts from zero if its state cannot be kept") {
   TaskMemory memory(dir / "file/folder");
   rounds::Lease lease = lease_of_round(1, "");
   const auto fresh = scene.parameters(scene.result(lease));
-  lease.local.state = rounds::OptimizerState::worker;
+  lease.local.state = OptimizerState::worker;
   CHECK(scene.parameters(scene.result(lease, memory)) == fresh);
 }
 

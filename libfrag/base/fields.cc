@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "libfrag/rounds/fields.h"
+#include "libfrag/base/fields.h"
 
 #include <algorithm>
 
 #include "libfrag/base/error.h"
 
-namespace frag::rounds {
+namespace frag {
 namespace {
 
 constexpr std::size_t kTextLimit = 4096;
@@ -99,7 +99,8 @@ double Fields::number(const char* key, double least, double most) const {
 }
 
 void Fields::fail(const char* key, const std::string& why) const {
+  if (what_.empty()) throw Error(Errc::bad_input, why);
   throw Error(Errc::bad_input, what_ + ": key \"" + key + "\" " + why);
 }
 
-}  // namespace frag::rounds
+}  // namespace frag

@@ -13,11 +13,12 @@
 
 #include "libfrag/base/json.h"
 
-namespace frag::rounds {
+namespace frag {
 
 class Fields {
  public:
-  // `object` must outlive this; messages call it `what`.
+  // `object` must outlive this; messages call it `what`. If that is empty, they give only the
+  // reason, for callers that name the key in their own way.
   Fields(const Json& object, std::string what);
 
   void refuse_others(std::initializer_list<std::string_view> known) const;
@@ -35,6 +36,7 @@ class Fields {
   Enum word(const char* key, const char* const (&words)[count]) const {
     return static_cast<Enum>(position(key, {words, words + count}));
   }
+  std::size_t position(const char* key, const std::vector<std::string>& words) const;
   bool truth(const char* key) const;
   std::int64_t integer(const char* key, std::int64_t least, std::int64_t most) const;
   std::int64_t count(const char* key) const { return integer(key, 0, kLargest); }
@@ -45,10 +47,8 @@ class Fields {
   static constexpr std::int64_t kLargest = std::numeric_limits<std::int64_t>::max();
 
  private:
-  std::size_t position(const char* key, const std::vector<std::string>& words) const;
-
   const Json& object_;
   const std::string what_;
 };
 
-}  // namespace frag::rounds
+}  // namespace frag

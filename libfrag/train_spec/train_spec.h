@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// How a network is trained, as users choose it: with the options of `fragtrain fit`, or in [local]
+// of a job. train_keys.cc has one row for each member, which says what it means.
+//
+// Plain values; any thread.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace frag {
+
+enum class OptimiserKind {
+  sgd,       // with momentum: v = momentum v + g, w = w - rate v
+  nesterov,  // as sgd, but w = w - rate (g + momentum v)
+  adam,      // Kingma and Ba 2015; betas 0.9 and 0.999, epsilon 1e-8; weight decay is part of the
+             // gradient
+  adamw,     // Loshchilov and Hutter 2019: as adam, but weights shrink by rate * weight decay
+  adagrad,   // Duchi et al. 2011; epsilon 1e-10
+};
+
+// The names as users write them, in the order of the enum.
+inline constexpr const char* kOptimiserNames[] = {"sgd", "nesterov", "adam", "adamw", "adagrad"};
+
+enum class Schedule {
+  constant,
+  cosine,  // falls from the learning rate to 0 over the whole training
+  step,    // multiplied by step_factor every step_every epochs of a run, or rounds of a job
+};
+
+enum class ClassWeighting {
+  none,
+  balanced,  // fragments / (classes * fragments of the class), counted in each epoch's sample
+  given,
+};
+
+enum class Precision {
+  full,   // 32 bits
+  mixed,  // convolutions and matrix products in bfloat16, weights and sums in 32 bits
+};
+
+// The order of a local set's batches.
+enum class BatchOrder {
+  shuffled,  // plainly, as jobs of 0.1.0 do
+  even,      // as drawn, like `fragtrain fit`; further passes spread each class over all batches
+};
+
+// What the optimizer remembers from one task to the next: momentum, means, squares.
+enum class OptimizerState {
+  fresh,   // nothing, as in jobs of 0.1.0
+  worker,  // each worker keeps its own
+  mean,    // it is averaged and travels with the weights, as buffers named "optimizer.*"
+};
+
+// All layers but the last. In files it is the word "backbone".
+inline constexpr std::int64_t kBackbone = -1;
+
+// An initial value is what a stored job or run without the key means, so it never changes.
+struct TrainSpec {
+  std::int64_t epochs = 1;
+  std::int64_t steps = 0;
+  std::int64_t batch = 32;
+  OptimiserKind optimizer = OptimiserKind::sgd;
+  double learning_rate = 0.01;
+  double momentum = 0.9;
+  double weight_decay = 0.0;
+  Schedule schedule = Schedule::constant;
+  double warmup = 0;  // share of all steps, in [0, 1)
+  double step_every = 1;
+  double step_factor = 0.1;
+  double clip = 0;
+  double label_smoothing = 0;
+  double ema = 0;
+  double mixup = 0;
+  double cutmix = 0;
+  ClassWeighting class_weighting = ClassWeighting::none;
+  std::vector<double> class_weights = {};  // for ClassWeighting::given: one per class, above 0
+  std::string augment = "turns";           // for parse_augmentation()
+  std::int64_t freeze = 0;                 // stages from the input, or kBackbone
+  bool keep_statistics = false;
+  double layer_decay = 1;
+  Precision precision = Precision::full;
+  BatchOrder batches = BatchOrder::shuffled;
+  OptimizerState state = OptimizerState::fresh;
+  double logit_adjustment = 0;
+
+  bool operator==(const TrainSpec&) const = default;
+
+  // Whether the learning rate changes during the training.
+  bool scheduled() const { return schedule != Schedule::constant || warmup > 0; }
+  bool has_momentum() const {
+    return optimizer == OptimiserKind::sgd || optimizer == OptimiserKind::nesterov;
+  }
+};
+
+// The default of `step_every` for this many epochs or rounds, with which the rate falls twice.
+inline double usual_step_every(std::int64_t length) {
+  const std::int64_t third = (length + 2) / 3;
+  return static_cast<double>(third);
+}
+
+}  // namespace frag

@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "libfrag/weights/optimiser_tensors.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace frag::rounds {
+
+bool has_averages(const TensorLayout& version) {
+  return std::ranges::any_of(version.tensors, [](const TensorInfo& tensor) {
+    return tensor.name.starts_with(kAveragePrefix);
+  });
+}
+
+ModelWeights trained_network(ModelWeights version) {
+  ModelWeights network;
+  network.layout.card = version.layout.card;
+  for (const TensorInfo& tensor : version.layout.tensors) {
+    if (tensor.name.starts_with(kOptimiserPrefix)) continue;
+    TensorInfo wanted = tensor;
+    if (version.layout.find(kAveragePrefix + tensor.name) != nullptr)
+      wanted.name.insert(0, kAveragePrefix);
+    network.layout.tensors.push_back(tensor);
+    network.numbers.push_back(std::move(version.of(wanted)));
+  }
+  return network;
+}
+
+}  // namespace frag::rounds

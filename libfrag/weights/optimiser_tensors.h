@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The optimizer's memory among a job's weights. It is no part of a model, but may travel with one
+// as buffers, which the aggregator averages. Pure functions.
+#pragma once
+
+#include "libfrag/weights/model_weights.h"
+
+namespace frag::rounds {
+
+// The beginnings of names in files; they never change.
+inline constexpr char kOptimiserPrefix[] = "optimizer.";
+inline constexpr char kAveragePrefix[] = "optimizer.average.";  // then the name of a parameter
+
+// Whether a version holds moving averages of its parameters.
+bool has_averages(const TensorLayout& version);
+
+// The network that a version stands for: without the optimizer's memory, and with the moving
+// averages as its parameters if it has any.
+ModelWeights trained_network(ModelWeights version);
+
+}  // namespace frag::rounds
