@@ -59,10 +59,9 @@ if(FRAG_TRAINER)
     network/models/initial.cc network/models/joint_batch.cc network/models/layers.cc
     network/models/mobilenet.cc network/models/registry.cc network/models/resnet.cc
     network/models/script.cc network/models/script_writer.cc network/models/small.cc
-    network/models/stages.cc network/models/tcnn.cc network/models/vgg.cc network/named_tensors.cc
-    network/network.cc ranks/gradient_sums.cc ranks/group.cc training/joint_training.cc
-    training/mixing.cc training/optimiser.cc training/training.cc training/tuning.cc
-    transfer/probing/linear_head.cc)
+    network/models/tcnn.cc network/models/vgg.cc network/named_tensors.cc network/network.cc
+    ranks/gradient_sums.cc ranks/group.cc training/joint_training.cc training/mixing.cc
+    training/optimiser.cc training/training.cc training/tuning.cc transfer/probing/linear_head.cc)
   target_link_libraries(frag_learning PUBLIC frag_batches frag_measures frag_rounds
                                       PRIVATE frag_options ${TORCH_LIBRARIES} onnx_proto
                                               ${CMAKE_DL_LIBS})

@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <functional>
 #include <stdexcept>
 
 #include "libfrag/base/stop.h"
@@ -18,7 +19,6 @@
 #include "trainer/network/models/initial.h"
 #include "trainer/network/models/layers.h"
 #include "trainer/network/models/script.h"
-#include "trainer/network/models/stages.h"
 #include "trainer/network/named_tensors.h"
 #include "trainer/network/network_impl.h"
 #include "trainer/ranks/group.h"
@@ -104,6 +104,7 @@ const std::vector<ModelInfo>& list_models() {
     for (const models::Kind& kind : models::kinds()) {
       list.push_back({.name = kind.name,
                       .summary = kind.summary,
+                      .timm_name = kind.timm_name,
                       .input = kind.defaults.input,
                       .smallest_input = kind.smallest_input,
                       .subtracts_mean_only = kind.scaling == models::Scaling::subtract_mean,
@@ -177,7 +178,8 @@ ModelCard make_card(const std::string& model, const Catalog& catalog, const Frag
 
 std::set<std::string> head_tensors(const ModelCard& card) {
   if (card.model == kTorchScript) return {};
-  return models::head_of(kind_of(card, "model card"), model_shape(card));
+  const models::ShapeOnly no_numbers;
+  return models::head_parameters(*kind_of(card, "model card").build(model_shape(card)));
 }
 
 const Normaliser& Network::normaliser() const {
@@ -259,33 +261,58 @@ std::string Network::weights() const {
   return rounds::write_weights(numbers());
 }
 
-std::vector<float> Network::logits(const FragmentSet& set, std::uint8_t symmetry) {
+std::vector<float> Network::Impl::rows_of(const FragmentSet& set, std::uint8_t symmetry,
+                                          std::size_t width, Step step) {
   const c10::NoGradGuard no_grad;
-  impl_->model->eval();
+  model->eval();
   Group* group = Group::current();
   const std::uint32_t ranks = group == nullptr ? 1 : static_cast<std::uint32_t>(group->ranks());
   std::vector<std::uint32_t> order;  // this rank's share
   for (auto i = group == nullptr ? 0 : static_cast<std::uint32_t>(group->rank()); i < set.size();
        i += ranks)
     order.push_back(i);
-  const std::size_t classes = impl_->card.classes.size();
-  std::vector<float> all(set.size() * classes);
+  std::vector<float> all(set.size() * width);
   for (std::size_t from = 0; from < order.size(); from += kPredictBatch) {
     throw_if_stopped();
     const auto indices =
         std::span(order).subspan(from, std::min<std::size_t>(kPredictBatch, order.size() - from));
     const at::Tensor rows =
-        impl_->model->forward(impl_->tensor_of(set, indices, symmetry)).cpu().contiguous();
+        std::invoke(step, *model, tensor_of(set, indices, symmetry)).cpu().contiguous();
     const float* row = rows.data_ptr<float>();
     for (const std::uint32_t index : indices) {
-      std::copy_n(row, classes, all.data() + index * classes);
-      row += classes;
+      std::copy_n(row, width, all.data() + index * width);
+      row += width;
     }
   }
   if (group != nullptr) group->sum(all);
   if (!std::all_of(all.begin(), all.end(), [](float one) { return std::isfinite(one); }))
     throw NoNumbers("the network's outputs are not finite; its weights cannot be used");
   return all;
+}
+
+std::vector<float> Network::logits(const FragmentSet& set, std::uint8_t symmetry) {
+  return impl_->rows_of(set, symmetry, card().classes.size(), &models::Model::forward);
+}
+
+std::int64_t Network::feature_count() const {
+  const at::Tensor weight = impl_->model->head().weight;
+  const bool alone = !impl_->model->auxiliary_head().weight.defined();
+  return weight.defined() && alone ? weight.size(1) : 0;
+}
+
+std::vector<float> Network::features(const FragmentSet& set) {
+  return impl_->rows_of(set, 0, static_cast<std::size_t>(feature_count()),
+                        &models::Model::features);
+}
+
+void Network::set_head(std::span<const float> weight, std::span<const float> bias) {
+  const c10::NoGradGuard no_grad;
+  const auto replace = [](const at::Tensor& tensor, std::span<const float> numbers) {
+    tensor.copy_(at::tensor(at::ArrayRef<float>(numbers.data(), numbers.size())).view_as(tensor));
+  };
+  const models::Head head = impl_->model->head();
+  replace(head.weight, weight);
+  replace(head.bias, bias);
 }
 
 std::vector<float> softmax(std::vector<float> logits, std::size_t classes, double temperature) {

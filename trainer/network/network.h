@@ -27,6 +27,7 @@ namespace frag::trainer {
 struct ModelInfo {
   std::string name;
   std::string summary;
+  std::string timm_name = {};        // of the same network in timm, if that is not `name`
   std::int64_t input = 0;            // pixels
   std::int64_t smallest_input = 0;   // pixels
   bool subtracts_mean_only = false;  // 8-bit pixels are not divided by the standard deviation
@@ -123,6 +124,15 @@ class Network {
   // The network's outputs for every fragment: [size, classes] row by row. Throws NoNumbers if some
   // are not finite.
   std::vector<float> logits(const FragmentSet& set) { return logits(set, 0); }
+
+  // The number of inputs of the last linear layer. 0 if that is not the only layer that gives
+  // logits, or if the network is a TorchScript module; the next two must then not be called.
+  std::int64_t feature_count() const;
+  // The inputs of that layer for every fragment: [size, feature_count()] row by row. Throws
+  // NoNumbers if some are not finite.
+  std::vector<float> features(const FragmentSet& set);
+  // Replaces that layer: `weight` is [classes, feature_count()] row by row, `bias` [classes].
+  void set_head(std::span<const float> weight, std::span<const float> bias);
 
   // The softmax of logits() / temperature; each row sums to 1. With several views, the mean over
   // the fragment and its mirror image (2), or all its quarter turns and mirror images (8).

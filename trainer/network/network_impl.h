@@ -28,6 +28,12 @@ struct Network::Impl {
   at::Tensor tensor_of(const FragmentSet& set, std::span<const std::uint32_t> indices,
                        std::uint8_t symmetry = 0);
 
+  // What `step` of the model computes from every fragment: [size, width] row by row. The ranks of a
+  // group share the work. Throws NoNumbers if some are not finite.
+  using Step = at::Tensor (models::Model::*)(const at::Tensor&);
+  std::vector<float> rows_of(const FragmentSet& set, std::uint8_t symmetry, std::size_t width,
+                             Step step);
+
  private:
   at::Tensor view_of(const float* pixels, std::size_t fragments) const;
 };

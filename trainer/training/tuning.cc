@@ -5,22 +5,19 @@
 
 #include "libfrag/base/error.h"
 #include "libfrag/base/text.h"
-#include "trainer/network/models/stages.h"
-#include "trainer/network/network.h"
-#include "trainer/settings/module_file.h"
 
 namespace frag::trainer {
 
 Tuning::Tuning(const models::Model& model, const ModelCard& card, const TrainSettings& settings)
     : keep_statistics_(settings.keep_statistics) {
   if (settings.freeze == 0 && settings.layer_decay == 1) return;
-  if (card.model == kTorchScript) {
+  const std::vector<models::Stage> stages = model.stages();
+  if (stages.empty()) {
     throw Error(Errc::usage,
                 "layers of a TorchScript module cannot be frozen or slowed down: their order is "
                 "unknown");
   }
-  const std::set<std::string> head = head_tensors(card);
-  const std::vector<models::Stage> stages = models::stages_of(model);
+  const std::set<std::string> head = models::head_parameters(model);
   const auto count = static_cast<std::int64_t>(stages.size());
   if (settings.freeze >= count) {
     std::vector<std::string> names;

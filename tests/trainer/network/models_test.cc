@@ -4,6 +4,8 @@
 // it).
 #include <catch2/catch.hpp>
 
+#include <numeric>
+
 #include "tests/support/support.h"
 #include "tests/trainer/learning_sets.h"
 #include "trainer/training/training.h"
@@ -117,5 +119,28 @@ TEST_CASE("a last batch of one fragment leaves the running statistics finite") {
     if (info.dtype != rounds::DType::f32) continue;
     INFO(info.name);
     CHECK(!rounds::first_not_finite(rounds::tensor_bytes(weights, info)).has_value());
+  }
+}
+
+TEST_CASE("a model's logits are its head applied to its features") {
+  const std::string model = GENERATE(as<std::string>{}, "small", "mlp", "vgg11_small", "resnet18",
+                                     "mobilenet_v3_small", "efficientnet_lite0", "convnext_tiny");
+  INFO(model);
+  const FragmentSet set = striped_set(model == "small" ? 70 : 2);  // more than a batch
+  Network network(striped_card(set, model), 1);
+  const auto width = static_cast<std::size_t>(network.feature_count());
+  const std::vector<float> features = network.features(set);
+  REQUIRE(features.size() == set.size() * width);
+  // The classes become the sum of all features, twice the last one, and a constant.
+  std::vector<float> weight(3 * width);
+  std::fill_n(weight.begin(), width, 1.0f);
+  weight[2 * width - 1] = 2;
+  network.set_head(weight, std::vector<float>{0, 0, 7});
+  const std::vector<float> logits = network.logits(set);
+  for (std::size_t i = 0; i < set.size(); ++i) {
+    const auto row = std::span(features).subspan(i * width, width);
+    CHECK(logits[3 * i] == Approx(std::accumulate(row.begin(), row.end(), 0.0)).margin(1e-3));
+    CHECK(logits[3 * i + 1] == 2 * row.back());
+    CHECK(logits[3 * i + 2] == 7);
   }
 }

@@ -73,3 +73,23 @@ TEST_CASE("more stages than the network has cannot be frozen") {
   CHECK_THROWS_WITH(changed_by({{.freeze = 4}}),
                     Contains("small has 4 stages (conv1, conv2, conv3, head), so at most 3"));
 }
+
+// Stored runs and jobs count stages with `freeze` and `layer_decay`.
+TEST_CASE("models have the stages of 0.2.0") {
+  const auto [model, stages] = GENERATE(table<const char*, const char*>({
+      {"mlp", "3 stages (fc1, fc2, head)"},
+      {"tcnn2", "5 stages (conv1, conv2, fc1, fc2, fc3)"},
+      {"alexnet", "(features.0, features.3, features.6, features.8, features.10, classifier)"},
+      {"vgg16_small", "14 stages (features.0, features.3, features.7, features.10, features.14,"},
+      {"resnet50", "6 stages (conv1, layer1, layer2, layer3, layer4, fc)"},
+      {"inception_v3", "17 stages (Conv2d_1a_3x3, Conv2d_2a_3x3, Conv2d_2b_3x3, Conv2d_3b_1x1,"},
+      {"inception_v3_aux", "Mixed_6e, AuxLogits, Mixed_7a, Mixed_7b, Mixed_7c, fc), so at most 17"},
+      {"mobilenet_v3_small", "features.11, features.12, classifier), so at most 13"},
+      {"efficientnet_lite0", "blocks.5, blocks.6, conv_head, classifier), so at most 9"},
+      {"convnext_tiny", "5 stages (features.0, features.1, features.3, features.5, features.7)"},
+  }));
+  ModelCard card = test::striped_card(test::striped_set(3), model);
+  card.input = std::max<std::int64_t>(8, model_info(model).smallest_input);
+  Network network(card, 1);
+  CHECK_THROWS_WITH(Training(network, {{.freeze = 99}}), Contains(stages));
+}

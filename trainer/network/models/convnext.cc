@@ -125,8 +125,9 @@ class ScaledBlock : public Layer {
 };
 
 std::shared_ptr<Model> build_convnext(const Shape& shape) {
-  std::vector<Named> features{chain({conv(shape.channels, kWidths[0], {.kernel = 4, .stride = 4}),
-                                     std::make_shared<PlaceNorm>(kWidths[0])})};
+  std::vector<Named> features{
+      stage(chain({conv(shape.channels, kWidths[0], {.kernel = 4, .stride = 4}),
+                   std::make_shared<PlaceNorm>(kWidths[0])}))};
   int before = 0;
   for (std::size_t stage = 0; stage < std::size(kWidths); ++stage) {
     const std::int64_t width = kWidths[stage];
@@ -138,7 +139,8 @@ std::shared_ptr<Model> build_convnext(const Shape& shape) {
     for (int i = 0; i < kBlocks[stage]; ++i)
       blocks.emplace_back(
           std::make_shared<ScaledBlock>(width, kMostDropped * before++ / (kAllBlocks - 1)));
-    features.emplace_back(chain(blocks));
+    // What follows the blocks, a downsampling or the classifier, is part of their stage.
+    features.push_back(models::stage(chain(blocks)));
   }
   const std::int64_t last = kWidths[3];
   const auto network =

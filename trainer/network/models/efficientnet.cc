@@ -76,19 +76,20 @@ std::shared_ptr<Model> build_lite0(const Shape& shape) {
       blocks.emplace_back(lite_block(maps, stage, i == 0 ? stage.stride : 1));
       maps = stage.out;
     }
-    stages.emplace_back(chain(blocks));
+    stages.push_back(models::stage(chain(blocks)));
   }
   const auto network =
-      chain({{"conv_stem", conv(shape.channels, kStem, {.stride = 2, .padding = 1, .bias = false})},
+      chain({stage({"conv_stem",
+                    conv(shape.channels, kStem, {.stride = 2, .padding = 1, .bias = false})}),
              {"bn1", lite_norm(kStem)},
              relu6(),
              {"blocks", chain(stages)},
-             {"conv_head", point_conv(maps, kHead)},
+             stage({"conv_head", point_conv(maps, kHead)}),
              {"bn2", lite_norm(kHead)},
              relu6(),
              {"avgpool", map_means()},
              dropout(0.2),
-             {"classifier", linear(kHead, shape.classes)}});
+             stage({"classifier", linear(kHead, shape.classes)})});
   return drawn(network, draw_lite, uniform());
 }
 

@@ -25,8 +25,8 @@ class Mixed : public Layer {
   explicit Mixed(std::vector<Branch> branches) : branches_(std::move(branches)) {
     for (const Branch& branch : branches_) {
       for (const auto* layers : {&branch.steps, &branch.ends}) {
-        for (const auto& [name, layer] : *layers) {
-          if (!name.empty()) register_module(name, layer);
+        for (const Named& step : *layers) {
+          if (!step.name.empty()) register_module(step.name, step.layer);
         }
       }
     }
@@ -165,6 +165,11 @@ class InceptionWithHead : public Chain {
   InceptionWithHead(const std::vector<Named>& layers, std::shared_ptr<AuxiliaryHead> head)
       : Chain(layers), head_(std::move(head)) {}
   at::Tensor auxiliary_logits() override { return head_->take_logits(); }
+  Head auxiliary_head() const override {
+    Head head = head_->head();
+    head.name.insert(0, "AuxLogits.");
+    return head;
+  }
 
  private:
   std::shared_ptr<AuxiliaryHead> head_;
@@ -172,28 +177,29 @@ class InceptionWithHead : public Chain {
 
 // From pixels to 768 maps, where the auxiliary head sits.
 std::vector<Named> inception_trunk(std::int64_t channels) {
-  return {{"Conv2d_1a_3x3", unit(channels, 32, kHalving)},
-          {"Conv2d_2a_3x3", unit(32, 32, {.kernel = 3})},
-          {"Conv2d_2b_3x3", unit(32, 64, k3x3)},
+  return {stage({"Conv2d_1a_3x3", unit(channels, 32, kHalving)}),
+          stage({"Conv2d_2a_3x3", unit(32, 32, {.kernel = 3})}),
+          stage({"Conv2d_2b_3x3", unit(32, 64, k3x3)}),
           {"maxpool1", max_pool(3, 2)},
-          {"Conv2d_3b_1x1", unit(64, 80, k1x1)},
-          {"Conv2d_4a_3x3", unit(80, 192, {.kernel = 3})},
+          stage({"Conv2d_3b_1x1", unit(64, 80, k1x1)}),
+          stage({"Conv2d_4a_3x3", unit(80, 192, {.kernel = 3})}),
           {"maxpool2", max_pool(3, 2)},
-          {"Mixed_5b", mixed_5(192, 32)},
-          {"Mixed_5c", mixed_5(256, 64)},
-          {"Mixed_5d", mixed_5(288, 64)},
-          {"Mixed_6a", mixed_6a(288)},
-          {"Mixed_6b", mixed_6(128)},
-          {"Mixed_6c", mixed_6(160)},
-          {"Mixed_6d", mixed_6(160)},
-          {"Mixed_6e", mixed_6(192)}};
+          stage({"Mixed_5b", mixed_5(192, 32)}),
+          stage({"Mixed_5c", mixed_5(256, 64)}),
+          stage({"Mixed_5d", mixed_5(288, 64)}),
+          stage({"Mixed_6a", mixed_6a(288)}),
+          stage({"Mixed_6b", mixed_6(128)}),
+          stage({"Mixed_6c", mixed_6(160)}),
+          stage({"Mixed_6d", mixed_6(160)}),
+          stage({"Mixed_6e", mixed_6(192)})};
 }
 
-enum class Head { no, yes };
+enum class Auxiliary { no, yes };
 
 std::vector<Named> inception_top(std::int64_t classes) {
-  return {{"Mixed_7a", mixed_7a(768)}, {"Mixed_7b", mixed_7(1280)}, {"Mixed_7c", mixed_7(2048)},
-          {"avgpool", map_means()},    {"dropout", dropout(0.5)},   {"fc", linear(2048, classes)}};
+  return {stage({"Mixed_7a", mixed_7a(768)}), stage({"Mixed_7b", mixed_7(1280)}),
+          stage({"Mixed_7c", mixed_7(2048)}), {"avgpool", map_means()},
+          {"dropout", dropout(0.5)},          stage({"fc", linear(2048, classes)})};
 }
 
 // Normal weights, and PyTorch's default biases. The published cut-off of the weights at 2 is twenty
@@ -205,16 +211,16 @@ Draw inception_linear(double deviation) {
   };
 }
 
-std::shared_ptr<Model> build_inception(const Shape& shape, Head head) {
+std::shared_ptr<Model> build_inception(const Shape& shape, Auxiliary head) {
   std::vector<Named> layers = inception_trunk(shape.channels);
   const std::vector<Named> top = inception_top(shape.classes);
-  if (head == Head::no) {
+  if (head == Auxiliary::no) {
     layers.insert(layers.end(), top.begin(), top.end());
     return drawn(chain(layers), normal(0.1), inception_linear(0.1));
   }
   const auto fc = linear(768, shape.classes);
   const auto auxiliary = std::make_shared<AuxiliaryHead>(fc);
-  layers.emplace_back("AuxLogits", auxiliary);
+  layers.push_back(stage({"AuxLogits", auxiliary}));
   layers.insert(layers.end(), top.begin(), top.end());
   const auto network = drawn(std::make_shared<InceptionWithHead>(layers, auxiliary), normal(0.1),
                              inception_linear(0.1));
@@ -223,7 +229,7 @@ std::shared_ptr<Model> build_inception(const Shape& shape, Head head) {
 }
 
 Kind inception_kind(const std::string& name, const std::string& addition,
-                    std::int64_t smallest_input, Head head) {
+                    std::int64_t smallest_input, Auxiliary head) {
   return {.name = name,
           .summary = "InceptionV3: 11 mixed blocks of 3 or 4 branches" + addition,
           .smallest_input = smallest_input,
@@ -234,10 +240,10 @@ Kind inception_kind(const std::string& name, const std::string& addition,
 }  // namespace
 
 std::vector<Kind> inception_kinds() {
-  return {
-      inception_kind("inception_v3", "", 75, Head::no),
-      // Below 299 pixels the maps are too small for the auxiliary head's 5x5 convolution.
-      inception_kind("inception_v3_aux", ", and an auxiliary head while training", 299, Head::yes)};
+  return {inception_kind("inception_v3", "", 75, Auxiliary::no),
+          // Below 299 pixels the maps are too small for the auxiliary head's 5x5 convolution.
+          inception_kind("inception_v3_aux", ", and an auxiliary head while training", 299,
+                         Auxiliary::yes)};
 }
 
 }  // namespace frag::models

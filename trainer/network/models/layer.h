@@ -10,6 +10,7 @@
 
 #include <cstdint>
 #include <string>
+#include <vector>
 
 namespace frag::models {
 
@@ -30,10 +31,34 @@ class Layer : public torch::nn::Module {
   virtual std::int64_t operations() const { return 0; }
 };
 
+// A linear layer that gives logits. Its tensors are the network's own.
+struct Head {
+  std::string name;   // what its parameters' names begin with: "fc"
+  at::Tensor weight;  // [classes, features]
+  at::Tensor bias;    // [classes]
+};
+
+// Layers that learn or keep their weights together: for ResNet the first convolution, each of the
+// four stages, and the last linear layer.
+struct Stage {
+  std::string name;                     // of its first layer: "layer1"
+  std::vector<std::string> parameters;  // full names
+};
+
 // A whole network. forward: [N, channels, S, S] normalised pixels -> [N, classes] logits; S is at
 // least the kind's smallest input.
 class Model : public Layer {
  public:
+  // The input of the head, [N, features], and the head: forward() in two steps. Their tensors are
+  // undefined if the network hides its layers, as a TorchScript module does.
+  virtual at::Tensor features(const at::Tensor&) { return {}; }
+  virtual Head head() const { return {}; }
+  // The head behind auxiliary_logits(), if there is one.
+  virtual Head auxiliary_head() const { return {}; }
+
+  // All parameters, from the input to the output. Empty if the network hides its layers.
+  virtual std::vector<Stage> stages() const { return {}; }
+
   // Logits of the auxiliary head in the last forward() during training; undefined if there is none.
   // The loss is increased by kAuxiliaryWeight times their cross entropy.
   virtual at::Tensor auxiliary_logits() { return {}; }

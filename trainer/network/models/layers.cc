@@ -354,10 +354,15 @@ LayerPtr response_norm(std::int64_t size, double alpha, double beta) {
   return std::make_shared<ResponseNorm>(size, alpha, beta);
 }
 
-Chain::Chain(const std::vector<Named>& layers) {
-  for (const auto& [name, layer] : layers) {
-    layers_.emplace_back(name.empty() ? std::to_string(layers_.size()) : name, layer);
-    register_module(layers_.back().name, layer);
+Named stage(Named first) {
+  first.begins_stage = true;
+  return first;
+}
+
+Chain::Chain(const std::vector<Named>& layers) : layers_(layers) {
+  for (std::size_t i = 0; i < layers_.size(); ++i) {
+    if (layers_[i].name.empty()) layers_[i].name = std::to_string(i);
+    register_module(layers_[i].name, layers_[i].layer);
   }
   while (maps_end_ < layers_.size() && !layers_[maps_end_].layer->ends_maps()) ++maps_end_;
 }
@@ -369,6 +374,42 @@ at::Tensor Chain::run(at::Tensor x, std::size_t first, std::size_t end) {
 
 at::Tensor Chain::forward(const at::Tensor& x) {
   return run(x, 0, layers_.size());
+}
+
+at::Tensor Chain::features(const at::Tensor& x) {
+  const at::Tensor before_last = run(x, 0, layers_.size() - 1);
+  auto* last = dynamic_cast<Chain*>(layers_.back().layer.get());
+  return last != nullptr ? last->features(before_last) : before_last;
+}
+
+Head Chain::head() const {
+  const Named& last = layers_.back();
+  if (const auto* inner = dynamic_cast<const Chain*>(last.layer.get())) {
+    Head head = inner->head();
+    head.name.insert(0, last.name + ".");
+    return head;
+  }
+  const auto& linear = dynamic_cast<const Linear&>(*last.layer);
+  return {.name = last.name, .weight = linear.weight, .bias = linear.bias};
+}
+
+void Chain::add_stages(const std::string& prefix, std::vector<Stage>& stages) const {
+  for (const Named& step : layers_) {
+    if (step.begins_stage) stages.push_back({.name = prefix + step.name, .parameters = {}});
+    if (const auto* inner = dynamic_cast<const Chain*>(step.layer.get()))
+      inner->add_stages(prefix + step.name + ".", stages);
+  }
+}
+
+std::vector<Stage> Chain::stages() const {
+  std::vector<Stage> stages;
+  add_stages("", stages);
+  std::size_t begun = 0;
+  for (const auto& item : named_parameters()) {
+    if (begun < stages.size() && item.key().starts_with(stages[begun].name + ".")) ++begun;
+    stages.at(begun - 1).parameters.push_back(item.key());
+  }
+  return stages;
 }
 
 at::Tensor Chain::maps(const at::Tensor& x) {

@@ -111,23 +111,32 @@ LayerPtr response_norm(std::int64_t size, double alpha, double beta);
 struct Named {
   std::string name;
   LayerPtr layer;
+  bool begins_stage = false;
   template <class L>
   Named(std::shared_ptr<L> unnamed) : layer(std::move(unnamed)) {}
   Named(std::string name_in, LayerPtr layer_in)
       : name(std::move(name_in)), layer(std::move(layer_in)) {}
 };
 
-// Layers in sequence.
+// Marks the first layer of a stage, which lasts until the next one. Stored runs and jobs count
+// stages, so those of a released model never change.
+Named stage(Named first);
+
+// Layers in sequence. As a whole network, it ends with its head, or with a chain that does.
 class Chain : public Model {
  public:
   explicit Chain(const std::vector<Named>& layers);
   at::Tensor forward(const at::Tensor& x) override;
   std::string script(ScriptBody& body, const std::string& x) const override;
+  at::Tensor features(const at::Tensor& x) override;
+  Head head() const override;
+  std::vector<Stage> stages() const override;
   at::Tensor maps(const at::Tensor& x) override;
   at::Tensor logits_of(const at::Tensor& maps) override;
 
  private:
   at::Tensor run(at::Tensor x, std::size_t first, std::size_t end);
+  void add_stages(const std::string& prefix, std::vector<Stage>& stages) const;
 
   std::vector<Named> layers_;  // each with a name
   std::size_t maps_end_ = 0;   // the first layer that ends maps

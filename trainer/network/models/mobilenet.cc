@@ -98,16 +98,17 @@ LayerPtr mobile_bottleneck(std::int64_t in, const Bottleneck& row) {
 std::shared_ptr<Model> build_mobilenet(const Shape& shape, std::span<const Bottleneck> rows,
                                        std::int64_t hidden) {
   std::int64_t maps = 16;
-  std::vector<Named> features = {mobile_unit(shape.channels, maps, {.stride = 2}, hard_swish)};
+  std::vector<Named> features = {
+      stage(mobile_unit(shape.channels, maps, {.stride = 2}, hard_swish))};
   for (const Bottleneck& row : rows) {
-    features.emplace_back(mobile_bottleneck(maps, row));
+    features.emplace_back(stage(mobile_bottleneck(maps, row)));
     maps = row.out;
   }
-  features.emplace_back(mobile_unit(maps, 6 * maps, {.kernel = 1}, hard_swish));
+  features.emplace_back(stage(mobile_unit(maps, 6 * maps, {.kernel = 1}, hard_swish)));
   const auto classifier =
       chain({linear(6 * maps, hidden), hard_swish(), dropout(0.2), linear(hidden, shape.classes)});
-  const auto network =
-      chain({{"features", chain(features)}, {"avgpool", map_means()}, {"classifier", classifier}});
+  const auto network = chain(
+      {{"features", chain(features)}, {"avgpool", map_means()}, stage({"classifier", classifier})});
   return drawn(network, he_normal(Fan::out), normal(0.01));
 }
 
@@ -117,6 +118,7 @@ Kind mobilenet_kind(const std::string& size, std::span<const Bottleneck> rows,
           .summary = "MobileNetV3 " + size + ": " + std::to_string(rows.size()) +
                      " inverted residuals, squeeze and excitation",
           .smallest_input = 32,
+          .timm_name = "mobilenetv3_" + size + "_100",
           .defaults = {.input = 224, .learning_rate = 0.0125, .weight_decay = 1e-5},
           .build = [=](const Shape& shape) { return build_mobilenet(shape, rows, hidden); }};
 }

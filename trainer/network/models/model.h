@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -44,6 +45,7 @@ struct Kind {
   std::string summary;  // one line for people
   std::int64_t smallest_input = 1;
   Scaling scaling = Scaling::standardise;
+  std::string timm_name = {};  // of the same network in timm, if that is not `name`
   Defaults defaults;
   // Creates a network with initial weights from LibTorch's random generator: seed that first.
   std::function<std::shared_ptr<Model>(const Shape& shape)> build;
@@ -57,6 +59,9 @@ const Kind* find_kind(const std::string& name);
 
 // The number of trainable parameters.
 std::int64_t parameter_count(const Model& model);
+
+// The names of the parameters that depend on the number of classes: those of the heads.
+std::set<std::string> head_parameters(const Model& model);
 
 struct Size {
   std::int64_t parameters = 0;

@@ -33,6 +33,14 @@ std::int64_t parameter_count(const Model& model) {
   return count;
 }
 
+std::set<std::string> head_parameters(const Model& model) {
+  std::set<std::string> names;
+  for (const Head& head : {model.head(), model.auxiliary_head()}) {
+    if (head.weight.defined()) names.insert({head.name + ".weight", head.name + ".bias"});
+  }
+  return names;
+}
+
 Size measure(const Kind& kind, const Shape& shape) {
   const ShapeOnly shape_only;
   const c10::NoGradGuard no_grad;

@@ -82,12 +82,13 @@ LayerPtr resnet_block(ResnetBlock block, std::int64_t in, std::int64_t width, st
 std::shared_ptr<Model> build_resnet(const Resnet& resnet, const Shape& shape) {
   std::vector<Named> layers;
   if (resnet.stem == ResnetStem::strided) {
-    layers = {{"conv1", plain_conv(shape.channels, 64, 7, 2)},
+    layers = {stage({"conv1", plain_conv(shape.channels, 64, 7, 2)}),
               {"bn1", batch_norm(64)},
               max_pool(3, 2, 1),
               relu()};  // the same as before the pool, on a quarter of the numbers
   } else {
-    layers = {{"conv1", plain_conv(shape.channels, 64, 3, 1)}, {"bn1", batch_norm(64)}, relu()};
+    layers = {
+        stage({"conv1", plain_conv(shape.channels, 64, 3, 1)}), {"bn1", batch_norm(64)}, relu()};
   }
   std::int64_t maps = 64;
   for (std::size_t stage = 0; stage < resnet.blocks.size(); ++stage) {
@@ -97,10 +98,10 @@ std::shared_ptr<Model> build_resnet(const Resnet& resnet, const Shape& shape) {
       blocks.emplace_back(resnet_block(resnet.block, maps, width, i == 0 && stage > 0 ? 2 : 1));
       maps = resnet.block == ResnetBlock::basic ? width : 4 * width;
     }
-    layers.emplace_back("layer" + std::to_string(stage + 1), chain(blocks));
+    layers.push_back(models::stage({"layer" + std::to_string(stage + 1), chain(blocks)}));
   }
   layers.emplace_back("avgpool", map_means());
-  layers.emplace_back("fc", linear(maps, shape.classes));
+  layers.push_back(stage({"fc", linear(maps, shape.classes)}));
   return drawn(chain(layers), he_normal(Fan::out), uniform());
 }
 

@@ -14,27 +14,19 @@ std::shared_ptr<Model> build_small(const Shape& shape) {
   const ConvOptions same{.padding = 1};
   // ReLU after max pooling gives the same bits and gradients as before it, on a quarter of the
   // numbers.
-  const auto network = chain({{"conv1", conv(shape.channels, 32, same)},
-                              max_pool(2, 2),
-                              relu(),
-                              {"conv2", conv(32, 64, same)},
-                              max_pool(2, 2),
-                              relu(),
-                              {"conv3", conv(64, 128, same)},
-                              relu(),
-                              map_means(),
-                              {"head", linear(128, shape.classes)}});
+  const auto network = chain({stage({"conv1", conv(shape.channels, 32, same)}), max_pool(2, 2),
+                              relu(), stage({"conv2", conv(32, 64, same)}), max_pool(2, 2), relu(),
+                              stage({"conv3", conv(64, 128, same)}), relu(), map_means(),
+                              stage({"head", linear(128, shape.classes)})});
   return drawn(network, he_normal(Fan::in), uniform());
 }
 
 std::shared_ptr<Model> build_mlp(const Shape& shape) {
   constexpr std::int64_t kHidden = 200;
-  const auto network = chain({flatten(),
-                              {"fc1", linear(shape.channels * shape.input * shape.input, kHidden)},
-                              relu(),
-                              {"fc2", linear(kHidden, kHidden)},
-                              relu(),
-                              {"head", linear(kHidden, shape.classes)}});
+  const auto network =
+      chain({flatten(), stage({"fc1", linear(shape.channels * shape.input * shape.input, kHidden)}),
+             relu(), stage({"fc2", linear(kHidden, kHidden)}), relu(),
+             stage({"head", linear(kHidden, shape.classes)})});
   return drawn(network, uniform(), uniform());
 }
 

@@ -32,19 +32,19 @@ std::shared_ptr<Model> build_tcnn(const Shape& shape, std::size_t depth) {
       layers.emplace_back(response_norm(5, 1e-4, 0.75));
     }
     const auto& [out, options, bias] = kFilterBanks[i];
-    layers.emplace_back("conv" + std::to_string(i + 1),
-                        drawn(conv(maps, out, options), normal(0.01, bias)));
+    layers.push_back(stage(
+        {"conv" + std::to_string(i + 1), drawn(conv(maps, out, options), normal(0.01, bias))}));
     layers.emplace_back(relu());
     maps = out;
   }
   layers.emplace_back("energy", map_means());
   for (const char* name : {"fc1", "fc2"}) {
-    layers.emplace_back(name, drawn(linear(maps, 4096), normal(0.005, 1.0)));
+    layers.push_back(stage({name, drawn(linear(maps, 4096), normal(0.005, 1.0))}));
     layers.emplace_back(relu());
     layers.emplace_back(dropout(0.5));
     maps = 4096;
   }
-  layers.emplace_back("fc3", drawn(linear(maps, shape.classes), normal(0.005)));
+  layers.push_back(stage({"fc3", drawn(linear(maps, shape.classes), normal(0.005))}));
   return chain(layers);
 }
 

@@ -23,7 +23,7 @@ std::shared_ptr<Chain> vgg_features(const VggStages& stages, std::int64_t channe
   std::int64_t maps = channels;
   for (std::size_t stage = 0; stage < stages.size(); ++stage) {
     for (int i = 0; i < stages[stage]; ++i) {
-      layers.emplace_back(conv(maps, kVggWidths[stage], {.padding = 1}));
+      layers.push_back(models::stage(conv(maps, kVggWidths[stage], {.padding = 1})));
       maps = kVggWidths[stage];
       if (form == VggForm::small_images) layers.emplace_back(batch_norm(maps));
       layers.emplace_back(relu());
@@ -45,7 +45,7 @@ std::shared_ptr<Model> build_vgg(const Shape& shape, const VggStages& stages, Vg
   const auto network = chain({{"features", vgg_features(stages, shape.channels, form)},
                               {"avgpool", adaptive_average_pool(form == VggForm::original ? 7 : 1)},
                               flatten(),
-                              {"classifier", vgg_classifier(shape.classes, form)}});
+                              stage({"classifier", vgg_classifier(shape.classes, form)})});
   return drawn(network, he_normal(Fan::out), normal(0.01));
 }
 

@@ -232,9 +232,10 @@ Network network_from(const Pretrained& pretrained, ModelCard card, std::uint64_t
   card.norm_epsilon = pretrained.norm_epsilon;
   // The earlier sources alone would pass for the whole list.
   if (card.sources.known()) card.sources.add(pretrained.sources());
-  const Network random(card, seed);
-  return {card, begun_with(pretrained, card, random.numbers(), head_tensors(card)),
-          pretrained.name};
+  Network network(card, seed);
+  network.load(begun_with(pretrained, card, network.numbers(), head_tensors(card)),
+               pretrained.name);
+  return network;
 }
 
 }  // namespace frag::trainer

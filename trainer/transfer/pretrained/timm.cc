@@ -94,10 +94,9 @@ Renaming renaming_of(const LayerNames& layers) {
 }  // namespace
 
 std::optional<std::string> model_of_timm(const std::string& architecture) {
-  if (architecture == "mobilenetv3_small_100") return "mobilenet_v3_small";
-  if (architecture == "mobilenetv3_large_100") return "mobilenet_v3_large";
   for (const ModelInfo& model : list_models()) {
-    if (model.name == architecture) return architecture;
+    const bool renamed = !model.timm_name.empty() && model.timm_name == architecture;
+    if (renamed || model.name == architecture) return model.name;
   }
   return std::nullopt;
 }

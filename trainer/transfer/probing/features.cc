@@ -22,28 +22,6 @@ std::filesystem::path cache_folder() {
   return usual_cache_folder().parent_path() / "features";
 }
 
-// The same network with a last layer that returns its input, as if each feature were a class.
-Network feature_network(const Network& network) {
-  rounds::ModelWeights weights = network.numbers();
-  const std::string last = last_layer(network).name;
-  const std::int64_t width = last_layer(network).shape[1];
-  ModelCard card = network.card();
-  card.classes.clear();
-  for (std::int64_t i = 0; i < width; ++i) card.classes.push_back(std::to_string(i));
-  const std::set<std::string> head = head_tensors(network.card());
-  for (std::size_t t = 0; t < weights.numbers.size(); ++t) {
-    TensorInfo& tensor = weights.layout.tensors[t];
-    if (!head.contains(tensor.name)) continue;
-    tensor.shape[0] = width;
-    std::vector<float>& numbers = weights.numbers[t].floats;
-    numbers.assign(tensor.elements(), 0.0f);
-    if (tensor.name != last) continue;
-    for (std::int64_t i = 0; i < width; ++i)
-      numbers[static_cast<std::size_t>(i * (width + 1))] = 1.0f;
-  }
-  return {std::move(card), weights, "features"};
-}
-
 std::string written(const Features& features) {
   const LabelledFeatures& set = features.set;
   const auto count = static_cast<std::int64_t>(set.labels.size());
@@ -102,30 +80,12 @@ void keep_in_cache(const std::string& key, const Features& features) {
 
 }  // namespace
 
-TensorInfo last_layer(const Network& network) {
-  const std::set<std::string> head = head_tensors(network.card());
-  if (head.size() != 2)
-    throw Error(Errc::usage, network.card().model + " does not have one last linear layer");
-  const rounds::TensorLayout layout = network.numbers().layout;
-  const TensorInfo& first = *layout.find(*head.begin());
-  return first.shape.size() == 2 ? first : *layout.find(*head.rbegin());
+LabelledFeatures features_of(Network& network, const FragmentSet& set) {
+  return {
+      .values = network.features(set), .labels = set.labels(), .width = network.feature_count()};
 }
 
-Network with_head(const Network& network, const LinearHead& head) {
-  const std::string last = last_layer(network).name;
-  rounds::ModelWeights weights = network.numbers();
-  for (const std::string& name : head_tensors(network.card()))
-    weights.of(*weights.layout.find(name)).floats = name == last ? head.weight : head.bias;
-  return {network.card(), weights, "last layer"};
-}
-
-LabelledFeatures features_of(const Network& network, const FragmentSet& set) {
-  return {.values = feature_network(network).logits(set),
-          .labels = set.labels(),
-          .width = last_layer(network).shape[1]};
-}
-
-Features features_of(const Network& network, const std::string& weights, Access& access,
+Features features_of(Network& network, const std::string& weights, Access& access,
                      const SampleSpec& sample) {
   const ModelCard& card = network.card();
   const Json identity{weights,         card.model,

@@ -14,15 +14,8 @@
 
 namespace frag::trainer {
 
-// The weight of the network's last layer: [classes, features]. Throws Errc::usage if the model has
-// two heads.
-rounds::TensorInfo last_layer(const Network& network);
-
-// The same network with that last layer.
-Network with_head(const Network& network, const LinearHead& head);
-
-// The features of these fragments.
-LabelledFeatures features_of(const Network& network, const FragmentSet& set);
+// The features of these fragments. The network must have some (Network::feature_count).
+LabelledFeatures features_of(Network& network, const FragmentSet& set);
 
 struct Features {
   LabelledFeatures set;
@@ -31,7 +24,7 @@ struct Features {
 
 // The features of the fragments that `sample` draws. `weights` is a digest of the network's weights
 // without the last layer. Errors as read_fragments.
-Features features_of(const Network& network, const std::string& weights, Access& access,
+Features features_of(Network& network, const std::string& weights, Access& access,
                      const SampleSpec& sample);
 
 }  // namespace frag::trainer

@@ -22,6 +22,10 @@ SampleSpec sample_of(const ProbeRequest& request, const Catalog& catalog,
   return sample;
 }
 
+void set_head(Network& network, const LinearHead& head) {
+  network.set_head(head.weight, head.bias);
+}
+
 }  // namespace
 
 Probe probe(const ProbeRequest& request, Access& access) {
@@ -35,14 +39,18 @@ Probe probe(const ProbeRequest& request, Access& access) {
   ModelCard card = make_card(model, catalog, FragmentSet(shape));
   card.sources = sources_of(catalog, training);
   Network network = network_from(pretrained, std::move(card), request.seed);
+  if (network.feature_count() == 0)
+    throw Error(Errc::usage, model + " does not have one last linear layer");
 
   const auto classes = static_cast<std::int64_t>(catalog.classes().size());
   const Features fragments = features_of(network, pretrained.digest, access, training);
   network.set_textures(fragments.textures);
   const std::size_t count = fragments.set.labels.size();
   const auto fitted = [&](double decay) { return fit_head(fragments.set, classes, decay); };
-  if (request.split == "val" || !has_split(catalog, "val"))
-    return {with_head(network, fitted(kUsualDecay)), count, kUsualDecay};
+  if (request.split == "val" || !has_split(catalog, "val")) {
+    set_head(network, fitted(kUsualDecay));
+    return {std::move(network), count, kUsualDecay};
+  }
 
   const Features held =
       features_of(network, pretrained.digest, access, sample_of(request, catalog, "val"));
@@ -57,10 +65,10 @@ Probe probe(const ProbeRequest& request, Access& access) {
     decay = tried;
     least = reached;
   }
-  Network probed = with_head(network, best);
-  probed.set_temperature(
+  set_head(network, best);
+  network.set_temperature(
       fitted_temperature(logits_of(best, held.set), catalog.classes().size(), held.set.labels));
-  return {std::move(probed), count, decay, least};
+  return {std::move(network), count, decay, least};
 }
 
 Network begin_with(const Pretrained& pretrained, ModelCard card, std::uint64_t seed,
@@ -68,8 +76,9 @@ Network begin_with(const Pretrained& pretrained, ModelCard card, std::uint64_t s
   const bool knows_classes = pretrained.card && pretrained.card->classes == card.classes;
   const auto classes = static_cast<std::int64_t>(card.classes.size());
   Network network = network_from(pretrained, std::move(card), seed);
-  if (knows_classes || head_tensors(network.card()).size() != 2) return network;
-  return with_head(network, fit_head(features_of(network, sample), classes, kUsualDecay));
+  if (knows_classes || network.feature_count() == 0) return network;
+  set_head(network, fit_head(features_of(network, sample), classes, kUsualDecay));
+  return network;
 }
 
 }  // namespace frag::trainer
