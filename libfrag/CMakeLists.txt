@@ -66,12 +66,12 @@ set_source_files_properties(image/kernel/render_kernel.cc PROPERTIES SKIP_UNITY_
 frag_library(image
   SOURCES image/blur.cc image/contrast.cc image/convert.cc image/deflate_literals.cc image/draw.cc
           image/encode.cc image/formats/formats.cc image/formats/jpeg_decode.cc
-          image/formats/raw_sets.cc image/formats/read.cc image/formats/samples.cc
-          image/formats/tiff_images.cc image/formats/vips_file.cc image/formats/vips_misread.cc
-          image/formats/vips_open.cc image/formats/vips_page.cc image/image.cc
-          image/kernel/render_kernel.cc image/metadata.cc image/pixel_scale.cc image/png_filter.cc
-          image/pyramid.cc image/render.cc image/resize.cc image/synth.cc image/turned_rows.cc
-          image/vips_session.cc
+          image/formats/openers.cc image/formats/raw_sets.cc image/formats/read.cc
+          image/formats/samples.cc image/formats/tiff_images.cc image/formats/vips_file.cc
+          image/formats/vips_misread.cc image/formats/vips_open.cc image/formats/vips_page.cc
+          image/image.cc image/kernel/render_kernel.cc image/metadata.cc image/pixel_scale.cc
+          image/png_filter.cc image/pyramid.cc image/render.cc image/resize.cc image/synth.cc
+          image/turned_rows.cc image/vips_session.cc
   USES geometry tiff
   LIBRARIES hwy::hwy PkgConfig::VIPS opencv_core opencv_imgproc PkgConfig::TURBOJPEG
             PkgConfig::LIBDEFLATE)

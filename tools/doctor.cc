@@ -33,14 +33,17 @@ struct Finding {
   std::string advice;  // empty if nothing is in the way
 };
 
-Finding image_formats() {
-  std::vector<std::string> readable, missing;
-  for (const ImageFormat format : kImageFormats)
-    (can_read(format) ? readable : missing).emplace_back(name_of(format));
-  return {"images", "reads " + join(readable, ", "),
-          missing.empty() ? ""
-                          : "cannot read " + join(missing, ", ") +
-                                ": this libvips lacks them; use Debian's package libvips42"};
+Finding readable_formats() {
+  std::vector<std::string> readable, advice;
+  for (const Format& format : image_formats()) {
+    if (can_read(format)) {
+      readable.emplace_back(format.name);
+    } else {
+      advice.push_back(std::string("this libvips cannot read ") + format.name + ": " +
+                       format.way_out);
+    }
+  }
+  return {"images", "reads " + join(readable, ", "), join(advice, "; ")};
 }
 
 Finding processor() {
@@ -119,7 +122,7 @@ Finding training() {
 
 void run(bool json) {
   const std::vector<Finding> findings{
-      image_formats(),          processor(), cache_disk(), open_files(), port_of("fragd", 8080),
+      readable_formats(),       processor(), cache_disk(), open_files(), port_of("fragd", 8080),
       port_of("fragagg", 8090), training()};
   constexpr std::size_t kIndent = 12;
   const std::size_t width = cli::help_width();

@@ -207,9 +207,7 @@ class FileExaminer {
     return source;
   }
 
-  bool is_set() const {
-    return file_->format() == ImageFormat::idx || file_->format() == ImageFormat::cifar;
-  }
+  bool is_set() const { return format_of(file_->format()).is_set; }
 
   // Computes the stretch, the digest, and which fragments are kept. Pixels are decoded once, but a
   // source that is read by region and stretched needs two passes.

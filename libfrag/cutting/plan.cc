@@ -68,7 +68,7 @@ ExaminedSource plan_source(const LabelledFile& entry, const ImageFile& file, con
     if (!source.split) source.split = set->split();
   }
   Source& row = source.row;
-  const bool is_set = file.format() == ImageFormat::idx || file.format() == ImageFormat::cifar;
+  const bool is_set = format_of(file.format()).is_set;
   row.name = source_name(entry, file, page);
   row.group = is_set ? row.name : entry.name;
   row.page = page;

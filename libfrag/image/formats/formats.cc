@@ -4,51 +4,17 @@
 #include <algorithm>
 #include <array>
 #include <cctype>
+#include <utility>
 
 #include "libfrag/base/text.h"
+#include "libfrag/image/formats/openers.h"
+#include "libfrag/image/formats/raw_sets.h"
+#include "libfrag/image/formats/vips_file.h"
 
 namespace frag {
 namespace {
 
 using namespace std::string_view_literals;
-
-struct FormatRow {
-  ImageFormat format;
-  const char* name;
-  const char* extension;
-};
-constexpr FormatRow kFormats[] = {
-    {ImageFormat::jpeg, "JPEG", ".jpg"},
-    {ImageFormat::png, "PNG", ".png"},
-    {ImageFormat::tiff, "TIFF", ".tif"},
-    {ImageFormat::webp, "WebP", ".webp"},
-    {ImageFormat::gif, "GIF", ".gif"},
-    {ImageFormat::pnm, "PNM", ".pnm"},
-    {ImageFormat::jpeg2000, "JPEG 2000", ".jp2"},
-    {ImageFormat::slide, "whole slide", ".svs"},
-    {ImageFormat::idx, "IDX", ".idx"},
-    {ImageFormat::cifar, "CIFAR", ".bin"},
-};
-
-constexpr std::string_view kStoredCifar10 = ".cifar10.bin", kStoredCifar100 = ".cifar100.bin";
-
-struct MagicRow {
-  ImageFormat format;
-  std::string_view magic;
-};
-constexpr MagicRow kMagics[] = {
-    {ImageFormat::jpeg, "\xff\xd8\xff"sv},
-    {ImageFormat::png, "\x89PNG\r\n\x1a\n"sv},
-    {ImageFormat::tiff, "II\x2a\x00"sv},
-    {ImageFormat::tiff, "MM\x00\x2a"sv},
-    {ImageFormat::tiff, "II\x2b\x00"sv},  // BigTIFF
-    {ImageFormat::tiff, "MM\x00\x2b"sv},
-    {ImageFormat::gif, "GIF87a"sv},
-    {ImageFormat::gif, "GIF89a"sv},
-    {ImageFormat::jpeg2000, "\x00\x00\x00\x0cjP  \r\n\x87\n"sv},
-    {ImageFormat::jpeg2000, "\xff\x4f\xff\x51"sv},
-    {ImageFormat::idx, "\x1f\x8b"sv},
-};
 
 constexpr const char* kSaveAs = "save it as PNG or TIFF";
 constexpr const char* kScaleAdvice = "scale it to 8 or 16 bits and save it as PNG or TIFF";
@@ -96,13 +62,9 @@ constexpr RefusedRow kRefused[] = {
     {0, "BM"sv, "a BMP file", kSaveAs},
 };
 
-constexpr std::array kImageExtensions = {
-    ".jpg"sv, ".jpeg"sv, ".png"sv, ".tif"sv, ".tiff"sv, ".gif"sv, ".webp"sv, ".jp2"sv, ".j2k"sv,
-    ".jpx"sv, ".pbm"sv, ".pgm"sv, ".ppm"sv, ".pnm"sv,
-    // Cannot be read, but users should be told.
-    ".bmp"sv, ".heic"sv, ".avif"sv, ".jxl"sv, ".psd"sv, ".czi"sv, ".nd2"sv, ".lif"sv};
-constexpr std::array kSlideExtensions = {".svs"sv, ".ndpi"sv, ".mrxs"sv,    ".scn"sv,
-                                         ".vms"sv, ".vmu"sv,  ".svslide"sv, ".bif"sv};
+// Cannot be read, but users should be told.
+constexpr std::array kRefusedExtensions = {".bmp"sv, ".heic"sv, ".avif"sv, ".jxl"sv,
+                                           ".psd"sv, ".czi"sv,  ".nd2"sv,  ".lif"sv};
 
 // The ends of extensions: ".jpg~" is a backup too.
 constexpr std::array kSideFileEndings = {
@@ -131,20 +93,138 @@ bool ends_with_any(std::string_view text, const Endings& endings) {
                      [&](std::string_view ending) { return text.ends_with(ending); });
 }
 
+bool starts_with_any(std::string_view bytes, std::initializer_list<std::string_view> starts) {
+  return std::ranges::any_of(starts, [&](std::string_view one) { return bytes.starts_with(one); });
+}
+
+bool is_jpeg(std::string_view bytes, std::string_view) {
+  return bytes.starts_with("\xff\xd8\xff"sv);
+}
+
+bool is_png(std::string_view bytes, std::string_view) {
+  return bytes.starts_with("\x89PNG\r\n\x1a\n"sv);
+}
+
+// The last two are BigTIFF.
+bool is_tiff(std::string_view bytes, std::string_view) {
+  return starts_with_any(bytes, {"II\x2a\x00"sv, "MM\x00\x2a"sv, "II\x2b\x00"sv, "MM\x00\x2b"sv});
+}
+
+bool is_webp(std::string_view bytes, std::string_view) {
+  return bytes.starts_with("RIFF") && bytes.size() >= 12 && bytes.substr(8, 4) == "WEBP";
+}
+
+bool is_gif(std::string_view bytes, std::string_view) {
+  return starts_with_any(bytes, {"GIF87a"sv, "GIF89a"sv});
+}
+
 // A PNM file starts with "P1" to "P6" and white space.
-bool is_pnm(std::string_view bytes) {
+bool is_pnm(std::string_view bytes, std::string_view) {
   return bytes.size() > 2 && bytes[0] == 'P' && bytes[1] >= '1' && bytes[1] <= '6' &&
          (bytes[2] == ' ' || bytes[2] == '\n' || bytes[2] == '\r' || bytes[2] == '\t');
 }
 
+bool is_jpeg2000(std::string_view bytes, std::string_view) {
+  return starts_with_any(bytes, {"\x00\x00\x00\x0cjP  \r\n\x87\n"sv, "\xff\x4f\xff\x51"sv});
+}
+
 // An IDX file starts with two zero bytes, the type of its samples (8: unsigned bytes, 9: signed
-// bytes, B to E: wider types) and the number of dimensions.
-bool is_idx(std::string_view bytes) {
+// bytes, B to E: wider types) and the number of dimensions. No other format is read from gzip.
+bool is_idx(std::string_view bytes, std::string_view) {
+  if (bytes.starts_with("\x1f\x8b"sv)) return true;
   if (bytes.size() < 4 || bytes[0] != 0 || bytes[1] != 0) return false;
   const int type = static_cast<unsigned char>(bytes[2]);
   const int dimensions = static_cast<unsigned char>(bytes[3]);
   return (type == 8 || type == 9 || (type >= 0xb && type <= 0xe)) && dimensions >= 1 &&
          dimensions <= 8;
+}
+
+bool is_cifar(std::string_view, std::string_view name) {
+  return cifar_record(name).has_value();
+}
+
+// A CIFAR batch may begin with any bytes, so it is tested first.
+constexpr Format kFormats[] = {
+    {.id = ImageFormat::cifar,
+     .name = "CIFAR",
+     .extension = ".bin",
+     .recognises = is_cifar,
+     .open = [](const Format&,
+                HeldFile file) { return open_cifar(file.bytes, std::move(file.owner), file.name); },
+     .is_set = true},
+    {.id = ImageFormat::jpeg,
+     .name = "JPEG",
+     .extension = ".jpg",
+     .also_named = ".jpeg",
+     .recognises = is_jpeg,
+     .open = open_vips,
+     .vips = {.operation = "jpegload_source"}},
+    {.id = ImageFormat::png,
+     .name = "PNG",
+     .extension = ".png",
+     .recognises = is_png,
+     .open = open_vips,
+     .vips = {.operation = "pngload_source"}},
+    {.id = ImageFormat::tiff,
+     .name = "TIFF",
+     .extension = ".tif",
+     .also_named = ".tiff",
+     .recognises = is_tiff,
+     .open = open_tiff,
+     .open_part = open_tiff_part,
+     .vips = {.operation = "tiffload_source",
+              .page_option = "page",
+              .subifd_option = "subifd",
+              .by_region = true}},
+    {.id = ImageFormat::webp,
+     .name = "WebP",
+     .extension = ".webp",
+     .recognises = is_webp,
+     .open = open_vips,
+     .vips = {.operation = "webpload_source", .page_option = "page"}},
+    {.id = ImageFormat::gif,
+     .name = "GIF",
+     .extension = ".gif",
+     .recognises = is_gif,
+     .open = open_vips,
+     .vips = {.operation = "gifload_source", .page_option = "page"}},
+    {.id = ImageFormat::pnm,
+     .name = "PNM",
+     .extension = ".pnm",
+     .also_named = ".pbm .pgm .ppm",
+     .recognises = is_pnm,
+     .open = open_pnm,
+     .vips = {.operation = "ppmload_source"}},
+    {.id = ImageFormat::idx,
+     .name = "IDX",
+     .extension = ".idx",
+     .recognises = is_idx,
+     .open = [](const Format&,
+                HeldFile file) { return open_idx(file.bytes, std::move(file.owner)); },
+     .is_set = true},
+    {.id = ImageFormat::jpeg2000,
+     .name = "JPEG 2000",
+     .extension = ".jp2",
+     .also_named = ".j2k .jpx",
+     .recognises = is_jpeg2000,
+     .open = open_jpeg2000,
+     .vips = {.operation = "jp2kload_source", .level_option = "page"}},
+    // OpenSlide recognises and opens slides, by their paths: see ImageFile::from_path().
+    {.id = ImageFormat::slide,
+     .name = "whole slide",
+     .extension = ".svs",
+     .also_named = ".ndpi .mrxs .scn .vms .vmu .svslide .bif",
+     .vips = {.operation = "openslideload", .level_option = "level", .by_region = true}},
+};
+
+// `name` is in lower case. Other files share the extensions of sets, so those do not count.
+bool is_named_as(const Format& format, std::string_view name) {
+  if (format.is_set) return false;
+  const auto ends_with = [name](const std::string& end) {
+    return !end.empty() && name.ends_with(end);
+  };
+  return ends_with(format.extension) ||
+         std::ranges::any_of(split_text(format.also_named, ' '), ends_with);
 }
 
 bool is_text(std::string_view bytes) {
@@ -168,35 +248,28 @@ bool is_drawing(std::string_view bytes) {
 
 }  // namespace
 
-const char* name_of(ImageFormat format) {
-  for (const auto& row : kFormats) {
-    if (row.format == format) return row.name;
-  }
-  return "";
+std::span<const Format> image_formats() {
+  return kFormats;
 }
 
-const char* extension_of(ImageFormat format) {
-  for (const auto& row : kFormats) {
-    if (row.format == format) return row.extension;
-  }
-  return "";
+const Format& format_of(ImageFormat format) {
+  return *std::ranges::find(kFormats, format, &Format::id);
+}
+
+const char* name_of(ImageFormat format) {
+  return format_of(format).name;
 }
 
 std::string stored_extension(ImageFormat format, std::string_view name) {
   const auto record = cifar_record(name);
-  if (format != ImageFormat::cifar || !record) return extension_of(format);
-  return std::string(record->label_bytes == 1 ? kStoredCifar10 : kStoredCifar100);
+  if (format != ImageFormat::cifar || !record) return format_of(format).extension;
+  return std::string(record->stored_extension());
 }
 
 std::optional<ImageFormat> sniff_format(std::string_view bytes, std::string_view name) {
-  if (cifar_record(name)) return ImageFormat::cifar;
-  for (const auto& row : kMagics) {
-    if (bytes.starts_with(row.magic)) return row.format;
+  for (const Format& format : kFormats) {
+    if (format.recognises != nullptr && format.recognises(bytes, name)) return format.id;
   }
-  if (bytes.starts_with("RIFF") && bytes.size() >= 12 && bytes.substr(8, 4) == "WEBP")
-    return ImageFormat::webp;
-  if (is_pnm(bytes)) return ImageFormat::pnm;
-  if (is_idx(bytes)) return ImageFormat::idx;
   return std::nullopt;
 }
 
@@ -229,8 +302,8 @@ bool looks_like_image(const std::string& path) {
   const std::string name = lower(file_name(path));
   const bool raw_set = name.find("-idx3-ubyte") != std::string::npos ||
                        name.find("-idx4-ubyte") != std::string::npos;
-  return raw_set || cifar_record(name) || named_like_slide(name) ||
-         ends_with_any(name, kImageExtensions);
+  return raw_set || cifar_record(name) || ends_with_any(name, kRefusedExtensions) ||
+         std::ranges::any_of(kFormats, [&](const Format& one) { return is_named_as(one, name); });
 }
 
 bool named_like_side_file(std::string_view name) {
@@ -242,16 +315,7 @@ bool named_like_raw_photo(std::string_view name) {
 }
 
 bool named_like_slide(std::string_view name) {
-  return ends_with_any(lower(name), kSlideExtensions);
-}
-
-std::optional<CifarRecord> cifar_record(std::string_view name) {
-  name = file_name(name);
-  if (name == "train.bin" || name == "test.bin" || name.ends_with(kStoredCifar100))
-    return CifarRecord{2};
-  const bool numbered = name.starts_with("data_batch_") && name.ends_with(".bin");
-  if (numbered || name == "test_batch.bin" || name.ends_with(kStoredCifar10)) return CifarRecord{1};
-  return std::nullopt;
+  return is_named_as(format_of(ImageFormat::slide), lower(name));
 }
 
 }  // namespace frag

@@ -4,38 +4,25 @@
 // batches, which have no header, are recognised by name. Pure functions; thread-safe.
 #pragma once
 
-#include <cstdint>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 
+#include "libfrag/image/formats/format.h"
+
 namespace frag {
 
-enum class ImageFormat {
-  jpeg,
-  png,
-  tiff,  // and BigTIFF
-  webp,
-  gif,
-  pnm,       // PBM, PGM and PPM, as text or binary
-  jpeg2000,  // JP2 files and bare codestreams
-  slide,     // whole slides that OpenSlide reads: SVS, NDPI, MRXS, SCN, ...
-  idx,       // idx3-ubyte and idx4-ubyte, plain or gzip
-  cifar,     // the binary batches of CIFAR-10 and CIFAR-100
-};
+// Every format, in the order in which files are tested.
+std::span<const Format> image_formats();
 
-inline constexpr ImageFormat kImageFormats[] = {
-    ImageFormat::jpeg,  ImageFormat::png,  ImageFormat::tiff, ImageFormat::webp,
-    ImageFormat::gif,   ImageFormat::pnm,  ImageFormat::idx,  ImageFormat::jpeg2000,
-    ImageFormat::cifar, ImageFormat::slide};
+const Format& format_of(ImageFormat format);
 
 // "JPEG", "TIFF", "whole slide", ...
 const char* name_of(ImageFormat format);
 
-// The extension for a stored copy: ".jpg", ".tif", ...
-const char* extension_of(ImageFormat format);
-// The same for a file called `name`. A copy of a CIFAR batch gets an extension by which it is
-// recognised again: ".cifar10.bin" for "test_batch.bin".
+// The extension for a stored copy of a file called `name`: ".jpg", ".tif", ... A copy of a CIFAR
+// batch gets one by which it is recognised again: ".cifar10.bin" for "test_batch.bin".
 std::string stored_extension(ImageFormat format, std::string_view name);
 
 // Number of leading bytes that sniff_format() and unknown_format() need.
@@ -76,16 +63,5 @@ bool named_like_raw_photo(std::string_view name);
 
 // True if the extension is one of whole slides.
 bool named_like_slide(std::string_view name);
-
-// A record of a CIFAR batch: labels, then the planes (red, green, blue) of a 32x32 image.
-struct CifarRecord {
-  static constexpr std::int64_t kEdge = 32;
-  static constexpr std::int64_t kPixelBytes = 3 * kEdge * kEdge;
-  int label_bytes = 1;  // CIFAR-10: 1, the class; CIFAR-100: 2, the superclass and the class
-  std::int64_t bytes() const { return label_bytes + kPixelBytes; }
-};
-// The records of the batch called `name`. std::nullopt unless it is a published name or one with an
-// extension from stored_extension().
-std::optional<CifarRecord> cifar_record(std::string_view name);
 
 }  // namespace frag

@@ -223,6 +223,17 @@ Layout layout_of(const IdxHeader& header) {
 
 }  // namespace
 
+std::optional<CifarRecord> cifar_record(std::string_view name) {
+  name = name.substr(name.find_last_of('/') + 1);
+  if (name == "train.bin" || name == "test.bin" ||
+      name.ends_with(CifarRecord{2}.stored_extension()))
+    return CifarRecord{2};
+  const bool numbered = name.starts_with("data_batch_") && name.ends_with(".bin");
+  if (numbered || name == "test_batch.bin" || name.ends_with(CifarRecord{1}.stored_extension()))
+    return CifarRecord{1};
+  return std::nullopt;
+}
+
 std::shared_ptr<const PagedFile> open_idx(std::string_view bytes,
                                           std::shared_ptr<const void> owner) {
   bytes = unpacked(bytes, owner);

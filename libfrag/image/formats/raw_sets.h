@@ -10,12 +10,13 @@
 // D is 3 (images, rows, columns) or 4. With 4, the channels are the last dimension if its size is 1
 // or 3, else the second one. The file may be compressed as a gzip file with one member.
 //
-// A CIFAR batch is a sequence of CifarRecord (formats.h) without a header.
+// A CIFAR batch is a sequence of CifarRecord without a header.
 #pragma once
 
 #include <cstdint>
 #include <filesystem>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -26,6 +27,20 @@ namespace frag {
 
 // Maximum number of samples in an IDX file, after decompression.
 inline constexpr std::uint64_t kMaxIdxBytes = std::uint64_t{1} << 31;
+
+// A record of a CIFAR batch: labels, then the planes (red, green, blue) of a 32x32 image.
+struct CifarRecord {
+  static constexpr std::int64_t kEdge = 32;
+  static constexpr std::int64_t kPixelBytes = 3 * kEdge * kEdge;
+  int label_bytes = 1;  // CIFAR-10: 1, the class; CIFAR-100: 2, the superclass and the class
+  std::int64_t bytes() const { return label_bytes + kPixelBytes; }
+  std::string_view stored_extension() const {
+    return label_bytes == 1 ? ".cifar10.bin" : ".cifar100.bin";
+  }
+};
+// The records of the batch called `name`. std::nullopt unless it is a published name or one with a
+// stored extension.
+std::optional<CifarRecord> cifar_record(std::string_view name);
 
 // Opens an IDX file of images. `bytes` must be valid as long as `owner` exists. Errc::bad_input if
 // the length does not match the header, if the samples are not unsigned bytes, if the file contains

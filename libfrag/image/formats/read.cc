@@ -10,10 +10,7 @@
 #include "libfrag/base/unicode.h"
 #include "libfrag/image/convert.h"
 #include "libfrag/image/formats/paged_file.h"
-#include "libfrag/image/formats/raw_sets.h"
-#include "libfrag/image/formats/tiff_images.h"
 #include "libfrag/image/formats/vips_file.h"
-#include "libfrag/image/formats/vips_misread.h"
 #include "libfrag/image/formats/vips_open.h"
 
 namespace frag {
@@ -24,34 +21,15 @@ constexpr std::uint64_t kMaxHeldBytes = std::uint64_t{1} << 32;
 
 using FilePointer = std::shared_ptr<const PagedFile>;
 
-FilePointer arranged(FilePointer tiff, const TiffTags& tags) {
-  require_readable_planes(tags);
-  return arrange_images(std::move(tiff), tags);
+const Format& recognised(std::string_view start, std::string_view name) {
+  if (const auto format = sniff_format(start, name)) return format_of(*format);
+  throw Error(Errc::bad_input, unknown_format(start));
 }
 
 FilePointer open_bytes(std::string_view bytes, std::shared_ptr<const void> owner,
                        std::string_view name, Decoder decoder) {
-  const auto format = sniff_format(bytes, name);
-  if (!format) throw Error(Errc::bad_input, unknown_format(bytes));
-  switch (*format) {
-    case ImageFormat::idx:
-      return open_idx(bytes, std::move(owner));
-    case ImageFormat::cifar:
-      return open_cifar(bytes, std::move(owner), name);
-    default:
-      break;
-  }
-  // Decoder 1 takes the wrong pixels that libvips reads from these two kinds of files.
-  if (format == ImageFormat::jpeg2000 && decoder >= Decoder::v2) require_plain_grid(bytes);
-  if (format == ImageFormat::pnm && decoder >= Decoder::v2) {
-    if (std::optional<std::string> separated = separate_pbm_digits(bytes)) {
-      const auto held = std::make_shared<const std::string>(*std::move(separated));
-      return open_vips(*format, *held, held, decoder);
-    }
-  }
-  FilePointer file = open_vips(*format, bytes, std::move(owner), decoder);
-  if (format != ImageFormat::tiff || decoder == Decoder::v1) return file;
-  return arranged(std::move(file), TiffTags(bytes));
+  const Format& format = recognised(bytes, name);
+  return format.open(format, {bytes, std::move(owner), name, decoder});
 }
 
 FilePointer open_owned(std::string bytes, std::string_view name, Decoder decoder) {
@@ -59,30 +37,21 @@ FilePointer open_owned(std::string bytes, std::string_view name, Decoder decoder
   return open_bytes(*held, held, name, decoder);
 }
 
-// A DICOM file may begin like a TIFF file, but only some can be read as one.
-FilePointer open_tiff(const std::shared_ptr<const FileReader>& file, std::uint64_t offset,
-                      std::uint64_t count, const std::string& head, Decoder decoder) {
-  try {
-    return open_vips_tiff(file, offset, count, decoder);
-  } catch (const Error& error) {
-    if (!is_dicom(head) || error.code() != Errc::bad_input) throw;
-    throw Error(Errc::bad_input, unknown_format(head));
-  }
-}
-
 FilePointer open_part(const std::shared_ptr<const FileReader>& file, std::uint64_t offset,
                       std::uint64_t count, std::string_view name, Decoder decoder) {
   const std::string head = file->read(offset, std::min<std::uint64_t>(count, kSniffedBytes));
-  const auto format = sniff_format(head, name);
-  if (!format) throw Error(Errc::bad_input, unknown_format(head));
-  if (format == ImageFormat::tiff) {
-    FilePointer tiff = open_tiff(file, offset, count, head, decoder);
-    if (decoder == Decoder::v1) return tiff;
-    return arranged(std::move(tiff), TiffTags(file, offset, count));
+  const Format& format = recognised(head, name);
+  try {
+    if (format.open_part != nullptr)
+      return format.open_part(format, {file, offset, count, decoder});
+  } catch (const Error& error) {
+    // A DICOM file may begin like a TIFF file, but only some can be read as one.
+    if (!is_dicom(head) || error.code() != Errc::bad_input) throw;
+    throw Error(Errc::bad_input, unknown_format(head));
   }
   if (count > kMaxHeldBytes) {
     throw Error(Errc::bad_input,
-                std::string("a ") + name_of(*format) + " file of " + std::to_string(count) +
+                std::string("a ") + format.name + " file of " + std::to_string(count) +
                     " bytes, too large to load into memory; save it as a tiled TIFF");
   }
   return open_owned(file->read(offset, count), name, decoder);
@@ -193,7 +162,8 @@ ImageFile ImageFile::from_path(const std::filesystem::path& path, Decoder decode
   const std::string name = path.filename().string();
   const std::string head = file->first(kSniffedBytes);
   if (may_be_slide(head, name)) {
-    if (FilePointer slide = open_slide(path)) return {std::move(slide), decoder};
+    if (FilePointer slide = open_slide(format_of(ImageFormat::slide), path))
+      return {std::move(slide), decoder};
   }
   return {open_part(file, 0, file->size(), name, decoder), decoder};
 }
@@ -273,8 +243,8 @@ std::optional<int> ImageFile::superclass(std::uint32_t page) const {
   return file_->superclass(page);
 }
 
-bool can_read(ImageFormat format) {
-  return format == ImageFormat::idx || format == ImageFormat::cifar || has_loader(format);
+bool can_read(const Format& format) {
+  return format.vips.operation == nullptr || has_loader(format.vips);
 }
 
 bool is_whole_slide(const std::filesystem::path& path, std::string_view start, Decoder decoder) {

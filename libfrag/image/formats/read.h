@@ -81,7 +81,7 @@ class ImageFile {
 };
 
 // False if this machine's libvips was built without what the format needs.
-bool can_read(ImageFormat format);
+bool can_read(const Format& format);
 
 // True if the file at `path`, which begins with `start`, has the name or the contents of a whole
 // slide, so that it needs ImageFile::from_path() whatever its size.

@@ -48,10 +48,10 @@ Image pull(const VipsPicture& picture, const VipsPage& page, const ReadOptions& 
 class VipsFile final : public PagedFile {
  public:
   explicit VipsFile(VipsInput input)
-      : PagedFile(input.format),
+      : PagedFile(input.format->id),
         input_(std::move(input)),
-        what_(std::string("a ") + name_of(input_.format)) {
-    if (input_.format != ImageFormat::slide) what_ += " file";
+        what_(std::string("a ") + input_.format->name) {
+    if (input_.slide.empty()) what_ += " file";
     pages_ = with_vips(what_, [this] { return survey_pages(input_); });
   }
 
@@ -178,25 +178,22 @@ class VipsFile final : public PagedFile {
 
 }  // namespace
 
-std::shared_ptr<const PagedFile> open_vips(ImageFormat format, std::string_view bytes,
-                                           std::shared_ptr<const void> owner, Decoder decoder) {
+Format::Opened open_vips(const Format& format, HeldFile file) {
   VipsInput input;
-  input.format = format;
-  input.bytes = bytes;
-  input.owner = std::move(owner);
-  input.decoder = decoder;
+  input.format = &format;
+  input.bytes = file.bytes;
+  input.owner = std::move(file.owner);
+  input.decoder = file.decoder;
   return std::make_shared<VipsFile>(std::move(input));
 }
 
-std::shared_ptr<const PagedFile> open_vips_tiff(std::shared_ptr<const FileReader> file,
-                                                std::uint64_t offset, std::uint64_t count,
-                                                Decoder decoder) {
+Format::Opened open_vips_part(const Format& format, const FilePart& part) {
   VipsInput input;
-  input.format = ImageFormat::tiff;
-  input.file = std::move(file);
-  input.offset = offset;
-  input.count = count;
-  input.decoder = decoder;
+  input.format = &format;
+  input.file = part.file;
+  input.offset = part.offset;
+  input.count = part.count;
+  input.decoder = part.decoder;
   return std::make_shared<VipsFile>(std::move(input));
 }
 
@@ -217,10 +214,10 @@ std::string dicom_identifier(const std::filesystem::path& path) {
   }
 }
 
-std::shared_ptr<const PagedFile> open_slide(const std::filesystem::path& path) {
+Format::Opened open_slide(const Format& format, const std::filesystem::path& path) {
   if (!is_openslide_file(path)) return nullptr;
   VipsInput input;
-  input.format = ImageFormat::slide;
+  input.format = &format;
   input.slide = path;
   return std::make_shared<VipsFile>(std::move(input));
 }

@@ -22,16 +22,12 @@
 
 namespace frag {
 
-// Opens a file in memory. `bytes` must be valid as long as `owner` exists. `format` must be one
-// that libvips reads, and not `slide`. Errc::bad_input if the header cannot be read.
-std::shared_ptr<const PagedFile> open_vips(ImageFormat format, std::string_view bytes,
-                                           std::shared_ptr<const void> owner, Decoder decoder);
+// Opens a file in memory with the format's loader. `format` must outlive the result.
+// Errc::bad_input if the header cannot be read.
+Format::Opened open_vips(const Format& format, HeldFile file);
 
-// Opens the TIFF file in bytes [offset, offset + count) of `file`, without loading it into memory.
-// Errors as open_vips(); also Errc::io.
-std::shared_ptr<const PagedFile> open_vips_tiff(std::shared_ptr<const FileReader> file,
-                                                std::uint64_t offset, std::uint64_t count,
-                                                Decoder decoder);
+// The same for a file on disk, without loading it into memory; also Errc::io.
+Format::Opened open_vips_part(const Format& format, const FilePart& part);
 
 // True if OpenSlide recognises the file as a whole slide.
 bool is_openslide_file(const std::filesystem::path& path);
@@ -41,6 +37,6 @@ bool is_openslide_file(const std::filesystem::path& path);
 std::string dicom_identifier(const std::filesystem::path& path);
 
 // Opens a whole slide through OpenSlide. Returns nullptr if OpenSlide does not recognise the file.
-std::shared_ptr<const PagedFile> open_slide(const std::filesystem::path& path);
+Format::Opened open_slide(const Format& format, const std::filesystem::path& path);
 
 }  // namespace frag

@@ -11,31 +11,6 @@
 namespace frag {
 namespace {
 
-const char* loader_of(ImageFormat format) {
-  switch (format) {
-    case ImageFormat::jpeg:
-      return "jpegload_source";
-    case ImageFormat::png:
-      return "pngload_source";
-    case ImageFormat::tiff:
-      return "tiffload_source";
-    case ImageFormat::webp:
-      return "webpload_source";
-    case ImageFormat::gif:
-      return "gifload_source";
-    case ImageFormat::pnm:
-      return "ppmload_source";
-    case ImageFormat::jpeg2000:
-      return "jp2kload_source";
-    case ImageFormat::slide:
-      return "openslideload";
-    case ImageFormat::idx:
-    case ImageFormat::cifar:
-      break;
-  }
-  throw Error(Errc::internal, std::string(name_of(format)) + " is not read through libvips");
-}
-
 // A read position in a part of a file, for libvips.
 struct Cursor {
   std::shared_ptr<const FileReader> file;
@@ -114,31 +89,16 @@ class Loader {
   VipsOperation* operation_;
 };
 
-void set_part(Loader& loader, ImageFormat format, const VipsPart& part) {
-  switch (format) {
-    case ImageFormat::tiff:
-      loader.set("page", part.page);
-      loader.set("subifd", part.subifd);
-      break;
-    case ImageFormat::gif:
-    case ImageFormat::webp:
-      loader.set("page", part.page);
-      break;
-    case ImageFormat::jpeg2000:
-      loader.set("page", part.level);
-      break;
-    case ImageFormat::slide:
-      loader.set("level", part.level);
-      break;
-    default:
-      break;
-  }
+void set_part(Loader& loader, const VipsLoader& options, const VipsPart& part) {
+  if (options.page_option != nullptr) loader.set(options.page_option, part.page);
+  if (options.level_option != nullptr) loader.set(options.level_option, part.level);
+  if (options.subifd_option != nullptr) loader.set(options.subifd_option, part.subifd);
 }
 
 VipsPicture open_as(const VipsInput& input, const VipsPart& part, VipsAccess access,
                     const std::shared_ptr<DiskTrouble>& trouble) {
-  Loader loader(loader_of(input.format));
-  if (input.format == ImageFormat::slide) {
+  Loader loader(input.format->vips.operation);
+  if (!input.slide.empty()) {
     loader.set("filename", input.slide.c_str());
   } else if (input.file) {
     loader.set("source", part_source(input, trouble).get_source());
@@ -146,7 +106,7 @@ VipsPicture open_as(const VipsInput& input, const VipsPart& part, VipsAccess acc
     loader.set("source",
                vips::VSource::new_from_memory(input.bytes.data(), input.bytes.size()).get_source());
   }
-  set_part(loader, input.format, part);
+  set_part(loader, input.format->vips, part);
   loader.set("fail_on", VIPS_FAIL_ON_ERROR);
   loader.set("access", access);
   return loader.run();
@@ -154,9 +114,9 @@ VipsPicture open_as(const VipsInput& input, const VipsPart& part, VipsAccess acc
 
 }  // namespace
 
-bool has_loader(ImageFormat format) {
+bool has_loader(const VipsLoader& loader) {
   start_vips();
-  return vips_type_find("VipsOperation", loader_of(format)) != 0;
+  return vips_type_find("VipsOperation", loader.operation) != 0;
 }
 
 void VipsPicture::rethrow_trouble() const {
@@ -171,7 +131,10 @@ VipsPicture open_picture(const VipsInput& input, const VipsPart& part, VipsAcces
     return picture;
   } catch (const vips::VError&) {
     if (trouble->failure) std::rethrow_exception(trouble->failure);
-    throw;
+    const Format& format = *input.format;
+    if (has_loader(format.vips)) throw;
+    throw Error(Errc::bad_input, std::string("this libvips cannot read the format ") + format.name +
+                                     "; " + format.way_out);
   }
 }
 

@@ -11,14 +11,14 @@
 #include <vips/vips8>
 
 #include "libfrag/base/file.h"
-#include "libfrag/image/formats/formats.h"
+#include "libfrag/image/formats/format.h"
 #include "libfrag/image/page.h"
 
 namespace frag {
 
 // The location of a file: in memory, within another file or, for OpenSlide, at a path.
 struct VipsInput {
-  ImageFormat format{};
+  const Format* format = nullptr;
   std::string_view bytes;
   std::shared_ptr<const void> owner;  // of `bytes`
   std::shared_ptr<const FileReader> file;
@@ -53,8 +53,7 @@ struct VipsPicture {
   void rethrow_trouble() const;
 };
 
-// Whether this libvips can open images of the format, which is one that is read through libvips.
-bool has_loader(ImageFormat format);
+bool has_loader(const VipsLoader& loader);
 
 // Opens an image. Use VIPS_ACCESS_RANDOM to read only the header, or to read by region, and
 // VIPS_ACCESS_SEQUENTIAL to read rows from the top. Throws VError, or Errc::io after a disk error.

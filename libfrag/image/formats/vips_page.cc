@@ -105,10 +105,14 @@ bool declares_alpha(const VipsInput& input, std::uint32_t page) {
   });
 }
 
+bool is_tiff_file(const VipsInput& input) {
+  return input.format->id == ImageFormat::tiff;
+}
+
 // Unless the extra sample is transparency, it is left out of an RGB page, and another channel of a
 // grey one.
 void drop_undeclared_alpha(const VipsInput& input, std::uint32_t page, SampleKind& kind) {
-  if (input.format != ImageFormat::tiff || !kind.alpha || declares_alpha(input, page)) return;
+  if (!is_tiff_file(input) || !kind.alpha || declares_alpha(input, page)) return;
   kind.alpha = false;
   if (kind.colours == 1) kind.colours = 0;
 }
@@ -152,15 +156,15 @@ std::vector<VipsPart> level_parts(const VipsInput& input, const VImage& image, s
                                   bool pages_are_levels) {
   const int number = static_cast<int>(page);
   std::vector<VipsPart> parts = {{number}};
-  if (input.format == ImageFormat::slide || input.format == ImageFormat::jpeg2000) {
-    const int levels = input.format == ImageFormat::slide
+  if (input.format->vips.level_option != nullptr) {
+    const int levels = !input.slide.empty()
                            ? static_cast<int>(number_or_zero(image, "openslide.level-count"))
                            : int_or(image, VIPS_META_N_PAGES, 1);
     for (int level = 1; level < levels; ++level) parts.push_back({number, -1, level});
   } else if (pages_are_levels) {
     for (int level = 1; level < int_or(image, VIPS_META_N_PAGES, 1); ++level)
       parts.push_back({level});
-  } else if (input.format == ImageFormat::tiff) {
+  } else if (input.format->vips.subifd_option != nullptr) {
     for (int subifd = 0; subifd < int_or(image, VIPS_META_N_SUBIFDS, 0); ++subifd) {
       parts.push_back({number, subifd});
     }
@@ -180,7 +184,7 @@ void add_level(VipsPage& page, const VImage& base, const VImage& image, const Vi
 // Refuses a whole slide that is not read through OpenSlide: its pages are levels, a label and an
 // overview, in an order that depends on the vendor.
 void refuse_slide(const VipsInput& input, const VipsPicture& picture) {
-  if (input.format != ImageFormat::tiff || !picture.by_region) return;
+  if (!is_tiff_file(input) || !picture.by_region) return;
   if (!text_or_empty(picture.image, VIPS_META_IMAGEDESCRIPTION).starts_with("Aperio")) return;
   bad_page(
       "a whole slide (Aperio), which can only be read as a separate file; extract it, or rename it "
@@ -194,9 +198,9 @@ VipsPages survey_pages(const VipsInput& input) {
   const VImage& first = picture.image;
   refuse_slide(input, picture);
   VipsPages pages;
-  if (input.format == ImageFormat::slide || input.format == ImageFormat::jpeg2000) return pages;
+  if (input.format->vips.level_option != nullptr) return pages;
   const int count = int_or(first, VIPS_META_N_PAGES, 1);
-  pages.are_levels = input.format == ImageFormat::tiff && is_page_pyramid(input, first, count);
+  pages.are_levels = is_tiff_file(input) && is_page_pyramid(input, first, count);
   if (!pages.are_levels) pages.count = static_cast<std::uint32_t>(count);
   pages.description = text_or_empty(first, VIPS_META_IMAGEDESCRIPTION);
   return pages;
@@ -214,8 +218,7 @@ VipsPage describe_page(const VipsInput& input, std::uint32_t page, const VipsPag
   for (const VipsPart& part : level_parts(input, base, page, pages.are_levels)) {
     const VImage level = part == first ? base : open_header(input, part);
     // The sub-directories of a TIFF may contain any image.
-    const bool belongs =
-        part == first || input.format != ImageFormat::tiff || is_reduced(base, level);
+    const bool belongs = part == first || !is_tiff_file(input) || is_reduced(base, level);
     if (belongs) add_level(described, base, level, part);
   }
   PageInfo& info = described.info;
@@ -225,9 +228,7 @@ VipsPage describe_page(const VipsInput& input, std::uint32_t page, const VipsPag
   if (info.channels == 0) info.names.resize(static_cast<std::size_t>(described.kind.samples));
   info.bits = described.kind.wide ? 16 : 8;
   info.micrometres_per_pixel = scale_of(base, pages.description);
-  // Other loaders also support regions, but decode the whole image for each.
-  info.by_region = picture.by_region &&
-                   (input.format == ImageFormat::tiff || input.format == ImageFormat::slide);
+  info.by_region = picture.by_region && input.format->vips.by_region;
   return described;
 }
 

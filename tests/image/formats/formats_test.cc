@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "libfrag/image/formats/formats.h"
+#include "libfrag/image/formats/raw_sets.h"
 
 #include <catch2/catch.hpp>
 

@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "libfrag/image/formats/openers.h"
+
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "libfrag/image/formats/tiff_images.h"
+#include "libfrag/image/formats/vips_file.h"
+#include "libfrag/image/formats/vips_misread.h"
+
+namespace frag {
+namespace {
+
+Format::Opened arranged(Format::Opened tiff, const TiffTags& tags) {
+  require_readable_planes(tags);
+  return arrange_images(std::move(tiff), tags);
+}
+
+}  // namespace
+
+Format::Opened open_tiff(const Format& format, HeldFile file) {
+  const std::string_view bytes = file.bytes;
+  const Decoder decoder = file.decoder;
+  Format::Opened tiff = open_vips(format, std::move(file));
+  return decoder == Decoder::v1 ? tiff : arranged(std::move(tiff), TiffTags(bytes));
+}
+
+Format::Opened open_tiff_part(const Format& format, const FilePart& part) {
+  Format::Opened tiff = open_vips_part(format, part);
+  if (part.decoder == Decoder::v1) return tiff;
+  return arranged(std::move(tiff), TiffTags(part.file, part.offset, part.count));
+}
+
+Format::Opened open_pnm(const Format& format, HeldFile file) {
+  if (file.decoder >= Decoder::v2) {
+    if (std::optional<std::string> separated = separate_pbm_digits(file.bytes)) {
+      const auto held = std::make_shared<const std::string>(*std::move(separated));
+      file.bytes = *held;
+      file.owner = held;
+    }
+  }
+  return open_vips(format, std::move(file));
+}
+
+Format::Opened open_jpeg2000(const Format& format, HeldFile file) {
+  if (file.decoder >= Decoder::v2) require_plain_grid(file.bytes);
+  return open_vips(format, std::move(file));
+}
+
+}  // namespace frag

@@ -1,0 +1,16 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Openers of the formats that libvips reads, but not rightly by itself. Decoder 1 takes what
+// libvips gives. Errors as Format::open. Private to libfrag/image.
+#pragma once
+
+#include "libfrag/image/formats/format.h"
+
+namespace frag {
+
+Format::Opened open_tiff(const Format& format, HeldFile file);
+Format::Opened open_tiff_part(const Format& format, const FilePart& part);
+Format::Opened open_pnm(const Format& format, HeldFile file);
+Format::Opened open_jpeg2000(const Format& format, HeldFile file);
+
+}  // namespace frag
