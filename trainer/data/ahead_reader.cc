@@ -5,6 +5,8 @@
 #include <unistd.h>
 
 #include <chrono>
+#include <functional>
+#include <memory>
 
 namespace frag::trainer {
 namespace {
@@ -14,6 +16,10 @@ constexpr std::chrono::milliseconds kLook{50};  // how often a waiting read chec
 
 }  // namespace
 
+AheadReader::AheadReader(SampleReaderOptions options)
+    : AheadReader(std::bind_front(&SampleReader::read,
+                                  std::make_shared<SampleReader>(std::move(options)))) {}
+
 void AheadReader::begin(const WantedSet& wanted, const ModelCard& card) {
   give_up();
   given_up_.store(false);
@@ -21,14 +27,14 @@ void AheadReader::begin(const WantedSet& wanted, const ModelCard& card) {
   shape_ = shape_of(card);
   set_ = std::async(std::launch::async, [this, wanted, card] {
     ::setpriority(PRIO_PROCESS, static_cast<id_t>(::gettid()), kBehindTraining);
-    return reader_.read(wanted, card, [this] { return given_up_.load(); });
+    return read_(wanted, card, [this] { return given_up_.load(); });
   });
 }
 
 FragmentSet AheadReader::read(const WantedSet& wanted, const ModelCard& card,
                               const std::function<bool()>& cancelled) {
   if (std::optional<FragmentSet> set = take(wanted, card, cancelled)) return *std::move(set);
-  return reader_.read(wanted, card, cancelled);
+  return read_(wanted, card, cancelled);
 }
 
 std::optional<FragmentSet> AheadReader::take(const WantedSet& wanted, const ModelCard& card,

@@ -16,8 +16,13 @@ namespace frag::trainer {
 
 class AheadReader {
  public:
-  // Errors as SampleReader.
-  explicit AheadReader(SampleReaderOptions options) : reader_(std::move(options)) {}
+  // As SampleReader::read.
+  using Read = std::function<FragmentSet(const WantedSet& wanted, const ModelCard& card,
+                                         const std::function<bool()>& cancelled)>;
+
+  explicit AheadReader(Read read) : read_(std::move(read)) {}
+  // Reads with a SampleReader; errors as there.
+  explicit AheadReader(SampleReaderOptions options);
   // Cancels the prefetch.
   ~AheadReader() { give_up(); }
   AheadReader(const AheadReader&) = delete;
@@ -44,7 +49,7 @@ class AheadReader {
   std::future<FragmentSet> set_;
 
   std::atomic<bool> given_up_{false};
-  SampleReader reader_;  // used by the thread until set_ is ready
+  const Read read_;  // used by the thread until set_ is ready
 };
 
 }  // namespace frag::trainer

@@ -2,6 +2,7 @@
 #include "trainer/data/ahead_reader.h"
 
 #include <catch2/catch.hpp>
+#include <thread>
 
 #include "tests/support/support.h"
 
@@ -86,8 +87,19 @@ TEST_CASE("a cancelled read does not read") {
 }
 
 TEST_CASE("destroying a reader cancels its prefetch") {
-  AheadScene scene;
-  scene.wanted.sample.count = 3;
-  AheadReader ahead(scene.options);
-  ahead.begin(scene.wanted, scene.card);
+  bool was_cancelled = false;
+  {
+    AheadReader ahead(
+        [&](const WantedSet&, const ModelCard& card, const std::function<bool()>& cancelled) {
+          // Without a cancellation, this read ends after a minute at the earliest.
+          for (int waited = 0; waited < 60'000 && !cancelled(); ++waited)
+            std::this_thread::sleep_for(std::chrono::milliseconds(1));
+          was_cancelled = cancelled();
+          return FragmentSet(shape_of(card));
+        });
+    ModelCard card;
+    card.input = 16;
+    ahead.begin({}, card);
+  }
+  CHECK(was_cancelled);
 }
