@@ -44,8 +44,6 @@ ${entries}  };
 endif()
 
 include_guard(GLOBAL)
-# Writes all of these sources without compiling anything, for ./tidy.
-add_custom_target(embedded_files)
 
 function(frag_embed target function)
   set(output ${CMAKE_CURRENT_BINARY_DIR}/${function}.cc)
@@ -58,6 +56,4 @@ function(frag_embed target function)
             -P ${CMAKE_CURRENT_FUNCTION_LIST_FILE}
     DEPENDS ${inputs} ${CMAKE_CURRENT_FUNCTION_LIST_FILE} VERBATIM)
   target_sources(${target} PRIVATE ${output})
-  add_custom_target(${function} DEPENDS ${output})
-  add_dependencies(embedded_files ${function})
 endfunction()

@@ -14,10 +14,7 @@ from project import PROCESSORS, ROOT, LintError, is_test, output_of, run
 
 COMPILER = "/usr/bin/clang++"
 # Every target, with a command for each source.
-CONFIGURE = (
-    "cmake --preset tidy -DCMAKE_UNITY_BUILD=OFF"
-    " -DFRAG_BENCHMARKS=ON -DFRAG_FUZZERS=ON -DFRAG_PYTHON_PACKAGE=ON"
-)
+CONFIGURE = "cmake --preset tidy"
 # Each Catch2 assertion multiplies the paths that the static analyzer would follow.
 SHALLOW_ANALYSIS = ["-Xclang", "-analyzer-config", "-Xclang", "mode=shallow"]
 DIAGNOSTIC = re.compile(r"^(?=.+:\d+:\d+: warning: )", re.MULTILINE)
