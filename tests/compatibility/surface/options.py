@@ -1,0 +1,104 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Asks the programs' parsers for options, without running a command.
+
+Only recording reads the help, to find candidates. So an option may be hidden or move in the help.
+"""
+
+import os
+import re
+from collections import defaultdict
+
+from observer import accepted, command_of, execute
+from programs import BIN
+
+PROGRAMS = ("frag", "fragd", "fragagg", "fragtrain", "fragboinc")
+UNKNOWN_OPTION = "--no-such-option"
+# What a command with flags needs before its parser reports an unknown option.
+NEEDED = {
+    "frag": "doctor",
+    "frag cut": "a b",
+    "frag diff": "a b",
+    "frag fetch": "a -o b",
+    "frag info": "a",
+    "frag check": "a",
+    "frag mirror": "a b",
+    "frag pack": "a -o b",
+    "frag sample": "a",
+    "frag split": "a",
+    "frag verify": "a",
+    "fragagg": "--state a",
+    "fragtrain fit": "a -o b",
+    "fragtrain predict": "a b",
+    "fragtrain status": "--aggregator a",
+    "fragtrain submit": "a --aggregator b",
+    "fragtrain simulate": "a",
+    "fragtrain sweep": "a -o b",
+    "fragtrain worker": "--aggregator a",
+}
+
+
+def parses(line):
+    """True if the only complaint about `line` is an unknown option that is added at its end."""
+    words = line.split()
+    command = command_of(words)
+    given = words[len(command.split()) :]
+    done = execute(
+        [*command.split(), *NEEDED.get(command, "").split(), *given, UNKNOWN_OPTION]
+    )
+    names = set(re.findall(r"--?[\w-]+", done.stderr))
+    return done.returncode == 2 and UNKNOWN_OPTION in names and not names & set(given)
+
+
+def take_values(command, names):
+    """Each name gets --version as its value. A flag or an unknown name lets --version act."""
+    words = [word for name in names for word in (name, "--version")]
+    return execute([*command.split(), *words, UNKNOWN_OPTION]).returncode > 0
+
+
+def observe(seen, candidates):
+    """Tries the items "option COMMAND NAME" and "flag COMMAND NAME" that no real run has shown."""
+    lists = defaultdict(list)
+    for item in sorted(set(candidates) - seen.items):
+        kind, *command, name = item.split()
+        if kind in ("option", "flag") and os.path.exists(os.path.join(BIN, command[0])):
+            lists[kind, " ".join(command)].append(name)
+    for (kind, command), names in lists.items():
+
+        def accepts(some, kind=kind, command=command):
+            if kind == "option":
+                return take_values(command, some)
+            return parses(" ".join([command, *some]))
+
+        if seen.recording:
+            seen.must_refuse(accepts, ["--no-such-name"], command)
+        for name in accepted(names, accepts):
+            seen.add(f"{kind} {command} {name}")
+
+
+def listed(command):
+    """Yields the items that the help of a command and of its subcommands promises."""
+    text = execute([*command.split(), "--help"]).stdout.partition("\nExample")[0]
+    for names, value in re.findall(
+        r"^ {2,6}(-[\w-]+(?:, ?-[\w-]+)*)( [^ ]+)?", text, re.MULTILINE
+    ):
+        is_flag = not value or value.endswith(
+            ":"
+        )  # as in "--strip Excludes: --in-place"
+        for name in re.findall(r"[\w-]+", names):
+            if name not in ("-h", "--help", "--version"):
+                yield f"{'flag' if is_flag else 'option'} {command} {name}"
+    commands = re.search(
+        r"^(?:Subc|C)ommands:\n(.*?)(\n\n|\Z)", text, re.MULTILINE | re.DOTALL
+    )
+    for name in re.findall(r"^  (\w+)", commands[1], re.MULTILINE) if commands else ():
+        yield from listed(f"{command} {name}")
+
+
+def installed():
+    return [name for name in PROGRAMS if os.path.exists(os.path.join(BIN, name))]
+
+
+def observe_programs(seen):
+    for program in installed():
+        for word in ("-h", "--help", "--version"):
+            seen.run(f"{program} {word}")

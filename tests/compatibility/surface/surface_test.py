@@ -1,0 +1,151 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Fails if the programs have lost an item of a release's file in this folder. Additions pass.
+
+With --record VERSION, writes the file of a release instead. ../README.md explains both.
+"""
+
+import argparse
+import contextlib
+import os
+import re
+import sys
+import tempfile
+import traceback
+from pathlib import Path
+
+import datasets
+import mirrors
+import options
+import python_names
+import rounds
+import training
+from observer import Observer, execute
+
+HERE = Path(__file__).resolve().parent
+STEPS = [options.observe_programs]
+STEPS += (
+    datasets.STEPS + mirrors.STEPS + training.STEPS + rounds.STEPS + python_names.STEPS
+)
+MOST_ARGUMENTS = 20
+
+
+def observe(candidates, recording):
+    seen = Observer(recording)
+    with tempfile.TemporaryDirectory() as folder, contextlib.chdir(folder):
+        os.environ["XDG_CACHE_HOME"] = folder
+        for name in ("FRAG_TOKEN", "FRAG_THREADS"):
+            os.environ.pop(name, None)
+        for step in STEPS:
+            try:
+                step(seen)
+            except (
+                Exception
+            ):  # its items are missing then, and the other steps still count
+                seen.refusals.append(
+                    f"step {step.__name__}: {traceback.format_exc(limit=-2)}"
+                )
+        options.observe(seen, candidates)
+    return seen
+
+
+def implied(item):
+    """Yields the item, and the weaker promises that it also keeps."""
+    yield item
+    start, _, last = item.rpartition(" ")
+    if item.startswith("json ") and " = " not in item:
+        yield f"{start} null"
+        if last == "integer":
+            yield f"{start} number"
+    elif start.endswith("requires at most"):
+        yield from (f"{start} {more}" for more in range(int(last), MOST_ARGUMENTS))
+
+
+def lost(released, items):
+    return sorted(
+        set(released) - {weaker for item in items for weaker in implied(item)}
+    )
+
+
+def check_comparison():
+    now = [
+        "json a: .b integer",
+        "json a: .c number",
+        "python f() requires at most 1",
+        "csv a: 01 x",
+    ]
+    assert not lost(
+        ["json a: .b number", "json a: .c null", "python f() requires at most 2"], now
+    )
+    gone = [
+        "csv a: 02 x",
+        "json a: .c integer",
+        "json a: .d null",
+        "python f() requires at most 0",
+    ]
+    assert lost(gone, now) == gone
+
+
+def print_refusals(seen):
+    print("What the programs refused:", *dict.fromkeys(seen.refusals), sep="\n  ")
+
+
+def record(version):
+    path = HERE / f"{version}.txt"
+    if path.exists():
+        sys.exit(f"{path.name} exists; the file of a release never changes")
+    for program in options.installed():
+        if (said := execute([program, "--version"]).stdout.split()) != [
+            program,
+            version,
+        ]:
+            sys.exit(f"FRAG_BIN_DIR has {' '.join(said)}, not {version}")
+    listed = {
+        item for program in options.installed() for item in options.listed(program)
+    }
+    seen = observe(listed, recording=True)
+    print_refusals(seen)
+    if missing := sorted(listed - seen.items):
+        sys.exit(
+            "\n  ".join(["Listed in the help but not accepted; see NEEDED:", *missing])
+        )
+    path.write_text("".join(f"{item}\n" for item in sorted(seen.items)))
+    print(f"{path.name}: {len(seen.items)} items")
+
+
+def test():
+    check_comparison()
+    releases = {
+        path.stem: path.read_text().splitlines()
+        for path in sorted(HERE.glob("[0-9]*.txt"))
+    }
+    assert releases, f"no release is recorded in {HERE}"
+    seen = observe(
+        {item for items in releases.values() for item in items}, recording=False
+    )
+    losses = [
+        f"lost since {version}: {item}"
+        for version, items in releases.items()
+        for item in lost(items, seen.items)
+    ]
+    if losses:
+        print_refusals(seen)
+        print(*losses, sep="\n")
+        sys.exit(f"{len(losses)} released items are lost")
+    for version, items in releases.items():
+        print(f"{version}: all {len(items)} items work")
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--record", metavar="VERSION", help="write VERSION.txt")
+    version = parser.parse_args().record
+    if version is None:
+        test()
+    elif re.fullmatch(r"\d+\.\d+\.\d+", version):
+        record(version)
+    else:
+        parser.error(f"{version} is not a version such as 0.3.0")
+
+
+if __name__ == "__main__":
+    main()
