@@ -62,9 +62,7 @@ def write_image(path, pixels, comment=b""):
 
 def texture(seed):
     noise = np.random.RandomState(seed).rand
-    return (
-        sum(np.kron(noise(96 // n, 96 // n), np.ones((n, n))) for n in (4, 8, 16)) * 80
-    )
+    return sum(np.kron(noise(96 // n, 96 // n), np.ones((n, n))) for n in (4, 8, 16)) * 80
 
 
 def make(seen):
@@ -72,16 +70,11 @@ def make(seen):
     for number in range(8):
         write_image(f"images/{'ab'[number % 2]}/{number}.pgm", texture(number))
     cut = "frag cut IMAGES=images DATASET={} --angles 0,90 --tile 32"
-    about = "".join(
-        f"{key} = {json.dumps(RECIPE[key])}\n" for key in RECIPE if "about." in key
-    )
+    about = "".join(f"{key} = {json.dumps(RECIPE[key])}\n" for key in RECIPE if "about." in key)
     Path("about.toml").write_text(about)
     seen.run(cut.format("gels.frag") + " --split 50/25/25 --json")
     seen.run(cut.format("about.frag") + " --recipe about.toml")
-    seen.run(
-        cut.format("folds.frag")
-        + " --contrast stretch --anonymous --strip --strict --force"
-    )
+    seen.run(cut.format("folds.frag") + " --contrast stretch --anonymous --strip --strict --force")
     seen.run("frag split DATASET=folds.frag --folds 2 --json")
     seen.file("frag cut report", "gels.frag.report.csv")
     seen.file("frag cut key", "folds.frag.key.csv")
@@ -136,15 +129,11 @@ def leaks(seen):
         write_image(f"leaky/{name}.pgm", pixels)
     write_image("leaky/test/a/pixels.pgm", texture(2), comment=b"# another file\n")
     labels = "'(?P<split>[^/]+)/(?P<class>[^/]+)/'"
-    seen.run(
-        f"frag cut IMAGES=leaky DATASET=leaky.frag --angles 0 --tile 32 --labels {labels}"
-    )
+    seen.run(f"frag cut IMAGES=leaky DATASET=leaky.frag --angles 0 --tile 32 --labels {labels}")
     seen.run("frag check DATASET=leaky.frag --json", statuses=(9,))
     seen.run("frag check DATASET=leaky.frag --groups groups.csv", statuses=(9,))
     seen.file("frag check --groups", "groups.csv")
-    seen.form(
-        "--near and --likeness", "frag check DATASET=gels.frag --near 15 --likeness 0.7"
-    )
+    seen.form("--near and --likeness", "frag check DATASET=gels.frag --near 15 --likeness 0.7")
 
 
 def descriptions(seen):

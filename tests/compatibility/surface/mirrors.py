@@ -76,17 +76,13 @@ def settings(seen):
 def workbench(seen):
     line = "frag workbench FOLDER=. --port 0 --no-browser"
     with seen.server(line, said=r"(http://\S+)") as page:
-        token = {
-            "Authorization": "Bearer " + page.url.partition("#")[2].rpartition("=")[2]
-        }
+        token = {"Authorization": "Bearer " + page.url.partition("#")[2].rpartition("=")[2]}
         image = f"image=images/a/0.pgm&recipe={quote('tile = 32')}"
         page.ask("GET /")
         folder = page.ask("GET /v1/folder?path=.", headers=token)
         page.ask(f"GET /v1/tiles?{image}&angle=0", headers=token)
         page.ask(f"GET /v1/picture.jpg?{image}&edge=32", headers=token)
-        number = page.ask("POST /v1/runs", {"do": "check", "name": "gels"}, token)[
-            "run"
-        ]
+        number = page.ask("POST /v1/runs", {"do": "check", "name": "gels"}, token)["run"]
         page.ask(f"GET /v1/runs/{{number={number}}}", headers=token)
         page.ask(f"POST /v1/runs/{{number={number}}}/stop", {}, token)
         key = folder["results"].split("/")[2]

@@ -33,11 +33,7 @@ UNKNOWN = "no_such_thing"
 
 def toml_value(value):
     if isinstance(value, dict):
-        return (
-            "{"
-            + ", ".join(f"{key} = {toml_value(part)}" for key, part in value.items())
-            + "}"
-        )
+        return "{" + ", ".join(f"{key} = {toml_value(part)}" for key, part in value.items()) + "}"
     if isinstance(value, list):
         return "[" + ", ".join(map(toml_value, value)) + "]"
     return json.dumps(value)
@@ -45,9 +41,7 @@ def toml_value(value):
 
 def write_toml(path, keys):
     """`keys` maps dotted keys to values."""
-    Path(path).write_text(
-        "".join(f"{key} = {toml_value(value)}\n" for key, value in keys.items())
-    )
+    Path(path).write_text("".join(f"{key} = {toml_value(value)}\n" for key, value in keys.items()))
 
 
 def nested(keys):
@@ -117,9 +111,7 @@ class Observer:
         command = command_of(words)
         done = execute(unmarked(words))
         if done.returncode not in statuses:
-            self.refusals.append(
-                f"{line}: status {done.returncode}: {done.stderr.strip()}"
-            )
+            self.refusals.append(f"{line}: status {done.returncode}: {done.stderr.strip()}")
             return None
         self.add(call_of(words))
         for word, after in zip(words, [*words[1:], "--"], strict=True):
@@ -147,11 +139,7 @@ class Observer:
         lists = {option: choices.split() for option, choices in options.items()}
         taken = []
         for at in range(max(map(len, lists.values()))):
-            pairs = [
-                (option, names[at])
-                for option, names in lists.items()
-                if at < len(names)
-            ]
+            pairs = [(option, names[at]) for option, names in lists.items() if at < len(names)]
             taken += accepted(pairs, accepts)
         for option, choice in taken:
             self.add(f"choice {command} {option.split()[-1]} {choice}")
@@ -181,18 +169,14 @@ class Observer:
             assert accepts(taken)
         if self.recording:
             for table in sorted({key.rpartition(".")[0] for key in taken}):
-                self.must_refuse(
-                    accepts, taken | {f"{table}.{UNKNOWN}".lstrip("."): 1}, kind
-                )
+                self.must_refuse(accepts, taken | {f"{table}.{UNKNOWN}".lstrip("."): 1}, kind)
             for key in taken.keys() & named:
                 nonsense = [UNKNOWN] if isinstance(taken[key], list) else UNKNOWN
                 self.must_refuse(accepts, taken | {key: nonsense}, kind)
             assert accepts(taken)
         for key, value in taken.items():
             self.add(f"key {kind}: {key}")
-            for choice in (
-                (value if isinstance(value, list) else [value]) if key in named else ()
-            ):
+            for choice in (value if isinstance(value, list) else [value]) if key in named else ():
                 self.add(f"key {kind}: {key} = {toml_value(choice)}")
         return True
 
@@ -267,9 +251,7 @@ class Client:
     def send(self, method, path, body=None, headers=None):
         """Returns the answer, and its body: parsed if it is JSON."""
         address = urlsplit(self.url)
-        connection = http.client.HTTPConnection(
-            address.hostname, address.port, timeout=60
-        )
+        connection = http.client.HTTPConnection(address.hostname, address.port, timeout=60)
         with contextlib.closing(connection):
             if isinstance(body, dict):
                 body = json.dumps(body)
@@ -277,11 +259,7 @@ class Client:
             connection.request(method, path, body, headers or {})
             answer = connection.getresponse()
             data = answer.read()
-        is_json = (
-            data
-            and answer.status != 206
-            and "json" in answer.getheader("Content-Type", "")
-        )
+        is_json = data and answer.status != 206 and "json" in answer.getheader("Content-Type", "")
         return answer, json.loads(data) if is_json else data
 
     def ask(self, route, body=None, headers=None, status=None, name=None):
@@ -290,30 +268,22 @@ class Client:
         Returns its body, or None if it is refused. `name` says what is special about the request.
         """
         method, target = route.split(" ")
-        answer, data = self.send(
-            method, re.sub(r"\{\w+=([^}]*)\}", r"\1", target), body, headers
-        )
+        answer, data = self.send(method, re.sub(r"\{\w+=([^}]*)\}", r"\1", target), body, headers)
         if answer.status != status if status else answer.status >= 300:
-            self.observer.refusals.append(
-                f"{self.program} {route}: {answer.status}: {data!s:.300}"
-            )
+            self.observer.refusals.append(f"{self.program} {route}: {answer.status}: {data!s:.300}")
             return None
         path, _, query = target.partition("?")
         route = f"{self.program} {method} " + re.sub(r"=[^}]*\}", "}", path)
         kind = answer.getheader("Content-Type", "").split(";")[0]
         add = self.observer.add
-        add(
-            f"route {route}{f' ({name})' if name else ''}: {answer.status} {kind}".strip()
-        )
+        add(f"route {route}{f' ({name})' if name else ''}: {answer.status} {kind}".strip())
         for key in re.findall(r"(\w+)=", query):
             add(f"query {route}: {key}")
         for header in ("ETag", "Upload-Offset", "Content-Range"):
             if answer.getheader(header):
                 add(f"header {route}: {header}")
         if not isinstance(data, bytes):
-            self.observer.json(
-                route if answer.status < 300 else f"{self.program} error", data
-            )
+            self.observer.json(route if answer.status < 300 else f"{self.program} error", data)
         elif path.endswith(".csv"):
             self.observer.csv(route, data.decode())
         elif path == "/metrics":

@@ -9,6 +9,7 @@ import re
 from collections import defaultdict
 
 from observer import accepted, command_of, execute
+
 from programs import BIN
 
 PROGRAMS = ("frag", "fragd", "fragagg", "fragtrain", "fragboinc")
@@ -42,9 +43,7 @@ def parses(line):
     words = line.split()
     command = command_of(words)
     given = words[len(command.split()) :]
-    done = execute(
-        [*command.split(), *NEEDED.get(command, "").split(), *given, UNKNOWN_OPTION]
-    )
+    done = execute([*command.split(), *NEEDED.get(command, "").split(), *given, UNKNOWN_OPTION])
     names = set(re.findall(r"--?[\w-]+", done.stderr))
     return done.returncode == 2 and UNKNOWN_OPTION in names and not names & set(given)
 
@@ -78,18 +77,12 @@ def observe(seen, candidates):
 def listed(command):
     """Yields the items that the help of a command and of its subcommands promises."""
     text = execute([*command.split(), "--help"]).stdout.partition("\nExample")[0]
-    for names, value in re.findall(
-        r"^ {2,6}(-[\w-]+(?:, ?-[\w-]+)*)( [^ ]+)?", text, re.MULTILINE
-    ):
-        is_flag = not value or value.endswith(
-            ":"
-        )  # as in "--strip Excludes: --in-place"
+    for names, value in re.findall(r"^ {2,6}(-[\w-]+(?:, ?-[\w-]+)*)( [^ ]+)?", text, re.MULTILINE):
+        is_flag = not value or value.endswith(":")  # as in "--strip Excludes: --in-place"
         for name in re.findall(r"[\w-]+", names):
             if name not in ("-h", "--help", "--version"):
                 yield f"{'flag' if is_flag else 'option'} {command} {name}"
-    commands = re.search(
-        r"^(?:Subc|C)ommands:\n(.*?)(\n\n|\Z)", text, re.MULTILINE | re.DOTALL
-    )
+    commands = re.search(r"^(?:Subc|C)ommands:\n(.*?)(\n\n|\Z)", text, re.MULTILINE | re.DOTALL)
     for name in re.findall(r"^  (\w+)", commands[1], re.MULTILINE) if commands else ():
         yield from listed(f"{command} {name}")
 

@@ -11,9 +11,7 @@ PROTOCOLS = {"__len__", "__iter__", "__getitem__", "__getitems__"}
 def arguments(seen, name, function):
     """Each way to pass an argument is an item, so that a new way is only an addition."""
     parameters = [
-        one
-        for one in inspect.signature(function).parameters.values()
-        if one.name != "self"
+        one for one in inspect.signature(function).parameters.values() if one.name != "self"
     ]
     for position, one in enumerate(parameters, 1):
         if one.kind == one.VAR_KEYWORD:
@@ -29,9 +27,7 @@ def arguments(seen, name, function):
                 seen.add(f"python {name}({one.name}) optional")
     # A new required argument breaks old calls, although nothing is lost.
     variable = (inspect.Parameter.VAR_KEYWORD, inspect.Parameter.VAR_POSITIONAL)
-    required = sum(
-        one.default is one.empty and one.kind not in variable for one in parameters
-    )
+    required = sum(one.default is one.empty and one.kind not in variable for one in parameters)
     seen.add(f"python {name}() requires at most {required}")
 
 

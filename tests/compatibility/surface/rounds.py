@@ -10,6 +10,7 @@ from pathlib import Path
 from boinc_project import make_project
 from mirrors import with_underscores
 from observer import nested, write_toml
+
 from programs import BIN
 
 HOLDOUT = {
@@ -142,8 +143,7 @@ def stop_newest(aggregator):
 
 def join(aggregator, name):
     return {
-        "Authorization": "Bearer "
-        + aggregator.ask("POST /v1/workers", {"name": name})["token"]
+        "Authorization": "Bearer " + aggregator.ask("POST /v1/workers", {"name": name})["token"]
     }
 
 
@@ -153,16 +153,11 @@ def submit(seen, aggregator, mirror, keys, needed=()):
     def accepts(given):
         stop_newest(aggregator)
         write_toml("job.toml", given)
-        return (
-            seen.run(f"fragtrain submit JOB=job.toml --aggregator {aggregator.url}")
-            is not None
-        )
+        return seen.run(f"fragtrain submit JOB=job.toml --aggregator {aggregator.url}") is not None
 
     dataset = mirror.send("GET", "/v1/dataset")[1]["id"]
     needed = dict(needed, mirrors=[mirror.url], dataset=dataset, model="mlp", input=4)
-    assert seen.keys(
-        "job file", needed, keys, accepts, named={"rule.name", "rule.settings"}
-    )
+    assert seen.keys("job file", needed, keys, accepts, named={"rule.name", "rule.settings"})
 
 
 def train(seen, aggregator):
@@ -174,9 +169,7 @@ def train(seen, aggregator):
     )
     Path("task.json").write_text(json.dumps(offer))
     Path("base.safetensors").write_bytes(weights)
-    seen.run(
-        "fragtrain task TASK=task.json --weights base.safetensors -o result --threads 1"
-    )
+    seen.run("fragtrain task TASK=task.json --weights base.safetensors -o result --threads 1")
     result = Path("result").read_bytes()
     aggregator.ask(f"POST {task}/heartbeat", None, worker)
     first = worker | {"Content-Range": f"bytes 0-99/{len(result)}"}
@@ -229,9 +222,7 @@ def jobs(seen):
             aggregator.ask("POST /v1/tasks", {"wait_s": 20}, join(aggregator, "folds"))
         with seen.server("fragd DATASET=gels.frag --port 0") as mirror:
             submit(seen, aggregator, mirror, COMPRESSED_JOB)
-            aggregator.ask(
-                "POST /v1/tasks", {"wait_s": 20}, join(aggregator, "compressed")
-            )
+            aggregator.ask("POST /v1/tasks", {"wait_s": 20}, join(aggregator, "compressed"))
             submit(seen, aggregator, mirror, JOB, needed=HOLDOUT)
             worker = train(seen, aggregator)
             evaluate(aggregator)
@@ -249,10 +240,7 @@ def messages(seen):
             return aggregator.ask("POST /v1/jobs", nested(given)) is not None
 
         for rule, settings in RULES.items():
-            keys = {
-                f"rule.{key}": 1 if key in WHOLE_SETTINGS else 0.25
-                for key in settings.split()
-            }
+            keys = {f"rule.{key}": 1 if key in WHOLE_SETTINGS else 0.25 for key in settings.split()}
             local = {
                 "local.steps": 2,
                 "local.optimizer": "nesterov",
@@ -274,27 +262,19 @@ def messages(seen):
         seen.keys("job", needed | HOLDOUT, keys, accepts)
         seen.keys("job", needed, {"mirrors": [aggregator.url]}, accepts)
         job = f"/v1/jobs/{{job={aggregator.send('GET', '/v1/status')[1]['job']}}}"
-        aggregator.ask(
-            f"PUT {job}/weights", Path("run/weights.safetensors").read_bytes()
-        )
+        aggregator.ask(f"PUT {job}/weights", Path("run/weights.safetensors").read_bytes())
         for name in ("busy", "idle"):
             aggregator.ask("POST /v1/tasks", {"wait_s": 0}, join(aggregator, name))
         # What curl -d sends, and a client that states no type.
         form = {"Content-Type": "application/x-www-form-urlencoded"}
         for name, headers in (("as a form", form), ("without a type", {})):
             worker = join(aggregator, "plain")
-            aggregator.ask(
-                "POST /v1/tasks", b'{"wait_s": 0}', worker | headers, name=name
-            )
+            aggregator.ask("POST /v1/tasks", b'{"wait_s": 0}', worker | headers, name=name)
             aggregator.ask("POST /v1/workers", b'{"name": "plain"}', headers, name=name)
             stop_newest(aggregator)
-            if answer := aggregator.ask(
-                "POST /v1/jobs", json.dumps(needed), headers, name=name
-            ):
+            if answer := aggregator.ask("POST /v1/jobs", json.dumps(needed), headers, name=name):
                 job = f"/v1/jobs/{{job={answer['job']}}}"
-                aggregator.ask(
-                    f"POST {job}/stop", b'{"reason": "test"}', headers, name=name
-                )
+                aggregator.ask(f"POST {job}/stop", b'{"reason": "test"}', headers, name=name)
         job = aggregator.ask("POST /v1/jobs", needed)["job"]
         aggregator.ask(f"POST /v1/jobs/{{job={job}}}/stop", {"reason": "test"})
 
@@ -339,9 +319,7 @@ def boinc(seen):
     with fragagg(seen, "bridged") as aggregator:
         job = {"name": "gels", "model": "mlp", "dataset": "0" * 64}
         aggregator.send("POST", "/v1/jobs", job)
-        aggregator.send(
-            "PUT", "/v1/jobs/1/weights", Path("run/weights.safetensors").read_bytes()
-        )
+        aggregator.send("PUT", "/v1/jobs/1/weights", Path("run/weights.safetensors").read_bytes())
         words = ["run", "--project", project, "--aggregator", aggregator.url]
         words += [
             "--mirror",
@@ -351,9 +329,7 @@ def boinc(seen):
         with subprocess.Popen(command, stdout=subprocess.DEVNULL) as bridge:
             try:
                 for _ in range(600):
-                    units = (
-                        seen.run("fragboinc status --project project --json") or "open"
-                    )
+                    units = seen.run("fragboinc status --project project --json") or "open"
                     if "open" in units or bridge.poll() is not None:
                         break
                     time.sleep(0.1)

@@ -23,9 +23,7 @@ from observer import Observer, execute
 
 HERE = Path(__file__).resolve().parent
 STEPS = [options.observe_programs]
-STEPS += (
-    datasets.STEPS + mirrors.STEPS + training.STEPS + rounds.STEPS + python_names.STEPS
-)
+STEPS += datasets.STEPS + mirrors.STEPS + training.STEPS + rounds.STEPS + python_names.STEPS
 MOST_ARGUMENTS = 20
 
 
@@ -38,12 +36,8 @@ def observe(candidates, recording):
         for step in STEPS:
             try:
                 step(seen)
-            except (
-                Exception
-            ):  # its items are missing then, and the other steps still count
-                seen.refusals.append(
-                    f"step {step.__name__}: {traceback.format_exc(limit=-2)}"
-                )
+            except Exception:  # its items are missing then, and the other steps still count
+                seen.refusals.append(f"step {step.__name__}: {traceback.format_exc(limit=-2)}")
         options.observe(seen, candidates)
     return seen
 
@@ -61,9 +55,7 @@ def implied(item):
 
 
 def lost(released, items):
-    return sorted(
-        set(released) - {weaker for item in items for weaker in implied(item)}
-    )
+    return sorted(set(released) - {weaker for item in items for weaker in implied(item)})
 
 
 def check_comparison():
@@ -73,9 +65,7 @@ def check_comparison():
         "python f() requires at most 1",
         "csv a: 01 x",
     ]
-    assert not lost(
-        ["json a: .b number", "json a: .c null", "python f() requires at most 2"], now
-    )
+    assert not lost(["json a: .b number", "json a: .c null", "python f() requires at most 2"], now)
     gone = [
         "csv a: 02 x",
         "json a: .c integer",
@@ -99,15 +89,11 @@ def record(version):
             version,
         ]:
             sys.exit(f"FRAG_BIN_DIR has {' '.join(said)}, not {version}")
-    listed = {
-        item for program in options.installed() for item in options.listed(program)
-    }
+    listed = {item for program in options.installed() for item in options.listed(program)}
     seen = observe(listed, recording=True)
     print_refusals(seen)
     if missing := sorted(listed - seen.items):
-        sys.exit(
-            "\n  ".join(["Listed in the help but not accepted; see NEEDED:", *missing])
-        )
+        sys.exit("\n  ".join(["Listed in the help but not accepted; see NEEDED:", *missing]))
     path.write_text("".join(f"{item}\n" for item in sorted(seen.items)))
     print(f"{path.name}: {len(seen.items)} items")
 
@@ -115,13 +101,10 @@ def record(version):
 def test():
     check_comparison()
     releases = {
-        path.stem: path.read_text().splitlines()
-        for path in sorted(HERE.glob("[0-9]*.txt"))
+        path.stem: path.read_text().splitlines() for path in sorted(HERE.glob("[0-9]*.txt"))
     }
     assert releases, f"no release is recorded in {HERE}"
-    seen = observe(
-        {item for items in releases.values() for item in items}, recording=False
-    )
+    seen = observe({item for items in releases.values() for item in items}, recording=False)
     losses = [
         f"lost since {version}: {item}"
         for version, items in releases.items()

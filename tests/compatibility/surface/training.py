@@ -52,26 +52,20 @@ ON_TEST = "--count 4 --threads 1"
 
 def fit(seen):
     line = "fragtrain fit --config keys.toml --force"
-    seen.file_keys(
-        "fit.toml", line, SMALL | {"dataset": ["gels.frag"], "output": "run"}, FIT
-    )
+    seen.file_keys("fit.toml", line, SMALL | {"dataset": ["gels.frag"], "output": "run"}, FIT)
     seen.file("fragtrain fit history.csv", "run/history.csv")
     seen.file("fragtrain fit run.json", "run/run.json")
     transfer = {"lr": 0.01, "from": "run", "freeze": 1, "layer_decay": 0.5}
     transfer |= {"augment": "colour,erase", "watch": "accuracy"}
     line = "fragtrain fit DATASET=folds.frag --config keys.toml -o folds --force"
-    seen.file_keys(
-        "fit.toml", line, SMALL | {"folds": 2}, transfer, named={"augment", "watch"}
-    )
+    seen.file_keys("fit.toml", line, SMALL | {"folds": 2}, transfer, named={"augment", "watch"})
     seen.file("fragtrain fit folds.json", "folds/folds.json")
 
 
 def sweeps(seen):
     line = "fragtrain sweep FILE=keys.toml -o sweep --retry-failed --json"
     common = SMALL | {"dataset": ["gels.frag"]}
-    seen.file_keys(
-        "sweep", line, common | {"random.runs": 1, "random.choices.lr": [0.01]}, RANGES
-    )
+    seen.file_keys("sweep", line, common | {"random.runs": 1, "random.choices.lr": [0.01]}, RANGES)
     seen.file("fragtrain sweep sweep.csv", "sweep/sweep.csv")
     line = "fragtrain sweep FILE=keys.toml -o grid --dry-run --json"
     seen.file_keys(
@@ -109,9 +103,7 @@ def use(seen):
         {"--to": "torchscript onnx safetensors"},
     )
     seen.run(f"fragtrain report WEIGHTS=run DATASET=gels.frag {ON_TEST} -o run.html")
-    seen.run(
-        f"fragtrain probe DATASET=gels.frag --from run {ON_TEST} -o probe.safetensors"
-    )
+    seen.run(f"fragtrain probe DATASET=gels.frag --from run {ON_TEST} -o probe.safetensors")
 
 
 def models(seen):
