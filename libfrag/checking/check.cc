@@ -4,6 +4,7 @@
 #include <oneapi/tbb/parallel_for.h>
 
 #include <algorithm>
+#include <bit>
 #include <set>
 #include <utility>
 
@@ -109,7 +110,21 @@ class Checker {
                        pair.mirrored ? "mirrored and turned freely" : "turned freely", false,
                        true});
     }
+    for (AlikePair& pair : pairs) compare_outlines(pair);
     return pairs;
+  }
+
+  void compare_outlines(AlikePair& pair) const {
+    const auto outline = [this](std::uint32_t source) -> const Outline& {
+      return sketches_[std::ranges::lower_bound(sketched_, source) - sketched_.begin()].outline;
+    };
+    const Outline& second = outline(pair.second);
+    for (int symmetry = 0; symmetry < kSymmetries; ++symmetry) {
+      const Outline first = turn(outline(pair.first), symmetry);
+      if (symmetry > 0 && likeness(first, second) <= pair.likeness) continue;
+      pair.likeness = likeness(first, second);
+      pair.distance = std::popcount(first.hash ^ second.hash);
+    }
   }
 
   void warn(AuditReport& report) const {

@@ -25,6 +25,10 @@ struct AlikePair {
   bool cropped = false;
   // False: they agree in part, or may show the same object again. Such a pair is no leak.
   bool certain = true;
+  // Of the whole images at 16x16 pixels, in the turn or mirror image that fits best: their
+  // correlation in thousandths, and how many of the 64 bits of their hashes differ.
+  int likeness = 0;
+  int distance = 0;
 };
 
 enum class FindingKind {
