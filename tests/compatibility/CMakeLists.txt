@@ -4,6 +4,7 @@
 frag_test(compatibility
   SOURCES datasets_test.cc rounds_test.cc
   USES aggregator checking fetching test_support)
+add_subdirectory(surface)
 if(FRAG_TRAINER)
   frag_test(compatibility_training SOURCES training_test.cc USES training aggregator test_support
     RELEASE_ONLY training_test.cc)

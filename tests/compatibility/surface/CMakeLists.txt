@@ -14,6 +14,6 @@ set_tests_properties("compatibility: released C++ declarations" PROPERTIES
   TIMEOUT 600 ENVIRONMENT "${FRAG_TEST_ENVIRONMENT}" LABELS compatibility)
 
 if(FRAG_TRAINER AND FRAG_PYTHON_PACKAGE)
-  frag_script_test("no released option, key, column, route or name is lost" RELEASE_ONLY
+  frag_script_test("no released option, key, column, route or name is lost" FULL
     SCRIPT surface_test.py)
 endif()

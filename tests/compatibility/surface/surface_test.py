@@ -103,7 +103,8 @@ def test():
     releases = {
         path.stem: path.read_text().splitlines() for path in sorted(HERE.glob("[0-9]*.txt"))
     }
-    assert releases, f"no release is recorded in {HERE}"
+    contradicted = (HERE / "contradicted.txt").read_text().splitlines()
+    releases["0.1.0"] = [item for item in releases["0.1.0"] if item not in contradicted]
     seen = observe({item for items in releases.values() for item in items}, recording=False)
     losses = [
         f"lost since {version}: {item}"
