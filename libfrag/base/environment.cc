@@ -1,11 +1,62 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "libfrag/base/environment.h"
 
+#include <algorithm>
 #include <cstdlib>
 
+#include "libfrag/base/error.h"
+
 namespace frag {
+namespace {
+
+constexpr EnvironmentVariables kVariables[] = {
+    {"FRAG_THREADS", "Threads of frag, if --threads is not given"},
+    {"FRAG_TOKEN", "Token for the aggregator, if --token is not given"},
+    {"FRAG_CERT FRAG_KEY", "Certificate and private key of a client, as --cert and --key"},
+    {"FRAG_LIMIT_RATE", "Most bytes per second to receive, as --limit-rate but without a unit"},
+    {"SSL_CERT_FILE CURL_CA_BUNDLE", "Certificates of the authorities to trust, as --ca-file"},
+    {"http_proxy https_proxy no_proxy", "Proxies of clients, as libcurl reads them"},
+    {"XDG_CACHE_HOME", "Holds the caches of sources and features, in libfrag/ (default: ~/.cache)"},
+    {"XDG_STATE_HOME",
+     "Holds what named workers keep between tasks, in fragtrain/ (default: ~/.local/state)"},
+    {"HOME", "Holds those two by default, and .aws/ and .netrc"},
+    {"TMPDIR", "Folder for temporary files (default: /tmp)"},
+    {"AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY AWS_SESSION_TOKEN",
+     "Keys for S3, instead of those of the profile"},
+    {"AWS_PROFILE", "Profile for S3 (default: default)"},
+    {"AWS_SHARED_CREDENTIALS_FILE AWS_CONFIG_FILE",
+     "Files with the profiles (default: ~/.aws/credentials and ~/.aws/config)"},
+    {"AWS_REGION AWS_DEFAULT_REGION", "Region of S3, instead of that of the profile"},
+    {"AWS_ENDPOINT_URL_S3 AWS_ENDPOINT_URL", "Address of an S3 server other than Amazon's"},
+    {"HADOOP_USER_NAME", "User for webhdfs://, if the address names none"},
+    {"RANK WORLD_SIZE", "With --distributed: number of this process from 0, and of all processes"},
+    {"OMPI_COMM_WORLD_RANK OMPI_COMM_WORLD_SIZE PMI_RANK PMI_SIZE SLURM_PROCID SLURM_NTASKS",
+     "The same, as mpirun and srun set them"},
+    {"MASTER_ADDR MASTER_PORT", "With --distributed: address and port of rank 0"},
+    {"SLURM_STEP_NODELIST SLURM_JOB_ID",
+     "Give that address and port under srun, if they are not set"},
+    {"OMP_WAIT_POLICY GOMP_SPINCOUNT",
+     "How idle threads of fragtrain wait (default: passive, which leaves the cores to others)"},
+    {"COLUMNS", "Width of the help (default: that of the terminal, or 80)"},
+    {"TERM", "If dumb, fragtrain status --watch prints lines instead of redrawing"},
+    {"DISPLAY WAYLAND_DISPLAY", "If one is set, frag workbench opens a browser"},
+};
+
+bool is_listed(const std::string& variable) {
+  return std::ranges::any_of(kVariables, [&](const EnvironmentVariables& row) {
+    return (" " + std::string(row.names) + " ").find(" " + variable + " ") != std::string::npos;
+  });
+}
+
+}  // namespace
+
+std::span<const EnvironmentVariables> environment_variables() {
+  return kVariables;
+}
 
 std::string environment(const std::string& variable) {
+  if (!is_listed(variable))
+    throw Error(Errc::internal, "$" + variable + " is missing from the table of variables");
   const char* value = std::getenv(variable.c_str());
   return value == nullptr ? "" : value;
 }

@@ -164,4 +164,27 @@ std::string help_text(const CommandSpec& command, std::size_t width) {
   return text + "\nExample:\n  " + command.example + "\n";
 }
 
+Json help_json(const CommandSpec& command) {
+  Json json{{"name", command.title},      {"summary", command.summary},
+            {"usage", usage_of(command)}, {"example", command.example},
+            {"options", Json::array()},   {"commands", command.command_names()}};
+  for (const auto& option : command.options) {
+    json["options"].push_back({{"names", option->names},
+                               {"label", trimmed(label_of(*option))},
+                               {"group", option->group},
+                               {"help", option->help + notes_on(*option)},
+                               {"environment", option->environment}});
+  }
+  for (const FileKey& key : command.file_keys ? command.file_keys() : std::vector<FileKey>()) {
+    json["keys"].push_back({{"table", key.table},
+                            {"name", key.name},
+                            {"help", key.help},
+                            {"default", key.default_text}});
+  }
+  if (command.title != command.program) return json;
+  for (const EnvironmentVariables& row : environment_variables())
+    json["environment"].push_back({{"names", split_text(row.names, ' ')}, {"help", row.help}});
+  return json;
+}
+
 }  // namespace frag::cli

@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <string>
 
+#include "libfrag/base/json.h"
 #include "libfrag/cli/spec.h"
 
 namespace frag::cli {
@@ -17,6 +18,11 @@ std::size_t help_width();
 // Usage, arguments, options by group, commands and the example. Only lines of the example may be
 // longer than `width` columns. A pure function.
 std::string help_text(const CommandSpec& command, std::size_t width);
+
+// The same as JSON, for the reference pages: "name", "summary", "usage", "example", "options"
+// (each "names", "label", "group", "help" and "environment"), the names of "commands", the "keys"
+// of the file that the command reads and, for a program, its "environment".
+Json help_json(const CommandSpec& command);
 
 // Wraps `text` at `width` columns. The first line starts at `column`; the others are indented by
 // `indent` blanks. A word that is longer than a line gets its own line.

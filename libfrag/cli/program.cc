@@ -61,6 +61,11 @@ int run(Command& command, const std::vector<std::string>& arguments, SafeOutput&
     std::cout << completions(program, {arguments.begin() + 1, arguments.end()});
     return 0;
   }
+  if (arguments.size() > 1 && arguments.front() == "help" && arguments.back() == "--json") {
+    const CommandSpec& named = command_named(program, {arguments.begin() + 1, arguments.end() - 1});
+    std::cout << json_text(help_json(named), 2) << "\n";
+    return 0;
+  }
   try {
     answer_words(program, arguments);
     const auto chosen = parse_command_line(program, arguments, {});

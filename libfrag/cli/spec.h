@@ -58,6 +58,7 @@ struct CommandSpec {
   std::string surplus_advice;  // what to do if there are too many arguments; may be empty
   std::vector<std::unique_ptr<OptionSpec>> options;
   std::vector<std::shared_ptr<CommandSpec>> commands;
+  std::function<std::vector<FileKey>()> file_keys;  // may be empty
   std::function<void()> before, action;
   std::function<bool()> prints_data;  // may be empty
   bool options_after_command = false;

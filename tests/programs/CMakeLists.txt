@@ -61,6 +61,9 @@ frag_document_test("the guides" RELEASE_ONLY
   docs/how-to/aggregator.md docs/how-to/slurm.md)
 
 if(FRAG_TRAINER)
+  frag_script_test("the reference has every option, job key and variable" RELEASE_ONLY
+    SCRIPT ${CMAKE_SOURCE_DIR}/tools/write_reference.py
+    ARGS --check --programs ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
   frag_document_test(README.md RELEASE_ONLY README.md)
   frag_document_test("the pages on models, evaluation and keeping" FULL
     docs/reference/models.md docs/reference/evaluation.md docs/how-to/keeping.md

@@ -13,6 +13,7 @@
 #include "trainer/commands/submission.h"
 #include "trainer/data/sample_reader.h"
 #include "trainer/jobs/final_weights.h"
+#include "trainer/jobs/job_keys.h"
 #include "trainer/jobs/link/aggregator_link.h"
 #include "trainer/jobs/link/retry_policy.h"
 #include "trainer/jobs/prepared_job.h"
@@ -164,6 +165,7 @@ void add_submit(cli::Command& program) {
   cli::Command& command = add_learning_command(program, "submit", kSubmitExample);
   const auto arguments = std::make_shared<SubmitArguments>();
   command.argument("job", arguments->job_file, "Job file (TOML); see the example below").required();
+  command.spec().file_keys = job_keys;
   add_aggregator(command, arguments->aggregator);
   const cli::Option wait = command.flag("--wait", arguments->submission.wait,
                                         "Wait for the job to end and print a line per round");
