@@ -14,3 +14,4 @@ add_test(NAME "public: headers" COMMAND public_test)
 set_tests_properties("public: headers" PROPERTIES
   TIMEOUT 600 ENVIRONMENT "${FRAG_TEST_ENVIRONMENT}" LABELS public)
 frag_script_test("public: the installed package" RELEASE_ONLY SCRIPT package_test.sh)
+frag_script_test("public: the program of cpp.md" RELEASE_ONLY SCRIPT page_test.sh)
