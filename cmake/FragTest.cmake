@@ -17,9 +17,11 @@ find_package(Catch2 2 REQUIRED)
 # The Python that has Debian's numpy and OpenCV.
 find_program(FRAG_PYTHON python3 PATHS /usr/bin NO_DEFAULT_PATH REQUIRED)
 
-# Tests do not touch the user's cache. Idle OpenMP threads sleep, because tests run in parallel.
+# Tests do not touch the user's cache. Idle threads of OpenMP and OpenBLAS sleep, because tests run
+# in parallel, and huge pages save the many short processes most of their page faults.
 set(FRAG_TEST_ENVIRONMENT
     XDG_CACHE_HOME=${CMAKE_BINARY_DIR}/test-cache OMP_WAIT_POLICY=passive
+    OPENBLAS_THREAD_TIMEOUT=4 GLIBC_TUNABLES=glibc.malloc.hugetlb=1
     FRAG_BIN_DIR=${CMAKE_RUNTIME_OUTPUT_DIRECTORY} FRAG_SOURCE_DIR=${CMAKE_SOURCE_DIR}
     PYTHONPATH=${CMAKE_SOURCE_DIR}/tests/programs:${CMAKE_BINARY_DIR}/python)
 
@@ -61,7 +63,8 @@ function(frag_script_test name)
   endif()
   add_test(NAME "script: ${name}" COMMAND ${interpreter} ${script} ${ARG_ARGS})
   set_tests_properties("script: ${name}" PROPERTIES
-    TIMEOUT 600 ENVIRONMENT "${FRAG_TEST_ENVIRONMENT}" SKIP_RETURN_CODE 77)
+    TIMEOUT 600 ENVIRONMENT "${FRAG_TEST_ENVIRONMENT}" SKIP_RETURN_CODE 77
+    COST 10)  # ctest starts them before the short unit tests, which then fill the gaps
   if(ARG_RELEASE_ONLY)
     set_property(TEST "script: ${name}" PROPERTY LABELS release_only)
   elseif(ARG_FULL)

@@ -127,4 +127,9 @@ if(FRAG_TRAINER)
   frag_script_test("an evaluator measures versions of a running job" RELEASE_ONLY
     SCRIPT fragtrain/evaluator_test.py)
   frag_script_test("results.py writes the page of results" FULL SCRIPT fragtrain/results_test.py)
+  set_tests_properties("script: several processes train one network"
+    "script: BOINC's clients train a job"
+    "script: Ctrl-C ends every command and leaves no broken file"
+    "script: fragtrain export writes networks that Python loads"
+    "script: fragtrain sweep trains every run once, even after kills" PROPERTIES COST 90)
 endif()
