@@ -120,7 +120,7 @@ void check_dgc(const JobSpec& job, bool elastic) {
   if (job.local.ema > 0) {
     refuse(
         "key \"ema\" sends the moving average of the weights in full, but \"dgc\" sends little: "
-        "leave it out, or use \"fp16\"");
+        "leave out one of the two");
   }
   if (job.compression.ratio > kMostSparse) {
     refuse(
@@ -141,6 +141,20 @@ void check_norm_limit(const JobSpec& job, bool elastic) {
          ", because a worker keeps a refused change and sends it again: leave it out, or use "
          "another " +
          (dgc ? "wire" : "rule"));
+}
+
+// The moving average follows the workers' own weights, and rules treat it as a buffer.
+void check_ema(const JobSpec& job) {
+  if (job.rule.name == "norm_clip") {
+    refuse(
+        "key \"ema\" would let a worker move the result without limit, because the rule norm_clip "
+        "does not clip moving averages: leave it out, or use the rule median or trimmed_mean");
+  }
+  if (job.rule.settings.contains("average") && job.rule.setting("average") > 0) {
+    refuse(
+        "key \"average\" has no effect, because the moving average of ema is the job's result: "
+        "leave out one of the two");
+  }
 }
 
 bool may_limit_norms(const JobSpec& job) {
@@ -179,6 +193,7 @@ void check_job(const JobSpec& job) {
         "length: use \"epochs\", or \"work\": \"equal\"");
   }
   if (job.compression.wire == Wire::dgc) check_dgc(job, elastic);
+  if (job.local.ema > 0) check_ema(job);
   check_norm_limit(job, elastic);
 }
 

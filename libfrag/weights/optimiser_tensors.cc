@@ -6,6 +6,10 @@
 
 namespace frag::rounds {
 
+bool is_of_optimiser(std::string_view name) {
+  return name.starts_with(kOptimiserPrefix) || name.starts_with(kAveragePrefix);
+}
+
 bool has_averages(const TensorLayout& version) {
   return std::ranges::any_of(version.tensors, [](const TensorInfo& tensor) {
     return tensor.name.starts_with(kAveragePrefix);
@@ -16,7 +20,7 @@ ModelWeights trained_network(ModelWeights version) {
   ModelWeights network;
   network.layout.card = version.layout.card;
   for (const TensorInfo& tensor : version.layout.tensors) {
-    if (tensor.name.starts_with(kOptimiserPrefix)) continue;
+    if (is_of_optimiser(tensor.name)) continue;
     TensorInfo wanted = tensor;
     if (version.layout.find(kAveragePrefix + tensor.name) != nullptr)
       wanted.name.insert(0, kAveragePrefix);

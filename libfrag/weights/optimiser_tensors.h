@@ -4,13 +4,19 @@
 // as buffers, which the aggregator averages. Pure functions.
 #pragma once
 
+#include <string_view>
+
 #include "libfrag/weights/model_weights.h"
 
 namespace frag::rounds {
 
 // The beginnings of names in files; they never change.
 inline constexpr char kOptimiserPrefix[] = "optimizer.";
-inline constexpr char kAveragePrefix[] = "optimizer.average.";  // then the name of a parameter
+// The moving average of a parameter. It has a prefix of its own, because 0.2.0 skips tensors with
+// the other and would take the parameters for the job's result.
+inline constexpr char kAveragePrefix[] = "ema:";
+
+bool is_of_optimiser(std::string_view name);  // by either prefix
 
 // Whether a version holds moving averages of its parameters.
 bool has_averages(const TensorLayout& version);

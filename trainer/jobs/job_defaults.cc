@@ -31,7 +31,8 @@ constexpr double kBufferedGain = 1.5;
 std::map<std::string, double> settings_for_nodes(const rounds::JobSpec& job) {
   const auto nodes = static_cast<double>(job.nodes);
   const std::string& rule = job.rule.name;
-  if (rule == "fedavgm") return {{"momentum", kServerMomentum}, {"average", kAveragedShare}};
+  if (rule == "fedavgm")
+    return {{"momentum", kServerMomentum}, {"average", job.local.ema > 0 ? 0 : kAveragedShare}};
   if (rule == "async" || rule == "downpour") return {{"rate", 1 / nodes}};
   if (rule == "fedbuff") {
     const double buffer = job.rule.setting("buffer");

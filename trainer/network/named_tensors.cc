@@ -85,7 +85,7 @@ void load_tensors(const std::vector<NamedTensor>& tensors, const ModelWeights& w
     names.insert(info.name);
   }
   for (const TensorInfo& info : weights.layout.tensors) {
-    if (!names.contains(info.name) && !info.name.starts_with(rounds::kOptimiserPrefix)) {
+    if (!names.contains(info.name) && !rounds::is_of_optimiser(info.name)) {
       throw Error(Errc::bad_input, what + ": the model has no tensor \"" + info.name + "\"");
     }
   }

@@ -91,6 +91,11 @@ TEST_CASE("a setting that cannot work in a job is refused with the reason") {
              Catch::StartsWith("job.toml:3: ") && Catch::Contains("without the schedule step"));
   CHECK_THAT(job_problem(good + "ema = 0.9\n[compression]\nwire = \"dgc\"\n"),
              Catch::StartsWith("job.toml:3: ") && Catch::Contains("moving average"));
+  CHECK_THAT(job_problem(good + "ema = 0.9\n[rule]\nname = \"norm_clip\"\n"),
+             Catch::StartsWith("job.toml:3: ") && Catch::Contains("does not clip"));
+  CHECK_THAT(job_problem(good + "ema = 0.9\n[rule]\nname = \"fedavgm\"\naverage = 0.5\n"),
+             Catch::StartsWith("job.toml:6: ") && Catch::Contains("no effect"));
+  CHECK(parse_job_file("nodes = 2\n" + good + "ema = 0.9\n", "j").job.rule.setting("average") == 0);
 }
 
 TEST_CASE("a job's warm-up is a share, as a number or in percent") {

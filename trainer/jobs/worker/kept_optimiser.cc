@@ -15,6 +15,13 @@ bool is_average(const std::string& name) {
   return name.starts_with(rounds::kAveragePrefix);
 }
 
+// The name in a job's files of a tensor of Optimiser::state().
+std::string kept_name(const std::string& name) {
+  constexpr std::string_view kAverage = "average.";
+  return name.starts_with(kAverage) ? rounds::kAveragePrefix + name.substr(kAverage.size())
+                                    : kOptimiserPrefix + name;
+}
+
 // Only counts of steps are integers; a float holds them exactly up to 16 million.
 std::vector<float> as_floats(const rounds::TensorNumbers& numbers) {
   if (numbers.integers.empty()) return numbers.floats;
@@ -26,7 +33,7 @@ template <class Weights, class Use>
 void each_tensor(Weights& weights, const Use& use) {
   for (std::size_t i = 0; i < weights.numbers.size(); ++i) {
     const rounds::TensorInfo& tensor = weights.layout.tensors[i];
-    use(tensor, weights.numbers[i], kOptimiserPrefix + tensor.name);
+    use(tensor, weights.numbers[i], kept_name(tensor.name));
   }
 }
 
@@ -59,7 +66,7 @@ KeptNumbers optimiser_in(const rounds::ModelWeights& weights) {
   KeptNumbers kept;
   for (std::size_t i = 0; i < weights.numbers.size(); ++i) {
     const std::string& name = weights.layout.tensors[i].name;
-    if (name.starts_with(kOptimiserPrefix)) kept[name] = as_floats(weights.numbers[i]);
+    if (rounds::is_of_optimiser(name)) kept[name] = as_floats(weights.numbers[i]);
   }
   return kept;
 }

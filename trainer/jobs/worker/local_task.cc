@@ -82,7 +82,7 @@ TaskResult do_task(const TaskInput& input, TaskMemory& memory, const AfterStep& 
                                      : rounds::change_from(start, std::move(trained.weights));
   // An elastic change is a distance from the centre, not what was learned.
   if (plan.lease.local.logit_adjustment > 0 && !pull)
-    weigh_classes(change, input.card, input.set.labels());
+    weigh_classes(change, start, input.card, input.set.labels());
 
   PartlySent part;
   if (sparse) part = send_largest(change, start.layout, std::move(kept), plan);
