@@ -129,7 +129,8 @@ void add_fetch(cli::Command& program) {
       .value_name("PLACE")
       .required();
   command.option("--cache", arguments->fetch.cache, "Folder for cached source images")
-      .value_name("DIR");
+      .value_name("DIR")
+      .default_text("libfrag/sources in $XDG_CACHE_HOME or ~/.cache");
   command.option("--cache-size", arguments->cache_gib, "Maximum size of the cache in GiB");
   command.flag("--json", arguments->json, "Print JSON");
   command.action([arguments] { run(*arguments); });

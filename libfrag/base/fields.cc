@@ -63,7 +63,7 @@ std::string Fields::digest(const char* key) const {
 }
 
 std::size_t Fields::position(const char* key, const std::vector<std::string>& words) const {
-  const std::string given = text(key);
+  const std::string given = at(key).is_string() ? text(key) : "";
   const auto found = std::find(words.begin(), words.end(), given);
   if (found != words.end()) return static_cast<std::size_t>(found - words.begin());
   std::string list;

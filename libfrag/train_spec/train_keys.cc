@@ -167,8 +167,8 @@ std::vector<TrainKey> table() {
                     "rule is asynchronous; otherwise constant"},
       {.name = "warmup",
        .value = {.read = read_warmup, .write = written(&S::warmup)},
-       .help =
-           "Length of the warm-up from a tenth of the learning rate: 5% of all steps, or 2 epochs",
+       .help = "Length of the warm-up from a tenth of the learning rate: a share of all steps, "
+               "such as 5%, or a number of epochs",
        .value_name = "LENGTH",
        .usual = "5% for cosine, otherwise 0",
        .job_help = "Share of the job in which the learning rate rises from a tenth: \"5%\" or 0.05",
@@ -194,8 +194,9 @@ std::vector<TrainKey> table() {
        .value = number(&S::ema, 0, 0.999999),
        .help = "Keep a moving average of the weights, with this decay per step; 0.999 is usual",
        .value_name = "DECAY",
-       .job_help = "Keep a moving average of the weights, with this decay per step, as the job's "
-                   "result. It travels with the weights, which doubles their size; not with dgc"},
+       .job_help =
+           "Keep a moving average of the workers' weights, with this decay per step, as the job's "
+           "result. It travels with the weights in 32 bits; not with dgc or norm_clip"},
       {.name = "mixup",
        .value = number(&S::mixup, 0, 10),
        .help = "Blend each fragment with another one, by shares from Beta(A, A); 0.2 is usual",
@@ -209,7 +210,10 @@ std::vector<TrainKey> table() {
        .value = {.read = read_class_weights, .write = write_class_weights},
        .help = "Weight of each class in the loss: none, balanced (inverse to its share of the "
                "sample), or one number per class: 1,2,0.5",
-       .value_name = "LIST"},
+       .value_name = "LIST",
+       .job_help =
+           "Weight of each class in the loss: \"none\", \"balanced\" (inverse to its share of the "
+           "partition), or one number per class in the order of frag info: [1, 2, 0.5]"},
       {.name = "augment",
        .value = text(&S::augment),
        .help = "Random changes to each fragment: none, or a comma-separated list of mirror, turns "
@@ -231,7 +235,8 @@ std::vector<TrainKey> table() {
        .help = "Learning rate of each stage, as a share of that of the next one"},
       {.name = "precision",
        .value = word(&S::precision, {"full", "mixed"}),
-       .help = "full: 32 bits; mixed: bfloat16 for convolutions and matrix products",
+       .help = "full: 32 bits; mixed: bfloat16 for convolutions and matrix products, which is slow "
+               "unless the processor has it",
        .value_name = "NAME"},
       {.name = "batches",
        .value = word(&S::batches, {"shuffled", "even"}),
@@ -297,9 +302,9 @@ Json write_train_keys(const TrainSpec& spec, std::span<const std::string_view> a
 void check_class_weights(const TrainSpec& spec, const std::vector<std::string>& classes) {
   if (spec.class_weighting != ClassWeighting::given) return;
   if (spec.class_weights.size() == classes.size()) return;
-  throw Error(Errc::usage, "the class weights are " +
-                               count_of(spec.class_weights.size(), "number") + " for " +
-                               std::to_string(classes.size()) + " classes: " + join(classes, ", "));
+  throw Error(Errc::bad_input,
+              "class_weights has " + count_of(spec.class_weights.size(), "number") + " for " +
+                  std::to_string(classes.size()) + " classes: " + join(classes, ", "));
 }
 
 }  // namespace frag

@@ -61,7 +61,7 @@ void read_train_keys(const Json& json, const std::string& what, TrainSpec& spec)
 // table. So a new setting changes no stored run or job that does not use it.
 Json write_train_keys(const TrainSpec& spec, std::span<const std::string_view> always = {});
 
-// Throws Errc::usage if `spec` gives weights for another number of classes.
+// Throws Errc::bad_input if `spec` gives weights for another number of classes.
 void check_class_weights(const TrainSpec& spec, const std::vector<std::string>& classes);
 
 }  // namespace frag

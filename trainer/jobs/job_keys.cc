@@ -25,7 +25,7 @@ constexpr JobKey kJobKeys[] = {
     {"", "input", "Edge of the network's input in pixels", "that of from, or the model's"},
     {"", "mirrors",
      "Where workers fetch fragments, in order of preference. A worker tries its own --mirror first",
-     "none; it is required"},
+     "none; required, except with --data"},
     {"", "dataset", "Id from frag info", "that of the first mirror that answers"},
     {"", "nodes", "Partitions per round: how many workers can contribute"},
     {"", "rounds", "Number of rounds; for asynchronous rules, steps of the server"},
@@ -124,9 +124,14 @@ const char* first_of(const char* one, const char* other) {
 }
 
 cli::FileKey local_key(const TrainKey& key) {
+  constexpr double kMostShown = 10;  // larger limits are none that a user meets
   std::string help = first_of(key.job_help, key.help);
   if (!key.value.words.empty() && help.find(key.value.words.back() + ":") == std::string::npos)
     help += ": " + join(key.value.words, ", ");
+  if (key.value.most > key.value.least && key.value.most <= kMostShown) {
+    help +=
+        " (" + cli::number_text(key.value.least) + " to " + cli::number_text(key.value.most) + ")";
+  }
   if (key.alias != nullptr) help += std::string("; also written ") + key.alias;
   const char* usual = first_of(key.job_usual, key.usual);
   return {"local", key.name, help, usual != nullptr ? usual : key.text_in(TrainSpec())};

@@ -112,7 +112,11 @@ TrainSettings train_settings(const FitConfig& config, const ModelInfo& model,
   if (settings.optimizer == OptimiserKind::nesterov && settings.momentum <= 0) {
     throw Error(Errc::usage, "--optimizer nesterov needs a --momentum above 0");
   }
-  check_class_weights(settings, classes);
+  try {
+    check_class_weights(settings, classes);
+  } catch (const Error& error) {
+    throw Error(Errc::usage, error.what());
+  }
   return settings;
 }
 

@@ -47,8 +47,9 @@ std::uint64_t rate_limit() {
   if (text.empty()) return 0;
   const auto rate = parse_integer(text);
   if (!rate || *rate < kLeastRate) {
-    throw Error(Errc::usage, "--limit-rate or $FRAG_LIMIT_RATE is " + text +
-                                 "; the least is 10000 (bytes per second)");
+    throw Error(Errc::usage,
+                "--limit-rate or $FRAG_LIMIT_RATE is " + text +
+                    "; the least is 10000 (bytes per second), and the variable takes no unit");
   }
   return static_cast<std::uint64_t>(*rate);
 }
