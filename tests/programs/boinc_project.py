@@ -325,6 +325,7 @@ class Client:
         folder.mkdir(exist_ok=True)
         (folder / "global_prefs_override.xml").write_text(self.settings)
         options = "--allow_multiple_clients --no_info_fetch --skip_cpu_benchmarks".split()
+        options.append("--no_priority_change")  # or tasks starve while other tests compute
         words = ["--dir", folder, "--gui_rpc_port", port, "--attach_project", url + "/", key]
         command = ["boinc", *options, "--suppress_net_info", *words]
         with open(folder / "log", "ab") as log:
