@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "libfrag/base/digest.h"
 
+#include <openssl/crypto.h>
 #include <openssl/evp.h>
 #include <openssl/rand.h>
 #include <xxhash.h>
@@ -14,6 +15,9 @@
 
 namespace frag {
 namespace {
+
+// Threads of oneTBB outlive main(), so OpenSSL must not clean up under them at exit.
+[[maybe_unused]] const int kOpenSslStays = OPENSSL_init_crypto(OPENSSL_INIT_NO_ATEXIT, nullptr);
 
 std::string canonical_hex(XXH128_hash_t hash) {
   XXH128_canonical_t canonical;
