@@ -123,7 +123,7 @@ Json croissant(const DatasetFolder& dataset) {
   if (!about.doi.empty()) json["url"] = "https://doi.org/" + about.doi;
 
   json["distribution"] = Json::array();
-  json["recordSet"] = {table_of_sources()};
+  json["recordSet"] = Json::array({table_of_sources()});
   bool has_tars = false;
   for (const DatasetFile& file : dataset.files()) {
     const bool is_tar = file.name.ends_with(".tar");
