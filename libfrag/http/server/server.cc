@@ -13,6 +13,7 @@
 #include <condition_variable>
 #include <cstddef>
 #include <cstring>
+#include <future>
 #include <mutex>
 #include <optional>
 #include <stop_token>
@@ -119,7 +120,7 @@ struct Server::Impl {
     try {
       std::thread([&] { status = self->answer(connection, peer); }).join();
     } catch (const std::system_error&) {
-      on_error(connection, status, "cannot start a thread for this request; try again later");
+      send_problem(connection, status, "cannot start a thread for this request; try again later");
     }
     if (peer != nullptr) self->connections->set_state(peer->connection, Connections::State::idle);
     return status;
@@ -200,7 +201,16 @@ struct Server::Impl {
   }
 
   // Errors that CivetWeb detects itself (malformed heads, unknown methods) are problem+json too.
+  // Its own buffers have used most of the small stack by then, so this also takes a thread.
   static int on_error(mg_connection* connection, int status, const char* message) {
+    try {
+      return std::async(std::launch::async, send_problem, connection, status, message).get();
+    } catch (const std::system_error&) {
+      return send_problem(connection, status, message);
+    }
+  }
+
+  static int send_problem(mg_connection* connection, int status, const char* message) {
     Request request;
     request.method = "GET";
     const Response response = Response::problem(status, message == nullptr ? "" : message);
