@@ -8,6 +8,10 @@ frag_library(base
           base/temporary_folder.cc base/text.cc base/unicode.cc
   LIBRARIES OpenSSL::Crypto PkgConfig::UTF8PROC PkgConfig::XXHASH)
 target_link_libraries(frag_base PUBLIC nlohmann_json::nlohmann_json)
+if(FRAG_SANITIZE MATCHES "undefined")
+  # This check opens a pipe, so it gives a false alarm on the error "too many open files".
+  set_source_files_properties(base/error.cc PROPERTIES COMPILE_OPTIONS -fno-sanitize=vptr)
+endif()
 
 # TOML files as values with line numbers.
 frag_library(toml O1 SOURCES toml/toml.cc USES base LIBRARIES tomlplusplus::tomlplusplus)
