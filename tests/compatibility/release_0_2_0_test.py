@@ -111,6 +111,8 @@ def check_unfinished_job():
         # In turns, because a faster worker would take both partitions, with its own momentum.
         for worker in "b" + "ab" * 6:
             do_task(url, worker, tokens[worker])
+        # The aggregator answers the last upload before it has closed the round.
+        program("fragtrain", "status", "--aggregator", url, "--watch")
         status = program("fragtrain", "status", "--aggregator", url, "--json",
                          "--weights", "job.safetensors")  # fmt: skip
     assert [one["state"] for one in json.loads(status)["history"]] == ["closed"] * 8
