@@ -191,7 +191,7 @@ class FileExaminer {
     row.page = page;
     row.level = static_cast<std::uint32_t>(recipe.level);
     row.box = entry.box;
-    lay_out_source(*file_, recipe, row, entry.micrometres_per_pixel);
+    lay_out_source(*file_, recipe, row, {entry.micrometres_per_pixel});
     const Tiling tiling(row.width, row.height, settings_.angles, recipe.tiling());
     row.fragments = tiling.tiles();
     if (row.fragments == 0) {

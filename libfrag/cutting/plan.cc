@@ -74,7 +74,7 @@ ExaminedSource plan_source(const LabelledFile& entry, const ImageFile& file, con
   row.page = page;
   row.level = static_cast<std::uint32_t>(recipe.level);
   row.box = entry.box;
-  lay_out_source(file, recipe, row, entry.micrometres_per_pixel);
+  lay_out_source(file, recipe, row, {entry.micrometres_per_pixel});
   const SourcePixels fits(file, row, recipe);  // refuses what is too large for the recipe
   require_labels(entry, file, recipe, row);
   return source;

@@ -61,9 +61,10 @@ Footprint footprint_of(const PageInfo& page, const Box& box, const Source& row,
                        const Recipe& recipe) {
   const double downsample = level_of(page, row.level).downsample;
   const auto full = [&](std::int64_t pixels) { return static_cast<double>(pixels) * downsample; };
-  const double micrometres = recipe.micrometres_per_pixel > 0
-                                 ? recipe.micrometres_per_pixel
-                                 : page.micrometres_per_pixel * downsample;
+  // Rows of 0.2.0 have no pixel size.
+  double micrometres = row.micrometres_per_pixel;
+  if (micrometres <= 0) micrometres = recipe.micrometres_per_pixel;
+  if (micrometres <= 0) micrometres = page.micrometres_per_pixel * downsample;
   return {.x = full(box.x),
           .y = full(box.y),
           .pixel_width = full(box.width) / static_cast<double>(row.width),
@@ -81,7 +82,7 @@ Image spread_over_8_bit(Image pixels) {
 
 }  // namespace
 
-void lay_out_source(const ImageFile& file, const Recipe& recipe, Source& row, double stated_scale) {
+void lay_out_source(const ImageFile& file, const Recipe& recipe, Source& row, StatedScale stated) {
   row.picked = recipe.picked;
   const PageInfo page = file.info(row.page, row.picked);
   const PageLevel level = level_of(page, row.level);
@@ -92,11 +93,14 @@ void lay_out_source(const ImageFile& file, const Recipe& recipe, Source& row, do
   row.box = box == all ? std::nullopt : std::optional(box);
   row.width = box.width;
   row.height = box.height;
+  const bool takes_stated =
+      stated.micrometres_per_pixel > 0 && (stated.overrules || page.micrometres_per_pixel <= 0);
+  const double scale = takes_stated ? stated.micrometres_per_pixel : page.micrometres_per_pixel;
+  row.micrometres_per_pixel = recipe.resize ? 0 : scale * level.downsample;
   if (recipe.resize) {
     row.width = recipe.resize->width;
     row.height = recipe.resize->height;
   } else if (recipe.micrometres_per_pixel > 0) {
-    const double scale = page.micrometres_per_pixel > 0 ? page.micrometres_per_pixel : stated_scale;
     if (scale <= 0)
       throw Error(Errc::bad_input,
                   "the file has no pixel size, which micrometres_per_pixel in the recipe needs; "
@@ -104,6 +108,7 @@ void lay_out_source(const ImageFile& file, const Recipe& recipe, Source& row, do
     const double own = scale * level.downsample;
     row.width = scaled(box.width, own, recipe.micrometres_per_pixel);
     row.height = scaled(box.height, own, recipe.micrometres_per_pixel);
+    row.micrometres_per_pixel = recipe.micrometres_per_pixel;
   }
   row.channels = recipe.channels == Channels::gray  ? 1
                  : recipe.channels == Channels::rgb ? 3

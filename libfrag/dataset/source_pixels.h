@@ -40,6 +40,7 @@ class SourcePixels {
   std::int64_t width() const { return width_; }
   std::int64_t height() const { return height_; }
   const Footprint& footprint() const { return footprint_; }
+  const ImageFile& file() const { return file_; }
   // True if whole() would take more than `whole_bytes` and region() reads only the requested
   // pixels.
   bool by_region() const { return by_region_; }
@@ -82,11 +83,16 @@ class SourcePixels {
   bool by_region_;
 };
 
-// Fills in the box, size, channels and bits of `row` from its page, its box (if given) and the
-// recipe. `stated_scale` is used if the page does not give its micrometres per pixel; 0: none.
-// Errc::bad_input with the reason if the page cannot become a source.
+// A pixel size from outside the file.
+struct StatedScale {
+  double micrometres_per_pixel = 0;  // at full resolution; 0: none
+  bool overrules = false;            // it also counts if the page gives its own
+};
+
+// Fills in the box, size, channels, bits and pixel size of `row` from its page, its box (if given)
+// and the recipe. Errc::bad_input with the reason if the page cannot become a source.
 void lay_out_source(const ImageFile& file, const Recipe& recipe, Source& row,
-                    double stated_scale = 0);
+                    StatedScale stated = {});
 
 // XXH3-128 of all pixels, like pixel_digest(), band by band.
 std::string digest_of(const SourcePixels& pixels);

@@ -132,6 +132,8 @@ constexpr RowKey kRowKeys[] = {
      [](Value& in, Row& row) { row.source.first_fragment = std::uint64_t(in); }},
     {"fragments", true, [](Value& in, Row& row) { row.source.fragments = std::uint64_t(in); }},
     {"kept", false, [](Value& in, Row& row) { row.source.kept = kept_of(in); }},
+    {"micrometres_per_pixel", false,
+     [](Value& in, Row& row) { row.source.micrometres_per_pixel = double(in); }},
 };
 constexpr std::size_t kRowKeyCount = std::size(kRowKeys);
 
@@ -169,6 +171,7 @@ void check_pixels(const Source& source) {
     refuse("\"bits\" must be 8, or 16 for grey");
   if (source.width < 1 || source.height < 1 || source.width > kMaxEdge || source.height > kMaxEdge)
     refuse("\"width\" or \"height\" is out of range");
+  if (source.micrometres_per_pixel < 0) refuse("\"micrometres_per_pixel\" is negative");
   if (!source.box) return;
   const Box& box = *source.box;
   const auto inside = [](std::int64_t from, std::int64_t length) {
@@ -293,6 +296,7 @@ std::string source_line(const Source& source, std::size_t id) {
     for (const KeptClass& kept : source.kept)
       list.push_back(Json::array({kept.class_number, kept.count, kept.offset}));
   }
+  if (source.micrometres_per_pixel > 0) row["micrometres_per_pixel"] = source.micrometres_per_pixel;
   return row.dump() + "\n";
 }
 

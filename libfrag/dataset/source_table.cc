@@ -99,6 +99,7 @@ void SourceTable::push_back(const Source& source) {
   row.channels = static_cast<std::uint8_t>(source.channels);
   row.bits = static_cast<std::uint8_t>(source.bits);
   row.pixels = bytes_of<16>(source.pixels, "pixels");
+  row.micrometres_per_pixel = source.micrometres_per_pixel;
   if (source.box) boxes_.emplace(rows_.size(), *source.box);
   if (!source.picked.empty()) picked_.emplace(rows_.size(), source.picked);
   if (!source.stretch.empty()) stretches_.emplace(rows_.size(), source.stretch);
@@ -132,6 +133,7 @@ Source SourceTable::operator[](std::size_t i) const {
   source.first_fragment = first_[i];
   source.fragments = fragments(i);
   source.kept = kept(i);
+  source.micrometres_per_pixel = row.micrometres_per_pixel;
   return source;
 }
 

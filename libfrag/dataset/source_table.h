@@ -72,7 +72,8 @@ struct Source {
   std::string pixels;            // pixel_digest() of the image that fragments are rendered from
   FragmentId first_fragment = 0;
   std::uint64_t fragments = 0;
-  std::vector<KeptClass> kept;  // by class number; empty if all fragments have class_number
+  std::vector<KeptClass> kept;       // by class number; empty if all fragments have class_number
+  double micrometres_per_pixel = 0;  // of the image that fragments are rendered from; 0: unknown
 };
 
 class SourceTable {
@@ -94,6 +95,7 @@ class SourceTable {
   std::int64_t height(std::size_t i) const { return rows_[i].height; }
   std::int64_t channels(std::size_t i) const { return rows_[i].channels; }
   int bits(std::size_t i) const { return rows_[i].bits; }
+  double micrometres_per_pixel(std::size_t i) const { return rows_[i].micrometres_per_pixel; }
   // Memory taken by all pixels of a source.
   std::uint64_t pixel_bytes(std::size_t i) const {
     const Row& row = rows_[i];
@@ -159,6 +161,7 @@ class SourceTable {
     std::uint8_t channels = 1;
     std::uint8_t bits = 8;
     std::array<std::uint8_t, 16> pixels{};
+    double micrometres_per_pixel = 0;
   };
   struct File {
     Text name;
