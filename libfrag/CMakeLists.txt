@@ -105,7 +105,7 @@ frag_library(recipe
 
 frag_library(dataset
   SOURCES dataset/catalog.cc dataset/folder.cc dataset/fragment_bits.cc dataset/fragment_shape.cc
-          dataset/renderer.cc dataset/source_cache.cc dataset/source_pixels.cc
+          dataset/origin.cc dataset/renderer.cc dataset/source_cache.cc dataset/source_pixels.cc
           dataset/source_rows.cc dataset/source_store.cc dataset/source_table.cc dataset/tables.cc
   USES recipe
   LIBRARIES simdjson::simdjson)

@@ -21,6 +21,7 @@ ShardEntry parse_shard_line(std::string_view text, const std::string& what) {
                              place[1].get<std::uint64_t>(), place[2].get<std::string>()});
   }
   if (line.contains("group")) entry.group = json_get<std::uint64_t>(line, "group", what);
+  entry.origin = json_get_or<std::string>(line, "origin", "", what);
   return entry;
 }
 
@@ -31,6 +32,7 @@ std::string to_line(const ShardEntry& entry) {
   }
   Json line = {{"key", entry.key}, {"class", entry.class_number}, {"members", std::move(members)}};
   if (entry.group) line["group"] = *entry.group;
+  if (!entry.origin.empty()) line["origin"] = entry.origin;
   return line.dump() + "\n";
 }
 

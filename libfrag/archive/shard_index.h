@@ -5,9 +5,11 @@
 // It has one line of JSON per fragment, in the order of the tar, so that a loader can fetch one
 // fragment with a range request and a check can name the damaged member:
 //   {"key":"000000000017","class":0,
-//    "members":{"png":[512,31245,"<xxh3-128>"],"cls":[...],"json":[...]},"group":3}
+//    "members":{"png":[512,31245,"<xxh3-128>"],"cls":[...],"json":[...]},"group":3,
+//    "origin":"<32 digits>"}
 // A member's numbers are the offset of its first byte in the tar and its length in bytes. The group
-// is the number of its first source in the dataset. Pure functions.
+// is the number of its first source in the dataset; the origin holds the keys of its source
+// (libfrag/dataset/origin.h). Pure functions.
 #pragma once
 
 #include <cstdint>
@@ -32,6 +34,7 @@ struct ShardEntry {
   std::uint32_t class_number = 0;
   std::vector<ShardMember> members;         // in the order of the tar
   std::optional<std::uint64_t> group = {};  // sources of one group are never in different splits
+  std::string origin = {};                  // empty if the index does not state it
 
   bool operator==(const ShardEntry&) const = default;
 };

@@ -22,8 +22,9 @@ ShardWriter::ShardWriter(const std::filesystem::path& folder, std::string stem, 
   summary_.by_class.resize(classes);
 }
 
-void ShardWriter::add(const EncodedFragment& fragment, std::uint64_t group) {
-  ShardEntry entry{fragment.key, fragment.class_number, {}, group};
+void ShardWriter::add(const EncodedFragment& fragment, std::uint64_t group,
+                      const std::string& origin) {
+  ShardEntry entry{fragment.key, fragment.class_number, {}, group, origin};
   const auto add_member = [&](const char* extension, std::string_view data) {
     const std::uint64_t offset = tar_.add(fragment.key + "." + extension, data);
     entry.members.push_back({extension, offset, data.size(), xxh3_128_hex(data)});

@@ -44,7 +44,7 @@ class ShardWriter {
   ShardWriter(const std::filesystem::path& folder, std::string stem, std::size_t classes);
 
   // `group` is the number of the first source in the fragment's group.
-  void add(const EncodedFragment& fragment, std::uint64_t group);
+  void add(const EncodedFragment& fragment, std::uint64_t group, const std::string& origin = {});
   std::uint64_t fragments() const { return summary_.fragments; }
   // The tar's size in bytes if it ended after `fragment`.
   std::uint64_t bytes_with(const EncodedFragment& fragment) const;

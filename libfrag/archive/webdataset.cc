@@ -116,6 +116,7 @@ ShardSample indexed_sample(const FileReader& tar, const ShardEntry& entry) {
   sample.key = entry.key;
   sample.cls = std::to_string(entry.class_number);
   sample.group = entry.group;
+  sample.origin = entry.origin;
   for (const ShardMember& member : entry.members) {
     if (!sample.picture && is_picture(member.extension)) sample.picture = member;
     if (member.extension != "json") continue;
@@ -186,14 +187,15 @@ SampleFacts read_facts(std::string_view text, const std::string& what) {
   }
   if (const auto split = json.find("split"); split != json.end() && split->is_string())
     facts.split = split->get<std::string>();
+  if (const auto source = json.find("source"); source != json.end() && source->is_number_integer())
+    facts.source = source->get<std::int64_t>();
   if (const auto group = json.find("group"); group != json.end() && !group->is_null()) {
     const auto group_text = text_or_number(*group);
     if (!group_text)
       throw Error(Errc::bad_input, what + ": \"group\" is neither a name nor a number");
     facts.group = *group_text;
-  } else if (const auto source = json.find("source");
-             source != json.end() && source->is_number_integer()) {
-    facts.group = "source-" + source->dump();
+  } else if (facts.source) {
+    facts.group = "source-" + std::to_string(*facts.source);
   }
   read_shape(json, facts);
   return facts;

@@ -39,6 +39,7 @@ struct ShardSample {
   std::optional<std::string> cls;      // KEY.cls
   std::optional<std::string> json;     // KEY.json
   std::optional<std::uint64_t> group;  // from the index
+  std::string origin;                  // from the index; may be empty
   std::string problem;                 // why it cannot be used; empty if no problem is known
 };
 using TakeSample = std::function<void(ShardSample sample)>;
@@ -59,7 +60,8 @@ struct SampleFacts {
   std::optional<std::uint32_t> class_number;  // "class": 3
   std::string class_name;                     // "class": "cells"
   std::string split;
-  std::string group;  // "group", else "source" if that is a number: "source-17"
+  std::string group;                   // "group", else "source" if that is a number: "source-17"
+  std::optional<std::int64_t> source;  // "source", if it is a number
   // Of the image; all 0 if one of the four is missing or invalid.
   std::int64_t width = 0, height = 0, channels = 0;
   int bits = 0;

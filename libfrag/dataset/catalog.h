@@ -62,6 +62,8 @@ class Catalog {
   const std::string& in_place() const { return tables_.in_place; }
   bool stripped() const { return tables_.stripped; }
   bool anonymous() const { return tables_.anonymous; }
+  // nullptr unless the catalogue was made from tars.
+  const Packing* packing() const { return tables_.packing.get(); }
   // Number of ids: all ids are below this.
   std::uint64_t fragments() const { return tables_.sources.total_fragments(); }
   // Number of fragments with a class, that is, all except those left out.

@@ -26,6 +26,8 @@ struct Shard {
   std::string sha256;
 };
 
+struct Packing;
+
 // The contents of all metadata files.
 struct Tables {
   std::string parent;                // id of the dataset this one was derived from; empty for none
@@ -40,6 +42,7 @@ struct Tables {
   bool stripped = false;   // stored images were re-encoded and have only the pixels used
   bool anonymous = false;  // names and groups are hashes
   std::shared_ptr<LabelBits> labels = std::make_shared<LabelBits>();
+  std::shared_ptr<const Packing> packing;  // only for tables made from tars; see origin.h
 };
 
 // Receives the next bytes.

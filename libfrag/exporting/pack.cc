@@ -94,6 +94,7 @@ class Packer {
     manifest_.recipe = make_recipe(options, dataset_.catalog());
     manifest_.part = options.part.number;
     manifest_.classes = dataset_.catalog().classes();
+    manifest_.cutting = cutting_of(dataset_.catalog());
     safe_file_names(manifest_.recipe.splits, "splits");
     for (const std::string& split : manifest_.recipe.splits) {
       const PackSelection selection = selection_of(split);
@@ -184,6 +185,7 @@ class Packer {
   // Keeps what is complete: of each split the shards up to the first missing one.
   void go_on(const PackManifest& other) {
     manifest_ = other;
+    manifest_.cutting = cutting_of(dataset_.catalog());
     manifest_.shards.clear();
     for (PackedSplit& split : manifest_.splits) {
       if (manifest_.recipe.layout == PackLayout::webdataset) split.written = 0;

@@ -124,6 +124,7 @@ std::string encode(const PackManifest& manifest) {
   Json json = {{"pack", kPackVersion},          {"recipe", to_json(manifest.recipe)},
                {"part", manifest.part},         {"classes", manifest.classes},
                {"complete", manifest.complete}, {"splits", splits}};
+  if (manifest.cutting) json["cutting"] = to_json(*manifest.cutting);
   if (!manifest.shards.empty()) json["shards"] = std::move(shards);
   if (!manifest.tables.empty()) json["tables"] = std::move(tables);
   return json.dump(1) + "\n";
@@ -144,6 +145,8 @@ PackManifest decode_pack_manifest(std::string_view text, const std::string& name
     throw Error(Errc::bad_input, name + ": \"part\" is not between 1 and its recipe's \"parts\"");
   manifest.classes = json_get<std::vector<std::string>>(json, "classes", name);
   manifest.complete = json_get<bool>(json, "complete", name);
+  if (json.contains("cutting"))
+    manifest.cutting = cutting_from_json(json["cutting"], name + ": cutting");
   for (const Json& split : json_get<Json>(json, "splits", name)) {
     const std::string what = name + ": splits";
     manifest.splits.push_back({json_get<std::string>(split, "name", what),

@@ -10,11 +10,13 @@
 #include <cstdint>
 #include <filesystem>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "libfrag/archive/sample_tar.h"
 #include "libfrag/archive/shard_writer.h"
+#include "libfrag/dataset/origin.h"
 #include "libfrag/exporting/pack_order.h"
 
 namespace frag {
@@ -62,6 +64,7 @@ struct PackManifest {
   std::vector<std::pair<std::string, ShardSummary>> shards;  // webdataset: by split
   std::vector<std::pair<std::string, StatedFile>> tables;    // CSVs by split; "" for all splits
   bool complete = false;
+  std::optional<Cutting> cutting;  // of the dataset; absent in exports of 0.2.0
 
   bool operator==(const PackManifest&) const = default;
 };
@@ -78,6 +81,9 @@ std::string sums_name(std::uint64_t part, std::uint64_t parts);
 
 // The manifests of all parts in a folder, sorted by name.
 std::vector<std::filesystem::path> find_manifests(const std::filesystem::path& folder);
+
+// For the user: which parts of an export in `parts` parts are not among `present`; empty if none.
+std::string missing_parts(const std::set<std::uint64_t>& present, std::uint64_t parts);
 
 // The lines of SHA256SUMS for the files in the manifest and the manifest itself.
 std::string pack_sums(const PackManifest& manifest);

@@ -38,7 +38,7 @@ class ShardFamily {
     for (const auto& [name, shard] : job.manifest.shards) number_ += name == split.name ? 1 : 0;
   }
 
-  void take(const EncodedFragment& fragment, std::uint32_t group) {
+  void take(const EncodedFragment& fragment, std::uint32_t group, const std::string& origin) {
     const PackRecipe& recipe = job_.manifest.recipe;
     if (shard_ && (shard_->fragments() >= recipe.shard_fragments ||
                    shard_->bytes_with(fragment) > recipe.shard_bytes)) {
@@ -49,7 +49,7 @@ class ShardFamily {
                                              shard_stem(split_.name, job_.part(), number_),
                                              job_.manifest.classes.size());
     }
-    shard_->add(fragment, group);
+    shard_->add(fragment, group, origin);
     job_.progress.add(1);
   }
 
@@ -96,7 +96,8 @@ void pack_shards(PackJob& job) {
                              recipe.quality);
     };
     stream.write = [&](EncodedFragment& fragment) {
-      shards.take(fragment, groups[catalog.source_of(fragment.id)]);
+      const std::uint32_t source = catalog.source_of(fragment.id);
+      shards.take(fragment, groups[source], to_text(keys_of(catalog, source)));
     };
     stream_fragments(job.dataset, job.orders.at(split.name), split.written,
                      job.options.memory_bytes, stream);

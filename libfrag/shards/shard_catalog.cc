@@ -2,7 +2,9 @@
 #include "libfrag/shards/shard_catalog.h"
 
 #include <algorithm>
+#include <map>
 #include <optional>
+#include <set>
 #include <unordered_map>
 
 #include "libfrag/archive/tar_header.h"
@@ -13,6 +15,7 @@
 #include "libfrag/base/stop.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
+#include "libfrag/dataset/origin.h"
 #include "libfrag/dataset/source_pixels.h"
 #include "libfrag/shards/shard_classes.h"
 
@@ -96,6 +99,10 @@ class Builder {
     tables_.recipe = whole_picture();
     tables_.angles = tables_.recipe.make_angles();
     tables_.parent = common_origin(shards);
+    packing_.exported = !tables_.parent.empty();
+    for (const LocalShard& shard : shards) {
+      if (shard.pack && shard.pack->cutting) packing_.cutting = shard.pack->cutting;
+    }
   }
 
   ShardCatalog build() {
@@ -111,6 +118,8 @@ class Builder {
       tables_.sources.set_class(i, numbers[tables_.sources.class_number(i)]);
     require_no_leak(tables_.sources);
     note_what_is_guessed();
+    if (packing_.keys.size() != tables_.sources.size()) packing_.keys.clear();
+    tables_.packing = std::make_shared<const Packing>(std::move(packing_));
     const std::string id = catalog_id(tables_);
     return {Catalog(id, std::move(tables_)), std::move(notes_)};
   }
@@ -184,7 +193,15 @@ class Builder {
     row.class_number = classes_.add(number, facts.class_name, sample.key);
     row.split = split_of(shard, facts);
     row.group = group_of(sample, facts, row.name);
+    add_origin(sample, facts, row.group);
     tables_.sources.push_back(row);
+  }
+
+  void add_origin(const ShardSample& sample, const SampleFacts& facts, const std::string& group) {
+    auto first = static_cast<std::uint32_t>(tables_.sources.size());
+    if (facts.source) first = first_rows_.try_emplace({*facts.source, group}, first).first->second;
+    packing_.images.push_back(first);
+    if (const auto keys = parse_source_keys(sample.origin)) packing_.keys.push_back(*keys);
   }
 
   // Position and size of the image.
@@ -277,6 +294,8 @@ class Builder {
   const std::vector<LocalShard>& shards_;
   ShardClasses classes_;
   Tables tables_;
+  Packing packing_;
+  std::map<std::pair<std::int64_t, std::string>, std::uint32_t> first_rows_;  // by source and group
   std::vector<std::string> notes_;
   std::vector<std::string> named_;  // the first skipped samples, with reasons
   std::uint64_t left_out_ = 0, without_split_ = 0, without_group_ = 0;
