@@ -143,8 +143,10 @@ void check_manifest(const fs::path& folder, const PackManifest& manifest, const 
         {sums, "", 0, file->size(), "it and " + name + " state different digests"});
 }
 
-void add_manifest_checks(const fs::path& folder, const std::string& name, PixelCheck pixels,
-                         Checks& checks, VerifyReport& report) {
+// Returns the manifest, unless it is damaged.
+std::optional<PackManifest> add_manifest_checks(const fs::path& folder, const std::string& name,
+                                                PixelCheck pixels, Checks& checks,
+                                                VerifyReport& report) {
   PackManifest manifest;
   try {
     const std::string bytes = read_file(folder / name);
@@ -153,7 +155,7 @@ void add_manifest_checks(const fs::path& folder, const std::string& name, PixelC
   } catch (const Error& error) {
     if (error.code() == Errc::io) throw;
     report.damage.push_back({name, "", 0, 0, error.what()});
-    return;
+    return std::nullopt;
   }
   for (const auto& [split, shard] : manifest.shards) {
     checks.add([&folder, one = shard, pixels](VerifyReport& part) {
@@ -165,6 +167,7 @@ void add_manifest_checks(const fs::path& folder, const std::string& name, PixelC
     if (manifest.recipe.layout == PackLayout::imagefolder)
       add_image_checks(folder, table.file, pixels, checks, report);
   }
+  return manifest;
 }
 
 // What an export in the same folder states about a shard.
@@ -188,8 +191,17 @@ void verify_pack(const fs::path& folder, PixelCheck pixels, VerifyReport& report
   Checks checks;
   const std::vector<fs::path> manifests = find_manifests(folder);
   if (manifests.empty()) report.damage.push_back({"pack.json", "", 0, 0, "is missing"});
-  for (const fs::path& path : manifests)
-    add_manifest_checks(folder, path.filename().string(), pixels, checks, report);
+  std::set<std::uint64_t> present;
+  std::uint64_t parts = 0;
+  for (const fs::path& path : manifests) {
+    const auto manifest =
+        add_manifest_checks(folder, path.filename().string(), pixels, checks, report);
+    if (!manifest) continue;
+    present.insert(manifest->part);
+    parts = std::max(parts, manifest->recipe.parts);
+  }
+  if (std::string note = missing_parts(present, parts); !note.empty())
+    report.notes.push_back(std::move(note));
   checks.run(report);
 }
 

@@ -195,6 +195,21 @@ std::vector<std::filesystem::path> find_manifests(const std::filesystem::path& f
   return found;
 }
 
+std::string missing_parts(const std::set<std::uint64_t>& present, std::uint64_t parts) {
+  constexpr std::size_t kNamed = 8;
+  if (present.size() >= parts) return "";
+  const std::uint64_t missing = parts - present.size();
+  std::vector<std::string> named;
+  for (std::uint64_t part = 1; part <= parts && named.size() < kNamed; ++part) {
+    if (!present.contains(part)) named.push_back(std::to_string(part));
+  }
+  return format_count(missing) + " of the export's " + count_of(parts, "part") +
+         (missing == 1 ? " is" : " are") + " missing (" + join(named, ", ") +
+         (missing > named.size() ? ", ..." : "") +
+         "); to use all fragments, add what frag pack --part i/" + std::to_string(parts) +
+         " writes";
+}
+
 std::string pack_sums(const PackManifest& manifest) {
   std::string sums;
   const auto add = [&sums](const std::string& digest, const std::string& file) {

@@ -118,6 +118,7 @@ class Builder {
       tables_.sources.set_class(i, numbers[tables_.sources.class_number(i)]);
     require_no_leak(tables_.sources);
     note_what_is_guessed();
+    note_missing_parts();
     if (packing_.keys.size() != tables_.sources.size()) packing_.keys.clear();
     tables_.packing = std::make_shared<const Packing>(std::move(packing_));
     const std::string id = catalog_id(tables_);
@@ -289,6 +290,18 @@ class Builder {
           "so intervals are too narrow if images belong together, and leaks between splits "
           "cannot be detected");
     }
+  }
+
+  void note_missing_parts() {
+    std::set<std::uint64_t> present;
+    std::uint64_t parts = 0;
+    for (const LocalShard& shard : shards_) {
+      if (!shard.pack) continue;
+      present.insert(shard.pack->part);
+      parts = std::max(parts, shard.pack->recipe.parts);
+    }
+    if (std::string note = missing_parts(present, parts); !note.empty())
+      notes_.push_back(std::move(note));
   }
 
   const std::vector<LocalShard>& shards_;
