@@ -104,6 +104,11 @@ class FileExaminer {
     return std::move(result_);
   }
 
+  ExaminedSource run(const ImageFile& file, std::uint32_t page) {
+    file_.emplace(file);
+    return examine_page(entries_.front(), page);
+  }
+
  private:
   void open(const fs::path& path) {
     if (result_.state.bytes <= kInMemory) bytes_ = read_file(path);
@@ -191,7 +196,7 @@ class FileExaminer {
     row.page = page;
     row.level = static_cast<std::uint32_t>(recipe.level);
     row.box = entry.box;
-    lay_out_source(*file_, recipe, row, {entry.micrometres_per_pixel});
+    lay_out_source(*file_, recipe, row, {entry.micrometres_per_pixel, settings_.entry_overrules});
     const Tiling tiling(row.width, row.height, settings_.angles, recipe.tiling());
     row.fragments = tiling.tiles();
     if (row.fragments == 0) {
@@ -291,6 +296,11 @@ std::string source_name(const LabelledFile& entry, const ImageFile& file, std::u
             std::to_string(box.width) + "," + std::to_string(box.height);
   }
   return name;
+}
+
+ExaminedSource examine_page(const ImageFile& file, const LabelledFile& entry, std::uint32_t page,
+                            const ExamineSettings& settings) {
+  return FileExaminer({&entry, 1}, settings).run(file, page);
 }
 
 Examination examine(std::span<const LabelledFile> entries, const ExamineSettings& settings) {

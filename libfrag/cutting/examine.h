@@ -66,6 +66,7 @@ struct ExamineSettings {
   Storage storage = Storage::copy;
   std::int64_t whole_bytes = SourcePixels::kWholeBytes;  // larger sources are read by region
   Decoder decoder = kNewestDecoder;
+  bool entry_overrules = false;  // an entry's pixel size also counts if the file gives its own
 };
 
 // Each page and box of a file is a source with its own name: "a.tif#2", "a.tif#2#0,0,64,64".
@@ -74,5 +75,10 @@ std::string source_name(const LabelledFile& entry, const ImageFile& file, std::u
 // `entries` all belong to one file: its pages or boxes, or the file as a whole. A bad image is not
 // an exception: the result lists its problems. Errc::io if the disk fails.
 Examination examine(std::span<const LabelledFile> entries, const ExamineSettings& settings);
+
+// One page of a file that is open; nothing is stored. Errc::bad_input with the reason if the page
+// gives no source.
+ExaminedSource examine_page(const ImageFile& file, const LabelledFile& entry, std::uint32_t page,
+                            const ExamineSettings& settings);
 
 }  // namespace frag
