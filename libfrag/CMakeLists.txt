@@ -119,7 +119,7 @@ frag_library(labels
 
 frag_library(sampling
   SOURCES sampling/draw.cc sampling/id_set.cc sampling/lane.cc sampling/lane_order.cc
-          sampling/pool.cc sampling/sampler.cc
+          sampling/pool.cc sampling/rank_share.cc sampling/sampler.cc
   USES dataset sample_spec)
 
 frag_library(archive O1

@@ -17,6 +17,7 @@
 #include "libfrag/base/error.h"
 #include "libfrag/dataset/fragment_shape.h"
 #include "libfrag/exporting/fragment_stream.h"
+#include "libfrag/sampling/rank_share.h"
 
 namespace frag {
 namespace {
@@ -88,10 +89,29 @@ void allocate(Batch& batch, std::size_t size) {
   batch.classes.resize(size);
 }
 
+SampleList share_of(const DatasetAccess::Impl& dataset, const SampleSpec& spec, std::uint64_t rank,
+                    std::uint64_t ranks) {
+  if (rank >= ranks) {
+    throw Error(Errc::usage, "rank " + std::to_string(rank) +
+                                 " is not below the number of ranks, " + std::to_string(ranks));
+  }
+  SampleList list = dataset.sampler.draw(spec);
+  if (ranks == 1) return list;
+  return list.at_positions(positions_of_rank(classes_in(dataset.catalog(), list), rank, ranks));
+}
+
 // Thrown into the stream when its batches are no longer wanted.
 struct Closed {};
 
 }  // namespace
+
+std::vector<FragmentId> draw_share(const Dataset& dataset, const SampleSpec& spec,
+                                   std::uint64_t rank, std::uint64_t ranks) {
+  const SampleList share = share_of(*DatasetAccess::impl_of(dataset), spec, rank, ranks);
+  std::vector<FragmentId> ids(share.size());
+  for (std::uint64_t i = 0; i < share.size(); ++i) ids[i] = share.at(i);
+  return ids;
+}
 
 Batch render_batch(const Dataset& dataset, const std::vector<FragmentId>& ids,
                    const BatchShape& shape) {
@@ -119,7 +139,7 @@ struct BatchReader::Impl : StreamSlots {
       : request_(request),
         dataset_(DatasetAccess::impl_of(dataset)),
         shaper_(dataset_->catalog(), request.shape),
-        list_(dataset_->sampler.draw(request.spec)),
+        list_(share_of(*dataset_, request.spec, request.rank, request.ranks)),
         thread_([this] { work(); }) {}
 
   ~Impl() override {

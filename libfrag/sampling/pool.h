@@ -39,6 +39,11 @@ class Pools {
   // with a holdout also O(sources).
   Pool pool(const SampleSpec& spec) const;
 
+  // By group number, those that the holdout of `spec` sets aside. Errors as pool().
+  std::vector<bool> held_out(const SampleSpec& spec) const {
+    return held_out(find(spec.split), spec);
+  }
+
   // Number of fragments in a split; 0 for an unknown one.
   std::uint64_t fragments(const std::string& split) const;
 

@@ -35,14 +35,20 @@ class SampleList {
   // The fragment at `position` in [0, size()). Adds the permutations' walked steps to `*steps` if
   // given.
   FragmentId at(std::uint64_t position, std::uint64_t* steps = nullptr) const {
-    const LanePlace place = order_.at(position);
+    const LanePlace place = order_.at(chosen_ ? (*chosen_)[position] : position);
     return lanes_[place.lane].at(place.number, steps);
   }
+
+  // The sample of its first `count` fragments, or of all if it has fewer.
+  SampleList first(std::uint64_t count) const;
+  // The sample of the fragments at these positions, in that order.
+  SampleList at_positions(std::vector<std::uint64_t> positions) const;
 
  private:
   std::uint64_t size_;
   LaneOrder order_;
   std::vector<Lane> lanes_;  // one per class, or one for everything
+  std::shared_ptr<const std::vector<std::uint64_t>> chosen_;  // positions in the draw; null: all
 };
 
 // The splits of one catalogue, ready to draw from. O(sources) to construct; immutable and
@@ -50,7 +56,8 @@ class SampleList {
 class Sampler {
  public:
   // `catalog` may be destroyed afterwards; drawn lists need the sampler.
-  explicit Sampler(const Catalog& catalog);
+  // Never draws from the sources whose flag in `left_out` is set.
+  explicit Sampler(const Catalog& catalog, const std::vector<bool>& left_out = {});
   // For datasets that exist only as numbers (benchmarks, plans): the ids of every class, per split.
   Sampler(std::vector<std::string> classes, const std::map<std::string, ClassRanges>& splits);
 
@@ -58,6 +65,10 @@ class Sampler {
   // Errc::bad_input for a spec that validate() refuses, and if more is requested than available and
   // repeats are refused (the message states the limit).
   SampleList draw(const SampleSpec& spec) const;
+
+  // For each source of the catalogue, whether `spec` can draw from it in some round or partition.
+  // Errors as draw().
+  std::vector<bool> sources_in_pool(const Catalog& catalog, const SampleSpec& spec) const;
 
   // Number of fragments in a split; 0 for an unknown one.
   std::uint64_t fragments(const std::string& split) const { return pools_.fragments(split); }

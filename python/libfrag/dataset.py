@@ -35,6 +35,7 @@ class Dataset:
     seed: another one gives other draws.
     balance: "class" for equal counts per class, "none" for all fragments, or a weight per class.
     rank, ranks: the share of this process. Shares are disjoint, and differ by at most 1 in size.
+        Every stretch of a share is balanced like the sample.
     size: height and width in pixels to which fragments are resized. Default: as they are.
     channels: 1 (grey) or 3 (RGB). Default: as in the dataset.
     transform: called with each image that is taken by its position.
@@ -48,6 +49,9 @@ class Dataset:
     torch.utils.data.DataLoader takes a Dataset. Leave its `shuffle` off: the order is random. To
     resume after n items, use sampler=range(n, len(train)).
     """
+
+    # An epoch that 0.2.0 began, in which a rank has every n-th fragment of the sample.
+    _strided_epoch: int | None = None
 
     def __init__(
         self,
@@ -85,7 +89,7 @@ class Dataset:
     def _open(self) -> None:
         self._handle = _native.Dataset(*self._opening)
         self._process = os.getpid()
-        self._drawn: tuple[int, np.ndarray] | None = None
+        self._drawn: tuple[tuple[int, bool], np.ndarray, int] | None = None
 
     @property
     def _dataset(self) -> _native.Dataset:
@@ -126,13 +130,20 @@ class Dataset:
     @property
     def ids(self) -> np.ndarray:
         """The fragments of this epoch and rank, in order: uint64 of shape (len(self),)."""
-        return self._ids_of_all_ranks()[self.rank :: self.ranks]
+        return self._draw()[0]
 
-    def _ids_of_all_ranks(self) -> np.ndarray:
+    def _draw(self) -> tuple[np.ndarray, int]:
+        """The share of this rank, and the size of the sample."""
         dataset, epoch = self._dataset, self.epoch
-        if self._drawn is None or self._drawn[0] != epoch:
-            self._drawn = epoch, dataset.draw(self._sample_text(epoch))
-        return self._drawn[1]
+        strided = epoch == self._strided_epoch
+        if self._drawn is None or self._drawn[0] != (epoch, strided):
+            sample = self._sample_text(epoch)
+            ids = dataset.draw(sample, 0, 1)
+            share = ids[self.rank :: self.ranks]
+            if self.ranks > 1 and not strided:
+                share = dataset.draw(sample, self.rank, self.ranks)
+            self._drawn = (epoch, strided), share, len(ids)
+        return self._drawn[1:]
 
     def __len__(self) -> int:
         return len(self.ids)

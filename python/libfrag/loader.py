@@ -62,7 +62,7 @@ class Loader:
     def _end(self) -> int:
         if not self.drop_last:
             return len(self.dataset)
-        items = len(self.dataset._ids_of_all_ranks()) // self.dataset.ranks
+        items = self.dataset._draw()[1] // self.dataset.ranks
         return items - items % self.batch_size
 
     def _taken(self, place: tuple[int, int]) -> int:
@@ -103,6 +103,7 @@ class Loader:
             "dataset": self.dataset.id,
             "sample": self.dataset.sample(epoch),
             "taken": taken * self.dataset.ranks,
+            "shares": 1 if epoch == self.dataset._strided_epoch else 2,
         }
 
     def load_state_dict(self, state: dict[str, Any]) -> None:
@@ -112,6 +113,8 @@ class Loader:
         for key, value in ours.items():
             if state[key] != value:
                 raise Error(f"the state is of {key} {state[key]}, not {value}", "refused")
+        strided = state.get("shares", 1) == 1 and state["taken"] > 0
+        self.dataset._strided_epoch = epoch if strided else None
         self.dataset.epoch = epoch
         self._start = self._place = epoch, state["taken"] // self.dataset.ranks
 
@@ -151,10 +154,12 @@ class _Ahead:
         with self.lock:
             if self._reader is None:
                 dataset = self._loader.dataset
+                first, step, share = self.taken, 1, (dataset.rank, dataset.ranks)
+                if self._epoch == dataset._strided_epoch:
+                    first, step, share = dataset.rank + first * dataset.ranks, dataset.ranks, (0, 1)
                 self._reader = _native.Reader(
-                    dataset._dataset, dataset._sample_text(self._epoch),
-                    dataset.rank + self.taken * dataset.ranks, dataset.ranks,
-                    self._loader.batch_size, *dataset._shape, self._loader._threads,
+                    dataset._dataset, dataset._sample_text(self._epoch), first, step,
+                    self._loader.batch_size, *dataset._shape, self._loader._threads, *share,
                 )
             batch = self._reader.next()
             self.taken += len(batch[1])

@@ -16,11 +16,12 @@ namespace frag::python {
 namespace {
 
 // Samples are JSON texts: see parse_sample().
-py::object draw(const Dataset& dataset, const std::string& sample) {
+py::object draw(const Dataset& dataset, const std::string& sample, std::uint64_t rank,
+                std::uint64_t ranks) {
   std::vector<FragmentId> ids;
   {
     const py::gil_scoped_release release;
-    ids = dataset.draw(parse_sample(sample));
+    ids = draw_share(dataset, parse_sample(sample), rank, ranks);
   }
   return array_of(ids);
 }
@@ -54,14 +55,17 @@ class WorkerThreads {
 class Reader {
  public:
   Reader(const Dataset& dataset, const std::string& sample, std::uint64_t first, std::uint64_t step,
-         std::uint64_t batch, std::int64_t size, std::int64_t channels, int threads)
+         std::uint64_t batch, std::int64_t size, std::int64_t channels, int threads,
+         std::uint64_t rank, std::uint64_t ranks)
       : reader_(std::in_place, dataset,
                 BatchRequest{.spec = parse_sample(sample),
                              .first = first,
                              .step = step,
                              .size = batch,
                              .shape = {.edge = size, .channels = channels},
-                             .threads = threads}) {}
+                             .threads = threads,
+                             .rank = rank,
+                             .ranks = ranks}) {}
   ~Reader() { close(); }
   Reader(const Reader&) = delete;
   Reader& operator=(const Reader&) = delete;
@@ -106,7 +110,7 @@ void add_dataset(py::module_& module) {
       .def("source_of", &Dataset::source_of);
   py::class_<Reader>(module, "Reader")
       .def(py::init<const Dataset&, const std::string&, std::uint64_t, std::uint64_t, std::uint64_t,
-                    std::int64_t, std::int64_t, int>(),
+                    std::int64_t, std::int64_t, int, std::uint64_t, std::uint64_t>(),
            py::call_guard<py::gil_scoped_release>())
       .def("next", &Reader::next)
       .def("close", &Reader::close);

@@ -43,14 +43,24 @@ struct Batch {
 Batch render_batch(const Dataset& dataset, const std::vector<FragmentId>& ids,
                    const BatchShape& shape = {});
 
+// The fragments of a sample for one of `ranks` processes that train together; `rank` counts from 0.
+// Each gets one of every `ranks` successive fragments, chosen so that every stretch of its share is
+// balanced like the sample. Errors as Dataset::draw(); Errc::usage unless rank < ranks.
+std::vector<FragmentId> draw_share(const Dataset& dataset, const SampleSpec& spec,
+                                   std::uint64_t rank, std::uint64_t ranks);
+
 struct BatchRequest {
   SampleSpec spec{};
-  // The share of the sample to read: positions first, first + step, first + 2 step, ...
+  // Reads the positions first, first + step, first + 2 step, ... of the share. Classes take turns,
+  // so a step above 1 may miss some of them; to divide a sample, use `rank` and `ranks`.
   std::uint64_t first = 0;
   std::uint64_t step = 1;   // at least 1
   std::uint64_t size = 64;  // fragments per batch, at least 1; the last batch may have fewer
   BatchShape shape{};
   int threads = 0;  // that render; 0: one per core
+  // The share of the sample, as in draw_share().
+  std::uint64_t rank = 0;
+  std::uint64_t ranks = 1;
 };
 
 // Renders a sample in order, on other threads and ahead of its use. Complete batches that wait take
