@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "libfrag/fetching/access.h"
 
+#include <algorithm>
+#include <optional>
 #include "libfrag/base/error.h"
 #include "libfrag/fetching/places.h"
 #include "libfrag/fetching/sample_fetch.h"
+#include "libfrag/fetching/spool.h"
 #include "libfrag/fetching/store_reader.h"
 #include "libfrag/sampling/sampler.h"
 
@@ -24,7 +27,8 @@ class StoreAccess : public Access {
   std::vector<std::string> notes() const override { return notes_; }
 
   void read(const ReadRequest& request, const std::function<void(Fragment)>& visit) override {
-    reader_.read(sampler_.draw(request.spec), request, visit);
+    reader_.read(request.instead != nullptr ? *request.instead : sampler_.draw(request.spec),
+                 request, visit);
   }
 
  private:
@@ -53,21 +57,28 @@ class MirrorAccess : public Access {
 
   void read(const ReadRequest& request, const std::function<void(Fragment)>& visit) override {
     cancelled_ = request.cancelled;
-    const WantedSample wanted = fetcher_.want(request.spec);
-    if (request.skip >= wanted.list.size()) return;
-    if (request.free_turns) return by_sources(wanted, request, visit);
-    if (fetcher_.choose(wanted, request.skip) == FetchBy::fragments)
+    const WantedSample wanted =
+        request.instead != nullptr
+            ? WantedSample{.spec = {}, .list = *request.instead, .dataset = {}, .classes = {}}
+            : fetcher_.want(request.spec);
+    WantedSample read = wanted;
+    read.list = request.numbered(wanted.list);
+    if (request.skip >= read.list.size()) return;
+    if (request.free_turns || request.instead != nullptr)
+      return by_sources(wanted, read, request, visit);
+    if (is_spooled(request.spec) || fetcher_.choose(read, request.skip) == FetchBy::fragments)
       return by_fragments(wanted, request, visit);
+
     ReadRequest rest = request;
     rest.damaged = {};
     std::uint64_t next = request.skip;  // not in `rest`, which the rendering threads read
     bool visiting = false;
     try {
-      by_sources(wanted, rest, [&](Fragment fragment) {
+      by_sources(wanted, read, rest, [&](Fragment fragment) {
         visiting = true;
         visit(std::move(fragment));
         visiting = false;
-        next += request.step;
+        ++next;
       });
     } catch (const Error& error) {
       if (visiting) throw;
@@ -82,22 +93,74 @@ class MirrorAccess : public Access {
   }
 
  private:
-  void by_sources(const WantedSample& wanted, const ReadRequest& request,
-                  const std::function<void(Fragment)>& visit) {
-    const auto prefetch = fetcher_.prefetch_sources(wanted, request.skip);
+  using Visit = std::function<void(Fragment)>;
+
+  // `read` has only the fragments that the request reads.
+  void by_sources(const WantedSample& wanted, const WantedSample& read, const ReadRequest& request,
+                  const Visit& visit) {
+    const auto prefetch = fetcher_.prefetch_sources(read, request.skip);
     reader_.read(wanted.list, request, visit);
   }
 
-  void by_fragments(const WantedSample& wanted, const ReadRequest& request,
-                    const std::function<void(Fragment)>& visit) {
-    fetcher_.fetch(wanted, request.skip, [&](std::uint64_t position, const EncodedFragment& one) {
+  // Mirrors render stretches of a sample. An order that jumps back more than once would need too
+  // many of them, so it is read from the spool.
+  void by_fragments(const WantedSample& wanted, const ReadRequest& request, const Visit& visit) {
+    const std::uint64_t end = std::min<std::uint64_t>(
+        request.end, request.order != nullptr ? request.order->size() : wanted.list.size());
+    std::vector<std::uint64_t> ends;  // of the ascending runs
+    for (std::uint64_t number = request.skip + 1; number <= end && ends.size() <= 2; ++number) {
+      if (number == end || request.position_of(number) <= request.position_of(number - 1))
+        ends.push_back(number);
+    }
+    if (request.again || ends.size() > 2 || is_spooled(request.spec))
+      return from_spool(wanted, request, end, visit);
+    std::uint64_t next = request.skip;
+    for (const std::uint64_t run_end : ends) {
+      WantedSample run = wanted;
+      run.list = wanted.list.first(request.position_of(run_end - 1) + 1);
+      fetcher_.fetch(run, request.position_of(next),
+                     [&](std::uint64_t position, const EncodedFragment& one) {
+                       if (position == request.position_of(next))
+                         deliver(one, next++, request, visit);
+                     });
+    }
+  }
+
+  bool is_spooled(const SampleSpec& spec) const { return spool_ && spooled_ == spec; }
+
+  // Delivers each fragment as soon as it and those before it are there.
+  void from_spool(const WantedSample& wanted, const ReadRequest& request, std::uint64_t end,
+                  const Visit& visit) {
+    if (!is_spooled(request.spec)) {
+      spool_.emplace(usual_cache_folder().parent_path());
+      spooled_ = request.spec;
+    }
+    std::uint64_t next = request.skip;
+    const auto catch_up = [&] {
+      for (; next < end && request.position_of(next) < spool_->size(); ++next)
+        deliver(spool_->at(request.position_of(next)), next, request, visit);
+    };
+    catch_up();
+    if (next >= end) return;
+    fetcher_.fetch(wanted, spool_->size(), [&](std::uint64_t, const EncodedFragment& one) {
       request.expect_wanted();
-      if ((position - request.skip) % request.step != 0) return;
-      Fragment fragment{position, one.id, catalog().source_of(one.id), one.class_number, {}};
-      Image pixels = decode_fragment(one);
-      fragment.pixels = request.prepare ? request.prepare(fragment, pixels) : std::move(pixels);
-      visit(std::move(fragment));
+      spool_->add(one);
+      catch_up();
     });
+  }
+
+  void deliver(const EncodedFragment& one, std::uint64_t number, const ReadRequest& request,
+               const Visit& visit) const {
+    request.expect_wanted();
+    Fragment fragment{.position = request.position_of(number),
+                      .id = one.id,
+                      .source = catalog().source_of(one.id),
+                      .class_number = one.class_number,
+                      .pixels = {},
+                      .number = number};
+    Image pixels = decode_fragment(one);
+    fragment.pixels = request.prepare ? request.prepare(fragment, pixels) : std::move(pixels);
+    visit(std::move(fragment));
   }
 
   const Mirrors mirrors_;
@@ -106,6 +169,8 @@ class MirrorAccess : public Access {
   SampleFetcher fetcher_;
   StoreReader reader_;
   std::vector<std::string> notes_;
+  std::optional<Spool> spool_;  // the beginning of the sample `spooled_`
+  SampleSpec spooled_;
 };
 
 }  // namespace

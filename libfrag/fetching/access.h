@@ -16,6 +16,7 @@
 #include "libfrag/dataset/catalog.h"
 #include "libfrag/image/image.h"
 #include "libfrag/sample_spec/sample_spec.h"
+#include "libfrag/sampling/sampler.h"
 
 namespace frag {
 
@@ -26,12 +27,19 @@ struct Fragment {
   std::uint32_t source = 0;        // index into Catalog::sources()
   std::uint32_t class_number = 0;  // index into Catalog::classes()
   Image pixels;
+  std::uint64_t number = 0;  // how many fragments the request reads or skips before it
 };
 
 struct ReadRequest {
   SampleSpec spec;
-  std::uint64_t skip = 0;  // leading positions to leave out
-  std::uint64_t step = 1;  // reads positions skip, skip + step, ...
+  // Another sample of the catalogue to read instead; mirrors must then send sources.
+  const SampleList* instead = nullptr;
+  // The positions to read, in this order; null: all, ascending. Reads the entries [skip, end).
+  const std::vector<std::uint64_t>* order = nullptr;
+  std::uint64_t skip = 0;
+  std::uint64_t end = UINT64_MAX;
+  // The sample will be read again, so what mirrors render is worth keeping in a temporary file.
+  bool again = false;
   // Random rotation: shows each fragment at its own angle instead of the grid's, a function of this
   // seed and its position, turned about its centre (turned_frame() in
   // libfrag/geometry/free_turn.h). A fragment without enough margin keeps its angle. Needs sources,
@@ -48,6 +56,15 @@ struct ReadRequest {
   // Called from many threads at once; may be empty.
   std::function<bool()> cancelled{};
 
+  // The position in the sample of the fragment with that number.
+  std::uint64_t position_of(std::uint64_t number) const {
+    return order != nullptr ? (*order)[number] : number;
+  }
+  // The fragments of `sample` by their numbers, up to `end`.
+  SampleList numbered(const SampleList& sample) const {
+    return (order != nullptr ? sample.at_positions(*order) : sample).first(end);
+  }
+
   // Throws Errc::interrupted if cancelled.
   void expect_wanted() const {
     if (cancelled && cancelled()) throw Error(Errc::interrupted, "the sample is no longer wanted");
@@ -60,7 +77,7 @@ class Access {
 
   virtual const Catalog& catalog() const = 0;
 
-  // Calls `visit` for each fragment in the sample's order, one at a time, on this or another
+  // Calls `visit` for each fragment in the request's order, one at a time, on this or another
   // thread, while later fragments are rendered. An exception from `visit` ends the read. Errors as
   // Sampler::draw.
   virtual void read(const ReadRequest& request, const std::function<void(Fragment)>& visit) = 0;

@@ -55,13 +55,18 @@ StoreReader::StoreReader(const SourceStore& store, std::size_t cache_bytes)
 void StoreReader::read(const SampleList& list, const ReadRequest& request,
                        const std::function<void(Fragment)>& visit) {
   const Catalog& catalog = renderer_.store().catalog();
-  const PackOrder order(catalog, list, request.skip, request.step);
+  const PackOrder order(catalog, request.numbered(list), request.skip);
   const auto in_sample = [&](const StreamPlace& at) {
-    return StreamPlace{request.skip + at.position * request.step, at.id};
+    return StreamPlace{request.position_of(request.skip + at.position), at.id};
+  };
+  const auto started = [&](const StreamPlace& at) {
+    ReadFragment one = start_of(catalog, in_sample(at));
+    one.fragment.number = request.skip + at.position;
+    return one;
   };
   FragmentStream<ReadFragment> stream;
   stream.make = [&](const StreamPlace& at, const Image& pixels) {
-    ReadFragment one = start_of(catalog, in_sample(at));
+    ReadFragment one = started(at);
     one.fragment.pixels = request.prepare ? request.prepare(one.fragment, pixels) : pixels.clone();
     return one;
   };
@@ -72,7 +77,7 @@ void StoreReader::read(const SampleList& list, const ReadRequest& request,
   };
   if (request.damaged) {
     stream.make_of_damaged = [&](const StreamPlace& at, const Error& error) {
-      ReadFragment one = start_of(catalog, in_sample(at));
+      ReadFragment one = started(at);
       one.damage = error.what();
       return one;
     };
