@@ -12,6 +12,7 @@
 #include "libfrag/rounds/ordered_work.h"
 #include "libfrag/rounds/result_reader.h"
 #include "libfrag/rounds/rule_memory.h"
+#include "libfrag/rounds/seen_mark.h"
 #include "libfrag/weights/weights_reader.h"
 
 namespace frag::rounds {
@@ -98,9 +99,12 @@ class ServerStep {
 
   Aggregated run() {
     Xxh3 digest;
-    digest.update(base_.header());
+    const bool unrecorded = std::ranges::any_of(
+        results_, [](const auto& result) { return result->of_unrecorded_images(); });
+    const std::string header = unrecorded ? header_with_unrecorded(base_) : base_.header();
+    digest.update(header);
     out_->resize(base_.layout().file_bytes);
-    out_->write_at(0, base_.header());
+    out_->write_at(0, header);
     const std::size_t largest = largest_chunk();
     const std::size_t bytes = std::min(block_bytes(results_.size()), largest);
     std::vector<Workspace> workspaces(threads_,

@@ -151,6 +151,7 @@ Json to_json(const Lease& lease) {
                                {"accepted", lease.accepted}},
                           lease.module_sha256);
   if (lease.rounds > 0) json["rounds"] = lease.rounds;
+  if (!lease.weights_digest.empty()) json["weights_digest"] = lease.weights_digest;
   return json;
 }
 
@@ -162,6 +163,7 @@ Lease lease_from_json(const Json& json) {
   lease.round = fields.count("round");
   lease.part = fields.count("part");
   lease.weights = fields.count("weights");
+  if (fields.has("weights_digest")) lease.weights_digest = fields.text("weights_digest");
   lease.lease_s = fields.number("lease_s", 0, 1e6);
   lease.model = fields.text("model");
   if (fields.has("module_sha256")) lease.module_sha256 = fields.digest("module_sha256");
@@ -178,8 +180,11 @@ Lease lease_from_json(const Json& json) {
 }
 
 Json to_json(const ResultReport& report) {
-  return Json{{"task", report.task}, {"fragments", report.fragments}, {"steps", report.steps},
-              {"loss", report.loss}, {"accuracy", report.accuracy},   {"seconds", report.seconds}};
+  Json json{{"task", report.task}, {"fragments", report.fragments}, {"steps", report.steps},
+            {"loss", report.loss}, {"accuracy", report.accuracy},   {"seconds", report.seconds}};
+  if (!report.start.empty()) json["start"] = report.start;
+  if (!report.dataset.empty()) json["dataset"] = report.dataset;
+  return json;
 }
 
 ResultReport result_report_from_json(const Json& json) {
@@ -192,21 +197,25 @@ ResultReport result_report_from_json(const Json& json) {
   if (fields.has("loss")) report.loss = fields.number("loss", -1e12, 1e12);
   if (fields.has("accuracy")) report.accuracy = fields.number("accuracy", 0, 1);
   if (fields.has("seconds")) report.seconds = fields.number("seconds", 0, 1e12);
+  if (fields.has("start")) report.start = fields.text("start");
+  if (fields.has("dataset")) report.dataset = fields.text("dataset");
   return report;
 }
 
 Json to_json(const EvaluationLease& lease) {
   Json sample = to_json(lease.sample);
   if (lease.averaged) sample = with_notice(std::move(sample), {"ema"});
-  return with_module(Json{{"job", lease.job},
-                          {"round", lease.round},
-                          {"weights", lease.weights},
-                          {"lease_s", lease.lease_s},
-                          {"model", lease.model},
-                          {"dataset", lease.dataset},
-                          {"mirrors", lease.mirrors},
-                          {"sample", sample}},
-                     lease.module_sha256);
+  Json json = with_module(Json{{"job", lease.job},
+                               {"round", lease.round},
+                               {"weights", lease.weights},
+                               {"lease_s", lease.lease_s},
+                               {"model", lease.model},
+                               {"dataset", lease.dataset},
+                               {"mirrors", lease.mirrors},
+                               {"sample", sample}},
+                          lease.module_sha256);
+  if (!lease.weights_digest.empty()) json["weights_digest"] = lease.weights_digest;
+  return json;
 }
 
 EvaluationLease evaluation_lease_from_json(const Json& json) {
@@ -215,6 +224,7 @@ EvaluationLease evaluation_lease_from_json(const Json& json) {
   lease.job = fields.count("job");
   lease.round = fields.count("round");
   lease.weights = fields.count("weights");
+  if (fields.has("weights_digest")) lease.weights_digest = fields.text("weights_digest");
   lease.lease_s = fields.number("lease_s", 0, 1e6);
   lease.model = fields.text("model");
   if (fields.has("module_sha256")) lease.module_sha256 = fields.digest("module_sha256");

@@ -49,9 +49,16 @@ struct ResultReport {
   double loss = 0;  // means over the last local epoch
   double accuracy = 0;
   double seconds = 0;  // training time
+  // What it was computed from; empty if the worker does not say. The aggregator does not store
+  // them.
+  std::string start = {};    // XXH3-128 of the weights file
+  std::string dataset = {};  // the id of the job's dataset, or kOwnDataset
 
   bool operator==(const ResultReport&) const = default;
 };
+
+// Stands for any dataset but the job's, so that nothing about it leaves its worker.
+inline constexpr char kOwnDataset[] = "own";
 
 // The loss in the report of a training that diverged. It is beyond what a report may state, so the
 // aggregator refuses the result and learns that its job diverges.
@@ -82,6 +89,7 @@ struct Lease {
   // from that task (such as a compression's residual) is still valid; what later tasks added must
   // be undone.
   std::string accepted;
+  std::string weights_digest;  // XXH3-128 of the version's file; empty from aggregators of 0.2.0
 
   // How many samples the partition has drawn, with this one. The first sample of even batches has
   // round 0, as in `fragtrain fit`; otherwise it has round 1.
@@ -106,7 +114,8 @@ struct EvaluationLease {
   std::string dataset;
   std::vector<std::string> mirrors;
   SampleSpec sample;
-  bool averaged = false;  // the version holds moving averages, which are to be measured
+  bool averaged = false;       // the version holds moving averages, which are to be measured
+  std::string weights_digest;  // as in Lease
 };
 
 Json to_json(const EvaluationLease& lease);

@@ -41,10 +41,12 @@ struct Admission {
   std::int64_t base = 0;
   double norm_limit = 0;        // 0: no limit
   std::uint64_t fragments = 0;  // number that the worker was asked for; 0: all there are
+  std::string start = {};       // digest of the weights that the task begins with
+  std::string dataset = {};     // id of the job's dataset
 };
 
-// As above. Also a fault: a report for another task or with more fragments than were asked for, and
-// a norm above the limit.
+// As above. Also a fault: a report that names another task, other weights, another dataset or more
+// fragments than were asked for, and a norm above the limit.
 ResultCheck check_result(const std::filesystem::path& path, const TensorLayout& base,
                          const Admission& admission);
 

@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "libfrag/base/error.h"
+#include "libfrag/rounds/seen_mark.h"
 #include "libfrag/rounds/ternary.h"
 #include "libfrag/weights/half.h"
 #include "libfrag/weights/weights_reader.h"
@@ -44,6 +45,7 @@ std::uint64_t sparse_elements(const TensorLayout& base) {
 ResultReader::ResultReader(const std::filesystem::path& path, const TensorLayout& base)
     : name_(path.filename().string()), file_(path) {
   const TensorLayout layout = layout_that_fits(name_, file_, base);
+  unrecorded_ = is_of_unrecorded_images(layout.report);
   std::map<std::string_view, const TensorInfo*> by_name;
   for (const TensorInfo& tensor : layout.tensors) by_name[tensor.name] = &tensor;
   ternary_ = by_name.contains(kSparseSteps);

@@ -6,6 +6,7 @@
 #include <map>
 
 #include "libfrag/rounds/result_reader.h"
+#include "libfrag/rounds/seen_mark.h"
 #include "libfrag/rounds/ternary.h"
 #include "libfrag/weights/half.h"
 
@@ -40,7 +41,7 @@ class ResultTensors {
   }
   std::string write(const Json& card, const ResultReport& report) const {
     const std::map<std::string_view, std::string_view> bytes(bytes_.begin(), bytes_.end());
-    return write_tensors(tensors_, bytes, card, to_json(report));
+    return write_tensors(tensors_, bytes, without_seen(card), to_json(report));
   }
 
  private:

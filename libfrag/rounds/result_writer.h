@@ -17,7 +17,7 @@ namespace frag::rounds {
 enum class Width { full, half };  // of parameters: F32 or F16
 
 // `change` has parameters as start - now, and buffers and counters as they are now. Its card is
-// copied, but not into a ternary result.
+// copied as without_seen() leaves it, but not into a ternary result.
 std::string write_result(const ModelWeights& change, const ResultReport& report, Width width);
 
 // The indices of `sparse` number the elements of sparse_parameters_of(base). All other tensors come

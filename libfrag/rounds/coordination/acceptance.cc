@@ -66,6 +66,8 @@ Admission Acceptance::admission_of(const TaskRecord& task) const {
   admission.base = state_.rounds.at({task.job, 1}).base;
   admission.norm_limit = spec.norm_limit;
   admission.fragments = task.count > 0 ? task.count : spec.sample.count.value_or(0);
+  admission.start = state_.weights.at(task.base).digest;
+  admission.dataset = spec.dataset;
   return admission;
 }
 

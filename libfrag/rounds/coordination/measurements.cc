@@ -59,6 +59,7 @@ EvaluationLease Measurements::lease_of(const JobRecord& job, const WeightsRecord
   lease.job = job.id;
   lease.round = weights.round;
   lease.weights = weights.version;
+  lease.weights_digest = weights.digest;
   lease.lease_s = spec.lease_s;
   lease.model = spec.model;
   lease.module_sha256 = spec.module_sha256;

@@ -151,6 +151,7 @@ Lease Parts::lease_of(const TaskRecord& task) const {
   lease.round = task.round;
   lease.part = task.part;
   lease.weights = task.base;
+  lease.weights_digest = state_.weights.at(task.base).digest;
   lease.lease_s = spec.lease_s;
   lease.model = spec.model;
   lease.module_sha256 = spec.module_sha256;
