@@ -196,7 +196,7 @@ frag_library(rounds
           rounds/coordination/rounds.cc rounds/coordination/usual_norm.cc rounds/coordinator.cc
           rounds/dgc.cc rounds/job_spec.cc rounds/local_settings.cc rounds/memory_store.cc
           rounds/messages.cc rounds/mismatch.cc rounds/ordered_work.cc rounds/result_check.cc
-          rounds/result_reader.cc rounds/result_writer.cc rounds/rule_memory.cc
+          rounds/result_reader.cc rounds/result_writer.cc rounds/rule_memory.cc rounds/seen_mark.cc
           rounds/rules/adag.cc rounds/rules/async.cc rounds/rules/asynchronous.cc
           rounds/rules/averaging.cc rounds/rules/catalog.cc rounds/rules/diloco.cc
           rounds/rules/downpour.cc rounds/rules/dynsgd.cc rounds/rules/elastic.cc

@@ -217,7 +217,7 @@ std::vector<TrainKey> table() {
       {.name = "augment",
        .value = text(&S::augment),
        .help = "Random changes to each fragment: none, or a comma-separated list of mirror, turns "
-               "(quarter turns and mirroring), rotate (any angle; not in jobs), light, blur, "
+               "(quarter turns and mirroring), rotate (any angle), light, blur, "
                "noise, colour (of the stain) and erase (a rectangle); light:0.3 sets a strength",
        .value_name = "LIST"},
       {.name = "freeze",
@@ -253,6 +253,11 @@ std::vector<TrainKey> table() {
        .value = number(&S::logit_adjustment, 0, 10),
        .help = "Lets nodes with different classes learn the same network; 0: off",
        .usual = "1 with balance \"class\", unless class_weights is balanced; otherwise 0",
+       .jobs_only = true},
+      {.name = "onward",
+       .value = truth(&S::onward),
+       .help = "With steps, each task begins in its sample where the partition's last task ended",
+       .usual = "true with steps, even batches and a sample that is the same in every round",
        .jobs_only = true},
   };
 }

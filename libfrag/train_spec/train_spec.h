@@ -85,6 +85,7 @@ struct TrainSpec {
   BatchOrder batches = BatchOrder::shuffled;
   OptimizerState state = OptimizerState::fresh;
   double logit_adjustment = 0;
+  bool onward = false;
 
   bool operator==(const TrainSpec&) const = default;
 
