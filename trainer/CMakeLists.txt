@@ -42,9 +42,9 @@ frag_library(torch_file
 if(FRAG_TRAINER)
   # Turns fragments into batches.
   add_library(frag_batches STATIC
-    data/batch.cc data/batch_feed.cc data/fragment_loader.cc data/fragment_set.cc data/texture.cc
-    settings/augmentation.cc settings/class_weights.cc settings/model_card.cc
-    settings/module_file.cc settings/rank_place.cc settings/schedule.cc
+    data/batch.cc data/batch_feed.cc data/fragment_loader.cc data/fragment_set.cc data/input_match.cc data/texture.cc
+    settings/augmentation.cc settings/class_weights.cc settings/key_set.cc settings/model_card.cc
+    settings/module_file.cc settings/rank_place.cc settings/schedule.cc settings/seen_sources.cc
     settings/texture_distribution.cc settings/training_sources.cc)
   target_link_libraries(frag_batches PUBLIC frag_fetching frag_records
                                      PRIVATE frag_options frag_image opencv_core)

@@ -21,12 +21,6 @@ std::vector<std::uint32_t> numbered_groups(const SourceTable& sources) {
   return numbers;
 }
 
-bool draws_from_split(const SampleSpec& spec, std::string_view split) {
-  if (!spec.fold) return split == spec.split;
-  const bool that_fold = split == "fold" + std::to_string(*spec.fold);
-  return spec.side == SampleSide::test ? that_fold : split.starts_with("fold") && !that_fold;
-}
-
 std::map<std::string, ClassRanges> ranges_of(const Catalog& catalog,
                                              const std::vector<bool>& left_out) {
   std::map<std::string, ClassRanges> splits;
@@ -44,6 +38,12 @@ std::map<std::string, ClassRanges> ranges_of(const Catalog& catalog,
 }
 
 }  // namespace
+
+bool draws_from(const SampleSpec& spec, std::string_view split) {
+  if (!spec.fold) return split == spec.split;
+  const bool that_fold = split == "fold" + std::to_string(*spec.fold);
+  return spec.side == SampleSide::test ? that_fold : split.starts_with("fold") && !that_fold;
+}
 
 SampleList SampleList::first(std::uint64_t count) const {
   SampleList list = *this;
@@ -79,8 +79,7 @@ SampleList Sampler::draw(const SampleSpec& spec) const {
 std::vector<bool> Sampler::sources_in_pool(const Catalog& catalog, const SampleSpec& spec) const {
   const SourceTable& sources = catalog.sources();
   std::vector<bool> in_pool(sources.size());
-  for (std::size_t i = 0; i < sources.size(); ++i)
-    in_pool[i] = draws_from_split(spec, sources.split(i));
+  for (std::size_t i = 0; i < sources.size(); ++i) in_pool[i] = draws_from(spec, sources.split(i));
   if (spec.holdout == 0) return in_pool;
   const std::vector<bool> held = pools_.held_out(spec);
   const std::vector<std::uint32_t> groups = numbered_groups(sources);

@@ -51,6 +51,9 @@ class SampleList {
   std::shared_ptr<const std::vector<std::uint64_t>> chosen_;  // positions in the draw; null: all
 };
 
+// Whether a spec draws from that split: it is its split, its fold, or one of the other folds.
+bool draws_from(const SampleSpec& spec, std::string_view split);
+
 // The splits of one catalogue, ready to draw from. O(sources) to construct; immutable and
 // thread-safe.
 class Sampler {

@@ -35,11 +35,8 @@ void run(const EvalArguments& arguments) {
   const std::optional<double> joules = energy.take();
   for (const std::string& note : access->notes())
     std::fprintf(stderr, "fragtrain: %s\n", note.c_str());
-  if (const std::string note = bits_note(access->catalog(), network.input()); !note.empty())
-    std::fprintf(stderr, "fragtrain: note: %s\n", note.c_str());
-  for (const std::string& warning : evaluation.warnings)
-    std::fprintf(stderr, "fragtrain: warning: %s\n", warning.c_str());
-  if (predictions) predictions->write(evaluation, access->catalog());
+  print_remarks(evaluation);
+  if (predictions) predictions->write(evaluation, access->catalog(), network.card().classes);
   if (arguments.json) {
     Json json = to_json(evaluation, network.card());
     if (joules) json["joules"] = *joules;

@@ -59,6 +59,7 @@ void run(const ReportArguments& arguments) {
     measured = measure_run(network, *access, arguments.request);
     for (const std::string& note : access->notes())
       std::fprintf(stderr, "fragtrain: %s\n", note.c_str());
+    print_remarks(measured->evaluation);
   }
   const std::string page = write_run_report({.title = title_of(arguments),
                                              .written = day_written(arguments.run),

@@ -80,6 +80,10 @@ void FragmentSet::add(const Image& fragment, std::uint32_t class_number, std::ui
   ids_.push_back(id);
 }
 
+void FragmentSet::renumber(const std::vector<std::uint32_t>& classes) {
+  for (std::uint32_t& label : labels_) label = classes.at(label);
+}
+
 PixelStatistics pixel_statistics(const FragmentSet& set) {
   const InputShape& shape = set.shape();
   const double unit = levels_per_unit(shape.bits);
@@ -108,21 +112,9 @@ FragmentSet read_fragments(Access& access, const SampleSpec& spec, InputShape sh
   return set;
 }
 
-std::string origin_of(const Catalog& catalog) {
-  // Only the stores of datasets have digests.
-  const bool tars = !catalog.shards().empty() && catalog.shards().front().sha256.empty();
-  return tars && !catalog.parent().empty() ? catalog.parent() : catalog.id();
-}
-
 bool has_split(const Catalog& catalog, const std::string& split) {
   const auto& splits = catalog.splits();
   return std::find(splits.begin(), splits.end(), split) != splits.end();
-}
-
-bool draws_from(const SampleSpec& pool, std::string_view split) {
-  if (!pool.fold) return split == pool.split;
-  const bool that_fold = split == "fold" + std::to_string(*pool.fold);
-  return pool.side == SampleSide::test ? that_fold : split.starts_with("fold") && !that_fold;
 }
 
 namespace {
@@ -153,24 +145,32 @@ void warn_of_absent_classes(const Catalog& catalog, const SampleSpec& pool) {
 }
 
 void warn_of_seen_sources(const Catalog& catalog, const SampleSpec& pool,
-                          const TrainingSources& earlier) {
-  if (!earlier.known()) return;
-  std::uint64_t seen = 0;
-  for (std::uint32_t i = 0; i < catalog.sources().size(); ++i) {
-    if (draws_from(pool, catalog.sources().split(i))) continue;
-    if (earlier.contains(catalog.sources()[i].pixels).value_or(false)) ++seen;
+                          const SeenSources& earlier) {
+  if (earlier.trainings.empty()) return;
+  const SeenCheck check(earlier, catalog);
+  const std::vector<bool> in_pool = Sampler(catalog).sources_in_pool(catalog, pool);
+  std::map<Answer, std::uint64_t> counts;
+  for (std::uint32_t i = 0; i < in_pool.size(); ++i) {
+    if (!in_pool[i] && image_of(catalog, i) == i) ++counts[check.trained(i)];
   }
-  if (seen == 0) return;
-  std::fprintf(stderr,
-               "fragtrain: warning: the first weights were trained on %s, so scores there will be "
-               "too high\n",
-               count_of(seen, "held-out source").c_str());
+  if (counts[Answer::yes] > 0) {
+    std::fprintf(
+        stderr,
+        "fragtrain: warning: the first weights were trained on %s, so scores there will be "
+        "too high\n",
+        count_of(counts[Answer::yes], "held-out source").c_str());
+  }
+  if (counts[Answer::cannot_tell] > 0) {
+    std::fprintf(stderr,
+                 "fragtrain: warning: cannot tell whether the first weights were trained on %s; if "
+                 "they were, scores there will be too high\n",
+                 count_of(counts[Answer::cannot_tell], "held-out source").c_str());
+  }
 }
 
 }  // namespace
 
-void warn_about_pool(const Catalog& catalog, const SampleSpec& pool,
-                     const TrainingSources& earlier) {
+void warn_about_pool(const Catalog& catalog, const SampleSpec& pool, const SeenSources& earlier) {
   warn_of_absent_classes(catalog, pool);
   warn_of_seen_sources(catalog, pool, earlier);
 }
@@ -193,12 +193,17 @@ std::uint64_t usual_count(const Catalog& catalog, const SampleSpec& pool, std::u
   return std::min(wanted, largest_count(catalog, pool));
 }
 
-TrainingSources sources_of(const Catalog& catalog, const SampleSpec& pool) {
+void record_training(ModelCard& card, const Catalog& catalog, const SampleSpec& pool,
+                     const std::optional<SampleSpec>& validation) {
+  const Sampler sampler(catalog);
+  SourceUse use{.trained = sampler.sources_in_pool(catalog, pool)};
+  if (validation) use.validated = sampler.sources_in_pool(catalog, *validation);
+  card.seen = {.trainings = {record_of(catalog, use)}};
   std::vector<std::string> pixels;
-  for (std::uint32_t i = 0; i < catalog.sources().size(); ++i) {
-    if (draws_from(pool, catalog.sources().split(i))) pixels.push_back(catalog.sources()[i].pixels);
+  for (std::uint32_t i = 0; i < use.trained.size(); ++i) {
+    if (use.trained[i]) pixels.push_back(catalog.sources()[i].pixels);
   }
-  return TrainingSources(pixels);
+  card.sources = TrainingSources(pixels);
 }
 
 }  // namespace frag::trainer

@@ -30,6 +30,9 @@ class FragmentSet {
   void add(const Image& fragment, std::uint32_t class_number, std::uint32_t source,
            FragmentId id = 0);
 
+  // Class number c becomes classes[c].
+  void renumber(const std::vector<std::uint32_t>& classes);
+
   const InputShape& shape() const { return shape_; }
   std::size_t size() const { return labels_.size(); }
   bool empty() const { return labels_.empty(); }
@@ -69,10 +72,9 @@ PixelStatistics pixel_statistics(const FragmentSet& set);
 FragmentSet read_fragments(Access& access, const SampleSpec& spec, InputShape shape,
                            const std::string& what, const std::function<bool()>& cancelled = {});
 
-// Warns on standard error if `pool` lacks a class, or if the first weights, which were trained on
-// `earlier`, have seen sources outside of it.
-void warn_about_pool(const Catalog& catalog, const SampleSpec& pool,
-                     const TrainingSources& earlier);
+// Warns on standard error if `pool` lacks a class, or if the first weights, which have seen
+// `earlier`, may have been trained on sources outside of it.
+void warn_about_pool(const Catalog& catalog, const SampleSpec& pool, const SeenSources& earlier);
 
 // The most fragments that a sample can have without repeats, balanced as `pool` says, drawn from
 // `pool` (a split, a fold, or all other folds): the smallest class's count times the number of
@@ -85,13 +87,10 @@ inline constexpr std::uint64_t kUsualFragments = 3000;
 // min(wanted, largest_count): the number of fragments to draw by default.
 std::uint64_t usual_count(const Catalog& catalog, const SampleSpec& pool, std::uint64_t wanted);
 
-// The id of the dataset, or of the one that tars were packed from.
-std::string origin_of(const Catalog& catalog);
-
 bool has_split(const Catalog& catalog, const std::string& split);
-// Whether a pool without holdout (a split, a fold, or all other folds) contains that split.
-bool draws_from(const SampleSpec& pool, std::string_view split);
-// The sources that such a pool draws from.
-TrainingSources sources_of(const Catalog& catalog, const SampleSpec& pool);
+// Writes into the card that it is trained on the sources of `pool`, and that those of `validation`
+// choose something about it.
+void record_training(ModelCard& card, const Catalog& catalog, const SampleSpec& pool,
+                     const std::optional<SampleSpec>& validation);
 
 }  // namespace frag::trainer

@@ -2,9 +2,12 @@
 #include "trainer/evaluation/evaluation.h"
 
 #include <algorithm>
+#include <cstdio>
 #include <map>
+#include <set>
 
 #include "libfrag/base/text.h"
+#include "trainer/data/input_match.h"
 #include "trainer/data/texture.h"
 #include "trainer/evaluation/baseline.h"
 #include "trainer/evaluation/measures/assessment_report.h"
@@ -42,14 +45,42 @@ std::string unfamiliar_textures(const FragmentSet& test, const ModelCard& card) 
          " do not look like those that the network was trained on";
 }
 
+// For each class of the dataset, its number in the network; kNoClass if that lacks it.
+std::vector<std::uint32_t> numbers_in_network(const Catalog& catalog, const ModelCard& card) {
+  std::vector<std::uint32_t> numbers;
+  for (const std::string& name : catalog.classes()) {
+    const auto found = std::ranges::find(card.classes, name);
+    numbers.push_back(found == card.classes.end()
+                          ? kNoClass
+                          : static_cast<std::uint32_t>(found - card.classes.begin()));
+  }
+  return numbers;
+}
+
+void compare_with_card(const ModelCard& card, const Catalog& catalog, const FragmentSet& test,
+                       Evaluation& evaluation) {
+  const std::set present(test.labels().begin(), test.labels().end());
+  InputFacts given = facts_of(catalog, test);
+  given.all_classes = present.size() == card.classes.size();
+  for (const Difference& difference : compare_input(facts_of(card), given))
+    (difference.severe ? evaluation.warnings : evaluation.notes)
+        .push_back(difference.with_advice());
+  if (!card.seen.published.empty()) {
+    evaluation.notes.push_back("the network began with the published weights " +
+                               join(card.seen.published, ", ") + ", whose images are not listed");
+  }
+}
+
 std::optional<ClassAssessment> assess_baseline(Access& access, const FragmentSet& test,
+                                               const std::vector<std::uint32_t>& numbers,
                                                const MeasuredSet& set,
                                                const EvaluationRequest& request) {
   std::optional<SampleSpec> spec = training_pool(access.catalog(), request.split);
   if (!spec) return std::nullopt;
   spec->seed = request.seed;
   spec->count = usual_count(access.catalog(), *spec, test.size());
-  const FragmentSet train = read_fragments(access, *spec, test.shape(), "baseline");
+  FragmentSet train = read_fragments(access, *spec, test.shape(), "baseline");
+  train.renumber(numbers);
   return assess_classes(set, predict_baseline(train, test), request.seed);
 }
 
@@ -57,31 +88,45 @@ std::optional<ClassAssessment> assess_baseline(Access& access, const FragmentSet
 
 Evaluation evaluate(Network& network, Access& access, const EvaluationRequest& request) {
   const Catalog& catalog = access.catalog();
-  check_classes(network.card(), catalog.classes(), "dataset " + catalog.id().substr(0, 12));
+  const ModelCard& card = network.card();
+  const std::vector<std::uint32_t> numbers = numbers_in_network(catalog, card);
+  if (std::ranges::count(numbers, kNoClass) > 0)
+    check_classes(card, catalog.classes(), "dataset " + catalog.id().substr(0, 12));
   SampleSpec spec{
       .split = request.split, .count = {}, .seed = request.seed, .balance = request.balance};
   // Also checks that the split exists.
   const std::uint64_t usual = usual_count(catalog, spec, kUsualFragments);
   spec.count = request.count.value_or(usual);
-  const FragmentSet test = read_fragments(access, spec, network.input(), request.split);
+  FragmentSet test = read_fragments(access, spec, network.input(), request.split);
+  test.renumber(numbers);
   Evaluation evaluation;
   evaluation.split = request.split;
   evaluation.dataset = catalog.id();
   evaluation.sample = spec;
-  evaluation.set = {.classes = catalog.classes().size(),
+  evaluation.set = {.classes = card.classes.size(),
                     .truth = test.labels(),
                     .sources = test.sources(),
                     .groups = number_groups(catalog, test.sources())};
+  for (std::uint32_t& source : evaluation.set.sources) source = image_of(catalog, source);
   evaluation.ids = test.ids();
   evaluation.probabilities = network.probabilities(test, request.views);
   evaluation.network =
       assess(evaluation.set, Probabilities(evaluation.probabilities, evaluation.set.classes),
              request.seed);
-  evaluation.baseline = assess_baseline(access, test, evaluation.set, request);
-  evaluation.warnings = evaluation_warnings(evaluation.set, network.card(), catalog);
-  if (const std::string warning = unfamiliar_textures(test, network.card()); !warning.empty())
+  evaluation.baseline = assess_baseline(access, test, numbers, evaluation.set, request);
+  evaluation.seen = count_seen(evaluation.set, card, catalog);
+  evaluation.warnings = evaluation_warnings(evaluation.set, card, evaluation.seen);
+  compare_with_card(card, catalog, test, evaluation);
+  if (const std::string warning = unfamiliar_textures(test, card); !warning.empty())
     evaluation.warnings.push_back(warning);
   return evaluation;
+}
+
+void print_remarks(const Evaluation& evaluation) {
+  for (const std::string& note : evaluation.notes)
+    std::fprintf(stderr, "fragtrain: note: %s\n", note.c_str());
+  for (const std::string& warning : evaluation.warnings)
+    std::fprintf(stderr, "fragtrain: warning: %s\n", warning.c_str());
 }
 
 Json to_json(const Evaluation& evaluation, const ModelCard& card) {
@@ -95,6 +140,11 @@ Json to_json(const Evaluation& evaluation, const ModelCard& card) {
   json.update(to_json(evaluation.network, card.classes));
   json["baseline"] =
       evaluation.baseline ? to_json(*evaluation.baseline, card.classes) : Json(nullptr);
+  json["notes"] = evaluation.notes;
+  json["seen"] = {{"trained", evaluation.seen.trained},
+                  {"not_trained", evaluation.seen.not_trained},
+                  {"cannot_tell", evaluation.seen.cannot_tell},
+                  {"validated", evaluation.seen.validated}};
   return json;
 }
 

@@ -10,6 +10,7 @@
 
 #include "libfrag/fetching/access.h"
 #include "trainer/evaluation/measures/assessment.h"
+#include "trainer/evaluation/warnings.h"
 #include "trainer/network/network.h"
 
 namespace frag::trainer {
@@ -27,8 +28,8 @@ struct Evaluation {
   std::string split;
   std::string dataset;  // its id
   SampleSpec sample;    // what was drawn
-  // The fragments, in draw order. Sources are indices into the catalog; groups are numbered by
-  // first appearance.
+  // The fragments, in draw order. Classes are those of the network; sources are indices into the
+  // catalog, as image_of() gives them; groups are numbered by first appearance.
   MeasuredSet set;
   std::vector<FragmentId> ids;
   std::vector<float> probabilities;  // [fragments, classes] row by row
@@ -36,12 +37,17 @@ struct Evaluation {
   // The nearest neighbour on mean and variance, trained on a sample of split "train" or of the
   // other folds of the same size, if available; absent if the dataset has neither.
   std::optional<ClassAssessment> baseline;
-  std::vector<std::string> warnings;  // as in warnings.h
+  SeenCounts seen;
+  std::vector<std::string> warnings;  // differences of the input, and as in warnings.h
+  std::vector<std::string> notes;     // what is no reason for doubt
 };
 
-// Draws the sample and measures. Throws Errc::bad_input if the classes are
-// not the network's.
+// Draws the sample and measures. Classes are matched by name. Throws Errc::bad_input if the dataset
+// has one that the network lacks.
 Evaluation evaluate(Network& network, Access& access, const EvaluationRequest& request);
+
+// Writes the notes and the warnings to standard error.
+void print_remarks(const Evaluation& evaluation);
 
 // docs/reference/evaluation.md describes the keys and the lines.
 Json to_json(const Evaluation& evaluation, const ModelCard& card);

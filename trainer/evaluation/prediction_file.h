@@ -22,7 +22,8 @@ class PredictionFile {
   explicit PredictionFile(const std::filesystem::path& path) : file_(path) {}
 
   // Call once. `catalog` is that of the evaluation's dataset.
-  void write(const Evaluation& evaluation, const Catalog& catalog);
+  void write(const Evaluation& evaluation, const Catalog& catalog,
+             const std::vector<std::string>& classes);
 
  private:
   AtomicFile file_;

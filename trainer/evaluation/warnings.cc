@@ -4,7 +4,6 @@
 #include <set>
 
 #include "libfrag/base/text.h"
-#include "trainer/data/fragment_set.h"
 
 namespace frag::trainer {
 namespace {
@@ -13,32 +12,27 @@ constexpr std::uint64_t kFewestFragments = 30;
 constexpr std::size_t kFewestGroups = 3;
 constexpr std::size_t kNamedClasses = 5;
 
-// Whether equal images have equal digests in both: both are prepared equally before tiling.
-bool same_pixels(const ModelCard& card, const Catalog& catalog) {
-  if (!card.recipe || card.decoder != catalog.decoder()) return false;
-  const Recipe &one = *card.recipe, &two = catalog.recipe();
-  return one.fit == two.fit && one.page == two.page && one.level == two.level &&
-         one.crop == two.crop && one.micrometres_per_pixel == two.micrometres_per_pixel &&
-         one.resize == two.resize && one.channels == two.channels && one.picked == two.picked &&
-         one.bits == two.bits && one.contrast == two.contrast;
-}
-
-std::string seen_in_training(const MeasuredSet& set, const ModelCard& card,
-                             const Catalog& catalog) {
-  std::uint64_t checked = 0, seen = 0;
-  for (const std::uint32_t source : std::set(set.sources.begin(), set.sources.end())) {
-    const std::optional<bool> trained = card.sources.contains(catalog.sources()[source].pixels);
-    checked += trained ? 1 : 0;
-    seen += trained.value_or(false) ? 1 : 0;
+std::vector<std::string> seen_warnings(const SeenCounts& seen) {
+  const auto of_all = [&seen](std::uint64_t count) {
+    return format_count(count) + " of " + count_of(seen.all(), "measured source");
+  };
+  std::vector<std::string> warnings;
+  if (seen.trained > 0) {
+    warnings.push_back("the network was trained on " + of_all(seen.trained) +
+                       ", so this is not a test of new images");
   }
-  if (seen > 0) {
-    return "the network was trained on " + format_count(seen) + " of " +
-           count_of(checked, "measured source") + ", so this is not a test of new images";
+  if (seen.cannot_tell > 0) {
+    warnings.push_back("cannot tell whether the network was trained on " +
+                       of_all(seen.cannot_tell) +
+                       ": its weights do not list all training images in a comparable form, so "
+                       "some may be in this split");
   }
-  const bool same_dataset = card.dataset.empty() || card.dataset == origin_of(catalog);
-  if (same_dataset || (checked > 0 && same_pixels(card, catalog))) return "";
-  return "the network was trained on another dataset (" + card.dataset.substr(0, 12) +
-         "), whose training images may be in this split";
+  if (seen.validated > 0) {
+    warnings.push_back(of_all(seen.validated) +
+                       " validated the training and chose its epoch or calibration, so scores are "
+                       "too good; measure on another split");
+  }
+  return warnings;
 }
 
 std::string small_classes(const MeasuredSet& set, const std::vector<std::string>& classes) {
@@ -63,13 +57,25 @@ std::string small_classes(const MeasuredSet& set, const std::vector<std::string>
 
 }  // namespace
 
-std::vector<std::string> evaluation_warnings(const MeasuredSet& set, const ModelCard& card,
-                                             const Catalog& catalog) {
-  std::vector<std::string> warnings;
-  for (std::string& warning :
-       std::vector{seen_in_training(set, card, catalog), small_classes(set, catalog.classes())}) {
-    if (!warning.empty()) warnings.push_back(std::move(warning));
+SeenCounts count_seen(const MeasuredSet& set, const ModelCard& card, const Catalog& catalog) {
+  const SeenSources seen = seen_by(card);
+  const SeenCheck check(seen, catalog);
+  SeenCounts counts;
+  for (const std::uint32_t source : std::set(set.sources.begin(), set.sources.end())) {
+    const Answer trained = check.trained(source);
+    counts.trained += trained == Answer::yes ? 1 : 0;
+    counts.cannot_tell += trained == Answer::cannot_tell ? 1 : 0;
+    counts.not_trained += trained == Answer::no ? 1 : 0;
+    counts.validated += trained != Answer::yes && check.validated(source) ? 1 : 0;
   }
+  return counts;
+}
+
+std::vector<std::string> evaluation_warnings(const MeasuredSet& set, const ModelCard& card,
+                                             const SeenCounts& seen) {
+  std::vector<std::string> warnings = seen_warnings(seen);
+  if (std::string small = small_classes(set, card.classes); !small.empty())
+    warnings.push_back(std::move(small));
   return warnings;
 }
 

@@ -12,9 +12,20 @@
 
 namespace frag::trainer {
 
-// One line each: measured sources that the network was trained on, or may have been, and classes
-// with under 30 fragments or 3 groups. `catalog` is of the measured dataset.
+// How many of the measured sources the network has seen.
+struct SeenCounts {
+  std::uint64_t trained = 0, cannot_tell = 0, not_trained = 0;
+  std::uint64_t validated = 0;  // of those that it was not trained on
+
+  std::uint64_t all() const { return trained + cannot_tell + not_trained; }
+};
+
+// `catalog` is of the measured dataset.
+SeenCounts count_seen(const MeasuredSet& set, const ModelCard& card, const Catalog& catalog);
+
+// One line each: measured sources that the network has seen, or may have, and classes with under
+// 30 fragments or 3 groups.
 std::vector<std::string> evaluation_warnings(const MeasuredSet& set, const ModelCard& card,
-                                             const Catalog& catalog);
+                                             const SeenCounts& seen);
 
 }  // namespace frag::trainer

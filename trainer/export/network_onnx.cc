@@ -24,8 +24,10 @@ std::string Network::onnx() const {
   std::string logits = onnx::convert(models::write_script(*impl_->model), normal, sizes, graph);
   if (card.temperature != 1) logits = graph.add("Div", {logits, graph.constant(card.temperature)});
   graph.output("logits", logits, static_cast<std::int64_t>(card.classes.size()));
-  const auto described = to_json(card);
-  return graph.file({{"classes", described["classes"].dump()}, {"card", described.dump()}});
+  const auto described = to_json_for_others(card);
+  return graph.file({{"classes", described["classes"].dump()},
+                     {"resizing", kResizing},
+                     {"card", described.dump()}});
 }
 
 }  // namespace frag::trainer

@@ -81,7 +81,7 @@ std::string Network::torchscript() const {
   classifier.register_attribute("channels", c10::IntType::get(), card.channels);
   classifier.register_attribute("bits", c10::IntType::get(), std::int64_t{card.bits});
   classifier.register_attribute("temperature", c10::FloatType::get(), card.temperature);
-  classifier.register_attribute("card", c10::StringType::get(), to_json(card).dump());
+  classifier.register_attribute("card", c10::StringType::get(), to_json_for_others(card).dump());
   classifier.register_buffer("mean", by_channel(card.mean, card.bits));
   classifier.register_buffer("deviation", by_channel(card.deviation, card.bits));
   classifier.register_module("network", models::write_script(*impl_->model));

@@ -28,6 +28,17 @@ std::int64_t steps_per_round(const rounds::JobSpec& job, const Sampler& sampler)
 // Fragments that a version is measured on by default. An evaluator must keep up with the rounds.
 constexpr std::uint64_t kEvaluationCount = 1000;
 
+// Reserves every source that the job does not train on: any of them may be measured later.
+TrainingRecord record_of_job(const rounds::JobSpec& job, const Catalog& catalog,
+                             const Sampler& sampler) {
+  SourceUse use{.trained = sampler.sources_in_pool(catalog, job.sample)};
+  use.reserved = use.trained;
+  use.reserved.flip();
+  if (job.evaluation && (job.stop.target || job.stop.patience > 0))
+    use.validated = sampler.sources_in_pool(catalog, job.evaluation->sample);
+  return record_of(catalog, use);
+}
+
 Network first_network(const JobFile& file, Access& access, const Sampler& sampler) {
   const Catalog& catalog = access.catalog();
   const SampleSpec& wanted = file.job.sample;
@@ -44,16 +55,13 @@ Network first_network(const JobFile& file, Access& access, const Sampler& sample
   const InputShape shape = natural_shape(catalog, file.input.value_or(usual));
   if (const std::string note = bits_note(catalog, shape); !note.empty())
     std::fprintf(stderr, "fragtrain: note: %s\n", note.c_str());
-  warn_about_pool(catalog, sample,
-                  file.pretrained ? file.pretrained->sources() : TrainingSources());
+  warn_about_pool(catalog, sample, file.pretrained ? file.pretrained->seen() : SeenSources());
   const FragmentSet fragments = read_fragments(access, sample, shape, "pixel statistics");
-  if (!file.module) {
-    ModelCard card = make_card(file.job.model, catalog, fragments);
-    if (file.pretrained)
-      return begin_with(*file.pretrained, std::move(card), sample.seed, fragments);
-    return {std::move(card), sample.seed};
-  }
-  return {make_card(*file.module, catalog, fragments), sample.seed, &*file.module};
+  ModelCard card = file.module ? make_card(*file.module, catalog, fragments)
+                               : make_card(file.job.model, catalog, fragments);
+  card.seen.trainings = {record_of_job(file.job, catalog, sampler)};
+  if (file.pretrained) return begin_with(*file.pretrained, std::move(card), sample.seed, fragments);
+  return {std::move(card), sample.seed, file.module ? &*file.module : nullptr};
 }
 
 // Also refuses settings that do not suit the network, which every worker would do.

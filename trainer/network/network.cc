@@ -13,6 +13,7 @@
 #include "libfrag/base/stop.h"
 #include "libfrag/base/text.h"
 #include "libfrag/weights/optimiser_tensors.h"
+#include "trainer/data/input_match.h"
 #include "trainer/data/texture.h"
 #include "trainer/evaluation/measures/probabilities.h"
 #include "trainer/network/compute_impl.h"
@@ -162,6 +163,8 @@ ModelCard make_card(const std::string& model, const Catalog& catalog, const Frag
     for (double& deviation : statistics.deviation)
       deviation = sample.shape().bits == 16 ? deviation / kUsualDeviation : 1.0;
   }
+  const InputFacts facts = facts_of(catalog, sample);
+  const std::optional<Cutting> cutting = cutting_of(catalog);
   return {.model = model,
           .classes = catalog.classes(),
           .channels = sample.shape().channels,
@@ -170,10 +173,12 @@ ModelCard make_card(const std::string& model, const Catalog& catalog, const Frag
           .mean = std::move(statistics.mean),
           .deviation = std::move(statistics.deviation),
           .dataset = origin_of(catalog),
-          .fragment = catalog.recipe().fit == Fit::whole ? 0 : catalog.recipe().tile,
-          .recipe = recipe_of_fragments(catalog.recipe()),
-          .decoder = catalog.decoder(),
-          .textures = texture_distribution(sample)};
+          .fragment = facts.tile.value_or(0),
+          .recipe = facts.recipe,
+          .decoder = cutting ? cutting->decoder : catalog.decoder(),
+          .textures = texture_distribution(sample),
+          .pixel_sizes = facts.pixel_sizes,
+          .levels = facts.levels};
 }
 
 std::set<std::string> head_tensors(const ModelCard& card) {

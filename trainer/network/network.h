@@ -117,7 +117,7 @@ class Network {
   std::string torchscript() const;
 
   // The same as an ONNX file (docs/how-to/keeping.md): `pixels`, 32-bit levels of shape [n,
-  // channels, input, input] -> `logits`, [n, classes]. Metadata: `classes` and `card` as JSON.
+  // channels, input, input] -> `logits`, [n, classes]. Metadata: `classes`, `card`, `resizing`.
   // Throws Errc::bad_input if a TorchScript module does what ONNX cannot express.
   std::string onnx() const;
 

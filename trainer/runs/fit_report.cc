@@ -70,9 +70,9 @@ Json describe_run(const std::vector<std::string>& places, const Checkpoint& chec
   }
   if (const auto joules = joules_of(history)) results["joules"] = *joules;
   if (!stopped.empty()) results["stopped_early"] = stopped;
-  return {{"program", "fragtrain " FRAG_VERSION}, {"places", places},
-          {"card", to_json(network.card())},      {"settings", checkpoint.settings},
-          {"parameters", network.parameters()},   {"results", std::move(results)}};
+  return {{"program", "fragtrain " FRAG_VERSION},       {"places", places},
+          {"card", to_json_for_others(network.card())}, {"settings", checkpoint.settings},
+          {"parameters", network.parameters()},         {"results", std::move(results)}};
 }
 
 }  // namespace frag::trainer

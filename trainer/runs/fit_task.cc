@@ -82,7 +82,7 @@ Json FitTask::identity() const {
 
 void FitTask::warn() const {
   warn_about_pool(access_.catalog(), plan_.training,
-                  pretrained_ ? pretrained_->sources() : TrainingSources());
+                  pretrained_ ? pretrained_->seen() : SeenSources());
 }
 
 std::string FitTask::toml() const {
@@ -124,7 +124,7 @@ Network FitTask::new_network() const {
   const FragmentSet sample = draw(plan_.training, kStatisticsCount, shape_, "pixel statistics");
   ModelCard card =
       module_ ? make_card(*module_, catalog, sample) : make_card(model_.name, catalog, sample);
-  card.sources = sources_of(catalog, plan_.training);
+  record_training(card, catalog, plan_.training, plan_.chooses() ? plan_.validation : std::nullopt);
   if (pretrained_) return begin_with(*pretrained_, std::move(card), config_.seed, sample);
   return {std::move(card), config_.seed, module_pointer()};
 }

@@ -20,6 +20,10 @@ struct FitPlan {
   SampleSpec training{};
   std::optional<SampleSpec> validation{};
   std::filesystem::path run{};
+
+  // Whether the validation may choose the best epoch and the temperature. A fold may not, because
+  // it is also the test.
+  bool chooses() const { return validation && !validation->fold; }
 };
 
 // One thread at a time; the constructor's arguments must outlive it.

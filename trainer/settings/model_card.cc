@@ -17,59 +17,56 @@ bool is_sha256(const std::string& text) {
   return text.size() == 64 && text.find_first_not_of("0123456789abcdef") == std::string::npos;
 }
 
-// False for keys that do not affect a fragment's pixels.
-bool is_of_fragments(const RecipeKey& key) {
-  const std::string_view name = key.name;
-  return name != "labels" && name != "group" && name != "split" && name != "seed";
-}
-
-Json recipe_to_json(const Recipe& recipe) {
-  Json json = Json::object();
-  for (const RecipeKey& key : recipe_keys()) {
-    if (is_of_fragments(key)) json[key.name] = key.get(recipe);
-  }
-  return json;
-}
-
-// Missing keys take their defaults, because later versions may add keys.
-Recipe recipe_from_card(const Json& json, const std::string& what) {
-  require(json.is_object(), what, "key \"recipe\" must be an object");
-  Recipe recipe;
-  try {
-    for (const RecipeKey& key : recipe_keys()) {
-      if (is_of_fragments(key) && json.contains(key.name)) key.set(recipe, json.at(key.name));
-    }
-    recipe.validate();
-  } catch (const Error& error) {
-    throw Error(Errc::bad_input, what + ": key \"recipe\": " + error.what());
-  }
-  return recipe;
+Levels levels_from_json(const Json& json, const std::string& what) {
+  const Levels levels{.low = json_get<double>(json, "low", what),
+                      .high = json_get<double>(json, "high", what),
+                      .dimmest = json_get<double>(json, "dimmest", what),
+                      .coloured = json_get<bool>(json, "coloured", what)};
+  require(levels.low >= 0 && levels.high > 0 && levels.dimmest > 0, what,
+          "a level is out of range");
+  return levels;
 }
 
 }  // namespace
 
-Recipe recipe_of_fragments(Recipe recipe) {
-  const Recipe plain;
-  recipe.labels = plain.labels;
-  recipe.group = plain.group;
-  recipe.split = plain.split;
-  recipe.seed = plain.seed;
-  return recipe;
-}
-
-Json to_json(const ModelCard& card) {
+Json to_json_for_others(const ModelCard& card) {
   Json json{{"model", card.model},     {"classes", card.classes},  {"channels", card.channels},
             {"input", card.input},     {"mean", card.mean},        {"std", card.deviation},
             {"dataset", card.dataset}, {"fragment", card.fragment}};
   if (card.bits != 8) json["bits"] = card.bits;
   if (card.decoder != Decoder::v1) json["decoder"] = static_cast<int>(card.decoder);
   if (card.sources.known()) json["sources"] = card.sources.json();
-  if (card.recipe) json["recipe"] = recipe_to_json(*card.recipe);
+  if (card.recipe) json["recipe"] = fragment_recipe_json(*card.recipe);
   if (!card.module_sha256.empty()) json["module_sha256"] = card.module_sha256;
   if (card.textures) json["textures"] = to_json(*card.textures);
   if (card.temperature != 1) json["temperature"] = card.temperature;
   if (card.norm_epsilon) json["norm_epsilon"] = *card.norm_epsilon;
+  if (card.pixel_sizes) json["pixel_sizes"] = to_json(*card.pixel_sizes);
+  if (const auto& levels = card.levels) {
+    json["levels"] = {{"low", levels->low},
+                      {"high", levels->high},
+                      {"dimmest", levels->dimmest},
+                      {"coloured", levels->coloured}};
+    json["resizing"] = kResizing;
+  }
   return json;
+}
+
+Json to_json(const ModelCard& card) {
+  Json json = to_json_for_others(card);
+  if (!card.seen.trainings.empty()) json["seen"] = to_json(card.seen);
+  return json;
+}
+
+SeenSources seen_by(const ModelCard& card) {
+  if (!card.seen.trainings.empty()) return card.seen;
+  std::vector<std::uint64_t> keys;
+  for (const std::string& digest : card.sources.digests()) keys.push_back(pixel_key(digest));
+  return {
+      .trainings = {{.dataset = card.dataset,
+                     .preparation = card.recipe ? preparation_of(*card.recipe, card.decoder) : "",
+                     .unrecorded = !card.sources.known() || !card.sources.complete(),
+                     .trained = KeySet(std::move(keys))}}};
 }
 
 ModelCard model_card_from_json(const Json& json, const std::string& what) {
@@ -91,10 +88,17 @@ ModelCard model_card_from_json(const Json& json, const std::string& what) {
   card.deviation = json_get<std::vector<double>>(json, "std", what);
   card.dataset = json_get_or<std::string>(json, "dataset", "", what);
   card.fragment = json_get_or<std::int64_t>(json, "fragment", 0, what);
-  if (json.contains("recipe")) card.recipe = recipe_from_card(json["recipe"], what);
+  if (json.contains("recipe"))
+    card.recipe = fragment_recipe_from_json(json["recipe"], what + ": key \"recipe\"");
   card.module_sha256 = json_get_or<std::string>(json, "module_sha256", "", what);
   if (json.contains("textures"))
     card.textures = texture_distribution_from_json(json["textures"], what + ": key \"textures\"");
+  if (json.contains("seen"))
+    card.seen = seen_sources_from_json(json["seen"], what + ": key \"seen\"");
+  if (json.contains("pixel_sizes"))
+    card.pixel_sizes = pixel_sizes_from_json(json["pixel_sizes"], what + ": key \"pixel_sizes\"");
+  if (json.contains("levels"))
+    card.levels = levels_from_json(json["levels"], what + ": key \"levels\"");
   card.temperature = json_get_or<double>(json, "temperature", 1, what);
   if (json.contains("norm_epsilon")) {
     card.norm_epsilon = json_get<double>(json, "norm_epsilon", what);

@@ -10,7 +10,11 @@
 // Some keys are present only if they apply:
 //   "bits": 16      the network takes 16-bit pixels; absent: they are reduced to 8 bits
 //   "decoder": 2    how images are decoded, as in dataset.json; absent: 1
-//   "sources"       the sources that it was trained on (training_sources.h)
+//   "seen"          the sources that it and its ancestors have seen (seen_sources.h)
+//   "sources"       up to 1,000 of them, for programs of 0.2.0 (training_sources.h)
+//   "pixel_sizes"   least, median and largest of its training sources, in micrometres
+//   "levels"        {"low", "high", "dimmest", "coloured"} of its training fragments
+//   "resizing"      how fragments are brought to the size of the input
 //   "textures"      what its training fragments look like (texture_distribution.h)
 //   "temperature"   logits are divided by it before they become probabilities; absent: 1
 //   "norm_epsilon"  what batch norms add to the variance; absent: the model's own
@@ -25,12 +29,27 @@
 #include <vector>
 
 #include "libfrag/base/json.h"
+#include "libfrag/dataset/origin.h"
 #include "libfrag/image/page.h"
 #include "libfrag/recipe/recipe.h"
+#include "trainer/settings/seen_sources.h"
 #include "trainer/settings/texture_distribution.h"
 #include "trainer/settings/training_sources.h"
 
 namespace frag::trainer {
+
+// As in libfrag/image/resize.h.
+inline constexpr char kResizing[] =
+    "area means (cv2.INTER_AREA) if no edge grows, otherwise bilinear (cv2.INTER_LINEAR)";
+
+// The range of levels in fragments, in the unit of ModelCard.
+struct Levels {
+  double low = 0, high = 0;  // 0.5 % of the samples are darker, and brighter
+  double dimmest = 0;        // the least `high` of a class
+  bool coloured = false;     // channels differ
+
+  bool operator==(const Levels&) const = default;
+};
 
 struct ModelCard {
   std::string model;                 // a name that `fragtrain models` lists
@@ -46,11 +65,14 @@ struct ModelCard {
   // Absent if unknown.
   std::optional<Recipe> recipe = {};
   Decoder decoder = Decoder::v1;   // of that dataset; images must be decoded like its sources
-  TrainingSources sources = {};    // unknown for jobs, because every result carries its card
+  TrainingSources sources = {};    // unknown for jobs
   std::string module_sha256 = {};  // of the TorchScript file; empty for other models
   std::optional<TextureDistribution> textures = {};  // absent if unknown
   double temperature = 1;                            // above 0; see measures/calibration.h
   std::optional<double> norm_epsilon = {};           // in (0, 1); absent: the model's own
+  SeenSources seen = {};                             // empty before 0.3.0; read it with seen_by()
+  std::optional<PixelSizes> pixel_sizes = {};        // absent if unknown
+  std::optional<Levels> levels = {};                 // absent if unknown
 
   bool operator==(const ModelCard&) const = default;
 };
@@ -63,8 +85,11 @@ constexpr double levels_per_unit(int bits) {
 
 Json to_json(const ModelCard& card);
 
-// `recipe` as a card holds it: keys about classes, groups and split are reset to their defaults.
-Recipe recipe_of_fragments(Recipe recipe);
+// The same without "seen", which may be long and which only this program reads.
+Json to_json_for_others(const ModelCard& card);
+
+// What the card knows about the sources that its network has seen, whichever release wrote it.
+SeenSources seen_by(const ModelCard& card);
 
 // Throws Errc::bad_input that begins with `what` and names the key that is missing, mistyped or out
 // of range.

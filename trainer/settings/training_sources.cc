@@ -38,13 +38,6 @@ void TrainingSources::add(const TrainingSources& earlier) {
   digests_.resize(std::min(kMost, digests_.size()));
 }
 
-std::optional<bool> TrainingSources::contains(const std::string& pixels) const {
-  if (!known()) return std::nullopt;
-  const std::string digest = pixels.substr(0, kDigits);
-  if (!complete() && digest > digests_.back()) return std::nullopt;
-  return std::binary_search(digests_.begin(), digests_.end(), digest);
-}
-
 Json TrainingSources::json() const {
   std::string text;
   for (const std::string& digest : digests_) text += digest;

@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Remembers which sources a network was trained on, by the digests of their pixels, so that an
-// evaluation can tell whether it measures on them.
+// The key "sources" of a model card: training sources as programs of 0.2.0 write and read them, by
+// the digests of their pixels. seen_sources.h has the complete record.
 //
 // Of more than kMost sources it keeps those with the smallest digests: a random choice that is the
 // same in every dataset, so a later dataset with the same sources is checked on these. A value.
 #pragma once
 
 #include <cstdint>
-#include <optional>
 #include <string>
 #include <vector>
 
@@ -29,8 +28,9 @@ class TrainingSources {
   void add(const TrainingSources& earlier);
 
   bool known() const { return count_ > 0; }
-  // Whether the source with these pixels was trained on; nullopt if this does not tell.
-  std::optional<bool> contains(const std::string& pixels) const;
+  bool complete() const { return count_ == digests_.size(); }
+  // The first 12 digits of each.
+  const std::vector<std::string>& digests() const { return digests_; }
 
   // {"count": 2, "digests": "0f3a...9c11..."}: the first 12 digits of each digest, ascending.
   Json json() const;
@@ -40,8 +40,6 @@ class TrainingSources {
   bool operator==(const TrainingSources&) const = default;
 
  private:
-  bool complete() const { return count_ == digests_.size(); }
-
   std::uint64_t count_ = 0;           // of all sources with different pixels
   std::vector<std::string> digests_;  // shortened, ascending
 };

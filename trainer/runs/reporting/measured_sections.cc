@@ -148,8 +148,8 @@ std::string anchor_of(std::uint32_t source) {
 
 // The outline of a fragment in its source, which leads to the source in the table.
 std::string place_in_source(const Catalog& catalog, std::uint32_t source, FragmentId id) {
-  const Tiling& tiling = catalog.tiling(source);
-  const TileAddress tile = tiling.locate(id - catalog.sources().first_fragment(source));
+  const Tiling& tiling = catalog.tiling(catalog.source_of(id));
+  const TileAddress tile = catalog.locate(id).tile;
   const TilePlace place =
       place_of(tiling.width(), tiling.height(), catalog.angles()[tile.angle], tiling.frame(tile));
   std::string corners;
@@ -176,6 +176,8 @@ std::string measures_section(const RunReport& report) {
                      "fragments of one group resemble each other.</p>\n";
   for (const std::string& warning : evaluation.warnings)
     html += "<p class=\"verdict bad\">\u26a0 Warning: " + html_text(warning) + "</p>\n";
+  for (const std::string& note : evaluation.notes)
+    html += "<p class=\"soft\">Note: " + html_text(note) + "</p>\n";
   if (evaluation.baseline && evaluation.baseline->fragments.measures.accuracy >=
                                  evaluation.network.fragments.measures.accuracy) {
     html +=
@@ -220,8 +222,9 @@ std::string hardest_section(const RunReport& report) {
     };
     html += "<figcaption>" + probability(truth) +
             (called[one.place] == truth ? "" : "predicted " + probability(called[one.place])) +
-            html_text(report.catalog->sources()[source].name) + ", id " + std::to_string(id) +
-            place_in_source(*report.catalog, source, id) + "</figcaption></figure>\n";
+            html_text(report.catalog->sources()[report.catalog->source_of(id)].name) + ", id " +
+            std::to_string(id) + place_in_source(*report.catalog, source, id) +
+            "</figcaption></figure>\n";
   }
   return html + "</div>\n";
 }

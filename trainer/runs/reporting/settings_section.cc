@@ -59,7 +59,7 @@ std::string settings_section(const RunReport& report) {
     if (run.is_object() && run.contains(part) && run[part].is_object())
       html += html_key_table(caption, run[part]);
   }
-  Json card = to_json(report.card);
+  Json card = to_json_for_others(report.card);
   // Digests and hundreds of numbers, which only programs read.
   card.erase("textures");
   if (card.contains("sources")) card["sources"] = Json(card["sources"]["count"]);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "trainer/transfer/pretrained/pretrained.h"
 
+#include <cstdio>
 #include <numeric>
 
 #include "libfrag/base/digest.h"
@@ -8,6 +9,7 @@
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
 #include "libfrag/weights/optimiser_tensors.h"
+#include "trainer/data/input_match.h"
 #include "trainer/settings/module_file.h"
 #include "trainer/transfer/pretrained/refuse.h"
 #include "trainer/transfer/pretrained/timm.h"
@@ -117,6 +119,12 @@ std::vector<float> spread_grey(const std::vector<float>& weights, std::size_t ke
 
 }  // namespace
 
+SeenSources Pretrained::seen() const {
+  if (card) return seen_by(*card);
+  const std::string file = printable(fs::path(name).filename().string());
+  return {.published = {architecture.empty() ? file : printable(architecture)}};
+}
+
 Pretrained read_pretrained(const fs::path& place) {
   const fs::path path = weights_in(place);
   const std::string file = read_file(path);
@@ -224,15 +232,49 @@ ModelWeights begun_with(const Pretrained& pretrained, const ModelCard& card, Mod
          (more > 0 ? ", and " + count_of(more, "more tensor") : ""));
 }
 
+// Weights without recorded levels expect those that their normalisation suits.
+InputFacts facts_of_weights(const Pretrained& pretrained) {
+  constexpr double kReach = 2.5;  // deviations from the mean to the brightest level
+  InputFacts facts = pretrained.card ? facts_of(*pretrained.card) : InputFacts();
+  if (facts.levels) return facts;
+  const double mean = for_channels(pretrained.mean, 1).front();
+  const double above = kReach * for_channels(pretrained.deviation, 1).front();
+  const double high = std::clamp(mean + std::max(mean, above), 1.0, kLevels);
+  facts.levels = Levels{.high = high, .dimmest = high, .coloured = true};
+  return facts;
+}
+
+// Says how the input of `card` differs from that of the weights, and returns by how much its levels
+// are higher: 1 if they are alike.
+double compare_with_weights(const Pretrained& pretrained, const ModelCard& card) {
+  const InputFacts trained = facts_of_weights(pretrained);
+  double gain = 1;
+  for (const Difference& difference : compare_input(trained, facts_of(card))) {
+    const bool levels = difference.aspect == Aspect::levels;
+    if (levels) gain = card.levels->high / trained.levels->high;
+    if (!difference.severe) continue;
+    std::fprintf(stderr, "fragtrain: note: for the first weights, %s; %s\n",
+                 difference.text.c_str(),
+                 levels ? "the network scales the levels to that range"
+                        : "what they learned may carry over less well");
+  }
+  return gain;
+}
+
 }  // namespace
 
 Network network_from(const Pretrained& pretrained, ModelCard card, std::uint64_t seed) {
+  const double gain = compare_with_weights(pretrained, card);
   card.mean = for_channels(pretrained.mean, card.channels);
   card.deviation = for_channels(pretrained.deviation, card.channels);
   card.norm_epsilon = pretrained.norm_epsilon;
   // The earlier sources alone would pass for the whole list.
-  if (card.sources.known()) card.sources.add(pretrained.sources());
-  Network network(card, seed);
+  if (card.sources.known() && pretrained.card) card.sources.add(pretrained.card->sources);
+  card.seen.inherit(pretrained.seen());
+  ModelCard scaled = card;
+  for (double& mean : scaled.mean) mean *= gain;
+  for (double& deviation : scaled.deviation) deviation *= gain;
+  Network network(std::move(scaled), seed);
   network.load(begun_with(pretrained, card, network.numbers(), head_tensors(card)),
                pretrained.name);
   return network;

@@ -26,7 +26,8 @@ struct Pretrained {
   std::optional<double> norm_epsilon = {};  // as in ModelCard
   std::string architecture = {};            // timm's name of the model; empty if unknown
 
-  TrainingSources sources() const { return card ? card->sources : TrainingSources(); }
+  // Published weights are only named.
+  SeenSources seen() const;
 };
 
 // Reads a run folder, a safetensors file, a file of torch.save() (torch_file.h), or a folder of a
@@ -42,9 +43,10 @@ std::string model_of(const Pretrained& pretrained, const std::optional<std::stri
 std::int64_t input_of(const Pretrained& pretrained, const std::string& model);
 
 // A network with these weights for the model, classes and channels of `card`. Its mean and
-// deviation are those that the weights expect. The last layer is random, unless the weights are for
-// the same classes. Weights for colour are summed for grey, and those for grey are spread over the
-// colours. Throws Errc::bad_input that lists the tensors that do not fit.
+// deviation are those that the weights expect, scaled if the card's levels are far from theirs.
+// Differences of the input are named on standard error. The last layer is random, unless the
+// weights are for the same classes. Weights for colour are summed for grey, and those for grey are
+// spread over the colours. Throws Errc::bad_input that lists the tensors that do not fit.
 Network network_from(const Pretrained& pretrained, ModelCard card, std::uint64_t seed);
 
 }  // namespace frag::trainer

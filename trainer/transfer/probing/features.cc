@@ -8,7 +8,6 @@
 #include "libfrag/base/digest.h"
 #include "libfrag/base/file.h"
 #include "libfrag/fetching/file_cache.h"
-#include "trainer/data/texture.h"
 
 namespace frag::trainer {
 namespace {
@@ -22,8 +21,7 @@ std::filesystem::path cache_folder() {
   return usual_cache_folder().parent_path() / "features";
 }
 
-std::string written(const Features& features) {
-  const LabelledFeatures& set = features.set;
+std::string written(const LabelledFeatures& set) {
   const auto count = static_cast<std::int64_t>(set.labels.size());
   rounds::ModelWeights file;
   file.layout.tensors = {{.name = "labels",
@@ -33,32 +31,25 @@ std::string written(const Features& features) {
                          {.name = "features", .shape = {count, set.width}}};
   file.numbers = {{.floats = {}, .integers = {set.labels.begin(), set.labels.end()}},
                   {.floats = set.values, .integers = {}}};
-  file.layout.card = Json::object();
-  if (features.textures) file.layout.card["textures"] = to_json(*features.textures);
   return rounds::write_weights(file);
 }
 
-Features read(const std::filesystem::path& path) {
+LabelledFeatures read(const std::filesystem::path& path) {
   const std::string what = path.string();
   const rounds::ModelWeights file = rounds::read_weights(rounds::parse_weights(read_file(path)));
-  const Json& card = file.layout.card;
   const TensorInfo* features = file.layout.find("features");
   const TensorInfo* labels = file.layout.find("labels");
   if (features == nullptr || labels == nullptr || features->shape.size() != 2 ||
       labels->shape != std::vector{features->shape[0]})
     throw Error(Errc::bad_input, what + " holds no features");
   const auto& numbers = file.of(*labels).integers;
-  Features read{.set = {.values = file.of(*features).floats,
-                        .labels = {numbers.begin(), numbers.end()},
-                        .width = features->shape[1]},
-                .textures = {}};
-  if (card.contains("textures"))
-    read.textures = texture_distribution_from_json(card["textures"], what);
-  return read;
+  return {.values = file.of(*features).floats,
+          .labels = {numbers.begin(), numbers.end()},
+          .width = features->shape[1]};
 }
 
 // The cache only saves time, so its faults do not end a probe.
-std::optional<Features> find_cached(const std::string& key) {
+std::optional<LabelledFeatures> find_cached(const std::string& key) {
   try {
     const auto path = FileCache(cache_folder(), kCacheBytes).find(key, kExtension);
     return path ? std::optional(read(*path)) : std::nullopt;
@@ -67,7 +58,7 @@ std::optional<Features> find_cached(const std::string& key) {
   }
 }
 
-void keep_in_cache(const std::string& key, const Features& features) {
+void keep_in_cache(const std::string& key, const LabelledFeatures& features) {
   try {
     FileCache cache(cache_folder(), kCacheBytes);
     const std::filesystem::path file = cache.place_for(key);
@@ -85,18 +76,19 @@ LabelledFeatures features_of(Network& network, const FragmentSet& set) {
       .values = network.features(set), .labels = set.labels(), .width = network.feature_count()};
 }
 
-Features features_of(Network& network, const std::string& weights, Access& access,
-                     const SampleSpec& sample) {
+LabelledFeatures cached_features_of(Network& network, const std::string& weights,
+                                    const FragmentSet& set) {
   const ModelCard& card = network.card();
-  const Json identity{weights,         card.model,
-                      card.input,      card.channels,
-                      card.bits,       card.mean,
-                      card.deviation,  access.catalog().id(),
-                      to_json(sample), card.norm_epsilon.value_or(0)};
+  const std::string_view pixels(reinterpret_cast<const char*>(set.pixels(0)),
+                                set.size() * set.stride());
+  const Json identity{weights,        card.model,
+                      card.input,     card.channels,
+                      card.bits,      card.mean,
+                      card.deviation, xxh3_128_hex(pixels),
+                      set.labels(),   card.norm_epsilon.value_or(0)};
   const std::string key = sha256_hex(identity.dump());
-  if (std::optional<Features> cached = find_cached(key)) return std::move(*cached);
-  const FragmentSet set = read_fragments(access, sample, network.input(), "features");
-  Features features{.set = features_of(network, set), .textures = texture_distribution(set)};
+  if (std::optional<LabelledFeatures> cached = find_cached(key)) return std::move(*cached);
+  LabelledFeatures features = features_of(network, set);
   keep_in_cache(key, features);
   return features;
 }

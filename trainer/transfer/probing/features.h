@@ -5,10 +5,8 @@
 #pragma once
 
 #include <cstdint>
-#include <optional>
 #include <string>
 
-#include "libfrag/fetching/access.h"
 #include "trainer/network/network.h"
 #include "trainer/transfer/probing/linear_head.h"
 
@@ -17,14 +15,9 @@ namespace frag::trainer {
 // The features of these fragments. The network must have some (Network::feature_count).
 LabelledFeatures features_of(Network& network, const FragmentSet& set);
 
-struct Features {
-  LabelledFeatures set;
-  std::optional<TextureDistribution> textures;  // of the fragments
-};
-
-// The features of the fragments that `sample` draws. `weights` is a digest of the network's weights
-// without the last layer. Errors as read_fragments.
-Features features_of(Network& network, const std::string& weights, Access& access,
-                     const SampleSpec& sample);
+// The same from the cache, if it has them. `weights` is a digest of the network's weights without
+// the last layer.
+LabelledFeatures cached_features_of(Network& network, const std::string& weights,
+                                    const FragmentSet& set);
 
 }  // namespace frag::trainer

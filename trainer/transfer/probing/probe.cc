@@ -35,31 +35,35 @@ Probe probe(const ProbeRequest& request, Access& access) {
   const InputShape shape =
       natural_shape(catalog, request.input.value_or(input_of(pretrained, model)));
   const SampleSpec training = sample_of(request, catalog, request.split);
-  warn_about_pool(catalog, training, pretrained.sources());
-  ModelCard card = make_card(model, catalog, FragmentSet(shape));
-  card.sources = sources_of(catalog, training);
+  std::optional<SampleSpec> validation;
+  if (request.split != "val" && has_split(catalog, "val"))
+    validation = sample_of(request, catalog, "val");
+  warn_about_pool(catalog, training, pretrained.seen());
+  FragmentSet fragments = read_fragments(access, training, shape, "fragments");
+  ModelCard card = make_card(model, catalog, fragments);
+  record_training(card, catalog, training, validation);
   Network network = network_from(pretrained, std::move(card), request.seed);
   if (network.feature_count() == 0)
     throw Error(Errc::usage, model + " does not have one last linear layer");
 
   const auto classes = static_cast<std::int64_t>(catalog.classes().size());
-  const Features fragments = features_of(network, pretrained.digest, access, training);
-  network.set_textures(fragments.textures);
-  const std::size_t count = fragments.set.labels.size();
-  const auto fitted = [&](double decay) { return fit_head(fragments.set, classes, decay); };
-  if (request.split == "val" || !has_split(catalog, "val")) {
+  const LabelledFeatures features = cached_features_of(network, pretrained.digest, fragments);
+  const std::size_t count = features.labels.size();
+  const auto fitted = [&](double decay) { return fit_head(features, classes, decay); };
+  if (!validation) {
     set_head(network, fitted(kUsualDecay));
     return {std::move(network), count, kUsualDecay};
   }
 
-  const Features held =
-      features_of(network, pretrained.digest, access, sample_of(request, catalog, "val"));
+  fragments = FragmentSet(shape);
+  const LabelledFeatures held = cached_features_of(
+      network, pretrained.digest, read_fragments(access, *validation, shape, "validation"));
   LinearHead best;
   double decay = 0;
   HeadScore least{.loss = std::numeric_limits<double>::infinity()};
   for (const double tried : kDecays) {
     LinearHead head = fitted(tried);
-    const HeadScore reached = score(head, held.set);
+    const HeadScore reached = score(head, held);
     if (reached.loss >= least.loss) continue;
     best = std::move(head);
     decay = tried;
@@ -67,7 +71,7 @@ Probe probe(const ProbeRequest& request, Access& access) {
   }
   set_head(network, best);
   network.set_temperature(
-      fitted_temperature(logits_of(best, held.set), catalog.classes().size(), held.set.labels));
+      fitted_temperature(logits_of(best, held), catalog.classes().size(), held.labels));
   return {std::move(network), count, decay, least};
 }
 

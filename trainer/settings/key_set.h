@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// A set of random 64-bit keys in about 26 bits each (a Golomb-coded set; Putze et al., 2007). It
+// never misses a key that it holds. A value.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "libfrag/base/json.h"
+
+namespace frag::trainer {
+
+// In this order, so that the larger of two answers is the one that counts.
+enum class Answer { no, cannot_tell, yes };
+
+class KeySet {
+ public:
+  static constexpr std::size_t kMostBytes = std::size_t{6} << 20;
+
+  KeySet() = default;
+  // Keeps fewer bits of each key if its JSON would otherwise exceed `most_bytes`.
+  explicit KeySet(std::vector<std::uint64_t> keys, std::size_t most_bytes = kMostBytes);
+
+  bool empty() const { return values_.empty(); }
+  // About the length of its JSON.
+  std::size_t bytes() const;
+
+  // `yes` is wrong for one in 16 million other keys, or at worst for one in a million; a set that
+  // had to keep fewer bits says `cannot_tell` instead.
+  Answer contains(std::uint64_t key) const;
+
+  // {"count": N, "bits": K, "code": "..."}. A key stands for the value floor(key N 2^K / 2^64).
+  // The code holds the gaps between the ascending values: gap / 2^K one-bits, a zero-bit, and the
+  // low K bits of the gap, highest first, in the letters of Base64.
+  Json json() const;
+  // Errc::bad_input begins with `what`.
+  static KeySet from_json(const Json& json, const std::string& what);
+
+  bool operator==(const KeySet&) const = default;
+
+ private:
+  int bits_ = 0;
+  std::vector<std::uint64_t> values_;  // ascending
+};
+
+}  // namespace frag::trainer
