@@ -19,7 +19,7 @@ FitPlan plan_of_split(const FitConfig& config, const Catalog& catalog) {
                                  "\"; use --folds " + std::to_string(catalog.splits().size()));
   }
   FitPlan plan{.training = {.split = config.split, .count = {}}, .run = config.run};
-  if (has_split(catalog, kValidation))
+  if (has_split(catalog, kValidation) && config.split != kValidation)
     plan.validation = SampleSpec{.split = kValidation, .count = {}};
   return plan;
 }
@@ -45,7 +45,7 @@ void keep_spread(const FitConfig& config, const std::vector<History>& histories)
   const Spread spread = spread_of(accuracies);
   const Json json{
       {"accuracies", accuracies}, {"mean", spread.mean}, {"deviation", spread.deviation}};
-  write_file_atomic(std::filesystem::path(config.run) / "folds.json", json.dump(2) + "\n");
+  write_file_atomic(std::filesystem::path(config.run) / kFoldsFile, json.dump(2) + "\n");
   if (config.quiet) return;
   std::printf("accuracy on the held-out folds: mean %.3f, deviation %.3f over %zu folds\n",
               spread.mean, spread.deviation, accuracies.size());
@@ -70,13 +70,13 @@ std::vector<History> fit_all(const FitConfig& config, Access& access) {
   require_utf8(config.model.value_or(""), "fit.toml");
   require_utf8(config.from, "fit.toml");
   const std::vector<FitPlan> plans = plans_of(config, access.catalog());
-  for (const FitPlan& plan : plans) {
-    if (!is_part_of_run(config.from, plan.run)) continue;
+  if (is_part_of_run(config.from, config.run)) {
     throw Error(Errc::usage, "this run would overwrite " + config.from +
                                  ", which it begins with; write it to another folder");
   }
   // Check before the first fold is trained, not when an existing folder is reached.
   if (config.folds && config.existing != Existing::resume) RunFolder(config.run, config.existing);
+  if (config.folds && config.existing == Existing::resume) check_holds_no_single_run(config.run);
   std::vector<History> histories;
   for (const FitPlan& plan : plans) {
     if (config.folds && !config.quiet) std::printf("%s\n", describe_pool(plan.training).c_str());

@@ -9,9 +9,9 @@
 
 namespace frag::trainer {
 
-// One plan, validated on split "val" if there is one. With folds, one plan per fold, which trains
-// on the other folds, is validated on its own, and writes to RUN/foldN. Throws Errc::usage if the
-// dataset does not have that number of folds.
+// One plan, validated on split "val" if there is one and it does not train. With folds, one plan
+// per fold, which trains on the other folds, is measured on its own, and writes to RUN/foldN.
+// Throws Errc::usage if the dataset does not have that number of folds.
 std::vector<FitPlan> plans_of(const FitConfig& config, const Catalog& catalog);
 
 // Calls fit() for each plan and returns the histories. With folds it also writes RUN/folds.json and

@@ -238,7 +238,8 @@ void Fit::measure(HistoryLine& line) {
                         "; try a lower learning rate");
   }
   const std::size_t classes = network_->card().classes.size();
-  network_->set_temperature(fitted_temperature(logits, classes, validation_->labels()));
+  network_->set_temperature(
+      task_.plan().chooses() ? fitted_temperature(logits, classes, validation_->labels()) : 1);
   const std::vector<float> rows = softmax(std::move(logits), classes);
   const Probabilities probabilities(rows, classes);
   line.val_accuracy = accuracy_of(validation_->labels(), most_probable(probabilities));
@@ -261,6 +262,8 @@ Checkpoint Fit::checkpoint(const TrainPosition& position) const {
 
 void Fit::begin_folder() {
   if (kept_) return;
+  if (task_.config().existing == Existing::overwrite && task_.plan().training.fold.value_or(0) == 0)
+    remove_run(task_.config().run);
   folder_.begin(task_.module());
   // For all folds together: a single fold cannot be repeated alone.
   RunFolder(task_.config().run, Existing::overwrite).save_config(task_.toml());

@@ -48,7 +48,7 @@ void print_end(const RunFolder& folder, const History& history, Watch watch,
                const std::string& stopped) {
   if (!stopped.empty()) std::printf("stopped early: %s\n", stopped.c_str());
   std::printf("weights: %s\n", folder.weights_path().c_str());
-  if (const auto best = best_of(history, watch)) {
+  if (const auto best = best_of(history, watch); best && watch != Watch::nothing) {
     std::printf("best:    %s, of epoch %lld\n", folder.best_path().c_str(),
                 static_cast<long long>(history[*best].epoch));
   }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "trainer/runs/fit_task.h"
 
+#include <cstdio>
 #include "libfrag/base/text.h"
 #include "trainer/ranks/group.h"
 #include "trainer/runs/fit_toml.h"
@@ -48,12 +49,18 @@ FitTask::FitTask(const FitConfig& config, Access& access, const FitPlan& plan)
           access.catalog(),
           config.input.value_or(pretrained_ ? input_of(*pretrained_, model_.name) : model_.input))),
       settings_(train_settings(config, model_, access.catalog().classes())),
-      watch_(watch_of(config)),
+      watch_(plan.chooses() || config.patience > 0 ? watch_of(config) : Watch::nothing),
       count_(count_of_epoch(config, access.catalog(), plan.training)) {
   if (config.patience > 0 && !plan.validation) {
     throw Error(Errc::usage,
-                "--patience needs a split \"val\" to validate on; the dataset has the splits " +
+                "--patience needs a split \"val\" to validate on, which does not train; the "
+                "dataset has the splits " +
                     join(access.catalog().splits(), ", "));
+  }
+  if (config.patience > 0 && !plan.chooses() && config.existing != Existing::resume) {
+    throw Error(Errc::usage,
+                "--patience would stop each run where its tested fold scores best, so the scores "
+                "would be too good; leave it out and choose --epochs");
   }
   if (settings_.freeze != 0 && !pretrained_ && !module_)
     throw Error(Errc::usage, "--freeze would keep random weights; give learned ones with --from");
@@ -81,6 +88,14 @@ Json FitTask::identity() const {
 }
 
 void FitTask::warn() const {
+  if (config_.patience > 0 && !plan_.chooses()) {
+    std::fputs(
+        "fragtrain: warning: --patience stops each run where its tested fold scores best, so "
+        "the scores are too good\n",
+        stderr);
+  }
+  if (!plan_.validation && has_split(access_.catalog(), "val"))
+    std::fputs("fragtrain: note: no validation, because split \"val\" trains\n", stderr);
   warn_about_pool(access_.catalog(), plan_.training,
                   pretrained_ ? pretrained_->seen() : SeenSources());
 }
@@ -124,7 +139,8 @@ Network FitTask::new_network() const {
   const FragmentSet sample = draw(plan_.training, kStatisticsCount, shape_, "pixel statistics");
   ModelCard card =
       module_ ? make_card(*module_, catalog, sample) : make_card(model_.name, catalog, sample);
-  record_training(card, catalog, plan_.training, plan_.chooses() ? plan_.validation : std::nullopt);
+  record_training(card, catalog, plan_.training,
+                  watch_ != Watch::nothing ? plan_.validation : std::nullopt);
   if (pretrained_) return begin_with(*pretrained_, std::move(card), config_.seed, sample);
   return {std::move(card), config_.seed, module_pointer()};
 }

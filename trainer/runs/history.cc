@@ -104,7 +104,7 @@ std::optional<std::size_t> best_of(const History& history, Watch watch) {
   std::optional<std::size_t> best;
   for (std::size_t i = 0; i < history.size(); ++i) {
     if (history[i].val_accuracy < 0) continue;
-    if (!best || is_better(history[i], history[*best], watch)) best = i;
+    if (!best || watch == Watch::nothing || is_better(history[i], history[*best], watch)) best = i;
   }
   return best;
 }

@@ -52,6 +52,7 @@ enum class Watch {
   accuracy,    // higher is better; ties: the lower loss
   loss,        // lower is better
   efficiency,  // accuracy; sweeps rank by accuracy per joule
+  nothing,     // the last epoch counts as the best
 };
 inline constexpr const char* kWatchNames[] = {"accuracy", "loss", "efficiency"};
 

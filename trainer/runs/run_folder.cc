@@ -2,9 +2,11 @@
 #include "trainer/runs/run_folder.h"
 
 #include <algorithm>
+#include <vector>
 
 #include "libfrag/base/error.h"
 #include "libfrag/base/file.h"
+#include "libfrag/base/text.h"
 #include "libfrag/dataset/layout.h"
 
 namespace frag::trainer {
@@ -31,6 +33,18 @@ void make_folder(const fs::path& path) {
 bool is_run_file(std::string name) {
   if (name.ends_with(kUnfinished)) name.erase(name.size() - std::string(kUnfinished).size());
   return std::find(std::begin(kOurs), std::end(kOurs), name) != std::end(kOurs);
+}
+
+// `run` and its folders "fold0", "fold1", ...
+std::vector<fs::path> folders_of_run(const fs::path& run) {
+  std::vector<fs::path> folders{run};
+  std::error_code absent;
+  for (const auto& entry : fs::directory_iterator(run, absent)) {
+    const std::string name = entry.path().filename().string();
+    if (name.starts_with("fold") && parse_integer(name.substr(4)) && entry.is_directory())
+      folders.push_back(entry.path());
+  }
+  return folders;
 }
 
 void check_resumable(const fs::path& path) {
@@ -117,10 +131,28 @@ fs::path RunFolder::checkpoint_path() const {
   return path_ / kCheckpoint;
 }
 
+void remove_run(const fs::path& run) {
+  for (const fs::path& folder : folders_of_run(run)) {
+    for (const char* name : kOurs) fs::remove(folder / name);
+    if (folder != run && !fs::is_symlink(folder) && fs::is_empty(folder)) fs::remove(folder);
+  }
+  fs::remove(run / kFoldsFile);
+}
+
+void check_holds_no_single_run(const fs::path& run) {
+  if (!fs::exists(run / kWeights) && !fs::exists(run / kCheckpoint)) return;
+  throw Error(Errc::usage, run.string() +
+                               " holds a run without folds, so a cross-validation cannot resume "
+                               "there; --force replaces it");
+}
+
 bool is_part_of_run(const fs::path& place, const fs::path& run) {
-  std::error_code absent;
-  return fs::equivalent(place, run, absent) ||
-         (is_run_file(place.filename()) && fs::equivalent(place, run / place.filename(), absent));
+  return std::ranges::any_of(folders_of_run(run), [&place](const fs::path& folder) {
+    std::error_code absent;
+    return fs::equivalent(place, folder, absent) ||
+           (is_run_file(place.filename()) &&
+            fs::equivalent(place, folder / place.filename(), absent));
+  });
 }
 
 rounds::WeightsFile load_weights(const fs::path& path) {

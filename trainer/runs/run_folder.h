@@ -28,6 +28,7 @@
 namespace frag::trainer {
 
 inline constexpr char kRunFile[] = "run.json";
+inline constexpr char kFoldsFile[] = "folds.json";
 inline constexpr char kHistoryFile[] = "history.csv";
 
 enum class Existing {
@@ -69,7 +70,14 @@ class RunFolder {
   Existing existing_;
 };
 
-// True if `place` is the folder `run`, or one of the files that a run writes there.
+// Removes the files of the run or the cross-validation in that folder; other files stay.
+void remove_run(const std::filesystem::path& run);
+
+// Throws Errc::usage if the folder, in which a cross-validation is to resume, holds another run.
+void check_holds_no_single_run(const std::filesystem::path& run);
+
+// True if `place` is the folder `run` or that of one of its folds, or a file that a run writes
+// there.
 bool is_part_of_run(const std::filesystem::path& place, const std::filesystem::path& run);
 
 // The weights of a RUN or of a weights file; `path` as the user wrote it.
