@@ -87,8 +87,8 @@ if(FRAG_TRAINER)
     jobs/worker/local_training.cc jobs/worker/membership.cc jobs/worker/task_checkpoint.cc
     jobs/worker/task_key.cc jobs/worker/task_memory.cc jobs/worker/task_plan.cc
     jobs/worker/unsent_change.cc jobs/worker/worker.cc predicting/class_map.cc
-    predicting/class_outlines.cc predicting/geojson.cc predicting/picture.cc
-    predicting/prediction.cc predicting/prediction_table.cc runs/checkpoint.cc
+    predicting/class_outlines.cc predicting/dataset_pictures.cc predicting/geojson.cc predicting/page_cutter.cc predicting/picture.cc
+    predicting/prediction.cc predicting/prediction_table.cc predicting/remark_list.cc runs/checkpoint.cc
     runs/cross_validation.cc runs/fit.cc runs/fit_config.cc runs/fit_report.cc runs/fit_task.cc
     runs/fit_toml.cc runs/history.cc runs/reporting/charts.cc runs/reporting/measured_sections.cc
     runs/reporting/run_record.cc runs/reporting/run_report.cc runs/reporting/settings_section.cc

@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import os
 import subprocess
+import warnings
 from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import Any
@@ -157,10 +158,20 @@ class Prediction:
     reason: str = ""
 
 
-def predict(run: Path, images: Path | Iterable[Path]) -> list[Prediction]:
-    """Classifies images with a run or weights file of `fragtrain`, which must be installed."""
+def predict(
+    run: Path, images: Path | Iterable[Path], *, pixel_size: float | None = None
+) -> list[Prediction]:
+    """Classifies images with a run or weights file of `fragtrain`, which must be installed.
+
+    Images are cut and scaled as in training. How they were adapted, how they still differ, and
+    which files were ignored is said with warnings.warn().
+
+    pixel_size: of the images, in micrometres. Default: what each file states.
+    """
     given = [images] if isinstance(images, (str, os.PathLike)) else images
     command = ["fragtrain", "predict", "--json", run, *given]
+    if pixel_size is not None:
+        command += ["--pixel-size", str(pixel_size)]
     try:
         ended = subprocess.run(command, capture_output=True, text=True, check=False)
     except FileNotFoundError:
@@ -169,6 +180,8 @@ def predict(run: Path, images: Path | Iterable[Path]) -> list[Prediction]:
     if not ended.stdout:
         raise Error(ended.stderr.strip().removeprefix("fragtrain: "), _CODES[ended.returncode])
     answer = json.loads(ended.stdout)
+    for remark in answer.get("notes", []) + answer.get("warnings", []):
+        warnings.warn(remark, stacklevel=2)
     classified = [
         Prediction(one["image"], one["class"], one["probabilities"]) for one in answer["images"]
     ]

@@ -15,6 +15,7 @@
 #include "trainer/predicting/class_map.h"
 #include "trainer/predicting/geojson.h"
 #include "trainer/predicting/prediction_table.h"
+#include "trainer/predicting/remark_list.h"
 #include "trainer/runs/run_folder.h"
 
 namespace frag::trainer {
@@ -36,6 +37,8 @@ struct PredictArguments {
   std::string outline_form = kTiles;
   std::string angles = "0";
   std::string split;
+  double pixel_size = 0;  // micrometres; 0: as the images state
+  bool as_cut = false;
   int views = 1;
   int threads = 0;
   std::string device = "auto";
@@ -44,21 +47,33 @@ struct PredictArguments {
 };
 
 // How the fragments for the network were cut, as far as its model card says.
-Recipe recipe_of(const ModelCard& card) {
-  if (card.recipe) return *card.recipe;
+Recipe recipe_of(const ModelCard& card, RemarkList& remarks) {
   Recipe recipe;
+  recipe.bits = card.bits;
   if (card.fragment == 0) {
     recipe.fit = frag::Fit::whole;
     recipe.angles = "0";
   } else {
     recipe.tile = card.fragment;
   }
-  std::fprintf(
-      stderr,
-      "fragtrain: the weights do not record how their fragments were cut; cutting images into %s\n",
-      card.fragment == 0 ? "one fragment each"
-                         : ("fragments of " + std::to_string(card.fragment) + " px").c_str());
-  return recipe;
+  if (!card.recipe) {
+    remarks.add({"the weights do not record how their fragments were cut; cutting images into " +
+                     (card.fragment == 0 ? "one fragment each"
+                                         : "fragments of " + std::to_string(card.fragment) + " px"),
+                 true});
+    return recipe;
+  }
+  // 0.2.0 wrote this recipe for every training on tars.
+  recipe.bits = 16;
+  if (card.fragment == 0 && !card.levels && card.decoder == Decoder::v1 &&
+      fragment_recipe_json(*card.recipe) == fragment_recipe_json(recipe)) {
+    remarks.add(
+        {"the weights were probably trained on tars, and do not record how those were cut; "
+         "each image becomes one fragment. If they held tiles, cut the images like them and "
+         "give the dataset with --as-cut",
+         true});
+  }
+  return *card.recipe;
 }
 
 // Unique names of files about images, without an extension; folders become part of the name.
@@ -93,11 +108,18 @@ class Predict {
         module_(load_module(arguments.weights)),
         network_(load_weights(arguments.weights), arguments.weights,
                  module_ ? &*module_ : nullptr) {
-    const PictureRules rules{.recipe = recipe_of(network_.card()),
+    const PictureRules rules{.recipe = recipe_of(network_.card(), remarks_),
                              .angles = arguments.angles,
                              .split = arguments.split,
                              .decoder = network_.card().decoder,
-                             .whole_paths = arguments.places.size() > 1};
+                             .whole_paths = arguments.places.size() > 1,
+                             .trained = facts_of(network_.card()),
+                             .pixel_size = arguments.pixel_size,
+                             .as_cut = arguments.as_cut};
+    if (arguments.pixel_size > 0 && (!rules.trained.pixel_sizes || rules.trained.tile == 0)) {
+      remarks_.add(
+          {"--pixel-size scales nothing, because the weights record no pixel size of tiles", true});
+    }
     for (const std::string& place : arguments.places)
       sources_.push_back(open_pictures(place, rules));
     if (!arguments.output.empty()) table_.emplace(arguments.output);
@@ -128,6 +150,7 @@ class Predict {
   std::vector<std::unique_ptr<PictureSource>> sources_;
   std::optional<AtomicFile> table_, fragments_;
   std::optional<FileNames> maps_, outlines_;
+  RemarkList remarks_;
   Json pictures_ = Json::array();
   std::vector<std::uint64_t> called_;  // images per class
   std::uint64_t unfamiliar_ = 0;       // images unlike the training images
@@ -183,6 +206,7 @@ void Predict::take(const Picture& picture, Progress& progress) {
                       geojson_of(picture, prediction, card,
                                  arguments_.outline_form == kRegions ? OutlineForm::regions
                                                                      : OutlineForm::tiles));
+  for (const PictureRemark& remark : prediction.remarks) remarks_.add(picture.name, remark);
   ++called_[prediction.class_number];
   if (prediction.unfamiliarity().value_or(0) > 1) ++unfamiliar_;
   ++done_;
@@ -214,14 +238,27 @@ void Predict::finish() {
   if (table_) table_->commit();
   if (fragments_) fragments_->commit();
   const auto& classes = network_.card().classes;
+  Json ignored = Json::array();
+  for (const auto& source : sources_) {
+    for (const auto& [name, reason] : source->ignored()) {
+      ignored.push_back({{"image", name}, {"reason", reason}});
+      remarks_.add(name, {"ignored: " + reason, true});
+    }
+  }
+  if (unfamiliar_ > 0) {
+    remarks_.add({count_of(unfamiliar_, "image") + (unfamiliar_ == 1 ? " is" : " are") +
+                      " unlike the training images, so do not trust the class (\"unfamiliar\" is "
+                      "above 1)",
+                  true});
+  }
   if (arguments_.json) {
     Json left_out = Json::array();
     for (const auto& [name, reason] : left_out_)
       left_out.push_back({{"image", name}, {"reason", reason}});
-    const Json json{{"model", network_.card().model},
-                    {"classes", classes},
-                    {"images", std::move(pictures_)},
-                    {"left_out", std::move(left_out)}};
+    const Json json{{"model", network_.card().model}, {"classes", classes},
+                    {"images", std::move(pictures_)}, {"left_out", std::move(left_out)},
+                    {"ignored", std::move(ignored)},  {"warnings", remarks_.lines(true)},
+                    {"notes", remarks_.lines(false)}};
     std::printf("%s\n", json_text(json, 2).c_str());
   } else if (!arguments_.output.empty()) {
     std::string text = count_of(done_, "image") + ":";
@@ -229,12 +266,7 @@ void Predict::finish() {
       text += (c > 0 ? ", " : " ") + classes[c] + " " + format_count(called_[c]);
     std::printf("%s\n", text.c_str());
   }
-  if (unfamiliar_ > 0) {
-    std::fprintf(stderr,
-                 "fragtrain: warning: %s unlike the training images, so do not trust the class "
-                 "(\"unfamiliar\" is above 1)\n",
-                 (count_of(unfamiliar_, "image") + (unfamiliar_ == 1 ? " is" : " are")).c_str());
-  }
+  remarks_.print();
   for (const auto& [name, reason] : left_out_)
     std::fprintf(stderr, "fragtrain: %s: %s\n", name.c_str(), reason.c_str());
   if (left_out_.empty() || (arguments_.skip_bad && done_ > 0)) return;
@@ -287,6 +319,14 @@ void add_predict(cli::Command& program) {
       .option("--angles", arguments->angles,
               "Angles of the fragments in degrees: first:last:step, or a list")
       .value_name("DEGREES");
+  command
+      .option("--pixel-size", arguments->pixel_size,
+              "Pixel size of the images in micrometres; they are scaled to that in training")
+      .value_name("SIZE")
+      .range(1e-6, 1e6)
+      .default_text("what each file states");
+  command.flag("--as-cut", arguments->as_cut,
+               "Classify the fragments of datasets as they are, even if training cut differently");
   add_views(command, arguments->views);
   command.option("--split", arguments->split, "Classify only this split of datasets")
       .value_name("SPLIT");

@@ -4,15 +4,19 @@
 #include <algorithm>
 #include <array>
 #include <filesystem>
+#include <numeric>
 #include <utility>
 
+#include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
-#include "libfrag/cutting/examine.h"
-#include "libfrag/dataset/folder.h"
 #include "libfrag/dataset/layout.h"
+#include "libfrag/image/formats/formats.h"
 #include "libfrag/labels/file_walk.h"
 #include "libfrag/labels/image_files.h"
+#include "libfrag/labels/scan_notes.h"
+#include "trainer/predicting/dataset_pictures.h"
+#include "trainer/predicting/page_cutter.h"
 
 namespace frag::trainer {
 namespace {
@@ -24,163 +28,61 @@ struct NamedPath {
   fs::path path;
 };
 
-// Images in files. Each page is examined as `frag cut` does, so contrast, scale and exclusions
-// match.
 class FilePictures : public PictureSource {
  public:
-  FilePictures(std::vector<NamedPath> files, const PictureRules& rules)
-      : files_(std::move(files)),
-        recipe_(rules.recipe),
-        whole_(rules.recipe),
-        decoder_(rules.decoder) {
-    recipe_.angles = rules.angles;
-    angles_ = recipe_.make_angles();
-    whole_.fit = Fit::whole;
-    whole_.angles = "0";
-    whole_.min_detail = whole_.min_foreground = 0;
+  FilePictures(std::vector<NamedPath> files, Ignored ignored, PictureRules rules)
+      : files_(std::move(files)), ignored_(std::move(ignored)), rules_(std::move(rules)) {
+    rules_.as_cut = false;
+    rules_.recipe.angles = rules_.angles;
+    rules_.recipe.make_angles();  // refuses wrong angles before the first file
   }
 
   std::size_t size() const override { return files_.size(); }
+  Ignored ignored() const override { return ignored_; }
 
   void read(std::size_t i, const Visit& visit, const LeftOut& left_out) const override {
-    const NamedPath& file = files_[i];
-    if (!is_utf8(file.name)) return left_out(printable(file.name), kNotUtf8);
-    const LabelledFile entry{file.path, file.name, "", {}, {}, {}, {}, {}, 0};
-    Examination found = examine({&entry, 1}, settings(recipe_, angles_));
-    const bool cut = !found.sources.empty() || recipe_.fit == Fit::whole;
-    if (!cut) {
-      // It may only be too small. If it is damaged, the second examination finds that again.
-      const std::vector<Angle> upright = whole_.make_angles();
-      Examination whole = examine({&entry, 1}, settings(whole_, upright));
-      if (whole.sources.empty() || !too_small(whole)) whole.sources.clear();
-      if (!whole.sources.empty()) found = std::move(whole);
-    }
-    for (const std::string& problem : found.problems) left_out(file.name, problem);
-    if (found.sources.empty()) return;
-    const ImageFile image = ImageFile::from_path(file.path, decoder_);
-    for (const ExaminedSource& source : found.sources)
-      visit(picture_of(image, source, cut ? recipe_ : whole_));
-  }
-
- private:
-  // Refers to its arguments.
-  ExamineSettings settings(const Recipe& recipe, const std::vector<Angle>& angles) const {
-    return {.recipe = recipe, .angles = angles, .storage = Storage::in_place, .decoder = decoder_};
-  }
-
-  // False for an image that is large enough but has no fragment with enough content.
-  bool too_small(const Examination& whole) const {
-    for (const ExaminedSource& source : whole.sources) {
-      if (Tiling(source.row.width, source.row.height, angles_, recipe_.tiling()).tiles() > 0)
-        return false;
-    }
-    return true;
-  }
-
-  static Picture picture_of(const ImageFile& image, const ExaminedSource& source,
-                            const Recipe& recipe) {
-    const Source& row = source.row;
-    const std::vector<Angle> angles = recipe.make_angles();
-    Picture picture{.name = row.name,
-                    .pixels = nullptr,
-                    .angles = angles,
-                    .tiling = Tiling(row.width, row.height, angles, recipe.tiling()),
-                    .stride = recipe.tiling().stride,
-                    .tiles = {}};
-    for (std::uint64_t number = 0; number < picture.tiling.tiles(); ++number) {
-      if (source.kept.empty() || source.kept.front().bits[number]) picture.tiles.push_back(number);
-    }
-    const SourcePixels pixels(image, row, recipe);
-    picture.footprint = pixels.footprint();
-    auto decoded = std::make_shared<DecodedSource>();
-    if (pixels.by_region()) {
-      decoded->by_region = pixels;
-    } else {
-      decoded->whole = pixels.whole();
-    }
-    picture.pixels = std::move(decoded);
-    return picture;
-  }
-
-  std::vector<NamedPath> files_;
-  Recipe recipe_;
-  Recipe whole_;  // for images smaller than a fragment
-  std::vector<Angle> angles_;
-  Decoder decoder_;
-};
-
-// The sources of a dataset, cut as recorded there.
-class DatasetPictures : public PictureSource {
- public:
-  DatasetPictures(const std::string& place, const PictureRules& rules)
-      : folder_(place), prefix_(rules.whole_paths ? place : "") {
-    const Catalog& catalog = folder_.catalog();
-    for (std::uint32_t i = 0; i < catalog.sources().size(); ++i) {
-      if (rules.split.empty() || catalog.sources().split(i) == rules.split) sources_.push_back(i);
-    }
-    if (sources_.empty()) {
-      throw Error(Errc::usage, place + " has no split \"" + rules.split + "\"; its splits are " +
-                                   join(catalog.splits(), ", "));
-    }
-    for (const std::int32_t degrees : parse_angles(rules.angles))
-      angles_.push_back(angle_of(degrees));
-  }
-
-  std::size_t size() const override { return sources_.size(); }
-
-  void read(std::size_t i, const Visit& visit, const LeftOut& left_out) const override {
-    const Catalog& catalog = folder_.catalog();
-    const std::uint32_t source = sources_[i];
-    Picture picture{.name = prefix_ / catalog.sources()[source].name,
-                    .pixels = nullptr,
-                    .angles = catalog.angles(),
-                    .tiling = catalog.tiling(source),
-                    .stride = catalog.recipe().tiling().stride,
-                    .tiles = tiles_of(source)};
-    if (picture.tiles.empty())
-      return left_out(picture.name, "all its fragments at these angles are excluded");
-    try {
-      picture.pixels = read_source(folder_, source);
-      if (!catalog.stripped()) picture.footprint = folder_.open_source(source).footprint();
-    } catch (const Error& error) {
-      if (error.code() != Errc::bad_input) throw;
-      return left_out(picture.name, error.what());
-    }
-    visit(picture);
-  }
-
- private:
-  std::uint32_t angle_of(std::int32_t millidegrees) const {
-    const auto& angles = folder_.catalog().angles();
-    for (std::uint32_t i = 0; i < angles.size(); ++i) {
-      if (angles[i].millidegrees == millidegrees) return i;
-    }
-    throw Error(Errc::usage, format_degrees(millidegrees) +
-                                 " degrees is not one of the dataset's angles, " +
-                                 folder_.catalog().recipe().angles);
-  }
-
-  // If classes vary within sources, fragments without a class are included, too.
-  std::vector<std::uint64_t> tiles_of(std::uint32_t source) const {
-    const Catalog& catalog = folder_.catalog();
-    const Tiling& tiling = catalog.tiling(source);
-    const bool all = catalog.recipe().labels.within_sources();
-    std::vector<std::uint64_t> tiles;
-    for (const std::uint32_t angle : angles_) {
-      const std::uint64_t first = tiling.number_of({angle, 0, 0});
-      for (std::uint64_t k = 0; k < tiling.grids()[angle].tiles(); ++k) {
-        const FragmentId id = catalog.sources().first_fragment(source) + first + k;
-        if (all || catalog.class_of(id)) tiles.push_back(first + k);
+    const NamedPath& named = files_[i];
+    if (!is_utf8(named.name)) return left_out(printable(named.name), kNotUtf8);
+    if (!fs::exists(named.path)) return left_out(named.name, "it was removed or renamed");
+    if (!may_read(named.path)) return left_out(named.name, "no permission to read it");
+    const auto attempt = [&](const std::string& prefix, const auto& work) {
+      try {
+        work();
+      } catch (const Error& error) {
+        if (error.code() != Errc::bad_input) throw;
+        left_out(named.name, prefix + error.what());
       }
+    };
+    std::optional<ImageFile> file;
+    std::vector<std::uint32_t> pages;
+    attempt("", [&] {
+      file = ImageFile::from_path(named.path, rules_.decoder);
+      pages = pages_of(*file);
+    });
+    LabelledFile entry;
+    entry.name = named.name;
+    for (const std::uint32_t page : pages) {
+      std::optional<Picture> picture;
+      attempt(file->pages() > 1 ? "page " + std::to_string(page) + ": " : "",
+              [&] { picture = cut_page(*file, entry, page, rules_.recipe, rules_); });
+      if (picture) visit(*picture);
     }
-    std::sort(tiles.begin(), tiles.end());
-    return tiles;
   }
 
-  const DatasetFolder folder_;
-  const fs::path prefix_;  // of names
-  std::vector<std::uint32_t> sources_;
-  std::vector<std::uint32_t> angles_;  // indices into the dataset's angles
+ private:
+  std::vector<std::uint32_t> pages_of(const ImageFile& file) const {
+    std::vector<std::uint32_t> pages(file.pages());
+    std::iota(pages.begin(), pages.end(), 0U);
+    const std::optional<std::int64_t>& one = rules_.recipe.page;
+    if (!one) return pages;
+    if (*one < file.pages()) return {static_cast<std::uint32_t>(*one)};
+    throw Error(Errc::bad_input, "it has no page " + std::to_string(*one) +
+                                     "; its pages are 0 to " + std::to_string(file.pages() - 1));
+  }
+
+  const std::vector<NamedPath> files_;
+  const Ignored ignored_;
+  PictureRules rules_;
 };
 
 // An earlier prediction may have left them among the images.
@@ -189,15 +91,32 @@ bool is_map(const std::string& name) {
   return std::ranges::any_of(kEndings, [&](const char* ending) { return name.ends_with(ending); });
 }
 
-std::vector<NamedPath> images_in(const fs::path& folder, bool whole_paths) {
+std::unique_ptr<PictureSource> open_folder(const fs::path& folder, const PictureRules& rules) {
+  const auto shown = [&](const std::string& name) {
+    return rules.whole_paths ? (folder / name).string() : name;
+  };
+  const FolderWalk walk = walk_folder(folder);
   std::vector<NamedPath> files;
-  for (const std::string& name : walk_folder(folder).files) {
-    if (is_map(name) || kind_of_file(folder, name).is != FileKind::image) continue;
-    files.push_back({whole_paths ? (folder / name).string() : name, folder / name});
+  PictureSource::Ignored ignored;
+  for (const std::string& name : walk.files) {
+    const FileKind kind = is_map(name) ? FileKind{FileKind::other,
+                                                  "it is named like a map of predict; to classify "
+                                                  "it, give its path"}
+                                       : kind_of_file(folder, name);
+    if (kind.is == FileKind::image) files.push_back({shown(name), folder / name});
+    if (kind.is == FileKind::other) ignored.emplace_back(printable(shown(name)), kind.reason);
   }
-  if (files.empty())
-    throw Error(Errc::not_found, folder.string() + ": this folder contains no image");
-  return files;
+  for (const Passed& entry : walk.passed) {
+    const bool is_clutter = entry.why == Passed::hidden && !entry.name.ends_with('/') &&
+                            (!looks_like_image(entry.name) ||
+                             fs::path(entry.name).filename().string().starts_with("._"));
+    if (!is_clutter) ignored.emplace_back(printable(shown(entry.name)), text_of(entry.why));
+  }
+  if (!files.empty())
+    return std::make_unique<FilePictures>(std::move(files), std::move(ignored), rules);
+  throw Error(Errc::not_found,
+              folder.string() + ": this folder contains no image" +
+                  (ignored.empty() ? "" : "; " + ignored[0].first + ": " + ignored[0].second));
 }
 
 }  // namespace
@@ -205,13 +124,12 @@ std::vector<NamedPath> images_in(const fs::path& folder, bool whole_paths) {
 std::unique_ptr<PictureSource> open_pictures(const std::string& place, const PictureRules& rules) {
   if (!fs::exists(place))
     throw Error(Errc::not_found, place + ": this image, folder or dataset does not exist");
-  if (fs::exists(fs::path(place) / kDatasetFile))
-    return std::make_unique<DatasetPictures>(place, rules);
+  if (fs::exists(fs::path(place) / kDatasetFile)) return open_dataset_pictures(place, rules);
   if (!rules.split.empty())
     throw Error(Errc::usage, place + " is not a dataset and has no splits; leave out --split");
-  if (!fs::is_directory(place))
-    return std::make_unique<FilePictures>(std::vector<NamedPath>{{place, place}}, rules);
-  return std::make_unique<FilePictures>(images_in(place, rules.whole_paths), rules);
+  if (fs::is_directory(place)) return open_folder(place, rules);
+  return std::make_unique<FilePictures>(std::vector<NamedPath>{{place, place}},
+                                        PictureSource::Ignored(), rules);
 }
 
 TileFrame own_part(const Picture& picture, const TileAddress& tile) {

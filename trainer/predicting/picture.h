@@ -16,8 +16,17 @@
 #include "libfrag/dataset/source_cache.h"
 #include "libfrag/geometry/tiling.h"
 #include "libfrag/recipe/recipe.h"
+#include "trainer/data/input_match.h"
 
 namespace frag::trainer {
+
+// How an image was adapted to the network, or how it still differs from the training images.
+struct PictureRemark {
+  std::string text;
+  bool warns = false;
+
+  auto operator<=>(const PictureRemark&) const = default;
+};
 
 // An image and the fragments in it to classify.
 struct Picture {
@@ -29,6 +38,7 @@ struct Picture {
   std::vector<std::uint64_t> tiles;  // indices into `tiling`, ascending; at least one
   // Absent in stripped datasets, which no longer have the files.
   std::optional<Footprint> footprint{};
+  std::vector<PictureRemark> remarks{};
 };
 
 // The part of the image that is nearer to a tile's centre than to any other's. Without a neighbour
@@ -42,6 +52,9 @@ struct PictureRules {
   std::string split = {};            // for datasets: only the sources of this split; empty: all
   Decoder decoder = kNewestDecoder;  // for files: as for the network's fragments
   bool whole_paths = false;          // names begin with their folder, to tell several folders apart
+  InputFacts trained = {};           // the network's input
+  double pixel_size = 0;             // of the images in micrometres, whatever they state; 0: theirs
+  bool as_cut = false;               // datasets keep their own fragments
 };
 
 class PictureSource {
@@ -57,13 +70,16 @@ class PictureSource {
   using Visit = std::function<void(const Picture& picture)>;
   using LeftOut = std::function<void(const std::string& name, const std::string& reason)>;
   virtual void read(std::size_t i, const Visit& visit, const LeftOut& left_out) const = 0;
+
+  // Entries of a folder that may be or hold images, but are not read: name and reason.
+  using Ignored = std::vector<std::pair<std::string, std::string>>;
+  virtual Ignored ignored() const { return {}; }
 };
 
-// `place` is an image file, a folder of image files (other files, hidden files and maps are
-// ignored), or a dataset folder, whose sources are cut by its own recipe at those of its angles
-// that `rules` names. An image smaller than a fragment is classified as a whole, as its only
-// fragment. Throws Errc::not_found if `place` does not exist or has no image; Errc::usage for
-// angles or a split that `place` does not have.
+// `place` is an image file, a folder of image files, or a dataset folder. The sources of a dataset
+// keep their crop, level and channels, and are cut at those of its angles that `rules` names.
+// Throws Errc::not_found if `place` does not exist or has no image; Errc::usage for angles or a
+// split that `place` does not have.
 std::unique_ptr<PictureSource> open_pictures(const std::string& place, const PictureRules& rules);
 
 }  // namespace frag::trainer

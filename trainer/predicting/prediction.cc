@@ -25,6 +25,24 @@ FragmentSet render_tiles(const Picture& picture, std::span<const std::uint64_t> 
   return set;
 }
 
+// The text has no figures, so that images with the same difference can be counted.
+void compare_pixels(const ModelCard& card, const Picture& picture, const LevelCounter& counter,
+                    std::vector<PictureRemark>& remarks) {
+  const InputFacts given{
+      .channels = card.channels, .levels = counter.levels(), .all_classes = false};
+  for (const Difference& difference : compare_input(facts_of(card), given)) {
+    if (difference.aspect != Aspect::levels) {
+      remarks.push_back({difference.text, difference.severe});
+      continue;
+    }
+    const bool dark = given.levels->high < card.levels->high;
+    remarks.push_back({std::string("the levels are much ") + (dark ? "darker" : "brighter") +
+                           " than in training; check the bits of the camera",
+                       true});
+  }
+  remarks.insert(remarks.end(), picture.remarks.begin(), picture.remarks.end());
+}
+
 // Computes means and votes from the fragments' results.
 void sum_up(PicturePrediction& prediction, std::size_t classes) {
   const Probabilities rows(prediction.probabilities, classes);
@@ -55,9 +73,11 @@ PicturePrediction classify(Network& network, const Picture& picture, int views,
   PicturePrediction prediction;
   prediction.name = picture.name;
   const std::span<const std::uint64_t> tiles = picture.tiles;
+  LevelCounter levels;
   for (std::size_t from = 0; from < tiles.size(); from += kFragmentsAtOnce) {
     const auto some = tiles.subspan(from, std::min(kFragmentsAtOnce, tiles.size() - from));
     const FragmentSet set = render_tiles(picture, some, network.input());
+    levels.add(set);
     const std::vector<float> rows = network.probabilities(set, views);
     prediction.probabilities.insert(prediction.probabilities.end(), rows.begin(), rows.end());
     if (const auto& known = network.card().textures) {
@@ -66,6 +86,7 @@ PicturePrediction classify(Network& network, const Picture& picture, int views,
     }
     done(some.size());
   }
+  compare_pixels(network.card(), picture, levels, prediction.remarks);
   sum_up(prediction, network.card().classes.size());
   return prediction;
 }

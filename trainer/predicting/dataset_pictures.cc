@@ -1,0 +1,177 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/predicting/dataset_pictures.h"
+
+#include <algorithm>
+#include <filesystem>
+#include <utility>
+#include <vector>
+
+#include "libfrag/base/text.h"
+#include "libfrag/dataset/folder.h"
+#include "trainer/predicting/page_cutter.h"
+
+namespace frag::trainer {
+namespace {
+
+// The network's recipe, except for what a dataset says about its own images.
+Recipe recipe_for(const Recipe& own, Recipe trained) {
+  trained.angles = own.angles;
+  trained.page = own.page;
+  trained.level = own.level;
+  trained.crop = own.crop;
+  if (!own.picked.empty() || !trained.picked.empty()) {
+    trained.picked = own.picked;
+    trained.channels = own.channels;
+  }
+  return trained;
+}
+
+// The keys in which two recipes differ, with the values of the second: "tile 64, stride 32".
+std::string changed_keys(const Recipe& from, const Recipe& to) {
+  const Json before = fragment_recipe_json(from), after = fragment_recipe_json(to);
+  std::vector<std::string> keys;
+  for (const auto& item : after.items()) {
+    if (before[item.key()] != item.value()) keys.push_back(item.key() + " " + item.value().dump());
+  }
+  return join(keys, ", ");
+}
+
+class DatasetPictures : public PictureSource {
+ public:
+  DatasetPictures(const std::string& place, PictureRules rules)
+      : folder_(place),
+        catalog_(folder_.catalog()),
+        prefix_(rules.whole_paths ? place : ""),
+        rules_(std::move(rules)) {
+    for (std::uint32_t i = 0; i < catalog_.sources().size(); ++i) {
+      if (rules_.split.empty() || catalog_.sources().split(i) == rules_.split)
+        sources_.push_back(i);
+    }
+    if (sources_.empty()) {
+      throw Error(Errc::usage, place + " has no split \"" + rules_.split + "\"; its splits are " +
+                                   join(catalog_.splits(), ", "));
+    }
+    for (const std::int32_t degrees : parse_angles(rules_.angles))
+      angles_.push_back(angle_of(degrees));
+    choose_recipe();
+  }
+
+  std::size_t size() const override { return sources_.size(); }
+
+  void read(std::size_t i, const Visit& visit, const LeftOut& left_out) const override {
+    const std::string name = prefix_ / catalog_.sources().name(sources_[i]);
+    std::optional<Picture> picture;
+    try {
+      picture = picture_of(sources_[i]);
+    } catch (const Error& error) {
+      if (error.code() != Errc::bad_input) throw;
+      return left_out(name, error.what());
+    }
+    picture->name = name;
+    if (catalog_.stripped()) picture->footprint.reset();
+    picture->remarks.insert(picture->remarks.end(), remarks_.begin(), remarks_.end());
+    visit(*picture);
+  }
+
+ private:
+  void choose_recipe() {
+    const Recipe own = recipe_of_fragments(catalog_.recipe());
+    // A stripped file no longer tells its picked channels apart.
+    const bool is_fixed = catalog_.stripped() && own.picked.size() > 1;
+    rules_.as_cut = rules_.as_cut || is_fixed || !rules_.trained.recipe;
+    recipe_ = rules_.as_cut ? own : recipe_for(own, rules_.recipe);
+    if (const std::string keys = changed_keys(own, recipe_); !keys.empty()) {
+      remarks_.push_back({"the source is cut as in training (" + keys +
+                          "); --as-cut keeps the fragments of its dataset"});
+    }
+    // The table does not tell a fragment without a class from one that is background.
+    const bool unclear = catalog_.recipe().labels.within_sources() && own.leaves_out();
+    cuts_again_ = !is_fixed && (!remarks_.empty() || unclear || rules_.pixel_size > 0);
+  }
+
+  Picture picture_of(std::uint32_t source) const {
+    const Source row = catalog_.sources()[source];
+    const SourcePixels pixels = folder_.open_source(source);
+    const Footprint& footprint = pixels.footprint();
+    const std::vector<Difference> differences =
+        compare_input(rules_.trained, facts_of_image(recipe_, footprint.micrometres_per_pixel));
+    const bool again =
+        cuts_again_ || (!rules_.as_cut && differs_in(differences, Aspect::pixel_size));
+    Picture picture = again ? cut_again(row, pixels) : as_cut(source, footprint);
+    for (const Difference& difference : differences) {
+      if (!again || difference.aspect != Aspect::pixel_size)
+        picture.remarks.push_back({difference.text, difference.severe});
+    }
+    return picture;
+  }
+
+  Picture cut_again(const Source& row, const SourcePixels& pixels) const {
+    Recipe recipe = recipe_;
+    recipe.crop = {};  // the box is already cropped
+    recipe.level = row.level;
+    recipe.picked = row.picked;
+    LabelledFile entry;
+    entry.box = row.box;
+    const Footprint& footprint = pixels.footprint();
+    entry.micrometres_per_pixel = footprint.micrometres_per_pixel / footprint.pixel_width;
+    return cut_page(pixels.file(), std::move(entry), row.page, std::move(recipe), rules_);
+  }
+
+  Picture as_cut(std::uint32_t source, const Footprint& footprint) const {
+    std::vector<std::uint64_t> tiles = tiles_of(source);
+    if (tiles.empty())
+      throw Error(Errc::bad_input, "all its fragments at these angles are excluded");
+    return {.name = {},
+            .pixels = read_source(folder_, source),
+            .angles = catalog_.angles(),
+            .tiling = catalog_.tiling(source),
+            .stride = catalog_.recipe().tiling().stride,
+            .tiles = std::move(tiles),
+            .footprint = footprint};
+  }
+
+  std::uint32_t angle_of(std::int32_t millidegrees) const {
+    const auto& angles = catalog_.angles();
+    for (std::uint32_t i = 0; i < angles.size(); ++i) {
+      if (angles[i].millidegrees == millidegrees) return i;
+    }
+    throw Error(Errc::usage, format_degrees(millidegrees) +
+                                 " degrees is not one of the dataset's angles, " +
+                                 catalog_.recipe().angles);
+  }
+
+  // If classes vary within sources, fragments without a class are included, too.
+  std::vector<std::uint64_t> tiles_of(std::uint32_t source) const {
+    const Tiling& tiling = catalog_.tiling(source);
+    const bool all = catalog_.recipe().labels.within_sources();
+    std::vector<std::uint64_t> tiles;
+    for (const std::uint32_t angle : angles_) {
+      const std::uint64_t first = tiling.number_of({angle, 0, 0});
+      for (std::uint64_t k = 0; k < tiling.grids()[angle].tiles(); ++k) {
+        const FragmentId id = catalog_.sources().first_fragment(source) + first + k;
+        if (all || catalog_.class_of(id)) tiles.push_back(first + k);
+      }
+    }
+    std::sort(tiles.begin(), tiles.end());
+    return tiles;
+  }
+
+  const DatasetFolder folder_;
+  const Catalog& catalog_;
+  const std::filesystem::path prefix_;  // of names
+  PictureRules rules_;
+  std::vector<std::uint32_t> sources_;
+  std::vector<std::uint32_t> angles_;  // indices into the dataset's angles
+  Recipe recipe_;
+  bool cuts_again_ = false;             // all sources, from their files
+  std::vector<PictureRemark> remarks_;  // of all sources
+};
+
+}  // namespace
+
+std::unique_ptr<PictureSource> open_dataset_pictures(const std::string& place,
+                                                     const PictureRules& rules) {
+  return std::make_unique<DatasetPictures>(place, rules);
+}
+
+}  // namespace frag::trainer

@@ -1,0 +1,17 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The sources of a dataset as images to classify.
+#pragma once
+
+#include <memory>
+#include <string>
+
+#include "trainer/predicting/picture.h"
+
+namespace frag::trainer {
+
+// As open_pictures() for a dataset folder.
+std::unique_ptr<PictureSource> open_dataset_pictures(const std::string& place,
+                                                     const PictureRules& rules);
+
+}  // namespace frag::trainer

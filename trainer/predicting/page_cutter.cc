@@ -1,0 +1,154 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/predicting/page_cutter.h"
+
+#include <algorithm>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "libfrag/base/error.h"
+#include "libfrag/cutting/examine.h"
+
+namespace frag::trainer {
+namespace {
+
+// Beyond it, the stated pixel size is probably wrong, and the image would fill the memory.
+constexpr double kMostEnlargement = 8;
+
+class PageCutter {
+ public:
+  PageCutter(const ImageFile& file, LabelledFile entry, std::uint32_t page,
+             const PictureRules& rules)
+      : file_(file), entry_(std::move(entry)), page_(page), rules_(rules) {
+    if (rules.pixel_size > 0) entry_.micrometres_per_pixel = rules.pixel_size;
+  }
+
+  Picture run(Recipe recipe) const {
+    if (recipe.fit != Fit::whole) recipe.angles = rules_.angles;
+    const double size = pixel_size(recipe);
+    if (recipe.micrometres_per_pixel > 0 && size <= 0) {
+      throw Error(Errc::bad_input,
+                  "the file states no pixel size, which the network needs; give it in micrometres "
+                  "with --pixel-size");
+    }
+    const bool scaled = recipe.micrometres_per_pixel > 0;
+    const std::vector<Difference> differences =
+        compare_input(rules_.trained, facts_of_image(recipe, size));
+    const auto found = std::ranges::find(differences, Aspect::pixel_size, &Difference::aspect);
+    if (found == differences.end()) return cut(recipe);
+    if (size <= 0) return remarked(cut(recipe), found->text + "; if it differs, give --pixel-size");
+    const std::string adapted = found->text + ", so the image is scaled";
+    if (scaled) return remarked(cut(recipe), adapted);
+    std::string why = "as it is";
+    if (!rules_.as_cut) {
+      if (auto picture = cut_scaled(recipe, size, why))
+        return remarked(std::move(*picture), adapted);
+    }
+    return remarked(cut(recipe), found->text + "; the image is classified " + why, true);
+  }
+
+ private:
+  static Picture remarked(Picture picture, std::string text, bool warns = false) {
+    picture.remarks.push_back({std::move(text), warns});
+    return picture;
+  }
+
+  // At the recipe's level; 0 if it is unknown.
+  double pixel_size(const Recipe& recipe) const {
+    Recipe unscaled = recipe;
+    unscaled.micrometres_per_pixel = 0;
+    unscaled.resize.reset();
+    return laid_out(unscaled).micrometres_per_pixel;
+  }
+
+  Source laid_out(const Recipe& recipe) const {
+    Source row;
+    row.page = page_;
+    row.level = static_cast<std::uint32_t>(recipe.level);
+    row.box = entry_.box;
+    lay_out_source(file_, recipe, row, {entry_.micrometres_per_pixel, rules_.pixel_size > 0});
+    return row;
+  }
+
+  // nullopt, with the reason in `why`, if the image cannot be scaled.
+  std::optional<Picture> cut_scaled(Recipe recipe, double size, std::string& why) const {
+    recipe.micrometres_per_pixel = rules_.trained.pixel_sizes->median;
+    why = "as it is, because that is too far; if the file is wrong, give --pixel-size";
+    if (size > kMostEnlargement * recipe.micrometres_per_pixel) return std::nullopt;
+    try {
+      return cut(recipe);
+    } catch (const Error& error) {
+      if (error.code() != Errc::bad_input) throw;
+      why = std::string("as it is, because scaling fails: ") + error.what();
+      return std::nullopt;
+    }
+  }
+
+  Picture cut(Recipe recipe) const {
+    const Source row = laid_out(recipe);
+    if (Tiling(row.width, row.height, recipe.make_angles(), recipe.tiling()).tiles() > 0)
+      return picture_of(recipe);
+    const std::string tile = std::to_string(recipe.tile);
+    recipe.fit = Fit::whole;
+    recipe.angles = "0";
+    recipe.min_detail = recipe.min_foreground = 0;
+    return remarked(
+        picture_of(recipe),
+        "the image is smaller than a tile of " + tile +
+            " px, so it is resized as a whole, to another magnification than in training",
+        true);
+  }
+
+  // Examines the page as `frag cut` does, so contrast, scale and exclusions match.
+  Picture picture_of(const Recipe& recipe) const {
+    const std::vector<Angle> angles = recipe.make_angles();
+    const ExaminedSource source = examine_page(file_, entry_, page_,
+                                               {.recipe = recipe,
+                                                .angles = angles,
+                                                .storage = Storage::in_place,
+                                                .decoder = file_.decoder(),
+                                                .entry_overrules = rules_.pixel_size > 0});
+    const Source& row = source.row;
+    Picture picture{.name = row.name,
+                    .pixels = nullptr,
+                    .angles = angles,
+                    .tiling = Tiling(row.width, row.height, angles, recipe.tiling()),
+                    .stride = recipe.tiling().stride,
+                    .tiles = {}};
+    for (std::uint64_t number = 0; number < picture.tiling.tiles(); ++number) {
+      if (source.kept.empty() || source.kept.front().bits[number]) picture.tiles.push_back(number);
+    }
+    const SourcePixels pixels(file_, row, recipe);
+    picture.footprint = pixels.footprint();
+    auto decoded = std::make_shared<DecodedSource>();
+    if (pixels.by_region()) {
+      decoded->by_region = pixels;
+    } else {
+      decoded->whole = pixels.whole();
+    }
+    picture.pixels = std::move(decoded);
+    return picture;
+  }
+
+  const ImageFile& file_;
+  LabelledFile entry_;
+  const std::uint32_t page_;
+  const PictureRules& rules_;
+};
+
+}  // namespace
+
+InputFacts facts_of_image(const Recipe& recipe, double pixel_size) {
+  return {.tile = recipe.fit == Fit::whole ? 0 : recipe.tile,
+          .recipe = recipe,
+          .pixel_sizes = pixel_sizes_of({pixel_size})};
+}
+
+Picture cut_page(const ImageFile& file, LabelledFile entry, std::uint32_t page, Recipe recipe,
+                 const PictureRules& rules) {
+  return PageCutter(file, std::move(entry), page, rules).run(std::move(recipe));
+}
+
+}  // namespace frag::trainer
