@@ -25,6 +25,7 @@ struct Batch {
   std::vector<float> pixels;         // [fragments, edge, edge, channels], normalised
   std::vector<std::int64_t> labels;  // class numbers
   std::vector<FragmentId> ids;
+  std::vector<std::int64_t> rows;  // of a rank's share: the place of each in the joint batch
 
   std::size_t size() const { return labels.size(); }
   // Empties the batch but keeps its memory.
@@ -32,6 +33,7 @@ struct Batch {
     pixels.clear();
     labels.clear();
     ids.clear();
+    rows.clear();
   }
 };
 

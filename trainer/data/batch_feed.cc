@@ -9,6 +9,17 @@
 
 namespace frag::trainer {
 
+std::vector<std::uint32_t> order_of_epoch(std::span<const std::uint32_t> labels,
+                                          const TrainSettings& settings, std::int64_t epoch) {
+  const std::uint64_t seed =
+      mix64(mix64(settings.seed + 1) + static_cast<std::uint64_t>(settings.first_epoch + epoch));
+  if (settings.batches == BatchOrder::shuffled) return shuffled_order(labels.size(), seed);
+  if (epoch > 0) return even_order(labels, seed);
+  std::vector<std::uint32_t> order(labels.size());
+  std::iota(order.begin(), order.end(), 0u);
+  return order;
+}
+
 SetFeed::SetFeed(const FragmentSet& set, const Normaliser& normaliser,
                  const TrainSettings& settings, std::size_t classes)
     : set_(set),
@@ -24,7 +35,7 @@ SetFeed::SetFeed(const FragmentSet& set, const Normaliser& normaliser,
 
 EpochOutline SetFeed::begin(std::int64_t epoch, std::int64_t step) {
   epoch_ = settings_.first_epoch + epoch;
-  order_ = order_of(epoch);
+  order_ = order_of_epoch(set_.labels(), settings_, epoch);
   next_ = static_cast<std::size_t>(step * settings_.batch);
   EpochOutline outline{.positions = set_.size(),
                        .class_counts = std::vector<std::uint64_t>(classes_)};
@@ -32,24 +43,12 @@ EpochOutline SetFeed::begin(std::int64_t epoch, std::int64_t step) {
   return outline;
 }
 
-std::vector<std::uint32_t> SetFeed::order_of(std::int64_t epoch) const {
-  const std::uint64_t seed =
-      mix64(mix64(settings_.seed + 1) + static_cast<std::uint64_t>(settings_.first_epoch + epoch));
-  if (settings_.batches == BatchOrder::shuffled) return shuffled_order(set_.size(), seed);
-  if (epoch > 0) return even_order(set_.labels(), seed);
-  std::vector<std::uint32_t> order(set_.size());
-  std::iota(order.begin(), order.end(), 0u);
-  return order;
-}
-
 const Batch* SetFeed::next() {
   if (next_ >= order_.size()) return nullptr;
   batch_.clear();
   const std::size_t end =
       std::min(next_ + static_cast<std::size_t>(settings_.batch), order_.size());
-  for (; next_ < end; ++next_) {
-    if (static_cast<std::int64_t>(next_) % settings_.ranks == settings_.rank) add(next_);
-  }
+  for (; next_ < end; ++next_) add(next_);
   return &batch_;
 }
 

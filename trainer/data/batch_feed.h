@@ -40,6 +40,11 @@ class BatchFeed {
   virtual LeftOut left_out() const { return {}; }
 };
 
+// The order of the fragments with these classes in an epoch, counted from 0, as TrainSpec::batches
+// says.
+std::vector<std::uint32_t> order_of_epoch(std::span<const std::uint32_t> labels,
+                                          const TrainSettings& settings, std::int64_t epoch);
+
 // The fragments of a set, reshuffled for each epoch, or as TrainSpec::batches says.
 class SetFeed : public BatchFeed {
  public:
@@ -52,7 +57,6 @@ class SetFeed : public BatchFeed {
   const Batch* next() override;
 
  private:
-  std::vector<std::uint32_t> order_of(std::int64_t epoch) const;
   void add(std::size_t position);
 
   const FragmentSet& set_;

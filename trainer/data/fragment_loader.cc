@@ -8,8 +8,8 @@
 
 #include "libfrag/base/error.h"
 #include "libfrag/exporting/threads.h"
+#include "libfrag/sampling/rank_share.h"
 #include "libfrag/sampling/sampler.h"
-#include "trainer/settings/rank_place.h"
 
 namespace frag::trainer {
 namespace {
@@ -44,44 +44,37 @@ std::vector<std::uint64_t> count_classes(const Catalog& catalog, const SampleLis
 // Builds the batches of one epoch as its fragments arrive.
 class FragmentLoader::EpochReader {
  public:
-  EpochReader(FragmentLoader& loader, std::int64_t epoch)
-      : loader_(loader), plan_(loader.plan_), epoch_(epoch), spec_(plan_.sample) {
-    spec_.round = static_cast<std::uint64_t>(epoch);
-  }
+  EpochReader(FragmentLoader& loader, Pass pass)
+      : loader_(loader),
+        plan_(loader.plan_),
+        catalog_(loader.access_.catalog()),
+        pass_(std::move(pass)),
+        batch_size_(static_cast<std::uint64_t>(plan_.batch)),
+        end_(std::min(pass_.end, pass_.list.size())) {}
 
-  void read(const Sampler& sampler, std::int64_t step) {
-    const Catalog& catalog = loader_.access_.catalog();
-    const SampleList list = sampler.draw(spec_);
-    size_ = list.size();
+  void read(std::int64_t step) {
     loader_.put({.kind = Item::Kind::outline,
-                 .outline = {.positions = size_, .class_counts = count_classes(catalog, list)}});
-    const auto ranks = static_cast<std::uint64_t>(plan_.ranks);
-    const auto first =
-        static_cast<std::uint64_t>(first_of_rank(step * plan_.batch, plan_.rank, plan_.ranks));
-    const std::uint64_t wanted = first < size_ ? (size_ - first + ranks - 1) / ranks : 0;
-    ReadRequest request{.spec = spec_, .skip = first, .step = ranks};
-    next_ = first;
+                 .outline = {.positions = pass_.list.size(),
+                             .class_counts = count_classes(catalog_, pass_.list)}});
     passed_on_ = static_cast<std::uint64_t>(step);
-    if (plan_.augment.rotate) request.free_turns = augmentation_seed(plan_.seed, epoch_, 0);
-    request.prepare = [this](const Fragment& fragment, const Image& pixels) {
-      Image shaped = in_shape(pixels, plan_.shape);
-      change_pixels(shaped, plan_.augment, seed_of(fragment));
-      return shaped;
-    };
-    request.damaged = [&](const Fragment& fragment, const std::string& why) {
-      note(fragment, catalog.sources()[fragment.source].name, why);
-      advance(fragment.position);
-    };
+    const ReadRequest request = request_from(passed_on_ * batch_size_);
+    next_ = request.skip;
+    pass_on();  // if there are more ranks than fragments in a batch
     const auto add = [this](const Fragment& fragment) {
       const std::uint8_t symmetry = drawn_symmetry(plan_.augment, seed_of(fragment));
       loader_.normaliser_.add(fragment.pixels, symmetry, fragment.class_number, fragment.id,
                               batch_);
-      advance(fragment.position);
+      if (plan_.ranks > 1)
+        batch_.rows.push_back(static_cast<std::int64_t>(place_of(fragment.number) % batch_size_));
+      advance(fragment);
     };
-    pass_on_until(std::min(size_, first));  // if there are more ranks than fragments in a batch
-    if (wanted > 0) loader_.access_.read(request, add);
-    pass_on_until(size_);
-    if (left_out_.fragments > 0 && left_out_.fragments == wanted) {
+    if (request.skip < request.end)
+      plan_.read ? plan_.read(request, add) : loader_.access_.read(request, add);
+    if (next_ < request.end) {
+      throw Error(Errc::internal, "the sample ended after " + std::to_string(next_) + " of " +
+                                      std::to_string(request.end) + " fragments");
+    }
+    if (left_out_.fragments > 0 && left_out_.fragments == request.end - request.skip) {
       throw Error(Errc::bad_input,
                   "every fragment of the epoch is damaged: " + left_out_.reasons.front());
     }
@@ -89,30 +82,81 @@ class FragmentLoader::EpochReader {
   }
 
  private:
-  std::uint64_t seed_of(const Fragment& fragment) const {
-    return augmentation_seed(plan_.seed, epoch_, fragment.position);
-  }
-
-  void note(const Fragment& fragment, const std::string& source, const std::string& why) {
-    if (left_out_.fragments++ >= kNamedReasons) return;
-    left_out_.reasons.push_back("fragment " + std::to_string(fragment.id) + " of " + source + ": " +
-                                why);
-  }
-
-  // Positions decide where batches end, so a wrong one would silently drop fragments.
-  void advance(std::uint64_t position) {
-    if (position != next_) {
-      throw Error(Errc::internal, "the sample delivered position " + std::to_string(position) +
-                                      " instead of " + std::to_string(next_));
+  ReadRequest request_from(std::uint64_t first) {
+    ReadRequest request{.spec = pass_.spec,
+                        .instead = pass_.instead ? &pass_.list : nullptr,
+                        .order = pass_.order.empty() ? nullptr : &pass_.order,
+                        .skip = first,
+                        .end = end_,
+                        .again = pass_.again};
+    if (plan_.ranks > 1) {
+      choose_share(request);
+      request.order = &positions_;
+      request.skip = 0;
+      request.end = positions_.size();
     }
-    next_ += static_cast<std::uint64_t>(plan_.ranks);
-    pass_on_until(std::min(size_, next_));
+    if (plan_.augment.rotate) request.free_turns = augmentation_seed(plan_.seed, pass_.number, 0);
+    request.prepare = [this](const Fragment& fragment, const Image& pixels) {
+      Image shaped = in_shape(pixels, plan_.shape);
+      change_pixels(shaped, plan_.augment, seed_of(fragment));
+      return shaped;
+    };
+    if (plan_.skips_damaged) {
+      request.damaged = [this](const Fragment& fragment, const std::string& why) {
+        note(fragment, why);
+        advance(fragment);
+      };
+    }
+    request.cancelled = [&loader = loader_] { return loader.closed_.load(); };
+    return request;
   }
 
-  // Passes on the batches whose positions all lie before `next`.
-  void pass_on_until(std::uint64_t next) {
-    const auto size = static_cast<std::uint64_t>(plan_.batch);
-    const std::uint64_t ended = next == size_ ? (size_ + size - 1) / size : next / size;
+  // Lists this rank's part of what `all` reads.
+  void choose_share(const ReadRequest& all) {
+    for (std::uint64_t begin = all.skip; begin < end_; begin += batch_size_) {
+      std::vector<std::uint32_t> classes;
+      for (std::uint64_t place = begin; place < std::min(end_, begin + batch_size_); ++place)
+        classes.push_back(catalog_.class_of(pass_.list.at(all.position_of(place))).value());
+      for (const std::uint64_t row :
+           positions_of_rank(classes, static_cast<std::uint64_t>(plan_.rank),
+                             static_cast<std::uint64_t>(plan_.ranks))) {
+        places_.push_back(begin + row);
+        positions_.push_back(all.position_of(begin + row));
+      }
+    }
+  }
+
+  // In the epoch, of the fragment with that number in the request; end_ after the last.
+  std::uint64_t place_of(std::uint64_t number) const {
+    if (plan_.ranks == 1) return std::min(number, end_);
+    return number < places_.size() ? places_[number] : end_;
+  }
+
+  std::uint64_t seed_of(const Fragment& fragment) const {
+    return augmentation_seed(plan_.seed, pass_.number, place_of(fragment.number));
+  }
+
+  void note(const Fragment& fragment, const std::string& why) {
+    if (left_out_.fragments++ >= kNamedReasons) return;
+    left_out_.reasons.push_back("fragment " + std::to_string(fragment.id) + " of " +
+                                catalog_.sources()[fragment.source].name + ": " + why);
+  }
+
+  // Numbers decide where batches end, so a wrong one would silently drop fragments.
+  void advance(const Fragment& fragment) {
+    if (fragment.number != next_) {
+      throw Error(Errc::internal, "the sample delivered its fragment " +
+                                      std::to_string(fragment.number) + " instead of " +
+                                      std::to_string(next_));
+    }
+    ++next_;
+    pass_on();
+  }
+
+  // Passes on the batches that lie before the next fragment.
+  void pass_on() {
+    const std::uint64_t place = place_of(next_);
+    const std::uint64_t ended = (place == end_ ? end_ + batch_size_ - 1 : place) / batch_size_;
     for (; passed_on_ < ended; ++passed_on_) {
       loader_.put({.kind = Item::Kind::batch, .batch = std::move(batch_)});
       batch_ = loader_.spare_batch();
@@ -121,10 +165,13 @@ class FragmentLoader::EpochReader {
 
   FragmentLoader& loader_;
   const LoaderPlan& plan_;
-  const std::int64_t epoch_;
-  SampleSpec spec_;
-  std::uint64_t size_ = 0;
-  std::uint64_t next_ = 0;       // position that this rank expects
+  const Catalog& catalog_;
+  const Pass pass_;
+  const std::uint64_t batch_size_;
+  const std::uint64_t end_;  // of the epoch
+  // With several ranks, where the fragments of this one are in the epoch and in the sample.
+  std::vector<std::uint64_t> places_, positions_;
+  std::uint64_t next_ = 0;       // number of the fragment that is expected
   std::uint64_t passed_on_ = 0;  // batches of the epoch
   Batch batch_;
   LeftOut left_out_;
@@ -167,8 +214,15 @@ void FragmentLoader::work(std::int64_t epoch, std::int64_t step) {
   ::setpriority(PRIO_PROCESS, static_cast<id_t>(::gettid()), kBehindSteps);
   const ThreadLimit threads(plan_.threads);
   try {
-    const Sampler sampler(access_.catalog());
-    for (; epoch < plan_.epochs; ++epoch, step = 0) EpochReader(*this, epoch).read(sampler, step);
+    std::optional<Sampler> sampler;
+    const auto drawn = [&](std::int64_t number) {
+      if (!sampler) sampler.emplace(access_.catalog());
+      SampleSpec spec = plan_.sample;
+      spec.round = static_cast<std::uint64_t>(number);
+      return Pass{.spec = spec, .list = sampler->draw(spec), .number = number};
+    };
+    for (; epoch < plan_.epochs; ++epoch, step = 0)
+      EpochReader(*this, plan_.pass ? plan_.pass(epoch) : drawn(epoch)).read(step);
   } catch (const Closed&) {
     return;
   } catch (...) {

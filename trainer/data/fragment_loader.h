@@ -9,10 +9,12 @@
 // step alone.
 #pragma once
 
+#include <atomic>
 #include <condition_variable>
 #include <cstdint>
 #include <deque>
 #include <exception>
+#include <functional>
 #include <mutex>
 #include <optional>
 #include <thread>
@@ -23,6 +25,21 @@
 
 namespace frag::trainer {
 
+// What an epoch reads.
+struct Pass {
+  SampleSpec spec;
+  SampleList list;                     // what `spec` draws, or a sample to read instead
+  bool instead = false;                // as in ReadRequest
+  std::vector<std::uint64_t> order{};  // positions of the sample; empty: all, ascending
+  std::uint64_t end = UINT64_MAX;      // the epoch ends after this many, at the end of a batch
+  bool again = false;                  // as in ReadRequest
+  std::int64_t number = 0;             // of the epoch, for augmentation
+};
+
+// As Access::read.
+using ReadFragments =
+    std::function<void(const ReadRequest& request, const std::function<void(Fragment)>& visit)>;
+
 struct LoaderPlan {
   SampleSpec sample;        // for epoch 0; later epochs use the following rounds
   std::int64_t epochs = 1;  // nothing is read beyond them
@@ -31,9 +48,13 @@ struct LoaderPlan {
   Augmentation augment;
   std::uint64_t seed = 0;  // for augmentation
   int threads = 1;         // for rendering
-  // Reads every `ranks`-th position of the sample, from `rank` on. Batches still have `batch`
-  // positions, of which the other ranks read the rest.
+  // Reads this rank's share of each batch (libfrag/sampling/rank_share.h). Batches still have
+  // `batch` positions, of which the other ranks read the rest.
   std::int64_t rank = 0, ranks = 1;
+  bool skips_damaged = true;  // else a damaged source is an error
+  // Called on the loader's thread. Defaults: a new draw of `sample`, and Access::read.
+  std::function<Pass(std::int64_t epoch)> pass{};
+  ReadFragments read{};
 };
 
 class FragmentLoader : public BatchFeed {
@@ -82,7 +103,7 @@ class FragmentLoader : public BatchFeed {
   std::deque<Item> queue_;
   std::size_t batches_ = 0;    // in the queue
   std::vector<Batch> spares_;  // memory of used batches
-  bool closed_ = false;
+  std::atomic<bool> closed_ = false;
 };
 
 }  // namespace frag::trainer

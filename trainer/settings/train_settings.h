@@ -19,8 +19,6 @@ struct TrainSettings : TrainSpec {
   double schedule_start = 0;   // in [0, 1)
   double schedule_length = 1;  // in [0, 1]
   std::int64_t rounds = 0;     // of that job, if it has a schedule
-  // For a set whose batches are shared by several ranks: this one has every `ranks`-th fragment.
-  std::int64_t rank = 0, ranks = 1;
   // If above 0, mu in mu/2 |W - W0|^2, which is added to the loss; W0 are the weights at the start
   // (FedProx, Li et al. 2020).
   double proximal = 0;

@@ -7,7 +7,7 @@
 namespace frag::trainer {
 
 std::int64_t JointTraining::begin(const Batch& share, const std::vector<double>& class_weights,
-                                  std::int64_t position, std::int64_t size) {
+                                  std::int64_t size) {
   double weight = 0;
   for (const std::int64_t label : share.labels)
     weight += class_weights.empty() ? 1 : class_weights.at(static_cast<std::size_t>(label));
@@ -16,9 +16,7 @@ std::int64_t JointTraining::begin(const Batch& share, const std::vector<double>&
   group_.sum(sums);
   if (sums[2] > 0) throw Error(Errc::interrupted, "a rank was stopped");
   weight_ = sums[1];
-  const std::int64_t ranks = group_.ranks();
-  batch_ = {.first = first_of_rank(position, group_.rank(), ranks) - position,
-            .step = ranks,
+  batch_ = {.rows = share.size() > 0 ? share.rows : std::vector<std::int64_t>{0},
             .size = size,
             .fragments = static_cast<std::int64_t>(sums[0]),
             .placeholder = share.size() == 0,

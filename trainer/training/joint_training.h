@@ -22,11 +22,11 @@ class JointTraining {
  public:
   explicit JointTraining(Group& group) : group_(group) {}
 
-  // Call before every step. `share` is this rank's part of the batch that begins at `position` of
-  // an epoch and has `size` positions. Returns the number of fragments of all ranks. Throws
-  // Errc::interrupted on every rank if one was told to stop.
+  // Call before every step. `share` is this rank's part of a batch with `size` positions. Returns
+  // the number of fragments of all ranks. Throws Errc::interrupted on every rank if one was told to
+  // stop.
   std::int64_t begin(const Batch& share, const std::vector<double>& class_weights,
-                     std::int64_t position, std::int64_t size);
+                     std::int64_t size);
 
   // For the layers, until the next begin().
   const models::JointBatch& batch() const { return batch_; }

@@ -182,7 +182,7 @@ struct Training::Impl {
     if (!joint) return static_cast<std::int64_t>(batch.size());
     const std::int64_t begin = position.step * settings.batch;
     const std::int64_t left = static_cast<std::int64_t>(positions) - begin;
-    return joint->begin(batch, weights_of_classes, begin, std::min(left, settings.batch));
+    return joint->begin(batch, weights_of_classes, std::min(left, settings.batch));
   }
 
   // Counts the step in `position`; a batch without fragments is skipped. Returns its number of

@@ -113,14 +113,11 @@ at::Tensor drop_out(const at::Tensor& x, double probability) {
   if (t_batch == nullptr) return at::dropout(x, probability, true);
   const JointBatch& batch = *t_batch;
   std::vector<std::int64_t> shape = x.sizes().vec();
-  const std::int64_t rows = shape[0];
-  // Damaged fragments leave gaps, so the last rows may lie beyond the batch.
-  const std::int64_t end = batch.first + (rows - 1) * batch.step + 1;
-  shape[0] = std::max(batch.size, end);
+  shape[0] = batch.size;
   const at::Tensor noise = at::empty(shape, x.options(), x.suggest_memory_format())
                                .bernoulli_(1 - probability)
                                .div_(1 - probability);
-  return x * noise.slice(0, batch.first, end, batch.step);
+  return x * noise.index_select(0, at::tensor(batch.rows, at::kLong).to(x.device()));
 }
 
 }  // namespace frag::models

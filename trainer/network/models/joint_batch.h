@@ -8,13 +8,13 @@
 
 #include <cstdint>
 #include <functional>
+#include <vector>
 
 namespace frag::models {
 
-// This process has the rows first, first + step, ... of a batch of `size` rows.
+// This process has some rows of a batch of `size` rows.
 struct JointBatch {
-  std::int64_t first = 0;
-  std::int64_t step = 1;
+  std::vector<std::int64_t> rows;
   std::int64_t size = 0;
   std::int64_t fragments = 0;  // of all processes: `size` without the damaged ones
   bool placeholder = false;    // this process has no fragment, and its one row does not count
