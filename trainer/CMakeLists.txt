@@ -42,7 +42,7 @@ frag_library(torch_file
 if(FRAG_TRAINER)
   # Turns fragments into batches.
   add_library(frag_batches STATIC
-    data/batch.cc data/batch_feed.cc data/fragment_loader.cc data/fragment_set.cc data/input_match.cc data/texture.cc
+    data/batch.cc data/batch_feed.cc data/fragment_loader.cc data/fragment_set.cc data/input_match.cc data/sample_reader.cc data/task_sample.cc data/texture.cc
     settings/augmentation.cc settings/class_weights.cc settings/key_set.cc settings/model_card.cc
     settings/module_file.cc settings/rank_place.cc settings/schedule.cc settings/seen_sources.cc
     settings/texture_distribution.cc settings/training_sources.cc)
@@ -76,7 +76,7 @@ if(FRAG_TRAINER)
 
   # Everything else: evaluations, runs, job files, the worker.
   add_library(frag_training STATIC
-    data/ahead_reader.cc data/sample_reader.cc evaluation/baseline.cc evaluation/evaluation.cc
+    evaluation/baseline.cc evaluation/evaluation.cc
     evaluation/prediction_file.cc evaluation/warnings.cc jobs/final_weights.cc jobs/job_check.cc
     jobs/job_defaults.cc jobs/job_file.cc jobs/job_keys.cc jobs/prepared_job.cc
     jobs/simulation/fleet.cc jobs/simulation/recommendation.cc jobs/simulation/sample_sizes.cc
@@ -84,7 +84,7 @@ if(FRAG_TRAINER)
     jobs/simulation/virtual_rounds.cc jobs/worker/class_shares.cc jobs/worker/elastic_pull.cc
     jobs/worker/evaluator.cc jobs/worker/file_task.cc jobs/worker/helper.cc
     jobs/worker/kept_optimiser.cc jobs/worker/lease_checks.cc jobs/worker/local_task.cc
-    jobs/worker/local_training.cc jobs/worker/membership.cc jobs/worker/task_checkpoint.cc
+    jobs/worker/local_training.cc jobs/worker/membership.cc jobs/worker/shared_feed.cc jobs/worker/task_checkpoint.cc
     jobs/worker/task_key.cc jobs/worker/task_memory.cc jobs/worker/task_plan.cc
     jobs/worker/unsent_change.cc jobs/worker/worker.cc predicting/class_map.cc
     predicting/class_outlines.cc predicting/dataset_pictures.cc predicting/geojson.cc predicting/page_cutter.cc predicting/picture.cc

@@ -2,7 +2,7 @@
 #
 # No test here includes LibTorch's headers. They use the headers in trainer/, as the commands do.
 frag_test(trainer
-  SOURCES data/ahead_reader_test.cc data/batch_test.cc data/fragment_loader_test.cc
+  SOURCES data/batch_test.cc data/fragment_loader_test.cc
           data/fragment_set_test.cc data/sample_reader_test.cc data/texture_test.cc
           evaluation/baseline_test.cc evaluation/evaluation_test.cc export/onnx_test.cc
           jobs/job_check_test.cc jobs/job_file_test.cc jobs/prepared_job_test.cc

@@ -31,6 +31,8 @@ std::size_t most_batches(const LoaderPlan& plan) {
                     kFewestBatches, kMostBatches);
 }
 
+}  // namespace
+
 std::vector<std::uint64_t> count_classes(const Catalog& catalog, const SampleList& list) {
   std::vector<std::uint64_t> counts(catalog.classes().size());
   for (std::uint64_t position = 0; position < list.size(); ++position) {
@@ -38,8 +40,6 @@ std::vector<std::uint64_t> count_classes(const Catalog& catalog, const SampleLis
   }
   return counts;
 }
-
-}  // namespace
 
 // Builds the batches of one epoch as its fragments arrive.
 class FragmentLoader::EpochReader {

@@ -25,6 +25,9 @@
 
 namespace frag::trainer {
 
+// The fragments of each class in a sample of that catalogue.
+std::vector<std::uint64_t> count_classes(const Catalog& catalog, const SampleList& list);
+
 // What an epoch reads.
 struct Pass {
   SampleSpec spec;

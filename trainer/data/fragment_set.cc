@@ -100,10 +100,11 @@ PixelStatistics pixel_statistics(const FragmentSet& set) {
 }
 
 FragmentSet read_fragments(Access& access, const SampleSpec& spec, InputShape shape,
-                           const std::string& what, const std::function<bool()>& cancelled) {
+                           const std::string& what, const std::function<bool()>& cancelled,
+                           const SampleList* instead) {
   FragmentSet set(shape);
   Progress progress(what, spec.count.value_or(0), "fragments");
-  access.read({.spec = spec, .cancelled = cancelled}, [&](Fragment fragment) {
+  access.read({.spec = spec, .instead = instead, .cancelled = cancelled}, [&](Fragment fragment) {
     throw_if_stopped();
     set.add(fragment.pixels, fragment.class_number, fragment.source, fragment.id);
     progress.add(1);

@@ -68,9 +68,10 @@ struct PixelStatistics {
 PixelStatistics pixel_statistics(const FragmentSet& set);
 
 // Draws `spec` and reads all of it, with a progress bar. Throws Errc::interrupted on SIGINT and
-// SIGTERM, and Errc::bad_input if the sample is empty. `cancelled` as in ReadRequest.
+// SIGTERM, and Errc::bad_input if the sample is empty. The others as in ReadRequest.
 FragmentSet read_fragments(Access& access, const SampleSpec& spec, InputShape shape,
-                           const std::string& what, const std::function<bool()>& cancelled = {});
+                           const std::string& what, const std::function<bool()>& cancelled = {},
+                           const SampleList* instead = nullptr);
 
 // Warns on standard error if `pool` lacks a class, or if the first weights, which have seen
 // `earlier`, may have been trained on sources outside of it.

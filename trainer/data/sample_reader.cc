@@ -4,10 +4,12 @@
 #include <algorithm>
 #include <cstdio>
 #include <iterator>
+#include <unordered_set>
 
 #include "libfrag/base/text.h"
 #include "libfrag/fetching/places.h"
 #include "libfrag/sampling/sampler.h"
+#include "trainer/data/input_match.h"
 
 namespace frag::trainer {
 namespace {
@@ -19,35 +21,130 @@ std::string not_the_jobs(const std::string& own, const std::string& jobs) {
          "...; this worker trains on all of its own dataset and not on a part of the job's";
 }
 
+// The sources of a pool that a worker must not use.
+struct Forbidden {
+  std::vector<bool> left_out;  // per source: outside the pool, or in a group with such a source
+  std::uint64_t in_pool = 0;   // images of the pool among those
+  bool sure = true;            // else there may be more
+};
+
+Forbidden find_forbidden(const Catalog& catalog, std::vector<bool> pool, const ModelCard& card,
+                         bool measures) {
+  const SeenCheck check(card.seen, catalog);
+  const SourceTable& sources = catalog.sources();
+  Forbidden found;
+  std::unordered_set<std::string_view> groups;
+  for (std::uint32_t i = 0; i < pool.size(); ++i) {
+    if (!pool[i]) continue;
+    const Answer answer = measures ? check.trained_in_job(i) : check.reserved_by_job(i);
+    if (answer == Answer::yes) groups.insert(sources.group(i));
+    found.sure = found.sure && answer != Answer::cannot_tell;
+  }
+  for (std::uint32_t i = 0; i < pool.size(); ++i) {
+    if (!pool[i] || !groups.contains(sources.group(i))) continue;
+    pool[i] = false;
+    found.in_pool += image_of(catalog, i) == i ? 1 : 0;
+  }
+  pool.flip();
+  found.left_out = std::move(pool);
+  return found;
+}
+
+SampleSpec within_size(SampleSpec sample, const Sampler& sampler) {
+  if (!sample.count || sample.repeats == Repeats::allow) return sample;
+  SampleSpec all = sample;
+  all.count.reset();
+  sample.count = std::min(*sample.count, sampler.draw(all).size());
+  return sample;
+}
+
 }  // namespace
 
 SampleSpec sample_of_own(SampleSpec sample, const Catalog& catalog) {
   sample.part = 0;
   sample.parts = 1;
-  if (!sample.count || sample.repeats == Repeats::allow) return sample;
-  SampleSpec all = sample;
-  all.count.reset();
-  sample.count = std::min(*sample.count, Sampler(catalog).draw(all).size());
-  return sample;
+  return within_size(std::move(sample), Sampler(catalog));
 }
 
 SampleReader::SampleReader(SampleReaderOptions options) : options_(std::move(options)) {
-  if (!options_.data.empty()) open({});
+  if (!options_.data.empty()) connect({});
 }
 
-FragmentSet SampleReader::read(const WantedSet& wanted, const ModelCard& card,
-                               const std::function<bool()>& cancelled) {
+TaskSample SampleReader::open(const WantedSet& wanted, const ModelCard& card) {
+  const Catalog& catalog = connect(wanted).catalog();
+  print_new_notes();
+  check_classes(card, catalog.classes(),
+                options_.data.empty() ? "dataset " + catalog.id() : options_.data);
+  const auto read_on = [this, wanted](const ReadRequest& request,
+                                      const std::function<void(Fragment)>& visit) {
+    use(wanted, [&](Access& access) { access.read(request, visit); });
+  };
+  if (options_.data.empty() || catalog.id() == wanted.dataset) {
+    return {.access = access_,
+            .sampler = sampler_,
+            .spec = wanted.sample,
+            .list = sampler_->draw(wanted.sample),
+            .read = read_on};
+  }
+  say_once(options_.data + " holds " + not_the_jobs(catalog.id(), wanted.dataset));
+  TaskSample sample = draw_own(wanted, card);
+  sample.read = read_on;
+  compare(sample, card);
+  return sample;
+}
+
+TaskSample SampleReader::draw_own(const WantedSet& wanted, const ModelCard& card) {
+  const Catalog& catalog = access_->catalog();
+  SampleSpec spec = sample_of_own(wanted.sample, catalog);
+  const Forbidden forbidden =
+      find_forbidden(catalog, sampler_->sources_in_pool(catalog, spec), card, wanted.measures);
+  const std::string why = wanted.measures ? "that the job trains on" : "that the job holds out";
+  if (!forbidden.sure)
+    say_once("warning: cannot tell whether " + options_.data + " has images " + why);
+  std::shared_ptr<const Sampler> sampler = sampler_;
+  if (forbidden.in_pool > 0) {
+    if (std::ranges::count(forbidden.left_out, false) == 0) {
+      throw Error(Errc::refused, describe_pool(spec) + " of " + options_.data +
+                                     " has only groups " + why +
+                                     "; use the job's dataset, or other images");
+    }
+    say_once("left out " + count_of(forbidden.in_pool, "image") + " of " + options_.data +
+             ", in groups " + why);
+    sampler = std::make_shared<const Sampler>(catalog, forbidden.left_out);
+    // The sampler has only this side of the holdout.
+    if (!spec.fold) spec.side = SampleSide::train;
+    spec.holdout = 0;
+    spec.holdout_round.reset();
+    spec = within_size(std::move(spec), *sampler);
+  }
+  return {.access = access_,
+          .sampler = sampler,
+          .spec = spec,
+          .list = sampler->draw(spec),
+          .instead = forbidden.in_pool > 0,
+          .own = origin_of(catalog) != wanted.dataset || !forbidden.sure};
+}
+
+void SampleReader::compare(const TaskSample& sample, const ModelCard& card) {
+  constexpr std::uint64_t kComparedFragments = 200;
+  const std::string trained = to_json_for_others(card).dump();
+  if (trained == compared_) return;
+  const SampleList some = sample.list.first(kComparedFragments);
+  const FragmentSet set =
+      read_fragments(*access_, sample.spec, shape_of(card), "levels", {}, &some);
+  InputFacts given = facts_of(access_->catalog(), set);
+  given.all_classes =
+      std::set(set.labels().begin(), set.labels().end()).size() == card.classes.size();
+  for (const Difference& difference : compare_input(facts_of(card), given))
+    say_once((difference.severe ? "warning: " : "note: ") + options_.data + ": " +
+             difference.with_advice());
+  compared_ = trained;
+}
+
+void SampleReader::use(const WantedSet& wanted, const std::function<void(Access&)>& work) {
   try {
-    Access& access = open(wanted);
-    const Catalog& catalog = access.catalog();
-    check_classes(card, catalog.classes(),
-                  options_.data.empty() ? "dataset " + catalog.id() : options_.data);
-    const bool of_job = options_.data.empty() || catalog.id() == wanted.dataset;
-    if (!of_job) say_once(options_.data + " holds " + not_the_jobs(catalog.id(), wanted.dataset));
-    const SampleSpec sample = of_job ? wanted.sample : sample_of_own(wanted.sample, catalog);
-    FragmentSet set = read_fragments(access, sample, shape_of(card), wanted.title, cancelled);
+    work(connect(wanted));
     print_new_notes();
-    return set;
   } catch (const Error& error) {
     if (access_) print_new_notes();
     if (error.code() != Errc::interrupted) access_.reset();
@@ -55,7 +152,18 @@ FragmentSet SampleReader::read(const WantedSet& wanted, const ModelCard& card,
   }
 }
 
-Access& SampleReader::open(const WantedSet& wanted) {
+FragmentSet SampleReader::read(const WantedSet& wanted, const ModelCard& card,
+                               const std::function<bool()>& cancelled) {
+  const TaskSample sample = open(wanted, card);
+  FragmentSet set(shape_of(card));
+  use(wanted, [&](Access& access) {
+    set = read_fragments(access, sample.spec, set.shape(), wanted.title, cancelled,
+                         sample.instead ? &sample.list : nullptr);
+  });
+  return set;
+}
+
+Access& SampleReader::connect(const WantedSet& wanted) {
   std::vector<std::string> places = options_.mirrors;
   // The submitter of a job must not choose what is read from this machine's disk.
   std::ranges::copy_if(wanted.mirrors, std::back_inserter(places), is_mirror);
@@ -71,6 +179,7 @@ Access& SampleReader::open(const WantedSet& wanted) {
   }
   if (!access_ || dataset_ != dataset || places_ != places) {
     access_ = open_access(places, dataset);
+    sampler_ = std::make_shared<const Sampler>(access_->catalog());
     dataset_ = dataset;
     places_ = places;
     notes_.clear();

@@ -3,7 +3,7 @@
 // Where a worker's fragments come from: the mirrors named by its operator and by the job, or the
 // operator's own dataset, whose fragments never leave it.
 //
-// Belongs to one thread.
+// One thread at a time.
 #pragma once
 
 #include <functional>
@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "trainer/data/fragment_set.h"
+#include "trainer/data/task_sample.h"
 
 namespace frag::trainer {
 
@@ -21,7 +22,8 @@ struct WantedSet {
   std::string dataset;               // the job's
   std::vector<std::string> mirrors;  // the job's; folders among them are ignored
   SampleSpec sample;
-  std::string title;  // for the progress bar
+  std::string title;      // for the progress bar
+  bool measures = false;  // the fragments are for an evaluation
 
   bool operator==(const WantedSet&) const = default;
 };
@@ -41,26 +43,36 @@ class SampleReader {
   // Opens the worker's own dataset, if given. Errors as open_access.
   explicit SampleReader(SampleReaderOptions options);
 
-  // The fragments at the network's input size. If the worker's own dataset is a copy of the job's,
-  // it draws the sample unchanged, otherwise as sample_of_own() says. Throws Errc::bad_input if the
-  // dataset's classes are not the card's; otherwise errors as Access::read. After an error the next
-  // call starts with the first mirror again, except after Errc::interrupted (`cancelled`, as in
-  // read_fragments()).
+  // Draws the sample. If the worker's own dataset is a copy of the job's, it draws it unchanged.
+  // Otherwise it draws as sample_of_own() says, without the groups that the job reserves (for an
+  // evaluation: trains on), and names how the dataset differs from the card. Throws Errc::bad_input
+  // if the dataset's classes are not the card's; otherwise errors as open_access and Sampler::draw.
+  //
+  // The sample reads through this object. After an error its next read starts with the first mirror
+  // again, except after Errc::interrupted.
+  TaskSample open(const WantedSet& wanted, const ModelCard& card);
+
+  // All fragments of that sample, at the network's input size. `cancelled` as in ReadRequest.
   FragmentSet read(const WantedSet& wanted, const ModelCard& card,
                    const std::function<bool()>& cancelled = {});
 
   const SampleReaderOptions& options() const { return options_; }
 
  private:
-  Access& open(const WantedSet& wanted);
+  Access& connect(const WantedSet& wanted);
+  void use(const WantedSet& wanted, const std::function<void(Access&)>& work);
+  TaskSample draw_own(const WantedSet& wanted, const ModelCard& card);
+  void compare(const TaskSample& sample, const ModelCard& card);
   void print_new_notes();
   void say_once(const std::string& note);
 
   const SampleReaderOptions options_;
-  std::unique_ptr<Access> access_;
-  std::string dataset_;              // of access_
-  std::vector<std::string> places_;  // of access_
-  std::set<std::string> notes_;      // already printed
+  std::shared_ptr<Access> access_;
+  std::shared_ptr<const Sampler> sampler_;  // of access_
+  std::string compared_;                    // the card that the own dataset was last compared with
+  std::string dataset_;                     // of access_
+  std::vector<std::string> places_;         // of access_
+  std::set<std::string> notes_;             // already printed
 };
 
 }  // namespace frag::trainer

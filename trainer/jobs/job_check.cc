@@ -94,6 +94,7 @@ void check_settings(const rounds::JobSpec& job) {
 
 void check_job(const rounds::JobSpec& job, const Catalog& catalog) {
   check_settings(job);
+  check_rotation(job.local, catalog);
   check_samples(job, catalog);
 }
 

@@ -66,10 +66,14 @@ TrainedResult SimulatedTraining::train(std::int64_t worker, const rounds::Lease&
   const TaskPlan plan = plan_task(lease);
   const rounds::ModelWeights& start = weights(lease.weights);
   const ModelCard card = card_of_lease(lease, start.layout);
-  const FragmentSet set = reader_.read(instead(plan.wanted), card);
+  const TaskSample sample = reader_.open(instead(plan.wanted), card);
   try {
-    const TaskInput input{
-        .plan = plan, .start = start, .card = card, .set = set, .module = module_};
+    const TaskInput input{.plan = plan,
+                          .start = start,
+                          .card = card,
+                          .sample = sample,
+                          .module = module_,
+                          .start_digest = weights_.digest()};
     return deliver(lease, do_task(input, memories_[worker]).file);
   } catch (const LossNotFinite& error) {
     throw Error(Errc::unavailable,
@@ -80,8 +84,9 @@ TrainedResult SimulatedTraining::train(std::int64_t worker, const rounds::Lease&
 TrainedResult SimulatedTraining::deliver(const rounds::Lease& lease, const std::string& file) {
   const std::filesystem::path path = result_path(lease.task);
   write_file_atomic(path, file);
-  const rounds::Admission admission{lease.task, lease.weights, job_.job.norm_limit,
-                                    lease.sample.count.value_or(0)};
+  const rounds::Admission admission{lease.task,           lease.weights,
+                                    job_.job.norm_limit,  lease.sample.count.value_or(0),
+                                    lease.weights_digest, lease.dataset};
   const rounds::ResultCheck check =
       rounds::check_result(path, weights(lease.weights).layout, admission);
   return {.fault = check.fault,

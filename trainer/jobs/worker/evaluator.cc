@@ -53,7 +53,7 @@ void Evaluator::run() {
 void Evaluator::measure(const rounds::EvaluationLease& lease) {
   const ModuleFile* module = module_of_job(lease.job, lease.module_sha256, modules_);
   const Heartbeat heartbeat(beating(lease));
-  const rounds::ModelWeights& weights = membership_.weights(lease.weights);
+  const rounds::ModelWeights& weights = membership_.weights(lease.weights, lease.weights_digest);
   const FragmentSet& set = draw(lease, card_of_lease(lease, weights.layout), heartbeat);
   const rounds::Measurement measurement = measure_version(lease, weights, set, module);
   const bool wanted =
@@ -84,7 +84,8 @@ const FragmentSet& Evaluator::draw(const rounds::EvaluationLease& lease, const M
   const WantedSet wanted{.dataset = lease.dataset,
                          .mirrors = lease.mirrors,
                          .sample = lease.sample,
-                         .title = "evaluation"};
+                         .title = "evaluation",
+                         .measures = true};
   if (set_ && drawn_ == wanted && set_->shape() == shape_of(card)) return *set_;
   set_.reset();
   set_ = heartbeat.read_while_wanted([&](const std::function<bool()>& cancelled) {

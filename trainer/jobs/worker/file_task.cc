@@ -5,6 +5,7 @@
 
 #include "libfrag/base/file.h"
 #include "trainer/jobs/worker/lease_checks.h"
+#include "trainer/jobs/worker/version_in_memory.h"
 
 namespace frag::trainer {
 namespace {
@@ -49,15 +50,19 @@ DoneTask do_file_task(const FileTask& task, const AfterStep& after_step) {
   expect_memory(plan, task.keep);
   const std::vector<ModuleFile> modules = read_modules(task.modules);
   const ModuleFile* module = module_of_job(lease.job, lease.module_sha256, modules);
-  const auto start = rounds::read_weights(rounds::parse_weights(read_file(task.weights)));
+  VersionInMemory version;
+  const auto& start = version.get(lease.weights, [&] { return read_file(task.weights); });
   const ModelCard card = card_of_lease(lease, start.layout);
-  const FragmentSet set = SampleReader(task.sources).read(plan.wanted, card);
+  check_digest(task.weights, lease.weights, lease.weights_digest, version.digest());
+  SampleReader reader(task.sources);
+  const TaskSample sample = reader.open(plan.wanted, card);
   const TaskInput input{.plan = plan,
                         .start = start,
                         .card = card,
-                        .set = set,
+                        .sample = sample,
                         .module = module,
-                        .checkpoint = task.checkpoint};
+                        .checkpoint = task.checkpoint,
+                        .start_digest = version.digest()};
   TaskResult result = do_or_say_diverged(input, task.keep, after_step);
   write_file_atomic(task.output, result.file);
   std::filesystem::remove(task.checkpoint);

@@ -11,8 +11,9 @@
 
 namespace frag::trainer {
 
-// For rank 0, before it trains: sends the task to the helpers.
-void share_task(Group& group, const TaskPlan& plan, const Network& network, const FragmentSet& set);
+// For rank 0, before it trains: sends the task to the helpers, whose batches a SharedFeed brings.
+void share_task(Group& group, const TaskPlan& plan, const Network& network,
+                std::uint64_t fragments);
 // For rank 0, when there are no more tasks.
 void dismiss_helpers(Group& group);
 

@@ -29,6 +29,15 @@ ModelCard card_of_lease(const rounds::EvaluationLease& lease, const rounds::Tens
   return card_of_version(lease.weights, weights.card, lease.model, lease.module_sha256);
 }
 
+void check_digest(const std::string& what, std::int64_t version, const std::string& wanted,
+                  const std::string& found) {
+  if (wanted.empty() || wanted == found) return;
+  const std::string number = std::to_string(version);
+  throw Error(Errc::bad_input, what + " is not weights version " + number +
+                                   ", which the lease names; fetch /v1/weights/" + number +
+                                   " from the aggregator");
+}
+
 std::vector<ModuleFile> read_modules(const std::vector<std::string>& paths) {
   std::vector<ModuleFile> modules;
   for (const std::string& path : paths) modules.push_back(read_module_file(path));

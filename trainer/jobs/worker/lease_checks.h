@@ -19,6 +19,11 @@ namespace frag::trainer {
 ModelCard card_of_lease(const rounds::Lease& lease, const rounds::TensorLayout& weights);
 ModelCard card_of_lease(const rounds::EvaluationLease& lease, const rounds::TensorLayout& weights);
 
+// Throws Errc::bad_input, which begins with `what`, unless the lease's digest `wanted` is empty or
+// is `found`, the digest of the weights.
+void check_digest(const std::string& what, std::int64_t version, const std::string& wanted,
+                  const std::string& found);
+
 // Reads the TorchScript files that this worker may run. Throws Errc::not_found if one is missing.
 std::vector<ModuleFile> read_modules(const std::vector<std::string>& paths);
 

@@ -12,6 +12,7 @@
 #include "trainer/jobs/worker/elastic_pull.h"
 #include "trainer/jobs/worker/helper.h"
 #include "trainer/jobs/worker/kept_optimiser.h"
+#include "trainer/jobs/worker/shared_feed.h"
 #include "trainer/jobs/worker/unsent_change.h"
 
 namespace frag::trainer {
@@ -57,6 +58,30 @@ std::string write(const rounds::ModelWeights& change, const rounds::TensorLayout
                              : write_sparse_result(change, base, largest, report);
 }
 
+Trained train_on_sample(Network& network, const TaskInput& input, const KeptNumbers& optimiser,
+                        const AfterStep& after_step) {
+  const TaskSample& sample = input.sample;
+  const std::uint64_t size = sample.list.size();
+  const std::int64_t earlier = std::max<std::int64_t>(0, input.plan.lease.draws() - 1);
+  LoaderPlan reading =
+      plan_of_task(sample, settings_of_task(input.plan, size), network.input(), earlier);
+  reading.threads = spare_threads();
+  FragmentLoader loader(*sample.access, network.normaliser(), reading);
+  std::optional<SharedFeed> shared;
+  if (Group* group = Group::current()) {
+    share_task(*group, input.plan, network, size);
+    shared.emplace(*group, &loader);
+  }
+  BatchFeed& feed = shared ? static_cast<BatchFeed&>(*shared) : loader;
+  Trained trained =
+      train_locally(network, input.plan, feed, size, optimiser,
+                    TaskCheckpoint(input.checkpoint, sample.access->catalog().id()), after_step);
+  trained.report.fragments = distinct_fragments(reading);
+  trained.report.start = input.start_digest;
+  trained.report.dataset = sample.own ? rounds::kOwnDataset : input.plan.lease.dataset;
+  return trained;
+}
+
 }  // namespace
 
 TaskResult do_task(const TaskInput& input, TaskMemory& memory, const AfterStep& after_step) {
@@ -74,15 +99,13 @@ TaskResult do_task(const TaskInput& input, TaskMemory& memory, const AfterStep& 
 
   Network network(input.card, pull ? pull->start() : start,
                   "weights version " + std::to_string(plan.lease.weights), input.module);
-  if (Group* group = Group::current()) share_task(*group, plan, network, input.set);
   EnergyMeter energy;
-  Trained trained = train_locally(network, plan, input.set, optimiser,
-                                  TaskCheckpoint(input.checkpoint), after_step);
+  Trained trained = train_on_sample(network, input, optimiser, after_step);
   rounds::ModelWeights change = pull ? pull->change(std::move(trained.weights))
                                      : rounds::change_from(start, std::move(trained.weights));
   // An elastic change is a distance from the centre, not what was learned.
   if (plan.lease.local.logit_adjustment > 0 && !pull)
-    weigh_classes(change, start, input.card, input.set.labels());
+    weigh_classes(change, start, input.card, input.sample.class_counts());
 
   PartlySent part;
   if (sparse) part = send_largest(change, start.layout, std::move(kept), plan);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Computes a worker's task; sends no requests. The result depends only on the plan, the starting
-// weights, the local set and the state kept from earlier tasks. With equal thread counts it is the
+// weights, the sample and the state kept from earlier tasks. With equal thread counts it is the
 // same to the bit.
 #pragma once
 
@@ -22,9 +22,10 @@ struct TaskInput {
   const TaskPlan& plan;
   const rounds::ModelWeights& start;      // the version that the plan names
   const ModelCard& card;                  // of `start`
-  const FragmentSet& set;                 // the sample that the plan names
+  const TaskSample& sample;               // that the plan names
   const ModuleFile* module = nullptr;     // as in Network
   std::filesystem::path checkpoint = {};  // as in TaskCheckpoint
+  std::string start_digest = {};          // of the file of `start`
 };
 
 struct TaskResult {
@@ -34,8 +35,8 @@ struct TaskResult {
   std::optional<double> joules = std::nullopt;  // of the training, if the machine counts them
 };
 
-// Trains on the set, subtracts the starting weights, compresses the change and writes it. With an
-// elastic rule, elastic_pull.h says what is trained and sent.
+// Trains on the sample, subtracts the starting weights, compresses the change and writes it. With
+// an elastic rule, elastic_pull.h says what is trained and sent.
 //
 // `memory` holds the state for the job's next task before this returns. Throws Errc::io before the
 // training if that state cannot be stored; Errc::bad_input for weights that do not fit the lease;

@@ -31,11 +31,15 @@ struct TaskProgress {
 // Called after every step. An exception from it ends the training.
 using AfterStep = std::function<void(const TaskProgress&)>;
 
-// Trains `network` for the plan's number of steps and repeats the set as often as needed. Without
-// such a number, trains for the plan's epochs. The optimizer continues from `optimiser`, if that is
-// not empty. Throws LossNotFinite if the training diverges.
-Trained train_locally(Network& network, const TaskPlan& plan, const FragmentSet& set,
-                      const KeptNumbers& optimiser, TaskCheckpoint checkpoint,
-                      const AfterStep& after_step);
+// The settings of a task whose sample has this many fragments. It continues the epochs and the
+// schedule of the partition's earlier tasks.
+TrainSettings settings_of_task(const TaskPlan& plan, std::uint64_t fragments);
+
+// Trains `network` on the epochs of `feed`, which plan_of_task() describes for a sample of this
+// many fragments. The optimizer continues from `optimiser`, if that is not empty. The report counts
+// no fragments. Throws LossNotFinite if the training diverges.
+Trained train_locally(Network& network, const TaskPlan& plan, BatchFeed& feed,
+                      std::uint64_t fragments, const KeptNumbers& optimiser,
+                      TaskCheckpoint checkpoint, const AfterStep& after_step);
 
 }  // namespace frag::trainer

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "trainer/jobs/worker/membership.h"
+#include "trainer/jobs/worker/lease_checks.h"
 
 #include <cstdio>
 
@@ -17,8 +18,11 @@ Membership::Membership(const std::string& url, const std::string& join_token,
   say("joined " + link_.url());
 }
 
-const rounds::ModelWeights& Membership::weights(std::int64_t version) {
-  return weights_.get(version, [&] { return fetch_weights(version); });
+const rounds::ModelWeights& Membership::weights(std::int64_t version, const std::string& digest) {
+  const auto& weights = weights_.get(
+      version, [&] { return fetch_weights(version); }, digest);
+  check_digest("what " + link_.url() + " sent", version, digest, weights_.digest());
+  return weights;
 }
 
 std::string Membership::fetch_weights(std::int64_t version) {

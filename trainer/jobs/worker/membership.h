@@ -43,8 +43,10 @@ class Membership {
              const std::function<void(const Lease&)>& work);
 
   // The weights of a version, valid until the next call. Throws GivenUp if the aggregator no longer
-  // keeps them.
-  const rounds::ModelWeights& weights(std::int64_t version);
+  // keeps them; errors as check_digest() for the lease's `digest`.
+  const rounds::ModelWeights& weights(std::int64_t version, const std::string& digest);
+  // Of the file that those came from.
+  const std::string& weights_digest() const { return weights_.digest(); }
 
   // Prints a line that starts with the worker's name.
   void say(const std::string& line) const;

@@ -27,10 +27,19 @@ std::optional<Checkpoint> read_if_sound(const std::filesystem::path& path) {
 
 History TaskCheckpoint::resume(const rounds::Lease& lease, Network& network, Training& training) {
   if (path_.empty()) return {};
-  task_ = {{"lease", rounds::to_json(lease)}, {"start", xxh3_128_hex(network.weights())}};
+  task_ = {{"lease", rounds::to_json(lease)},
+           {"start", xxh3_128_hex(network.weights())},
+           {"data", data_}};
   const std::optional<Checkpoint> checkpoint = read_if_sound(path_);
-  if (!checkpoint || checkpoint->settings != task_) return {};
+  if (!checkpoint) return {};
   const std::string what = path_.string();
+  if (checkpoint->settings != task_) {
+    std::fprintf(stderr,
+                 "fragtrain: the task starts again: %s does not name this task, these weights and "
+                 "this dataset\n",
+                 what.c_str());
+    return {};
+  }
   network.load(rounds::read_weights(checkpoint->network), what);
   training.restore(checkpoint->position, checkpoint->optimiser, what);
   return checkpoint->history;

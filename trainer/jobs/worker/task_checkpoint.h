@@ -19,11 +19,13 @@ namespace frag::trainer {
 class TaskCheckpoint {
  public:
   // An empty path saves nothing.
-  explicit TaskCheckpoint(std::filesystem::path path) : path_(std::move(path)) {}
+  // `data` is the id of the dataset that the task trains on.
+  explicit TaskCheckpoint(std::filesystem::path path = {}, std::string data = {})
+      : path_(std::move(path)), data_(std::move(data)) {}
 
   // Makes the training of `lease` continue after its last saved epoch, and returns the results of
   // the epochs done. `network` has the weights from which the task starts. If there is no file, or
-  // it belongs to another task or is damaged, the training starts from the beginning.
+  // it belongs to another task or other data, or is damaged, the training starts again.
   History resume(const rounds::Lease& lease, Network& network, Training& training);
 
   // Replaces the file atomically; false if nothing is to be saved. Call resume() first. Throws
@@ -32,7 +34,8 @@ class TaskCheckpoint {
 
  private:
   const std::filesystem::path path_;
-  Json task_;  // what determines the training, except the fragments' pixels
+  const std::string data_;
+  Json task_;  // what determines the training
 };
 
 }  // namespace frag::trainer

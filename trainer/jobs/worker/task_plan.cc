@@ -20,13 +20,10 @@ std::uint64_t seed_of(const SampleSpec& sample, BatchOrder batches) {
 
 void check_augmentation(const TrainSpec& local) {
   try {
-    if (!parse_augmentation(local.augment).rotate) return;
+    parse_augmentation(local.augment);
   } catch (const Error& error) {
     throw Error(Errc::bad_input, std::string("key \"augment\": ") + error.what());
   }
-  throw Error(Errc::bad_input,
-              "key \"augment\": jobs do not support \"rotate\", because a local set holds "
-              "fragments that are already rendered");
 }
 
 TrainSettings training_of(const rounds::Lease& lease, double proximal) {

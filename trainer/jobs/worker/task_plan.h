@@ -25,8 +25,7 @@ struct TaskPlan {
   WantedSet wanted;    // the local set
 };
 
-// Throws Errc::bad_input if a setting is unknown or out of range, contradicts another setting, or
-// is an augmentation that a local set does not support.
+// Throws Errc::bad_input if a setting is unknown or out of range, or contradicts another.
 TaskPlan plan_task(const rounds::Lease& lease);
 
 // Whether a worker still owes the job what the previous task kept, so that losing it loses work:

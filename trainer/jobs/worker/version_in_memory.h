@@ -6,7 +6,9 @@
 #pragma once
 
 #include <cstdint>
+#include <string>
 
+#include "libfrag/base/digest.h"
 #include "libfrag/weights/model_weights.h"
 
 namespace frag::trainer {
@@ -14,22 +16,29 @@ namespace frag::trainer {
 class VersionInMemory {
  public:
   // The weights, valid until the next call. Calls `read()` for the file's bytes if the last call
-  // was for another version.
+  // was for another version, or if `digest` is given and not theirs.
   template <class Read>
-  const rounds::ModelWeights& get(std::int64_t version, const Read& read) {
-    if (version_ != version) {
+  const rounds::ModelWeights& get(std::int64_t version, const Read& read,
+                                  const std::string& digest = {}) {
+    if (version_ != version || (!digest.empty() && digest != digest_)) {
       version_ = kNone;  // in case reading fails
-      weights_ = rounds::read_weights(rounds::parse_weights(read()));
+      std::string file = read();
+      digest_ = xxh3_128_hex(file);
+      weights_ = rounds::read_weights(rounds::parse_weights(std::move(file)));
       version_ = version;
     }
     return weights_;
   }
+
+  // XXH3-128 of their file.
+  const std::string& digest() const { return digest_; }
 
  private:
   static constexpr std::int64_t kNone = -1;
 
   std::int64_t version_ = kNone;
   rounds::ModelWeights weights_;
+  std::string digest_;
 };
 
 }  // namespace frag::trainer

@@ -6,7 +6,6 @@
 #include "libfrag/base/stop.h"
 #include "libfrag/base/text.h"
 #include "libfrag/rounds/result_writer.h"
-#include "trainer/data/ahead_reader.h"
 #include "trainer/jobs/link/heartbeat.h"
 #include "trainer/jobs/worker/lease_checks.h"
 #include "trainer/jobs/worker/local_task.h"
@@ -42,13 +41,31 @@ class Throttle {
   Clock::time_point resumed_;
 };
 
+// Continues a read where it failed, while the mirrors may come back and the lease is wanted.
+ReadFragments patient(ReadFragments read, const Heartbeat& heartbeat) {
+  return [read = std::move(read), &heartbeat](const ReadRequest& request,
+                                              const std::function<void(Fragment)>& visit) {
+    std::uint64_t next = request.skip;
+    heartbeat.read_while_wanted([&](const std::function<bool()>& unwanted) {
+      ReadRequest rest = request;
+      rest.skip = next;
+      rest.cancelled = [&] { return unwanted() || (request.cancelled && request.cancelled()); };
+      rest.expect_wanted();
+      read(rest, [&](Fragment fragment) {
+        visit(std::move(fragment));
+        ++next;
+      });
+      return true;
+    });
+  };
+}
+
 class Worker {
  public:
   explicit Worker(const WorkerOptions& options)
       : modules_(read_modules(options.modules)),
         memory_(options.keep),
         throttle_(options.throttle),
-        looks_ahead_(options.throttle == 1),
         reader_({.mirrors = options.mirrors, .data = options.data, .who = options.name}),
         membership_(options.aggregator, options.token, options.name) {}
 
@@ -58,16 +75,12 @@ class Worker {
   void do_lease(const rounds::Lease& lease);
   HeartbeatOptions beating(const TaskPlan& plan);
   TaskResult train(const TaskInput& input, const AfterStep& after_step);
-  void look_ahead(const TaskPlan& plan, const ModelCard& card);
   void report(const rounds::Lease& lease, const TaskResult& result, const ResultAnswer& answer);
 
   const std::vector<ModuleFile> modules_;
   TaskMemory memory_;
   Throttle throttle_;
-  const bool looks_ahead_;  // off if the worker is throttled
-  AheadReader reader_;
-  // The current lease's set, as predicted from the previous lease.
-  std::optional<WantedSet> predicted_;
+  SampleReader reader_;
   Membership membership_;  // after reader_, because a worker without data must not join
 
   std::int64_t taken_ = 0;
@@ -87,18 +100,22 @@ void Worker::do_lease(const rounds::Lease& lease) {
   const ModuleFile* module = module_of_job(lease.job, lease.module_sha256, modules_);
   const TaskPlan plan = plan_task(lease);
   const Heartbeat heartbeat(beating(plan));
-  const rounds::ModelWeights& start = membership_.weights(lease.weights);
+  const rounds::ModelWeights& start = membership_.weights(lease.weights, lease.weights_digest);
   const ModelCard card = card_of_lease(lease, start.layout);
-  const FragmentSet set = heartbeat.read_while_wanted([&](const std::function<bool()>& cancelled) {
-    return reader_.read(plan.wanted, card, cancelled);
-  });
-  look_ahead(plan, card);
+  TaskSample sample = heartbeat.read_while_wanted(
+      [&](const std::function<bool()>&) { return reader_.open(plan.wanted, card); });
+  sample.read = patient(std::move(sample.read), heartbeat);
   throttle_.start();
   const auto after_step = [&](const TaskProgress&) {
     heartbeat.expect_wanted();
     throttle_.pause();
   };
-  const TaskInput input{.plan = plan, .start = start, .card = card, .set = set, .module = module};
+  const TaskInput input{.plan = plan,
+                        .start = start,
+                        .card = card,
+                        .sample = sample,
+                        .module = module,
+                        .start_digest = membership_.weights_digest()};
   const TaskResult result = train(input, after_step);
   report(lease, result, membership_.persist([&] {
     return membership_.link().send_result(lease.task, result.file);
@@ -133,20 +150,6 @@ HeartbeatOptions Worker::beating(const TaskPlan& plan) {
           .job = lease.job,
           .lease_s = lease.lease_s,
           .why_over = why_over};
-}
-
-// Reads the next task's set while this one trains. A worker usually keeps its part, so the next set
-// is known, except with asynchronous rules. If parts change hands, rounds are missed or sample
-// sizes follow the workers' speeds, the prediction is wrong. Then nothing is read ahead until a
-// prediction is right again.
-void Worker::look_ahead(const TaskPlan& plan, const ModelCard& card) {
-  const bool as_predicted = !predicted_ || *predicted_ == plan.wanted;
-  rounds::Lease next = plan.lease;
-  ++next.round;
-  ++next.sample.round;
-  predicted_ = wanted_of(next);
-  if (looks_ahead_ && as_predicted && plan.pace == rounds::Pace::rounds)
-    reader_.begin(*predicted_, card);
 }
 
 void Worker::report(const rounds::Lease& lease, const TaskResult& result,

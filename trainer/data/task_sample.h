@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The sample of a task, and the order in which its epochs go through it. Fragments are rendered as
+// they are needed, so a task's memory does not depend on their number.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <vector>
+
+#include "trainer/data/fragment_loader.h"
+
+namespace frag::trainer {
+
+struct TaskSample {
+  std::shared_ptr<Access> access;
+  std::shared_ptr<const Sampler> sampler;  // drew `list`
+  SampleSpec spec;
+  SampleList list;
+  bool instead = false;  // `list` is not what `spec` draws from the whole catalogue
+  bool own = false;      // it comes from other images than the job's
+  ReadFragments read{};  // default: that of `access`
+
+  std::vector<std::uint64_t> class_counts() const;
+};
+
+// The sample that `spec` draws. Errors as Sampler::draw.
+TaskSample draw_task_sample(std::shared_ptr<Access> access, const SampleSpec& spec);
+
+struct TaskLength {
+  std::int64_t steps_per_epoch = 0;
+  std::int64_t steps = 0;   // of the task
+  std::int64_t epochs = 0;  // the last one may be incomplete
+};
+
+TaskLength length_of_task(const TrainSpec& local, std::uint64_t fragments);
+
+// What a loader reads for a task after `earlier` tasks of its partition. `sample` must outlive it.
+// Throws Errc::bad_input if the augmentation needs sources that the sample does not have.
+LoaderPlan plan_of_task(const TaskSample& sample, const TrainSettings& settings, InputShape shape,
+                        std::int64_t earlier);
+
+// The number of different fragments that such a plan reads.
+std::int64_t distinct_fragments(const LoaderPlan& plan);
+
+// Throws Errc::bad_input if `local` rotates fragments that are whole images.
+void check_rotation(const TrainSpec& local, const Catalog& catalog);
+
+}  // namespace frag::trainer
