@@ -65,6 +65,18 @@ double gain_of(const rounds::JobSpec& job) {
   return 1;
 }
 
+bool repeats_sample(const SampleSpec& sample) {
+  return sample.policy == SamplePolicy::fixed_parts ||
+         (sample.policy == SamplePolicy::hybrid && (!sample.count || sample.keep == 1000));
+}
+
+// Whether every task of a partition would train on the same first fragments, and on no others.
+bool begins_alike(const rounds::JobSpec& job) {
+  const auto used = static_cast<std::uint64_t>(job.local.steps * job.local.batch);
+  return used > 0 && used < job.sample.count.value_or(UINT64_MAX) &&
+         job.local.batches == BatchOrder::even && repeats_sample(job.sample);
+}
+
 bool has_momentum(const TrainSpec& local) {
   return local.has_momentum() && local.momentum > 0;
 }
@@ -81,6 +93,7 @@ rounds::RuleSpec usual_rule(const rounds::JobSpec& job, const std::string& name)
 void set_new_defaults(rounds::JobSpec& job, const Json& given) {
   const Json local = given.value("local", Json::object());
   if (!local.contains("batches")) job.local.batches = BatchOrder::even;
+  if (!local.contains("onward")) job.local.onward = begins_alike(job);
   if (!local.contains("state")) job.local.state = OptimizerState::worker;
   // With other balances, the network shall learn how frequent the classes are. Balanced class
   // weights already make up for uneven nodes, and both together would overcorrect.
@@ -128,6 +141,28 @@ std::vector<std::string> learning_warnings(const rounds::JobSpec& job) {
                        " batches; set state = \"worker\" in [local]");
   }
   return warnings;
+}
+
+std::string coverage_warning(const rounds::JobSpec& job, const Sampler& sampler) {
+  SampleSpec sample = sample_of_part(job.sample, 0, 0, static_cast<std::uint64_t>(job.nodes));
+  const auto used = static_cast<std::uint64_t>(job.local.steps * job.local.batch);
+  if (sample.policy == SamplePolicy::hybrid && !repeats_sample(sample)) {
+    const std::uint64_t moves = *sample.count - *sample.count * sample.keep / 1000;
+    if (used == 0 || used >= moves || job.local.batches == BatchOrder::shuffled) return "";
+    return "the window moves by " + count_of(moves, "fragment") +
+           " per round, but a task trains on " + format_count(used) +
+           ", so some may never train; raise \"keep\" or \"steps\"";
+  }
+  if (!repeats_sample(sample)) return "";
+  const std::uint64_t drawn = sampler.draw(sample).size();
+  sample.count.reset();
+  const std::uint64_t all = sampler.draw(sample).size();
+  const bool stuck = begins_alike(job) && !job.local.onward && used < drawn;
+  if (!stuck && drawn >= all) return "";
+  return "every round trains on the same " + format_count(stuck ? used : drawn) + " of the " +
+         count_of(all, "fragment") + " in a partition; " +
+         (stuck ? "set onward = true in [local]"
+                : "to go through all, leave out \"count\", or use the policy hybrid with keep = 0");
 }
 
 void set_usual_schedule(rounds::JobSpec& job, std::int64_t steps) {

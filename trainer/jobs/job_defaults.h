@@ -11,6 +11,7 @@
 
 #include "libfrag/base/json.h"
 #include "libfrag/rounds/job_spec.h"
+#include "libfrag/sampling/sampler.h"
 
 namespace frag::trainer {
 
@@ -27,6 +28,10 @@ rounds::RuleSpec usual_rule(const rounds::JobSpec& job, const std::string& name)
 // Warns of settings that cannot learn, one line each: steps that grow with the number of nodes or
 // with momentum until they diverge, and momentum that is forgotten before it has built up.
 std::vector<std::string> learning_warnings(const rounds::JobSpec& job);
+
+// A warning if the rounds do not go through the whole of a fixed partition; else empty. `sampler`
+// is that of the job's dataset.
+std::string coverage_warning(const rounds::JobSpec& job, const Sampler& sampler);
 
 // Sets the schedule for rounds of this many steps per worker: cosine if the job is long, because in
 // a short one the rate would fall before the network has learned much.

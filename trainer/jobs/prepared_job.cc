@@ -101,7 +101,10 @@ PreparedJob prepare_job(const JobFile& file, const std::vector<std::string>& pla
     sample.count = std::min(kEvaluationCount, prepared.sampler->draw(sample).size());
   }
   choose_schedule(prepared);
-  for (const std::string& warning : learning_warnings(prepared.job))
+  std::vector<std::string> warnings = learning_warnings(prepared.job);
+  warnings.push_back(coverage_warning(prepared.job, *prepared.sampler));
+  std::erase(warnings, "");
+  for (const std::string& warning : warnings)
     std::fprintf(stderr, "fragtrain: warning: %s\n", warning.c_str());
   Network network = first_network(file, *access, *prepared.sampler);
   prepared.weights = first_weights(network, prepared.job);
