@@ -56,7 +56,7 @@ if(FRAG_TRAINER)
     export/network_onnx.cc export/network_script.cc export/onnx/graph.cc export/onnx/module.cc
     export/onnx/operators.cc network/activation.cc network/compute.cc network/models/alexnet.cc
     network/models/convnext.cc network/models/efficientnet.cc network/models/inception.cc
-    network/models/initial.cc network/models/joint_batch.cc network/models/layers.cc
+    network/models/initial.cc network/models/joint_batch.cc network/models/joint_script.cc network/models/layers.cc
     network/models/mobilenet.cc network/models/registry.cc network/models/resnet.cc
     network/models/script.cc network/models/script_writer.cc network/models/small.cc
     network/models/tcnn.cc network/models/vgg.cc network/named_tensors.cc network/network.cc

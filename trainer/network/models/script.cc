@@ -6,9 +6,12 @@
 #include <torch/csrc/jit/api/module.h>
 #include <torch/csrc/jit/serialization/import.h>
 
+#include <optional>
 #include <sstream>
 #include <stdexcept>
 
+#include "trainer/network/models/joint_batch.h"
+#include "trainer/network/models/joint_script.h"
 #include "trainer/network/models/script_writer.h"
 
 namespace frag::models {
@@ -35,7 +38,13 @@ class Script : public Model {
   // Python networks may `view` their maps, which needs contiguous rows. This copies, because with
   // one channel contiguous() would keep strides that mean channels-last.
   at::Tensor forward(const at::Tensor& x) override {
-    const torch::jit::IValue output = script_.forward({x.clone(at::MemoryFormat::Contiguous)});
+    const bool joint = joint_batch() != nullptr;
+    if (joint && !joint_) {
+      joint_ = with_joint_layers(script_);
+      joint_->train(is_training());
+    }
+    const torch::jit::IValue output =
+        (joint ? *joint_ : script_).forward({x.clone(at::MemoryFormat::Contiguous)});
     if (!output.isTensor())
       throw std::invalid_argument("its output must be a tensor, not a " + output.tagKind());
     return output.toTensor();
@@ -51,6 +60,7 @@ class Script : public Model {
   void train(bool on) override {
     Model::train(on);
     script_.train(on);
+    if (joint_) joint_->train(on);
   }
 
  private:
@@ -73,6 +83,7 @@ class Script : public Model {
   }
 
   torch::jit::Module script_;
+  std::optional<torch::jit::Module> joint_;  // the same for a share of a batch
 };
 
 std::shared_ptr<Script> parse_script(const std::string& bytes) {
