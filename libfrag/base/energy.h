@@ -6,34 +6,36 @@
 // One thread at a time.
 #pragma once
 
-#include <cstdint>
 #include <filesystem>
+#include <functional>
+#include <memory>
 #include <optional>
 #include <string>
-#include <vector>
 
 namespace frag {
 
+// Counters start again at 0 within minutes, so a thread of the meter reads them every few seconds.
 class EnergyMeter {
  public:
-  // `folder` is for tests.
-  explicit EnergyMeter(const std::filesystem::path& folder = "/sys/class/powercap");
+  // Both are for tests. `clock` returns seconds, on any thread.
+  explicit EnergyMeter(const std::filesystem::path& folder = "/sys/class/powercap",
+                       std::function<double()> clock = {});
+  ~EnergyMeter();
+  EnergyMeter(const EnergyMeter&) = delete;
+  EnergyMeter& operator=(const EnergyMeter&) = delete;
 
-  // Joules since the last call or the construction; nullopt if they cannot be measured. Counters
-  // start again after about an hour of full load, so call this more often.
+  // Joules since the last call or the construction; nullopt if they cannot be measured. If a
+  // counter could not be read for a while, or the process stood still for so long that one may have
+  // started again twice, this call returns nullopt and prints a note on standard error.
   std::optional<double> take();
 
   // Why nothing can be measured, and the way out; empty if it can.
   const std::string& problem() const { return problem_; }
 
  private:
-  struct Zone {
-    std::filesystem::path counter;
-    std::uint64_t range = 0;  // microjoules; then the counter starts again
-    std::uint64_t last = 0;
-  };
+  class Counters;
 
-  std::vector<Zone> zones_;
+  std::unique_ptr<Counters> counters_;  // null if there is a problem
   std::string problem_;
 };
 

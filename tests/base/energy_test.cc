@@ -4,7 +4,9 @@
 #include <unistd.h>
 #include <catch2/catch.hpp>
 
+#include <atomic>
 #include <fstream>
+#include <thread>
 
 using namespace frag;
 namespace fs = std::filesystem;
@@ -21,7 +23,8 @@ class Powercap {
     fs::create_directories(folder_ / zone);
     std::ofstream(folder_ / zone / "name") << name << "\n";
     std::ofstream(folder_ / zone / "max_energy_range_uj") << "1000000000\n";
-    std::ofstream(folder_ / zone / "energy_uj") << microjoules << "\n";
+    std::ofstream(folder_ / zone / "next") << microjoules << "\n";
+    fs::rename(folder_ / zone / "next", folder_ / zone / "energy_uj");
   }
   const fs::path& folder() const { return folder_; }
 
@@ -58,4 +61,43 @@ TEST_CASE("a machine that counts no energy is named") {
   EnergyMeter meter("/nowhere");
   CHECK(!meter.take());
   CHECK(meter.problem().find("/nowhere") != std::string::npos);
+}
+
+TEST_CASE("a counter that starts again several times between two calls loses nothing") {
+  const Powercap machine;
+  machine.set("intel-rapl:0", "package-0", 0);
+  std::atomic<int> looks = 0;
+  EnergyMeter meter(machine.folder(), [&] { return ++looks * 0.001; });
+  for (std::uint64_t joules = 900; joules <= 2700; joules += 900) {
+    machine.set("intel-rapl:0", "package-0", joules % 1000 * 1'000'000);
+    for (const int until = looks + 2; looks < until;)
+      std::this_thread::sleep_for(std::chrono::milliseconds(5));
+  }
+  CHECK(meter.take() == 2700.0);
+}
+
+TEST_CASE("energy is unknown if the process stood still, or a counter vanished") {
+  const Powercap machine;
+  machine.set("intel-rapl:0", "package-0", 0);
+  std::atomic<double> now = 0;
+  EnergyMeter meter(machine.folder(), [&] { return now.load(); });
+  now = 400;
+  CHECK(!meter.take());
+  machine.set("intel-rapl:0", "package-0", 2'000'000);
+  CHECK(meter.take() == 2.0);
+  fs::remove(machine.folder() / "intel-rapl:0/energy_uj");
+  CHECK(!meter.take());
+}
+
+TEST_CASE("counters are read although files of sysfs state a wrong size") {
+  const fs::path number = "/sys/devices/system/cpu/kernel_max";
+  if (!fs::exists(number)) {
+    WARN("SKIPPED: sysfs is not mounted");
+    return;
+  }
+  const Powercap machine;
+  machine.set("intel-rapl:0", "package-0", 0);
+  fs::remove(machine.folder() / "intel-rapl:0/energy_uj");
+  fs::create_symlink(number, machine.folder() / "intel-rapl:0/energy_uj");
+  CHECK(EnergyMeter(machine.folder()).take() == 0.0);
 }

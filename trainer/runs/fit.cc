@@ -185,7 +185,7 @@ void Fit::do_epoch(std::int64_t epoch) {
             .images_per_second = result.images_per_second,
             .seconds = result.seconds,
             .left_out = static_cast<std::int64_t>(result.left_out.fragments),
-            .joules = joules_ < 0 ? -1 : std::exchange(joules_, 0)};
+            .joules = std::exchange(joules_, energy_.problem().empty() ? 0 : -1)};
     measure(line);
   } catch (const LossNotFinite&) {
     throw;
@@ -211,7 +211,8 @@ EpochResult Fit::train_epoch(std::int64_t epoch) {
 }
 
 void Fit::after_batch(Progress& progress, std::int64_t fragments) {
-  if (const auto joules = energy_.take()) joules_ += *joules;
+  const std::optional<double> joules = energy_.take();
+  joules_ = joules && joules_ >= 0 ? joules_ + *joules : -1;
   progress.add(static_cast<std::uint64_t>(fragments));
   reached_ = training_->position();
   const std::int64_t every = task_.config().checkpoint_every;
