@@ -44,6 +44,7 @@ void run(const Arguments& arguments) {
   const Folder folder = open_folder(arguments.project);
   const auto lock = FileLock::try_lock(folder.lock());
   if (!lock) throw Error(Errc::refused, "another fragboinc already runs for " + arguments.project);
+  std::fputs(note_on_credit(folder.project).c_str(), stderr);
   BoincProject project(folder, arguments.deadline);
   Bridge bridge(project, folder, arguments.bridge);
   std::string trouble;
@@ -95,7 +96,10 @@ void add_prepare(cli::Command& program, const Shared& arguments) {
       program.command("prepare", "Add templates, scripts and the application to a BOINC project",
                       "fragboinc prepare --project ~/projects/frag");
   add_project(command, arguments);
-  command.action([arguments] { std::printf("%s", prepare_project(arguments->project).c_str()); });
+  command.action([arguments] {
+    std::printf("%s", prepare_project(arguments->project).c_str());
+    std::fputs(note_on_credit(arguments->project).c_str(), stderr);
+  });
 }
 
 void add_run(cli::Command& program, const Shared& arguments) {

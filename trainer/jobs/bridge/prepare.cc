@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "trainer/jobs/bridge/prepare.h"
 
+#include <algorithm>
+
 #include "libfrag/base/error.h"
 #include "libfrag/base/file.h"
+#include "libfrag/base/text.h"
 #include "trainer/jobs/bridge/boinc_project.h"
 #include "trainer/jobs/bridge/folder.h"
 
@@ -79,6 +82,7 @@ exit 0
 constexpr char kBridge[] = R"(exec "$fragboinc" run --project "$project" "$@"
 )";
 
+// BOINC's default credit suits units of one size; ours differ from job to job.
 constexpr char kNext[] = R"(
 Next:
 1. Add to project.xml, inside <boinc>:
@@ -91,7 +95,7 @@ Next:
      <maintenance_delay>60</maintenance_delay>
    and inside <daemons>:
      <daemon>
-       <cmd>script_validator --app fragtrain --no_credit --sleep_interval 1 )"
+       <cmd>script_validator --app fragtrain --credit_from_runtime --sleep_interval 1 )"
                          R"(--init_script frag_check</cmd>
      </daemon>
      <daemon>
@@ -150,6 +154,19 @@ std::string prepare_project(const fs::path& given) {
     write_file_atomic(version / "version.xml", kVersion);
   }
   return project.string() + " is prepared.\n" + kNext;
+}
+
+std::string note_on_credit(const fs::path& project) {
+  const fs::path config = project / "config.xml";
+  if (!may_read(config)) return "";
+  for (const std::string& element : split_text(read_file(config), '<')) {
+    const std::vector<std::string> words = split_text(trimmed(element), ' ');
+    const auto has = [&](const char* word) { return std::ranges::count(words, word) > 0; };
+    if (has(kApplication) && has("--no_credit"))
+      return "note: volunteers get no credit, because " + config.string() +
+             " starts the validator with --no_credit; replace that with --credit_from_runtime\n";
+  }
+  return "";
 }
 
 }  // namespace frag::bridge

@@ -13,4 +13,7 @@ namespace frag::bridge {
 // `project` is not a BOINC project.
 std::string prepare_project(const std::filesystem::path& project);
 
+// A line for the project's owner if its validator grants no credit for our units; otherwise empty.
+std::string note_on_credit(const std::filesystem::path& project);
+
 }  // namespace frag::bridge
