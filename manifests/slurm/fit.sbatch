@@ -15,5 +15,6 @@
 #SBATCH --open-mode=append
 #SBATCH --requeue
 set -euo pipefail
-exec srun --kill-on-bad-exit=1 fragtrain fit "$@" --distributed --threads "$SLURM_CPUS_PER_TASK" \
-  --resume
+# In some versions of Slurm, srun does not inherit --cpus-per-task and gives each task one core.
+exec srun --cpus-per-task="$SLURM_CPUS_PER_TASK" --kill-on-bad-exit=1 \
+  fragtrain fit "$@" --distributed --threads "$SLURM_CPUS_PER_TASK" --resume
