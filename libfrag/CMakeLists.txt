@@ -85,12 +85,14 @@ target_compile_definitions(frag_image PUBLIC HWY_WANT_AVX3_DL)
 target_compile_definitions(frag_image PRIVATE FRAG_TURBOJPEG_VERSION="${TURBOJPEG_VERSION}")
 
 # Which images show the same view.
+set_source_files_properties(comparing/products.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 frag_library(comparing
   SOURCES comparing/area_means.cc comparing/keypoints.cc comparing/outline.cc
-          comparing/placement.cc comparing/rotation_search.cc comparing/view.cc
-          comparing/view_matcher.cc comparing/view_search.cc
+          comparing/outline_index.cc comparing/placement.cc comparing/products.cc
+          comparing/rotation_search.cc comparing/view.cc comparing/view_matcher.cc
+          comparing/view_search.cc
   USES image
-  LIBRARIES TBB::tbb opencv_features2d opencv_flann)
+  LIBRARIES hwy::hwy TBB::tbb opencv_features2d opencv_flann)
 
 frag_library(split
   SOURCES split/assign.cc split/audit.cc split/balance.cc split/personal_names.cc

@@ -9,6 +9,7 @@
 
 #include "frag/error.h"
 #include "libfrag/base/file.h"
+#include "libfrag/base/progress_log.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
 #include "libfrag/checking/check.h"
@@ -151,6 +152,7 @@ void print_warnings(const std::vector<AuditWarning>& warnings) {
 }
 
 void run(const CheckArguments& arguments) {
+  log_progress(std::chrono::seconds(10));
   const DatasetFolder dataset(arguments.dataset);
   const AuditReport report = check(dataset, arguments.options);
   std::vector<std::string> notes = notes_on_groups(dataset.catalog());

@@ -8,6 +8,7 @@
 #include <string_view>
 #include <utility>
 
+#include "libfrag/base/progress_log.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
 
@@ -17,6 +18,7 @@ namespace {
 constexpr int kBarWidth = 24;
 
 std::atomic<bool> g_hidden = false;
+std::atomic<std::chrono::milliseconds> g_log_pause{};
 
 // Not through stderr, which programs keep free of terminal commands (libfrag/cli/safe_output.h).
 void show(std::string_view text) {
@@ -24,6 +26,10 @@ void show(std::string_view text) {
 }
 
 }  // namespace
+
+void log_progress(std::chrono::milliseconds pause) {
+  g_log_pause = pause;
+}
 
 Progress::Progress(std::string what, std::uint64_t total, std::string unit)
     : what_(std::move(what)),
@@ -41,11 +47,13 @@ void Progress::hide_all() {
 }
 
 void Progress::add(std::uint64_t count) {
-  if (!shown_) return;
+  const std::chrono::milliseconds pause = g_log_pause;
+  if (!shown_ && (g_hidden || pause.count() == 0)) return;
   const std::lock_guard lock(mutex_);
   done_ += count;
   const auto now = Clock::now();
-  if (now - drawn_ < std::chrono::milliseconds(100) && done_ != total_) return;
+  if (!shown_ && now - std::max(drawn_, start_) < pause) return;
+  if (shown_ && now - drawn_ < std::chrono::milliseconds(100) && done_ != total_) return;
   drawn_ = now;
   draw(now);
 }
@@ -62,8 +70,9 @@ void Progress::draw(Clock::time_point now) {
   if (total_ > 0) {
     const double share = std::min(1.0, static_cast<double>(done_) / static_cast<double>(total_));
     const auto filled = static_cast<std::size_t>(share * kBarWidth);
-    line += "[" + std::string(filled, '#') + std::string(kBarWidth - filled, '.') + "] " +
-            format_count(done_) + "/" + format_count(total_) + " " + unit_;
+    if (shown_)
+      line += "[" + std::string(filled, '#') + std::string(kBarWidth - filled, '.') + "] ";
+    line += format_count(done_) + "/" + format_count(total_) + " " + unit_;
     // The first items include the start-up cost, so no rate is shown yet.
     if (rate > 0 && elapsed >= 2)
       line += ", " + format_seconds(static_cast<double>(total_ - std::min(done_, total_)) / rate) +
@@ -73,7 +82,8 @@ void Progress::draw(Clock::time_point now) {
   }
   line += ", " + format_fixed(rate, 1) + "/s";
   if (!words_.empty()) line += ", " + words_;
-  show("\r" + one_line(line, line.size()) + "\033[K");
+  line = one_line(line, line.size());
+  show(shown_ ? "\r" + line + "\033[K" : line + "\n");
 }
 
 }  // namespace frag

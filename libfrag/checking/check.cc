@@ -110,7 +110,12 @@ class Checker {
                        pair.mirrored ? "mirrored and turned freely" : "turned freely", false,
                        true});
     }
-    for (AlikePair& pair : pairs) compare_outlines(pair);
+    Progress progress("describe", pairs.size(), "pairs");
+    oneapi::tbb::parallel_for(std::size_t{0}, pairs.size(), [&](std::size_t i) {
+      throw_if_stopped();
+      compare_outlines(pairs[i]);
+      progress.add(1);
+    });
     return pairs;
   }
 

@@ -113,8 +113,9 @@ class RotationSearch {
   std::vector<RotatedPair> run() {
     std::vector<RotatedPair> pairs;
     if (places_.size() <= kNeighbours) return pairs;
-    cv::flann::Index index(all_, cv::flann::KDTreeIndexParams(4));
     Progress progress("rotate", images_.size(), "images");
+    progress.add(0);  // shows the phase while the index is built
+    cv::flann::Index index(all_, cv::flann::KDTreeIndexParams(4));
     for (std::uint32_t i = 0; i < images_.size(); ++i) {
       throw_if_stopped();
       compare(index, i, images_[i], false, pairs);

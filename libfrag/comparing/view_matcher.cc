@@ -3,8 +3,10 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <tuple>
 
 #include "libfrag/comparing/area_means.h"
+#include "libfrag/comparing/products.h"
 
 namespace frag {
 namespace {
@@ -17,11 +19,11 @@ constexpr int kFewest = 4;      // blocks that can agree on a placement
 
 using Detail = std::array<std::int16_t, kEdge * kEdge>;
 
+static_assert(kBlock == kProductEdge && kEdge == kProductStride);
+
 std::int32_t product(const std::int16_t* first, const std::int16_t* second) {
   std::int32_t sum = 0;
-  for (int y = 0; y < kBlock; ++y) {
-    for (int x = 0; x < kBlock; ++x) sum += first[y * kEdge + x] * second[y * kEdge + x];
-  }
+  block_products(first, second, 1, 1, &sum);
   return sum;
 }
 
@@ -124,9 +126,15 @@ ViewMatcher::ViewMatcher(const View& view) : contrast_(view.contrast) {
 ViewMatcher::Found ViewMatcher::find(const std::int16_t* block, int x, int y, int reach) const {
   Found best{x, y, x, y, 1 + integer_root(product(block, block)), 0};
   std::int64_t best_product = 0, best_norm = 1;
-  for (int v = std::max(0, y - reach); v <= std::min(kPlaces - 1, y + reach); ++v) {
-    for (int u = std::max(0, x - reach); u <= std::min(kPlaces - 1, x + reach); ++u) {
-      const std::int64_t found = product(block, &detail_[v * kEdge + u]);
+  const int left = std::max(0, x - reach), right = std::min(kPlaces - 1, x + reach);
+  const int top = std::max(0, y - reach), bottom = std::min(kPlaces - 1, y + reach);
+  std::array<std::int32_t, (2 * kReach + 1) * (2 * kReach + 1)> products;
+  block_products(block, &detail_[top * kEdge + left], right - left + 1, bottom - top + 1,
+                 products.data());
+  const std::int32_t* next = products.data();
+  for (int v = top; v <= bottom; ++v) {
+    for (int u = left; u <= right; ++u) {
+      const std::int64_t found = *next++;
       const std::int64_t norm = norm_at(u, v);
       if (found * best_norm <= best_product * norm) continue;
       best_product = found;
@@ -147,6 +155,7 @@ std::vector<FoundBlock> ViewMatcher::find_strongest(const View& other) const {
     std::uint64_t contrast = 0;
   };
   std::vector<Corner> corners;
+  corners.reserve(kViewBlocks * kViewBlocks);
   for (int y = 0; y < kCells; y += 2) {
     for (int x = 0; x < kCells; x += 2) {
       const std::uint32_t* cell = &other.contrast[y * kCells + x];
@@ -154,8 +163,10 @@ std::vector<FoundBlock> ViewMatcher::find_strongest(const View& other) const {
                          std::uint64_t{cell[0]} + cell[1] + cell[kCells] + cell[kCells + 1]});
     }
   }
-  std::stable_sort(corners.begin(), corners.end(),
-                   [](const Corner& a, const Corner& b) { return a.contrast > b.contrast; });
+  std::partial_sort(corners.begin(), corners.begin() + kStrongest, corners.end(),
+                    [](const Corner& a, const Corner& b) {
+                      return std::tie(b.contrast, a.y, a.x) < std::tie(a.contrast, b.y, b.x);
+                    });
   corners.resize(kStrongest);
   Detail detail;
   std::copy(other.detail.begin(), other.detail.end(), detail.begin());
@@ -181,19 +192,37 @@ ViewMatcher::Laid ViewMatcher::lay(const View& other, const ViewPlacement& place
     laid.from_x[i] = source(placement.x, i);
     laid.from_y[i] = source(placement.y, i);
   }
+  // Neighbouring columns mostly come from neighbouring columns, so they are mixed as vectors.
+  struct Run {
+    int begin = 0, end = 0;
+    int offset = 0;  // from a column to the left one of its two sources
+  };
+  std::vector<Run> runs;
+  std::array<std::int16_t, kEdge> along{};
+  for (int x = 0; x < kEdge; ++x) {
+    if (!Laid::inside(laid.from_x[x])) continue;
+    along[x] = static_cast<std::int16_t>(laid.from_x[x] % 16);
+    const int offset = laid.from_x[x] / 16 - x;
+    if (runs.empty() || runs.back().end != x || runs.back().offset != offset)
+      runs.push_back({x, x, offset});
+    ++runs.back().end;
+  }
+  std::array<std::int16_t, kEdge + 1> row{};
   for (int y = 0; y < kEdge; ++y) {
     if (!Laid::inside(laid.from_y[y])) continue;
     const int top = laid.from_y[y] / 16, down = laid.from_y[y] % 16;
     const std::int8_t* upper = &other.detail[top * kEdge];
     const std::int8_t* lower = down == 0 ? upper : upper + kEdge;
-    for (int x = 0; x < kEdge; ++x) {
-      if (!Laid::inside(laid.from_x[x])) continue;
-      const int left = laid.from_x[x] / 16, along = laid.from_x[x] % 16;
-      const int right = along == 0 ? left : left + 1;
-      laid.detail[y * kEdge + x] = static_cast<std::int16_t>(
-          ((16 - down) * ((16 - along) * upper[left] + along * upper[right]) +
-           down * ((16 - along) * lower[left] + along * lower[right])) /
-          256);
+    for (int x = 0; x < kEdge; ++x)
+      row[x] = static_cast<std::int16_t>((16 - down) * upper[x] + down * lower[x]);
+    std::int16_t* to = &laid.detail[y * kEdge];
+    for (const Run& run : runs) {
+      for (int x = run.begin; x < run.end; ++x) {
+        // At most 127 * 256.
+        const auto sum = static_cast<std::int16_t>((16 - along[x]) * row[x + run.offset] +
+                                                   along[x] * row[x + run.offset + 1]);
+        to[x] = static_cast<std::int16_t>(sum / 256);
+      }
     }
   }
   return laid;
@@ -203,6 +232,7 @@ ViewMatcher::Laid ViewMatcher::lay(const View& other, const ViewPlacement& place
 // both views say nothing and are left out.
 std::vector<ViewMatcher::Found> ViewMatcher::compare(const Laid& laid, int reach) const {
   std::vector<Found> blocks;
+  blocks.reserve(kViewBlocks * kViewBlocks);
   for (int y = 0; y < kEdge; y += kBlock) {
     for (int x = 0; x < kEdge; x += kBlock) {
       if (!laid.covers(x, y)) continue;

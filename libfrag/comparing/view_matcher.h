@@ -47,7 +47,7 @@ class ViewMatcher {
   explicit ViewMatcher(const View& view);
 
   // Searches `other`, which is already turned, without the blocks of this view in `ignored`. Takes
-  // 0.1 ms if the views differ, else 1 ms.
+  // 0.06 ms if the views differ, else up to 1 ms.
   ViewMatch match(const View& other, const BlockSet& ignored = {}) const;
 
   // The blocks that look the same in `other` at the same place.

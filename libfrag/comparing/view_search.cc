@@ -5,11 +5,11 @@
 
 #include <algorithm>
 #include <array>
-#include <bit>
 #include <utility>
 
 #include "libfrag/base/progress.h"
 #include "libfrag/base/stop.h"
+#include "libfrag/comparing/outline_index.h"
 
 namespace frag {
 namespace {
@@ -17,7 +17,6 @@ namespace {
 // Two images that may show the same view.
 struct Candidate {
   std::uint32_t first = 0, second = 0;
-  int likeness = 0;
   std::array<int, 2> symmetries{};  // the best first
 
   bool operator<(const Candidate& other) const {
@@ -66,60 +65,32 @@ class ViewSearch {
   }
 
   std::vector<Candidate> find_candidates() const {
-    std::vector<std::vector<Candidate>> found(sketches_.size());
-    for_each("search", sketches_.size(), [&](std::size_t i) {
-      if (!sketches_[i].view.even) found[i] = most_alike(static_cast<std::uint32_t>(i));
-    });
+    std::vector<std::uint32_t> images;
+    std::vector<Outline> outlines;
+    for (std::uint32_t i = 0; i < sketches_.size(); ++i) {
+      if (sketches_[i].view.even) continue;
+      images.push_back(i);
+      outlines.push_back(sketches_[i].outline);
+    }
+    // With very many images, most are left out by their hashes, which is several times as fast.
+    constexpr std::size_t kMany = 20'000;
+    const OutlineIndex index(std::move(outlines), sketches_.size() > kMany ? 20 : 64);
+    std::vector<std::vector<AlikeOutline>> found(images.size());
+    for_each("search", images.size(),
+             [&](std::size_t i) { found[i] = index.most_alike(static_cast<std::uint32_t>(i)); });
     std::vector<Candidate> all;
-    for (const auto& some : found) all.insert(all.end(), some.begin(), some.end());
+    for (std::size_t i = 0; i < images.size(); ++i) {
+      for (const AlikeOutline& alike : found[i]) {
+        Candidate& one = all.emplace_back();
+        one = {images[i], images[alike.position], alike.symmetries};
+        if (one.first < one.second) continue;
+        std::swap(one.first, one.second);
+        for (int& symmetry : one.symmetries) symmetry = inverse(symmetry);
+      }
+    }
     std::stable_sort(all.begin(), all.end());
     all.erase(std::unique(all.begin(), all.end()), all.end());
     return all;
-  }
-
-  std::vector<Candidate> most_alike(std::uint32_t first) const {
-    constexpr std::size_t kMost = 32;
-    constexpr int kLeastLikeness = 200;
-    // With very many images, most are left out by their hashes, which is ten times as fast.
-    constexpr std::size_t kMany = 20'000;
-    const int bits = sketches_.size() > kMany ? 20 : 64;
-    std::array<Outline, kSymmetries> turned;
-    for (int symmetry = 0; symmetry < kSymmetries; ++symmetry)
-      turned[symmetry] = turn(sketches_[first].outline, symmetry);
-    std::vector<Candidate> found;
-    for (std::uint32_t second = 0; second < sketches_.size(); ++second) {
-      if (second == first || sketches_[second].view.even) continue;
-      const Outline& other = sketches_[second].outline;
-      int best = -1001, next = -1001;
-      Candidate candidate{first, second, 0, {}};
-      for (int symmetry = 0; symmetry < kSymmetries; ++symmetry) {
-        if (std::popcount(turned[symmetry].hash ^ other.hash) > bits) continue;
-        const int alike = likeness(turned[symmetry], other);
-        if (alike > best) {
-          next = best;
-          best = alike;
-          candidate.symmetries = {symmetry, candidate.symmetries[0]};
-        } else if (alike > next) {
-          next = alike;
-          candidate.symmetries[1] = symmetry;
-        }
-      }
-      candidate.likeness = best;
-      if (best >= kLeastLikeness) found.push_back(candidate);
-    }
-    const auto order = [](const Candidate& a, const Candidate& b) {
-      return a.likeness != b.likeness ? a.likeness > b.likeness : a.second < b.second;
-    };
-    const std::size_t kept = std::min(kMost, found.size());
-    std::partial_sort(found.begin(), found.begin() + static_cast<std::ptrdiff_t>(kept), found.end(),
-                      order);
-    found.resize(kept);
-    for (Candidate& one : found) {
-      if (one.first < one.second) continue;
-      std::swap(one.first, one.second);
-      for (int& symmetry : one.symmetries) symmetry = inverse(symmetry);
-    }
-    return found;
   }
 
   // Calls work(matcher of the first image, range of its pairs) for each first image.
