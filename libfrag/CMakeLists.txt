@@ -4,7 +4,7 @@
 frag_library(base
   SOURCES base/child_process.cc base/csv_cell.cc base/digest.cc base/energy.cc base/environment.cc
           base/error.cc base/fields.cc base/file.cc base/file_lock.cc base/json.cc
-          base/permutation.cc base/progress.cc base/signature.cc base/stop.cc
+          base/permutation.cc base/processors.cc base/progress.cc base/signature.cc base/stop.cc
           base/temporary_folder.cc base/text.cc base/unicode.cc
   LIBRARIES OpenSSL::Crypto PkgConfig::UTF8PROC PkgConfig::XXHASH)
 target_link_libraries(frag_base PUBLIC nlohmann_json::nlohmann_json)

@@ -10,7 +10,7 @@ if(FRAG_TESTS)
   frag_test(base
     SOURCES base/child_process_test.cc base/digest_test.cc base/energy_test.cc base/error_test.cc
             base/file_lock_test.cc base/file_test.cc base/json_test.cc base/permutation_test.cc
-            base/text_test.cc base/unicode_test.cc
+            base/processors_test.cc base/progress_log_test.cc base/text_test.cc base/unicode_test.cc
     USES base test_support)
   frag_test(cli
     SOURCES cli/command_test.cc cli/complete_test.cc cli/help_test.cc cli/safe_output_test.cc
@@ -31,10 +31,11 @@ if(FRAG_TESTS)
     LIBRARIES hwy::hwy opencv_core opencv_imgcodecs opencv_imgproc PkgConfig::VIPS
               PkgConfig::LIBDEFLATE)
   frag_test(comparing
-    SOURCES comparing/copies.cc comparing/placement_test.cc comparing/rotation_search_test.cc
+    SOURCES comparing/copies.cc comparing/outline_index_test.cc comparing/placement_test.cc
+            comparing/products_test.cc comparing/rotation_search_test.cc
             comparing/view_search_test.cc comparing/view_test.cc
     USES comparing test_support
-    LIBRARIES opencv_core opencv_imgproc)
+    LIBRARIES hwy::hwy opencv_core opencv_imgproc)
   frag_test(dataset
     SOURCES dataset/folder_test.cc dataset/fragment_bits_test.cc dataset/renderer_test.cc
             dataset/source_cache_test.cc dataset/tables_test.cc labels/annotations_test.cc
@@ -65,7 +66,9 @@ if(FRAG_TESTS)
     SOURCES exporting/croissant_test.cc exporting/fragment_stream_test.cc
             exporting/fragment_table_test.cc exporting/pack_manifest_test.cc
             exporting/pack_order_test.cc exporting/pack_test.cc exporting/sample_layout_test.cc
-    USES checking exporting test_support)
+            exporting/threads_test.cc
+    USES checking exporting test_support
+    LIBRARIES TBB::tbb)
   frag_test(checking
     SOURCES checking/check_test.cc checking/diff_test.cc checking/verify_test.cc
     USES checking cutting test_support)
@@ -114,8 +117,12 @@ if(FRAG_TESTS)
     USES watching http_server test_support)
   frag_test(boinc
     SOURCES trainer/jobs/boinc/client_link_test.cc trainer/jobs/boinc/slot_test.cc
-            trainer/jobs/bridge/bridge_test.cc
+            trainer/jobs/bridge/bridge_test.cc trainer/jobs/bridge/prepare_test.cc
     USES aggregator boinc bridge test_support)
+  frag_test(meeting
+    SOURCES trainer/ranks/addresses_test.cc trainer/settings/host_list_test.cc
+            trainer/settings/rank_place_test.cc
+    USES meeting)
   add_subdirectory(trainer/evaluation/measures)
   if(FRAG_TRAINER)
     add_subdirectory(trainer)

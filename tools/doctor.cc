@@ -13,9 +13,9 @@
 #include <filesystem>
 #include <iostream>
 #include <memory>
-#include <thread>
 
 #include "libfrag/base/json.h"
+#include "libfrag/base/processors.h"
 #include "libfrag/base/stop.h"
 #include "libfrag/base/text.h"
 #include "libfrag/cli/help.h"
@@ -48,7 +48,7 @@ Finding readable_formats() {
 
 Finding processor() {
   return {"processor",
-          count_of(std::thread::hardware_concurrency(), "core") + ", renders with " +
+          count_of(static_cast<std::uint64_t>(usable_processors()), "core") + ", renders with " +
               rendering_instructions(),
           ""};
 }

@@ -39,14 +39,19 @@ frag_library(torch_file
   USES weights
   LIBRARIES PkgConfig::LIBARCHIVE)
 
+# Where the ranks of a training meet.
+frag_library(meeting O1
+  SOURCES ranks/addresses.cc settings/host_list.cc settings/rank_place.cc
+  USES base)
+
 if(FRAG_TRAINER)
   # Turns fragments into batches.
   add_library(frag_batches STATIC
     data/batch.cc data/batch_feed.cc data/fragment_loader.cc data/fragment_set.cc data/input_match.cc data/sample_reader.cc data/task_sample.cc data/texture.cc
     settings/augmentation.cc settings/class_weights.cc settings/key_set.cc settings/model_card.cc
-    settings/module_file.cc settings/rank_place.cc settings/schedule.cc settings/seen_sources.cc
+    settings/module_file.cc settings/schedule.cc settings/seen_sources.cc
     settings/texture_distribution.cc settings/training_sources.cc)
-  target_link_libraries(frag_batches PUBLIC frag_fetching frag_records
+  target_link_libraries(frag_batches PUBLIC frag_fetching frag_meeting frag_records
                                      PRIVATE frag_options frag_image opencv_core)
   target_include_directories(frag_batches PUBLIC ${CMAKE_SOURCE_DIR})
   frag_precompile(frag_batches)
@@ -95,7 +100,7 @@ if(FRAG_TRAINER)
     runs/run_folder.cc runs/sweeping/sweep.cc runs/sweeping/sweep_bag.cc
     runs/sweeping/sweep_file.cc runs/sweeping/sweep_plan.cc runs/sweeping/sweep_record.cc
     runs/sweeping/sweep_table.cc transfer/pretrained/pretrained.cc transfer/pretrained/timm.cc
-    transfer/probing/features.cc transfer/probing/probe.cc)
+    transfer/probing/features.cc transfer/probing/probe.cc ranks/neighbours.cc)
   target_link_libraries(frag_training PUBLIC frag_pages frag_cli frag_learning frag_torch_file
                                              frag_watching
                                       PRIVATE frag_options frag_image)

@@ -15,6 +15,7 @@
 
 #include "libfrag/api/dataset_impl.h"
 #include "libfrag/base/error.h"
+#include "libfrag/base/processors.h"
 #include "libfrag/dataset/fragment_shape.h"
 #include "libfrag/exporting/fragment_stream.h"
 #include "libfrag/sampling/rank_share.h"
@@ -179,8 +180,7 @@ struct BatchReader::Impl : StreamSlots {
     try {
       const PackOrder order(dataset_->catalog(), list_, request_.first, request_.step);
       size_ = order.size();
-      oneapi::tbb::task_arena arena(request_.threads > 0 ? request_.threads
-                                                         : oneapi::tbb::task_arena::automatic);
+      oneapi::tbb::task_arena arena(request_.threads > 0 ? request_.threads : usable_processors());
       arena.execute([&] {
         stream_slots(dataset_->renderer, order, 0, reading_memory(order, dataset_->renderer),
                      *this);

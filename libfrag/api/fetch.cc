@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "libfrag/api/pixels.h"
+#include "libfrag/exporting/threads.h"
 #include "libfrag/fetching/access.h"
 
 namespace frag {
@@ -44,6 +45,7 @@ const std::vector<std::string>& Fetcher::splits() const {
 
 void Fetcher::fetch(const FetchRequest& request,
                     const std::function<void(FetchedFragment)>& visit) {
+  const ThreadLimit threads(0);
   ReadRequest reading{.spec = request.spec, .skip = request.skip, .cancelled = request.cancelled};
   if (request.damaged) {
     reading.damaged = [this, &request](const Fragment& fragment, const std::string& why) {

@@ -7,6 +7,7 @@
 #include "libfrag/checking/check.h"
 #include "libfrag/cutting/cut.h"
 #include "libfrag/cutting/plan.h"
+#include "libfrag/exporting/threads.h"
 
 namespace frag {
 namespace {
@@ -22,6 +23,7 @@ std::optional<std::vector<std::string>> asked_keys(const CutRequest& request) {
 }  // namespace
 
 CutResult cut(const CutRequest& request) {
+  const ThreadLimit threads(0);
   return cut(CutOptions{.images = request.images,
                         .dataset = request.dataset,
                         .recipe = make_recipe(request.recipe, request.keys),
@@ -34,6 +36,7 @@ CutResult cut(const CutRequest& request) {
 }
 
 CutPlan plan(const CutRequest& request) {
+  const ThreadLimit threads(0);
   const Plan found = plan_folder(request.images, make_recipe(request.recipe, request.keys));
   CutPlan plan{.sources = found.sources,
                .fragments = found.fragments,
@@ -53,6 +56,7 @@ CutPlan plan(const CutRequest& request) {
 }
 
 AuditReport check(const std::filesystem::path& folder, const CheckOptions& options) {
+  const ThreadLimit threads(0);
   return check(DatasetFolder(folder), options);
 }
 

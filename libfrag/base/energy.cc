@@ -44,7 +44,7 @@ bool counts(const fs::path& zone) {
   return name.starts_with("package-") || name == "dram";
 }
 
-// Unlike steady_clock, it goes on while the machine sleeps, which may reset the counters.
+// Unlike steady_clock, it continues while the machine sleeps, which may reset the counters.
 double seconds_since_boot() {
   timespec now{};
   ::clock_gettime(CLOCK_BOOTTIME, &now);

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "libfrag/cutting/cut.h"
 
-#include <oneapi/tbb/info.h>
 #include <oneapi/tbb/parallel_pipeline.h>
 
 #include <algorithm>
@@ -10,6 +9,7 @@
 
 #include "libfrag/base/error.h"
 #include "libfrag/base/file.h"
+#include "libfrag/base/processors.h"
 #include "libfrag/base/progress.h"
 #include "libfrag/base/stop.h"
 #include "libfrag/base/text.h"
@@ -178,7 +178,7 @@ class Cutter {
       FileEntries entries;
       Examination examined;
     };
-    std::vector<Slot> ring(static_cast<std::size_t>(tbb::info::default_concurrency()) * 2);
+    std::vector<Slot> ring(static_cast<std::size_t>(usable_processors()) * 2);
     const auto start = [&](tbb::flow_control& flow) -> Slot* {
       if (next == jobs_.size()) {
         flow.stop();

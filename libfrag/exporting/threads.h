@@ -10,7 +10,7 @@ namespace frag {
 // Applies to the whole process while the object exists. Results do not depend on the number.
 class ThreadLimit {
  public:
-  explicit ThreadLimit(int threads);  // 0: one per core
+  explicit ThreadLimit(int threads);  // 0: usable_processors(), unless another limit exists
   ~ThreadLimit();
   ThreadLimit(const ThreadLimit&) = delete;
   ThreadLimit& operator=(const ThreadLimit&) = delete;

@@ -4,11 +4,11 @@
 #include <algorithm>
 #include <memory>
 #include <optional>
-#include <thread>
 
 #include "libfrag/base/digest.h"
 #include "libfrag/base/error.h"
 #include "libfrag/base/file.h"
+#include "libfrag/base/processors.h"
 #include "libfrag/rounds/ordered_work.h"
 #include "libfrag/rounds/result_reader.h"
 #include "libfrag/rounds/rule_memory.h"
@@ -39,7 +39,7 @@ std::size_t block_bytes(std::size_t results) {
 
 std::size_t thread_count(std::size_t wanted) {
   if (wanted > 0) return wanted;
-  return std::clamp<std::size_t>(std::thread::hardware_concurrency(), 1, kMostThreads);
+  return std::min<std::size_t>(usable_processors(), kMostThreads);
 }
 
 // Elements [first, first + count) of a tensor.

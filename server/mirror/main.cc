@@ -10,6 +10,7 @@
 #include "libfrag/base/error.h"
 #include "libfrag/base/stop.h"
 #include "libfrag/cli/program.h"
+#include "libfrag/exporting/threads.h"
 #include "libfrag/http/server/server.h"
 #include "server/mirror/access_log.h"
 #include "server/mirror/front.h"
@@ -100,6 +101,7 @@ void drain(const http::Server& server, int seconds) {
 void run(const FragdOptions& options) {
   install_hangup_handler();
   raise_file_limit();
+  const ThreadLimit threads(0);
   const Folders folders = open_folders(options.datasets);
   std::vector<const DatasetFolder*> served;
   for (const auto& folder : folders) served.push_back(folder.get());

@@ -3,10 +3,10 @@
 
 #include <algorithm>
 #include <set>
-#include <thread>
 
 #include "libfrag/base/digest.h"
 #include "libfrag/base/error.h"
+#include "libfrag/base/processors.h"
 #include "libfrag/base/text.h"
 #include "server/mirror/files.h"
 #include "server/mirror/fragments.h"
@@ -32,8 +32,7 @@ Response fragment_as(const ServedDataset& dataset, RenderGate& gate, const Reque
 }
 
 int slots_of(const MirrorOptions& options) {
-  return options.renders > 0 ? options.renders
-                             : static_cast<int>(std::max(1U, std::thread::hardware_concurrency()));
+  return options.renders > 0 ? options.renders : usable_processors();
 }
 
 }  // namespace

@@ -6,8 +6,8 @@ add_custom_target(fuzzers)
 
 # The modules with parsers tell libFuzzer which branches an input takes. Others do not, because the
 # same build runs the tests, which that would slow down.
-foreach(module aggregator archive base dataset exporting http http_server image labels recipe rounds
-               sample_spec tiff toml torch_file weights)
+foreach(module aggregator archive base dataset exporting http http_server image labels meeting
+               recipe rounds sample_spec tiff toml torch_file weights)
   target_compile_options(frag_${module} PRIVATE -fsanitize=fuzzer-no-link)
 endforeach()
 set_source_files_properties(${CMAKE_SOURCE_DIR}/libfrag/image/kernel/render_kernel.cc
@@ -41,5 +41,7 @@ frag_fuzzer(idx USES image)
 frag_fuzzer(cifar USES image)
 frag_fuzzer(jpeg2000 USES image)
 frag_fuzzer(tiff USES tiff)
+frag_fuzzer(control_groups USES base)
+frag_fuzzer(host_list USES meeting)
 frag_fuzzer(pickle USES torch_file)
 frag_fuzzer(torch_file USES torch_file)

@@ -105,6 +105,12 @@ if(FRAG_TRAINER)
     SCRIPT fragtrain/task_test.py)
   frag_script_test("several processes train one network" FULL
     SCRIPT fragtrain/distributed_test.py)
+  if(FRAG_GLOO)
+    frag_script_test("ranks meet under torchrun" RELEASE_ONLY
+      SCRIPT fragtrain/launch_test.py ARGS torchrun)
+    frag_script_test("ranks meet across machines" RELEASE_ONLY
+      SCRIPT fragtrain/launch_test.py ARGS machines)
+  endif()
   frag_script_test("a task that was killed gives the same result" FULL
     SCRIPT fragtrain/task_kill_test.py)
   frag_script_test("fragboinc loses no lease when it is killed" FULL

@@ -20,8 +20,8 @@ PAGE = "docs/explanation/architecture.md"
 PUBLIC = "libfrag/include/"
 STANDARD = re.compile(r"[a-z_0-9]+$")
 SYSTEM = re.compile(
-    r"(sys|netinet|arpa|linux|ext)/|"
-    r"(dirent|dlfcn|fcntl|immintrin|malloc|netdb|poll|spawn|stdio_ext|unistd)\.h$"
+    r"(sys|net|netinet|arpa|linux|ext)/|"
+    r"(dirent|dlfcn|fcntl|immintrin|malloc|netdb|poll|sched|spawn|stdio_ext|unistd)\.h$"
 )
 # Third-party libraries, by their names in the table, and the headers of each.
 LIBRARIES = {

@@ -5,21 +5,32 @@
 #include <c10/util/Exception.h>
 
 #include <cstdio>
+#include <optional>
 
 #include "libfrag/base/environment.h"
 #include "libfrag/base/error.h"
+#include "libfrag/base/processors.h"
 #include "libfrag/base/text.h"
 #include "libfrag/cli/connection_options.h"
 #include "libfrag/cli/program.h"
+#include "libfrag/exporting/threads.h"
 #include "trainer/commands/commands.h"
 #include "trainer/commands/learning_commands.h"
 #include "trainer/network/compute.h"
 #include "trainer/ranks/group.h"
+#include "trainer/ranks/neighbours.h"
 
 namespace frag::trainer {
 namespace {
 
 char** g_arguments = nullptr;
+int g_threads = 0;  // as given to use_compute()
+
+void use_threads() {
+  static std::optional<ThreadLimit> rendering;
+  rendering.emplace(0);
+  set_compute_threads(g_threads);
+}
 
 // The word, quoted for a shell if necessary.
 std::string quoted(const std::string& word) {
@@ -50,7 +61,8 @@ std::string command_to_resume() {
 
 void use_compute(int threads, const std::string& device) {
   keep_freed_memory();
-  set_compute_threads(threads);
+  g_threads = threads;
+  use_threads();
   set_compute_device(device);
 }
 
@@ -95,7 +107,10 @@ cli::Option add_distributed(cli::Command& command, bool& distributed) {
 
 std::unique_ptr<Group> join_group(bool distributed, const std::string& advice) {
   if (!distributed) return nullptr;
-  return std::make_unique<Group>(rank_place(environment), advice);
+  auto group = std::make_unique<Group>(rank_place(environment), advice);
+  share_processors(ranks_on_same_processors(*group));
+  use_threads();
+  return group;
 }
 
 void add_compute(cli::Command& command, int& threads, std::string& device) {

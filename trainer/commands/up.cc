@@ -11,6 +11,7 @@
 
 #include "libfrag/base/child_process.h"
 #include "libfrag/base/file.h"
+#include "libfrag/base/processors.h"
 #include "libfrag/base/stop.h"
 #include "libfrag/base/temporary_folder.h"
 #include "libfrag/base/text.h"
@@ -101,8 +102,7 @@ class Workers {
  public:
   Workers(Site& site, const JobFile& file, const std::string& aggregator, int count)
       : site_(site), count_(count) {
-    const int cores = static_cast<int>(std::thread::hardware_concurrency());
-    const std::string threads = std::to_string(std::max(1, cores / count));
+    const std::string threads = std::to_string(std::max(1, usable_processors() / count));
     command_ = {"fragtrain", "worker", "--aggregator", aggregator, "--threads", threads};
     if (file.module) {
       const fs::path module = site.folder() / "module.pt";

@@ -9,9 +9,9 @@
 #include <torch/version.h>
 
 #include <algorithm>
-#include <thread>
 
 #include "libfrag/base/error.h"
+#include "libfrag/base/processors.h"
 #include "libfrag/base/text.h"
 #include "trainer/network/compute_impl.h"
 
@@ -66,7 +66,7 @@ void check_device(const at::Device& device, const std::string& name) {
 }  // namespace
 
 void set_compute_threads(int threads) {
-  if (threads <= 0) threads = static_cast<int>(std::max(1u, std::thread::hardware_concurrency()));
+  if (threads <= 0) threads = usable_processors();
   at::set_num_threads(threads);
   // OpenBLAS, if it is the BLAS, has its own threads, which LibTorch's setting does not reach.
   using SetThreads = void (*)(int);
@@ -80,7 +80,7 @@ int compute_threads() {
 }
 
 int spare_threads() {
-  const int all = static_cast<int>(std::max(1u, std::thread::hardware_concurrency()));
+  const int all = usable_processors();
   return g_device.is_cpu() ? std::max(1, all - compute_threads()) : all;
 }
 

@@ -1,16 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
-#include <arpa/inet.h>
-#include <netdb.h>
-#include <sys/socket.h>
 #include <unistd.h>
 #include <torch/csrc/distributed/c10d/ProcessGroupGloo.hpp>
 #include <torch/csrc/distributed/c10d/TCPStore.hpp>
 
 #include <array>
 #include <chrono>
+#include <cstdio>
+#include <future>
 
+#include "libfrag/base/environment.h"
 #include "libfrag/base/error.h"
 #include "libfrag/base/stop.h"
+#include "trainer/ranks/addresses.h"
 #include "trainer/ranks/group_impl.h"
 #include "trainer/ranks/rank_watch.h"
 
@@ -31,27 +32,8 @@ std::string name_of_process() {
   return std::string(host.data()) + ", process " + std::to_string(::getpid());
 }
 
-// The address of this machine from which it reaches rank 0. A machine's own name often stands for a
-// loopback address, which other machines cannot reach.
-std::string own_address(const RankPlace& place) {
-  addrinfo* found = nullptr;
-  addrinfo hints{};
-  hints.ai_socktype = SOCK_DGRAM;
-  const std::string port = std::to_string(place.port);
-  if (::getaddrinfo(place.address.c_str(), port.c_str(), &hints, &found) != 0)
-    throw Error(Errc::usage, "MASTER_ADDR: unknown machine " + place.address);
-  const int socket = ::socket(found->ai_family, found->ai_socktype, 0);
-  sockaddr_storage own{};
-  socklen_t size = sizeof own;
-  std::array<char, INET6_ADDRSTRLEN> text{};
-  const bool known = ::connect(socket, found->ai_addr, found->ai_addrlen) == 0 &&
-                     ::getsockname(socket, reinterpret_cast<sockaddr*>(&own), &size) == 0 &&
-                     ::getnameinfo(reinterpret_cast<sockaddr*>(&own), size, text.data(),
-                                   text.size(), nullptr, 0, NI_NUMERICHOST) == 0;
-  ::close(socket);
-  ::freeaddrinfo(found);
-  if (!known) throw Error(Errc::unavailable, "there is no route to " + place.address);
-  return text.data();
+std::string where_ranks_meet(const RankPlace& place) {
+  return place.address + ":" + std::to_string(place.port);
 }
 
 Store open_store(const RankPlace& place, bool serves) {
@@ -63,16 +45,32 @@ Store open_store(const RankPlace& place, bool serves) {
   return c10::make_intrusive<c10d::TCPStore>(place.address, options);
 }
 
+// Two trainings with one port would mix their ranks.
+void claim_rank(c10d::Store& store, const RankPlace& place) {
+  if (store.add("claims/" + std::to_string(place.rank), 1) == 1) return;
+  throw Error(Errc::unavailable, "another process is already rank " + std::to_string(place.rank) +
+                                     " at " + where_ranks_meet(place) +
+                                     "; give each training its own FRAG_RANK_PORT");
+}
+
 class Gloo : public Group::Impl {
  public:
-  Gloo(const RankPlace& place, const std::string& advice)
-      : place_(place), store_(open_store(place, place.rank == 0)) {
-    auto options = c10d::ProcessGroupGloo::Options::create();
-    options->devices.push_back(c10d::ProcessGroupGloo::createDeviceForHostname(own_address(place)));
-    options->timeout = kLongestStep;
+  Gloo(const RankPlace& place, const std::string& advice) : place_(place) {
+    const std::vector<std::string> interfaces = named_interfaces(environment("GLOO_SOCKET_IFNAME"));
+    const Route route = route_to(place.address);
+    store_ = open_store(place, place.rank == 0);
     store_->setTimeout(kMeeting);
+    claim_rank(*store_, place);
+    const std::string address = choose_address(route);
+    auto options = c10d::ProcessGroupGloo::Options::create();
+    for (const std::string& name : interfaces)
+      options->devices.push_back(c10d::ProcessGroupGloo::createDeviceForInterface(name));
+    if (interfaces.empty())
+      options->devices.push_back(c10d::ProcessGroupGloo::createDeviceForHostname(address));
+    options->timeout = kLongestStep;
     group_ = c10::make_intrusive<c10d::ProcessGroupGloo>(store_, place.rank, place.ranks, options);
-    watch_ = std::make_unique<RankWatch>(open_store(place, false), place, exchange_names(), advice);
+    watch_ = std::make_unique<RankWatch>(open_store(place, false), place,
+                                         exchange("name", name_of_process()), advice);
   }
 
   // Rank 0 holds the store, so it waits until no other rank needs it.
@@ -139,35 +137,70 @@ class Gloo : public Group::Impl {
     for (const at::Tensor& term : terms) tensor.add_(term);
   }
 
-  std::vector<std::string> exchange_names() {
-    const std::string own = name_of_process();
-    store_->set("name/" + std::to_string(place_.rank), Bytes(own.begin(), own.end()));
-    std::vector<std::string> names;
+  // Returns the texts of all ranks.
+  std::vector<std::string> exchange(const std::string& key, const std::string& own) {
+    store_->set(key + "/" + std::to_string(place_.rank), Bytes(own.begin(), own.end()));
+    std::vector<std::string> texts;
     for (int rank = 0; rank < place_.ranks; ++rank) {
-      const Bytes name = store_->get("name/" + std::to_string(rank));
-      names.emplace_back(name.begin(), name.end());
+      const Bytes text = store_->get(key + "/" + std::to_string(rank));
+      texts.emplace_back(text.begin(), text.end());
     }
-    return names;
+    return texts;
+  }
+
+  std::string choose_address(const Route& own) {
+    std::vector<Route> routes;
+    for (const std::string& text : exchange("route", own.from + " " + own.to))
+      routes.push_back({text.substr(0, text.find(' ')), text.substr(text.find(' ') + 1)});
+    return address_to_announce(routes, static_cast<std::size_t>(place_.rank));
   }
 
   const RankPlace place_;
-  const Store store_;
+  Store store_;
   c10::intrusive_ptr<c10d::ProcessGroupGloo> group_;
   std::unique_ptr<RankWatch> watch_;
+};
+
+std::string name_of_rank(const RankPlace& place) {
+  return "rank " + std::to_string(place.rank) + " of " + std::to_string(place.ranks);
+}
+
+// Says where this rank waits, if it lives for more than a few seconds.
+class WaitingNote {
+ public:
+  explicit WaitingNote(const RankPlace& place)
+      : note_(std::async(std::launch::async, [place, met = met_.get_future()] {
+          if (met.wait_for(std::chrono::seconds(10)) == std::future_status::ready) return;
+          std::fprintf(stderr,
+                       "note: %s waits for the others at %s, for up to five minutes; MASTER_ADDR "
+                       "must name the machine of rank 0\n",
+                       name_of_rank(place).c_str(), where_ranks_meet(place).c_str());
+        })) {}
+  ~WaitingNote() { met_.set_value(); }
+
+ private:
+  std::promise<void> met_;
+  std::future<void> note_;
 };
 
 }  // namespace
 
 std::unique_ptr<Group::Impl> connect(const RankPlace& place, const std::string& advice) {
+  const WaitingNote note(place);
   try {
     return std::make_unique<Gloo>(place, advice);
   } catch (const Error&) {
     throw;
   } catch (const std::exception& error) {
-    throw Error(Errc::unavailable, "rank " + std::to_string(place.rank) + " of " +
-                                       std::to_string(place.ranks) +
-                                       " did not meet the others at " + place.address + ":" +
-                                       std::to_string(place.port) + ": " + error.what());
+    const std::string why = error.what();
+    const bool occupied = why.find("already in use") != std::string::npos;
+    throw Error(Errc::unavailable,
+                name_of_rank(place) + " did not meet the others at " + where_ranks_meet(place) +
+                    ": " +
+                    (occupied ? "the port is in use; set FRAG_RANK_PORT to a free one for all ranks"
+                              : why.substr(0, why.find('\n')) +
+                                    "; check MASTER_ADDR, and name the network's interface in "
+                                    "GLOO_SOCKET_IFNAME"));
   }
 }
 

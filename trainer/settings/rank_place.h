@@ -19,9 +19,9 @@ struct RankPlace {
 };
 
 // Reads RANK and WORLD_SIZE (torchrun), or what mpirun or srun sets; then MASTER_ADDR and
-// MASTER_PORT. Without MASTER_PORT, jobs of Slurm get a port of their own. `variable` returns the
+// MASTER_PORT. Steps of Slurm and runs of torchrun get a port of their own. `variable` returns the
 // value of an environment variable, "" if it is not set. Throws Errc::usage if the environment
-// names no ranks or contradicts itself.
+// names no ranks, contradicts itself, or has ranks on several machines but no address.
 RankPlace rank_place(const std::function<std::string(const char*)>& variable);
 
 // Ranks take turns: the first position from `begin` on that is this rank's.

@@ -50,3 +50,48 @@ TEST_CASE("a rank without a launcher is told how to start") {
   CHECK_THROWS_WITH(place_in({{"RANK", "x"}, {"WORLD_SIZE", "4"}}),
                     Catch::Contains("not a number"));
 }
+
+TEST_CASE("ranks leave torchrun's port to it, and that of its neighbour") {
+  const auto port = [](const char* given, const char* occupied, const char* own = "") {
+    return place_in({{"RANK", "0"},
+                     {"WORLD_SIZE", "2"},
+                     {"MASTER_PORT", given},
+                     {"TORCHELASTIC_USE_AGENT_STORE", occupied},
+                     {"FRAG_RANK_PORT", own}})
+        .port;
+  };
+  CHECK(port("29500", "False") == 29500);
+  CHECK(port("29500", "True") == 19500);
+  CHECK(port("65535", "True") == 15535);
+  CHECK(port("12345", "True") == 22345);
+  CHECK(port("29500", "True", "4000") == 4000);
+  CHECK_THROWS_WITH(port("70000", "False"), Catch::Contains("from 1 to 65535"));
+}
+
+TEST_CASE("ranks of mpirun on several machines need the address of rank 0") {
+  std::map<std::string, std::string> open_mpi{{"OMPI_COMM_WORLD_RANK", "0"},
+                                              {"OMPI_COMM_WORLD_SIZE", "4"},
+                                              {"OMPI_COMM_WORLD_LOCAL_SIZE", "4"}};
+  CHECK(place_in(open_mpi).address == "127.0.0.1");
+  open_mpi["OMPI_COMM_WORLD_LOCAL_SIZE"] = "2";
+  CHECK_THROWS_WITH(place_in(open_mpi), Catch::Contains("mpirun -x MASTER_ADDR="));
+  CHECK_THROWS_WITH(place_in({{"PMI_RANK", "1"}, {"PMI_SIZE", "2"}, {"MPI_LOCALNRANKS", "1"}}),
+                    Catch::Contains("only 1 of 2 ranks"));
+  open_mpi["SLURM_JOB_NODELIST"] = "gpu[3-4]";
+  open_mpi["SLURM_STEP_NODELIST"] = "gpu4";
+  CHECK(place_in(open_mpi).address == "gpu3");
+  open_mpi["MASTER_ADDR"] = "lab3";
+  CHECK(place_in(open_mpi).address == "lab3");
+}
+
+TEST_CASE("each step of a Slurm job has its own port, and a damaged list of nodes is named") {
+  std::map<std::string, std::string> slurm{
+      {"SLURM_PROCID", "0"}, {"SLURM_NTASKS", "2"}, {"SLURM_JOB_ID", "7"}, {"SLURM_STEP_ID", "0"}};
+  CHECK(place_in(slurm).port == 20007);
+  slurm["SLURM_STEP_ID"] = "1";
+  CHECK(place_in(slurm).port == 21016);
+  slurm["SLURM_STEP_NODELIST"] = "gpu[3";
+  CHECK_THROWS_WITH(place_in(slurm), Catch::Contains("SLURM_STEP_NODELIST is \"gpu[3\""));
+  slurm["MASTER_ADDR"] = "gpu3";
+  CHECK(place_in(slurm).address == "gpu3");
+}

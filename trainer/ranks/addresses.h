@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The address at which a rank lets the others connect. Its machine's own name is of no use, because
+// it often stands for a loopback address there (127.0.1.1 on Debian).
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <vector>
+
+namespace frag::trainer {
+
+// How a machine reaches that of rank 0. Both are numeric addresses.
+struct Route {
+  std::string from;
+  std::string to;
+};
+
+// Prefers IPv4, so that all ranks use one family. Sends nothing. Throws Errc::usage for an unknown
+// name, and Errc::unavailable if there is no route.
+Route route_to(const std::string& machine);
+
+// `routes` by rank. Ranks on the machine of rank 0 take the address at which other machines reach
+// it; the others take the start of their route.
+std::string address_to_announce(const std::vector<Route>& routes, std::size_t rank);
+
+// The names in a value of GLOO_SOCKET_IFNAME, such as "ib0,ib1"; none if it is empty. Throws
+// Errc::usage for an interface that this machine lacks.
+std::vector<std::string> named_interfaces(const std::string& names);
+
+}  // namespace frag::trainer

@@ -1,0 +1,14 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Which ranks compete for processors.
+#pragma once
+
+#include "trainer/ranks/group.h"
+
+namespace frag::trainer {
+
+// The number of ranks, including this one, that run on the same processors of the same machine.
+// Ranks that their launcher bound to other processors do not count. Every rank must call it.
+int ranks_on_same_processors(Group& group);
+
+}  // namespace frag::trainer
