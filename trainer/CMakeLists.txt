@@ -47,7 +47,8 @@ frag_library(meeting O1
 if(FRAG_TRAINER)
   # Turns fragments into batches.
   add_library(frag_batches STATIC
-    data/batch.cc data/batch_feed.cc data/fragment_loader.cc data/fragment_set.cc data/input_match.cc data/sample_reader.cc data/task_sample.cc data/texture.cc
+    data/batch.cc data/batch_feed.cc data/fragment_loader.cc data/fragment_set.cc
+    data/input_match.cc data/sample_reader.cc data/task_sample.cc data/texture.cc
     settings/augmentation.cc settings/class_weights.cc settings/key_set.cc settings/model_card.cc
     settings/module_file.cc settings/schedule.cc settings/seen_sources.cc
     settings/texture_distribution.cc settings/training_sources.cc)
@@ -61,12 +62,13 @@ if(FRAG_TRAINER)
     export/network_onnx.cc export/network_script.cc export/onnx/graph.cc export/onnx/module.cc
     export/onnx/operators.cc network/activation.cc network/compute.cc network/models/alexnet.cc
     network/models/convnext.cc network/models/efficientnet.cc network/models/inception.cc
-    network/models/initial.cc network/models/joint_batch.cc network/models/joint_script.cc network/models/layers.cc
-    network/models/mobilenet.cc network/models/registry.cc network/models/resnet.cc
-    network/models/script.cc network/models/script_writer.cc network/models/small.cc
-    network/models/tcnn.cc network/models/vgg.cc network/named_tensors.cc network/network.cc
-    ranks/gradient_sums.cc ranks/group.cc training/joint_training.cc training/mixing.cc
-    training/optimiser.cc training/training.cc training/tuning.cc transfer/probing/linear_head.cc)
+    network/models/initial.cc network/models/joint_batch.cc network/models/joint_script.cc
+    network/models/layers.cc network/models/mobilenet.cc network/models/registry.cc
+    network/models/resnet.cc network/models/script.cc network/models/script_writer.cc
+    network/models/small.cc network/models/tcnn.cc network/models/vgg.cc network/named_tensors.cc
+    network/network.cc ranks/gradient_sums.cc ranks/group.cc training/joint_training.cc
+    training/mixing.cc training/optimiser.cc training/training.cc training/tuning.cc
+    transfer/probing/linear_head.cc)
   target_link_libraries(frag_learning PUBLIC frag_batches frag_measures frag_rounds
                                       PRIVATE frag_options ${TORCH_LIBRARIES} onnx_proto
                                               ${CMAKE_DL_LIBS})
@@ -81,26 +83,27 @@ if(FRAG_TRAINER)
 
   # Everything else: evaluations, runs, job files, the worker.
   add_library(frag_training STATIC
-    evaluation/baseline.cc evaluation/evaluation.cc
-    evaluation/prediction_file.cc evaluation/warnings.cc jobs/final_weights.cc jobs/job_check.cc
-    jobs/job_defaults.cc jobs/job_file.cc jobs/job_keys.cc jobs/prepared_job.cc
-    jobs/simulation/fleet.cc jobs/simulation/recommendation.cc jobs/simulation/sample_sizes.cc
+    evaluation/baseline.cc evaluation/evaluation.cc evaluation/prediction_file.cc
+    evaluation/warnings.cc jobs/final_weights.cc jobs/job_check.cc jobs/job_defaults.cc
+    jobs/job_file.cc jobs/job_keys.cc jobs/prepared_job.cc jobs/simulation/fleet.cc
+    jobs/simulation/recommendation.cc jobs/simulation/sample_sizes.cc
     jobs/simulation/simulated_training.cc jobs/simulation/trade_table.cc jobs/simulation/variant.cc
     jobs/simulation/virtual_rounds.cc jobs/worker/class_shares.cc jobs/worker/elastic_pull.cc
     jobs/worker/evaluator.cc jobs/worker/file_task.cc jobs/worker/helper.cc
     jobs/worker/kept_optimiser.cc jobs/worker/lease_checks.cc jobs/worker/local_task.cc
-    jobs/worker/local_training.cc jobs/worker/membership.cc jobs/worker/shared_feed.cc jobs/worker/task_checkpoint.cc
-    jobs/worker/task_key.cc jobs/worker/task_memory.cc jobs/worker/task_plan.cc
-    jobs/worker/unsent_change.cc jobs/worker/worker.cc predicting/class_map.cc
-    predicting/class_outlines.cc predicting/dataset_pictures.cc predicting/geojson.cc predicting/page_cutter.cc predicting/picture.cc
-    predicting/prediction.cc predicting/prediction_table.cc predicting/remark_list.cc runs/checkpoint.cc
+    jobs/worker/local_training.cc jobs/worker/membership.cc jobs/worker/shared_feed.cc
+    jobs/worker/task_checkpoint.cc jobs/worker/task_key.cc jobs/worker/task_memory.cc
+    jobs/worker/task_plan.cc jobs/worker/unsent_change.cc jobs/worker/worker.cc
+    predicting/class_map.cc predicting/class_outlines.cc predicting/dataset_pictures.cc
+    predicting/geojson.cc predicting/page_cutter.cc predicting/picture.cc predicting/prediction.cc
+    predicting/prediction_table.cc predicting/remark_list.cc ranks/neighbours.cc runs/checkpoint.cc
     runs/cross_validation.cc runs/fit.cc runs/fit_config.cc runs/fit_report.cc runs/fit_task.cc
     runs/fit_toml.cc runs/history.cc runs/reporting/charts.cc runs/reporting/measured_sections.cc
     runs/reporting/run_record.cc runs/reporting/run_report.cc runs/reporting/settings_section.cc
-    runs/run_folder.cc runs/sweeping/sweep.cc runs/sweeping/sweep_bag.cc
-    runs/sweeping/sweep_file.cc runs/sweeping/sweep_plan.cc runs/sweeping/sweep_record.cc
-    runs/sweeping/sweep_table.cc transfer/pretrained/pretrained.cc transfer/pretrained/timm.cc
-    transfer/probing/features.cc transfer/probing/probe.cc ranks/neighbours.cc)
+    runs/run_folder.cc runs/sweeping/sweep.cc runs/sweeping/sweep_bag.cc runs/sweeping/sweep_file.cc
+    runs/sweeping/sweep_plan.cc runs/sweeping/sweep_record.cc runs/sweeping/sweep_table.cc
+    transfer/pretrained/pretrained.cc transfer/pretrained/timm.cc transfer/probing/features.cc
+    transfer/probing/probe.cc)
   target_link_libraries(frag_training PUBLIC frag_pages frag_cli frag_learning frag_torch_file
                                              frag_watching
                                       PRIVATE frag_options frag_image)

@@ -24,9 +24,4 @@ struct RankPlace {
 // names no ranks, contradicts itself, or has ranks on several machines but no address.
 RankPlace rank_place(const std::function<std::string(const char*)>& variable);
 
-// Ranks take turns: the first position from `begin` on that is this rank's.
-constexpr std::int64_t first_of_rank(std::int64_t begin, std::int64_t rank, std::int64_t ranks) {
-  return begin + (rank + ranks - begin % ranks) % ranks;
-}
-
 }  // namespace frag::trainer
