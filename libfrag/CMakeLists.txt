@@ -3,7 +3,7 @@
 # The modules, from the lowest to the highest. A module uses only modules above it in this file.
 frag_library(base
   SOURCES base/child_process.cc base/csv_cell.cc base/digest.cc base/energy.cc base/environment.cc
-          base/error.cc base/fields.cc base/file.cc base/file_lock.cc base/json.cc
+          base/error.cc base/fields.cc base/file.cc base/file_lock.cc base/json.cc base/note.cc
           base/permutation.cc base/processors.cc base/progress.cc base/signature.cc base/stop.cc
           base/temporary_folder.cc base/text.cc base/unicode.cc
   LIBRARIES OpenSSL::Crypto PkgConfig::UTF8PROC PkgConfig::XXHASH)
@@ -50,8 +50,10 @@ set(FRAG_CHART_JS /usr/share/javascript/chart.js/Chart.min.js
 target_compile_definitions(frag_http_server PRIVATE FRAG_CHART_JS="${FRAG_CHART_JS}")
 
 frag_library(http_client O1
-  SOURCES http/client/client.cc http/client/connection.cc http/client/curl.cc
-          http/client/download.cc http/client/file_request.cc http/client/s3.cc http/client/url.cc
+  SOURCES http/client/answer.cc http/client/aws_file.cc http/client/client.cc
+          http/client/connection.cc http/client/curl.cc http/client/download.cc
+          http/client/file_request.cc http/client/rate_limits.cc http/client/s3.cc
+          http/client/s3_settings.cc http/client/stated_wait.cc http/client/url.cc
   USES http
   LIBRARIES CURL::libcurl PkgConfig::GLIB pugixml::pugixml)
 
@@ -107,8 +109,9 @@ frag_library(recipe
 
 frag_library(dataset
   SOURCES dataset/catalog.cc dataset/folder.cc dataset/fragment_bits.cc dataset/fragment_shape.cc
-          dataset/origin.cc dataset/renderer.cc dataset/source_cache.cc dataset/source_pixels.cc
-          dataset/source_rows.cc dataset/source_store.cc dataset/source_table.cc dataset/tables.cc
+          dataset/made_for_version.cc dataset/origin.cc dataset/renderer.cc dataset/source_cache.cc
+          dataset/source_pixels.cc dataset/source_rows.cc dataset/source_store.cc
+          dataset/source_table.cc dataset/tables.cc
   USES recipe
   LIBRARIES simdjson::simdjson)
 
@@ -173,8 +176,9 @@ frag_library(fetching O1
   SOURCES fetching/access.cc fetching/at_once.cc fetching/cross_check.cc fetching/fetch_output.cc
           fetching/file_cache.cc fetching/file_transfer.cc fetching/health.cc
           fetching/mirror_address.cc fetching/mirror_copy.cc fetching/mirror_provider.cc
-          fetching/mirrors.cc fetching/places.cc fetching/relay.cc fetching/remote_store.cc
-          fetching/sample_fetch.cc fetching/shard_set.cc fetching/spool.cc fetching/store_reader.cc
+          fetching/mirrors.cc fetching/neighbours.cc fetching/places.cc fetching/relay.cc
+          fetching/remote_store.cc fetching/sample_fetch.cc fetching/shard_set.cc fetching/spool.cc
+          fetching/store_reader.cc
   USES http_client shards)
 
 # Implements the public headers in libfrag/include/frag/.

@@ -84,12 +84,14 @@ if(FRAG_TESTS)
     USES pages test_support)
   frag_test(fetching
     SOURCES fetching/access_test.cc fetching/at_once_test.cc fetching/cross_check_test.cc
-            fetching/fault_proxy.cc fetching/fault_runs_test.cc fetching/health_test.cc
+            fetching/fault_proxy.cc fetching/fault_runs_test.cc fetching/file_cache_test.cc
+            fetching/file_servers_test.cc fetching/health_test.cc fetching/neighbours_test.cc
             fetching/mirror_copy_test.cc fetching/mirrors_test.cc fetching/sample_fetch_test.cc
             fetching/shard_set_test.cc shards/local_shards_test.cc shards/shard_store_test.cc
     USES checking fetching http_client http_server mirror test_support)
   frag_test(http
     SOURCES http/client/client_test.cc http/client/file_request_test.cc http/client/limits_test.cc
+            http/client/rate_limits_test.cc http/client/s3_test.cc
             http/query_test.cc http/ranges_test.cc http/server/browser_guard_test.cc
             http/server/connections_test.cc http/server/router_test.cc
             http/server/server_limits_test.cc http/server/server_test.cc

@@ -110,7 +110,7 @@ void add_fetch(cli::Command& program) {
   command
       .option("--by", arguments->by,
               "Where to render. fragments: on the mirrors; sources: here, from cached source "
-              "images; auto: whichever transfers fewer bytes")
+              "images; auto: whichever is cheaper")
       .value_name("WAY");
   command
       .option("--confirm", arguments->confirm,

@@ -8,18 +8,16 @@
 #include "libfrag/base/file.h"
 #include "libfrag/base/signature.h"
 #include "libfrag/dataset/layout.h"
+#include "libfrag/dataset/made_for_version.h"
 
 namespace frag {
 namespace {
 
 namespace fs = std::filesystem;
 
-// A split changes neither the labels nor the store.
-constexpr const char* kKeptFiles[] = {kDatasetFile, kSourcesFile, kSumsFile, kSignatureFile};
-
-fs::path folder_beside(const fs::path& dataset) {
-  return (dataset.has_filename() ? dataset : dataset.parent_path()).string() + ".splits";
-}
+// A split changes neither the labels nor the store. The sums are last: they mark a complete folder.
+// replace_metadata() adds the signature and croissant.json.
+constexpr const char* kKeptFiles[] = {kDatasetFile, kSourcesFile, kSumsFile};
 
 std::string read_if_there(const fs::path& path) {
   return fs::exists(path) ? read_file(path) : std::string();
@@ -35,18 +33,16 @@ bool have_equal_stores(const Catalog& one, const Tables& other) {
 }  // namespace
 
 KeptSplits::KeptSplits(const DatasetFolder& dataset)
-    : dataset_(dataset), folder_(folder_beside(dataset.path())) {}
+    : dataset_(dataset), folder_(earlier_versions_of(dataset.path())) {}
 
 void KeptSplits::keep() const {
   const fs::path kept = folder_ / dataset_.catalog().id();
-  if (fs::exists(kept)) return;
-  const fs::path unfinished = kept.string() + kUnfinished;
-  make_folders(unfinished);
+  if (fs::exists(kept / kSumsFile)) return;
+  make_folders(kept);
   for (const char* name : kKeptFiles) {
     const fs::path file = dataset_.path() / name;
-    if (fs::exists(file)) write_file_atomic(unfinished / name, read_file(file));
+    if (fs::exists(file)) write_file_atomic(kept / name, read_file(file));
   }
-  rename_durable(unfinished, kept);
 }
 
 std::vector<std::string> KeptSplits::ids() const {
@@ -86,6 +82,8 @@ void KeptSplits::restore(const std::string& id) const {
   tables(id);  // refuses what does not fit
   keep();
   replace_metadata(dataset_.path(), read(id));
+  if (const fs::path croissant = folder_ / id / kCroissantFile; fs::exists(croissant))
+    write_file_atomic(dataset_.path() / kCroissantFile, read_file(croissant));
 }
 
 }  // namespace frag

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // The metadata that `frag split` replaced, so that a dataset can return to an earlier split with
-// its old id and signature.
+// its old id, signature and croissant.json.
 //
 // It is next to the dataset, in NAME.splits/ID/, because the dataset's folder is published and old
 // groups may be names of patients. Belongs to one thread.

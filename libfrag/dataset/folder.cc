@@ -6,9 +6,11 @@
 #include "libfrag/base/digest.h"
 #include "libfrag/base/error.h"
 #include "libfrag/base/file.h"
+#include "libfrag/base/note.h"
 #include "libfrag/base/signature.h"
 #include "libfrag/base/unicode.h"
 #include "libfrag/dataset/layout.h"
+#include "libfrag/dataset/made_for_version.h"
 
 namespace frag {
 namespace {
@@ -56,10 +58,15 @@ std::string write_files(const fs::path& folder, const Tables& tables, const std:
   return sha256_hex(dataset);
 }
 
-// Removes what describes the metadata that were replaced.
-void remove_made_for_old(const fs::path& folder) {
+std::vector<std::string> keep_made_for_old(const fs::path& folder) {
+  return keep_made_for_version(folder, {kSignatureFile, kCroissantFile});
+}
+
+// Removes what describes the metadata that were replaced; `notes` name the copies.
+void remove_made_for_old(const fs::path& folder, const std::vector<std::string>& notes) {
   std::error_code ignored;
   for (const char* file : {kSignatureFile, kCroissantFile}) fs::remove(folder / file, ignored);
+  for (const std::string& note : notes) print_note(note);
 }
 
 }  // namespace
@@ -276,19 +283,21 @@ std::string foreign_file_in(const fs::path& folder) {
 }
 
 std::string replace_metadata(const fs::path& folder, const Tables& tables) {
+  const std::vector<std::string> notes = keep_made_for_old(folder);
   const std::string id = write_files(folder, tables, kNext);
   finish_replacement(folder);
-  remove_made_for_old(folder);
+  remove_made_for_old(folder, notes);
   return id;
 }
 
 void replace_metadata(const fs::path& folder, const MetadataFiles& files) {
+  const std::vector<std::string> notes = keep_made_for_old(folder);
   if (!files.labels.empty()) write_file_atomic(next_of(folder, kLabelsFile), files.labels);
   write_file_atomic(next_of(folder, kSourcesFile), files.sources_jsonl);
   write_file_atomic(next_of(folder, kDatasetFile), files.dataset_json);
   write_file_atomic(next_of(folder, kSumsFile), files.sha256sums);
   finish_replacement(folder);
-  remove_made_for_old(folder);
+  remove_made_for_old(folder, notes);
   if (!files.signature.empty()) write_file_atomic(folder / kSignatureFile, files.signature);
 }
 

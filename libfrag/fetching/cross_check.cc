@@ -49,6 +49,7 @@ CrossCheck::CrossCheck(const Mirrors& mirrors, const WantedSample& wanted, const
 
 http::ClientOptions CrossCheck::client() const {
   http::ClientOptions client = mirrors_.options().client;
+  if (confirm_ != Confirm::all) client.limits.reset();  // a spot check is not worth a wait
   client.connect_timeout =
       std::min<decltype(client.connect_timeout)>(client.connect_timeout, kCheckTimeout);
   client.stall_timeout =

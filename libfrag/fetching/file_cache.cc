@@ -1,19 +1,78 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "libfrag/fetching/file_cache.h"
 
+#include <fcntl.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
 #include <algorithm>
+#include <array>
+#include <cerrno>
 #include <cstdio>
-#include <vector>
+#include <string_view>
 
 #include "libfrag/base/digest.h"
 #include "libfrag/base/environment.h"
 #include "libfrag/base/error.h"
 #include "libfrag/base/file.h"
+#include "libfrag/base/text.h"
 
 namespace frag {
 namespace {
 
 namespace fs = std::filesystem;
+
+// The bytes in a cache, in a file that all its processes share. Locked while the object exists.
+// Not a FileLock, whose file would have to be opened twice more for each cached file.
+class SharedTotal {
+ public:
+  static constexpr std::size_t kBytes = 20;
+
+  explicit SharedTotal(const fs::path& folder) {
+    const fs::path path = folder / ".size";
+    fd_ = ::open(path.c_str(), O_RDWR | O_NOFOLLOW | O_CLOEXEC);
+    if (fd_ < 0) {
+      fd_ = ::open(path.c_str(), O_RDWR | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0600);
+      struct stat shared {};  // every user who may add files must count them
+      if (fd_ >= 0 && ::stat(folder.c_str(), &shared) == 0) ::fchmod(fd_, shared.st_mode & 0666);
+    }
+    while (fd_ >= 0 && ::flock(fd_, LOCK_EX) != 0 && errno == EINTR) {
+    }
+  }
+  // A copy of this process may have the file open too, so closing it would not end the lock.
+  ~SharedTotal() {
+    if (fd_ < 0) return;
+    ::flock(fd_, LOCK_UN);
+    ::close(fd_);
+  }
+  SharedTotal(const SharedTotal&) = delete;
+  SharedTotal& operator=(const SharedTotal&) = delete;
+
+  // nullopt if the file is new, damaged or out of reach.
+  std::optional<std::uint64_t> get() const {
+    std::array<char, kBytes> text{};
+    if (::pread(fd_, text.data(), kBytes, 0) != static_cast<ssize_t>(kBytes)) return std::nullopt;
+    const auto total = parse_integer(trimmed({text.data(), kBytes}));
+    return total && *total >= 0 ? std::optional<std::uint64_t>(*total) : std::nullopt;
+  }
+
+  void set(std::uint64_t total) const {
+    std::string text = std::to_string(total);
+    text.resize(kBytes, ' ');
+    [[maybe_unused]] const auto written = ::pwrite(fd_, text.data(), kBytes, 0);
+  }
+
+ private:
+  int fd_;
+};
+
+// The folder may also hold files of the user.
+bool is_named_by_digest(std::string_view name) {
+  constexpr std::size_t kDigits = 64;
+  return name.substr(0, name.find('.')).size() == kDigits &&
+         name.find_first_not_of("0123456789abcdef") >= kDigits;
+}
 
 }  // namespace
 
@@ -55,9 +114,26 @@ fs::path FileCache::place_for(const std::string& sha256) const {
 fs::path FileCache::keep(const fs::path& file, const std::string& sha256,
                          const std::string& extension) {
   fs::path path = path_of(sha256, extension);
-  if (::rename(file.c_str(), path.c_str()) != 0) throw_errno("rename to", path);
+  std::error_code absent;
+  const std::uint64_t bytes = fs::file_size(file, absent);
   const std::lock_guard lock(mutex_);
-  make_room(path);
+  const SharedTotal shared(folder_);
+  std::optional<std::uint64_t> total = shared.get();
+  if (total && !absent && !fs::exists(path, absent)) {
+    *total += bytes;
+    shared.set(*total);  // first, so that a killed process leaves it too high and not too low
+  }
+  if (::rename(file.c_str(), path.c_str()) != 0) throw_errno("rename to", path);
+  if (total && keeps_until_count_ > 0) {
+    --keeps_until_count_;
+    total = make_room(*total, path);
+    if (*total <= most_bytes_) {
+      shared.set(*total);
+      return path;
+    }
+  }
+  shared.set(make_room(count_files(), path));
+  oldest_.resize((oldest_.size() + 3) / 4);  // saves memory; the next count finds the others
   return path;
 }
 
@@ -66,35 +142,49 @@ void FileCache::drop(const fs::path& file) const {
   fs::remove(file, ignored);
 }
 
-// Another process may remove files at the same time: a missing file takes no space.
-void FileCache::make_room(const fs::path& newest) const {
-  struct Kept {
-    fs::file_time_type used;
-    std::uint64_t bytes;
-    fs::path path;
-  };
+// Returns the bytes in the folder. Another process may remove files at the same time: a missing
+// file takes no space.
+std::uint64_t FileCache::count_files() {
   constexpr auto kForgotten = std::chrono::hours(24);
-  std::vector<Kept> files;
-  std::uint64_t total = 0;
+  oldest_.clear();
+  std::uint64_t total = SharedTotal::kBytes;
   std::error_code gone;
   for (const fs::directory_entry& entry : fs::directory_iterator(folder_, gone)) {
-    Kept kept{entry.last_write_time(gone), gone ? 0 : entry.file_size(gone), entry.path()};
+    std::string name = entry.path().filename();
+    if (!is_named_by_digest(name)) continue;
+    Kept kept{entry.last_write_time(gone), gone ? 0 : entry.file_size(gone), std::move(name)};
     if (gone) continue;
-    if (entry.path().extension() == kUnfinished) {
+    if (kept.name.ends_with(kUnfinished)) {
       // Left behind by a killed process.
       if (kept.used < fs::file_time_type::clock::now() - kForgotten) fs::remove(entry.path(), gone);
       continue;
     }
     total += kept.bytes;
-    files.push_back(std::move(kept));
+    oldest_.push_back(std::move(kept));
   }
-  std::sort(files.begin(), files.end(),
+  std::sort(oldest_.begin(), oldest_.end(),
             [](const Kept& a, const Kept& b) { return a.used < b.used; });
-  for (const Kept& file : files) {
-    if (total <= most_bytes_) return;
-    if (file.path == newest) continue;
-    if (fs::remove(file.path, gone)) total -= file.bytes;
+  // Earlier versions add files without counting them. These counts cost a constant time per file.
+  keeps_until_count_ = 4 * oldest_.size();
+  examined_ += oldest_.size();
+  return total;
+}
+
+// Returns what is left of `total`. Spares files that were used since they were counted.
+std::uint64_t FileCache::make_room(std::uint64_t total, const fs::path& newest) {
+  for (; total > most_bytes_ && !oldest_.empty(); oldest_.pop_front()) {
+    const Kept& file = oldest_.front();
+    const fs::path path = folder_ / file.name;
+    std::error_code gone;
+    if (path != newest && fs::last_write_time(path, gone) == file.used && fs::remove(path, gone))
+      total -= std::min(total, file.bytes);
   }
+  return total;
+}
+
+std::uint64_t FileCache::examined() const {
+  const std::lock_guard lock(mutex_);
+  return examined_;
 }
 
 }  // namespace frag

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // A size-limited disk cache of source files by SHA-256, so that a run of many rounds downloads each
-// source once. Several processes may share the folder. Thread-safe.
+// source once. Several processes may share the folder; they add up its size in a
+// file, so the time to keep a file does not grow with the cache. Thread-safe.
 #pragma once
 
 #include <cstdint>
+#include <deque>
 #include <filesystem>
 #include <mutex>
 #include <optional>
@@ -18,7 +20,8 @@ inline constexpr std::uint64_t kUsualCacheBytes = std::uint64_t{20} << 30;
 
 class FileCache {
  public:
-  // All files except the newest take at most `most_bytes` in total.
+  // All files except the newest take at most `most_bytes` in total. Files whose names do not
+  // begin with a digest are neither counted nor removed.
   FileCache(std::filesystem::path folder, std::uint64_t most_bytes);
 
   // Path of the file with that digest, if it is cached; `extension` (".jpg") is part of its name.
@@ -37,15 +40,28 @@ class FileCache {
   void drop(const std::filesystem::path& file) const;
 
   std::uint64_t most_bytes() const { return most_bytes_; }
+  // How many files it has looked at to learn the size of the folder.
+  std::uint64_t examined() const;
 
  private:
+  struct Kept {
+    std::filesystem::file_time_type used;
+    std::uint64_t bytes = 0;
+    std::string name;
+  };
+
   std::filesystem::path path_of(const std::string& sha256, const std::string& extension) const;
-  void make_room(const std::filesystem::path& newest) const;
+  std::uint64_t count_files();
+  std::uint64_t make_room(std::uint64_t total, const std::filesystem::path& newest);
 
   const std::filesystem::path folder_;
   const std::uint64_t most_bytes_;
   const std::string owner_;  // part of the names of unfinished files
-  std::mutex mutex_;         // one thread evicts at a time
+
+  mutable std::mutex mutex_;  // guards all below
+  std::deque<Kept> oldest_;   // of the last count, least recently used first
+  std::uint64_t keeps_until_count_ = 0;
+  std::uint64_t examined_ = 0;
 };
 
 }  // namespace frag

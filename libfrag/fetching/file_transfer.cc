@@ -37,21 +37,25 @@ FileTransfer::FileTransfer(const Mirrors& mirrors, std::function<bool()> cancell
     : mirrors_(mirrors), cancelled_(std::move(cancelled)), servers_(mirrors.size()) {}
 
 // True if the result is no longer needed.
-bool FileTransfer::over() const {
-  return stop_requested() || (cancelled_ && cancelled_());
+bool FileTransfer::over(const Cancelled& cancelled) const {
+  return stop_requested() || (cancelled_ && cancelled_()) || (cancelled && cancelled());
 }
 
 void FileTransfer::fetch(const WantedBytes& wanted, const fs::path& path,
-                         const std::function<void(std::uint64_t)>& step) {
+                         const std::function<void(std::uint64_t)>& step,
+                         const Cancelled& cancelled) {
   std::uint64_t kept = kept_bytes(path, wanted.range.count);
   while (true) {
     FileWriter file(path, kept);
     std::set<std::size_t> givers;
     try {
-      givers = pull_all(wanted, kept, [&](std::string_view bytes) {
-        file.write(bytes);
-        if (step) step(bytes.size());
-      });
+      givers = pull_all(
+          wanted, kept,
+          [&](std::string_view bytes) {
+            file.write(bytes);
+            if (step) step(bytes.size());
+          },
+          cancelled);
     } catch (...) {
       file.flush();
       throw;
@@ -64,23 +68,60 @@ void FileTransfer::fetch(const WantedBytes& wanted, const fs::path& path,
   }
 }
 
-std::string FileTransfer::get(const WantedBytes& wanted) {
+std::string FileTransfer::get(const WantedBytes& wanted, const Cancelled& cancelled) {
   while (true) {
     std::string all;
-    const auto givers = pull_all(wanted, 0, [&all](std::string_view bytes) { all += bytes; });
+    const auto givers = pull_all(
+        wanted, 0, [&all](std::string_view bytes) { all += bytes; }, cancelled);
     if (wanted.sha256.empty() || sha256_hex(all) == wanted.sha256) return all;
     wrong(givers, wanted.file);
   }
 }
 
+void FileTransfer::get_together(const std::vector<WantedBytes>& parts,
+                                const std::function<void(std::size_t, std::string_view)>& take,
+                                const Cancelled& cancelled) {
+  if (parts.empty()) return;
+  const http::ByteRange &first = parts.front().range, &last = parts.back().range;
+  const WantedBytes all{
+      parts.front().file, {first.first, last.first + last.count - first.first}, ""};
+  std::vector<std::size_t> damaged;
+  std::size_t next = 0;
+  std::uint64_t at = first.first;
+  std::string part;
+  const Sink divide = [&](std::string_view bytes) {
+    while (!bytes.empty()) {
+      const http::ByteRange& range = parts.at(next).range;
+      const bool before = at < range.first;
+      const std::uint64_t end = before ? range.first : range.first + range.count;
+      const std::string_view piece = bytes.substr(0, end - at);
+      bytes.remove_prefix(piece.size());
+      at += piece.size();
+      if (before) continue;
+      part += piece;
+      if (at < end) continue;
+      if (sha256_hex(part) == parts[next].sha256) {
+        take(next, part);
+      } else {
+        damaged.push_back(next);
+      }
+      part.clear();
+      ++next;
+    }
+  };
+  const std::set<std::size_t> givers = pull_all(all, 0, divide, cancelled);
+  if (!damaged.empty()) wrong(givers, all.file);
+  for (const std::size_t index : damaged) take(index, get(parts[index], cancelled));
+}
+
 // Fetches everything after `done`, from one mirror after another; returns the mirrors used.
 std::set<std::size_t> FileTransfer::pull_all(const WantedBytes& wanted, std::uint64_t done,
-                                             const Sink& sink) {
+                                             const Sink& sink, const Cancelled& cancelled) {
   std::set<std::size_t> givers;
   while (done < wanted.range.count) {
-    const std::size_t number = choose();
+    const std::size_t number = choose(cancelled);
     const std::uint64_t before = done;
-    pull(number, wanted, done, sink);
+    pull(number, wanted, done, sink, cancelled);
     if (done > before) givers.insert(number);
   }
   return givers;
@@ -89,14 +130,20 @@ std::set<std::size_t> FileTransfer::pull_all(const WantedBytes& wanted, std::uin
 // Fetches the rest from mirror `number`. Its failure becomes a note; exceptions from the sink are
 // rethrown.
 void FileTransfer::pull(std::size_t number, const WantedBytes& wanted, std::uint64_t& done,
-                        const Sink& sink) {
+                        const Sink& sink, const Cancelled& cancelled) {
   const auto began = Clock::now();
   const std::uint64_t before = done;
   const auto seconds = [&began] {
     return std::chrono::duration<double>(Clock::now() - began).count();
   };
   auto downloader = take_downloader();
-  downloader->set_cancelled([&] { return over() || outrun(number, seconds(), done - before); });
+  std::optional<Clock::time_point> paused;  // until then, if the mirror was left for that
+  downloader->set_cancelled([&] {
+    if (over(cancelled)) return true;
+    if (!downloader->paused_until()) return outrun(number, seconds(), done - before);
+    if (has_other(number)) paused = downloader->paused_until();
+    return paused.has_value();
+  });
   std::array<char, kPiece> piece;
   bool open = false, left = false;
   std::exception_ptr failure;
@@ -112,7 +159,7 @@ void FileTransfer::pull(std::size_t number, const WantedBytes& wanted, std::uint
         throw Error(Errc::interrupted, "");
       return downloader->read(piece.data(), piece.size());
     } catch (const Error& error) {
-      if (over()) throw;
+      if (over(cancelled)) throw;
       left = error.code() == Errc::interrupted;
       if (!left) failure = std::current_exception();
       return 0;
@@ -126,7 +173,8 @@ void FileTransfer::pull(std::size_t number, const WantedBytes& wanted, std::uint
     server.seconds += seconds();
     bytes_ += done - before;
     if (done > before) server.health.delivered();
-    if (left) server.health.outrun(Clock::now());
+    if (paused) server.health.busy(*paused, {});
+    if (left && !paused) server.health.outrun(Clock::now());
     if (failure) learn(number, failure);
     if (!failure && !left) idle_.push_back(std::move(downloader));
   };
@@ -144,10 +192,10 @@ void FileTransfer::pull(std::size_t number, const WantedBytes& wanted, std::uint
 
 // The fastest mirror that is available and not busy; untried ones come first. Waits if none is
 // available now.
-std::size_t FileTransfer::choose() {
+std::size_t FileTransfer::choose(const Cancelled& cancelled) {
   while (true) {
     throw_if_stopped();
-    if (over()) throw Error(Errc::interrupted, "the file is no longer wanted");
+    if (over(cancelled)) throw Error(Errc::interrupted, "the file is no longer wanted");
     {
       const std::lock_guard lock(mutex_);
       const auto now = Clock::now();
@@ -164,7 +212,16 @@ std::size_t FileTransfer::choose() {
           best_rate = rate;
         }
       }
-      if (!any_usable) fail();
+      if (!any_usable) {
+        // One that failed while others still sent may work now, as a standby that has taken over.
+        const auto stale =
+            std::find_if(servers_.begin(), servers_.end(), [this](const Server& one) {
+              return !one.health.dismissed() && one.failed_at != bytes_;
+            });
+        if (stale == servers_.end()) fail();
+        stale->health.busy(now, {});
+        best = static_cast<std::size_t>(stale - servers_.begin());
+      }
       if (best) {
         ++servers_[*best].busy;
         return *best;
@@ -181,6 +238,7 @@ void FileTransfer::note(const std::string& text) {
 
 // Caller holds the lock.
 void FileTransfer::learn(std::size_t number, const std::exception_ptr& failure) {
+  servers_[number].failed_at = bytes_;
   try {
     std::rethrow_exception(failure);
   } catch (const Error& error) {
@@ -193,6 +251,7 @@ void FileTransfer::learn(std::size_t number, const std::exception_ptr& failure) 
 void FileTransfer::wrong(const std::set<std::size_t>& givers, const std::string& what) {
   if (givers.size() != 1) return;
   const std::lock_guard lock(mutex_);
+  servers_[*givers.begin()].failed_at = bytes_;
   servers_[*givers.begin()].health.wrong(Clock::now());
   note(
       mirror_note(mirrors_.name(*givers.begin()),
@@ -204,6 +263,17 @@ void FileTransfer::fail() const {
   std::string message = "no mirror provides the dataset's files";
   for (const std::string& note : notes_) message += "\n  " + note;
   throw Error(Errc::unavailable, message);
+}
+
+// True if a mirror other than `number` may be asked now.
+bool FileTransfer::has_other(std::size_t number) const {
+  const std::lock_guard lock(mutex_);
+  const auto now = Clock::now();
+  for (std::size_t i = 0; i < servers_.size(); ++i) {
+    const Health& other = servers_[i].health;
+    if (i != number && !other.is_unusable() && now >= other.ask_again()) return true;
+  }
+  return false;
 }
 
 // True if an available mirror is untried or expected to be much faster than mirror `number`, which

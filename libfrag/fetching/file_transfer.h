@@ -34,6 +34,8 @@ struct WantedBytes {
 
 class FileTransfer {
  public:
+  using Cancelled = std::function<bool()>;
+
   // `mirrors` must outlive this object. Once `cancelled` returns true, fetches end with
   // Errc::interrupted; it is called from many threads.
   explicit FileTransfer(const Mirrors& mirrors, std::function<bool()> cancelled = {});
@@ -41,12 +43,20 @@ class FileTransfer {
   // Fetches the bytes to `path`, resuming from what an earlier call left there. `step` is called
   // with the number of bytes as they arrive. Errc::unavailable with each mirror's error if none
   // provides the rest; Errc::interrupted after a stop signal or cancellation. In both cases `path`
-  // keeps the bytes so far.
+  // keeps the bytes so far. `cancelled` ends this call only.
   void fetch(const WantedBytes& wanted, const std::filesystem::path& path,
-             const std::function<void(std::uint64_t bytes)>& step = {});
+             const std::function<void(std::uint64_t bytes)>& step = {},
+             const Cancelled& cancelled = {});
 
   // The same, into memory.
-  std::string get(const WantedBytes& wanted);
+  std::string get(const WantedBytes& wanted, const Cancelled& cancelled = {});
+
+  // Fetches ranges of one file, which ascend and do not overlap, in one request that also covers
+  // the bytes between them. Calls `take` with the index and the bytes of each as soon as they are
+  // verified. Errors as fetch().
+  void get_together(const std::vector<WantedBytes>& parts,
+                    const std::function<void(std::size_t index, std::string_view bytes)>& take,
+                    const Cancelled& cancelled = {});
 
   // Total bytes received so far.
   std::uint64_t bytes() const;
@@ -57,7 +67,8 @@ class FileTransfer {
     Health health;
     std::uint64_t bytes = 0;
     double seconds = 0;
-    int busy = 0;  // fetches in progress
+    int busy = 0;                 // fetches in progress
+    std::uint64_t failed_at = 0;  // bytes() at its last failure
 
     // Bytes per second; nullopt if the mirror is untried.
     std::optional<double> rate() const {
@@ -66,12 +77,15 @@ class FileTransfer {
     }
   };
 
-  bool over() const;
-  std::size_t choose();
+  bool over(const Cancelled& cancelled) const;
+  std::size_t choose(const Cancelled& cancelled);
+  bool has_other(std::size_t number) const;
   using Sink = std::function<void(std::string_view)>;
-  std::set<std::size_t> pull_all(const WantedBytes& wanted, std::uint64_t done, const Sink& sink);
+  std::set<std::size_t> pull_all(const WantedBytes& wanted, std::uint64_t done, const Sink& sink,
+                                 const Cancelled& cancelled);
   bool outrun(std::size_t number, double seconds, std::uint64_t bytes) const;
-  void pull(std::size_t number, const WantedBytes& wanted, std::uint64_t& done, const Sink& sink);
+  void pull(std::size_t number, const WantedBytes& wanted, std::uint64_t& done, const Sink& sink,
+            const Cancelled& cancelled);
   void wrong(const std::set<std::size_t>& givers, const std::string& what);
   void learn(std::size_t number, const std::exception_ptr& failure);
   void note(const std::string& text);

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "libfrag/http/client/client.h"
+#include "libfrag/http/client/rate_limits.h"
 
 namespace frag {
 namespace {
@@ -41,7 +42,8 @@ bool Health::learn(const Error& error, Clock::time_point now) {
     wrong(now);
     return true;
   }
-  if (dynamic_cast<const http::TooMuch*>(&error) != nullptr) {
+  if (dynamic_cast<const http::TooMuch*>(&error) != nullptr ||
+      dynamic_cast<const http::WaitTooLong*>(&error) != nullptr) {
     dismiss();
     return true;
   }
@@ -49,6 +51,10 @@ bool Health::learn(const Error& error, Clock::time_point now) {
     const int status = answer->status();
     if (status == 503 && answer->retry_after()) {
       busy(now, *answer->retry_after());
+      return false;
+    }
+    if (status == 429 && answer->retry_after()) {
+      busy(now, std::max(*answer->retry_after(), std::chrono::seconds(1)));
       return false;
     }
     // The mirror understood the request and will refuse it again; other errors may be temporary.

@@ -18,8 +18,10 @@
 #include "libfrag/base/file_lock.h"
 #include "libfrag/base/signature.h"
 #include "libfrag/base/stop.h"
+#include "libfrag/base/text.h"
 #include "libfrag/dataset/folder.h"
 #include "libfrag/dataset/layout.h"
+#include "libfrag/dataset/made_for_version.h"
 #include "libfrag/fetching/at_once.h"
 #include "libfrag/fetching/file_transfer.h"
 
@@ -89,6 +91,18 @@ FileLock lock_copy(const fs::path& folder) {
   return std::move(*lock);
 }
 
+// Throws what creating `folder` would, and leaves nothing behind. Returns the nearest folder that
+// exists. Permissions alone do not tell: root has them all, even in /proc.
+fs::path require_creatable(const fs::path& folder) {
+  fs::path first_new = fs::absolute(folder);
+  std::error_code ignored;
+  while (first_new.has_relative_path() && !fs::exists(first_new.parent_path(), ignored))
+    first_new = first_new.parent_path();
+  make_folders(first_new);
+  fs::remove(first_new, ignored);
+  return first_new.parent_path();
+}
+
 class Copier {
  public:
   Copier(const Mirrors& mirrors, const fs::path& folder, OtherDataset other)
@@ -102,7 +116,8 @@ class Copier {
                  const std::function<void(std::uint64_t)>& step) {
     open_old();
     if (old_ && old_->catalog().id() == mirrors_.dataset()) {
-      take_new_signature();
+      if (has_new_signature())
+        write_file_atomic(folder_ / kSignatureFile, mirrors_.files().signature);
       return finish();
     }
     const FileLock lock = lock_copy(part_);
@@ -115,7 +130,11 @@ class Copier {
 
   MirrorCopy plan() {
     open_old();
-    if (old_ && old_->catalog().id() == mirrors_.dataset()) return finish();
+    if (old_ && old_->catalog().id() == mirrors_.dataset()) {
+      if (has_new_signature()) require_creatable(folder_ / random_hex(8));
+      return finish();
+    }
+    const fs::path place = rehearse();
     const std::map<std::string, fs::path> old = old_files();
     MirrorCopy planned = finish();
     planned.changed = true;
@@ -124,13 +143,29 @@ class Copier {
       const bool is_here = old.count(shard.sha256) > 0 || fs::exists(part_ / shard.file);
       (is_here ? planned.kept_bytes : planned.fetched_bytes) += shard.bytes;
     }
+    std::error_code unknown;
+    const std::uint64_t available = fs::space(place, unknown).available;
+    if (!unknown && available < planned.fetched_bytes) {
+      planned.notes.push_back(place.string() + " has only " + format_bytes(available) +
+                              " free; remove files there, or choose another folder");
+    }
     return planned;
   }
 
  private:
+  // Throws what run() would if it cannot write or lock. Returns a folder on the disk of the copy.
+  fs::path rehearse() const {
+    std::error_code absent;
+    if (!fs::exists(fs::symlink_status(part_, absent))) return require_creatable(part_);
+    const FileLock lock = lock_copy(part_);
+    require_creatable(part_ / random_hex(8));
+    return require_creatable(part_.parent_path() / random_hex(8));
+  }
+
   void open_old() {
     std::error_code absent;
-    if (!fs::exists(folder_) || fs::is_empty(folder_, absent)) return;
+    if (!fs::exists(folder_) || (fs::is_directory(folder_) && fs::is_empty(folder_, absent)))
+      return;
     if (!fs::exists(folder_ / kDatasetFile)) {
       throw Error(
           Errc::usage,
@@ -163,16 +198,16 @@ class Copier {
   }
 
   // A dataset may be signed after it was copied. Only a trusted signature replaces an existing one.
-  void take_new_signature() {
+  bool has_new_signature() const {
     const fs::path path = folder_ / kSignatureFile;
     const std::string& signature = mirrors_.files().signature;
-    if (signature.empty() || (fs::exists(path) && mirrors_.options().trust.empty())) return;
-    write_file_atomic(path, signature);
+    return !signature.empty() && (!fs::exists(path) || (!mirrors_.options().trust.empty() &&
+                                                        read_file(path) != signature));
   }
 
   MirrorCopy finish() {
     result_.fetched_bytes = transfer_.bytes();
-    result_.notes = mirrors_.notes();
+    for (const std::string& note : mirrors_.notes()) result_.notes.push_back(note);
     for (const std::string& note : transfer_.notes()) result_.notes.push_back(note);
     return std::move(result_);
   }
@@ -273,6 +308,9 @@ class Copier {
       throw Error(Errc::unavailable,
                   path.string() + ": the dataset changed during the copy; run the command again");
     }
+    std::vector<std::string> leaving{kCroissantFile};
+    if (mirrors_.files().signature.empty()) leaving.emplace_back(kSignatureFile);
+    result_.notes = keep_made_for_version(path, leaving);
     if (::syscall(SYS_renameat2, AT_FDCWD, part_.c_str(), AT_FDCWD, path.c_str(),
                   RENAME_EXCHANGE) != 0)
       throw_errno("exchange " + part_.string() + " with", path);

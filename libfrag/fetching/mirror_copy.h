@@ -38,7 +38,8 @@ std::unique_ptr<const Mirrors> mirrors_for_copy(const std::vector<std::string>& 
 // which is moved into place at once when complete; an interrupted copy resumes there.
 //
 // An earlier version of the dataset in `folder` is replaced: the parent, or one to which images
-// were added since. If its folder has other files too, the folder is moved aside instead. `other`
+// were added since. If its folder has other files too, the folder is moved aside instead; its
+// croissant.json, and a signature without a successor, are kept (made_for_version.h). `other`
 // applies to all other datasets. Shared files are not fetched again, and processes that have old
 // files open can still read them. `begin` is called with the bytes to fetch, `step` with bytes as
 // they arrive.
@@ -50,7 +51,8 @@ MirrorCopy copy_dataset(const Mirrors& mirrors, const std::filesystem::path& fol
                         OtherDataset other, const std::function<void(std::uint64_t bytes)>& begin,
                         const std::function<void(std::uint64_t bytes)>& step);
 
-// What copy_dataset() would do: its result if nothing changes before. Writes nothing. Files of an
+// What copy_dataset() would do: its result if nothing changes before. Tries whether it can
+// write, but leaves nothing behind. Files of an
 // interrupted copy count as kept, although they are verified only by copy_dataset(). Same errors.
 MirrorCopy plan_copy(const Mirrors& mirrors, const std::filesystem::path& folder,
                      OtherDataset other);

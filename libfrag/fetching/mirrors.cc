@@ -4,11 +4,13 @@
 #include <algorithm>
 #include <atomic>
 #include <condition_variable>
+#include <numeric>
 #include <thread>
 
 #include "libfrag/base/digest.h"
 #include "libfrag/base/error.h"
 #include "libfrag/base/json.h"
+#include "libfrag/base/note.h"
 #include "libfrag/base/signature.h"
 #include "libfrag/base/stop.h"
 #include "libfrag/base/text.h"
@@ -59,8 +61,8 @@ class Roundup {
         }
         waiting = waiting || !answer.done;
       }
-      if (!since && !waiting) return std::nullopt;
       throw_if_stopped();
+      if (!since && !waiting) return std::nullopt;
       changed_.wait_for(lock, std::chrono::milliseconds(50));
     }
   }
@@ -98,7 +100,7 @@ class Roundup {
         answers_[i].description = std::move(description);
         break;
       } catch (const Error& error) {
-        if (enough_) break;
+        if (enough_ || error.code() == Errc::interrupted) break;
         const std::lock_guard lock(mutex_);
         if (health.learn(error, Health::Clock::now())) answers_[i].problem = error.what();
       }
@@ -133,6 +135,8 @@ Mirrors::Mirrors(const std::vector<std::string>& urls, const MirrorsOptions& opt
         http::normalise_base_url(url.substr(0, query), http::FileServers::allowed);
     if (std::find(urls_.begin(), urls_.end(), base) == urls_.end()) urls_.push_back(base);
   }
+  if (!options_.client.limits)
+    options_.client.limits = std::make_shared<http::RateLimits>(urls_, print_note);
   known_.resize(urls_.size());
   find_dataset();
   if (!files_.dataset_json.empty()) load_tables();
@@ -185,22 +189,34 @@ void Mirrors::find_dataset() {
 }
 
 // The trusted signature from the first mirror that has it, else any signature; empty if there is
-// none. The wait per mirror is short. Mirrors that have not answered yet are asked only for a
-// trusted signature.
+// none. The wait per mirror is short, unless it limits requests: then it is asked last. Mirrors
+// that have not answered yet are asked only for a trusted signature.
 std::string Mirrors::fetch_signature() {
   constexpr std::chrono::seconds kPatience{5};
   std::string found;
-  for (std::size_t i = 0; i < known_.size(); ++i) {
-    if (options_.trust.empty() && !known_[i]) continue;
-    const auto until = std::chrono::steady_clock::now() + kPatience;
-    http::Downloader downloader(options_.client, [until] {
-      return stop_requested() || std::chrono::steady_clock::now() > until;
+  bool answered = false;
+  std::vector<std::size_t> order(known_.size());
+  std::iota(order.begin(), order.end(), std::size_t{0});
+  for (std::size_t turn = 0; turn < order.size(); ++turn) {
+    const std::size_t i = order[turn];
+    const bool again = turn >= known_.size();
+    if (options_.trust.empty() && (!known_[i] || (again && answered))) continue;
+    auto until = std::chrono::steady_clock::now() + kPatience;
+    bool postponed = false;
+    http::Downloader downloader(options_.client);
+    downloader.set_cancelled([&] {
+      if (const auto pause = downloader.paused_until()) {
+        until = *pause + kPatience;
+        postponed = !again;
+      }
+      return postponed || stop_requested() || std::chrono::steady_clock::now() > until;
     });
     try {
       const MirrorAddress address = mirror(i, downloader);
       if (address.kind == MirrorKind::shards) continue;
       const auto signature =
           get_if_there(downloader, address.file_url(kSignatureFile, options_.dataset));
+      answered = true;
       if (!signature) continue;
       if (found.empty()) found = *signature;
       if (!options_.trust.empty())
@@ -208,7 +224,10 @@ std::string Mirrors::fetch_signature() {
       return *signature;
     } catch (const Error& error) {
       throw_if_stopped();
-      if (error.code() == Errc::refused) notes_.push_back(mirror_note(name(i), error.what()));
+      if (postponed) order.push_back(i);
+      if (error.code() == Errc::refused ||
+          dynamic_cast<const http::WaitTooLong*>(&error) != nullptr)
+        notes_.push_back(mirror_note(name(i), error.what()));
     }
   }
   return found;

@@ -13,6 +13,7 @@
 #include "libfrag/dataset/catalog.h"
 #include "libfrag/fetching/mirror_address.h"
 #include "libfrag/http/client/download.h"
+#include "libfrag/http/client/rate_limits.h"
 #include "libfrag/http/client/url.h"
 
 namespace frag {
@@ -23,7 +24,8 @@ class Mirrors {
  public:
   // A URL may end in "?dataset=NAME" instead of the option. Contacts all at once; takes the
   // metadata from the first, in the given order, that answers soon. The message of
-  // Errc::unavailable lists each mirror's error. Errc::usage for an invalid address.
+  // Errc::unavailable lists each mirror's error. Errc::usage for an invalid address. Unless
+  // the options have their own RateLimits, waits for a mirror are announced on standard error.
   Mirrors(const std::vector<std::string>& urls, const MirrorsOptions& options);
 
   // The id of the dataset.
@@ -35,6 +37,8 @@ class Mirrors {
   const std::string& dataset_json() const { return files_.dataset_json; }
   const MetadataFiles& files() const { return files_; }
   const MirrorsOptions& options() const { return options_; }
+  // The pauses of all downloads with options().client.
+  const http::RateLimits& limits() const { return *options_.client.limits; }
 
   // Equal addresses count once.
   std::size_t size() const { return urls_.size(); }

@@ -86,6 +86,7 @@ void Relay::run(const std::function<void(std::uint64_t, EncodedFragment)>& deliv
       throw_if_stopped();
       if (settings_.cancelled && settings_.cancelled())
         throw Error(Errc::interrupted, "the sample is no longer wanted");
+      if (settings_.paused && settings_.paused()) last_delivery_ = Clock::now();
       require_progress();
       continue;
     }

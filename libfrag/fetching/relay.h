@@ -32,6 +32,8 @@ struct RelaySettings {
   std::chrono::milliseconds patience{300'000};
   // Checked while run() waits; once it returns true, run() ends with Errc::interrupted.
   std::function<bool()> cancelled{};
+  // True while a mirror has told its clients to wait, which does not count as silence.
+  std::function<bool()> paused{};
 };
 
 // Statistics of one connection.

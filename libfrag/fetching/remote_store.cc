@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "libfrag/fetching/remote_store.h"
 
+#include <algorithm>
+#include <numeric>
+
 #include "libfrag/base/digest.h"
 #include "libfrag/base/error.h"
 #include "libfrag/base/file.h"
@@ -13,6 +16,9 @@ namespace fs = std::filesystem;
 
 constexpr std::uint64_t kInMemory = std::uint64_t{64} << 20;
 constexpr std::size_t kSourceConnections = 4;
+// A request costs about as much as this gap, and far more if the server limits their number.
+constexpr Neighbours::Reach kUsualReach{.gap = 64 << 10, .bytes = 8 << 20};
+constexpr Neighbours::Reach kLimitedReach{.gap = 4 << 20, .bytes = 32 << 20};
 
 std::string extension_of(const SourceFile& file) {
   return fs::path(file.name).extension().string();
@@ -25,11 +31,13 @@ RemoteStore::RemoteStore(const Mirrors& mirrors, FileCache& cache, std::function
 
 SourcePixels RemoteStore::open_source(std::uint32_t source) const {
   const Source row = catalog().sources()[source];
-  try {
-    return open(row, file_of(row));
-  } catch (const Error& error) {
-    if (error.code() != Errc::not_found) throw;
-    return open(row, file_of(row));  // another process evicted it just now
+  constexpr int kMostAttempts = 8;  // another thread or process may evict the file at once
+  for (int attempt = 1;; ++attempt) {
+    try {
+      return open(row, file_of(row.file));
+    } catch (const Error& error) {
+      if (error.code() != Errc::not_found || attempt == kMostAttempts) throw;
+    }
   }
 }
 
@@ -42,87 +50,180 @@ SourcePixels RemoteStore::open(const Source& row, const fs::path& path) const {
   return SourcePixels(std::move(file), row, catalog().recipe());
 }
 
-fs::path RemoteStore::file_of(const Source& row) const {
-  const std::string& sha256 = row.file.sha256;
-  std::promise<fs::path> promise;
+// If the thread that has claimed the file fails, those that wait for it try themselves.
+fs::path RemoteStore::file_of(const SourceFile& file) const {
+  expect_all_if_limited();
+  std::vector<SourceFile> files;
   {
     std::unique_lock lock(mutex_);
-    if (const auto found = under_way_.find(sha256); found != under_way_.end()) {
-      const auto path = found->second;
-      lock.unlock();
-      return path.get();
-    }
-    under_way_.emplace(sha256, promise.get_future().share());
+    released_.wait(lock, [&] { return !under_way_.contains(file.sha256); });
+    files = claim_neighbours(file);
   }
-  const auto forget = [&] {
+  return fetch(files, file, {});
+}
+
+// Returns `file` among its expected neighbours, in the order of the store. Caller holds the lock.
+std::vector<SourceFile> RemoteStore::claim_neighbours(const SourceFile& file) const {
+  under_way_.insert(file.sha256);
+  std::vector<SourceFile> files{file};
+  const auto reach = mirrors_.limits().any_reached() ? kLimitedReach : kUsualReach;
+  for (const std::uint32_t source : expected_.take_around(file, reach)) {
+    SourceFile other = catalog().sources()[source].file;
+    if (under_way_.insert(other.sha256).second) files.push_back(std::move(other));
+  }
+  std::sort(files.begin(), files.end(),
+            [](const SourceFile& a, const SourceFile& b) { return a.offset < b.offset; });
+  return files;
+}
+
+void RemoteStore::release(const SourceFile& file, bool intact) const {
+  const std::lock_guard lock(mutex_);
+  under_way_.erase(file.sha256);
+  if (intact) checked_.insert(file.sha256);
+  released_.notify_all();
+}
+
+std::optional<fs::path> RemoteStore::find_intact(const SourceFile& file) const {
+  auto path = cache_.find(file.sha256, extension_of(file));
+  if (!path) return std::nullopt;
+  {
     const std::lock_guard lock(mutex_);
-    under_way_.erase(sha256);
+    if (checked_.contains(file.sha256)) return path;
+  }
+  const FileReader reader(*path);
+  if (sha256_of(reader, 0, reader.size()) == file.sha256) return path;
+  cache_.drop(*path);
+  return std::nullopt;
+}
+
+// Fetches those of the claimed files that are not cached, releases all, and returns the path of
+// `wanted`, which is one of them.
+fs::path RemoteStore::fetch(const std::vector<SourceFile>& files, const SourceFile& wanted,
+                            const Cancelled& cancelled) const {
+  fs::path result;
+  std::vector<bool> released(files.size());
+  const auto done = [&](std::size_t i, const fs::path& path) {
+    if (files[i].sha256 == wanted.sha256) result = path;
+    released[i] = true;
+    release(files[i], true);
+  };
+  const auto keep = [&](std::size_t i, const fs::path& place) {
+    done(i, cache_.keep(place, files[i].sha256, extension_of(files[i])));
   };
   try {
-    fs::path path = fetch(row.file);
-    promise.set_value(path);
-    forget();
-    return path;
+    std::vector<std::size_t> missing;
+    std::vector<WantedBytes> parts;
+    for (std::size_t i = 0; i < files.size(); ++i) {
+      const SourceFile& file = files[i];
+      if (const auto path = find_intact(file)) {
+        done(i, *path);
+        continue;
+      }
+      if (file.bytes == 0 || file.offset + file.bytes < file.offset) {
+        throw Error(Errc::bad_input,
+                    file.name + ": the dataset's table gives it an impossible size of " +
+                        std::to_string(file.bytes) + " bytes; check it with frag verify");
+      }
+      missing.push_back(i);
+      parts.push_back(
+          {catalog().shards().at(file.shard).file, {file.offset, file.bytes}, file.sha256});
+    }
+    if (parts.size() == 1 && parts[0].range.count > kUsualReach.bytes) {
+      const fs::path place = cache_.place_for(parts[0].sha256);
+      transfer_.fetch(parts[0], place, {}, cancelled);
+      keep(missing[0], place);
+      return result;
+    }
+    const auto take = [&](std::size_t part, std::string_view bytes) {
+      const fs::path place = cache_.place_for(parts[part].sha256);
+      {
+        FileWriter writer(place);
+        writer.write(bytes);
+        writer.flush();  // no sync: every process verifies a cached file before it uses it
+      }
+      keep(missing[part], place);
+    };
+    transfer_.get_together(parts, take, cancelled);
+    return result;
   } catch (...) {
-    forget();
-    promise.set_exception(std::current_exception());  // waiters fail too; a new request tries again
+    for (std::size_t i = 0; i < files.size(); ++i) {
+      if (!released[i]) release(files[i], false);
+    }
     throw;
   }
 }
 
-fs::path RemoteStore::fetch(const SourceFile& file) const {
-  const std::string extension = extension_of(file);
-  if (const auto path = cache_.find(file.sha256, extension)) {
-    {
-      const std::lock_guard lock(mutex_);
-      if (checked_.count(file.sha256) > 0) return *path;
-    }
-    const FileReader reader(*path);
-    if (sha256_of(reader, 0, reader.size()) == file.sha256) {
-      const std::lock_guard lock(mutex_);
-      checked_.insert(file.sha256);
-      return *path;
-    }
-    cache_.drop(*path);
+void RemoteStore::expect(std::span<const std::uint32_t> sources) const {
+  for (const std::uint32_t source : sources) {
+    const SourceFile file = catalog().sources()[source].file;
+    if (cache_.find(file.sha256, extension_of(file))) continue;
+    const std::lock_guard lock(mutex_);
+    expected_.add(file, source);
   }
-  const fs::path place = cache_.place_for(file.sha256);
-  const Shard& shard = catalog().shards().at(file.shard);
-  transfer_.fetch({shard.file, {file.offset, file.bytes}, file.sha256}, place);
-  const std::lock_guard lock(mutex_);
-  checked_.insert(file.sha256);
-  return cache_.keep(place, file.sha256, extension);
 }
 
-void RemoteStore::prefetch(std::span<const std::uint32_t> sources,
-                           const std::function<bool()>& cancelled) const {
-  for_each_at_once(kSourceConnections, sources.size(), [&](std::size_t i) {
-    if (!cancelled()) file_of(catalog().sources()[sources[i]]);
+// For readers that do not say which sources they will need.
+void RemoteStore::expect_all_if_limited() const {
+  if (!mirrors_.limits().any_reached()) return;
+  {
+    const std::lock_guard lock(mutex_);
+    if (prefetches_ > 0 || std::exchange(expects_all_, true)) return;
+  }
+  std::uint64_t bytes = 0;
+  for (const Shard& shard : catalog().shards()) bytes += shard.bytes;
+  if (bytes > cache_.most_bytes()) return;
+  std::vector<std::uint32_t> all(catalog().sources().size());
+  std::iota(all.begin(), all.end(), std::uint32_t{0});
+  expect(all);
+}
+
+void RemoteStore::prefetch(const Cancelled& cancelled) const {
+  for_each_at_once(kSourceConnections, kSourceConnections, [&](std::size_t) {
+    while (!cancelled()) {
+      std::unique_lock lock(mutex_);
+      const std::optional<std::uint32_t> source = expected_.take_first();
+      if (!source) return;
+      const SourceFile file = catalog().sources()[*source].file;
+      if (under_way_.contains(file.sha256)) continue;
+      const std::vector<SourceFile> files = claim_neighbours(file);
+      lock.unlock();
+      fetch(files, file, cancelled);
+    }
   });
 }
 
-std::uint64_t RemoteStore::missing_bytes(std::span<const std::uint32_t> sources) const {
+RemoteStore::Missing RemoteStore::missing(std::span<const std::uint32_t> sources) const {
   std::set<std::uint32_t> files;
-  std::uint64_t bytes = 0;
+  Missing missing;
   for (const std::uint32_t source : sources) {
     if (!files.insert(catalog().sources().file_number(source)).second) continue;
     const SourceFile file = catalog().sources()[source].file;
-    if (!cache_.find(file.sha256, extension_of(file))) bytes += file.bytes;
+    if (cache_.find(file.sha256, extension_of(file))) continue;
+    ++missing.files;
+    missing.bytes += file.bytes;
   }
-  return bytes;
+  return missing;
 }
 
-SourcePrefetch::SourcePrefetch(const RemoteStore& store, std::vector<std::uint32_t> sources)
-    : sources_(std::move(sources)), thread_([this, &store] {
-        try {
-          store.prefetch(sources_, [this] { return done_.load(); });
-        } catch (const std::exception&) {
-          // A later request for the source fails with its own error.
-        }
-      }) {}
+SourcePrefetch::SourcePrefetch(const RemoteStore& store, std::span<const std::uint32_t> sources)
+    : store_(store) {
+  store.expect(sources);
+  const std::lock_guard lock(store.mutex_);
+  thread_ = std::thread([this] {
+    try {
+      store_.prefetch([this] { return done_.load(); });
+    } catch (const std::exception&) {
+      // A later request for the source fails with its own error.
+    }
+  });
+  ++store.prefetches_;
+}
 
 SourcePrefetch::~SourcePrefetch() {
   done_ = true;
   thread_.join();
+  const std::lock_guard lock(store_.mutex_);
+  if (--store_.prefetches_ == 0) store_.expected_ = {};
 }
 
 }  // namespace frag

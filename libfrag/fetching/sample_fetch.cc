@@ -21,6 +21,8 @@ constexpr std::uint64_t kChunkBytes = std::uint64_t{2} << 20;
 constexpr std::size_t kWindow = 16;
 // Assumed size of a fragment in a shard, in bytes.
 constexpr std::uint64_t kUsualBytes = 32768;
+// Writing, counting and reading a cached file takes about as long as receiving this many bytes.
+constexpr std::uint64_t kBytesPerFile = 16384;
 
 std::uint64_t expected_bytes(const Catalog& catalog, FragmentId id, SampleFormat format) {
   constexpr std::uint64_t kAround = 2560;  // tar headers and description
@@ -91,6 +93,7 @@ void SampleFetcher::fetch(const WantedSample& wanted, std::uint64_t skip, const 
   if (skip >= wanted.list.size()) return;
   const FetchBy by = choose(wanted, skip);
   status_.by = by;
+  fetched_before_ = true;
   if (by == FetchBy::fragments) return by_fragments(wanted, skip, deliver, watch);
   std::uint64_t next = skip;
   const Deliver counted = [&](std::uint64_t position, EncodedFragment fragment) {
@@ -130,9 +133,11 @@ FetchBy SampleFetcher::choose(const WantedSample& wanted, std::uint64_t skip) co
   const std::uint64_t count = wanted.list.size() - skip;
   const std::uint64_t rendered =
       count * expected_bytes(mirrors_.catalog(), wanted.list.at(skip), wanted.format);
-  const std::uint64_t missing = store_.missing_bytes(sources_of(wanted, skip));
-  return missing < rendered && missing < options_.cache_bytes ? FetchBy::sources
-                                                              : FetchBy::fragments;
+  const RemoteStore::Missing missing = store_.missing(sources_of(wanted, skip));
+  // A second sample is a sign of many, as in training, which repay the work for the files.
+  const std::uint64_t cost = missing.bytes + (fetched_before_ ? 0 : missing.files * kBytesPerFile);
+  return cost < rendered && missing.bytes < options_.cache_bytes ? FetchBy::sources
+                                                                 : FetchBy::fragments;
 }
 
 void SampleFetcher::by_fragments(const WantedSample& wanted, std::uint64_t skip,
@@ -142,6 +147,7 @@ void SampleFetcher::by_fragments(const WantedSample& wanted, std::uint64_t skip,
   settings.end = wanted.list.size();
   settings.window = kWindow;
   settings.cancelled = options_.cancelled;
+  settings.paused = [this] { return mirrors_.limits().any_paused(Health::Clock::now()); };
   const std::uint64_t each =
       set_ ? kUsualBytes : expected_bytes(mirrors_.catalog(), wanted.list.at(skip), wanted.format);
   settings.chunk = std::clamp<std::uint64_t>(kChunkBytes / each, 8, 512);
@@ -179,10 +185,10 @@ void SampleFetcher::by_fragments(const WantedSample& wanted, std::uint64_t skip,
 
 std::unique_ptr<SourcePrefetch> SampleFetcher::prefetch_sources(const WantedSample& wanted,
                                                                 std::uint64_t skip) const {
-  std::vector<std::uint32_t> sources = sources_of(wanted, skip);
-  if (store_.missing_bytes(sources) > cache_.most_bytes())
+  const std::vector<std::uint32_t> sources = sources_of(wanted, skip);
+  if (store_.missing(sources).bytes > cache_.most_bytes())
     return nullptr;  // would evict its own files
-  return std::make_unique<SourcePrefetch>(store_, std::move(sources));
+  return std::make_unique<SourcePrefetch>(store_, sources);
 }
 
 void SampleFetcher::by_sources(const WantedSample& wanted, std::uint64_t skip,

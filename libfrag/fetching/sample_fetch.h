@@ -28,7 +28,7 @@ namespace frag {
 enum class FetchBy {
   fragments,  // mirrors render
   sources,    // rendered locally
-  automatic,  // whichever transfers fewer bytes
+  automatic,  // whichever is cheaper
 };
 const char* name_of(FetchBy by);
 // Throws Errc::usage, listing the names, if `name` is not one of them.
@@ -71,7 +71,8 @@ class SampleFetcher {
   void fetch(const WantedSample& wanted, std::uint64_t skip, const Deliver& deliver,
              const Watch& watch = {});
 
-  // The way fetch() would choose from `skip` on: the one that transfers fewer bytes.
+  // The way fetch() would choose from `skip` on: the one that transfers fewer bytes. For the first
+  // sample, each file to cache counts as some bytes more.
   FetchBy choose(const WantedSample& wanted, std::uint64_t skip) const;
 
   // The dataset's sources, for callers that render themselves.
@@ -100,6 +101,7 @@ class SampleFetcher {
   FileCache cache_;
   RemoteStore store_;
   FetchStatus status_;
+  bool fetched_before_ = false;
   std::vector<std::string> notes_;
 };
 

@@ -125,6 +125,23 @@ TEST_CASE("a dataset gets its old id and signature again if it is split as befor
   CHECK(resplit(path, {.seed = 2}) == second);
 }
 
+TEST_CASE("a description and a signature leave with their split and return with it") {
+  const TempDir dir;
+  const auto path = test::small_dataset(dir);
+  const std::string first = DatasetFolder(path).catalog().id();
+  if (GENERATE(false, true)) {  // the split is kept already, without the two
+    resplit(path, {.seed = 2});
+    undo_resplit(path);
+  }
+  test::write_text(path / kCroissantFile, "described");
+  test::write_text(path / "dataset.json.sig", "signed");
+  resplit(path, {.seed = 2});
+  CHECK_FALSE(std::filesystem::exists(path / kCroissantFile));
+  CHECK(undo_resplit(path) == first);
+  CHECK(read_file(path / kCroissantFile) == "described");
+  CHECK(read_file(path / "dataset.json.sig") == "signed");
+}
+
 TEST_CASE("only a split of the dataset's present images can be undone") {
   const TempDir dir;
   const auto path = test::small_dataset(dir);

@@ -159,6 +159,35 @@ TEST_CASE("a folder that is not a dataset, and one with an unfinished cut, are l
   CHECK(fs::exists(dir / "mine.part/journal.jsonl"));
 }
 
+TEST_CASE("a dry run fails as the copy does, and leaves nothing behind") {
+  const TempDir dir;
+  const TestMirror mirror(test::small_dataset(dir));
+  const Mirrors mirrors({mirror.url()}, {});
+  test::write_text(dir / "file", "");
+  test::write_text(dir / "taken.part", "");
+  test::write_text(dir / "cut.part/journal.jsonl", "...");
+  for (const char* name : {"file", "file/copy", "file/deep/copy", "taken", "cut"}) {
+    INFO(name);
+    CHECK(error_of([&] { plan_copy(mirrors, dir / name, OtherDataset::refuse); }).code() ==
+          error_of([&] { copy_from({mirror.url()}, dir / name); }).code());
+  }
+  CHECK(plan_copy(mirrors, dir / "new/deep/copy", OtherDataset::refuse).changed);
+  CHECK_FALSE(fs::exists(dir / "new"));
+}
+
+TEST_CASE("an update keeps the description of the replaced version, and says where") {
+  const TempDir dir;
+  const fs::path dataset = test::small_dataset(dir);
+  const std::string id = DatasetFolder(dataset).catalog().id();
+  copy_from({TestMirror(dataset).url()}, dir / "copy");
+  test::write_text(dir / "copy/croissant.json", "described");
+  resplit(dataset, {.split = "50/50"});
+  const MirrorCopy copy = copy_from({TestMirror(dataset).url()}, dir / "copy");
+  CHECK(read_file(dir / "copy.splits" / id / "croissant.json") == "described");
+  REQUIRE(copy.notes.size() == 1);
+  CHECK_THAT(copy.notes[0], Catch::Contains("croissant.json") && Catch::Contains("copy.splits"));
+}
+
 TEST_CASE("a damaged dataset is not updated; the error says how to replace it") {
   const TempDir dir;
   const TestMirror old(test::small_dataset(dir, 2, 4, 1)), grown(test::small_dataset(dir, 2, 4, 2));

@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <cstring>
-#include <pugixml.hpp>
 
 #include "libfrag/base/error.h"
 #include "libfrag/base/text.h"
@@ -53,42 +52,7 @@ std::size_t on_upload(char* buffer, std::size_t size, std::size_t count, void* u
   return take;
 }
 
-// The reason in the body of an error from libfrag's servers, HDFS or S3; empty if there is none.
-std::string stated_reason(const std::string& body) {
-  const Json json = parse_if_json(body);
-  for (const char* place : {"/detail", "/RemoteException/message"}) {
-    const Json::json_pointer pointer(place);
-    if (!json.contains(pointer) || !json[pointer].is_string()) continue;
-    const auto text = json[pointer].get<std::string>();
-    return text.substr(0, text.find('\n'));  // a stack trace may follow
-  }
-  pugi::xml_document xml;
-  xml.load_string(body.c_str());
-  return xml.child("Error").child_value("Message");
-}
-
 }  // namespace
-
-const Answer& Answer::expect_ok(const std::string& what) const {
-  if (status >= 200 && status < 300) return *this;
-  std::string detail = "HTTP " + std::to_string(status);
-  if (const std::string reason = stated_reason(body); !reason.empty()) detail += ": " + reason;
-  Errc code = Errc::bad_input;
-  if (status == 404) code = Errc::not_found;
-  if (status == 401 || status == 403 || status == 409) code = Errc::refused;
-  if (status == 429 || status >= 500) code = Errc::unavailable;
-  std::optional<std::chrono::seconds> retry_after;
-  if (const auto stated = headers.find("retry-after"); stated != headers.end()) {
-    // Retry-After may also be a date; libfrag's servers only send seconds.
-    const auto seconds = parse_integer(stated->second);
-    if (seconds && *seconds >= 0) retry_after.emplace(std::min<std::int64_t>(*seconds, 3600));
-  }
-  throw AnswerError(code, what + ": " + detail, status, retry_after);
-}
-
-Json Answer::json(const std::string& what) const {
-  return parse_json(body, what);
-}
 
 struct Client::Impl {
   ClientOptions options;

@@ -19,8 +19,11 @@
 
 #include "libfrag/base/error.h"
 #include "libfrag/base/json.h"
+#include "libfrag/http/client/answer.h"
 
 namespace frag::http {
+
+class RateLimits;
 
 struct ClientOptions {
   std::chrono::milliseconds connect_timeout{5000};
@@ -31,39 +34,14 @@ struct ClientOptions {
   // Called at least ten times per second during a request of Client. Once it returns true, the
   // request ends with Errc::interrupted.
   std::function<bool()> cancelled{};
+  // If set, a Downloader waits when a server limits requests, and then repeats its request.
+  std::shared_ptr<RateLimits> limits{};
 };
 
 // Thrown when a server sends more than was asked for.
 class TooMuch : public Error {
  public:
   explicit TooMuch(const std::string& message) : Error(Errc::bad_input, message) {}
-};
-
-// Thrown when a server's answer is not the one the caller needs; carries the status.
-class AnswerError : public Error {
- public:
-  AnswerError(Errc code, const std::string& message, int status,
-              std::optional<std::chrono::seconds> retry_after)
-      : Error(code, message), status_(status), retry_after_(retry_after) {}
-  int status() const { return status_; }
-  // The server's Retry-After, capped at one hour.
-  std::optional<std::chrono::seconds> retry_after() const { return retry_after_; }
-
- private:
-  int status_;
-  std::optional<std::chrono::seconds> retry_after_;
-};
-
-struct Answer {
-  int status = 0;
-  std::map<std::string, std::string> headers;  // names in lower case
-  std::string body;
-
-  // Returns *this for a 2xx status, else throws an AnswerError with the problem's detail: 404 ->
-  // not_found, 401/403/409 -> refused, 5xx and 429 -> unavailable, other 4xx -> bad_input. The
-  // message is `what` followed by the detail.
-  const Answer& expect_ok(const std::string& what) const;
-  Json json(const std::string& what) const;
 };
 
 // A body that may take several attempts to receive.

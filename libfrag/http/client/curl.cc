@@ -108,7 +108,7 @@ long Intake::status() const {
 
 std::size_t Intake::take(std::string_view bytes, std::string& body) {
   const long code = status();
-  const std::uint64_t rest = (code >= 400 ? kMostWords : most_) - body_bytes_;
+  const std::uint64_t rest = (code >= 300 ? kMostWords : most_) - body_bytes_;
   // FTP has codes below 200 here, and may state the size of the whole file instead of the range's.
   curl_off_t stated = 0;
   if (code / 100 == 2) curl_easy_getinfo(easy_, CURLINFO_CONTENT_LENGTH_DOWNLOAD_T, &stated);
@@ -117,7 +117,7 @@ std::size_t Intake::take(std::string_view bytes, std::string& body) {
   body_bytes_ += kept.size();
   const bool fits =
       kept.size() == bytes.size() && (stated < 0 || static_cast<std::uint64_t>(stated) <= most_);
-  too_much_ = !fits && code < 400;
+  too_much_ = !fits && code < 300;
   return fits ? bytes.size() : 0;
 }
 
@@ -126,7 +126,7 @@ void Intake::require(CURLcode result, const std::string& url) const {
     throw TooMuch(shown_url(url) + ": the server sends more than the " + format_bytes(most_) +
                   " that were asked for");
   }
-  if (result == CURLE_OK || (result == CURLE_WRITE_ERROR && status() >= 400)) return;
+  if (result == CURLE_OK || (result == CURLE_WRITE_ERROR && status() >= 300)) return;
   Errc kind = Errc::unavailable;
   if (result == CURLE_REMOTE_FILE_NOT_FOUND || result == CURLE_REMOTE_ACCESS_DENIED)
     kind = Errc::not_found;
@@ -151,8 +151,9 @@ void set_common(CURL* easy, const FileRequest& request, const ClientOptions& opt
   curl_easy_setopt(easy, CURLOPT_LOW_SPEED_TIME, static_cast<long>(options.stall_timeout.count()));
   curl_easy_setopt(easy, CURLOPT_USERAGENT, "libfrag/" FRAG_VERSION);
   const Connection& shared = connection();
-  if (!shared.authorities.empty())
-    curl_easy_setopt(easy, CURLOPT_CAINFO, shared.authorities.c_str());
+  const std::string& authorities =
+      request.authorities.empty() ? shared.authorities : request.authorities;
+  if (!authorities.empty()) curl_easy_setopt(easy, CURLOPT_CAINFO, authorities.c_str());
   if (!shared.certificate.empty())
     curl_easy_setopt(easy, CURLOPT_SSLCERT, shared.certificate.c_str());
   if (!shared.key.empty()) curl_easy_setopt(easy, CURLOPT_SSLKEY, shared.key.c_str());

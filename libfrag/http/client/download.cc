@@ -7,9 +7,12 @@
 #include <thread>
 #include <utility>
 
+#include "libfrag/base/stop.h"
 #include "libfrag/base/text.h"
 #include "libfrag/http/client/connection.h"
 #include "libfrag/http/client/curl.h"
+#include "libfrag/http/client/rate_limits.h"
+#include "libfrag/http/client/s3.h"
 #include "libfrag/http/client/url.h"
 
 namespace frag::http {
@@ -27,6 +30,7 @@ struct Downloader::Impl {
   ClientOptions options;
   std::function<bool()> cancelled;
   CurlTransfer transfer;
+  std::optional<Clock::time_point> paused_until;
 
   // State of the current download.
   std::string url;
@@ -38,10 +42,10 @@ struct Downloader::Impl {
   std::size_t taken = 0;       // bytes of `buffer` already read
   std::uint64_t received = 0;  // bytes of the body so far
   bool ended = false;
-  Clock::time_point resume_at;  // because of the rate limit
+  Clock::time_point resume_at;  // because of the limit of bytes per second
 
   void start(const std::string& from, std::optional<ByteRange> part, std::uint64_t most,
-             const std::string& tag = "") {
+             const std::string& tag) {
     transfer.reset();
     url = from;
     range = part;
@@ -114,19 +118,71 @@ struct Downloader::Impl {
     return status;
   }
 
-  void check_head() {
-    if (request.url.starts_with("ftp://")) return;
+  // The whole answer if it is not the requested body.
+  std::optional<Answer> refusal() {
+    if (request.url.starts_with("ftp://")) return std::nullopt;
     if (range && !request.has_range && status() == 200) {
       throw Error(Errc::refused,
                   shown_url(url) + ": this server sends whole files only (it ignores Range)");
     }
-    if (status() / 100 == 2) return;
+    if (status() / 100 == 2) return std::nullopt;
     Answer answer{static_cast<int>(status()), intake.headers(), {}};
     while (!empty()) {
       answer.body += buffer;
       pump();
     }
-    answer.expect_ok(shown_url(url));
+    return answer;
+  }
+
+  // Throws the error of a refusal; `region` is the one that S3 names in it.
+  void fail(const Answer& answer, const std::string& region) const {
+    try {
+      answer.expect_ok(shown_url(url));
+    } catch (const AnswerError& error) {
+      std::string advice = error.code() == Errc::refused ? request.advice : "";
+      if (!region.empty() && answer.status / 100 == 3) {
+        advice = "the bucket is in the region " + region +
+                 "; set AWS_ENDPOINT_URL or endpoint_url to a server of that region";
+      }
+      if (advice.empty()) throw;
+      throw AnswerError(error.code(), error.what() + ("; " + advice), error.status(),
+                        error.retry_after());
+    }
+  }
+
+  void keep_pause(const std::string& from) {
+    while (options.limits) {
+      const auto until = options.limits->ask_again(from), now = Clock::now();
+      if (until <= now) return;
+      paused_until = until;
+      const bool stopped = cancelled && cancelled();
+      paused_until.reset();
+      if (stopped) throw Error(Errc::interrupted, shown_url(from) + ": stopped");
+      throw_if_stopped();
+      std::this_thread::sleep_for(std::min<Clock::duration>(until - now, kLongestSleep));
+    }
+  }
+
+  // Repeats the request until the body begins, as long as the server says when or where to ask.
+  void open(const std::string& from, std::optional<ByteRange> part, std::uint64_t most,
+            const std::string& tag = "") {
+    bool moved = false;
+    while (true) {
+      keep_pause(from);
+      start(from, part, most, tag);
+      pump();
+      const std::optional<Answer> answer = refusal();
+      if (options.limits && answer && is_rate_limit(*answer)) {
+        options.limits->refused(from, *answer, Clock::now());
+        continue;
+      }
+      if (options.limits) options.limits->answered(from);
+      if (!answer) return;
+      const std::string region = request.region.empty() ? "" : stated_region(*answer);
+      if (region.empty() || region == request.region || std::exchange(moved, true))
+        return fail(*answer, region);
+      move_to_region(from, region);
+    }
   }
 
   // Appends the rest of the body.
@@ -155,9 +211,7 @@ struct Downloader::Impl {
     const auto missing = received > 0 ? rest() : std::nullopt;
     if (!missing) return false;
     try {
-      start(url, missing, 0, tag);
-      pump();
-      check_head();
+      open(std::string(url), missing, 0, tag);
       return true;
     } catch (const Error& error) {
       if (error.code() == Errc::interrupted) throw;
@@ -193,16 +247,16 @@ void Downloader::set_cancelled(std::function<bool()> cancelled) {
   impl_->cancelled = std::move(cancelled);
 }
 
+std::optional<Clock::time_point> Downloader::paused_until() const {
+  return impl_->paused_until;
+}
+
 void Downloader::open(const std::string& url, const ByteRange& range) {
-  impl_->start(url, range, 0);
-  impl_->pump();
-  impl_->check_head();
+  impl_->open(url, range, 0);
 }
 
 void Downloader::open(const std::string& url, std::uint64_t most) {
-  impl_->start(url, std::nullopt, most);
-  impl_->pump();
-  impl_->check_head();
+  impl_->open(url, std::nullopt, most);
 }
 
 std::size_t Downloader::read(char* buffer, std::size_t capacity) {

@@ -6,6 +6,7 @@
 // A Downloader belongs to one thread.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -29,10 +30,14 @@ class Downloader {
   // Replaces the cancellation check.
   void set_cancelled(std::function<bool()> cancelled);
 
+  // The end of the pause that it keeps now because of ClientOptions::limits; for `cancelled`.
+  std::optional<std::chrono::steady_clock::time_point> paused_until() const;
+
   // Starts the download of `range` (at least one byte) of `url`, or of a body of at most `most`
   // bytes, and waits for the response head. Drops the previous download. Errors are those of
   // Client::get, and: an AnswerError for a status other than 2xx, Errc::not_found if an FTP server
-  // does not have the file, Errc::refused if a server answers a range request with something else.
+  // does not have the file, Errc::refused if a server answers a range request with something else,
+  // WaitTooLong (rate_limits.h). Follows S3 to the region that it names.
   void open(const std::string& url, const ByteRange& range);
   void open(const std::string& url, std::uint64_t most);
 

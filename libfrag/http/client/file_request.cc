@@ -34,10 +34,7 @@ FileRequest from_hdfs(const std::string& address, const std::optional<ByteRange>
 
 FileRequest file_request(const std::string& address, const std::optional<ByteRange>& range,
                          const std::string& token) {
-  if (address.starts_with("s3://")) {
-    static const S3Settings settings = read_s3_settings();
-    return s3_request(address, settings);
-  }
+  if (address.starts_with("s3://")) return s3_request(address, s3_settings_for(address));
   if (address.starts_with("webhdfs://") || address.starts_with("swebhdfs://"))
     return from_hdfs(address, range, token);
   FileRequest request{address, {}, {}, {}};

@@ -22,6 +22,9 @@ struct FileRequest {
   std::string user, signature;
   // The URL names the range, so that the answer has status 200.
   bool has_range = false;
+  std::string region{};       // of S3; empty for other servers
+  std::string authorities{};  // file of certificates; empty: those of all connections
+  std::string advice{};       // what to do if access is denied; may be empty
 };
 
 // The request for a range of the file at `address`, or for all of it. `token` is sent as a bearer

@@ -3,106 +3,62 @@
 
 #include <glib.h>
 
-#include <filesystem>
-#include <initializer_list>
-#include <memory>
+#include <ctime>
+#include <map>
+#include <mutex>
+#include <optional>
+#include <pugixml.hpp>
 #include <string_view>
 
-#include "libfrag/base/environment.h"
-#include "libfrag/base/error.h"
-#include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
 #include "libfrag/http/client/url.h"
 
 namespace frag::http {
 namespace {
 
-constexpr std::uint64_t kMostSettings = 1 << 20;
+constexpr std::size_t kBucketStart = std::string_view("s3://").size();
 
-// One of the two files of settings. It may be missing.
-class AwsFile {
- public:
-  // The file that the variable names, or its usual place.
-  AwsFile(const char* variable, const char* usual)
-      : path_(environment(variable)), keys_(g_key_file_new(), g_key_file_free) {
-    if (path_.empty()) path_ = environment("HOME") + "/.aws/" + usual;
-    if (!std::filesystem::exists(path_)) return;
-    std::string text;
-    for (const std::string& line : split_text(read_file(path_, kMostSettings), '\n'))
-      if (!line.starts_with(';')) text += line + "\n";  // GLib knows only comments with #
-    if (g_key_file_load_from_data(keys_.get(), text.data(), text.size(), G_KEY_FILE_NONE,
-                                  nullptr) == FALSE)
-      throw Error(Errc::bad_input,
-                  path_ + ": has lines that are neither [SECTION] nor KEY = VALUE");
-  }
+std::string bucket_of(const std::string& address) {
+  return address.substr(kBucketStart, address.find('/', kBucketStart) - kBucketStart);
+}
 
-  const std::string& path() const { return path_; }
-  bool has(const std::string& section) const {
-    return g_key_file_has_group(keys_.get(), section.c_str()) == TRUE;
-  }
-  // Empty if there is none.
-  std::string get(const std::string& section, const char* key) const {
-    const std::unique_ptr<char, decltype(&g_free)> value(
-        g_key_file_get_value(keys_.get(), section.c_str(), key, nullptr), g_free);
-    return value ? std::string(trimmed(value.get())) : "";
-  }
-
- private:
-  std::string path_;
-  std::unique_ptr<GKeyFile, decltype(&g_key_file_free)> keys_;
+// What this process knows about S3.
+struct KnownBuckets {
+  std::mutex mutex;  // guards all below
+  std::string variables;
+  std::optional<S3Settings> settings;
+  std::time_t read_at = 0;
+  std::map<std::string, std::string> regions;  // by bucket
 };
 
-std::string first_of(std::initializer_list<std::string> values) {
-  for (const std::string& value : values)
-    if (!value.empty()) return value;
-  return "";
+KnownBuckets& known_buckets() {
+  static KnownBuckets known;
+  return known;
+}
+
+// Certificates do not cover buckets with dots in their names, and a number has no subdomains.
+bool may_be_in_host(const std::string& bucket, const std::string& server) {
+  const std::string host = server.substr(0, server.find_first_of(":/"));
+  return is_region_name(bucket) && !host.starts_with('[') &&
+         g_hostname_is_ip_address(host.c_str()) == FALSE;
 }
 
 }  // namespace
 
-S3Settings read_s3_settings() {
-  const AwsFile credentials("AWS_SHARED_CREDENTIALS_FILE", "credentials");
-  const AwsFile config("AWS_CONFIG_FILE", "config");
-  const std::string chosen = environment("AWS_PROFILE");
-  const std::string profile = chosen.empty() ? "default" : chosen;
-  const std::string section = profile == "default" ? profile : "profile " + profile;
-  if (!chosen.empty() && !credentials.has(profile) && !config.has(section))
-    throw Error(Errc::usage, "AWS_PROFILE is " + chosen + ", but neither " + credentials.path() +
-                                 " nor " + config.path() + " has this profile");
-
-  S3Settings settings;
-  settings.key = environment("AWS_ACCESS_KEY_ID");
-  if (!settings.key.empty()) {  // the three belong together
-    settings.secret = environment("AWS_SECRET_ACCESS_KEY");
-    settings.session_token = environment("AWS_SESSION_TOKEN");
-  } else {
-    const auto get = [&](const char* key) {
-      return first_of({credentials.get(profile, key), config.get(section, key)});
-    };
-    settings.key = get("aws_access_key_id");
-    settings.secret = get("aws_secret_access_key");
-    settings.session_token = get("aws_session_token");
-    if (settings.key.empty() && config.has(section) && !chosen.empty())
-      throw Error(Errc::usage,
-                  "the profile " + profile + " has no keys; if it gets them in another way, run " +
-                      "eval \"$(aws configure export-credentials --format env)\" first");
-  }
-  settings.region = first_of({environment("AWS_REGION"), environment("AWS_DEFAULT_REGION"),
-                              config.get(section, "region"), settings.region});
-  settings.endpoint = first_of(
-      {environment("AWS_ENDPOINT_URL_S3"), environment("AWS_ENDPOINT_URL"),
-       config.get("services " + config.get(section, "services"), "endpoint_url"),
-       config.get(section, "endpoint_url"), "https://s3." + settings.region + ".amazonaws.com"});
-  while (settings.endpoint.ends_with('/')) settings.endpoint.pop_back();
-  return settings;
-}
-
-// The bucket is in the path, because certificates do not cover buckets with dots in their names.
 FileRequest s3_request(const std::string& address, const S3Settings& settings) {
   FileRequest request;
   request.url = settings.endpoint;
-  for (const std::string& part : split_text(address.substr(std::string_view("s3://").size()), '/'))
-    request.url += "/" + percent_encode(part);
+  std::vector<std::string> parts = split_text(address.substr(kBucketStart), '/');
+  const std::size_t scheme = request.url.find("://");
+  if (settings.bucket_in_host && scheme != std::string::npos &&
+      may_be_in_host(parts.front(), request.url.substr(scheme + 3))) {
+    request.url.insert(scheme + 3, parts.front() + ".");
+    parts.erase(parts.begin());
+  }
+  for (const std::string& part : parts) request.url += "/" + percent_encode(part);
+  request.region = settings.region;
+  request.authorities = settings.authorities;
+  request.advice = settings.advice;
   if (settings.key.empty()) return request;
   request.user = settings.key + ":" + settings.secret;
   request.signature = "aws:amz:" + settings.region + ":s3";
@@ -110,6 +66,47 @@ FileRequest s3_request(const std::string& address, const S3Settings& settings) {
   if (!settings.session_token.empty())
     request.header_lines.push_back("x-amz-security-token: " + settings.session_token);
   return request;
+}
+
+S3Settings s3_settings_for(const std::string& address) {
+  const std::string variables = s3_variables();
+  KnownBuckets& known = known_buckets();
+  const std::lock_guard lock(known.mutex);
+  if (variables != known.variables) {
+    known.settings.reset();
+    known.regions.clear();
+    known.variables = variables;
+  }
+  // Keys are renewed after half of their time.
+  const std::time_t now = std::time(nullptr);
+  if (!known.settings ||
+      (known.settings->expires && now - known.read_at > *known.settings->expires - now)) {
+    known.settings = read_s3_settings();
+    known.read_at = now;
+  }
+  S3Settings settings = *known.settings;
+  if (const auto found = known.regions.find(bucket_of(address)); found != known.regions.end()) {
+    if (settings.endpoint == amazon_endpoint(settings.region))
+      settings.endpoint = amazon_endpoint(found->second);
+    settings.region = found->second;
+  }
+  return settings;
+}
+
+std::string stated_region(const Answer& answer) {
+  if (answer.status / 100 != 3 && answer.status != 400 && answer.status != 403) return "";
+  pugi::xml_document xml;
+  xml.load_string(answer.body.c_str());
+  const auto header = answer.headers.find("x-amz-bucket-region");
+  const std::string region =
+      header != answer.headers.end() ? header->second : xml.child("Error").child_value("Region");
+  return is_region_name(region) ? region : "";
+}
+
+void move_to_region(const std::string& address, const std::string& region) {
+  KnownBuckets& known = known_buckets();
+  const std::lock_guard lock(known.mutex);
+  known.regions[bucket_of(address)] = region;
 }
 
 }  // namespace frag::http

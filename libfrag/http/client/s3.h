@@ -5,23 +5,24 @@
 
 #include <string>
 
+#include "libfrag/http/client/answer.h"
 #include "libfrag/http/client/file_request.h"
+#include "libfrag/http/client/s3_settings.h"
 
 namespace frag::http {
 
-struct S3Settings {
-  // Empty: requests are not signed.
-  std::string key{}, secret{}, session_token{};
-  std::string region = "us-east-1";
-  std::string endpoint;  // "https://s3.us-east-1.amazonaws.com"
-};
-
-// As Amazon's own tools find them: environment variables, then the profile $AWS_PROFILE ("default")
-// of ~/.aws/credentials and ~/.aws/config. Errc::bad_input if a file cannot be understood,
-// Errc::usage if the chosen profile does not exist or has no keys.
-S3Settings read_s3_settings();
-
 // The request for the file at "s3://BUCKET/KEY", whose key is not encoded. A pure function.
 FileRequest s3_request(const std::string& address, const S3Settings& settings);
+
+// The settings of this process for the bucket of `address`. They are read again if a variable has
+// changed or the keys are about to expire. Errors as read_s3_settings(). Thread-safe.
+S3Settings s3_settings_for(const std::string& address);
+
+// The region that a refusal or redirection names as the bucket's; empty if it names none.
+std::string stated_region(const Answer& answer);
+
+// From now on, s3_settings_for() gives this region for the bucket of `address`, and its endpoint
+// unless the user chose another server. Thread-safe.
+void move_to_region(const std::string& address, const std::string& region);
 
 }  // namespace frag::http

@@ -2,35 +2,14 @@
 #include "libfrag/http/client/file_request.h"
 
 #include <catch2/catch.hpp>
-#include <cstdlib>
-#include <map>
-#include <utility>
 
 #include "libfrag/http/client/s3.h"
+#include "tests/http/client/environment.h"
 #include "tests/support/support.h"
 
 using namespace frag::http;
+using frag::test::Environment;
 using frag::test::TempDir;
-
-namespace {
-
-// Sets environment variables until it is destroyed.
-class Environment {
- public:
-  explicit Environment(std::map<std::string, std::string> values) : values_(std::move(values)) {
-    for (const auto& [name, value] : values_) ::setenv(name.c_str(), value.c_str(), 1);
-  }
-  ~Environment() {
-    for (const auto& [name, value] : values_) ::unsetenv(name.c_str());
-  }
-  Environment(const Environment&) = delete;
-  Environment& operator=(const Environment&) = delete;
-
- private:
-  const std::map<std::string, std::string> values_;
-};
-
-}  // namespace
 
 TEST_CASE("a file in a bucket is requested from the endpoint, signed for its region") {
   const S3Settings lab{"id", "secret", "session", "eu-west-1", "https://s3.lab"};
