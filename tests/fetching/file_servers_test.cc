@@ -123,6 +123,19 @@ TEST_CASE("a fetch waits for its only mirror, and leaves one that limits it for 
   CHECK(limited.store_requests() == (alone ? 2 : 1));
 }
 
+TEST_CASE("a reader of single sources gets their neighbours once the server limits requests") {
+  test::FetchBench bench;
+  std::atomic<bool> on{false};
+  const FolderServer server(bench.dataset, limit_of(kFirstShard, 1, 1, on));
+  const Mirrors mirrors({server.url()}, {});
+  on = true;
+  FileCache cache(bench.dir / "cache", kUsualCacheBytes);
+  const RemoteStore store(mirrors, cache);
+  for (std::uint32_t source = 0; source < store.catalog().sources().size(); ++source)
+    store.verify_pixels(source);
+  CHECK(server.store_requests() == 3);  // refused, the first source, all others
+}
+
 TEST_CASE("a wait for a mirror can be cancelled, and one of hours is refused") {
   test::FetchBench bench;
   const bool too_long = GENERATE(false, true);

@@ -22,6 +22,13 @@ struct AwsFolder {
   frag::test::TempDir dir;
   frag::test::Environment files{
       {{"AWS_SHARED_CREDENTIALS_FILE", dir / "credentials"}, {"AWS_CONFIG_FILE", dir / "config"}}};
+  // The user's own settings must not lead a test to another server.
+  frag::test::Environment unset{{{"AWS_ENDPOINT_URL", ""},
+                                 {"AWS_ENDPOINT_URL_S3", ""},
+                                 {"AWS_IGNORE_CONFIGURED_ENDPOINT_URLS", ""},
+                                 {"AWS_ACCESS_KEY_ID", ""},
+                                 {"AWS_REGION", ""},
+                                 {"AWS_DEFAULT_REGION", ""}}};
 };
 
 S3Settings settings_in(const std::string& credentials, const std::string& config) {
