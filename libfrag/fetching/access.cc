@@ -38,6 +38,18 @@ class StoreAccess : public Access {
   StoreReader reader_;
 };
 
+// Where the ascending runs of a request end. Mirrors render only stretches of a sample, so this is
+// empty if there are more than two: such an order is read from a spool.
+std::vector<std::uint64_t> runs_of(const ReadRequest& request, std::uint64_t end) {
+  std::vector<std::uint64_t> ends;
+  for (std::uint64_t number = request.skip + 1; number <= end; ++number) {
+    if (number < end && request.position_of(number) > request.position_of(number - 1)) continue;
+    if (ends.size() == 2) return {};
+    ends.push_back(number);
+  }
+  return ends;
+}
+
 class MirrorAccess : public Access {
  public:
   MirrorAccess(const std::vector<std::string>& urls, const std::string& dataset_id,
@@ -66,7 +78,10 @@ class MirrorAccess : public Access {
     if (request.skip >= read.list.size()) return;
     if (request.free_turns || request.instead != nullptr)
       return by_sources(wanted, read, request, visit);
-    if (is_spooled(request.spec) || fetcher_.choose(read, request.skip) == FetchBy::fragments)
+    // A spool takes the whole sample.
+    const bool spools = request.again || runs_of(request, read.list.size()).empty();
+    const FetchBy by = spools ? fetcher_.choose(wanted, 0) : fetcher_.choose(read, request.skip);
+    if (by == FetchBy::fragments || is_spooled(request.spec))
       return by_fragments(wanted, request, visit);
 
     ReadRequest rest = request;
@@ -81,7 +96,7 @@ class MirrorAccess : public Access {
         ++next;
       });
     } catch (const Error& error) {
-      if (visiting) throw;
+      if (visiting || !mirrors_.may_render()) throw;
       // The local decoder disagrees with the dataset, or no mirror has the file: mirrors may still
       // render.
       if (error.code() != Errc::bad_input && error.code() != Errc::unavailable) throw;
@@ -102,17 +117,11 @@ class MirrorAccess : public Access {
     reader_.read(wanted.list, request, visit);
   }
 
-  // Mirrors render stretches of a sample. An order that jumps back more than once would need too
-  // many of them, so it is read from the spool.
   void by_fragments(const WantedSample& wanted, const ReadRequest& request, const Visit& visit) {
     const std::uint64_t end = std::min<std::uint64_t>(
         request.end, request.order != nullptr ? request.order->size() : wanted.list.size());
-    std::vector<std::uint64_t> ends;  // of the ascending runs
-    for (std::uint64_t number = request.skip + 1; number <= end && ends.size() <= 2; ++number) {
-      if (number == end || request.position_of(number) <= request.position_of(number - 1))
-        ends.push_back(number);
-    }
-    if (request.again || ends.size() > 2 || is_spooled(request.spec))
+    const std::vector<std::uint64_t> ends = runs_of(request, end);
+    if (request.again || ends.empty() || is_spooled(request.spec))
       return from_spool(wanted, request, end, visit);
     std::uint64_t next = request.skip;
     for (const std::uint64_t run_end : ends) {
