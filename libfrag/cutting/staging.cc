@@ -7,9 +7,11 @@
 #include <cstdio>
 
 #include "libfrag/base/file.h"
+#include "libfrag/base/note.h"
 #include "libfrag/base/text.h"
 #include "libfrag/dataset/folder.h"
 #include "libfrag/dataset/layout.h"
+#include "libfrag/dataset/made_for_version.h"
 
 namespace frag {
 namespace {
@@ -110,7 +112,9 @@ std::string Staging::publish(const Tables& tables) {
   sync_directory(folder_ / kStore);
   sync_directory(folder_);
   if (target_ == Target::replaced) {
+    const auto notes = keep_made_for_version(dataset_, {kSignatureFile, kCroissantFile});
     exchange(folder_, dataset_);
+    for (const std::string& note : notes) print_note(note);
   } else {
     rename_durable(folder_, dataset_);
   }
