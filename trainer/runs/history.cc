@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "trainer/runs/history.h"
 
+#include <algorithm>
 #include "libfrag/base/text.h"
 
 namespace frag::trainer {
@@ -26,7 +27,8 @@ std::string seven_digits(double value) {
 }  // namespace
 
 std::string history_csv(const History& history) {
-  const bool energy = joules_of(history).has_value();
+  const bool energy =
+      std::ranges::any_of(history, [](const auto& line) { return line.joules >= 0; });
   std::string text =
       "epoch,loss,train_accuracy,val_loss,val_accuracy,learning_rate,images_per_second,seconds,"
       "left_out";
@@ -91,13 +93,11 @@ HistoryLine history_line_from_json(const Json& json, const std::string& what) {
 
 std::optional<double> joules_of(const History& history) {
   double sum = 0;
-  bool known = false;
   for (const HistoryLine& line : history) {
-    if (line.joules < 0) continue;
+    if (line.joules < 0) return std::nullopt;
     sum += line.joules;
-    known = true;
   }
-  return known ? std::optional(sum) : std::nullopt;
+  return history.empty() ? std::nullopt : std::optional(sum);
 }
 
 std::optional<std::size_t> best_of(const History& history, Watch watch) {

@@ -45,7 +45,7 @@ std::vector<ScalarEvent> history_events(const History& history);
 Json to_json(const HistoryLine& line);
 HistoryLine history_line_from_json(const Json& json, const std::string& what);
 
-// Of all epochs that were measured; nullopt if none was.
+// Of all epochs; nullopt if one was not measured.
 std::optional<double> joules_of(const History& history);
 
 enum class Watch {

@@ -72,12 +72,13 @@ TEST_CASE("history.csv has empty cells for what was not measured") {
         "1,0.500000,0.750000,,,0.02,100.0,2.000,0\n");
 }
 
-TEST_CASE("a history has joules only if some were measured") {
+TEST_CASE("a history has joules only if all were measured") {
   History history = validations({{0.5, 1.0}, {0.8, 0.9}});
   CHECK(!joules_of(history));
   CHECK(history_csv(history).find("joules") == std::string::npos);
   history[1].joules = 12.5;
-  CHECK(joules_of(history) == 12.5);
+  CHECK(!joules_of(history));
+  CHECK(joules_of({history[1], history[1]}) == 25);
   const std::string text = history_csv(history);
   CHECK(text.find("left_out,joules\n") != std::string::npos);
   CHECK(text.ends_with(",0,12.500000\n"));
