@@ -14,6 +14,7 @@
 #include "trainer/commands/commands.h"
 #include "trainer/predicting/class_map.h"
 #include "trainer/predicting/geojson.h"
+#include "trainer/predicting/open_pictures.h"
 #include "trainer/predicting/prediction_table.h"
 #include "trainer/predicting/remark_list.h"
 #include "trainer/runs/run_folder.h"

@@ -24,7 +24,7 @@ struct PicturePrediction {
   // Per fragment, its distance from the training fragments (trainer/data/texture.h); empty if the
   // network does not know them.
   std::vector<double> unfamiliar;
-  std::vector<PictureRemark> remarks;  // those of the picture, and what its fragments show
+  std::vector<PictureRemark> remarks;  // those of the image, and what its fragments show
 
   std::uint64_t fragments() const { return called.size(); }
   // The median over the fragments.
