@@ -53,8 +53,8 @@ if(FRAG_TESTS)
   frag_test(sample_spec SOURCES sample_spec/sample_spec_test.cc USES sample_spec test_support)
   frag_test(sampling
     SOURCES sampling/holdout_test.cc sampling/lane_order_test.cc sampling/policies_test.cc
-            sampling/random_sets.cc sampling/sampler_test.cc sampling/uniformity_test.cc
-            sampling/vectors_test.cc sampling/weights_test.cc
+            sampling/random_sets.cc sampling/rank_share_test.cc sampling/sampler_test.cc
+            sampling/uniformity_test.cc sampling/vectors_test.cc sampling/weights_test.cc
     USES sampling test_support
     FULL sampling/uniformity_test.cc)
   frag_test(archive
@@ -129,6 +129,9 @@ if(FRAG_TESTS)
   if(FRAG_TRAINER)
     add_subdirectory(trainer)
     add_subdirectory(probe)
+    if(FRAG_PYTHON_PACKAGE)
+      add_subdirectory(routes)
+    endif()
   endif()
   add_subdirectory(compatibility)
   add_subdirectory(programs)
