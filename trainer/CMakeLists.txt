@@ -39,6 +39,9 @@ frag_library(torch_file
   USES weights
   LIBRARIES PkgConfig::LIBARCHIVE)
 
+# How weights store the sources that they have seen.
+frag_library(key_set SOURCES settings/key_set.cc USES base)
+
 # Where the ranks of a training meet.
 frag_library(meeting O1
   SOURCES ranks/addresses.cc settings/host_list.cc settings/rank_place.cc
@@ -49,10 +52,10 @@ if(FRAG_TRAINER)
   add_library(frag_batches STATIC
     data/batch.cc data/batch_feed.cc data/fragment_loader.cc data/fragment_set.cc
     data/input_match.cc data/sample_reader.cc data/task_sample.cc data/texture.cc
-    settings/augmentation.cc settings/class_weights.cc settings/key_set.cc settings/model_card.cc
+    settings/augmentation.cc settings/class_weights.cc settings/model_card.cc
     settings/module_file.cc settings/schedule.cc settings/seen_sources.cc
     settings/texture_distribution.cc settings/training_sources.cc)
-  target_link_libraries(frag_batches PUBLIC frag_fetching frag_meeting frag_records
+  target_link_libraries(frag_batches PUBLIC frag_fetching frag_key_set frag_meeting frag_records
                                      PRIVATE frag_options frag_image opencv_core)
   target_include_directories(frag_batches PUBLIC ${CMAKE_SOURCE_DIR})
   frag_precompile(frag_batches)
@@ -95,10 +98,11 @@ if(FRAG_TRAINER)
     jobs/worker/task_checkpoint.cc jobs/worker/task_key.cc jobs/worker/task_memory.cc
     jobs/worker/task_plan.cc jobs/worker/unsent_change.cc jobs/worker/worker.cc
     predicting/class_map.cc predicting/class_outlines.cc predicting/dataset_pictures.cc
-    predicting/geojson.cc predicting/page_cutter.cc predicting/picture.cc predicting/prediction.cc
-    predicting/prediction_table.cc predicting/remark_list.cc ranks/neighbours.cc runs/checkpoint.cc
-    runs/cross_validation.cc runs/fit.cc runs/fit_config.cc runs/fit_report.cc runs/fit_task.cc
-    runs/fit_toml.cc runs/history.cc runs/reporting/charts.cc runs/reporting/measured_sections.cc
+    predicting/geojson.cc predicting/open_pictures.cc predicting/page_cutter.cc
+    predicting/picture.cc predicting/prediction.cc predicting/prediction_table.cc
+    predicting/remark_list.cc ranks/neighbours.cc runs/checkpoint.cc runs/cross_validation.cc
+    runs/fit.cc runs/fit_config.cc runs/fit_report.cc runs/fit_task.cc runs/fit_toml.cc
+    runs/history.cc runs/reporting/charts.cc runs/reporting/measured_sections.cc
     runs/reporting/run_record.cc runs/reporting/run_report.cc runs/reporting/settings_section.cc
     runs/run_folder.cc runs/sweeping/sweep.cc runs/sweeping/sweep_bag.cc runs/sweeping/sweep_file.cc
     runs/sweeping/sweep_plan.cc runs/sweeping/sweep_record.cc runs/sweeping/sweep_table.cc

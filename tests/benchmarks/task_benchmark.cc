@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "tests/trainer/learning_sets.h"
+#include "tests/trainer/striped_dataset.h"
 #include "trainer/jobs/worker/local_task.h"
 
 using namespace frag;
@@ -45,13 +46,15 @@ double median(std::vector<double> values) {
 void time_tasks(const char* name, OptimizerState state, TaskMemory& memory, std::int64_t tasks) {
   using Clock = std::chrono::steady_clock;
   const FragmentSet set = test::striped_set(kSteps * 16);
+  const test::StripedDataset dataset(kSteps * 16);
+  const TaskSample sample = dataset.sample();
   const ModelCard card = test::striped_card(set);
   const rounds::ModelWeights start = Network(card, 1).numbers();
   std::vector<double> first, later;
   for (std::int64_t round = 1; round <= tasks; ++round) {
     const TaskPlan plan = plan_task(lease_of(round, state));
     std::vector<Clock::time_point> ends;
-    do_task({.plan = plan, .start = start, .card = card, .set = set}, memory,
+    do_task({.plan = plan, .start = start, .card = card, .sample = sample}, memory,
             [&](const TaskProgress&) { ends.push_back(Clock::now()); });
     for (std::size_t i = 1; i < ends.size() && round > 1; ++i) {
       std::vector<double>& times = i <= kFirst ? first : later;

@@ -78,3 +78,10 @@ TEST_CASE("two names that would share a folder are an error that names both") {
   CHECK(error.code() == Errc::bad_input);
   CHECK_THAT(error.what(), Catch::Contains("\"a/b\"") && Catch::Contains("\"A_b\""));
 }
+
+TEST_CASE("the parts that an export lacks are named") {
+  CHECK(missing_parts({1}, 1).empty());
+  CHECK(missing_parts({}, 0).empty());
+  CHECK_THAT(missing_parts({1, 3}, 4),
+             Catch::Contains("2 of the export's 4 parts are missing (2, 4)"));
+}

@@ -87,17 +87,16 @@ TEST_CASE("a long read gives each fragment its position") {
   const TempDir dir;
   const auto dataset = test::small_dataset(dir);
   const TestMirror mirror(dataset);
-  const std::uint64_t step = GENERATE(1, 3);
+  const std::uint64_t step = GENERATE(1, 3, 1237);
   const SampleSpec spec{.count = 2000, .repeats = Repeats::allow};  // several render batches
-  std::vector<std::uint64_t> expected;
-  for (std::uint64_t position = 2; position < *spec.count; position += step)
-    expected.push_back(position);
+  std::vector<std::uint64_t> order;
+  for (std::uint64_t i = 0; i < 600; ++i) order.push_back((1500 + i * step) % *spec.count);
   for (const std::string& place : {dataset.string(), mirror.url()}) {
     std::vector<std::uint64_t> positions;
-    open_access({place})->read({.spec = spec, .skip = 2, .step = step},
+    open_access({place})->read({.spec = spec, .order = &order, .skip = 2, .end = 590},
                                [&](const Fragment& one) { positions.push_back(one.position); });
     INFO(place);
-    CHECK(std::ranges::equal(positions, expected));
+    CHECK(std::ranges::equal(positions, std::span(order).subspan(2, 588)));
   }
 }
 

@@ -88,6 +88,27 @@ class LoaderTest(unittest.TestCase):
             self.assertEqual(len(set(ids)), len(ids))
             self.assertEqual(len(ids), len(whole))
 
+    def test_every_batch_of_every_rank_is_balanced(self):
+        for classes, ranks in itertools.product((2, 3, 4), repeat=2):
+            folder = pathlib.Path(self.folder.name) / f"classes-{classes}"
+            if not folder.exists():
+                cut_small(folder, classes)
+            ids = []
+            for rank in range(ranks):
+                share = libfrag.Dataset(folder / "gels.frag", count=203, rank=rank, ranks=ranks)
+                ids.extend(share.ids.tolist())
+                for _, labels in libfrag.Loader(share, 7):
+                    self.assertLessEqual(np.ptp(np.bincount(labels, minlength=classes)), 1)
+            self.assertEqual(len(ids), 203)
+            self.assertEqual(len(set(ids)), 203)
+
+    def test_an_epoch_that_0_2_0_began_keeps_its_shares(self):
+        whole, loader = self.dataset(), libfrag.Loader(self.dataset(rank=1, ranks=3), 5)
+        loader.load_state_dict({"dataset": whole.id, "sample": whole.sample(0), "taken": 30})
+        self.assertEqual(loader.state_dict()["shares"], 1)
+        np.testing.assert_array_equal(joined(loader)[0], whole.batch(slice(31, None, 3))[0])
+        self.assertEqual(np.bincount(joined(loader)[1]).tolist(), [10, 10, 10])
+
     def test_a_state_fits_another_number_of_ranks(self):
         loaders = [libfrag.Loader(self.dataset(rank=rank, ranks=3), 5) for rank in range(3)]
         running = [iter(loader) for loader in loaders]

@@ -112,6 +112,21 @@ TEST_CASE("a result must be for the right task and within its limits") {
   CHECK_THAT(fault({"1-2-3-4", 0, 4.9, 600}), Contains("norm 5.000"));
 }
 
+TEST_CASE("a result from other weights or another dataset than its lease's is refused") {
+  const TempDir dir;
+  const TensorLayout base = parse_weights(Weights().floats("a", {0}).file()).layout;
+  const auto fault = [&](const std::string& start, const std::string& dataset) {
+    const ResultReport report{.task = "t", .start = start, .dataset = dataset};
+    write_file_atomic(dir / "result", Weights().floats("a", {1}).report(to_json(report)).file());
+    return check_result(dir / "result", base, {.task = "t", .start = "w", .dataset = "d"}).fault;
+  };
+  CHECK(fault("w", "d").empty());
+  CHECK(fault("w", kOwnDataset).empty());
+  CHECK(fault("", "").empty());  // as workers of 0.2.0 report
+  CHECK_THAT(fault("v", "d"), Contains("other weights"));
+  CHECK_THAT(fault("w", "e"), Contains("another dataset"));
+}
+
 TEST_CASE("a header much longer than that of the weights is refused before it is parsed") {
   const auto base = Weights().floats("a", {0});
   const TensorLayout layout = parse_weights(base.file()).layout;

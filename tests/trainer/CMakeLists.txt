@@ -2,8 +2,8 @@
 #
 # No test here includes LibTorch's headers. They use the headers in trainer/, as the commands do.
 frag_test(trainer
-  SOURCES data/batch_test.cc data/fragment_loader_test.cc
-          data/fragment_set_test.cc data/sample_reader_test.cc data/texture_test.cc
+  SOURCES data/batch_test.cc data/fragment_loader_test.cc data/fragment_set_test.cc
+          data/input_match_test.cc data/sample_reader_test.cc data/texture_test.cc
           evaluation/baseline_test.cc evaluation/evaluation_test.cc export/onnx_test.cc
           jobs/job_check_test.cc jobs/job_file_test.cc jobs/prepared_job_test.cc
           jobs/simulation/one_node_test.cc jobs/simulation/recommendation_test.cc
@@ -17,8 +17,8 @@ frag_test(trainer
           runs/fit_test.cc runs/fit_toml_test.cc runs/history_test.cc
           runs/reporting/reporting_test.cc runs/run_folder_test.cc runs/sweeping/sweep_bag_test.cc
           runs/sweeping/sweep_file_test.cc runs/sweeping/sweep_plan_test.cc
-          runs/sweeping/sweep_table_test.cc settings/augmentation_test.cc
-          settings/model_card_test.cc settings/schedule_test.cc
+          runs/sweeping/sweep_table_test.cc settings/augmentation_test.cc settings/key_set_test.cc
+          settings/model_card_test.cc settings/schedule_test.cc settings/seen_sources_test.cc
           training/loss_test.cc training/training_test.cc training/tuning_test.cc
           transfer/pretrained/pretrained_test.cc transfer/pretrained/torch_file_test.cc
           transfer/probing/probe_test.cc

@@ -14,6 +14,8 @@ import time
 from pathlib import Path
 
 import numpy
+import torch
+from torch import nn
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "aggregator"))
 from fragagg_process import Fragagg, call, request
@@ -27,6 +29,7 @@ NETWORKS = {
                            "--lr", "0.0001"],
     "resnet18_small": ["--input", "8", "--count", "5", "--batch", "4", "--epochs", "1",
                        "--lr", "0.000001"],
+    "./module.pt": ["--input", "16", "--count", "60", "--batch", "12", "--epochs", "2"],
 }
 BOUND = 1e-4
 JOB = """mirrors = ["http://127.0.0.1:1"]
@@ -36,6 +39,7 @@ rounds = 2
 [local]
 batch = 10
 epochs = 2
+augment = "turns,rotate"
 [sample]
 count = 64
 """
@@ -68,7 +72,15 @@ def losses_of(run):
     return [float(row[name]) for row in rows for name in ("loss", "val_loss")]
 
 
+def write_module(path):
+    torch.manual_seed(1)
+    layers = [nn.Conv2d(1, 4, 3), nn.BatchNorm2d(4), nn.ReLU(), nn.AdaptiveAvgPool2d(2)]
+    layers += [nn.Flatten(), nn.Dropout(0.2), nn.Linear(16, 3)]
+    torch.jit.script(nn.Sequential(*layers)).save(str(path))
+
+
 def check_numbers(folder):
+    write_module(folder / "module.pt")
     for model, settings in NETWORKS.items():
         losses = []
         for ranks in (1, 2, 3):

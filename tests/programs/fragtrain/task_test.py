@@ -86,7 +86,10 @@ def check_job(folder, url):
     assert numbers_of(folder / "again.safetensors") == numbers_of(folder / "result.safetensors")
     deliver(folder, url, token, lease)
 
+    (folder / "start.safetensors").rename(folder / "first.safetensors")
     lease = lease_into(folder, url, token)
+    words = ["task", "task.json", "--weights", "first.safetensors", "-o", "x.safetensors"]
+    assert "is not weights version 1" in program("fragtrain", *words, cwd=folder, status=3)
     task(folder, "-o", "result.safetensors", "--data", "own.frag")
     assert report_of(folder / "result.safetensors")["fragments"] == 20
     message = task(folder, "-o", "result.safetensors", "--data", "other.frag", status=3)
@@ -94,6 +97,16 @@ def check_job(folder, url):
     deliver(folder, url, token, lease)
     answer = json.loads(call(url + "/v1/tasks", {"wait_s": 20}, token=token))
     assert answer == {"state": "finished"}, answer
+    # The job's weights say that they saw other images, but not which.
+    assert report_of(folder / "result.safetensors")["dataset"] == "own"
+    (folder / "last.safetensors").write_bytes(call(url + "/v1/weights/2"))
+    for weights, dataset, seen in (
+        ("start", "own", "not_trained"),
+        ("last", "own", "cannot_tell"),
+        ("last", "gels", "not_trained"),
+    ):
+        words = ["eval", weights + ".safetensors", dataset + ".frag", "--count", 6, "--json"]
+        assert json.loads(program("fragtrain", *words, cwd=folder))["seen"][seen] == 3, words
 
 
 def check_files(folder):

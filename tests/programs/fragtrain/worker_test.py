@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """A worker with this script as its aggregator and mirror.
 
-It covers leases that are lost or fail, and what the worker reads ahead. libfrag/rounds/messages.h
+It covers leases that are lost or fail, and what the worker reads. libfrag/rounds/messages.h
 describes the protocol.
 """
 import http.server
@@ -141,11 +141,10 @@ class Mirror(Serving):
         self.target, self.before_sample = target, before_sample
         super().__init__(MirrorHandler)
 
-    def rounds(self):
-        """The numbers of the rounds whose samples were requested, in ascending order."""
-        paths = [path for path in self.asked if path.startswith("/v1/sample?")]
-        found = [re.search(r"[?&]round=(\d+)", path) for path in paths]
-        return sorted({int(one[1]) if one else 0 for one in found})
+    def rendered(self, round_number):
+        """The number of fragments that were requested of a round's sample."""
+        pattern = rf"^/v1/sample[?].*round={round_number}&.*limit=(\d+)"
+        return sum(int(found[1]) for path in self.asked if (found := re.search(pattern, path)))
 
 
 class Scene:
@@ -219,29 +218,21 @@ def check_lost_lease(scene, target):
     assert aggregator.count("PUT") == 0, aggregator.asked
 
 
-def check_reading_ahead(scene, target):
-    """The worker requests the next round's set before its result is accepted."""
-
-    def before_taking(path):
-        if "/3-1-" in path:
-            ahead.append(mirror.wait_for("^/v1/sample[?].*round=2"))
+def check_reading(scene, target):
+    """A mirror renders a task's fragments once for all epochs, and only those that it uses."""
     mirror = Mirror(target)
-    ahead = []
-    leases = [scene.lease(number, mirrors=[mirror.url]) for number in (1, 2)]
-    aggregator = Aggregator(leases, scene.weights, before_taking=before_taking)
-    scene.run(aggregator)
-    assert ahead == [True], mirror.asked
-    assert aggregator.count("PUT") == 2, aggregator.asked
-
-
-def check_missed_rounds(scene, target):
-    """A worker that misses rounds reads ahead only once."""
-    mirror = Mirror(target)
-    leases = [scene.lease(number, mirrors=[mirror.url]) for number in (1, 3, 5)]
+    leases = [scene.lease(number, mirrors=[mirror.url]) for number in (1, 3)]
+    leases[0]["local"]["epochs"] = 3
+    leases[1]["local"] |= {"steps": 1, "batches": "even"}
     aggregator = Aggregator(leases, scene.weights)
     scene.run(aggregator)
-    assert aggregator.count("PUT") == 3, aggregator.asked
-    assert {1, 3, 5} <= set(mirror.rounds()) <= {1, 2, 3, 5}, mirror.rounds()
+    assert aggregator.count("PUT") == 2, aggregator.asked
+    assert (mirror.rendered(1), mirror.rendered(3)) == (10, 5), mirror.asked
+
+
+def check_other_weights(scene):
+    aggregator = Aggregator([scene.lease(weights_digest="0" * 32)], scene.weights)
+    assert "is not weights version 1" in scene.run(aggregator, status=3)
 
 
 def check_own_data(scene):
@@ -291,8 +282,8 @@ def main():
             check_failures(scene)
             check_pruned_weights(scene)
             check_lost_lease(scene, url)
-            check_reading_ahead(scene, url)
-            check_missed_rounds(scene, url)
+            check_reading(scene, url)
+            check_other_weights(scene)
             check_own_data(scene)
             check_copy_among_mirrors(scene)
             check_evaluator_beats(scene)

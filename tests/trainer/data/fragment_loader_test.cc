@@ -38,7 +38,8 @@ Normaliser plain_normaliser() {
 struct Loaded {
   std::vector<FragmentId> ids;
   std::vector<float> pixels;
-  std::vector<std::size_t> sizes;  // batch sizes
+  std::vector<std::size_t> sizes;   // batch sizes
+  std::vector<std::size_t> places;  // of a rank's fragments among those of all ranks
 };
 
 Loaded load_epoch(FragmentLoader& loader, std::int64_t epoch, std::int64_t step = 0) {
@@ -47,6 +48,8 @@ Loaded load_epoch(FragmentLoader& loader, std::int64_t epoch, std::int64_t step 
   while (const Batch* batch = loader.next()) {
     all.ids.insert(all.ids.end(), batch->ids.begin(), batch->ids.end());
     all.pixels.insert(all.pixels.end(), batch->pixels.begin(), batch->pixels.end());
+    for (const std::int64_t row : batch->rows)
+      all.places.push_back(all.sizes.size() * kBatch + static_cast<std::size_t>(row));
     all.sizes.push_back(batch->size());
   }
   return all;
@@ -111,21 +114,21 @@ TEST_CASE("ranks read disjoint shares of each batch, with the same augmentation"
   const auto access = open_access({dataset});
   FragmentLoader whole(*access, normaliser, plan);
   const Loaded all = load_epoch(whole, 0, 1);
+  std::vector<int> readers(all.ids.size());
   plan.ranks = 3;
   for (plan.rank = 0; plan.rank < plan.ranks; ++plan.rank) {
     const auto other = open_access({dataset});
     FragmentLoader loader(*other, normaliser, plan);
     const Loaded share = load_epoch(loader, 0, 1);
     CHECK(share.sizes.size() == all.sizes.size());
-    // The second batch begins at position 8.
-    std::size_t position = static_cast<std::size_t>(plan.rank + plan.ranks - kBatch % 3) % 3;
-    for (std::size_t i = 0; i < share.ids.size(); ++i, position += 3) {
-      CHECK(share.ids[i] == all.ids.at(position));
+    for (std::size_t i = 0; i < share.ids.size(); ++i) {
+      CHECK(share.ids[i] == all.ids.at(share.places[i]));
       CHECK(std::equal(share.pixels.data() + i * values, share.pixels.data() + (i + 1) * values,
-                       all.pixels.data() + position * values));
+                       all.pixels.data() + share.places[i] * values));
+      ++readers.at(share.places[i]);
     }
-    CHECK(position >= all.ids.size());
   }
+  CHECK(readers == std::vector(22, 1));
 }
 
 TEST_CASE("a rank's batch is empty if none of its positions is in it") {
@@ -133,11 +136,11 @@ TEST_CASE("a rank's batch is empty if none of its positions is in it") {
   const auto access = open_access({test::small_dataset(dir).string()});
   const Normaliser normaliser = plain_normaliser();
   LoaderPlan plan = plan_of(6);
-  plan.batch = 1;
+  plan.batch = 4;
   plan.rank = 2;
   plan.ranks = 3;
   FragmentLoader loader(*access, normaliser, plan);
-  CHECK(load_epoch(loader, 0).sizes == std::vector<std::size_t>{0, 0, 1, 0, 0, 1});
+  CHECK(load_epoch(loader, 0).sizes == std::vector<std::size_t>{1, 0});
 }
 
 TEST_CASE("an epoch's outline counts its classes") {

@@ -3,6 +3,8 @@
 
 #include <catch2/catch.hpp>
 
+#include <set>
+#include "libfrag/cutting/cut.h"
 #include "libfrag/sampling/sampler.h"
 #include "tests/support/support.h"
 
@@ -69,4 +71,37 @@ TEST_CASE("a worker's own dataset is drawn from as a whole, up to its size, what
   of_job_itself.dataset = access->catalog().id();
   CHECK(reader.read(of_job_itself, card_for(access->catalog())).ids().at(0) ==
         Sampler(access->catalog()).draw(few).at(0));
+}
+
+TEST_CASE("a copy with more images neither trains on the job's holdout nor measures on the rest") {
+  const test::TempDir dir;
+  const auto cut_all = [&dir](const std::string& name, int per_class) {
+    test::write_image_set(dir / "images", 2, per_class, 64, 48);
+    CutOptions options = test::small_cut(dir, name);
+    options.recipe.split = "train";
+    cut(options);
+    return options.dataset.string();
+  };
+  const auto of_job = open_access({cut_all("job", 12)});
+  const Catalog& catalog = of_job->catalog();
+  WantedSet wanted{.dataset = catalog.id(), .mirrors = {}, .sample = {.holdout = 400}, .title = ""};
+  SourceUse use{.trained = Sampler(catalog).sources_in_pool(catalog, wanted.sample)};
+  use.reserved = use.trained;
+  use.reserved.flip();
+  ModelCard card = card_for(catalog);
+  card.seen.trainings = {record_of(catalog, use)};
+  wanted.measures = GENERATE(false, true);
+  if (wanted.measures) wanted.sample.side = SampleSide::test;
+  std::set<std::string> forbidden;
+  for (std::uint32_t i = 0; i < use.trained.size(); ++i) {
+    if (use.trained[i] == wanted.measures) forbidden.insert(catalog.sources()[i].pixels);
+  }
+
+  SampleReader reader({.mirrors = {}, .data = cut_all("own", 14), .who = ""});
+  const TaskSample sample = reader.open(wanted, card);
+  CHECK(sample.own);
+  CHECK(sample.instead);
+  const FragmentSet set = reader.read(wanted, card);
+  for (const std::uint32_t source : std::set(set.sources().begin(), set.sources().end()))
+    CHECK_FALSE(forbidden.contains(sample.access->catalog().sources()[source].pixels));
 }

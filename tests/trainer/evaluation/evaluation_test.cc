@@ -5,6 +5,7 @@
 
 #include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
+#include "libfrag/exporting/pack.h"
 #include "tests/support/support.h"
 #include "trainer/evaluation/prediction_file.h"
 #include "trainer/evaluation/warnings.h"
@@ -21,7 +22,13 @@ struct UntrainedNetwork {
   FragmentSet sample =
       read_fragments(*access, {.split = "train", .count = 12, .seed = 1},
                      {.edge = 16, .channels = natural_channels(access->catalog())}, "test");
-  Network network{make_card("small", access->catalog(), sample), 1};
+  Network network{card(), 1};
+
+  ModelCard card() const {
+    ModelCard made = make_card("small", access->catalog(), sample);
+    record_training(made, access->catalog(), {}, SampleSpec{.split = "val"});
+    return made;
+  }
 };
 
 }  // namespace
@@ -66,33 +73,70 @@ TEST_CASE("an evaluation warns of classes with few fragments or groups") {
     set.sources.push_back(0);
     set.groups.push_back(i % 9);
   }
-  CHECK(evaluation_warnings(set, on.network.card(), on.access->catalog()).empty());
+  CHECK(evaluation_warnings(set, on.network.card(), {}).empty());
 }
 
-TEST_CASE("an evaluation says which of its sources were trained on") {
+TEST_CASE("an evaluation says which of its sources the network has seen") {
   UntrainedNetwork on;
-  const Catalog& catalog = on.access->catalog();
-  MeasuredSet set{.classes = 0, .truth = {}, .sources = {0, 1, 1}, .groups = {}};
-  const auto warning = [&](const ModelCard& card) {
-    const auto warnings = evaluation_warnings(set, card, catalog);
-    return warnings.size() == 2 ? warnings[0] : "";  // the other one is about small classes
+  const auto first_warning = [&](Network& network, const std::string& split) {
+    return evaluate(network, *on.access, {.split = split, .count = 30}).warnings.front();
   };
-  ModelCard card = on.network.card();
-  card.sources = TrainingSources({catalog.sources()[1].pixels});
-  CHECK(warning(card).find("trained on 1 of 2 measured sources") != std::string::npos);
-  card.sources = TrainingSources({catalog.sources()[2].pixels});
-  CHECK(warning(card).empty());
-  card.dataset = std::string(64, 'e');  // the same images, split again
-  CHECK(warning(card).empty());
-  card.recipe->contrast = Contrast::stretch;  // equal images would have other digests
-  CHECK(warning(card).find("may be in this split") != std::string::npos);
+  CHECK_THAT(first_warning(on.network, "train"), Catch::Contains("was trained on 6 of 6"));
+  CHECK_THAT(first_warning(on.network, "val"),
+             Catch::Contains("3 of 3 measured sources validated"));
+  CHECK_THAT(first_warning(on.network, "test"), Catch::StartsWith("too few"));
+  Network unrecorded(make_card("small", on.access->catalog(), on.sample), 1);
+  CHECK_THAT(first_warning(unrecorded, "test"), Catch::StartsWith("cannot tell"));
+}
+
+TEST_CASE("a dataset may lack a class of the network, but not have another") {
+  UntrainedNetwork on;
+  ModelCard card = on.card();
+  card.classes = {"rare", "class2", "class1", "class0"};
+  Network network(card, 1);
+  const Evaluation evaluation = evaluate(network, *on.access, {.count = 9});
+  for (std::size_t i = 0; i < 9; ++i)
+    CHECK(card.classes[evaluation.set.truth[i]] ==
+          on.access->catalog().class_name(evaluation.ids[i]));
+  CHECK(evaluation.baseline->fragments.measures.classes.size() == 4);
+  CHECK_THAT(evaluation.warnings.front(), Catch::Contains("rare (0 fragments"));
+  card.classes = {"class0", "class1"};
+  Network smaller(card, 1);
+  CHECK(test::error_of([&] { evaluate(smaller, *on.access, {}); }).code() == Errc::bad_input);
+}
+
+TEST_CASE("an evaluation names a tile that differs from training") {
+  UntrainedNetwork on;
+  ModelCard card = on.card();
+  card.fragment = card.recipe->tile = 64;
+  Network network(card, 1);
+  CHECK_THAT(join(evaluate(network, *on.access, {.count = 9}).warnings, "\n"),
+             Catch::Contains("tiles of 32 px, but tiles of 64 px in training; cut the images with "
+                             "--tile 64"));
+}
+
+TEST_CASE("packed tars give the card and the sources of their dataset") {
+  UntrainedNetwork on;
+  PackOptions options;
+  options.dataset = test::small_dataset(on.folder);
+  options.folder = on.folder / "tars";
+  pack(options);
+  const auto tars = open_access({options.folder});
+  const ModelCard card = make_card("small", tars->catalog(), FragmentSet(on.network.input()));
+  CHECK(fragment_recipe_json(card.recipe.value()) == fragment_recipe_json(*on.card().recipe));
+  CHECK(card.fragment == 32);
+  CHECK(card.decoder == on.card().decoder);
+  const Evaluation evaluation = evaluate(on.network, *tars, {.count = 30});
+  CHECK(evaluation.network.sources.measures.count == 3);
+  CHECK(evaluation.seen.not_trained == 3);
 }
 
 TEST_CASE("predictions are a table of every fragment in draw order") {
   UntrainedNetwork on;
   const Evaluation evaluation =
       evaluate(on.network, *on.access, {.split = "test", .count = 9, .seed = 1});
-  PredictionFile(on.folder / "p.csv").write(evaluation, on.access->catalog());
+  PredictionFile(on.folder / "p.csv")
+      .write(evaluation, on.access->catalog(), on.network.card().classes);
   const auto lines = split_text(read_file(on.folder / "p.csv"), '\n');
   REQUIRE(lines.size() == 11);  // the header, and nothing after the last line
   CHECK(lines[0] == "id,source,group,truth,predicted,p_class0,p_class1,p_class2");

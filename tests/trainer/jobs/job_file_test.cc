@@ -257,3 +257,16 @@ TEST_CASE("an error names its line") {
             .rfind("job.toml:2: unknown key \"module_sha256\"", 0) == 0);
   CHECK(job_problem(good + "dataset = \"short\"\n").rfind("job.toml:2: ", 0) == 0);
 }
+
+TEST_CASE("tasks go onward only if they would otherwise repeat their first steps") {
+  const auto job_of = [](const std::string& text) {
+    return parse_job_file(text, "job.toml", "http://127.0.0.1:1").job;
+  };
+  CHECK(job_of("local.steps = 5\nsample.policy = 'static'").local.onward);
+  CHECK(job_of("local.steps = 5\nsample.policy = 'hybrid'").local.onward);
+  CHECK_FALSE(job_of("local.steps = 5").local.onward);
+  CHECK_FALSE(job_of("sample.policy = 'static'").local.onward);
+  Json stored = rounds::to_json(job_of("local.steps = 5\nsample.policy = 'static'"));
+  stored["local"].erase("onward");
+  CHECK_FALSE(rounds::stored_job_spec_from_json(stored).local.onward);
+}

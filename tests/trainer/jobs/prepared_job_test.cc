@@ -6,6 +6,7 @@
 #include "libfrag/base/file.h"
 #include "tests/support/support.h"
 #include "tests/trainer/learning_sets.h"
+#include "trainer/jobs/job_defaults.h"
 
 using namespace frag;
 using namespace frag::trainer;
@@ -51,4 +52,42 @@ TEST_CASE("a job does not take the sources of its first weights for all of its o
 TEST_CASE("a job cannot freeze random weights") {
   CHECK_THROWS_WITH(parse_job_file("[local]\nfreeze = 2\n", "job.toml", "http://127.0.0.1:1"),
                     Catch::Contains("random weights"));
+}
+
+TEST_CASE("a job's weights tell its training groups from those that it holds out") {
+  const test::TempDir folder;
+  const std::string place = test::small_dataset(folder, 2, 8).string();
+  const JobFile file =
+      parse_job_file("input = 16\nsample = { count = 6, holdout = 0.4 }", "job.toml", place);
+  const PreparedJob job = prepare_job(file);
+  const ModelCard card = model_card_from_json(rounds::parse_weights(job.weights).layout.card, "");
+  const auto access = open_access({place});
+  const Catalog& catalog = access->catalog();
+  const SeenCheck check(card.seen, catalog);
+  SampleSpec sample = job.job.sample;
+  sample.count.reset();
+  for (const auto& [side, answer] :
+       {std::pair(SampleSide::train, Answer::yes), {SampleSide::test, Answer::no}}) {
+    sample.side = side;
+    const SampleList list = job.sampler->draw(sample);
+    for (std::uint64_t i = 0; i < list.size(); i += 5)
+      CHECK(check.trained(catalog.source_of(list.at(i))) == answer);
+  }
+}
+
+TEST_CASE("a job that never reaches some fragments of a partition gets a warning") {
+  const test::TempDir folder;
+  const std::string place = test::small_dataset(folder).string();
+  const Sampler sampler(open_access({place})->catalog());
+  const auto warning = [&](const std::string& text) {
+    return coverage_warning(parse_job_file(text, "job.toml", place).job, sampler);
+  };
+  CHECK(warning("sample.count = 6").empty());
+  CHECK(warning("local.steps = 1\nsample.policy = 'static'").empty());
+  CHECK_THAT(warning("sample = { policy = 'static', count = 6 }"), Catch::Contains("same 6 of"));
+  CHECK_THAT(warning("local = { steps = 1, onward = false }\nsample.policy = 'static'"),
+             Catch::Contains("onward = true"));
+  CHECK_THAT(
+      warning("local = { steps = 1, batch = 4 }\nsample = { policy = 'hybrid', count = 40 }"),
+      Catch::Contains("moves by 10"));
 }

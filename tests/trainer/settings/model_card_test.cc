@@ -73,45 +73,18 @@ TEST_CASE("textures of a card have one size") {
   CHECK(card_problem(json).find("textures") != std::string::npos);
 }
 
-TEST_CASE("a card tells which sources were trained on") {
-  ModelCard card = model_card_from_json(good(), "test");
-  CHECK_FALSE(card.sources.contains(std::string(32, 'a')).has_value());
-  card.sources = TrainingSources({std::string(32, 'b'), std::string(32, 'a')});
-  CHECK(model_card_from_json(to_json(card), "test") == card);
-  CHECK(card.sources.contains(std::string(32, 'a')) == true);
-  CHECK(card.sources.contains(std::string(32, 'c')) == false);
-}
-
-TEST_CASE("of many sources, a card remembers those with the smallest digests") {
+TEST_CASE("for programs of 0.2.0, a card lists the 1,000 sources with the smallest digests") {
   std::vector<std::string> pixels;
-  for (std::size_t i = 0; i < 2 * TrainingSources::kMost; ++i) {
-    const std::string number = std::to_string(i);
-    pixels.push_back(std::string(8 - number.size(), '0') + number + std::string(24, '0'));
-  }
-  const TrainingSources sources(pixels);
-  CHECK(sources.contains(pixels.front()) == true);
-  CHECK(sources.contains(pixels[TrainingSources::kMost - 1]) == true);
-  CHECK_FALSE(sources.contains(pixels.back()).has_value());
-  CHECK(TrainingSources::from_json(sources.json(), "test") == sources);
-}
-
-TEST_CASE("a card also remembers the sources of an earlier training") {
-  const std::string a(32, 'a'), b(32, 'b'), c(32, 'c');
-  TrainingSources sources({a});
-  SECTION("all of them") {
-    sources.add(TrainingSources({b}));
-    CHECK(sources.contains(a) == true);
-    CHECK(sources.contains(b) == true);
-    CHECK(sources.contains(c) == false);
-  }
-  SECTION("but not more than it knew") {
-    std::vector<std::string> many;
-    for (std::size_t i = 0; i <= TrainingSources::kMost; ++i)
-      many.push_back(std::to_string(100'000 + i) + std::string(26, '0'));
-    sources.add(TrainingSources(many));
-    CHECK(sources.contains(many.front()) == true);
-    CHECK_FALSE(sources.contains(c).has_value());
-  }
+  for (std::size_t i = 0; i <= TrainingSources::kMost; ++i)
+    pixels.push_back(std::to_string(100'000 + i) + std::string(26, '0'));
+  ModelCard card = model_card_from_json(good(), "test");
+  card.sources = TrainingSources({std::string(32, 'a')});
+  CHECK(card.sources.complete());
+  card.sources.add(TrainingSources(pixels));
+  CHECK_FALSE(card.sources.complete());
+  CHECK(card.sources.digests().size() == TrainingSources::kMost);
+  CHECK(card.sources.digests().front() == "100000000000");
+  CHECK(model_card_from_json(to_json(card), "test") == card);
 }
 
 TEST_CASE("a card records how fragments were cut, but no classes, groups or split") {

@@ -245,7 +245,7 @@ InputFacts facts_of_weights(const Pretrained& pretrained) {
 }
 
 // Says how the input of `card` differs from that of the weights, and returns by how much its levels
-// are higher: 1 if they are alike.
+// are higher: 1 if they are similar.
 double compare_with_weights(const Pretrained& pretrained, const ModelCard& card) {
   const InputFacts trained = facts_of_weights(pretrained);
   double gain = 1;

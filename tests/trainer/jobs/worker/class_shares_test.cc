@@ -12,7 +12,7 @@ TEST_CASE("changes of the last layer count as much as the node has seen of their
   const ModelCard card = test::striped_card(test::striped_set(3));
   const rounds::ModelWeights before = Network(card, 1).numbers();
   rounds::ModelWeights change = before;
-  weigh_classes(change, before, card, {0, 0, 0, 1});  // of three classes
+  weigh_classes(change, before, card, {3, 1, 0});  // of three classes
   const float factors[] = {2.25f, 0.75f, 0.0f};
   const auto rows = [](const rounds::ModelWeights& weights, const char* name) {
     return weights.of(*weights.layout.find(name)).floats;
@@ -32,6 +32,6 @@ TEST_CASE("the moving average of the last layer moves by the same factors") {
     return weights;
   };
   rounds::ModelWeights change = with_average({11, 21, 31});
-  weigh_classes(change, with_average({10, 20, 30}), card, {0, 0, 0, 1});
+  weigh_classes(change, with_average({10, 20, 30}), card, {3, 1, 0});
   CHECK(change.numbers.back().floats == std::vector<float>{12.25f, 20.75f, 30});
 }

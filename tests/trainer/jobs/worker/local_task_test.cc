@@ -122,8 +122,6 @@ TEST_CASE("every setting of the lease reaches the training") {
   CHECK(settings.clip == 2);
   CHECK(settings.augment == "mirror,noise");
   CHECK(settings.proximal == 0.75);
-  lease.local.augment = "rotate";
-  CHECK(test::error_of([&] { plan_task(lease); }).code() == Errc::bad_input);
   lease.local.augment = "spin";
   CHECK(test::error_of([&] { plan_task(lease); }).code() == Errc::bad_input);
 }

@@ -16,7 +16,7 @@ TEST_CASE("a task that was interrupted resumes after its last epoch and gives th
     rounds::Lease lease = with_rule(lease_of_part(0), {rule, {}});
     lease.local.epochs = 4;
     const TaskPlan plan = plan_task(lease);
-    TaskInput input{.plan = plan, .start = scene.start, .card = scene.card, .set = scene.set};
+    TaskInput input{.plan = plan, .start = scene.start, .card = scene.card, .sample = scene.sample};
     TaskMemory memory;
     const std::string whole = do_task(input, memory).file;
 
@@ -37,7 +37,7 @@ TEST_CASE("a task that was interrupted resumes after its last epoch and gives th
   }
 }
 
-TEST_CASE("a checkpoint of another task or a damaged one is not used") {
+TEST_CASE("a checkpoint of another task or of other data, or a damaged one, is not used") {
   TaskScene scene;
   const test::TempDir folder;
   const std::filesystem::path checkpoint = folder / "checkpoint";
@@ -48,13 +48,16 @@ TEST_CASE("a checkpoint of another task or a damaged one is not used") {
     do_task({.plan = plan,
              .start = scene.start,
              .card = scene.card,
-             .set = scene.set,
+             .sample = scene.sample,
              .checkpoint = checkpoint},
             memory, [&](const TaskProgress& progress) { steps.push_back(progress.steps); });
     return steps.front();
   };
   CHECK(first_step(0) == 1);
   CHECK(first_step(0) == 4);
+  CHECK(first_step(1) == 1);
+  const test::StripedDataset other(24, 2);
+  scene.sample = other.sample();
   CHECK(first_step(1) == 1);
   std::filesystem::resize_file(checkpoint, 100);
   CHECK(first_step(1) == 1);

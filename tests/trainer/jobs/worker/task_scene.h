@@ -8,6 +8,7 @@
 
 #include "libfrag/rounds/result_writer.h"
 #include "tests/trainer/learning_sets.h"
+#include "tests/trainer/striped_dataset.h"
 #include "trainer/jobs/worker/local_task.h"
 
 namespace frag::trainer {
@@ -33,6 +34,8 @@ inline rounds::Lease with_rule(rounds::Lease lease, const rounds::RuleSpec& rule
 // A set and weights to start from.
 struct TaskScene {
   FragmentSet set = test::striped_set(24);
+  test::StripedDataset dataset{24};
+  TaskSample sample = dataset.sample();
   ModelCard card = test::striped_card(set);
   rounds::ModelWeights start = Network(card, 1).numbers();
 
@@ -43,7 +46,7 @@ struct TaskScene {
   rounds::ModelWeights result(const rounds::Lease& lease, TaskMemory& memory) {
     const TaskPlan plan = plan_task(lease);
     const TaskResult done =
-        do_task({.plan = plan, .start = start, .card = card, .set = set}, memory);
+        do_task({.plan = plan, .start = start, .card = card, .sample = sample}, memory);
     return rounds::read_weights(rounds::parse_weights(done.file));
   }
   std::vector<float> parameters(const rounds::ModelWeights& weights) const {

@@ -49,12 +49,14 @@ TEST_CASE("a probe learns classes that its weights were not trained on") {
   CHECK(fitted.validation->accuracy > 0.9);
 }
 
-TEST_CASE("a second probe needs no images, because their features are kept") {
+TEST_CASE("kept features give the same weights, and do not hide damaged images") {
   const StripedImages images;
   const std::string first = images.probed().network.weights();
+  CHECK_FALSE(std::filesystem::is_empty(images.dir / "cache/libfrag/features"));
+  CHECK(images.probed().network.weights() == first);
   const auto store = images.dir / "dataset/store/00000.tar";
   write_file_atomic(store, std::string(std::filesystem::file_size(store), '\0'));
-  CHECK(images.probed().network.weights() == first);
+  CHECK(test::error_of([&] { images.probed(); }).code() == Errc::bad_input);
 }
 
 TEST_CASE("a probe works without a cache") {
