@@ -239,9 +239,10 @@ TEST_CASE("a quorum may be a number of nodes") {
 
 TEST_CASE("a lease survives the conversion to JSON and back, and unknown keys are ignored") {
   const JobSpec job = example_job();
-  const Lease lease{
-      "1-2-3-1",   1,           2,  3,         9,          2.5,      job.model,       "",
-      job.dataset, job.mirrors, 20, job.local, job.sample, job.rule, job.compression, "1-1-3-1"};
+  const Lease lease{"1-2-3-1", 1,         2,          3,           9,
+                    2.5,       job.model, "",         job.dataset, job.mirrors,
+                    20,        job.local, job.sample, job.rule,    job.compression,
+                    "1-1-3-1", ""};
   Json json = to_json(lease);
   json["from_a_newer_aggregator"] = 1;
   CHECK(to_json(lease_from_json(json)) == to_json(lease));
