@@ -9,8 +9,11 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
+#include <chrono>
 #include <cstdio>
 #include <string_view>
+#include <thread>
+#include <utility>
 
 #include "libfrag/base/digest.h"
 #include "libfrag/base/environment.h"
@@ -29,7 +32,8 @@ class SharedTotal {
  public:
   static constexpr std::size_t kBytes = 20;
 
-  explicit SharedTotal(const fs::path& folder) {
+  // Gives up after `patience`, because the process that has the lock may be suspended.
+  SharedTotal(const fs::path& folder, std::chrono::milliseconds patience) {
     const fs::path path = folder / ".size";
     fd_ = ::open(path.c_str(), O_RDWR | O_NOFOLLOW | O_CLOEXEC);
     if (fd_ < 0) {
@@ -37,7 +41,10 @@ class SharedTotal {
       struct stat shared {};  // every user who may add files must count them
       if (fd_ >= 0 && ::stat(folder.c_str(), &shared) == 0) ::fchmod(fd_, shared.st_mode & 0666);
     }
-    while (fd_ >= 0 && ::flock(fd_, LOCK_EX) != 0 && errno == EINTR) {
+    const auto end = std::chrono::steady_clock::now() + patience;
+    while (fd_ >= 0 && ::flock(fd_, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK) {
+      if (std::chrono::steady_clock::now() >= end) ::close(std::exchange(fd_, -1));
+      if (fd_ >= 0) std::this_thread::sleep_for(std::chrono::microseconds(200));
     }
   }
   // A copy of this process may have the file open too, so closing it would not end the lock.
@@ -48,6 +55,8 @@ class SharedTotal {
   }
   SharedTotal(const SharedTotal&) = delete;
   SharedTotal& operator=(const SharedTotal&) = delete;
+
+  bool in_reach() const { return fd_ >= 0; }
 
   // nullopt if the file is new, damaged or out of reach.
   std::optional<std::uint64_t> get() const {
@@ -117,22 +126,28 @@ fs::path FileCache::keep(const fs::path& file, const std::string& sha256,
   std::error_code absent;
   const std::uint64_t bytes = fs::file_size(file, absent);
   const std::lock_guard lock(mutex_);
-  const SharedTotal shared(folder_);
-  std::optional<std::uint64_t> total = shared.get();
+  const SharedTotal shared(folder_, std::chrono::milliseconds(alone_ ? 0 : 2000));
+  // Once the total is in reach again, it lacks the files of this process and must be counted.
+  if (std::exchange(alone_, !shared.in_reach()) && !alone_) keeps_until_count_ = 0;
+  const auto set = [&](std::uint64_t total) {
+    total_ = total;
+    shared.set(total);
+  };
+  std::optional<std::uint64_t> total = alone_ ? total_ : shared.get();
   if (total && !absent && !fs::exists(path, absent)) {
     *total += bytes;
-    shared.set(*total);  // first, so that a killed process leaves it too high and not too low
+    set(*total);  // first, so that a killed process leaves it too high and not too low
   }
   if (::rename(file.c_str(), path.c_str()) != 0) throw_errno("rename to", path);
   if (total && keeps_until_count_ > 0) {
     --keeps_until_count_;
     total = make_room(*total, path);
     if (*total <= most_bytes_) {
-      shared.set(*total);
+      set(*total);
       return path;
     }
   }
-  shared.set(make_room(count_files(), path));
+  set(make_room(count_files(), path));
   oldest_.resize((oldest_.size() + 3) / 4);  // saves memory; the next count finds the others
   return path;
 }

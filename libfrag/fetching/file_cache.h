@@ -61,6 +61,8 @@ class FileCache {
   mutable std::mutex mutex_;  // guards all below
   std::deque<Kept> oldest_;   // of the last count, least recently used first
   std::uint64_t keeps_until_count_ = 0;
+  bool alone_ = false;                  // the shared total was out of reach the last time
+  std::optional<std::uint64_t> total_;  // as this process last knew it
   std::uint64_t examined_ = 0;
 };
 

@@ -1,9 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "libfrag/fetching/file_cache.h"
 
+#include <fcntl.h>
+#include <sys/file.h>
+#include <unistd.h>
+
 #include <catch2/catch.hpp>
 
 #include "libfrag/base/digest.h"
+#include "libfrag/base/file.h"
 #include "libfrag/fetching/at_once.h"
 #include "tests/support/support.h"
 
@@ -71,4 +76,19 @@ TEST_CASE("a cache evicts files that it did not add, but never the user's") {
   CHECK(std::filesystem::exists(add_to(cache, 2)));
   CHECK_FALSE(cache.find(digest_for(1), ".png"));
   CHECK(std::filesystem::exists(dir / "thesis.txt"));
+}
+
+TEST_CASE("a process that is suspended while it counts does not stop the others") {
+  const frag::test::TempDir dir;
+  frag::FileCache cache(dir.path(), 1000);
+  const int suspended = ::open((dir / ".size").c_str(), O_RDWR | O_CREAT, 0600);
+  REQUIRE(::flock(suspended, LOCK_EX) == 0);
+  for (int i = 0; i < 50; ++i) {
+    const std::string digest = frag::sha256_hex(std::to_string(i));
+    frag::write_file_atomic(cache.place_for(digest), std::string(100, 'x'));
+    cache.keep(cache.place_for(digest), digest, ".png");
+  }
+  ::close(suspended);
+  CHECK(cache.find(frag::sha256_hex("49"), ".png"));
+  CHECK(std::distance(std::filesystem::directory_iterator(dir.path()), {}) <= 11);
 }
