@@ -70,10 +70,19 @@ Route route_to(const std::string& machine) {
                                      "; set MASTER_ADDR to an address that all ranks reach");
 }
 
-std::string address_to_announce(const std::vector<Route>& routes, std::size_t rank) {
+bool is_own_address(const std::string& address) {
+  try {
+    return stays_on_machine(route_to(address));
+  } catch (const Error&) {
+    return false;
+  }
+}
+
+std::string address_to_announce(const std::vector<Route>& routes, std::size_t rank,
+                                bool (*is_own)(const std::string&)) {
   const auto from_outside = std::ranges::find_if_not(routes, stays_on_machine);
   if (!stays_on_machine(routes[rank]) || from_outside == routes.end()) return routes[rank].from;
-  return from_outside->to;
+  return is_own(from_outside->to) ? from_outside->to : routes[rank].from;
 }
 
 std::vector<std::string> named_interfaces(const std::string& names) {

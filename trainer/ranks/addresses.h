@@ -20,9 +20,13 @@ struct Route {
 // name, and Errc::unavailable if there is no route.
 Route route_to(const std::string& machine);
 
+// Whether a numeric address is one of this machine.
+bool is_own_address(const std::string& address);
+
 // `routes` by rank. Ranks on the machine of rank 0 take the address at which other machines reach
-// it; the others take the start of their route.
-std::string address_to_announce(const std::vector<Route>& routes, std::size_t rank);
+// it, unless that is only forwarded to it; the others take the start of their route.
+std::string address_to_announce(const std::vector<Route>& routes, std::size_t rank,
+                                bool (*is_own)(const std::string&) = is_own_address);
 
 // The names in a value of GLOO_SOCKET_IFNAME, such as "ib0,ib1"; none if it is empty. Throws
 // Errc::usage for an interface that this machine lacks.

@@ -59,7 +59,10 @@ std::string meeting_address(const Variable& variable, const Names& names, int ra
   if (std::string given = variable("MASTER_ADDR"); !given.empty()) return given;
   const bool counted = names.local_ranks != nullptr && !variable(names.local_ranks).empty();
   const std::int64_t here = counted ? number(variable, names.local_ranks) : 0;
-  if (here >= ranks) return RankPlace().address;
+  // In a shell of salloc, a script that sets the ranks itself runs them there.
+  const bool by_hand =
+      names.launcher == Launcher::torchrun && !counted && variable("SLURM_STEP_NODELIST").empty();
+  if (here >= ranks || by_hand) return RankPlace().address;
   if (std::string node = first_node(variable, names.launcher); !node.empty()) return node;
   if (!counted) return RankPlace().address;
   throw Error(
@@ -82,7 +85,8 @@ std::int64_t meeting_port(const Variable& variable, Launcher launcher) {
   if (variable("SLURM_JOB_ID").empty()) return RankPlace().port;
   // Steps of one job may run on one node at once, and so may jobs with neighbouring numbers.
   constexpr std::int64_t kBetweenSteps = 1009;
-  const bool in_step = launcher == Launcher::srun && !variable("SLURM_STEP_ID").empty();
+  const bool in_step = (launcher == Launcher::srun || launcher == Launcher::pmi) &&
+                       !variable("SLURM_STEP_ID").empty() && variable("MPI_LOCALNRANKS").empty();
   const std::int64_t step = in_step ? number(variable, "SLURM_STEP_ID") % kPorts : 0;
   return kFirstPort + (number(variable, "SLURM_JOB_ID") % kPorts + step * kBetweenSteps) % kPorts;
 }
