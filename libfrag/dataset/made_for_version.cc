@@ -8,7 +8,10 @@
 namespace frag {
 
 std::filesystem::path earlier_versions_of(const std::filesystem::path& dataset) {
-  return (dataset.has_filename() ? dataset : dataset.parent_path()).string() + ".splits";
+  std::filesystem::path folder = dataset.has_filename() ? dataset : dataset.parent_path();
+  if (folder.filename() == "." || folder.filename() == "..")
+    folder = std::filesystem::weakly_canonical(std::filesystem::absolute(folder));
+  return (folder.has_filename() ? folder : folder.parent_path()).string() + ".splits";
 }
 
 std::vector<std::string> keep_made_for_version(const std::filesystem::path& dataset,

@@ -173,9 +173,9 @@ TEST_CASE("a fetch follows the name node that takes over") {
     };
   };
   const FolderServer first(bench.dataset, node(0)), second(bench.dataset, node(1));
+  CHECK_THROWS_WITH(Mirrors({first.hdfs_url()}, {}),
+                    Catch::Contains("standby") && !Catch::Contains("HTTP 403"));
   const Mirrors mirrors({first.hdfs_url(), second.hdfs_url()}, {});
-  REQUIRE_FALSE(mirrors.notes().empty());
-  CHECK_THAT(mirrors.notes()[0], Catch::Contains("standby") && !Catch::Contains("403"));
   active = 0;
   SampleFetcher fetcher(mirrors, bench.options(FetchBy::sources));
   CHECK(bench.fetch_checked(fetcher, test::FetchBench::spec(100)) == 100);

@@ -81,7 +81,16 @@ S3Settings s3_settings_for(const std::string& address) {
   const std::time_t now = std::time(nullptr);
   if (!known.settings ||
       (known.settings->expires && now - known.read_at > *known.settings->expires - now)) {
-    known.settings = read_s3_settings();
+    try {
+      S3Settings renewed = read_s3_settings();
+      if (known.settings && renewed.lacks_keys_of_process)
+        throw Error(Errc::refused, renewed.advice);
+      known.settings = std::move(renewed);
+    } catch (const Error& error) {
+      if (!known.settings) throw;
+      // A service for keys may be down for a while, and the old ones still work.
+      if (now >= *known.settings->expires) throw Error(Errc::unavailable, error.what());
+    }
     known.read_at = now;
   }
   S3Settings settings = *known.settings;

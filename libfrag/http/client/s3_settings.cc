@@ -161,10 +161,19 @@ void find_keys(const AwsProfile& profile, S3Settings& settings) {
                              {"aws_session_token", environment("AWS_SESSION_TOKEN")}};
   if (take_keys(variables, "the environment", settings)) return;
   const std::string name = "the profile " + profile.name;
-  const bool found =
-      take_keys(profile.in_credentials, name + " in " + profile.credentials.path, settings) ||
-      take_keys_of_process(profile, settings) ||
-      take_keys(profile.in_config, name + " in " + profile.config.path, settings);
+  bool found = false;
+  try {
+    found = take_keys(profile.in_credentials, name + " in " + profile.credentials.path, settings) ||
+            take_keys_of_process(profile, settings) ||
+            take_keys(profile.in_config, name + " in " + profile.config.path, settings);
+  } catch (const Error& error) {
+    if (error.code() != Errc::refused || !profile.chosen.empty()) throw;
+    // The bucket may be public. If it is not, the refusal gives this reason.
+    settings.key.clear();
+    settings.advice = error.what();
+    settings.lacks_keys_of_process = true;
+    return;
+  }
   const std::string setting = setting_for_server(profile);
   if (found && setting.empty()) return;
   settings.advice =

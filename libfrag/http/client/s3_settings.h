@@ -17,6 +17,7 @@ struct S3Settings {
   bool bucket_in_host = false;           // addressing_style = virtual
   std::string authorities{};             // ca_bundle; empty: those of all connections
   std::optional<std::time_t> expires{};  // of the keys
+  bool lacks_keys_of_process = false;    // the default profile has a credential_process that failed
   std::string advice{};                  // what to do if access is denied; may be empty
 };
 
