@@ -99,9 +99,9 @@ class ServerStep {
 
   Aggregated run() {
     Xxh3 digest;
-    const bool unrecorded = std::ranges::any_of(
-        results_, [](const auto& result) { return result->of_unrecorded_images(); });
-    const std::string header = unrecorded ? header_with_unrecorded(base_) : base_.header();
+    int unrecorded = 0;
+    for (const auto& result : results_) unrecorded = std::max(unrecorded, result->unrecorded());
+    const std::string header = header_with_unrecorded(base_, unrecorded);
     digest.update(header);
     out_->resize(base_.layout().file_bytes);
     out_->write_at(0, header);

@@ -57,7 +57,8 @@ struct ResultReport {
   bool operator==(const ResultReport&) const = default;
 };
 
-// Stands for any dataset but the job's, so that nothing about it leaves its worker.
+// Stands for any other dataset than the job's, without the sources that the job reserves. Nothing
+// else about it leaves its worker.
 inline constexpr char kOwnDataset[] = "own";
 
 // The loss in the report of a training that diverged. It is beyond what a report may state, so the

@@ -45,7 +45,7 @@ std::uint64_t sparse_elements(const TensorLayout& base) {
 ResultReader::ResultReader(const std::filesystem::path& path, const TensorLayout& base)
     : name_(path.filename().string()), file_(path) {
   const TensorLayout layout = layout_that_fits(name_, file_, base);
-  unrecorded_ = is_of_unrecorded_images(layout.report);
+  unrecorded_ = unrecorded_in(layout.report);
   std::map<std::string_view, const TensorInfo*> by_name;
   for (const TensorInfo& tensor : layout.tensors) by_name[tensor.name] = &tensor;
   ternary_ = by_name.contains(kSparseSteps);

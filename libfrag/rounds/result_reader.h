@@ -58,8 +58,8 @@ class ResultReader {
   // The same for a counter.
   void read(std::size_t tensor, std::uint64_t first, std::span<std::int64_t> out) const;
 
-  // As is_of_unrecorded_images() says of its report.
-  bool of_unrecorded_images() const { return unrecorded_; }
+  // As unrecorded_in() says of its report.
+  int unrecorded() const { return unrecorded_; }
 
  private:
   // The location of one tensor of the base. Hundreds of readers are open at once, so they keep
@@ -81,7 +81,7 @@ class ResultReader {
 
   std::string name_;
   FileReader file_;
-  bool unrecorded_ = false;
+  int unrecorded_ = 0;
   std::vector<Place> places_;  // in the order of the base's tensors
   // For the sparse tensors: the number of entries, and the offsets of the indices (or steps) and
   // the values.

@@ -12,17 +12,20 @@ Json without_seen(Json card) {
   return card;
 }
 
-bool is_of_unrecorded_images(const Json& report) {
-  return !report.is_object() || !report.contains("dataset") || report["dataset"] == kOwnDataset;
+int unrecorded_in(const Json& report) {
+  if (!report.is_object() || !report.contains("dataset")) return 2;
+  return report["dataset"] == kOwnDataset ? 1 : 0;
 }
 
 // The card is a JSON text within the header's JSON. The mark is a digit so that it can change in
 // place, and the newest training is the last to have one.
-std::string header_with_unrecorded(const WeightsReader& weights) {
+std::string header_with_unrecorded(const WeightsReader& weights, int unrecorded) {
   constexpr std::string_view kMark = R"(\"unrecorded\":)";
   std::string header = weights.header();
   const std::size_t at = header.rfind(kMark);
-  if (at != std::string::npos && header[at + kMark.size()] == '0') header[at + kMark.size()] = '1';
+  if (at == std::string::npos) return header;
+  char& mark = header[at + kMark.size()];
+  if (mark >= '0' && mark < '0' + unrecorded) mark = static_cast<char>('0' + unrecorded);
   return header;
 }
 

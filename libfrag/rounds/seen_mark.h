@@ -16,11 +16,12 @@ namespace frag::rounds {
 // The card of a result: the list may be long, and the weights have it.
 Json without_seen(Json card);
 
-// Whether a result with this report may come from other images than those of the job's dataset.
-bool is_of_unrecorded_images(const Json& report);
+// What a result with this report may come from. 0: the job's dataset. 1: other images, but none
+// that the job reserves. 2: any images.
+int unrecorded_in(const Json& report);
 
-// The header of `weights`, changed to say that their newest training also saw images that it does
-// not list. It keeps its length. Unchanged if they list nothing.
-std::string header_with_unrecorded(const WeightsReader& weights);
+// The header of `weights`, whose newest training says at least that. It keeps its length, and is
+// unchanged if the weights list nothing.
+std::string header_with_unrecorded(const WeightsReader& weights, int unrecorded);
 
 }  // namespace frag::rounds

@@ -18,7 +18,7 @@ namespace {
 // knows.
 std::string not_the_jobs(const std::string& own, const std::string& jobs) {
   return "dataset " + own.substr(0, 12) + "..., but the job uses " + jobs.substr(0, 12) +
-         "...; this worker trains on all of its own dataset and not on a part of the job's";
+         "...; this worker draws from all of its own dataset and not on a part of the job's";
 }
 
 // The sources of a pool that a worker must not use.
@@ -117,12 +117,22 @@ TaskSample SampleReader::draw_own(const WantedSet& wanted, const ModelCard& card
     spec.holdout_round.reset();
     spec = within_size(std::move(spec), *sampler);
   }
+  if (spec.policy == SamplePolicy::fixed_parts && spec.count && !wanted.measures) {
+    SampleSpec all = spec;
+    all.count.reset();
+    if (const std::uint64_t size = sampler->draw(all).size(); *spec.count < size) {
+      say_once("warning: the job's policy static draws the same " + format_count(*spec.count) +
+               " of the " + count_of(size, "fragment") + " of " + options_.data +
+               " in every round");
+    }
+  }
   return {.access = access_,
           .sampler = sampler,
           .spec = spec,
           .list = sampler->draw(spec),
           .instead = forbidden.in_pool > 0,
-          .own = origin_of(catalog) != wanted.dataset || !forbidden.sure};
+          .own = origin_of(catalog) != wanted.dataset,
+          .unchecked = !forbidden.sure};
 }
 
 void SampleReader::compare(const TaskSample& sample, const ModelCard& card) {

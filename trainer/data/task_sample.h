@@ -17,9 +17,10 @@ struct TaskSample {
   std::shared_ptr<const Sampler> sampler;  // drew `list`
   SampleSpec spec;
   SampleList list;
-  bool instead = false;  // `list` is not what `spec` draws from the whole catalogue
-  bool own = false;      // it comes from other images than the job's
-  ReadFragments read{};  // default: that of `access`
+  bool instead = false;    // `list` is not what `spec` draws from the whole catalogue
+  bool own = false;        // it comes from other images than the job's
+  bool unchecked = false;  // these may include some that the job reserves
+  ReadFragments read{};    // default: that of `access`
 
   std::vector<std::uint64_t> class_counts() const;
 };

@@ -66,7 +66,7 @@ void compare_with_card(const ModelCard& card, const Catalog& catalog, const Frag
     (difference.severe ? evaluation.warnings : evaluation.notes)
         .push_back(difference.with_advice());
   if (!card.seen.published.empty()) {
-    evaluation.notes.push_back("the network began with the published weights " +
+    evaluation.notes.push_back("the network began with the weights of " +
                                join(card.seen.published, ", ") + ", whose images are not listed");
   }
 }

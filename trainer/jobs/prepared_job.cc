@@ -60,6 +60,7 @@ Network first_network(const JobFile& file, Access& access, const Sampler& sample
   ModelCard card = file.module ? make_card(*file.module, catalog, fragments)
                                : make_card(file.job.model, catalog, fragments);
   card.seen.trainings = {record_of_job(file.job, catalog, sampler)};
+  if (file.module) card.seen.published = {published_name(*file.module)};
   if (file.pretrained) return begin_with(*file.pretrained, std::move(card), sample.seed, fragments);
   return {std::move(card), sample.seed, file.module ? &*file.module : nullptr};
 }

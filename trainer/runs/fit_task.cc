@@ -141,6 +141,7 @@ Network FitTask::new_network() const {
       module_ ? make_card(*module_, catalog, sample) : make_card(model_.name, catalog, sample);
   record_training(card, catalog, plan_.training,
                   watch_ != Watch::nothing ? plan_.validation : std::nullopt);
+  if (module_) card.seen.published = {published_name(*module_)};
   if (pretrained_) return begin_with(*pretrained_, std::move(card), config_.seed, sample);
   return {std::move(card), config_.seed, module_pointer()};
 }

@@ -62,11 +62,12 @@ SeenSources seen_by(const ModelCard& card) {
   if (!card.seen.trainings.empty()) return card.seen;
   std::vector<std::uint64_t> keys;
   for (const std::string& digest : card.sources.digests()) keys.push_back(pixel_key(digest));
-  return {
-      .trainings = {{.dataset = card.dataset,
-                     .preparation = card.recipe ? preparation_of(*card.recipe, card.decoder) : "",
-                     .unrecorded = !card.sources.known() || !card.sources.complete(),
-                     .trained = KeySet(std::move(keys))}}};
+  return {.trainings = {
+              {.dataset = card.dataset,
+               .preparation = card.recipe ? preparation_of(*card.recipe, card.decoder) : "",
+               .unrecorded = card.sources.known() && card.sources.complete() ? Unrecorded::none
+                                                                             : Unrecorded::any,
+               .trained = KeySet(std::move(keys))}}};
 }
 
 ModelCard model_card_from_json(const Json& json, const std::string& what) {

@@ -23,4 +23,9 @@ bool names_module_file(const std::string& model);
 // Throws Errc::not_found if there is no such file. Does not parse it: Network's constructor does.
 ModuleFile read_module_file(const std::filesystem::path& path);
 
+// What a model card calls the weights that the module brings.
+inline std::string published_name(const ModuleFile& module) {
+  return "module " + module.sha256.substr(0, 12);
+}
+
 }  // namespace frag::trainer

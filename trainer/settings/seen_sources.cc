@@ -22,7 +22,7 @@ KeySet keys_of_chosen(const Catalog& catalog, const std::vector<bool>& chosen,
                       std::size_t most_bytes) {
   std::vector<std::uint64_t> keys;
   for (std::uint32_t source = 0; source < chosen.size(); ++source) {
-    if (!chosen[source] || image_of(catalog, source) != source) continue;
+    if (!chosen[source]) continue;
     const SourceKeys own = keys_of(catalog, source);
     keys.push_back(own.pixels);
     if (own.file != 0) keys.push_back(own.file);
@@ -36,7 +36,7 @@ Json record_json(const TrainingRecord& record) {
             {"splits", record.splits},
             {"preparation", record.preparation},
             {"original_files", record.original_files},
-            {"unrecorded", record.unrecorded ? 1 : 0}};
+            {"unrecorded", static_cast<int>(record.unrecorded)}};
   for (const auto& [name, set] : kKeySets) {
     if (!(record.*set).empty()) json[name] = (record.*set).json();
   }
@@ -44,11 +44,12 @@ Json record_json(const TrainingRecord& record) {
 }
 
 TrainingRecord record_from_json(const Json& json, const std::string& what) {
-  TrainingRecord record{.dataset = json_get<std::string>(json, "dataset", what),
-                        .splits = json_get<std::vector<std::string>>(json, "splits", what),
-                        .preparation = json_get<std::string>(json, "preparation", what),
-                        .original_files = json_get<bool>(json, "original_files", what),
-                        .unrecorded = json_get<int>(json, "unrecorded", what) != 0};
+  TrainingRecord record{
+      .dataset = json_get<std::string>(json, "dataset", what),
+      .splits = json_get<std::vector<std::string>>(json, "splits", what),
+      .preparation = json_get<std::string>(json, "preparation", what),
+      .original_files = json_get<bool>(json, "original_files", what),
+      .unrecorded = Unrecorded{std::clamp(json_get<int>(json, "unrecorded", what), 0, 2)}};
   for (const auto& [name, set] : kKeySets) {
     if (json.contains(name)) record.*set = KeySet::from_json(json[name], what + ": " + name);
   }
@@ -67,7 +68,7 @@ void SeenSources::inherit(const SeenSources& earlier) {
   for (auto record = earlier.trainings.rbegin(); record != earlier.trainings.rend(); ++record) {
     if (std::ranges::find(trainings, *record) != trainings.end()) continue;
     count(*record);
-    const TrainingRecord forgotten{.dataset = record->dataset, .unrecorded = true};
+    const TrainingRecord forgotten{.dataset = record->dataset, .unrecorded = Unrecorded::any};
     trainings.insert(trainings.begin(), bytes <= kMostSeenBytes ? *record : forgotten);
   }
 }
@@ -84,9 +85,10 @@ std::string preparation_of(const Recipe& recipe, Decoder decoder) {
 TrainingRecord record_of(const Catalog& catalog, const SourceUse& use) {
   TrainingRecord record{.dataset = origin_of(catalog)};
   const Packing* packing = catalog.packing();
-  if (packing == nullptr || (packing->keys.empty() && !packing->exported)) {
+  // The samples of other tars may be any parts of any images, so their keys prove only a match.
+  if (packing == nullptr) {
     record.preparation = preparation_of(catalog.recipe(), catalog.decoder());
-    record.original_files = packing == nullptr && !catalog.stripped();
+    record.original_files = !catalog.stripped();
   } else if (packing->cutting && !packing->keys.empty()) {
     record.preparation = preparation_of(packing->cutting->recipe, packing->cutting->decoder);
     record.original_files = !packing->cutting->stripped;
@@ -138,6 +140,7 @@ Answer SeenCheck::trained_in(const TrainingRecord& record, std::uint32_t source)
   const SourceKeys keys = keys_of(catalog_, source);
   const Answer found = find(record, record.trained, keys);
   if (found == Answer::yes) return found;
+  if (record.unrecorded == Unrecorded::any) return Answer::cannot_tell;
   if (record.dataset == own_.dataset && !record.splits.empty()) {
     const std::string_view split = catalog_.sources().split(source);
     if (std::ranges::find(record.splits, split) == record.splits.end()) return Answer::no;
@@ -145,7 +148,8 @@ Answer SeenCheck::trained_in(const TrainingRecord& record, std::uint32_t source)
     if (record.reserved.empty()) return Answer::yes;
   }
   if (find(record, record.reserved, keys) == Answer::yes) return Answer::no;
-  return record.unrecorded || !can_compare(record) ? Answer::cannot_tell : found;
+  return record.unrecorded != Unrecorded::none || !can_compare(record) ? Answer::cannot_tell
+                                                                       : found;
 }
 
 Answer SeenCheck::trained(std::uint32_t source) const {

@@ -16,13 +16,20 @@
 
 namespace frag::trainer {
 
+// Whether a training also saw images that its record lacks.
+enum class Unrecorded {
+  none,
+  others,  // but none of those that it reserves
+  any,
+};
+
 // One training. The sets hold the SourceKeys of sources.
 struct TrainingRecord {
   std::string dataset{};              // id
   std::vector<std::string> splits{};  // of that dataset, which it drew from; empty: unknown
   std::string preparation{};          // preparation_of() its pixels; empty: unknown
   bool original_files = false;        // its keys of files are those of the user's files
-  bool unrecorded = false;            // it also saw images that `trained` lacks
+  Unrecorded unrecorded = Unrecorded::none;
   KeySet trained{};
   KeySet validated{};  // these chose an epoch, a decay or the temperature
   KeySet reserved{};   // no worker of its job may train on these, whatever its dataset

@@ -6,8 +6,10 @@
 #include <memory>
 #include <set>
 
+#include "libfrag/archive/tar.h"
 #include "libfrag/cutting/cut.h"
 #include "libfrag/exporting/pack.h"
+#include "libfrag/image/encode.h"
 #include "tests/support/support.h"
 #include "trainer/data/fragment_set.h"
 
@@ -133,4 +135,34 @@ TEST_CASE("a record holds no name and no digest of a source") {
     for (const std::string& secret : {source.name, source.pixels, source.file.sha256})
       CHECK(text.find(secret.substr(0, 8)) == std::string::npos);
   }
+}
+
+TEST_CASE("reserved sources are unseen only if all workers could leave them out") {
+  const SeenScene scene;
+  SourceUse use{.trained = Sampler(scene.catalog()).sources_in_pool(scene.catalog(), {})};
+  use.reserved = use.trained;
+  use.reserved.flip();
+  SeenSources seen{.trainings = {record_of(scene.catalog(), use)}};
+  seen.trainings[0].unrecorded = Unrecorded::others;
+  scene.expect(seen, scene.catalog(), Answer::yes, Answer::no);
+  seen.trainings[0].unrecorded = Unrecorded::any;
+  scene.expect(seen, scene.catalog(), Answer::yes, Answer::cannot_tell);
+}
+
+TEST_CASE("other fragments in tars that name no sources may be of training images") {
+  const test::TempDir dir;
+  const auto tar_of = [&dir](std::uint64_t seed) {
+    const std::filesystem::path path = dir / ("train-" + std::to_string(seed) + ".tar");
+    std::string bytes;
+    TarWriter tar([&bytes](std::string_view more) { bytes += more; });
+    tar.add("a.png", encode_png(test::noise_image(8, 8, 1, seed)));
+    tar.add("a.cls", "0");
+    tar.finish();
+    test::write_text(path, bytes);
+    return open_access({path});
+  };
+  const auto first = tar_of(1), second = tar_of(2);
+  const SeenSources seen{.trainings = {record_of(first->catalog(), {.trained = {true}})}};
+  CHECK(SeenCheck(seen, first->catalog()).trained(0) == Answer::yes);
+  CHECK(SeenCheck(seen, second->catalog()).trained(0) == Answer::cannot_tell);
 }

@@ -78,7 +78,8 @@ Trained train_on_sample(Network& network, const TaskInput& input, const KeptNumb
                     TaskCheckpoint(input.checkpoint, sample.access->catalog().id()), after_step);
   trained.report.fragments = distinct_fragments(reading);
   trained.report.start = input.start_digest;
-  trained.report.dataset = sample.own ? rounds::kOwnDataset : input.plan.lease.dataset;
+  if (!sample.unchecked)
+    trained.report.dataset = sample.own ? rounds::kOwnDataset : input.plan.lease.dataset;
   return trained;
 }
 
