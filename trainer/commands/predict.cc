@@ -49,6 +49,7 @@ struct PredictArguments {
 
 // How the fragments for the network were cut, as far as its model card says.
 Recipe recipe_of(const ModelCard& card, RemarkList& remarks) {
+  if (const std::optional<Recipe> known = facts_of(card).recipe) return *known;
   Recipe recipe;
   recipe.bits = card.bits;
   if (card.fragment == 0) {
@@ -57,24 +58,12 @@ Recipe recipe_of(const ModelCard& card, RemarkList& remarks) {
   } else {
     recipe.tile = card.fragment;
   }
-  if (!card.recipe) {
-    remarks.add({"the weights do not record how their fragments were cut; cutting images into " +
-                     (card.fragment == 0 ? "one fragment each"
-                                         : "fragments of " + std::to_string(card.fragment) + " px"),
-                 true});
-    return recipe;
-  }
-  // 0.2.0 wrote this recipe for every training on tars.
-  recipe.bits = 16;
-  if (card.fragment == 0 && !card.levels && card.decoder == Decoder::v1 &&
-      fragment_recipe_json(*card.recipe) == fragment_recipe_json(recipe)) {
-    remarks.add(
-        {"the weights were probably trained on tars, and do not record how those were cut; "
-         "each image becomes one fragment. If they held tiles, cut the images like them and "
-         "give the dataset with --as-cut",
-         true});
-  }
-  return *card.recipe;
+  remarks.add({"the weights do not record how their fragments were cut; cutting images into " +
+                   (card.fragment == 0 ? "one fragment each"
+                                       : "fragments of " + std::to_string(card.fragment) + " px") +
+                   ". If that is wrong, cut them with frag cut and give the dataset",
+               true});
+  return card.recipe.value_or(recipe);
 }
 
 // Unique names of files about images, without an extension; folders become part of the name.

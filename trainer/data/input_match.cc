@@ -50,6 +50,13 @@ std::int64_t common_edge(const SourceTable& sources) {
   return sources.empty() ? 0 : sources.width(0);
 }
 
+// 0.2.0 wrote the same recipe for every training on tars, whatever they held.
+bool has_recipe_of_any_tars(const ModelCard& card) {
+  return card.recipe && !card.levels && card.decoder == Decoder::v1 &&
+         card.recipe->fit == Fit::whole && card.recipe->bits == 16 && !card.recipe->resize &&
+         card.recipe->contrast == Contrast::none && card.recipe->crop == Crop();
+}
+
 class Comparison {
  public:
   Comparison(const InputFacts& trained, const InputFacts& given)
@@ -192,7 +199,8 @@ InputFacts facts_of(const ModelCard& card) {
                    .channels = card.channels,
                    .bits = card.bits,
                    .levels = card.levels};
-  if (!card.recipe && card.fragment == 0) facts.tile.reset();
+  if (has_recipe_of_any_tars(card)) facts.recipe.reset();
+  if (!facts.recipe && card.fragment == 0) facts.tile.reset();
   if (card.recipe && !card.pixel_sizes)
     facts.pixel_sizes = pixel_sizes_of({card.recipe->micrometres_per_pixel});
   return facts;
@@ -225,6 +233,8 @@ InputFacts facts_of(const Catalog& catalog, const FragmentSet& sample) {
 std::string Difference::with_advice() const {
   if (aspect == Aspect::levels)
     return text + "; check the bits of the camera, or train and measure with --contrast stretch";
+  if (aspect == Aspect::pixel_size && option.empty())
+    return text + "; if the files or a column mpp state it, cut the images again with --force";
   return option.empty() ? text : text + "; cut the images with " + option;
 }
 

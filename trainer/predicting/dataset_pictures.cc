@@ -14,7 +14,17 @@ namespace frag::trainer {
 namespace {
 
 // The network's recipe, except for what a dataset says about its own images.
-Recipe recipe_for(const Recipe& own, Recipe trained) {
+Recipe recipe_for(const Recipe& own, const PictureRules& rules) {
+  Recipe trained = rules.recipe;
+  if (trained.micrometres_per_pixel <= 0 && !trained.resize) {
+    const auto& sizes = rules.trained.pixel_sizes;
+    const bool misfits =
+        differs_in(compare_input(rules.trained, facts_of_image(trained, own.micrometres_per_pixel)),
+                   Aspect::pixel_size);
+    trained.micrometres_per_pixel = own.micrometres_per_pixel > 0 && sizes && misfits
+                                        ? sizes->median
+                                        : own.micrometres_per_pixel;
+  }
   trained.angles = own.angles;
   trained.page = own.page;
   trained.level = own.level;
@@ -79,7 +89,7 @@ class DatasetPictures : public PictureSource {
     // A stripped file no longer tells its picked channels apart.
     const bool is_fixed = catalog_.stripped() && own.picked.size() > 1;
     rules_.as_cut = rules_.as_cut || is_fixed || !rules_.trained.recipe;
-    recipe_ = rules_.as_cut ? own : recipe_for(own, rules_.recipe);
+    recipe_ = rules_.as_cut ? own : recipe_for(own, rules_);
     if (const std::string keys = changed_keys(own, recipe_); !keys.empty()) {
       remarks_.push_back({"the source is cut as in training (" + keys +
                           "); --as-cut keeps the fragments of its dataset"});

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "trainer/predicting/page_cutter.h"
 
-#include <algorithm>
 #include <memory>
 #include <optional>
 #include <string>
@@ -33,20 +32,26 @@ class PageCutter {
                   "the file states no pixel size, which the network needs; give it in micrometres "
                   "with --pixel-size");
     }
+    const auto misfit = [&](double micrometres) -> std::string {
+      for (const Difference& one :
+           compare_input(rules_.trained, facts_of_image(recipe, micrometres)))
+        if (one.aspect == Aspect::pixel_size) return one.text;
+      return "";
+    };
     const bool scaled = recipe.micrometres_per_pixel > 0;
-    const std::vector<Difference> differences =
-        compare_input(rules_.trained, facts_of_image(recipe, size));
-    const auto found = std::ranges::find(differences, Aspect::pixel_size, &Difference::aspect);
-    if (found == differences.end()) return cut(recipe);
-    if (size <= 0) return remarked(cut(recipe), found->text + "; if it differs, give --pixel-size");
-    const std::string adapted = found->text + ", so the image is scaled";
+    if (const std::string text = scaled ? misfit(recipe.micrometres_per_pixel) : ""; !text.empty())
+      return remarked(cut(recipe), text, true);
+    const std::string difference = misfit(size);
+    if (difference.empty()) return cut(recipe);
+    if (size <= 0) return remarked(cut(recipe), difference + "; if it differs, give --pixel-size");
+    const std::string adapted = difference + ", so the image is scaled";
     if (scaled) return remarked(cut(recipe), adapted);
     std::string why = "as it is";
     if (!rules_.as_cut) {
       if (auto picture = cut_scaled(recipe, size, why))
         return remarked(std::move(*picture), adapted);
     }
-    return remarked(cut(recipe), found->text + "; the image is classified " + why, true);
+    return remarked(cut(recipe), difference + "; the image is classified " + why, true);
   }
 
  private:

@@ -104,7 +104,7 @@ function add_report(name, text) {
 }
 
 async function cut() {
-  for (const id of ["audit", "trained", "reports"]) $(id).replaceChildren();
+  for (const id of ["audit", "trained", "test-remarks", "reports"]) $(id).replaceChildren();
   await run_step(step_of("cut"));
   const audit = json_in(await run_step(step_of("check"), [0, 9]));
   $("audit").className = `verdict ${audit.clean ? "good" : "bad"}`;
@@ -112,6 +112,11 @@ async function cut() {
     : `⚠ ${number(audit.findings.length)} leaks: similar images are in training and test.`;
   await run_step(step_of("report"));
   add_report(`${$("name").value}.html`, "Report on the dataset");
+}
+
+function show_remarks(id, { warnings, notes }) {
+  const lines = [...warnings.map((text) => `⚠ ${text}`), ...notes];
+  $(id).replaceChildren(...lines.map((textContent) => make("li", { textContent })));
 }
 
 async function train() {
@@ -122,13 +127,16 @@ async function train() {
   const share = Math.round(100 * tested.accuracy);
   $("trained").textContent = `✓ The network names the class of ${share} % of the test fragments.`;
   $("trained").className = "verdict good";
+  show_remarks("test-remarks", tested);
   add_report(`${$("name").value}.run.html`, "Report on the network");
   $("use").hidden = false;
 }
 
 async function classify() {
   const image = $("unknown").value;
-  const { images: [found] } = json_in(await run_step(step_of("classify", { image })));
+  const answer = json_in(await run_step(step_of("classify", { image })));
+  const [found] = answer.images;
+  show_remarks("answer-remarks", answer);
   const share = Math.round(100 * found.probability);
   $("answer").textContent = `${found.class}, with a probability of ${share} %`;
   if (found.unfamiliar > 1) $("answer").textContent += ". It is unlike the images for training";

@@ -106,3 +106,12 @@ TEST_CASE("first weights see images of 12 bits as they saw those of 8") {
   CHECK_THAT(network_from(pretrained, card_with_levels(deep), 2).logits(deep),
              Catch::Approx(wanted).margin(0.01F));
 }
+
+TEST_CASE("weights that 0.2.0 trained on tars do not know their tile") {
+  const ModelCard card{.model = "small",
+                       .classes = {},
+                       .mean = {},
+                       .deviation = {},
+                       .recipe = parse_recipe("fit = 'whole'\nangles = 0\nbits = 16", "recipe")};
+  CHECK_FALSE(differs_in(compare_input(facts_of(card), usual_input()), Aspect::tile));
+}

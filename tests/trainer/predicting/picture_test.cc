@@ -201,3 +201,16 @@ TEST_CASE("whatever may be an image in a folder is read or named") {
   for (const auto& [name, reason] : pictures->ignored()) names.push_back(name);
   CHECK(join(names, " ") == "day/b.map.png e.CR2 .c.png day/linked gone.png");
 }
+
+TEST_CASE("a dataset keeps its scale if the weights have no pixel size") {
+  const test::TempDir dir;
+  write_slide(dir / "images/a/slide.ome.tif", 0.25);
+  CutOptions options = test::small_cut(dir);
+  options.recipe.split = "train";
+  options.recipe.micrometres_per_pixel = 1;
+  cut(options);
+  PictureRules rules = trained_rules();
+  CHECK(first_picture(options.dataset, rules).width == 200);
+  rules.trained.pixel_sizes.reset();
+  CHECK(first_picture(options.dataset, rules).width == 100);
+}
