@@ -27,17 +27,22 @@ struct AwsFolder {
                                  {"AWS_ENDPOINT_URL_S3", ""},
                                  {"AWS_IGNORE_CONFIGURED_ENDPOINT_URLS", ""},
                                  {"AWS_ACCESS_KEY_ID", ""},
+                                 {"AWS_PROFILE", ""},
+                                 {"AWS_DEFAULT_PROFILE", ""},
                                  {"AWS_REGION", ""},
                                  {"AWS_DEFAULT_REGION", ""}}};
 };
 
-S3Settings settings_in(const std::string& credentials, const std::string& config) {
+S3Settings settings_in(const std::string& credentials, const std::string& config,
+                       const std::string& profile = "") {
   const AwsFolder folder(credentials, config);
+  const frag::test::Environment chosen({{"AWS_PROFILE", profile}});
   return read_s3_settings();
 }
 
-std::string fault_in(const std::string& credentials, const std::string& config) {
-  return frag::test::error_of([&] { settings_in(credentials, config); }).what();
+std::string fault_in(const std::string& credentials, const std::string& config,
+                     const std::string& profile = "default") {
+  return frag::test::error_of([&] { settings_in(credentials, config, profile); }).what();
 }
 
 std::string refusal_of(const std::string& address) {
@@ -69,16 +74,16 @@ TEST_CASE("the keys for S3 come from one place") {
 }
 
 TEST_CASE("only the endpoint of S3 is taken from a section of services") {
-  const frag::test::Environment chosen({{"AWS_PROFILE", std::string("my lab")}});
   const std::string keys = "[my lab]\naws_access_key_id = id\naws_secret_access_key = s\n";
   const std::string profile = "[profile  'my lab']\nendpoint_url = http://all\nservices = lab\n";
   const std::string sts = "sts =\n  endpoint_url = http://sts\n";
-  CHECK(settings_in(keys, profile + "[services lab]\ns3 =\n\n  endpoint_url = http://s3\n" + sts)
-            .endpoint == "http://s3");
-  CHECK(settings_in(keys, profile + "[services lab]\n" + sts).endpoint == "http://all");
-  CHECK_THAT(fault_in(keys, profile), Catch::Contains("[services lab]"));
-  CHECK(settings_in(keys, profile + "ignore_configured_endpoint_urls = True\n").endpoint ==
-        amazon_endpoint("us-east-1"));
+  const auto endpoint = [&](const std::string& more) {
+    return settings_in(keys, profile + more, "my lab").endpoint;
+  };
+  CHECK(endpoint("[services lab]\ns3 =\n\n  endpoint_url = http://s3\n" + sts) == "http://s3");
+  CHECK(endpoint("[services lab]\n" + sts) == "http://all");
+  CHECK_THAT(fault_in(keys, profile, "my lab"), Catch::Contains("[services lab]"));
+  CHECK(endpoint("ignore_configured_endpoint_urls = True\n") == amazon_endpoint("us-east-1"));
 }
 
 TEST_CASE("a nested setting can put the bucket into the host, and hides no other") {
@@ -100,6 +105,12 @@ TEST_CASE("a program may give the keys for S3") {
   CHECK_THAT(fault_in("", config + "false"), Catch::Contains("false failed"));
   CHECK_THAT(fault_in("", config + "echo hidden"),
              Catch::Contains("no keys") && !Catch::Contains("hidden"));
+}
+
+TEST_CASE("a failing program for keys leaves public buckets readable if no profile is chosen") {
+  const S3Settings settings = settings_in("", "[default]\ncredential_process = false");
+  CHECK(settings.key.empty());
+  CHECK_THAT(settings.advice, Catch::Contains("false failed"));
 }
 
 TEST_CASE("a bucket is read in the region that S3 names, which is remembered") {
