@@ -2,9 +2,7 @@
 #include "libfrag/sampling/rank_share.h"
 
 #include <algorithm>
-#include <compare>
 #include <numeric>
-#include <set>
 #include <unordered_map>
 #include <unordered_set>
 #include <utility>
@@ -35,30 +33,38 @@ std::vector<std::uint64_t> share_of_turns(std::uint64_t size, std::uint64_t peri
   }
 }
 
-// A rank in the queue for a class.
-struct Waiting {
-  std::uint64_t count = 0;  // fragments of the class that it has
-  std::uint64_t since = 0;  // the position after the last of them
-  std::uint64_t rank = 0;
-
-  auto operator<=>(const Waiting&) const = default;
+// A position, and how many fragments of its class each rank has so far.
+struct Offer {
+  std::uint64_t position = 0;
+  std::uint64_t* counts = nullptr;
 };
+
+// Rank r holds offers[r]. Two swap as long as that gives them classes of which they have fewer.
+void trade(std::vector<Offer>& offers) {
+  for (bool swapped = true; std::exchange(swapped, false);) {
+    for (std::size_t a = 0; a < offers.size(); ++a) {
+      for (std::size_t b = a + 1; b < offers.size(); ++b) {
+        const std::uint64_t *first = offers[a].counts, *second = offers[b].counts;
+        if (second[a] + first[b] >= first[a] + second[b]) continue;
+        std::swap(offers[a], offers[b]);
+        swapped = true;
+      }
+    }
+  }
+}
 
 std::vector<std::uint64_t> share_by_need(std::span<const std::uint32_t> classes, std::uint64_t rank,
                                          std::uint64_t ranks) {
-  std::unordered_map<std::uint32_t, std::set<Waiting>> queues;
-  std::vector<std::uint64_t> sizes(ranks), positions;
+  std::unordered_map<std::uint32_t, std::vector<std::uint64_t>> counts;
+  std::vector<std::uint64_t> positions;
+  std::vector<Offer> offers;
   for (std::uint64_t position = 0; position < classes.size(); ++position) {
-    std::set<Waiting>& queue = queues[classes[position]];
-    while (queue.size() < ranks) queue.insert({.rank = queue.size()});
-    const auto is_free = [&](const Waiting& one) { return sizes[one.rank] == position / ranks; };
-    auto first = queue.extract(std::find_if(queue.begin(), queue.end(), is_free));
-    Waiting& chosen = first.value();
-    ++sizes[chosen.rank];
-    ++chosen.count;
-    chosen.since = position + 1;
-    if (chosen.rank == rank) positions.push_back(position);
-    queue.insert(std::move(first));
+    offers.push_back({position, counts.try_emplace(classes[position], ranks).first->second.data()});
+    if (offers.size() < ranks && position + 1 < classes.size()) continue;
+    trade(offers);
+    for (std::size_t holder = 0; holder < offers.size(); ++holder) ++offers[holder].counts[holder];
+    if (rank < offers.size()) positions.push_back(offers[rank].position);
+    offers.clear();
   }
   return positions;
 }

@@ -21,8 +21,8 @@ namespace frag {
 //
 // Each rank gets one of every `ranks` successive positions. So shares differ by at most 1 in size,
 // and once every rank has taken k fragments, they have taken the first k x ranks of the sample.
-// If classes take turns, they also do in each share. Otherwise a position goes to the rank that
-// has the fewest of its class so far.
+// If classes take turns, they also do in each share. Otherwise the ranks trade positions for
+// those of classes that they lack.
 std::vector<std::uint64_t> positions_of_rank(std::span<const std::uint32_t> classes,
                                              std::uint64_t rank, std::uint64_t ranks);
 
