@@ -180,10 +180,12 @@ std::string misfit(const ResultCheck& check, const Admission& admission) {
   if (!report.task.empty() && report.task != admission.task) {
     return "the result is of task " + report.task + ", not " + admission.task;
   }
-  if (!report.start.empty() && report.start != admission.start)
+  const auto differ = [](const std::string& a, const std::string& b) {
+    return !a.empty() && !b.empty() && a != b;
+  };
+  if (differ(report.start, admission.start))
     return "the result was computed from other weights than those of its lease";
-  if (!report.dataset.empty() && report.dataset != kOwnDataset &&
-      report.dataset != admission.dataset)
+  if (report.dataset != kOwnDataset && differ(report.dataset, admission.dataset))
     return "the result was computed from another dataset than that of its lease";
   if (admission.fragments > 0 &&
       static_cast<std::uint64_t>(report.fragments) > admission.fragments) {

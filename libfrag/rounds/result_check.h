@@ -41,8 +41,8 @@ struct Admission {
   std::int64_t base = 0;
   double norm_limit = 0;        // 0: no limit
   std::uint64_t fragments = 0;  // number that the worker was asked for; 0: all there are
-  std::string start = {};       // digest of the weights that the task begins with
-  std::string dataset = {};     // id of the job's dataset
+  std::string start = {};       // digest of the weights that the task begins with; empty: any
+  std::string dataset = {};     // id of the job's dataset; empty: any
 };
 
 // As above. Also a fault: a report that names another task, other weights, another dataset or more
