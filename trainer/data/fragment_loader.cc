@@ -64,8 +64,7 @@ class FragmentLoader::EpochReader {
       const std::uint8_t symmetry = drawn_symmetry(plan_.augment, seed_of(fragment));
       loader_.normaliser_.add(fragment.pixels, symmetry, fragment.class_number, fragment.id,
                               batch_);
-      if (plan_.ranks > 1)
-        batch_.rows.push_back(static_cast<std::int64_t>(place_of(fragment.number) % batch_size_));
+      batch_.rows.push_back(static_cast<std::int64_t>(place_of(fragment.number) % batch_size_));
       advance(fragment);
     };
     if (request.skip < request.end)

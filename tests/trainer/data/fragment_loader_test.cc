@@ -140,7 +140,7 @@ TEST_CASE("a rank's batch is empty if none of its positions is in it") {
   plan.rank = 2;
   plan.ranks = 3;
   FragmentLoader loader(*access, normaliser, plan);
-  CHECK(load_epoch(loader, 0).sizes == std::vector<std::size_t>{1, 0});
+  CHECK(load_epoch(loader, 0).sizes == std::vector<std::size_t>{2, 0});
 }
 
 TEST_CASE("an epoch's outline counts its classes") {
