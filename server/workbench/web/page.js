@@ -116,7 +116,7 @@ async function cut() {
 
 function show_remarks(id, { warnings, notes }) {
   const lines = [...warnings.map((text) => `⚠ ${text}`), ...notes];
-  $(id).replaceChildren(...lines.map((textContent) => make("li", { textContent })));
+  $(id).replaceChildren(...lines.map((text) => make("li", {}, text)));
 }
 
 async function train() {
