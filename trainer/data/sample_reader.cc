@@ -18,13 +18,14 @@ namespace {
 // knows.
 std::string not_the_jobs(const std::string& own, const std::string& jobs) {
   return "dataset " + own.substr(0, 12) + "..., but the job uses " + jobs.substr(0, 12) +
-         "...; this worker draws from all of its own dataset and not on a part of the job's";
+         "...; this worker draws from its own dataset and not from a part of the job's";
 }
 
 // The sources of a pool that a worker must not use.
 struct Forbidden {
   std::vector<bool> left_out;  // per source: outside the pool, or in a group with such a source
   std::uint64_t in_pool = 0;   // images of the pool among those
+  bool only_files = false;     // were compared, so copies in another format are not found
   bool sure = true;            // else there may be more
 };
 
@@ -33,6 +34,7 @@ Forbidden find_forbidden(const Catalog& catalog, std::vector<bool> pool, const M
   const SeenCheck check(card.seen, catalog);
   const SourceTable& sources = catalog.sources();
   Forbidden found;
+  found.only_files = check.compares_only_files();
   std::unordered_set<std::string_view> groups;
   for (std::uint32_t i = 0; i < pool.size(); ++i) {
     if (!pool[i]) continue;
@@ -101,6 +103,10 @@ TaskSample SampleReader::draw_own(const WantedSet& wanted, const ModelCard& card
   const std::string why = wanted.measures ? "that the job trains on" : "that the job holds out";
   if (!forbidden.sure)
     say_once("warning: cannot tell whether " + options_.data + " has images " + why);
+  if (forbidden.sure && forbidden.only_files) {
+    say_once("note: " + options_.data + " has another recipe than the job, so images " + why +
+             " are recognised only if their files are the same");
+  }
   std::shared_ptr<const Sampler> sampler = sampler_;
   if (forbidden.in_pool > 0) {
     if (std::ranges::count(forbidden.left_out, false) == 0) {

@@ -116,6 +116,11 @@ Evaluation evaluate(Network& network, Access& access, const EvaluationRequest& r
   evaluation.baseline = assess_baseline(access, test, numbers, evaluation.set, request);
   evaluation.seen = count_seen(evaluation.set, card, catalog);
   evaluation.warnings = evaluation_warnings(evaluation.set, card, evaluation.seen);
+  if (evaluation.seen.only_files && evaluation.seen.not_trained > 0) {
+    evaluation.notes.emplace_back(
+        "the recipe prepares pixels otherwise than in training, so a training image that was saved "
+        "again in another format is not recognised");
+  }
   compare_with_card(card, catalog, test, evaluation);
   if (const std::string warning = unfamiliar_textures(test, card); !warning.empty())
     evaluation.warnings.push_back(warning);

@@ -12,6 +12,13 @@ constexpr std::uint64_t kFewestFragments = 30;
 constexpr std::size_t kFewestGroups = 3;
 constexpr std::size_t kNamedClasses = 5;
 
+std::string first_of(std::vector<std::string> classes) {
+  const std::size_t all = classes.size();
+  classes.resize(std::min(kNamedClasses, all));
+  return join(classes, ", ") +
+         (all > classes.size() ? " and " + format_count(all - classes.size()) + " more" : "");
+}
+
 std::vector<std::string> seen_warnings(const SeenCounts& seen) {
   const auto of_all = [&seen](std::uint64_t count) {
     return format_count(count) + " of " + count_of(seen.all(), "measured source");
@@ -23,9 +30,7 @@ std::vector<std::string> seen_warnings(const SeenCounts& seen) {
   }
   if (seen.cannot_tell > 0) {
     warnings.push_back("cannot tell whether the network was trained on " +
-                       of_all(seen.cannot_tell) +
-                       ": its weights do not list all training images in a comparable form, so "
-                       "some may be in this split");
+                       of_all(seen.cannot_tell) + ": " + seen.doubt);
   }
   if (seen.validated > 0) {
     warnings.push_back(of_all(seen.validated) +
@@ -33,6 +38,17 @@ std::vector<std::string> seen_warnings(const SeenCounts& seen) {
                        "too good; measure on another split");
   }
   return warnings;
+}
+
+std::string lacking_classes(const MeasuredSet& set, const std::vector<std::string>& classes) {
+  const std::set present(set.truth.begin(), set.truth.end());
+  std::vector<std::string> lacking;
+  for (std::uint32_t c = 0; c < classes.size(); ++c) {
+    if (!present.contains(c)) lacking.push_back(classes[c]);
+  }
+  return lacking.empty() ? ""
+                         : "no fragment of " + first_of(std::move(lacking)) +
+                               " was measured; the means are over the other classes";
 }
 
 std::string small_classes(const MeasuredSet& set, const std::vector<std::string>& classes) {
@@ -44,15 +60,13 @@ std::string small_classes(const MeasuredSet& set, const std::vector<std::string>
   }
   std::vector<std::string> few;
   for (std::size_t c = 0; c < classes.size(); ++c) {
+    if (fragments[c] == 0) continue;
     if (fragments[c] >= kFewestFragments && groups[c].size() >= kFewestGroups) continue;
     few.push_back(classes[c] + " (" + count_of(fragments[c], "fragment") + " of " +
                   count_of(groups[c].size(), "group") + ")");
   }
   if (few.empty()) return "";
-  const std::size_t all = few.size();
-  few.resize(std::min(kNamedClasses, all));
-  return "too few fragments or groups for reliable scores: " + join(few, ", ") +
-         (all > few.size() ? " and " + format_count(all - few.size()) + " more" : "");
+  return "too few fragments or groups for reliable scores: " + first_of(std::move(few));
 }
 
 }  // namespace
@@ -60,7 +74,7 @@ std::string small_classes(const MeasuredSet& set, const std::vector<std::string>
 SeenCounts count_seen(const MeasuredSet& set, const ModelCard& card, const Catalog& catalog) {
   const SeenSources seen = seen_by(card);
   const SeenCheck check(seen, catalog);
-  SeenCounts counts;
+  SeenCounts counts{.doubt = check.doubt(), .only_files = check.compares_only_files()};
   for (const std::uint32_t source : std::set(set.sources.begin(), set.sources.end())) {
     const Answer trained = check.trained(source);
     counts.trained += trained == Answer::yes ? 1 : 0;
@@ -74,6 +88,8 @@ SeenCounts count_seen(const MeasuredSet& set, const ModelCard& card, const Catal
 std::vector<std::string> evaluation_warnings(const MeasuredSet& set, const ModelCard& card,
                                              const SeenCounts& seen) {
   std::vector<std::string> warnings = seen_warnings(seen);
+  if (std::string lacking = lacking_classes(set, card.classes); !lacking.empty())
+    warnings.push_back(std::move(lacking));
   if (std::string small = small_classes(set, card.classes); !small.empty())
     warnings.push_back(std::move(small));
   return warnings;

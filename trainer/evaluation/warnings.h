@@ -16,6 +16,8 @@ namespace frag::trainer {
 struct SeenCounts {
   std::uint64_t trained = 0, cannot_tell = 0, not_trained = 0;
   std::uint64_t validated = 0;  // of those that it was not trained on
+  std::string doubt{};          // the reason for `cannot_tell`
+  bool only_files = false;      // copies in another format count as not trained
 
   std::uint64_t all() const { return trained + cannot_tell + not_trained; }
 };
@@ -23,8 +25,8 @@ struct SeenCounts {
 // `catalog` is of the measured dataset.
 SeenCounts count_seen(const MeasuredSet& set, const ModelCard& card, const Catalog& catalog);
 
-// One line each: measured sources that the network has seen, or may have, and classes with under
-// 30 fragments or 3 groups.
+// One line each: measured sources that the network has seen, or may have, classes without
+// fragments, and those with under 30 fragments or 3 groups.
 std::vector<std::string> evaluation_warnings(const MeasuredSet& set, const ModelCard& card,
                                              const SeenCounts& seen);
 

@@ -159,6 +159,27 @@ Answer SeenCheck::trained(std::uint32_t source) const {
   return answer;
 }
 
+std::string SeenCheck::doubt() const {
+  if (seen_.trainings.empty()) return "its weights do not list their training images";
+  for (const TrainingRecord& record : seen_.trainings) {
+    if (record.unrecorded != Unrecorded::none) {
+      return record.trained.empty() ? "its weights do not list all their training images"
+                                    : "workers or an earlier training had images of their own";
+    }
+    if (can_compare(record)) continue;
+    if (own_.preparation.empty()) return "these tars do not state their sources";
+    if (record.preparation.empty()) return "it was trained on tars that do not state their sources";
+    return "only pixels can be compared, and they were prepared otherwise; use the same recipe";
+  }
+  return "its weights list too many images to tell them apart";
+}
+
+bool SeenCheck::compares_only_files() const {
+  return std::ranges::any_of(seen_.trainings, [this](const TrainingRecord& record) {
+    return can_compare(record) && !has_same_pixels(record);
+  });
+}
+
 bool SeenCheck::validated(std::uint32_t source) const {
   const SourceKeys keys = keys_of(catalog_, source);
   return std::ranges::any_of(seen_.trainings, [&](const TrainingRecord& record) {

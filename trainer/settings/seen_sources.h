@@ -72,6 +72,11 @@ class SeenCheck {
   Answer trained_in_job(std::uint32_t source) const;
   Answer reserved_by_job(std::uint32_t source) const;
 
+  // Why trained() may answer "cannot tell", and the way out if there is one.
+  std::string doubt() const;
+  // Whether a training prepared pixels otherwise, so that only copies of whole files are found.
+  bool compares_only_files() const;
+
  private:
   bool has_same_pixels(const TrainingRecord& record) const;
   bool can_compare(const TrainingRecord& record) const;

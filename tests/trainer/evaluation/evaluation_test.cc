@@ -86,7 +86,8 @@ TEST_CASE("an evaluation says which of its sources the network has seen") {
              Catch::Contains("3 of 3 measured sources validated"));
   CHECK_THAT(first_warning(on.network, "test"), Catch::StartsWith("too few"));
   Network unrecorded(make_card("small", on.access->catalog(), on.sample), 1);
-  CHECK_THAT(first_warning(unrecorded, "test"), Catch::StartsWith("cannot tell"));
+  CHECK_THAT(first_warning(unrecorded, "test"),
+             Catch::StartsWith("cannot tell") && Catch::Contains("do not list"));
 }
 
 TEST_CASE("a dataset may lack a class of the network, but not have another") {
@@ -99,7 +100,8 @@ TEST_CASE("a dataset may lack a class of the network, but not have another") {
     CHECK(card.classes[evaluation.set.truth[i]] ==
           on.access->catalog().class_name(evaluation.ids[i]));
   CHECK(evaluation.baseline->fragments.measures.classes.size() == 4);
-  CHECK_THAT(evaluation.warnings.front(), Catch::Contains("rare (0 fragments"));
+  CHECK_THAT(evaluation.warnings.front(), Catch::Contains("no fragment of rare"));
+  CHECK(evaluation.network.fragments.measures.chance() == Approx(1.0 / 3));
   card.classes = {"class0", "class1"};
   Network smaller(card, 1);
   CHECK(test::error_of([&] { evaluate(smaller, *on.access, {}); }).code() == Errc::bad_input);
@@ -111,7 +113,7 @@ TEST_CASE("an evaluation names a tile that differs from training") {
   card.fragment = card.recipe->tile = 64;
   Network network(card, 1);
   CHECK_THAT(join(evaluate(network, *on.access, {.count = 9}).warnings, "\n"),
-             Catch::Contains("tiles of 32 px, but tiles of 64 px in training; cut the images with "
+             Catch::Contains("tiles of 32 px, but tiles of 64 px in training; add "
                              "--tile 64"));
 }
 

@@ -79,6 +79,8 @@ TEST_CASE("training images are recognised by their files or by their pixels") {
   const SeenSources seen = model_card_from_json(to_json(scene.card), "test").seen;
   const auto cropped = scene.cut_as([](CutOptions& options) { options.recipe.crop.bottom = 2; });
   scene.expect(seen, cropped->catalog(), Answer::yes, Answer::no);
+  CHECK(SeenCheck(seen, cropped->catalog()).compares_only_files());
+  CHECK_FALSE(SeenCheck(seen, scene.catalog()).compares_only_files());
   const auto stripped = scene.cut_as([](CutOptions& options) { options.storage = Storage::strip; });
   scene.expect(seen, stripped->catalog(), Answer::yes, Answer::no);
   const auto both = scene.cut_as([](CutOptions& options) {
@@ -86,6 +88,7 @@ TEST_CASE("training images are recognised by their files or by their pixels") {
     options.recipe.crop.bottom = 2;
   });
   scene.expect(seen, both->catalog(), Answer::cannot_tell, Answer::cannot_tell);
+  CHECK_THAT(SeenCheck(seen, both->catalog()).doubt(), Catch::Contains("use the same recipe"));
 }
 
 TEST_CASE("a network remembers what its ancestors have seen, or that they did not know") {

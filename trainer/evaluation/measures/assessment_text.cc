@@ -74,7 +74,7 @@ class Summary {
 };
 
 std::string format_summary(const Assessment& assessment,
-                           const std::optional<ClassAssessment>& baseline, std::size_t classes) {
+                           const std::optional<ClassAssessment>& baseline) {
   Summary summary(baseline.has_value());
   summary.add_scores("", assessment.fragments, baseline ? &baseline->fragments : nullptr);
   summary.add({.name = "weighted F1",
@@ -88,8 +88,7 @@ std::string format_summary(const Assessment& assessment,
   summary.add({.name = "weighted ROC AUC", .network = assessment.roc_auc.weighted});
   summary.add({.name = "calibration error", .network = assessment.calibration.error});
   summary.add_scores("source ", assessment.sources, baseline ? &baseline->sources : nullptr);
-  const double chance = 1.0 / static_cast<double>(classes);
-  summary.add({.name = "chance", .network = chance});
+  summary.add({.name = "chance", .network = assessment.fragments.measures.chance()});
   return summary.text();
 }
 
@@ -98,8 +97,9 @@ std::string format_classes(const Assessment& assessment, const std::vector<std::
   TextTable table({"class", "precision", "recall", "F1", "ROC AUC", "fragments"});
   const auto add = [&table](const std::string& name, double precision, double recall, double f1,
                             const std::optional<double>& area, std::uint64_t count) {
-    table.add({name, number_text(precision), number_text(recall), number_text(f1),
-               number_text(area), format_count(count)});
+    const auto text = [count](double value) { return count > 0 ? number_text(value) : "-"; };
+    table.add(
+        {name, text(precision), text(recall), text(f1), number_text(area), format_count(count)});
   };
   for (std::size_t i = 0; i < names.size(); ++i) {
     const ClassMeasures& one = measures.classes[i];
@@ -131,8 +131,7 @@ std::string format_confusion(const std::string& what, const Measures& measures,
 std::string format_assessment(const Assessment& assessment,
                               const std::optional<ClassAssessment>& baseline,
                               const std::vector<std::string>& names) {
-  return format_summary(assessment, baseline, names.size()) + "\n" +
-         format_classes(assessment, names) + "\n" +
+  return format_summary(assessment, baseline) + "\n" + format_classes(assessment, names) + "\n" +
          format_confusion("fragments", assessment.fragments.measures, names) + "\n" +
          format_confusion("sources", assessment.sources.measures, names);
 }

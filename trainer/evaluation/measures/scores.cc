@@ -46,6 +46,12 @@ Json means_to_json(const MeanMeasures& mean) {
 
 }  // namespace
 
+double Measures::chance() const {
+  const auto present =
+      std::ranges::count_if(classes, [](const auto& one) { return one.support > 0; });
+  return present == 0 ? 0 : 1 / static_cast<double>(present);
+}
+
 Measures measure(std::span<const std::uint32_t> truth, std::span<const std::uint32_t> predicted,
                  std::size_t classes) {
   if (truth.size() != predicted.size())

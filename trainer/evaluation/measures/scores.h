@@ -34,6 +34,9 @@ struct Measures {
   std::vector<ClassMeasures> classes;
   MeanMeasures macro;     // plain mean over the classes with support
   MeanMeasures weighted;  // weighted by support; its recall is the accuracy
+
+  // The accuracy of guessing among the classes with support.
+  double chance() const;
 };
 
 // `truth` and `predicted` are class numbers below `classes`, of equal length; otherwise throws

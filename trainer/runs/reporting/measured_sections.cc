@@ -50,9 +50,12 @@ std::string summary_table(const Evaluation& evaluation) {
     rows.push_back({"top-" + std::to_string(top.k) + " accuracy", measure_text(top.accuracy), ""});
   rows.push_back({"macro ROC AUC", optional_text(network.roc_auc.macro), ""});
   rows.push_back({"calibration error", measure_text(network.calibration.error), ""});
-  rows.push_back({"chance", measure_text(1.0 / static_cast<double>(evaluation.set.classes)), ""});
-  return html_table("Per fragment, and per source by the votes of its fragments",
-                    {"Measure", "#Network", "#Mean and variance"}, rows);
+  rows.push_back({"chance", measure_text(network.fragments.measures.chance()), ""});
+  std::vector<std::string> headings{"Measure", "#Network"};
+  if (evaluation.baseline) headings.emplace_back("#Mean and variance");
+  for (std::vector<std::string>& row : rows) row.resize(headings.size());
+  return html_table("Per fragment, and per source by the mean probabilities of its fragments",
+                    headings, rows);
 }
 
 // The number of groups that have fragments of each class.
@@ -74,6 +77,7 @@ std::string class_table(const RunReport& report) {
     const bool enough = groups[c] >= kLeastGroups;
     if (!run.intervals.empty() && enough) intervals = run.intervals[c];
     const auto cell = [&](double value, Interval ClassIntervals::*which) {
+      if (classes[c].support == 0) return std::string("-");
       return with_interval(value, intervals ? std::optional((*intervals).*which) : std::nullopt);
     };
     rows.push_back(
@@ -174,8 +178,6 @@ std::string measures_section(const RunReport& report) {
                      html_text(evaluation.dataset.substr(0, 12)) +
                      "</code>. The intervals cover 95\u00a0% and are computed over groups, because "
                      "fragments of one group resemble each other.</p>\n";
-  for (const std::string& warning : evaluation.warnings)
-    html += "<p class=\"verdict bad\">\u26a0 Warning: " + html_text(warning) + "</p>\n";
   for (const std::string& note : evaluation.notes)
     html += "<p class=\"soft\">Note: " + html_text(note) + "</p>\n";
   if (evaluation.baseline && evaluation.baseline->fragments.measures.accuracy >=

@@ -60,8 +60,11 @@ std::vector<HardFragment> read_hardest(Network& network, Access& access,
 
 std::string headline(const RunReport& report) {
   std::vector<std::pair<std::string, std::string>> figures;
+  std::string warnings;
   if (report.measured != nullptr) {
     const Evaluation& evaluation = report.measured->evaluation;
+    for (const std::string& warning : evaluation.warnings)
+      warnings += "<p class=\"verdict bad\">\u26a0 Warning: " + html_text(warning) + "</p>\n";
     figures = {{"accuracy", measure_text(evaluation.network.fragments.measures.accuracy)},
                {"macro F1", measure_text(evaluation.network.fragments.measures.macro.f1)},
                {"accuracy of sources", measure_text(evaluation.network.sources.measures.accuracy)}};
@@ -76,7 +79,7 @@ std::string headline(const RunReport& report) {
   return "<h1>" + html_text(report.title) + "</h1>\n<p class=\"soft\">Model <code>" +
          html_text(report.card.model) + "</code>" +
          (report.written.empty() ? "" : ", trained on " + html_text(report.written)) + "</p>\n" +
-         html_figures(figures);
+         html_figures(figures) + warnings;
 }
 
 }  // namespace
