@@ -150,12 +150,16 @@ def undo_split(dataset: Path) -> str:
 
 @dataclass(frozen=True)
 class Prediction:
-    """The class of an image; None, with the reason, if it could not be classified."""
+    """The class of an image; None, with the reason, if it could not be classified.
+
+    Above 1, `unfamiliar` says that the image is unlike the training images.
+    """
 
     image: str
     label: str | None
     probabilities: dict[str, float]
     reason: str = ""
+    unfamiliar: float | None = None
 
 
 def predict(
@@ -181,12 +185,14 @@ def predict(
         raise Error(ended.stderr.strip().removeprefix("fragtrain: "), _CODES[ended.returncode])
     answer = json.loads(ended.stdout)
     for remark in answer.get("notes", []) + answer.get("warnings", []):
-        warnings.warn(remark, stacklevel=2)
+        warnings.warn(remark.replace("--pixel-size", "pixel_size"), stacklevel=2)
     classified = [
-        Prediction(one["image"], one["class"], one["probabilities"]) for one in answer["images"]
+        Prediction(one["image"], one["class"], one["probabilities"], "", one.get("unfamiliar"))
+        for one in answer["images"]
     ]
     left_out = [
-        Prediction(one["image"], None, {}, one["reason"]) for one in answer["left_out"]
+        Prediction(one["image"], None, {}, one["reason"].replace("--pixel-size", "pixel_size"))
+        for one in answer["left_out"]
     ]
     return classified + left_out
 

@@ -106,6 +106,8 @@ class PackageTest(unittest.TestCase):
             [(one.image, one.label) for one in predictions],
             [tuple(row.split(",")[:2]) for row in rows],
         )
+        for one, row in zip(predictions, rows):
+            self.assertAlmostEqual(one.unfamiliar, float(row.split(",")[5]), delta=0.01)
         with self.assertRaises(libfrag.Error) as caught:
             libfrag.predict(self.folder / "nothing", images)
         self.assertEqual(caught.exception.code, "not_found")

@@ -14,7 +14,7 @@ namespace frag::trainer {
 namespace {
 
 constexpr double kClippedShare = 0.005;
-constexpr double kSizeTolerance = 1.1, kLevelTolerance = 3;
+constexpr double kSizeTolerance = 1.1, kMixedSizes = 1.5, kLevelTolerance = 3;
 constexpr double kLevelRange = 256;
 constexpr int kDroppedBits = 4;        // of 16-bit samples
 constexpr std::size_t kPixelStep = 5;  // between the pixels that are counted
@@ -97,7 +97,7 @@ class Comparison {
       add(Aspect::level, "the level of the pyramid is " + std::to_string(now.level),
           std::to_string(then.level), "--level " + std::to_string(then.level));
     }
-    if (tile > 0 && trained_.pixel_sizes) {
+    if (tile > 0 && trained_.pixel_sizes && !given_.pixel_sizes) {
       add(Aspect::pixel_size, "the pixel size is unknown", sizes_text(*trained_.pixel_sizes), "",
           then.micrometres_per_pixel > 0);
     }
@@ -131,9 +131,12 @@ class Comparison {
     if (given_.channels != 0 && coloured(trained_) && !coloured(given_))
       add(Aspect::channels, "fragments are grey", "had colours", "");
     if (trained_.channels == 1 && given_.channels == 3)
-      add(Aspect::channels, "colours are made grey", "there were none", "", false);
-    if (trained_.bits == 16 && given_.bits == 8)
-      add(Aspect::bits, "details may be missing: fragments have 8 bits", "16", "--bits 16", false);
+      add(Aspect::channels, "colours are dropped: fragments have 3 channels", "1", "", false);
+    if (trained_.bits == 16 && given_.bits == 8) {
+      const bool reduced = given_.recipe && given_.recipe->bits != 16;
+      add(Aspect::bits, "details may be missing: fragments have 8 bits", "16",
+          reduced ? "--bits 16" : "", false);
+    }
     if (trained_.bits == 8 && given_.bits == 16)
       add(Aspect::bits, "sources of 16 bits lose details: they have 16 bits", "8", "", false);
   }
@@ -231,11 +234,18 @@ InputFacts facts_of(const Catalog& catalog, const FragmentSet& sample) {
 }
 
 std::string Difference::with_advice() const {
-  if (aspect == Aspect::levels)
-    return text + "; check the bits of the camera, or train and measure with --contrast stretch";
+  if (aspect == Aspect::levels) return text + kLevelsAdvice;
   if (aspect == Aspect::pixel_size && option.empty())
     return text + "; if the files or a column mpp state it, cut the images again with --force";
-  return option.empty() ? text : text + "; cut the images with " + option;
+  return option.empty() ? text : text + "; add " + option + " to the command that cut the images";
+}
+
+std::string magnification_note(const ModelCard& card) {
+  const std::optional<PixelSizes>& sizes = card.pixel_sizes;
+  if (card.fragment == 0 || !sizes || sizes->most < kMixedSizes * sizes->least) return "";
+  return "the training images have pixel sizes of " + sizes_text(*sizes) +
+         "; for one magnification, cut them with --micrometres-per-pixel " +
+         three_digits(sizes->median);
 }
 
 std::vector<Difference> compare_input(const InputFacts& trained, const InputFacts& given) {

@@ -44,6 +44,10 @@ InputFacts facts_of(const ModelCard& card);
 // `sample` was read from the catalogue; it may be empty.
 InputFacts facts_of(const Catalog& catalog, const FragmentSet& sample);
 
+// Follows a difference of levels.
+inline constexpr const char* kLevelsAdvice =
+    "; if the camera or its bits changed, train again on images cut with --contrast stretch";
+
 enum class Aspect { tile, pixel_size, level, contrast, channels, bits, levels };
 
 struct Difference {
@@ -61,6 +65,9 @@ struct Difference {
 std::vector<Difference> compare_input(const InputFacts& trained, const InputFacts& given);
 
 bool differs_in(const std::vector<Difference>& differences, Aspect aspect);
+
+// Empty unless the network's own fragments have very different pixel sizes.
+std::string magnification_note(const ModelCard& card);
 
 // In three digits, with the unit.
 std::string pixel_size_text(double micrometres);

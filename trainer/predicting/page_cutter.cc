@@ -80,7 +80,8 @@ class PageCutter {
   // nullopt, with the reason in `why`, if the image cannot be scaled.
   std::optional<Picture> cut_scaled(Recipe recipe, double size, std::string& why) const {
     recipe.micrometres_per_pixel = rules_.trained.pixel_sizes->median;
-    why = "as it is, because that is too far; if the file is wrong, give --pixel-size";
+    why = "as it is, because that is too far";
+    if (rules_.pixel_size <= 0) why += "; if the file is wrong, give --pixel-size";
     if (size > kMostEnlargement * recipe.micrometres_per_pixel) return std::nullopt;
     try {
       return cut(recipe);

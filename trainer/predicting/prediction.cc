@@ -25,11 +25,16 @@ FragmentSet render_tiles(const Picture& picture, std::span<const std::uint64_t> 
   return set;
 }
 
+std::int64_t channels_of(const DecodedSource& source) {
+  return source.whole ? source.whole->channels()
+                      : source.by_region->region({0, 0, 1, 1}).channels();
+}
+
 // The text has no figures, so that images with the same difference can be counted.
 void compare_pixels(const ModelCard& card, const Picture& picture, const LevelCounter& counter,
                     std::vector<PictureRemark>& remarks) {
   const InputFacts given{
-      .channels = card.channels, .levels = counter.levels(), .all_classes = false};
+      .channels = channels_of(*picture.pixels), .levels = counter.levels(), .all_classes = false};
   for (const Difference& difference : compare_input(facts_of(card), given)) {
     if (difference.aspect != Aspect::levels) {
       remarks.push_back({difference.text, difference.severe});
@@ -37,7 +42,7 @@ void compare_pixels(const ModelCard& card, const Picture& picture, const LevelCo
     }
     const bool dark = given.levels->high < card.levels->high;
     remarks.push_back({std::string("the levels are much ") + (dark ? "darker" : "brighter") +
-                           " than in training; check the bits of the camera",
+                           " than in training" + kLevelsAdvice,
                        true});
   }
   remarks.insert(remarks.end(), picture.remarks.begin(), picture.remarks.end());

@@ -159,6 +159,13 @@ def check_small_and_bad(folder):
     assert "this folder contains no image" in predict(folder, folder / "empty", status=4).stderr
 
 
+def check_colour(folder):
+    grey = folder / "images/cells/cells-001.png"
+    Image.open(grey).convert("RGB").save(folder / "colour.png")
+    assert "colours are dropped" in predict(folder, folder / "colour.png").stderr
+    assert "colours" not in predict(folder, grey).stderr
+
+
 def check_map(folder, fragments):
     """Each fragment's centre has its class's colour, the more opaque the more probable."""
     name = "network/network-003.png"
@@ -269,6 +276,7 @@ def main():
         check_dataset(folder, images, fragments)
         check_exported(folder)
         check_small_and_bad(folder)
+        check_colour(folder)
         check_map(folder, fragments)
         check_geojson(folder, fragments)
         check_outlines_in_file(folder)

@@ -92,6 +92,17 @@ TEST_CASE("what shows the same to a network is no difference") {
         }).empty());
 }
 
+TEST_CASE("tiles at several magnifications get a note") {
+  ModelCard card = card_with_levels(twelve_bit_stripes());
+  card.fragment = 64;
+  card.pixel_sizes = {0.48, 0.5, 0.52};
+  CHECK(magnification_note(card).empty());
+  card.pixel_sizes->least = 0.25;
+  CHECK_THAT(magnification_note(card), Catch::EndsWith("--micrometres-per-pixel 0.5"));
+  card.fragment = 0;
+  CHECK(magnification_note(card).empty());
+}
+
 TEST_CASE("first weights see images of 12 bits as they saw those of 8") {
   const FragmentSet plain = test::striped_set(9), deep = twelve_bit_stripes();
   Network first(card_with_levels(plain), 1);
