@@ -81,8 +81,9 @@ void check_rotation(const TrainSpec& local, const Catalog& catalog) {
   if (!parse_augmentation(local.augment).rotate || catalog.recipe().fit != Fit::whole) return;
   throw Error(
       Errc::bad_input,
-      "the augmentation rotate needs the surroundings of a fragment, but here a fragment is "
-      "a whole image; use turns instead");
+      std::string("the augmentation rotate needs the surroundings of a fragment, but ") +
+          (catalog.packing() != nullptr ? "tars lack them" : "here a fragment is a whole image") +
+          "; use turns instead");
 }
 
 }  // namespace frag::trainer

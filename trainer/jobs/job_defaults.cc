@@ -159,10 +159,9 @@ std::string coverage_warning(const rounds::JobSpec& job, const Sampler& sampler)
   const std::uint64_t all = sampler.draw(sample).size();
   const bool stuck = begins_alike(job) && !job.local.onward && used < drawn;
   if (!stuck && drawn >= all) return "";
-  return "every round trains on the same " + format_count(stuck ? used : drawn) + " of the " +
+  return "all rounds use only the same " + format_count(stuck ? used : drawn) + " of the " +
          count_of(all, "fragment") + " in a partition; " +
-         (stuck ? "set onward = true in [local]"
-                : "to go through all, leave out \"count\", or use the policy hybrid with keep = 0");
+         (stuck ? "set onward = true in [local]" : "to go through all, leave out \"count\"");
 }
 
 void set_usual_schedule(rounds::JobSpec& job, std::int64_t steps) {

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cstdio>
 
+#include "trainer/data/input_match.h"
 #include "trainer/jobs/job_check.h"
 #include "trainer/jobs/job_defaults.h"
 #include "trainer/jobs/worker/kept_optimiser.h"
@@ -59,6 +60,8 @@ Network first_network(const JobFile& file, Access& access, const Sampler& sample
   const FragmentSet fragments = read_fragments(access, sample, shape, "pixel statistics");
   ModelCard card = file.module ? make_card(*file.module, catalog, fragments)
                                : make_card(file.job.model, catalog, fragments);
+  if (const std::string note = magnification_note(card); !note.empty())
+    std::fprintf(stderr, "fragtrain: note: %s\n", note.c_str());
   card.seen.trainings = {record_of_job(file.job, catalog, sampler)};
   if (file.module) card.seen.published = {published_name(*file.module)};
   if (file.pretrained) return begin_with(*file.pretrained, std::move(card), sample.seed, fragments);

@@ -10,6 +10,7 @@
 #include "libfrag/base/progress.h"
 #include "libfrag/base/stop.h"
 #include "libfrag/base/text.h"
+#include "trainer/data/input_match.h"
 #include "trainer/evaluation/measures/calibration.h"
 #include "trainer/evaluation/measures/scores.h"
 #include "trainer/ranks/group.h"
@@ -154,9 +155,10 @@ void Fit::train() {
     return training_->position().epoch >= task_.settings().epochs || !reason_to_stop().empty();
   };
   if (!done()) {
-    if (const std::string note = bits_note(task_.access().catalog(), network_->input());
-        !note.empty())
-      std::fprintf(stderr, "fragtrain: note: %s\n", note.c_str());
+    for (const std::string& note : {bits_note(task_.access().catalog(), network_->input()),
+                                    magnification_note(network_->card())}) {
+      if (!note.empty()) std::fprintf(stderr, "fragtrain: note: %s\n", note.c_str());
+    }
     if (writes()) task_.warn();
     validation_ = task_.draw_validation(network_->input());
     loader_ = std::make_unique<FragmentLoader>(task_.access(), network_->normaliser(),

@@ -62,7 +62,7 @@ def check_both_forms(folder):
     logits = m(pixels)
     assert m.classes[int(logits[0].argmax())] in KINDS and m.input_size == 64
     assert torch.allclose(logits, logits_by_hand(tensors, card, pixels), atol=1e-5, rtol=0)
-    assert json.loads(m.card) == card
+    assert json.loads(m.card) == {key: card[key] for key in card if key != "seen"}
 
     program("fragtrain", "export", folder / "run", "--to", "onnx", "-o", folder / "gels.onnx")
     fragment = folder / "fragment.png"

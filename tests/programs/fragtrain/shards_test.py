@@ -42,7 +42,8 @@ def check_export(folder):
     table = (folder / "gels.frag/sources.jsonl").read_text()
     rows = [json.loads(line) for line in table.splitlines()]
     groups = {row["group"] for row in rows if row["split"] == "test"}
-    assert answer["fragments"] == answer["sources"] == 45, answer
+    assert answer["fragments"] == 45, answer
+    assert answer["sources"] == sum(row["split"] == "test" for row in rows), answer
     assert answer["groups"] == len(groups) < 10, answer
     named = evaluate(folder / "run", f"{shards}/{{train,val,test}}-{{000000..000002}}.tar")
     assert named == answer, (named, answer)

@@ -3,6 +3,7 @@
 
 #include <catch2/catch.hpp>
 
+#include "libfrag/cutting/cut.h"
 #include "libfrag/fetching/access.h"
 #include "tests/support/support.h"
 #include "trainer/jobs/worker/task_plan.h"
@@ -45,12 +46,21 @@ TEST_CASE("a job whose nodes cannot draw their samples is refused before submiss
   CHECK(fault_of_job(job, catalog).rfind("the sample of the evaluation: ", 0) == 0);
 }
 
-TEST_CASE("settings that contradict each other are refused before submission") {
+TEST_CASE("a job may rotate tiles, but not whole images") {
   const test::TempDir folder;
-  const auto access = open_access({test::small_dataset(folder).string()});
   rounds::JobSpec job = small_job();
   job.local.augment = "rotate";
-  CHECK(fault_of_job(job, access->catalog()).find("rotate") != std::string::npos);
+  CHECK_NOTHROW(check_job(job, open_access({test::small_dataset(folder).string()})->catalog()));
+  test::write_image_set(folder / "images", 3, 6, 40, 40);
+  CutOptions options = test::small_cut(folder, "whole");
+  options.recipe.fit = Fit::whole;
+  options.recipe.angles = "0";
+  cut(options);
+  CHECK_THAT(fault_of_job(job, open_access({options.dataset})->catalog()),
+             Catch::Contains("rotate"));
+}
+
+TEST_CASE("settings that contradict each other are refused before submission") {
   rounds::Lease lease;
   lease.compression.wire = rounds::Wire::dgc;
   CHECK_NOTHROW(plan_task(lease));

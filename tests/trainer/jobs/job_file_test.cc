@@ -268,5 +268,6 @@ TEST_CASE("tasks go onward only if they would otherwise repeat their first steps
   CHECK_FALSE(job_of("sample.policy = 'static'").local.onward);
   Json stored = rounds::to_json(job_of("local.steps = 5\nsample.policy = 'static'"));
   stored["local"].erase("onward");
+  stored["dataset"] = std::string(64, 'a');
   CHECK_FALSE(rounds::stored_job_spec_from_json(stored).local.onward);
 }
