@@ -41,7 +41,7 @@ void RateLimits::refused(const std::string& url, const Answer& answer, Clock::ti
   // Requests that were under way when the pause began do not count again.
   const bool is_new = now >= pause.until;
   if (!is_new && (!stated || now + *stated <= pause.until + seconds(1))) return;
-  if (now > pause.until + kLongestGuess) pause.count = 0;  // nobody has been waiting
+  if (now > pause.until + kLongestGuess) pause.count = 0;  // no request has been waiting
   if (pause.count == 0) pause.since = now;
   const seconds wait = stated ? std::max(*stated, seconds(1))
                               : std::min(kLongestGuess, seconds(1 << std::min(pause.count, 6)));
