@@ -7,9 +7,10 @@ import re
 import threading
 
 import cv2
-import libfrag
 import numpy as np
 from programs import fragd, program
+
+import libfrag
 
 
 class RangeHandler(http.server.BaseHTTPRequestHandler):

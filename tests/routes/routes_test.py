@@ -15,10 +15,11 @@ import subprocess
 import tempfile
 from pathlib import Path
 
-import libfrag
 import numpy as np
 from places import random_places
 from programs import BIN
+
+import libfrag
 
 DRAWS_PER_RECIPE = 25
 # Of the permutations, the renderer's tasks and batches, the loader's queue, the chunks of mirrors,
