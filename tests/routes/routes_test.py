@@ -89,7 +89,9 @@ class Trial:
         request |= {"cache": self.cache, "threads": self.draws.randint(1, 3)}
         request |= {"epoch": 0, "step": 0, "rank": 0, "ranks": 1} | changes
         print(json.dumps(request), file=self.feed.stdin, flush=True)
-        return json.loads(self.feed.stdout.readline())
+        answer = self.feed.stdout.readline()
+        assert answer, f"the program feed ended on {request}"
+        return json.loads(answer)
 
     def expect_plain(self, epoch, fragments):
         kept = 3 if self.local["augment"] == "none" else 2
