@@ -8,9 +8,9 @@ import threading
 
 import cv2
 import numpy as np
-from programs import fragd, program
 
 import libfrag
+from programs import fragd, program
 
 
 class RangeHandler(http.server.BaseHTTPRequestHandler):

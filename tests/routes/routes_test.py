@@ -17,9 +17,9 @@ from pathlib import Path
 
 import numpy as np
 from places import random_places
-from programs import BIN
 
 import libfrag
+from programs import BIN
 
 DRAWS_PER_RECIPE = 25
 # Of the permutations, the renderer's tasks and batches, the loader's queue, the chunks of mirrors,
