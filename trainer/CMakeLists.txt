@@ -31,10 +31,11 @@ frag_library(bridge O1
   USES link)
 frag_program(fragboinc SOURCES jobs/bridge/main.cc USES bridge cli records)
 
-# Reads files of torch.save() without LibTorch, whose own reader is not safe with files from
+# Reads the weights of other programs without LibTorch, whose own reader is not safe with files from
 # strangers.
 frag_library(torch_file
-  SOURCES transfer/pretrained/pickled_tensors.cc transfer/pretrained/torch_file.cc
+  SOURCES transfer/pretrained/foreign_safetensors.cc transfer/pretrained/pickled_tensors.cc
+          transfer/pretrained/stored_tensors.cc transfer/pretrained/torch_file.cc
           transfer/pretrained/unpickler.cc
   USES weights
   LIBRARIES PkgConfig::LIBARCHIVE)
@@ -106,6 +107,7 @@ if(FRAG_TRAINER)
     runs/reporting/run_record.cc runs/reporting/run_report.cc runs/reporting/settings_section.cc
     runs/run_folder.cc runs/sweeping/sweep.cc runs/sweeping/sweep_bag.cc runs/sweeping/sweep_file.cc
     runs/sweeping/sweep_plan.cc runs/sweeping/sweep_record.cc runs/sweeping/sweep_table.cc
+    transfer/pretrained/checkpoint_names.cc transfer/pretrained/hub_folder.cc
     transfer/pretrained/pretrained.cc transfer/pretrained/timm.cc transfer/probing/features.cc
     transfer/probing/probe.cc)
   target_link_libraries(frag_training PUBLIC frag_pages frag_cli frag_learning frag_torch_file

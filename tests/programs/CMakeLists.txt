@@ -90,6 +90,8 @@ if(FRAG_TRAINER)
     SCRIPT fragtrain/eval_test.py)
   frag_script_test("fragtrain export writes networks that Python loads" FULL
     SCRIPT fragtrain/export_test.py)
+  frag_script_test("checkpoints are read as people save them" FULL
+    SCRIPT fragtrain/checkpoints_test.py)
   frag_script_test("weights from timm give timm's logits" FULL SCRIPT fragtrain/timm_test.py)
   frag_script_test("fragtrain predict classifies files, folders and datasets" RELEASE_ONLY
     SCRIPT fragtrain/predict_test.py)

@@ -12,7 +12,11 @@
 namespace frag::trainer {
 namespace {
 
+// Any number of tensors may refer to one shape or text, and each gets a copy.
+constexpr std::size_t kMostAxes = 16, kLongestName = 500;
+
 std::vector<std::int64_t> sizes_of(const PickleValue& list) {
+  if (list.items.size() > kMostAxes) refuse_damaged_pickle();
   std::vector<std::int64_t> sizes;
   for (const PickleValue* item : list.items) {
     sizes.push_back(expect(*item, PickleKind::integer).integer);
@@ -33,7 +37,8 @@ Storage storage_of(const PickleValue& value) {
   if (given.size() < 3 || (given.size() > 5 && given[5]->kind == PickleKind::list))
     refuse_damaged_pickle();
   const std::string_view type = expect(*given[1], PickleKind::name).text;
-  if (!type.ends_with(kPickledStorage)) refuse_damaged_pickle();
+  if (!type.ends_with(kPickledStorage) || type.size() + given[2]->text.size() > kLongestName)
+    refuse_damaged_pickle();
   return {std::string(expect(*given[2], PickleKind::text).text),
           std::string(type.substr(0, type.size() - kPickledStorage.size()))};
 }
@@ -70,21 +75,48 @@ const PickleValue& state_dict_in(const PickleValue& result) {
   return result;
 }
 
+// Finds the tensors of a dict, and those of the dicts in it as KEY.NAME.
+class TensorSearch {
+ public:
+  std::vector<PickledTensor> run(const PickleValue& dict) {
+    add(dict, "", 0);
+    return std::move(tensors_);
+  }
+
+ private:
+  static constexpr int kMostDepth = 3;
+
+  void add(const PickleValue& dict, const std::string& prefix, int depth) {
+    if (depth > kMostDepth || !visited_.insert(&dict).second) return;
+    for (std::size_t i = 0; i < dict.items.size(); i += 2) {
+      const PickleValue &key = *dict.items[i], &value = *dict.items[i + 1];
+      if (key.kind != PickleKind::text || key.text.size() > kLongestName) continue;
+      const std::string name = prefix + std::string(key.text);
+      if (value.kind == PickleKind::dict) add(value, name + ".", depth + 1);
+      if (value.kind != PickleKind::tensor) continue;
+      if (!names_.insert(name).second)
+        refuse("it has the tensor \"" + printable(name) + "\" twice");
+      tensors_.push_back(tensor_of(name, value));
+    }
+  }
+
+  std::set<const PickleValue*> visited_;
+  std::set<std::string> names_;
+  std::vector<PickledTensor> tensors_;
+};
+
 }  // namespace
 
 Pickled take_tensors(std::string_view& rest) {
   Unpickler unpickler(rest);
   const PickleValue& result = unpickler.result();
-  if (result.kind != PickleKind::dict) refuse("it holds no state dict");
-  const PickleValue& dict = state_dict_in(result);
   Pickled pickled;
-  std::set<std::string_view> names;
-  for (std::size_t i = 0; i < dict.items.size(); i += 2) {
-    if (dict.items[i + 1]->kind != PickleKind::tensor) continue;
-    const std::string_view name = expect(*dict.items[i], PickleKind::text).text;
-    if (!names.insert(name).second) refuse("it has the tensor \"" + printable(name) + "\" twice");
-    pickled.tensors.push_back(tensor_of(name, *dict.items[i + 1]));
-  }
+  if (result.kind == PickleKind::dict) pickled.tensors = TensorSearch().run(state_dict_in(result));
+  if (result.kind == PickleKind::dict && pickled.tensors.empty())
+    pickled.tensors = TensorSearch().run(result);
+  if (pickled.tensors.empty() && !unpickler.first_foreign().empty())
+    refuse_to_run(unpickler.first_foreign());
+  if (result.kind != PickleKind::dict) refuse("it holds no state dict");
   if (pickled.tensors.empty()) refuse("it has no tensors");
   for (const PickleValue& value : unpickler.values()) {
     if (value.kind != PickleKind::storage) continue;

@@ -31,7 +31,7 @@ struct Pickled {
 };
 
 // Reads the pickle at the beginning of `rest`, and removes it there. Throws Errc::bad_input if it
-// is damaged, would call something else, or has no tensors.
+// is damaged, would start a program, or has no tensors outside of objects.
 Pickled take_tensors(std::string_view& rest);
 
 // The same for a list of texts, and for a pickle whose content does not matter.

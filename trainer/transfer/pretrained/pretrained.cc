@@ -3,6 +3,7 @@
 
 #include <cstdio>
 #include <numeric>
+#include <unordered_set>
 
 #include "libfrag/base/digest.h"
 #include "libfrag/base/file.h"
@@ -11,6 +12,9 @@
 #include "libfrag/weights/optimiser_tensors.h"
 #include "trainer/data/input_match.h"
 #include "trainer/settings/module_file.h"
+#include "trainer/transfer/pretrained/checkpoint_names.h"
+#include "trainer/transfer/pretrained/foreign_safetensors.h"
+#include "trainer/transfer/pretrained/hub_folder.h"
 #include "trainer/transfer/pretrained/refuse.h"
 #include "trainer/transfer/pretrained/timm.h"
 #include "trainer/transfer/pretrained/torch_file.h"
@@ -30,52 +34,56 @@ constexpr double kImageNetMean[] = {0.485, 0.456, 0.406};
 constexpr double kImageNetDeviation[] = {0.229, 0.224, 0.225};
 constexpr double kLevels = 255;
 
-fs::path weights_in(const fs::path& place) {
-  if (!fs::exists(place))
-    throw Error(Errc::not_found, place.string() + ": this run or weights file does not exist");
-  if (!fs::is_directory(place)) return place;
-  for (const char* name : {"weights.safetensors", "model.safetensors", "pytorch_model.bin"}) {
-    if (fs::exists(place / name)) return place / name;
+// The names of the first few.
+std::string some_tensors(std::vector<std::string> names) {
+  const std::size_t more = names.size() - std::min(names.size(), kNamedTensors);
+  names.resize(names.size() - more);
+  return join(names, ", ") + (more > 0 ? ", and " + count_of(more, "more tensor") : "");
+}
+
+ModelWeights weights_in_file(const std::string& file) {
+  if (is_torch_file(file)) return read_torch_file(file);
+  if (auto foreign = read_foreign_safetensors(file)) return std::move(*foreign);
+  return rounds::read_weights(rounds::parse_weights(file));
+}
+
+void add_shard(ModelWeights shard, ModelWeights& all) {
+  std::unordered_set<std::string> names;
+  for (const TensorInfo& tensor : all.layout.tensors) names.insert(tensor.name);
+  for (std::size_t i = 0; i < shard.numbers.size(); ++i) {
+    const TensorInfo& tensor = shard.layout.tensors[i];
+    if (names.contains(tensor.name))
+      refuse("another part also has the tensor " + printable(tensor.name));
+    all.layout.tensors.push_back(tensor);
+    all.numbers.push_back(std::move(shard.numbers[i]));
   }
-  refuse(place.string() +
-         ": the folder has no weights.safetensors, model.safetensors or "
-         "pytorch_model.bin");
 }
 
-// Three numbers above `lowest`, in 0..1, as levels.
-std::vector<double> levels_in(const Json& config, const char* key, double lowest) {
-  std::vector<double> levels = json_get<std::vector<double>>(config, key, "\"pretrained_cfg\"");
-  if (levels.size() != 3) refuse(std::string("\"") + key + "\" must hold three numbers");
-  for (double& level : levels) {
-    if (!(level >= lowest && level <= 1))
-      refuse(std::string("\"") + key + "\" must hold shares of the brightest level");
-    level *= kLevels;
+void read_tensors(Pretrained& pretrained, const fs::path& path) {
+  for (const fs::path& shard : shards_of(path)) {
+    const std::string file = read_file(shard);
+    const bool first = pretrained.digest.empty();
+    pretrained.digest =
+        first ? xxh3_128_hex(file) : xxh3_128_hex(pretrained.digest + xxh3_128_hex(file));
+    try {
+      if (first) pretrained.weights = weights_in_file(file);
+      if (!first) add_shard(weights_in_file(file), pretrained.weights);
+    } catch (const Error& error) {
+      refuse(shard.string() + ": " + error.what());
+    }
   }
-  return levels;
 }
 
-void read_configuration(Pretrained& pretrained, const fs::path& config) {
-  pretrained.mean.clear();
-  pretrained.deviation.clear();
-  for (const double mean : kImageNetMean) pretrained.mean.push_back(mean * kLevels);
-  for (const double deviation : kImageNetDeviation)
-    pretrained.deviation.push_back(deviation * kLevels);
-  if (!fs::exists(config)) return;
-  const Json json = parse_json(read_file(config), "the configuration");
-  if (!json.is_object() || !json.contains("pretrained_cfg")) return;
-  pretrained.architecture = json_get_or<std::string>(json, "architecture", "", "the configuration");
-  pretrained.mean = levels_in(json["pretrained_cfg"], "mean", 0);
-  pretrained.deviation = levels_in(json["pretrained_cfg"], "std", 1 / kLevels);
-}
-
-// PyTorch's DataParallel puts this before every name.
-void strip_module(ModelWeights& weights) {
-  constexpr std::string_view kPrefix = "module.";
-  const auto& tensors = weights.layout.tensors;
-  if (!std::all_of(tensors.begin(), tensors.end(),
-                   [&](const TensorInfo& tensor) { return tensor.name.starts_with(kPrefix); }))
-    return;
-  for (TensorInfo& tensor : weights.layout.tensors) tensor.name.erase(0, kPrefix.size());
+void set_published_scaling(Pretrained& pretrained, const HubSettings& hub) {
+  pretrained.mean = hub.mean;
+  pretrained.deviation = hub.deviation;
+  if (!hub.mean.empty()) return;
+  // torchvision's Inception undoes ImageNet's scaling before its first layer.
+  const bool inception = pretrained.weights.layout.find("Conv2d_1a_3x3.conv.weight") != nullptr;
+  for (std::size_t colour = 0; colour < 3; ++colour) {
+    pretrained.mean.push_back(kLevels * (inception ? 0.5 : kImageNetMean[colour]));
+    pretrained.deviation.push_back(kLevels * (inception ? 0.5 : kImageNetDeviation[colour]));
+  }
 }
 
 std::vector<double> for_channels(std::vector<double> values, std::int64_t channels) {
@@ -127,44 +135,35 @@ SeenSources Pretrained::seen() const {
 
 Pretrained read_pretrained(const fs::path& place) {
   const fs::path path = weights_in(place);
-  const std::string file = read_file(path);
-  Pretrained pretrained{.name = path.string(),
-                        .digest = xxh3_128_hex(file),
-                        .weights = {},
-                        .card = {},
-                        .mean = {},
-                        .deviation = {}};
+  Pretrained pretrained{
+      .name = path.string(), .digest = {}, .weights = {}, .card = {}, .mean = {}, .deviation = {}};
+  read_tensors(pretrained, path);
   try {
-    pretrained.weights = is_torch_file(file) ? read_torch_file(file)
-                                             : rounds::read_weights(rounds::parse_weights(file));
-    const Json& card = pretrained.weights.layout.card;
-    if (!card.is_null()) {
+    if (const Json& card = pretrained.weights.layout.card; !card.is_null()) {
       pretrained.card = model_card_from_json(card, "model card");
       pretrained.weights = rounds::trained_network(std::move(pretrained.weights));
+      pretrained.mean = pretrained.card->mean;
+      pretrained.deviation = pretrained.card->deviation;
+      pretrained.norm_epsilon = pretrained.card->norm_epsilon;
+      return pretrained;
     }
-    strip_module(pretrained.weights);
+    pretrained.dropped = unwrap_network(pretrained.weights);
   } catch (const Error& error) {
     refuse(path.string() + ": " + error.what());
   }
-  if (pretrained.card) {
-    pretrained.mean = pretrained.card->mean;
-    pretrained.deviation = pretrained.card->deviation;
-    pretrained.norm_epsilon = pretrained.card->norm_epsilon;
-    return pretrained;
-  }
-  const fs::path config = path.parent_path() / "config.json";
-  try {
-    read_configuration(pretrained, config);
-  } catch (const Error& error) {
-    refuse(config.string() + ": " + error.what());
-  }
-  pretrained.norm_epsilon = timm_norm_epsilon(pretrained.weights.layout, pretrained.architecture);
+  const HubSettings hub = read_hub_settings(path.parent_path());
+  pretrained.architecture = hub.architecture;
+  pretrained.fault = hub.fault;
+  set_published_scaling(pretrained, hub);
+  pretrained.norm_epsilon = timm_norm_epsilon(pretrained.weights.layout);
   rename_timm_tensors(pretrained.weights.layout);
+  rename_transformers_tensors(pretrained.weights.layout);
   return pretrained;
 }
 
 std::string model_of(const Pretrained& pretrained, const std::optional<std::string>& given) {
   if (!given && !pretrained.card) {
+    if (!pretrained.fault.empty()) refuse(pretrained.fault);
     if (const auto model = model_of_timm(pretrained.architecture)) return *model;
     if (!pretrained.architecture.empty()) {
       throw Error(Errc::usage, pretrained.name + " is for the unknown model " +
@@ -188,6 +187,22 @@ std::int64_t input_of(const Pretrained& pretrained, const std::string& model) {
 }
 
 namespace {
+
+// Whether an unknown tensor belongs to one of our layers, as one more block of a stage does, or is
+// a convolution between them. A head of the user's own has another name, or that of ours.
+bool is_in_body(const TensorInfo& unknown, const rounds::TensorLayout& ours,
+                const std::set<std::string>& head) {
+  const std::string& name = unknown.name;
+  const auto is_its_layer = [&name](const std::string& last) {
+    return name.starts_with(last.substr(0, last.rfind('.') + 1));
+  };
+  if (std::ranges::any_of(head, is_its_layer)) return false;
+  if (unknown.shape.size() == 4 && !name.starts_with("AuxLogits.")) return true;
+  const std::string top = name.substr(0, name.find('.')) + ".";
+  return std::ranges::any_of(ours.tensors, [&](const TensorInfo& tensor) {
+    return tensor.name.starts_with(top) && !head.contains(tensor.name);
+  });
+}
 
 // `fresh` with the numbers of `pretrained`, except for the tensors in `head`.
 ModelWeights begun_with(const Pretrained& pretrained, const ModelCard& card, ModelWeights fresh,
@@ -221,25 +236,50 @@ ModelWeights begun_with(const Pretrained& pretrained, const ModelCard& card, Mod
                          shape_of(wanted));
     }
   }
+  std::vector<std::string> unused;
+  for (const std::string& name : pretrained.dropped) unused.push_back(printable(name));
   for (const TensorInfo& tensor : theirs.tensors) {
-    if (fresh.layout.find(tensor.name) == nullptr)
+    if (fresh.layout.find(tensor.name) != nullptr) continue;
+    if (pretrained.card || is_in_body(tensor, fresh.layout, head)) {
       problems.push_back(printable(tensor.name) + " is unknown");
+    } else {
+      unused.push_back(printable(tensor.name));
+    }
   }
-  if (problems.empty()) return fresh;
-  const std::size_t more = problems.size() - std::min(problems.size(), kNamedTensors);
-  problems.resize(problems.size() - more);
-  refuse(pretrained.name + " does not fit the model " + card.model + ": " + join(problems, ", ") +
-         (more > 0 ? ", and " + count_of(more, "more tensor") : ""));
+  if (!problems.empty())
+    refuse(pretrained.name + " does not fit the model " + card.model + ": " +
+           some_tensors(problems));
+  if (!unused.empty()) {
+    std::fprintf(stderr,
+                 "fragtrain: note: the model %s does not use %s; that is right for a head, but not "
+                 "for layers before it\n",
+                 card.model.c_str(), some_tensors(unused).c_str());
+  }
+  return fresh;
 }
 
-// Weights without recorded levels expect those that their normalisation suits.
+// Another network may have the same tensors.
+void compare_architecture(const Pretrained& pretrained, const std::string& model) {
+  if (!pretrained.fault.empty()) refuse(pretrained.fault);
+  if (pretrained.architecture.empty() || model_of_timm(pretrained.architecture) == model) return;
+  const std::string named = pretrained.name + " is for " + printable(pretrained.architecture);
+  if (pretrained.architecture.starts_with("tf_")) {
+    refuse(named + ", which pads images as TensorFlow does, and " + model +
+           " does not; use timm's weights without \"tf_\"");
+  }
+  std::fprintf(stderr, "fragtrain: note: %s; %s may compute something else\n", named.c_str(),
+               model.c_str());
+}
+
+// Published weights expect all levels; earlier ones of ours, those that their normalisation suits.
 InputFacts facts_of_weights(const Pretrained& pretrained) {
   constexpr double kReach = 2.5;  // deviations from the mean to the brightest level
   InputFacts facts = pretrained.card ? facts_of(*pretrained.card) : InputFacts();
   if (facts.levels) return facts;
   const double mean = for_channels(pretrained.mean, 1).front();
   const double above = kReach * for_channels(pretrained.deviation, 1).front();
-  const double high = std::clamp(mean + std::max(mean, above), 1.0, kLevels);
+  const double high =
+      pretrained.card ? std::clamp(mean + std::max(mean, above), 1.0, kLevels) : kLevels;
   facts.levels = Levels{.high = high, .dimmest = high, .coloured = true};
   return facts;
 }
@@ -264,6 +304,7 @@ double compare_with_weights(const Pretrained& pretrained, const ModelCard& card)
 }  // namespace
 
 Network network_from(const Pretrained& pretrained, ModelCard card, std::uint64_t seed) {
+  compare_architecture(pretrained, card.model);
   const double gain = compare_with_weights(pretrained, card);
   card.mean = for_channels(pretrained.mean, card.channels);
   card.deviation = for_channels(pretrained.deviation, card.channels);

@@ -25,13 +25,15 @@ struct Pretrained {
   std::vector<double> deviation;
   std::optional<double> norm_epsilon = {};  // as in ModelCard
   std::string architecture = {};            // timm's name of the model; empty if unknown
+  std::vector<std::string> dropped = {};    // tensors of the file outside the network
+  std::string fault = {};                   // as in HubSettings
 
   // Published weights are only named.
   SeenSources seen() const;
 };
 
 // Reads a run folder, a safetensors file, a file of torch.save() (torch_file.h), or a folder of a
-// model hub: model.safetensors or pytorch_model.bin, with timm's config.json. Throws
+// model hub (hub_folder.h). Throws
 // Errc::not_found, or Errc::bad_input that names the file.
 Pretrained read_pretrained(const std::filesystem::path& place);
 

@@ -102,11 +102,9 @@ std::optional<std::string> model_of_timm(const std::string& architecture) {
 }
 
 // Our EfficientNet and MobileNetV3 have TensorFlow's epsilon. timm trained its own with PyTorch's.
-std::optional<double> timm_norm_epsilon(const rounds::TensorLayout& layout,
-                                        const std::string& architecture) {
+std::optional<double> timm_norm_epsilon(const rounds::TensorLayout& layout) {
   constexpr double kPyTorchEpsilon = 1e-5;
-  if (layout.find("conv_stem.weight") == nullptr || architecture.starts_with("tf_"))
-    return std::nullopt;
+  if (layout.find("conv_stem.weight") == nullptr) return std::nullopt;
   return kPyTorchEpsilon;
 }
 

@@ -15,9 +15,8 @@ namespace frag::trainer {
 std::optional<std::string> model_of_timm(const std::string& architecture);
 
 // The epsilon that the batch norms of these weights need; nullopt if it is the model's own. Call it
-// before rename_timm_tensors(). `architecture` may be empty.
-std::optional<double> timm_norm_epsilon(const rounds::TensorLayout& layout,
-                                        const std::string& architecture);
+// before rename_timm_tensors().
+std::optional<double> timm_norm_epsilon(const rounds::TensorLayout& layout);
 
 // Gives the tensors of timm's ConvNeXt, MobileNetV3 and VGG our names and shapes. Their numbers
 // keep their order. Other weights stay as they are.

@@ -14,7 +14,7 @@ namespace frag::trainer {
 bool is_torch_file(std::string_view file);
 
 // Numbers of all floating-point types become 32 bits, and integers 64. Throws Errc::bad_input with
-// the reason if the file is damaged or holds more than weights.
+// the reason if the file is damaged or holds no state dict.
 rounds::ModelWeights read_torch_file(std::string_view file);
 
 }  // namespace frag::trainer

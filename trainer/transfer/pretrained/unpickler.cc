@@ -16,13 +16,29 @@ constexpr std::string_view kDict = "collections.OrderedDict";
 constexpr std::string_view kTensor = "torch._utils._rebuild_tensor_v2";
 constexpr std::string_view kParameter = "torch._utils._rebuild_parameter";
 
-bool is_allowed(std::string_view name) {
-  return name == kDict || name == kTensor || name == kParameter ||
-         (name.starts_with("torch.") && name.ends_with(kPickledStorage) &&
-          name.find('.', 6) == std::string_view::npos);
+// What a state dict needs `module`.`member` for; empty if it does not.
+std::string_view meaning_of(std::string_view module, std::string_view member) {
+  if (module == "torch" && member.ends_with(kPickledStorage)) return member;
+  const std::string full = std::string(module) + "." + std::string(member);
+  if (full == kDict) return kDict;
+  if (full == kTensor || full == "torch._utils._rebuild_tensor") return kTensor;
+  if (full == kParameter || full == "torch.nn.parameter.Parameter") return kParameter;
+  return {};
+}
+
+// Harmless here, but the user should not then open such a file with PyTorch.
+bool starts_programs(std::string_view module, std::string_view member) {
+  return module == "posix" || module == "os" || module == "subprocess" || member == "eval" ||
+         member == "exec";
 }
 
 }  // namespace
+
+void refuse_to_run(const std::string& name) {
+  refuse("it would run " + printable(name.substr(0, 80)) +
+         ", which a state dict does not need. Nothing was run. If you trust the file, save only "
+         "its weights: torch.save(model.state_dict(), FILE)");
+}
 
 void refuse_damaged_pickle() {
   refuse("the pickle is damaged");
@@ -91,6 +107,7 @@ void Unpickler::push_last(std::size_t count) {
 
 // Adds to the list or dict on top of the stack.
 void Unpickler::extend(PickleKind kind, const std::vector<const PickleValue*>& items) {
+  if (!stack_.empty() && stack_.back()->kind == PickleKind::other) return;
   if (stack_.empty() || stack_.back()->kind != kind) refuse_damaged_pickle();
   if (kind == PickleKind::dict && items.size() % 2 != 0) refuse_damaged_pickle();
   auto& all = stack_.back()->items;
@@ -113,25 +130,37 @@ void Unpickler::recall(std::int64_t key) {
 void Unpickler::name() {
   const std::string_view module = take_line();
   const std::string_view member = take_line();
-  // They are neighbours in the pickle, with a line break in between.
-  const std::string full = std::string(module) + "." + std::string(member);
-  if (!is_allowed(full)) {
-    refuse("it would run " + printable(full.substr(0, 80)) +
-           ", which a state dict does not need. Nothing was run. If you trust the file, save only "
-           "its weights: torch.save(model.state_dict(), FILE)");
+  const std::string_view meaning = meaning_of(module, member);
+  if (meaning.empty()) {
+    const std::string full = std::string(module) + "." + std::string(member);
+    if (starts_programs(module, member)) refuse_to_run(full);
+    if (first_foreign_.empty()) first_foreign_ = full;
   }
-  push({.kind = PickleKind::name,
-        .text = full == kDict        ? kDict
-                : full == kTensor    ? kTensor
-                : full == kParameter ? kParameter
-                                     : member});
+  push({.kind = meaning.empty() ? PickleKind::other : PickleKind::name, .text = meaning});
+}
+
+// Python 2 gives an OrderedDict its items as a list of pairs.
+void Unpickler::push_dict(const PickleValue& arguments) {
+  PickleValue* dict = push({.kind = PickleKind::dict});
+  if (arguments.items.empty()) return;
+  for (const PickleValue* pair : expect(*arguments.items.front(), PickleKind::list).items) {
+    if (expect(*pair, PickleKind::list).items.size() != 2) refuse_damaged_pickle();
+    push({});  // counts the pair, because many dicts could share one list
+    pop();
+    dict->items.insert(dict->items.end(), pair->items.begin(), pair->items.end());
+  }
 }
 
 void Unpickler::call() {
   const PickleValue& arguments = expect(*pop(), PickleKind::list);
-  const std::string_view called = expect(*pop(), PickleKind::name).text;
-  if (called == kDict && arguments.items.empty()) {
-    push({.kind = PickleKind::dict});
+  const PickleValue& function = *pop();
+  const std::string_view called = function.text;
+  if (function.kind == PickleKind::other) {
+    push({});
+  } else if (function.kind != PickleKind::name) {
+    refuse_damaged_pickle();
+  } else if (called == kDict) {
+    push_dict(arguments);
   } else if (called == kTensor && arguments.items.size() >= 4) {
     push({.kind = PickleKind::tensor, .items = {&arguments}});
   } else if (called == kParameter && !arguments.items.empty()) {
@@ -164,10 +193,14 @@ bool Unpickler::constants(char instruction) {
       return true;
     case '\x8a': {  // its length, then the integer
       const auto bytes = static_cast<std::size_t>(take_integer(1));
-      if (bytes > 8) refuse_damaged_pickle();
-      push({.kind = PickleKind::integer, .integer = take_integer(bytes, true)});
+      push({.kind = bytes > 8 ? PickleKind::other : PickleKind::integer,
+            .integer = take_integer(bytes, true)});
       return true;
     }
+    case 'U':  // a short text of Python 2
+      push({.kind = PickleKind::text, .text = take(static_cast<std::size_t>(take_integer(1)))});
+      return true;
+    case 'T':
     case 'X':
       push({.kind = PickleKind::text, .text = take(static_cast<std::size_t>(take_integer(4)))});
       return true;
@@ -237,6 +270,7 @@ bool Unpickler::objects(char instruction) {
       name();
       return true;
     case 'R':
+    case '\x81':  // a new object of a class
       call();
       return true;
     case 'Q':

@@ -2,8 +2,8 @@
 //
 // Reads pickles, Python's format for objects, as far as torch.save() needs it.
 //
-// A pickle is a program that may call any Python function. This reader calls nothing: it accepts
-// the few instructions and names that a state dict consists of and refuses all others, so files
+// A pickle is a program that may call any Python function. This reader calls nothing: it builds
+// what a state dict consists of, and puts an empty value in the place of any other object, so files
 // from strangers are safe. Instructions are those of Python's pickletools, protocol 2.
 #pragma once
 
@@ -41,6 +41,7 @@ struct PickleValue {
 inline constexpr std::string_view kPickledStorage = "Storage";
 
 [[noreturn]] void refuse_damaged_pickle();
+[[noreturn]] void refuse_to_run(const std::string& name);
 
 // The same value; throws Errc::bad_input if it is of another kind.
 const PickleValue& expect(const PickleValue& value, PickleKind kind);
@@ -55,6 +56,8 @@ class Unpickler {
   const PickleValue& result();
   // Every value of the pickle.
   const std::deque<PickleValue>& values() const { return values_; }
+  // The first class or function that was passed over; empty if there is none.
+  const std::string& first_foreign() const { return first_foreign_; }
 
  private:
   std::string_view take(std::size_t bytes);
@@ -72,6 +75,7 @@ class Unpickler {
   void recall(std::int64_t key);
   void name();
   void call();
+  void push_dict(const PickleValue& arguments);
   bool constants(char instruction);
   bool containers(char instruction);
   bool objects(char instruction);
@@ -80,6 +84,7 @@ class Unpickler {
   std::deque<PickleValue> values_;
   std::vector<PickleValue*> stack_;
   std::map<std::int64_t, PickleValue*> memory_;
+  std::string first_foreign_;
 };
 
 }  // namespace frag::trainer

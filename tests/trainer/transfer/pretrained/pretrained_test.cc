@@ -96,6 +96,19 @@ TEST_CASE("weights of another model are refused with the tensors that do not fit
                       "instead of [32, 1, 3, 3], conv1.bias is missing"));
 }
 
+TEST_CASE("torchvision's Inception expects levels from -1 to 1, and need not use its second head") {
+  const test::TempDir folder;
+  ModelCard card = card_of("inception_v3_aux", 3, kMaterials);
+  card.input = 299;
+  auto published = Network(card, 1).numbers();
+  published.layout.card = nullptr;
+  write_file_atomic(folder / "model.safetensors", rounds::write_weights(published));
+  const Pretrained pretrained = read_pretrained(folder.path());
+  card.classes.emplace_back("wool");
+  card.model = GENERATE("inception_v3", "inception_v3_aux");
+  CHECK(network_from(pretrained, card, 9).card().deviation == std::vector(3, 127.5));
+}
+
 TEST_CASE("a folder of a model hub tells the mean and deviation of its pixels") {
   const test::TempDir hub;
   const Network network(card_of("small", 3, kMaterials), 1);

@@ -9,6 +9,8 @@
 #include "libfrag/base/error.h"
 #include "libfrag/base/file.h"
 #include "tests/support/source_file.h"
+#include "trainer/transfer/pretrained/foreign_safetensors.h"
+#include "trainer/transfer/pretrained/pickled_tensors.h"
 
 using namespace frag;
 using namespace frag::trainer;
@@ -53,6 +55,26 @@ TEST_CASE("a file that is no state dict is refused with the reason") {
        {"outside", "tensor \"weight\": it lies outside its storage"},
        {"claims", "tensor \"weight\": it claims more numbers than its file holds"}}));
   CHECK_THROWS_WITH(read_torch_file(file_of(name)), Contains(reason));
+}
+
+TEST_CASE("tensors and dicts are read as Python 2 and the first PyTorch pickled them") {
+  std::string_view pickle =
+      "ccollections\nOrderedDict\n](](U\x06weightctorch._utils\n_rebuild_tensor\n("
+      "(U\x07storagectorch\nFloatStorage\nU\x01xtQK\x01K\x02\x85K\x01\x85tRee\x85R.";
+  const Pickled pickled = take_tensors(pickle);
+  REQUIRE(pickled.tensors.size() == 1);
+  CHECK(pickled.tensors[0].name == "weight");
+  CHECK(pickled.tensors[0].shape == std::vector<std::int64_t>{2});
+}
+
+TEST_CASE("safetensors of other programs may have bfloat16, but must be whole") {
+  const std::string file =
+      read_file(test::source_file("tests/fuzz/inputs/foreign_safetensors/bfloat16"));
+  const auto weights = read_foreign_safetensors(file).value();
+  CHECK(weights.of(*weights.layout.find("weight")).floats == std::vector<float>{1, -2});
+  CHECK(weights.of(*weights.layout.find("count")).integers == std::vector<std::int64_t>{7});
+  CHECK_THROWS_WITH(read_foreign_safetensors(file.substr(0, file.size() - 1)),
+                    Contains("truncated"));
 }
 
 TEST_CASE("a truncated file is refused at every length") {
