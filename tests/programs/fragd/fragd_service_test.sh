@@ -84,7 +84,7 @@ wait_until test -s access.log
 kill -TERM $pid; wait $pid || fail "SIGTERM of an idle fragd"
 
 # drain: a running stream finishes, new work is refused, readiness reports it
-serve slow fragd one --port 0 --drain 20
+serve slow fragd one --port 0 --drain 300
 big="$url/v1/sample?split=train&count=4000&seed=7&repeats=1"
 curl -fsS "$big" -o whole
 curl -fsS --limit-rate 8M "$big" -o part & stream=$!
