@@ -7,7 +7,9 @@
 #include <cstddef>
 
 // Vectors are elements of arrays here, which is not possible for vectors without a fixed size.
-#define HWY_DISABLED_TARGETS (HWY_SVE | HWY_SVE2 | HWY_SVE_256 | HWY_SVE2_128 | HWY_RVV)
+// For AVX3_DL, Highway 1.0 lets compilers sum products by AVX-VNNI, which Ice Lake lacks.
+#define HWY_DISABLED_TARGETS \
+  (HWY_AVX3_DL | HWY_SVE | HWY_SVE2 | HWY_SVE_256 | HWY_SVE2_128 | HWY_RVV)
 #undef HWY_TARGET_INCLUDE
 #define HWY_TARGET_INCLUDE "libfrag/comparing/products.cc"
 #include <hwy/foreach_target.h>  // includes this file again for each instruction set
