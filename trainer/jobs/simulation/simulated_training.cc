@@ -73,7 +73,8 @@ TrainedResult SimulatedTraining::train(std::int64_t worker, const rounds::Lease&
                           .card = card,
                           .sample = sample,
                           .module = module_,
-                          .start_digest = weights_.digest()};
+                          .start_digest = weights_.digest(),
+                          .timed = false};
     return deliver(lease, do_task(input, memories_[worker]).file);
   } catch (const LossNotFinite& error) {
     throw Error(Errc::unavailable,

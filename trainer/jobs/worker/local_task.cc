@@ -77,6 +77,7 @@ Trained train_on_sample(Network& network, const TaskInput& input, const KeptNumb
       train_locally(network, input.plan, feed, size, optimiser,
                     TaskCheckpoint(input.checkpoint, sample.access->catalog().id()), after_step);
   trained.report.fragments = distinct_fragments(reading);
+  if (!input.timed) trained.report.seconds = 0;
   trained.report.start = input.start_digest;
   if (!sample.unchecked)
     trained.report.dataset = sample.own ? rounds::kOwnDataset : input.plan.lease.dataset;

@@ -26,6 +26,7 @@ struct TaskInput {
   const ModuleFile* module = nullptr;     // as in Network
   std::filesystem::path checkpoint = {};  // as in TaskCheckpoint
   std::string start_digest = {};          // of the file of `start`
+  bool timed = true;  // else the report has no seconds, so the file's size does not depend on them
 };
 
 struct TaskResult {
