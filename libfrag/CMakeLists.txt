@@ -193,6 +193,11 @@ frag_library(weights
           weights/safetensors.cc weights/weights_reader.cc
   USES base)
 
+frag_library(features O1
+  SOURCES features/encoder_folder.cc features/feature_block.cc features/feature_store.cc
+          features/upright_tiles.cc
+  USES fetching weights)
+
 frag_library(rounds
   SOURCES rounds/aggregate.cc rounds/coordination/acceptance.cc rounds/coordination/change.cc
           rounds/coordination/job_report.cc rounds/coordination/jobs.cc
