@@ -16,12 +16,12 @@ namespace {
 // Renders from sources on the local disk.
 class StoreAccess : public Access {
  public:
-  explicit StoreAccess(std::unique_ptr<const SourceStore> store,
-                       std::vector<std::string> notes = {})
+  StoreAccess(std::unique_ptr<const SourceStore> store, std::vector<std::string> notes,
+              std::size_t cache_bytes)
       : store_(std::move(store)),
         notes_(std::move(notes)),
         sampler_(store_->catalog()),
-        reader_(*store_) {}
+        reader_(*store_, cache_bytes) {}
 
   const Catalog& catalog() const override { return store_->catalog(); }
   std::vector<std::string> notes() const override { return notes_; }
@@ -53,10 +53,10 @@ std::vector<std::uint64_t> runs_of(const ReadRequest& request, std::uint64_t end
 class MirrorAccess : public Access {
  public:
   MirrorAccess(const std::vector<std::string>& urls, const std::string& dataset_id,
-               std::vector<std::string> notes = {})
+               std::vector<std::string> notes, std::size_t cache_bytes)
       : mirrors_(urls, {.dataset = dataset_id}),
         fetcher_(mirrors_, {.cancelled = [this] { return cancelled_ && cancelled_(); }}),
-        reader_(fetcher_.store()),
+        reader_(fetcher_.store(), cache_bytes),
         notes_(std::move(notes)) {}
 
   const Catalog& catalog() const override { return mirrors_.catalog(); }
@@ -185,12 +185,13 @@ class MirrorAccess : public Access {
 }  // namespace
 
 std::unique_ptr<Access> open_access(const std::vector<std::string>& places,
-                                    const std::string& dataset_id) {
+                                    const std::string& dataset_id, std::size_t cache_bytes) {
   OpenedPlaces opened = open_places(places, dataset_id);
   if (opened.local)
-    return std::make_unique<StoreAccess>(std::move(opened.local), std::move(opened.notes));
+    return std::make_unique<StoreAccess>(std::move(opened.local), std::move(opened.notes),
+                                         cache_bytes);
   try {
-    return std::make_unique<MirrorAccess>(opened.mirrors, dataset_id, opened.notes);
+    return std::make_unique<MirrorAccess>(opened.mirrors, dataset_id, opened.notes, cache_bytes);
   } catch (const Error& error) {
     throw with_notes(error, opened.notes);
   }

@@ -14,6 +14,7 @@
 
 #include "libfrag/base/error.h"
 #include "libfrag/dataset/catalog.h"
+#include "libfrag/dataset/source_cache.h"
 #include "libfrag/image/image.h"
 #include "libfrag/sample_spec/sample_spec.h"
 #include "libfrag/sampling/sampler.h"
@@ -88,8 +89,9 @@ class Access {
 
 // Opens the places as open_places() does. Of mirrors, those of another dataset than `dataset_id`
 // are skipped and named in notes(). Errors as open_places(); Errc::unavailable if no mirror
-// answers.
+// answers. It keeps up to `cache_bytes` of decoded sources.
 std::unique_ptr<Access> open_access(const std::vector<std::string>& places,
-                                    const std::string& dataset_id = "");
+                                    const std::string& dataset_id = "",
+                                    std::size_t cache_bytes = SourceCache::kDefaultBytes);
 
 }  // namespace frag

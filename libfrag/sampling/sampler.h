@@ -30,11 +30,16 @@ class SampleList {
  public:
   SampleList(std::uint64_t size, LaneOrder order, std::vector<Lane> lanes)
       : size_(size), order_(std::move(order)), lanes_(std::move(lanes)) {}
+  // Exactly these fragments.
+  explicit SampleList(std::vector<FragmentId> ids)
+      : size_(ids.size()),
+        chosen_(std::make_shared<const std::vector<FragmentId>>(std::move(ids))) {}
 
   std::uint64_t size() const { return size_; }
   // The fragment at `position` in [0, size()). Adds the permutations' walked steps to `*steps` if
   // given.
   FragmentId at(std::uint64_t position, std::uint64_t* steps = nullptr) const {
+    if (lanes_.empty()) return (*chosen_)[position];
     const LanePlace place = order_.at(chosen_ ? (*chosen_)[position] : position);
     return lanes_[place.lane].at(place.number, steps);
   }
@@ -48,7 +53,8 @@ class SampleList {
   std::uint64_t size_;
   LaneOrder order_;
   std::vector<Lane> lanes_;  // one per class, or one for everything
-  std::shared_ptr<const std::vector<std::uint64_t>> chosen_;  // positions in the draw; null: all
+  // Positions in the draw; null: all. Without lanes, the ids themselves.
+  std::shared_ptr<const std::vector<std::uint64_t>> chosen_;
 };
 
 // Whether a spec draws from that split: it is its split, its fold, or one of the other folds.
