@@ -62,6 +62,8 @@ elseif(FRAG_TRAINER)
   target_compile_options(torch INTERFACE $<$<CXX_COMPILER_ID:Clang>:-includeATen/core/ivalue.h>)
 endif()
 if(FRAG_TRAINER)
+  # Its own CMake file would also ask for OpenCL and OpenMP.
+  find_library(FRAG_ONEDNN dnnl REQUIRED)
   find_package(Protobuf REQUIRED)
   find_package(ONNX CONFIG REQUIRED)
 endif()

@@ -18,10 +18,12 @@ find_package(Catch2 2 REQUIRED)
 find_program(FRAG_PYTHON python3 PATHS /usr/bin NO_DEFAULT_PATH REQUIRED)
 
 # Tests do not touch the user's cache. Idle threads of OpenMP and OpenBLAS sleep, because tests run
-# in parallel, and huge pages save the many short processes most of their page faults.
+# in parallel, and huge pages save the many short processes most of their page faults. oneDNN sees
+# no bfloat16, so that the precision `auto` gives the same results on all processors.
 set(FRAG_TEST_ENVIRONMENT
     XDG_CACHE_HOME=${CMAKE_BINARY_DIR}/test-cache OMP_WAIT_POLICY=passive
     OPENBLAS_THREAD_TIMEOUT=4 GLIBC_TUNABLES=glibc.malloc.hugetlb=1
+    ONEDNN_MAX_CPU_ISA=AVX512_CORE_VNNI
     FRAG_BIN_DIR=${CMAKE_RUNTIME_OUTPUT_DIRECTORY} FRAG_SOURCE_DIR=${CMAKE_SOURCE_DIR}
     PYTHONPATH=${CMAKE_SOURCE_DIR}/tests/programs:${CMAKE_BINARY_DIR}/python)
 

@@ -31,13 +31,20 @@ frag_library(bridge O1
   USES link)
 frag_program(fragboinc SOURCES jobs/bridge/main.cc USES bridge cli records)
 
+# Models by name, and what their folders say.
+frag_library(transformer_shape O1 SOURCES settings/transformer_shape.cc USES base)
+frag_library(hub O1
+  SOURCES transfer/hub/hub.cc transfer/hub/hub_cache.cc transfer/hub/hub_download.cc
+          transfer/hub/hub_folder.cc transfer/hub/hub_listing.cc
+  USES transformer_shape http_client)
+
 # Reads the weights of other programs without LibTorch, whose own reader is not safe with files from
 # strangers.
 frag_library(torch_file
   SOURCES transfer/pretrained/foreign_safetensors.cc transfer/pretrained/pickled_tensors.cc
           transfer/pretrained/stored_tensors.cc transfer/pretrained/torch_file.cc
-          transfer/pretrained/unpickler.cc
-  USES weights
+          transfer/pretrained/transformer_weights.cc transfer/pretrained/unpickler.cc
+  USES hub weights
   LIBRARIES PkgConfig::LIBARCHIVE)
 
 # How weights store the sources that they have seen.
@@ -57,6 +64,7 @@ if(FRAG_TRAINER)
     settings/module_file.cc settings/schedule.cc settings/seen_sources.cc
     settings/texture_distribution.cc settings/training_sources.cc)
   target_link_libraries(frag_batches PUBLIC frag_fetching frag_key_set frag_meeting frag_records
+                                            frag_transformer_shape
                                      PRIVATE frag_options frag_image opencv_core)
   target_include_directories(frag_batches PUBLIC ${CMAKE_SOURCE_DIR})
   frag_precompile(frag_batches)
@@ -64,18 +72,20 @@ if(FRAG_TRAINER)
   # Only these files include LibTorch's headers, which are slow to compile.
   add_library(frag_learning STATIC
     export/network_onnx.cc export/network_script.cc export/onnx/graph.cc export/onnx/module.cc
-    export/onnx/operators.cc network/activation.cc network/compute.cc network/models/alexnet.cc
-    network/models/convnext.cc network/models/efficientnet.cc network/models/inception.cc
-    network/models/initial.cc network/models/joint_batch.cc network/models/joint_script.cc
-    network/models/layers.cc network/models/mobilenet.cc network/models/registry.cc
-    network/models/resnet.cc network/models/script.cc network/models/script_writer.cc
-    network/models/small.cc network/models/tcnn.cc network/models/vgg.cc network/named_tensors.cc
-    network/network.cc ranks/gradient_sums.cc ranks/group.cc training/joint_training.cc
-    training/mixing.cc training/optimiser.cc training/training.cc training/tuning.cc
-    transfer/probing/linear_head.cc)
+    export/onnx/operators.cc network/activation.cc network/compute.cc network/inference.cc
+    network/kernels/attention.cc network/kernels/convolution.cc network/kernels/processor.cc
+    network/models/alexnet.cc network/models/convnext.cc network/models/efficientnet.cc
+    network/models/inception.cc network/models/initial.cc network/models/joint_batch.cc
+    network/models/joint_script.cc network/models/layers.cc network/models/mobilenet.cc
+    network/models/registry.cc network/models/resnet.cc network/models/script.cc
+    network/models/script_writer.cc network/models/small.cc network/models/tcnn.cc
+    network/models/transformer.cc network/models/transformer_block.cc network/models/vgg.cc
+    network/named_tensors.cc network/network.cc ranks/gradient_sums.cc ranks/group.cc
+    training/joint_training.cc training/mixing.cc training/optimiser.cc training/training.cc
+    training/tuning.cc transfer/probing/linear_head.cc)
   target_link_libraries(frag_learning PUBLIC frag_batches frag_measures frag_rounds
                                       PRIVATE frag_options ${TORCH_LIBRARIES} onnx_proto
-                                              ${CMAKE_DL_LIBS})
+                                              ${FRAG_ONEDNN} ${CMAKE_DL_LIBS})
   target_compile_options(frag_learning PRIVATE $<$<CONFIG:Release>:-O1>)  # LibTorch computes
   if(FRAG_GLOO)
     target_sources(frag_learning PRIVATE ranks/group_gloo.cc ranks/rank_watch.cc)
@@ -101,27 +111,29 @@ if(FRAG_TRAINER)
     predicting/class_map.cc predicting/class_outlines.cc predicting/dataset_pictures.cc
     predicting/geojson.cc predicting/open_pictures.cc predicting/page_cutter.cc
     predicting/picture.cc predicting/prediction.cc predicting/prediction_table.cc
-    predicting/remark_list.cc ranks/neighbours.cc runs/checkpoint.cc runs/cross_validation.cc
-    runs/fit.cc runs/fit_config.cc runs/fit_report.cc runs/fit_task.cc runs/fit_toml.cc
-    runs/history.cc runs/reporting/charts.cc runs/reporting/measured_sections.cc
+    predicting/read_ahead.cc predicting/remark_list.cc ranks/neighbours.cc runs/checkpoint.cc
+    runs/cross_validation.cc runs/fit.cc runs/fit_config.cc runs/fit_report.cc runs/fit_task.cc
+    runs/fit_toml.cc runs/history.cc runs/reporting/charts.cc runs/reporting/measured_sections.cc
     runs/reporting/run_record.cc runs/reporting/run_report.cc runs/reporting/settings_section.cc
     runs/run_folder.cc runs/sweeping/sweep.cc runs/sweeping/sweep_bag.cc runs/sweeping/sweep_file.cc
     runs/sweeping/sweep_plan.cc runs/sweeping/sweep_record.cc runs/sweeping/sweep_table.cc
-    transfer/pretrained/checkpoint_names.cc transfer/pretrained/hub_folder.cc
-    transfer/pretrained/pretrained.cc transfer/pretrained/timm.cc transfer/probing/features.cc
+    transfer/embedding/embed.cc transfer/embedding/encoder.cc transfer/embedding/selection.cc
+    transfer/pretrained/checkpoint_names.cc transfer/pretrained/pretrained.cc
+    transfer/pretrained/timm.cc
     transfer/probing/probe.cc)
   target_link_libraries(frag_training PUBLIC frag_pages frag_cli frag_learning frag_torch_file
-                                             frag_watching
+                                             frag_features frag_hub frag_watching
                                       PRIVATE frag_options frag_image)
   frag_precompile(frag_training O1)
 
   # Commands that compute are a program of their own, because LibTorch is slow to load. fragtrain
   # starts it.
   frag_program(fragtrain-learn HELPER
-    SOURCES commands/aggregator_options.cc commands/boinc.cc commands/eval.cc commands/export.cc
-            commands/fit.cc commands/learn_main.cc commands/models.cc commands/predict.cc
-            commands/probe.cc commands/report.cc commands/simulate.cc commands/submit.cc
-            commands/sweep.cc commands/task.cc commands/up.cc commands/worker.cc
+    SOURCES commands/aggregator_options.cc commands/boinc.cc commands/embed.cc
+            commands/encoder_options.cc commands/eval.cc commands/export.cc commands/fit.cc
+            commands/learn_main.cc commands/models.cc commands/predict.cc commands/probe.cc
+            commands/report.cc commands/simulate.cc commands/submit.cc commands/sweep.cc
+            commands/task.cc commands/up.cc commands/worker.cc
     USES training boinc cli image
     LIBRARIES c10)  # for c10::Error in commands/learn_main.cc
   target_include_directories(fragtrain-learn SYSTEM PRIVATE ${TORCH_INCLUDE_DIRS})

@@ -83,6 +83,16 @@ std::string sha256_of(const FileReader& file, std::uint64_t offset, std::uint64_
   return digest.hex();
 }
 
+std::string git_id_of(std::string_view bytes) {
+  std::string object = "blob " + std::to_string(bytes.size()) + '\0';
+  object += bytes;
+  std::array<unsigned char, EVP_MAX_MD_SIZE> digest{};
+  unsigned size = 0;
+  if (EVP_Digest(object.data(), object.size(), digest.data(), &size, EVP_sha1(), nullptr) != 1)
+    throw Error(Errc::internal, "OpenSSL cannot compute SHA-1");
+  return hex_of({reinterpret_cast<const char*>(digest.data()), size});
+}
+
 std::uint64_t sha256_word(std::string_view text) {
   std::array<unsigned char, 32> digest{};
   require(EVP_Digest(text.data(), text.size(), digest.data(), nullptr, EVP_sha256(), nullptr));

@@ -40,6 +40,9 @@ std::string sha256_hex(std::string_view bytes);
 class FileReader;
 std::string sha256_of(const FileReader& file, std::uint64_t offset, std::uint64_t count);
 
+// The id that git gives a file with these bytes: 40 lower-case hexadecimal digits.
+std::string git_id_of(std::string_view bytes);
+
 // The first eight bytes of SHA-256 of `text`, little-endian. Every key of the sampling algorithm is
 // made this way.
 std::uint64_t sha256_word(std::string_view text);

@@ -30,6 +30,12 @@ constexpr EnvironmentVariables kVariables[] = {
     {"AWS_ENDPOINT_URL_S3 AWS_ENDPOINT_URL", "Address of an S3 server other than Amazon's"},
     {"AWS_IGNORE_CONFIGURED_ENDPOINT_URLS", "If true, S3 is Amazon's whatever else is set"},
     {"AWS_CA_BUNDLE", "Certificates of the authorities to trust for S3, if --ca-file is not given"},
+    {"HF_ENDPOINT", "Address of the model hub (default: https://huggingface.co)"},
+    {"HF_TOKEN", "Token for gated and private models (default: the file token in HF_HOME)"},
+    {"HF_HOME HF_HUB_CACHE",
+     "Folder of the hub's tools (default: ~/.cache/huggingface), and its models (default: hub/ in "
+     "it)"},
+    {"HF_HUB_OFFLINE", "If 1, models come only from that cache"},
     {"HADOOP_USER_NAME", "User for webhdfs://, if the address names none"},
     {"RANK WORLD_SIZE", "With --distributed: number of this process from 0, and of all processes"},
     {"OMPI_COMM_WORLD_RANK OMPI_COMM_WORLD_SIZE PMI_RANK PMI_SIZE SLURM_PROCID SLURM_NTASKS",

@@ -234,10 +234,13 @@ std::vector<TrainKey> table() {
        .value = number(&S::layer_decay, 0.01, 1),
        .help = "Learning rate of each stage, as a share of that of the next one"},
       {.name = "precision",
-       .value = word(&S::precision, {"full", "mixed"}),
-       .help = "full: 32 bits; mixed: bfloat16 for convolutions and matrix products, which is slow "
-               "unless the processor has it",
-       .value_name = "NAME"},
+       .value = word(&S::precision, {std::begin(kPrecisionNames), std::end(kPrecisionNames)}),
+       .help =
+           "full: 32 bits; mixed: bfloat16 for convolutions and matrix products; auto: mixed if "
+           "the processor has bfloat16 in hardware",
+       .value_name = "NAME",
+       .usual = "auto; in sweeps full",
+       .job_usual = "full"},
       {.name = "batches",
        .value = word(&S::batches, {"shuffled", "even"}),
        .help = "even: classes take turns, as in fragtrain fit; shuffled: in random order",

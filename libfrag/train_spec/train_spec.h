@@ -37,9 +37,11 @@ enum class ClassWeighting {
 };
 
 enum class Precision {
-  full,   // 32 bits
-  mixed,  // convolutions and matrix products in bfloat16, weights and sums in 32 bits
+  full,       // 32 bits
+  mixed,      // convolutions and matrix products in bfloat16, weights and sums in 32 bits
+  automatic,  // `mixed` if the processor has bfloat16 in hardware
 };
+inline constexpr const char* kPrecisionNames[] = {"full", "mixed", "auto"};
 
 // The order of a local set's batches.
 enum class BatchOrder {

@@ -40,6 +40,7 @@ LIBRARIES = {
     "libdeflate": r"libdeflate\.h$",
     "libjpeg-turbo": r"turbojpeg\.h$",
     "libonnx": r"onnx/",
+    "oneDNN": r"dnnl\.hpp",
     "libvips": r"vips/",
     "nlohmann-json": r"nlohmann/",
     "oneTBB": r"(oneapi/)?tbb/",

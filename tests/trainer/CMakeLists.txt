@@ -11,10 +11,10 @@ frag_test(trainer
           jobs/simulation/variant_test.cc jobs/simulation/virtual_rounds_test.cc
           jobs/worker/class_shares_test.cc jobs/worker/evaluator_test.cc
           jobs/worker/local_task_test.cc jobs/worker/task_checkpoint_test.cc
-          jobs/worker/task_memory_test.cc network/models_learn_test.cc network/models_test.cc
-          network/network_test.cc predicting/class_outlines_test.cc predicting/picture_test.cc
-          runs/checkpoint_test.cc runs/cross_validation_test.cc runs/fit_report_test.cc
-          runs/fit_test.cc runs/fit_toml_test.cc runs/history_test.cc
+          jobs/worker/task_memory_test.cc network/inference_test.cc network/models_learn_test.cc
+          network/models_test.cc network/network_test.cc predicting/class_outlines_test.cc
+          predicting/picture_test.cc runs/checkpoint_test.cc runs/cross_validation_test.cc
+          runs/fit_report_test.cc runs/fit_test.cc runs/fit_toml_test.cc runs/history_test.cc
           runs/reporting/reporting_test.cc runs/run_folder_test.cc runs/sweeping/sweep_bag_test.cc
           runs/sweeping/sweep_file_test.cc runs/sweeping/sweep_plan_test.cc
           runs/sweeping/sweep_table_test.cc settings/augmentation_test.cc settings/key_set_test.cc
@@ -24,4 +24,4 @@ frag_test(trainer
           transfer/probing/probe_test.cc
   USES training test_support
   LIBRARIES opencv_dnn
-  FULL network/models_learn_test.cc export/onnx_test.cc)
+  FULL network/inference_test.cc network/models_learn_test.cc export/onnx_test.cc)

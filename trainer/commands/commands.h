@@ -13,15 +13,18 @@
 #include <vector>
 
 #include "libfrag/cli/command.h"
+#include "libfrag/train_spec/train_spec.h"
 
 namespace frag::trainer {
 
+struct EncoderRequest;
 struct EvaluationRequest;
 struct FitConfig;
 class Group;
 
 void add_fit(cli::Command& program);
 void add_probe(cli::Command& program);
+void add_embed(cli::Command& program);
 void add_eval(cli::Command& program);
 void add_export(cli::Command& program);
 void add_predict(cli::Command& program);
@@ -64,6 +67,15 @@ void add_dataset(cli::Command& command, std::vector<std::string>& places);
 
 // --split, --count and --seed of an evaluation.
 void add_request(cli::Command& command, EvaluationRequest& request);
+
+// --from, --model, --input, --pooling, --precision and --features.
+void add_encoder(cli::Command& command, EncoderRequest& request);
+
+// --pooling, for read_pretrained().
+void add_pooling(cli::Command& command, std::string& pooling);
+
+// --precision, for Network::pack().
+void add_precision(cli::Command& command, std::optional<Precision>& precision);
 
 // --views, as in Network::probabilities.
 void add_views(cli::Command& command, int& views);

@@ -20,6 +20,7 @@ struct EvalArguments {
   std::string predictions;  // file to write; empty: none
   int threads = 0;
   std::string device = "auto";
+  std::optional<Precision> precision;
   bool json = false;
 };
 
@@ -27,6 +28,7 @@ void run(const EvalArguments& arguments) {
   use_compute(arguments.threads, arguments.device);
   const std::optional<ModuleFile> module = load_module(arguments.weights);
   Network network(load_weights(arguments.weights), arguments.weights, module ? &*module : nullptr);
+  network.pack(arguments.precision);
   const auto access = open_access(arguments.places);
   std::optional<PredictionFile> predictions;
   if (!arguments.predictions.empty()) predictions.emplace(arguments.predictions);
@@ -88,6 +90,7 @@ void add_eval(cli::Command& program) {
       .option("--predictions", arguments->predictions,
               "Write each fragment's class and probabilities to this CSV file")
       .value_name("FILE");
+  add_precision(command, arguments->precision);
   add_compute(command, arguments->threads, arguments->device);
   command.flag("--json", arguments->json, "Print JSON");
   set_action(command, [arguments] { run(*arguments); });

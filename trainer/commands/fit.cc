@@ -16,6 +16,7 @@ void run(FitConfig config, bool distributed) {
     config.quiet = true;
     config.existing = Existing::overwrite;
   }
+  if (!config.training.contains("precision")) config.training["precision"] = "auto";
   const auto access = open_access(config.places);
   fit_all(config, *access);
   for (const std::string& note : access->notes())
@@ -77,7 +78,7 @@ void add_fragments(cli::Command& command, FitConfig& config) {
       .default_text("up to 3000");
   command.option("--input", config.input, "Edge of the network's input in pixels")
       .range(1, 4096)
-      .default_text("the model's");
+      .default_text("that of --from, or the model's");
   command.option("--seed", config.seed,
                  "Seed of weights, samples, order, augmentation and dropout");
 }
@@ -102,10 +103,12 @@ void add_fit_settings(cli::Command& command, FitConfig& config) {
       .value_name("MODEL")
       .default_text("that of --from, otherwise small");
   command
-      .option("--from", config.from,
-              "Begin with these weights instead of random ones: an earlier run, or published "
-              "weights for the model (.safetensors, .pth, or a folder from a model hub)")
+      .option(
+          "--from", config.from,
+          "Begin with these weights instead of random ones: OWNER/NAME on the Hugging Face hub, "
+          "an earlier run, or published ones (.safetensors, .pth, or a folder)")
       .value_name("PLACE");
+  add_pooling(command, config.pooling);
   add_fragments(command, config);
   add_training(command, config.training);
   add_validation(command, config);

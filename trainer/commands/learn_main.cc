@@ -155,6 +155,7 @@ int main(int argc, char** argv) {
   frag::trainer::add_fit(program);
   frag::trainer::add_sweep(program);
   frag::trainer::add_probe(program);
+  frag::trainer::add_embed(program);
   frag::trainer::add_eval(program);
   frag::trainer::add_export(program);
   frag::trainer::add_predict(program);

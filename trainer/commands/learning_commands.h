@@ -20,6 +20,7 @@ inline constexpr LearningCommand kLearningCommands[] = {
     {"fit", "Train a model on this machine"},
     {"sweep", "Train a grid or random search of settings and rank the runs"},
     {"probe", "Fit the last layer of a pretrained network, for few images"},
+    {"embed", "Compute and keep what a pretrained network sees in each fragment"},
     {"eval", "Evaluate a run or weights file on a split and compare it with a baseline"},
     {"export", "Export a network as TorchScript, ONNX or safetensors"},
     {"predict", "Classify images with a run or weights file"},

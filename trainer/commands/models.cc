@@ -82,7 +82,7 @@ void add_models(cli::Command& program) {
 void add_doctor(cli::Command& program) {
   set_action(add_learning_command(program, "doctor", "fragtrain doctor"), [] {
     use_compute(0, "auto");
-    std::printf("%s\n", describe_compute().c_str());
+    std::printf("%s\n%s\n", describe_compute().c_str(), describe_precision().c_str());
     const EnergyMeter energy;
     if (!energy.problem().empty())
       std::printf("energy is not measured: %s\n", energy.problem().c_str());

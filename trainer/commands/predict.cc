@@ -16,6 +16,7 @@
 #include "trainer/predicting/geojson.h"
 #include "trainer/predicting/open_pictures.h"
 #include "trainer/predicting/prediction_table.h"
+#include "trainer/predicting/read_ahead.h"
 #include "trainer/predicting/remark_list.h"
 #include "trainer/runs/run_folder.h"
 
@@ -43,6 +44,7 @@ struct PredictArguments {
   int views = 1;
   int threads = 0;
   std::string device = "auto";
+  std::optional<Precision> precision;
   bool skip_bad = false;
   bool json = false;
 };
@@ -122,6 +124,7 @@ class Predict {
     }
     if (!arguments.maps.empty()) maps_.emplace(arguments.maps);
     if (!arguments.outlines.empty()) outlines_.emplace(arguments.outlines);
+    network_.pack(arguments.precision);
     called_.resize(network_.card().classes.size());
   }
 
@@ -155,17 +158,12 @@ void Predict::run() {
   if (fragments_) fragments_->write(fragment_header(network_.card()));
   {
     Progress progress("predict", all, "images");
-    for (const auto& source : sources_) {
-      for (std::size_t i = 0; i < source->size(); ++i) {
-        throw_if_stopped();
-        source->read(
-            i, [&](const Picture& picture) { take(picture, progress); },
-            [&](const std::string& name, const std::string& reason) {
-              left_out_.emplace_back(name, reason);
-            });
-        progress.add(1);
-      }
-    }
+    read_ahead(
+        sources_, [&](const Picture& picture) { take(picture, progress); },
+        [&](const std::string& name, const std::string& reason) {
+          left_out_.emplace_back(name, reason);
+        },
+        [&] { progress.add(1); });
   }
   finish();
 }
@@ -320,6 +318,7 @@ void add_predict(cli::Command& program) {
   add_views(command, arguments->views);
   command.option("--split", arguments->split, "Classify only this split of datasets")
       .value_name("SPLIT");
+  add_precision(command, arguments->precision);
   add_compute(command, arguments->threads, arguments->device);
   command.flag("--skip-bad", arguments->skip_bad, "Exit with 0 although images were left out");
   command.flag("--json", arguments->json, "Print JSON");

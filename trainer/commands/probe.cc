@@ -46,15 +46,7 @@ void add_probe(cli::Command& program) {
   const auto arguments = std::make_shared<ProbeArguments>();
   ProbeRequest& request = arguments->request;
   add_dataset(command, arguments->places);
-  command
-      .option("--from", request.from,
-              "Weights to use: an earlier run, or published ones (.safetensors, .pth, or a folder "
-              "from a model hub)")
-      .value_name("PLACE")
-      .required();
-  command.option("--model", request.model, "Name of their model (see `fragtrain models`)")
-      .value_name("MODEL")
-      .default_text("the one that the weights name");
+  add_encoder(command, request.encoder);
   command.option("-o,--output", arguments->output, "Weights file to write, for eval and predict")
       .value_name("FILE")
       .required();
@@ -62,9 +54,6 @@ void add_probe(cli::Command& program) {
   command.option("--count", request.count, "Fragments to fit to, balanced over classes")
       .positive()
       .default_text("up to 3000");
-  command.option("--input", request.input, "Edge of the network's input in pixels")
-      .range(1, 4096)
-      .default_text("that of the weights, or the model's");
   command.option("--seed", request.seed, "Seed of the sample");
   add_compute(command, arguments->threads, arguments->device);
   set_action(command, [arguments] { run(*arguments); });

@@ -26,6 +26,7 @@ struct ReportArguments {
   EvaluationRequest request;
   int threads = 0;
   std::string device = "auto";
+  std::optional<Precision> precision;
 };
 
 std::string title_of(const ReportArguments& arguments) {
@@ -56,6 +57,7 @@ void run(const ReportArguments& arguments) {
   std::optional<MeasuredRun> measured;
   if (!arguments.places.empty()) {
     access = open_access(arguments.places);
+    network.pack(arguments.precision);
     measured = measure_run(network, *access, arguments.request);
     for (const std::string& note : access->notes())
       std::fprintf(stderr, "fragtrain: %s\n", note.c_str());
@@ -90,6 +92,7 @@ void add_report(cli::Command& program) {
       .default_text("the name of the run's folder");
   add_request(command, arguments->request);
   cli::add_connection_options(command);
+  add_precision(command, arguments->precision);
   add_compute(command, arguments->threads, arguments->device);
   set_action(command, [arguments] { run(*arguments); });
 }

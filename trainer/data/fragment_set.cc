@@ -80,6 +80,19 @@ void FragmentSet::add(const Image& fragment, std::uint32_t class_number, std::ui
   ids_.push_back(id);
 }
 
+FragmentSet FragmentSet::subset(std::span<const std::uint32_t> indices) const {
+  FragmentSet some(shape_);
+  const auto moments = static_cast<std::size_t>(2 * shape_.channels);
+  for (const std::uint32_t i : indices) {
+    some.pixels_.insert(some.pixels_.end(), pixels(i), pixels(i) + stride());
+    some.labels_.push_back(labels_[i]);
+    some.sources_.push_back(sources_[i]);
+    some.ids_.push_back(ids_[i]);
+    std::copy_n(&moments_[i * moments], moments, std::back_inserter(some.moments_));
+  }
+  return some;
+}
+
 void FragmentSet::renumber(const std::vector<std::uint32_t>& classes) {
   for (std::uint32_t& label : labels_) label = classes.at(label);
 }

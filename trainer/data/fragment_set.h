@@ -7,6 +7,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -29,6 +30,9 @@ class FragmentSet {
   // callers of ids().
   void add(const Image& fragment, std::uint32_t class_number, std::uint32_t source,
            FragmentId id = 0);
+
+  // The fragments with these indices.
+  FragmentSet subset(std::span<const std::uint32_t> indices) const;
 
   // Class number c becomes classes[c].
   void renumber(const std::vector<std::uint32_t>& classes);

@@ -135,13 +135,17 @@ std::optional<std::int64_t> take_input(Json& json, const std::string& name, cons
   return input.get<std::int64_t>();
 }
 
-// Removes the key that only `submit` reads. The model is that of the weights, if they name it.
+// Removes the keys that only `submit` reads. The model is that of the weights, if they name it.
 std::optional<Pretrained> take_pretrained(Json& json, const std::string& name, const Lines& lines) {
+  const Json pooling = json.value("pooling", Json(""));
+  if (json.contains("pooling") && (!json.contains("from") || !pooling.is_string()))
+    fail(name, lines.at("pooling"), "key \"pooling\" needs \"from\", and is class or class-mean");
   if (!json.contains("from")) return std::nullopt;
   const Json place = json["from"];
   json.erase("from");
+  json.erase("pooling");
   if (!place.is_string()) fail(name, lines.at("from"), "key \"from\" must be the path of weights");
-  Pretrained pretrained = read_pretrained(place.get<std::string>());
+  Pretrained pretrained = read_pretrained(place.get<std::string>(), pooling.get<std::string>());
   std::optional<std::string> model;
   if (json.contains("model") && json["model"].is_string()) model = json["model"];
   try {

@@ -19,7 +19,10 @@ struct JobKey {
 
 constexpr JobKey kJobKeys[] = {
     {"", "name", "Name in fragtrain status", "the file's name"},
-    {"", "from", "Begin with the weights of an earlier run, or with published ones", "random ones"},
+    {"", "from",
+     "Begin with the weights of an earlier run, or with published ones, also OWNER/NAME on the hub",
+     "random ones"},
+    {"", "pooling", "Features of a transformer in from: class or class-mean", "that of from"},
     {"", "model", "A name from fragtrain models, or a TorchScript file",
      "that of from, otherwise small"},
     {"", "input", "Edge of the network's input in pixels", "that of from, or the model's"},
@@ -98,6 +101,7 @@ constexpr char kOfWorker[] = "each machine chooses it; pass it to fragtrain work
 constexpr std::pair<std::string_view, const char*> kNotLocal[] = {
     {"model", kAtTop},
     {"from", kAtTop},
+    {"pooling", kAtTop},
     {"input", kAtTop},
     {"dataset", kAtTop},
     {"split", kOfSample},

@@ -63,6 +63,7 @@ Network first_network(const JobFile& file, Access& access, const Sampler& sample
   if (const std::string note = magnification_note(card); !note.empty())
     std::fprintf(stderr, "fragtrain: note: %s\n", note.c_str());
   card.seen.trainings = {record_of_job(file.job, catalog, sampler)};
+  card.mixed_precision = file.job.local.precision != Precision::full;
   if (file.module) card.seen.published = {published_name(*file.module)};
   if (file.pretrained) return begin_with(*file.pretrained, std::move(card), sample.seed, fragments);
   return {std::move(card), sample.seed, file.module ? &*file.module : nullptr};

@@ -12,7 +12,7 @@
 namespace frag::trainer {
 namespace {
 
-constexpr std::size_t kBatch = 64;
+constexpr std::size_t kBatch = 16;
 
 // [n, edge, edge]: the maps, weighted by the mean gradient of the class's logit.
 at::Tensor evidence(models::Model& model, const at::Tensor& pixels, const at::Tensor& classes) {
@@ -22,7 +22,7 @@ at::Tensor evidence(models::Model& model, const at::Tensor& pixels, const at::Te
     maps = model.maps(pixels);
   }
   if (!maps.defined()) return {};
-  maps.requires_grad_();
+  maps = maps.to(at::kFloat).detach().requires_grad_();
   const at::Tensor logits = model.logits_of(maps).gather(1, classes.unsqueeze(1)).sum();
   logits.backward({}, false, false, std::vector<at::Tensor>{maps});
   const c10::NoGradGuard no_grad;

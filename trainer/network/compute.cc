@@ -9,11 +9,15 @@
 #include <torch/version.h>
 
 #include <algorithm>
+#include <mutex>
 
 #include "libfrag/base/error.h"
+#include "libfrag/base/note.h"
 #include "libfrag/base/processors.h"
 #include "libfrag/base/text.h"
 #include "trainer/network/compute_impl.h"
+#include "trainer/network/kernels/processor.h"
+#include "trainer/settings/module_file.h"
 
 namespace frag::trainer {
 namespace {
@@ -117,6 +121,25 @@ MixedPrecision::~MixedPrecision() {
   if (!wanted_) return;
   set_autocast(type_, false);
   if (at::autocast::decrement_nesting() == 0) at::autocast::clear_cache();
+}
+
+Precision precision_for(Precision wanted, const std::string& model) {
+  const bool fast = kernels::bfloat16_support() == kernels::Bfloat16::in_hardware;
+  if (wanted == Precision::mixed && g_device.is_cpu() && !fast) {
+    static std::once_flag said;
+    std::call_once(said, print_note,
+                   "this processor lacks bfloat16, so precision mixed is slower than full");
+  }
+  if (wanted != Precision::automatic) return wanted;
+  return g_device.is_cpu() && fast && model != kTorchScript ? Precision::mixed : Precision::full;
+}
+
+std::string describe_precision() {
+  const bool mixed = precision_for(Precision::automatic, "") == Precision::mixed;
+  return "matrix products on the processor: " + kernels::describe_kernels() + "\nprecision auto: " +
+         (mixed               ? "mixed, because the processor has bfloat16"
+          : g_device.is_cpu() ? "full (32 bits), because the processor lacks bfloat16"
+                              : "full (32 bits) on a GPU");
 }
 
 std::string describe_compute() {

@@ -6,6 +6,8 @@
 
 #include <string>
 
+#include "libfrag/train_spec/train_spec.h"
+
 namespace frag::trainer {
 
 // Sets the threads of LibTorch and its BLAS; 0: one per core.
@@ -25,7 +27,13 @@ void set_compute_device(const std::string& name);
 // "cpu" or "cuda:0".
 std::string compute_device();
 
+// `full` or `mixed`. `automatic` is the latter if a built-in model computes on a processor that has
+// bfloat16 in hardware. Notes once that `mixed` is slow on other processors.
+Precision precision_for(Precision wanted, const std::string& model);
+
 // "cpu, 2 threads, LibTorch 1.13.1"
 std::string describe_compute();
+// The kernels and what `automatic` comes to, in two lines.
+std::string describe_precision();
 
 }  // namespace frag::trainer

@@ -6,11 +6,8 @@
 #include <c10/core/GradMode.h>
 
 #include <algorithm>
-#include <cmath>
-#include <functional>
 #include <stdexcept>
 
-#include "libfrag/base/stop.h"
 #include "libfrag/base/text.h"
 #include "libfrag/weights/optimiser_tensors.h"
 #include "trainer/data/input_match.h"
@@ -22,28 +19,38 @@
 #include "trainer/network/models/script.h"
 #include "trainer/network/named_tensors.h"
 #include "trainer/network/network_impl.h"
-#include "trainer/ranks/group.h"
 
 namespace frag::trainer {
 namespace {
 
 using rounds::TensorKind;
 
-constexpr std::int64_t kPredictBatch = 64;
-
 // The usual deviation of 8-bit photographs, which models that subtract only the mean expect. Images
 // of 16 bits often fill a small part of their range, so they are scaled to it.
 constexpr double kUsualDeviation = 64;
+
+// The rest of each edge would go unseen.
+void check_patches(std::int64_t input, std::int64_t patch) {
+  if (input % patch == 0) return;
+  const std::int64_t less = input / patch * patch;
+  throw Error(Errc::usage, "the input size " + std::to_string(input) +
+                               " px is no multiple of this transformer's patches of " +
+                               std::to_string(patch) + " px; use " + std::to_string(less) + " or " +
+                               std::to_string(less + patch));
+}
 
 const models::Kind& kind_of(const ModelCard& card, const std::string& what) {
   const models::Kind* kind = models::find_kind(card.model);
   if (kind == nullptr)
     throw Error(Errc::bad_input, what + ": unknown model \"" + card.model + "\"");
-  if (card.input < kind->smallest_input) {
+  const bool has_patches = card.model == kTransformer;
+  const std::int64_t smallest = has_patches ? card.transformer.patch : kind->smallest_input;
+  if (card.input < smallest) {
     throw Error(Errc::bad_input, what + ": the input size " + std::to_string(card.input) +
                                      " px is too small for " + card.model + ", which needs " +
-                                     std::to_string(kind->smallest_input) + " px");
+                                     std::to_string(smallest) + " px");
   }
+  if (has_patches) check_patches(card.input, card.transformer.patch);
   return *kind;
 }
 
@@ -66,7 +73,8 @@ std::shared_ptr<models::Model> build_script(const ModelCard& card, const models:
 models::Shape model_shape(const ModelCard& card) {
   return {.channels = card.channels,
           .classes = static_cast<std::int64_t>(card.classes.size()),
-          .input = card.input};
+          .input = card.input,
+          .transformer = card.transformer};
 }
 
 std::shared_ptr<models::Model> build(const ModelCard& card, const std::string& what,
@@ -255,6 +263,7 @@ std::int64_t Network::parameters() const {
 }
 
 void Network::load(const rounds::ModelWeights& weights, const std::string& what) {
+  impl_->unpack();
   load_tensors(tensors_of(*impl_->model), weights, what);
 }
 
@@ -264,35 +273,6 @@ rounds::ModelWeights Network::numbers() const {
 
 std::string Network::weights() const {
   return rounds::write_weights(numbers());
-}
-
-std::vector<float> Network::Impl::rows_of(const FragmentSet& set, std::uint8_t symmetry,
-                                          std::size_t width, Step step) {
-  const c10::NoGradGuard no_grad;
-  model->eval();
-  Group* group = Group::current();
-  const std::uint32_t ranks = group == nullptr ? 1 : static_cast<std::uint32_t>(group->ranks());
-  std::vector<std::uint32_t> order;  // this rank's share
-  for (auto i = group == nullptr ? 0 : static_cast<std::uint32_t>(group->rank()); i < set.size();
-       i += ranks)
-    order.push_back(i);
-  std::vector<float> all(set.size() * width);
-  for (std::size_t from = 0; from < order.size(); from += kPredictBatch) {
-    throw_if_stopped();
-    const auto indices =
-        std::span(order).subspan(from, std::min<std::size_t>(kPredictBatch, order.size() - from));
-    const at::Tensor rows =
-        std::invoke(step, *model, tensor_of(set, indices, symmetry)).cpu().contiguous();
-    const float* row = rows.data_ptr<float>();
-    for (const std::uint32_t index : indices) {
-      std::copy_n(row, width, all.data() + index * width);
-      row += width;
-    }
-  }
-  if (group != nullptr) group->sum(all);
-  if (!std::all_of(all.begin(), all.end(), [](float one) { return std::isfinite(one); }))
-    throw NoNumbers("the network's outputs are not finite; its weights cannot be used");
-  return all;
 }
 
 std::vector<float> Network::logits(const FragmentSet& set, std::uint8_t symmetry) {
@@ -306,8 +286,8 @@ std::int64_t Network::feature_count() const {
 }
 
 std::vector<float> Network::features(const FragmentSet& set) {
-  return impl_->rows_of(set, 0, static_cast<std::size_t>(feature_count()),
-                        &models::Model::features);
+  return impl_->rows_of(set, 0, static_cast<std::size_t>(feature_count()), &models::Model::features,
+                        Network::Impl::Filling::whole_batches);
 }
 
 void Network::set_head(std::span<const float> weight, std::span<const float> bias) {
@@ -318,6 +298,23 @@ void Network::set_head(std::span<const float> weight, std::span<const float> bia
   const models::Head head = impl_->model->head();
   replace(head.weight, weight);
   replace(head.bias, bias);
+}
+
+std::vector<float> resized_positions(std::vector<float> positions, std::int64_t from,
+                                     std::int64_t to, PositionResizing resizing) {
+  if (from == to) return positions;
+  const at::Tensor grid =
+      at::from_blob(positions.data(), static_cast<std::int64_t>(positions.size()))
+          .view({1, from, from, -1})
+          .permute({0, 3, 1, 2})
+          .contiguous();
+  const double more = resizing == PositionResizing::offset ? 0.1 : 0;
+  const double scale = (static_cast<double>(to) + more) / static_cast<double>(from);
+  const at::Tensor resized = resizing == PositionResizing::antialiased
+                                 ? at::_upsample_bicubic2d_aa(grid, {to, to}, false)
+                                 : at::upsample_bicubic2d(grid, {to, to}, false, scale, scale);
+  const at::Tensor rows = resized.permute({0, 2, 3, 1}).contiguous();
+  return {rows.data_ptr<float>(), rows.data_ptr<float>() + rows.numel()};
 }
 
 std::vector<float> softmax(std::vector<float> logits, std::size_t classes, double temperature) {
@@ -345,6 +342,10 @@ std::vector<float> Network::probabilities(const FragmentSet& set, int views) {
 
 void Network::set_temperature(double temperature) {
   impl_->card.temperature = temperature;
+}
+
+void Network::set_mixed_precision(bool mixed) {
+  impl_->card.mixed_precision = mixed;
 }
 
 void Network::set_textures(std::optional<TextureDistribution> textures) {

@@ -121,6 +121,13 @@ class Network {
   // Throws Errc::bad_input if a TorchScript module does what ONNX cannot express.
   std::string onnx() const;
 
+  // Makes the next calls faster, until weights are loaded or trained: norms are folded into
+  // convolutions, which oneDNN computes with their activations. Needs memory for a second copy of
+  // the weights. Default precision: 32 bits, or `automatic` if the card says "mixed". Returns the
+  // precision that it computes in; on a GPU and for a TorchScript module, it changes nothing.
+  // Throws NoNumbers if a weight is not finite.
+  Precision pack(std::optional<Precision> precision = {});
+
   // The network's outputs for every fragment: [size, classes] row by row. Throws NoNumbers if some
   // are not finite.
   std::vector<float> logits(const FragmentSet& set) { return logits(set, 0); }
@@ -144,6 +151,7 @@ class Network {
 
   // These change the card. See fitted_temperature() in measures/calibration.h, and data/texture.h.
   void set_temperature(double temperature);
+  void set_mixed_precision(bool mixed);
   void set_textures(std::optional<TextureDistribution> textures);
 
   // The most probable class of every fragment; the lowest number among equals.
@@ -157,6 +165,10 @@ class Network {
   struct Impl;
   std::unique_ptr<Impl> impl_;
 };
+
+// The learned positions of a transformer, [from * from, width], for a grid of `to` * `to` patches.
+std::vector<float> resized_positions(std::vector<float> positions, std::int64_t from,
+                                     std::int64_t to, PositionResizing resizing);
 
 // The softmax of [n, classes] logits / temperature, row by row.
 std::vector<float> softmax(std::vector<float> logits, std::size_t classes, double temperature = 1);

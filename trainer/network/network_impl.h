@@ -18,6 +18,7 @@ struct Network::Impl {
   std::shared_ptr<models::Model> model;
   const at::Device device;    // where the model is
   std::vector<float> buffer;  // pixels of a few fragments
+  bool packed = false;        // see Network::pack()
 
   // `what` names the source in messages.
   Impl(ModelCard card_in, const std::string& what, const ModuleFile* module);
@@ -31,8 +32,14 @@ struct Network::Impl {
   // What `step` of the model computes from every fragment: [size, width] row by row. The ranks of a
   // group share the work. Throws NoNumbers if some are not finite.
   using Step = at::Tensor (models::Model::*)(const at::Tensor&);
+  // Packed layers are planned for each size of batch, so the last one is filled up. In whole
+  // batches, a fragment's bits do not depend on the size of the set.
+  enum class Filling { power_of_two, whole_batches };
   std::vector<float> rows_of(const FragmentSet& set, std::uint8_t symmetry, std::size_t width,
-                             Step step);
+                             Step step, Filling filling = Filling::power_of_two);
+
+  // Before weights change.
+  void unpack();
 
  private:
   at::Tensor view_of(const float* pixels, std::size_t fragments) const;

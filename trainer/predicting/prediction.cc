@@ -2,6 +2,8 @@
 #include "trainer/predicting/prediction.h"
 
 #include <algorithm>
+#include <future>
+#include <iterator>
 #include <span>
 
 #include "libfrag/dataset/renderer.h"
@@ -11,7 +13,7 @@
 namespace frag::trainer {
 namespace {
 
-constexpr std::size_t kFragmentsAtOnce = 256;
+constexpr std::size_t kFragmentsAtOnce = 64;
 
 FragmentSet render_tiles(const Picture& picture, std::span<const std::uint64_t> tiles,
                          InputShape shape) {
@@ -79,17 +81,25 @@ PicturePrediction classify(Network& network, const Picture& picture, int views,
   prediction.name = picture.name;
   const std::span<const std::uint64_t> tiles = picture.tiles;
   LevelCounter levels;
-  for (std::size_t from = 0; from < tiles.size(); from += kFragmentsAtOnce) {
-    const auto some = tiles.subspan(from, std::min(kFragmentsAtOnce, tiles.size() - from));
-    const FragmentSet set = render_tiles(picture, some, network.input());
-    levels.add(set);
-    const std::vector<float> rows = network.probabilities(set, views);
-    prediction.probabilities.insert(prediction.probabilities.end(), rows.begin(), rows.end());
-    if (const auto& known = network.card().textures) {
-      const std::vector<double> distances = unfamiliarity(*known, set);
-      prediction.unfamiliar.insert(prediction.unfamiliar.end(), distances.begin(), distances.end());
-    }
-    done(some.size());
+  const auto rendered_from = [&](std::size_t from) {
+    return render_tiles(picture,
+                        tiles.subspan(from, std::min(kFragmentsAtOnce, tiles.size() - from)),
+                        network.input());
+  };
+  std::size_t rendered = 0;
+  for (FragmentSet set = rendered_from(0); !set.empty();) {
+    rendered += set.size();
+    // All but the network's work is done meanwhile.
+    auto next = std::async(std::launch::async, [&] {
+      levels.add(set);
+      if (const auto& known = network.card().textures)
+        std::ranges::copy(unfamiliarity(*known, set), std::back_inserter(prediction.unfamiliar));
+      return rendered_from(rendered);
+    });
+    std::ranges::copy(network.probabilities(set, views),
+                      std::back_inserter(prediction.probabilities));
+    done(set.size());
+    set = next.get();
   }
   compare_pixels(network.card(), picture, levels, prediction.remarks);
   sum_up(prediction, network.card().classes.size());

@@ -7,6 +7,7 @@
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
 #include "trainer/evaluation/measures/spread.h"
+#include "trainer/ranks/group.h"
 
 namespace frag::trainer {
 namespace {
@@ -37,6 +38,24 @@ void check_folds(const Catalog& catalog, std::int64_t folds) {
                                join(catalog.splits(), ", ") +
                                "; create the folds with `frag split DATASET --split \"" +
                                std::to_string(folds) + " folds\"`");
+}
+
+// A run resumes with the input and the precision that it began with, on any processor and whatever
+// the defaults are now. Rank 0 decides, because only it has the folder.
+FitConfig settled(FitConfig config, const FitPlan& first) {
+  std::optional<Checkpoint> begun;
+  if (config.existing == Existing::resume)
+    begun = RunFolder(first.run, config.existing).checkpoint();
+  const bool is_module = names_module_file(config.model.value_or(""));
+  const Precision usual = precision_for(Precision::automatic, is_module ? kTorchScript : "");
+  Json chosen{{"precision", kPrecisionNames[static_cast<int>(usual)]}};
+  if (begun) chosen = begun->settings;
+  if (Group* group = Group::current()) chosen = Json::parse(group->share(chosen.dump()));
+  if (config.training.value("precision", "") == "auto")
+    config.training["precision"] = chosen.value("precision", "full");
+  if (!config.input && !config.from.empty() && chosen.contains("input"))
+    config.input = chosen["input"].get<std::int64_t>();
+  return config;
 }
 
 void keep_spread(const FitConfig& config, const std::vector<History>& histories) {
@@ -77,10 +96,11 @@ std::vector<History> fit_all(const FitConfig& config, Access& access) {
   // Check before the first fold is trained, not when an existing folder is reached.
   if (config.folds && config.existing != Existing::resume) RunFolder(config.run, config.existing);
   if (config.folds && config.existing == Existing::resume) check_holds_no_single_run(config.run);
+  const FitConfig chosen = settled(config, plans.front());
   std::vector<History> histories;
   for (const FitPlan& plan : plans) {
     if (config.folds && !config.quiet) std::printf("%s\n", describe_pool(plan.training).c_str());
-    histories.push_back(fit(FitTask(config, access, plan)));
+    histories.push_back(fit(FitTask(chosen, access, plan)));
   }
   if (config.folds) keep_spread(config, histories);
   return histories;

@@ -37,6 +37,7 @@ struct FitConfig {
   Existing existing = Existing::refuse;
   std::string command = {};  // the command that resumes the run
   bool quiet = false;        // nothing on standard output
+  std::string pooling = {};  // of a transformer in `from`; empty: its own
 };
 
 // "--weight-decay"

@@ -16,8 +16,9 @@ constexpr std::uint64_t kStatisticsCount = 1000;
 constexpr char kUsualModel[] = "small";
 
 std::optional<Pretrained> pretrained_for(const FitConfig& config) {
-  if (config.from.empty()) return std::nullopt;
-  return read_pretrained(config.from);
+  if (!config.from.empty()) return read_pretrained(config.from, config.pooling);
+  if (config.pooling.empty()) return std::nullopt;
+  throw Error(Errc::usage, "--pooling needs a transformer in --from");
 }
 
 std::string name_of_model(const FitConfig& config, const std::optional<Pretrained>& pretrained) {
@@ -81,6 +82,8 @@ Json FitTask::identity() const {
             {"count", count_}};
   if (module_) json["module_sha256"] = module_->sha256;
   if (pretrained_) json["from"] = pretrained_->digest;
+  if (pretrained_ && pretrained_->transformer)
+    json["transformer"] = to_json(*pretrained_->transformer);
   json.update(to_json(settings_));
   json["patience"] = config_.patience;
   json["watch"] = config_.watch;
@@ -141,6 +144,7 @@ Network FitTask::new_network() const {
       module_ ? make_card(*module_, catalog, sample) : make_card(model_.name, catalog, sample);
   record_training(card, catalog, plan_.training,
                   watch_ != Watch::nothing ? plan_.validation : std::nullopt);
+  card.mixed_precision = settings_.precision == Precision::mixed;
   if (module_) card.seen.published = {published_name(*module_)};
   if (pretrained_) return begin_with(*pretrained_, std::move(card), config_.seed, sample);
   return {std::move(card), config_.seed, module_pointer()};

@@ -16,6 +16,7 @@ std::string fit_toml(const FitConfig& config, const ModelInfo& model, const Trai
   add("dataset", config.places);
   add("output", config.run);
   if (!config.from.empty()) add("from", config.from);
+  if (!config.pooling.empty()) add("pooling", config.pooling);
   if (config.model) add("model", *config.model);
   if (config.folds) {
     add("folds", *config.folds);

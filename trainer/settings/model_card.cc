@@ -41,6 +41,8 @@ Json to_json_for_others(const ModelCard& card) {
   if (card.textures) json["textures"] = to_json(*card.textures);
   if (card.temperature != 1) json["temperature"] = card.temperature;
   if (card.norm_epsilon) json["norm_epsilon"] = *card.norm_epsilon;
+  if (card.model == kTransformer) json["transformer"] = to_json(card.transformer);
+  if (card.mixed_precision) json["precision"] = "mixed";
   if (card.pixel_sizes) json["pixel_sizes"] = to_json(*card.pixel_sizes);
   if (const auto& levels = card.levels) {
     json["levels"] = {{"low", levels->low},
@@ -100,6 +102,11 @@ ModelCard model_card_from_json(const Json& json, const std::string& what) {
     card.pixel_sizes = pixel_sizes_from_json(json["pixel_sizes"], what + ": key \"pixel_sizes\"");
   if (json.contains("levels"))
     card.levels = levels_from_json(json["levels"], what + ": key \"levels\"");
+  if (card.model == kTransformer) {
+    card.transformer = transformer_shape_from_json(json_get<Json>(json, "transformer", what),
+                                                   what + ": key \"transformer\"");
+  }
+  card.mixed_precision = json_get_or<std::string>(json, "precision", "", what) == "mixed";
   card.temperature = json_get_or<double>(json, "temperature", 1, what);
   if (json.contains("norm_epsilon")) {
     card.norm_epsilon = json_get<double>(json, "norm_epsilon", what);

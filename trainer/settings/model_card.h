@@ -18,6 +18,8 @@
 //   "textures"      what its training fragments look like (texture_distribution.h)
 //   "temperature"   logits are divided by it before they become probabilities; absent: 1
 //   "norm_epsilon"  what batch norms add to the variance; absent: the model's own
+//   "transformer"   the options of the model "vit" (transformer_shape.h)
+//   "precision"     "mixed": it was fitted in bfloat16, and computes so on processors that have it
 // If "model" is "torchscript", also "module_sha256": the digest of the module's file. "recipe"
 // holds the keys of docs/reference/recipes.md that say how fragments are cut and from what; older
 // files have none.
@@ -35,6 +37,7 @@
 #include "trainer/settings/seen_sources.h"
 #include "trainer/settings/texture_distribution.h"
 #include "trainer/settings/training_sources.h"
+#include "trainer/settings/transformer_shape.h"
 
 namespace frag::trainer {
 
@@ -73,6 +76,8 @@ struct ModelCard {
   SeenSources seen = {};                             // empty before 0.3.0; read it with seen_by()
   std::optional<PixelSizes> pixel_sizes = {};        // absent if unknown
   std::optional<Levels> levels = {};                 // absent if unknown
+  TransformerShape transformer = {};                 // used only if `model` is kTransformer
+  bool mixed_precision = false;
 
   bool operator==(const ModelCard&) const = default;
 };

@@ -64,6 +64,7 @@ std::int64_t count_correct(const at::Tensor& logits, const at::Tensor& targets) 
 struct Training::Impl {
   Network::Impl& network;
   const TrainSettings settings;
+  const Precision precision = precision_for(settings.precision, network.card.model);
   const Tuning tuning;
   Optimiser optimiser;
   TrainPosition position;
@@ -126,11 +127,12 @@ struct Training::Impl {
   }
 
   at::Tensor forward(const at::Tensor& pixels) const {
-    const MixedPrecision mixed(settings.precision == Precision::mixed, network.device);
+    const MixedPrecision mixed(precision == Precision::mixed, network.device);
     return network.model->forward(pixels).to(at::kFloat);
   }
 
   Step step(const Mixture& input, const at::Tensor& targets, double learning_rate) {
+    network.unpack();
     optimiser.clear_gradients();
     const at::Tensor logits = forward(input.pixels);
     at::Tensor loss = loss_of(logits, targets);

@@ -218,6 +218,16 @@ std::string swap_dimensions(const Call& call) {
   return call.add("Transpose", {call[0]}, {{"perm", order}});
 }
 
+std::string slice(const Call& call) {
+  const std::int64_t axis = call.whole(1) < 0 ? call.whole(1) + call.example.dim() : call.whole(1);
+  if (axis == 0) refuse("it takes only some of the fragments");
+  const auto one = [&](std::int64_t number) { return call.graph.constant(Numbers{number}); };
+  const std::int64_t size = call.at(0).toTensor().size(axis);
+  return call.add("Slice",
+                  {call[0], one(call.has(2) ? call.whole(2) : 0),
+                   one(call.has(3) ? call.whole(3) : size), one(axis), one(call.whole(4))});
+}
+
 // x + factor * y and x - factor * y.
 Converter sum(const char* type) {
   return [type](const Call& call) {
@@ -340,6 +350,7 @@ const std::map<std::string_view, Converter>& converters() {
          return call.add("Transpose", {call[0]}, {{"perm", call.numbers(1)}});
        }},
       {"transpose", swap_dimensions},
+      {"slice", slice},
       {"constant_pad_nd", pad},
       {"contiguous", unchanged},
       {"clone", unchanged},

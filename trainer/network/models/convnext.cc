@@ -35,7 +35,8 @@ class PlaceNorm : public Layer {
 
   at::Tensor forward(const at::Tensor& x) override {
     if (x.is_meta()) return x;
-    return maps_of(at::layer_norm(places_of(x), weight_.sizes(), weight_, bias_, kEpsilon));
+    return maps_of(
+        at::layer_norm(places_of(x).to(at::kFloat), weight_.sizes(), weight_, bias_, kEpsilon));
   }
 
   std::string script(ScriptBody& body, const std::string& x) const override {
@@ -73,6 +74,10 @@ class PlaceLinear : public Weighted {
     return body.add("torch.conv2d(" + x + ", torch.reshape(" + body.tensor("weight", weight) +
                     ", " + script_list({weight.size(0), weight.size(1), 1, 1}) + "), " +
                     body.tensor("bias", bias) + ")");
+  }
+
+  std::optional<kernels::Convolution> as_convolution() const override {
+    return {{.weight = weight.view({weight.size(0), weight.size(1), 1, 1}), .bias = bias}};
   }
 };
 

@@ -97,6 +97,8 @@ const JointBatch* joint_batch() {
 
 at::Tensor joint_batch_norm(const JointBatch& batch, const at::Tensor& x, const NormTensors& norm,
                             double momentum, double epsilon) {
+  if (x.scalar_type() == at::kBFloat16)
+    return joint_batch_norm(batch, x.to(at::kFloat), norm, momentum, epsilon).to(at::kBFloat16);
   Statistics statistics;
   {
     const c10::NoGradGuard no_grad;

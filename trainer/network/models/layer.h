@@ -9,8 +9,11 @@
 #include <torch/nn/module.h>
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
+
+#include "trainer/network/kernels/kernels.h"
 
 namespace frag::models {
 
@@ -29,6 +32,15 @@ class Layer : public torch::nn::Module {
 
   // Multiply-adds of the last shape-only pass (layers.h) for one input, without those of children.
   virtual std::int64_t operations() const { return 0; }
+
+  // Prepares its own steps, not those of its children, for the kernels with numbers of this type;
+  // nullopt undoes that. Until then, forward() without gradients computes as in evaluation mode,
+  // with the weights of this moment, and may overwrite its input or return bfloat16.
+  virtual void pack(std::optional<at::ScalarType> /*type*/) {}
+  // What the layer computes, if it is a convolution.
+  virtual std::optional<kernels::Convolution> as_convolution() const { return std::nullopt; }
+  // Appends what the layer computes to the convolution before it. False if it cannot.
+  virtual bool join(kernels::Convolution& /*before*/) const { return false; }
 };
 
 // A linear layer that gives logits. Its tensors are the network's own.

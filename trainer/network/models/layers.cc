@@ -3,6 +3,7 @@
 
 #include <ATen/Context.h>
 #include <ATen/Functions.h>
+#include <c10/core/GradMode.h>
 #include <c10/util/accumulate.h>
 #include <torch/nn/functional/normalization.h>
 
@@ -27,6 +28,11 @@ std::int64_t places(std::int64_t edge, std::int64_t kernel, std::int64_t stride,
                     std::int64_t padding) {
   const std::int64_t room = edge + 2 * padding - kernel;
   return room < 0 ? 0 : room / stride + 1;
+}
+
+// Packed layers return bfloat16. In training, mixed precision chooses the types.
+at::Tensor in_32_bits(const at::Tensor& x) {
+  return c10::GradMode::is_enabled() ? x : x.to(at::kFloat);
 }
 
 class Convolution : public Weighted {
@@ -54,6 +60,14 @@ class Convolution : public Weighted {
                     std::to_string(groups) + ")");
   }
 
+  std::optional<kernels::Convolution> as_convolution() const override {
+    return {{.weight = weight,
+             .bias = bias.defined() ? bias : at::zeros(weight.size(0)),
+             .stride = options_.stride,
+             .padding = {options_.padding.rows, options_.padding.columns},
+             .groups = options_.groups}};
+  }
+
  private:
   ConvOptions options_;
 };
@@ -63,11 +77,13 @@ class Linear : public Weighted {
   Linear(std::int64_t in, std::int64_t out) { make({out, in}, true); }
 
   at::Tensor forward(const at::Tensor& x) override {
-    if (!x.is_meta()) return at::linear(x, weight, bias);
-    TORCH_CHECK(x.size(1) == weight.size(1), "a linear layer of ", weight.size(1),
-                " numbers was given ", x.size(1));
-    note(1);
-    return at::empty({x.size(0), weight.size(0)}, x.options());
+    if (!x.is_meta()) return at::linear(in_32_bits(x), weight, bias);
+    TORCH_CHECK(x.size(-1) == weight.size(1), "a linear layer of ", weight.size(1),
+                " numbers was given ", x.size(-1));
+    note(x.numel() / x.size(0) / x.size(-1));
+    std::vector<std::int64_t> sizes = x.sizes().vec();
+    sizes.back() = weight.size(0);
+    return at::empty(sizes, x.options());
   }
 
   std::string script(ScriptBody& body, const std::string& x) const override {
@@ -110,6 +126,14 @@ class BatchNorm : public Layer {
                     ", True)");
   }
 
+  bool join(kernels::Convolution& before) const override {
+    if (!before.is_linear()) return false;
+    before.bias = before.bias - mean_;
+    before.scale(weight_ / (variance_ + options_.epsilon).sqrt());
+    before.bias = before.bias + bias_;
+    return true;
+  }
+
  private:
   NormOptions options_;
   at::Tensor weight_;
@@ -123,15 +147,23 @@ class BatchNorm : public Layer {
 class Mapping : public Layer {
  public:
   using Function = at::Tensor (*)(const at::Tensor& x);
-  Mapping(Function function, const char* name) : function_(function), name_(name) {}
+  Mapping(Function function, const char* name,
+          kernels::Activation activation = kernels::Activation::none)
+      : function_(function), name_(name), activation_(activation) {}
   at::Tensor forward(const at::Tensor& x) override { return x.is_meta() ? x : function_(x); }
   std::string script(ScriptBody& body, const std::string& x) const override {
     return body.add(std::string("torch.") + name_ + "(" + x + ")");
+  }
+  bool join(kernels::Convolution& before) const override {
+    if (before.activation != kernels::Activation::none) return false;
+    before.activation = activation_;
+    return activation_ != kernels::Activation::none;
   }
 
  private:
   Function function_;
   const char* name_;
+  kernels::Activation activation_;
 };
 
 class Dropout : public Layer {
@@ -158,9 +190,13 @@ class Pool : public Layer {
       return maps_like(x, x.size(1), places(x.size(2), kernel_, stride_, padding_),
                        places(x.size(3), kernel_, stride_, padding_));
     }
-    return pooling_ == Pooling::largest ? at::max_pool2d(x, kernel_, stride_, padding_)
-                                        : at::avg_pool2d(x, kernel_, stride_, padding_);
+    if (pooling_ == Pooling::mean) return at::avg_pool2d(x, kernel_, stride_, padding_);
+    return packed_ && !c10::GradMode::is_enabled()
+               ? kernels::max_pool(x, kernel_, stride_, padding_)
+               : at::max_pool2d(x, kernel_, stride_, padding_);
   }
+
+  void pack(std::optional<at::ScalarType> type) override { packed_ = type.has_value(); }
 
   std::string script(ScriptBody& body, const std::string& x) const override {
     const std::string places = x + ", " + script_list({kernel_, kernel_}) + ", " +
@@ -175,6 +211,7 @@ class Pool : public Layer {
   std::int64_t kernel_;
   std::int64_t stride_;
   std::int64_t padding_;
+  bool packed_ = false;
 };
 
 class AdaptivePool : public Layer {
@@ -183,7 +220,7 @@ class AdaptivePool : public Layer {
   bool ends_maps() const override { return true; }
   at::Tensor forward(const at::Tensor& x) override {
     return x.is_meta() ? maps_like(x, x.size(1), edge_, edge_)
-                       : at::adaptive_avg_pool2d(x, {edge_, edge_});
+                       : at::adaptive_avg_pool2d(in_32_bits(x), {edge_, edge_});
   }
   std::string script(ScriptBody& body, const std::string& x) const override {
     return body.add("torch.adaptive_avg_pool2d(" + x + ", " + script_list({edge_, edge_}) + ")");
@@ -197,7 +234,8 @@ class MapMeans : public Layer {
  public:
   bool ends_maps() const override { return true; }
   at::Tensor forward(const at::Tensor& x) override {
-    return x.is_meta() ? at::empty({x.size(0), x.size(1)}, x.options()) : x.mean({2, 3});
+    return x.is_meta() ? at::empty({x.size(0), x.size(1)}, x.options())
+                       : in_32_bits(x).mean({2, 3});
   }
   std::string script(ScriptBody& body, const std::string& x) const override {
     return body.add("torch.mean(" + x + ", [2, 3])");
@@ -219,7 +257,7 @@ class ResponseNorm : public Layer {
       : options_(
             torch::nn::functional::LocalResponseNormFuncOptions(size).alpha(alpha).beta(beta)) {}
   at::Tensor forward(const at::Tensor& x) override {
-    return x.is_meta() ? x : torch::nn::functional::local_response_norm(x, options_);
+    return x.is_meta() ? x : torch::nn::functional::local_response_norm(x.to(at::kFloat), options_);
   }
 
   // TorchScript has no operator for this: the mean over neighbouring maps is a pool over images
@@ -251,8 +289,25 @@ class Residual : public Chain {
 
   at::Tensor forward(const at::Tensor& x) override {
     const at::Tensor shortcut = shortcut_ ? shortcut_->forward(x) : x;
+    if (is_packed() && last_) return (*last_)(Chain::forward(x), shortcut);
     const at::Tensor sum = Chain::forward(x).add_(shortcut);
     return after_ ? after_->forward(sum) : sum;
+  }
+
+  // If the body ends with a convolution, that also adds the shortcut and computes `after`.
+  void pack(std::optional<at::ScalarType> type) override {
+    last_.reset();
+    if (!type) return Chain::pack(type);
+    std::vector<JoinedLayers> steps = joined();
+    std::optional<kernels::Convolution> last = steps.back().convolution;
+    if (steps.size() > 1 && last && last->is_linear()) {
+      last->adds = true;
+      if (!after_ || after_->join(*last)) {
+        last_.emplace(std::move(*last), *type);
+        steps.pop_back();
+      }
+    }
+    pack_steps(steps, *type);
   }
 
   std::string script(ScriptBody& body, const std::string& x) const override {
@@ -264,6 +319,7 @@ class Residual : public Chain {
  private:
   LayerPtr shortcut_;
   LayerPtr after_;
+  std::optional<kernels::PackedConvolution> last_;
 };
 
 }  // namespace
@@ -301,24 +357,37 @@ void set_norm_epsilon(Layer& network, double epsilon) {
   }
 }
 
+void pack_layers(Layer& network, std::optional<at::ScalarType> type) {
+  const c10::NoGradGuard no_grad;
+  for (const auto& module : network.modules()) {
+    if (auto* layer = dynamic_cast<Layer*>(module.get())) layer->pack(type);
+  }
+}
+
 LayerPtr relu() {
-  return std::make_shared<Mapping>([](const at::Tensor& x) { return x.relu_(); }, "relu");
+  return std::make_shared<Mapping>([](const at::Tensor& x) { return x.relu_(); }, "relu",
+                                   kernels::Activation::relu);
 }
 
 LayerPtr relu6() {
   // The gradient needs the input, so LibTorch would copy it before overwriting it.
+  // LibTorch 1.13 has no gradient of relu6 in bfloat16.
   return std::make_shared<Mapping>(
-      [](const at::Tensor& x) { return x.requires_grad() ? at::relu6(x) : x.clamp_(0, 6); },
-      "relu6");
+      [](const at::Tensor& x) {
+        if (!x.requires_grad()) return x.clamp_(0, 6);
+        return x.scalar_type() == at::kBFloat16 ? x.clamp(0, 6) : at::relu6(x);
+      },
+      "relu6", kernels::Activation::relu6);
 }
 
 LayerPtr gelu() {
-  return std::make_shared<Mapping>([](const at::Tensor& x) { return at::gelu(x); }, "gelu");
+  return std::make_shared<Mapping>([](const at::Tensor& x) { return at::gelu(x); }, "gelu",
+                                   kernels::Activation::gelu);
 }
 
 LayerPtr hard_swish() {
   return std::make_shared<Mapping>([](const at::Tensor& x) { return at::hardswish(x); },
-                                   "hardswish");
+                                   "hardswish", kernels::Activation::hard_swish);
 }
 
 LayerPtr hard_sigmoid() {
@@ -363,13 +432,46 @@ Chain::Chain(const std::vector<Named>& layers) : layers_(layers) {
   for (std::size_t i = 0; i < layers_.size(); ++i) {
     if (layers_[i].name.empty()) layers_[i].name = std::to_string(i);
     register_module(layers_[i].name, layers_[i].layer);
+    plain_.emplace_back(std::bind_front(&Layer::forward, layers_[i].layer));
   }
   while (maps_end_ < layers_.size() && !layers_[maps_end_].layer->ends_maps()) ++maps_end_;
 }
 
 at::Tensor Chain::run(at::Tensor x, std::size_t first, std::size_t end) {
-  for (std::size_t i = first; i < end; ++i) x = layers_[i].layer->forward(x);
+  const std::vector<Step>& steps = is_packed() ? packed_ : plain_;
+  for (std::size_t i = first; i < end; ++i) {
+    if (steps[i]) x = steps[i](x);
+  }
   return x;
+}
+
+bool Chain::is_packed() const {
+  return !packed_.empty() && !c10::GradMode::is_enabled();
+}
+
+std::vector<Chain::JoinedLayers> Chain::joined() const {
+  std::vector<JoinedLayers> steps;
+  for (std::size_t i = 0; i < layers_.size(); ++i) {
+    const Layer& layer = *layers_[i].layer;
+    if (steps.empty() || !steps.back().convolution || !layer.join(*steps.back().convolution))
+      steps.push_back({i, layer.as_convolution()});
+  }
+  return steps;
+}
+
+void Chain::pack_steps(const std::vector<JoinedLayers>& steps, at::ScalarType type) {
+  packed_.assign(layers_.size(), {});
+  for (const auto& [first, convolution] : steps) {
+    packed_[first] = plain_[first];
+    if (!convolution) continue;
+    packed_[first] = [kernel = std::make_shared<kernels::PackedConvolution>(*convolution, type)](
+                         const at::Tensor& x) { return (*kernel)(x); };
+  }
+}
+
+void Chain::pack(std::optional<at::ScalarType> type) {
+  packed_.clear();
+  if (type) pack_steps(joined(), *type);
 }
 
 at::Tensor Chain::forward(const at::Tensor& x) {

@@ -14,6 +14,7 @@
 #pragma once
 
 #include <array>
+#include <functional>
 #include <memory>
 #include <string>
 #include <vector>
@@ -91,6 +92,9 @@ LayerPtr batch_norm(std::int64_t channels, const NormOptions& options = {});
 // Sets the epsilon of all batch norms in `network`.
 void set_norm_epsilon(Layer& network, double epsilon);
 
+// Calls pack() of every layer in `network`.
+void pack_layers(Layer& network, std::optional<at::ScalarType> type);
+
 // These two may overwrite their input, so it must be a result that no other layer uses.
 LayerPtr relu();
 LayerPtr relu6();  // at most 6
@@ -133,13 +137,28 @@ class Chain : public Model {
   std::vector<Stage> stages() const override;
   at::Tensor maps(const at::Tensor& x) override;
   at::Tensor logits_of(const at::Tensor& maps) override;
+  void pack(std::optional<at::ScalarType> type) override;
+
+ protected:
+  // A layer, or a convolution with the layers that have joined it.
+  struct JoinedLayers {
+    std::size_t first;
+    std::optional<kernels::Convolution> convolution;
+  };
+  std::vector<JoinedLayers> joined() const;
+  void pack_steps(const std::vector<JoinedLayers>& steps, at::ScalarType type);
+  bool is_packed() const;
 
  private:
+  using Step = std::function<at::Tensor(const at::Tensor&)>;
+
   at::Tensor run(at::Tensor x, std::size_t first, std::size_t end);
   void add_stages(const std::string& prefix, std::vector<Stage>& stages) const;
 
   std::vector<Named> layers_;  // each with a name
   std::size_t maps_end_ = 0;   // the first layer that ends maps
+  std::vector<Step> plain_;    // per layer
+  std::vector<Step> packed_;   // the same; empty for layers that have joined another
 };
 
 std::shared_ptr<Chain> chain(const std::vector<Named>& layers);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The networks in fragtrain. This folder depends on LibTorch and on nothing else in libfrag.
+// The networks in fragtrain.
 //
 // Each family is a file of layer tables (layers.h) with torchvision's names and numbers, so that
 // weights published for torchvision fit.
@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "trainer/network/models/layer.h"
+#include "trainer/settings/transformer_shape.h"
 
 namespace frag::models {
 
@@ -22,6 +23,7 @@ struct Shape {
   std::int64_t channels = 1;  // 1 (grey) or 3 (RGB)
   std::int64_t classes = 2;   // at least 2
   std::int64_t input = 64;    // edge of the input, pixels; used only by fixed-size networks
+  trainer::TransformerShape transformer = {};  // used only by the vision transformer
 };
 
 // How pixels (0..255) are scaled for the network.
@@ -81,5 +83,6 @@ std::vector<Kind> inception_kinds();     // inception.cc
 std::vector<Kind> mobilenet_kinds();     // mobilenet.cc
 std::vector<Kind> efficientnet_kinds();  // efficientnet.cc
 std::vector<Kind> convnext_kinds();      // convnext.cc
+std::vector<Kind> transformer_kinds();   // transformer.cc
 
 }  // namespace frag::models

@@ -7,16 +7,22 @@
 #include <utility>
 
 #include "libfrag/base/unicode.h"
-#include "trainer/transfer/pretrained/refuse.h"
+#include "trainer/transfer/refuse.h"
 
 namespace frag::trainer {
 namespace {
 
 constexpr const char* kTransformersStem = "embedder.embedder.convolution.weight";
 // What our models and their published versions call the convolution of the image.
-constexpr std::string_view kStems[] = {
-    "conv1.weight",        "conv_stem.weight",          "stem.0.weight",  "features.0.weight",
-    "features.0.0.weight", "Conv2d_1a_3x3.conv.weight", kTransformersStem};
+constexpr std::string_view kStems[] = {"conv1.weight",
+                                       "conv_stem.weight",
+                                       "stem.0.weight",
+                                       "features.0.weight",
+                                       "features.0.0.weight",
+                                       "Conv2d_1a_3x3.conv.weight",
+                                       kTransformersStem,
+                                       "patch_embed.proj.weight",
+                                       "embeddings.patch_embeddings.projection.weight"};
 
 bool is_convolution_of_image(const rounds::TensorInfo& tensor) {
   return tensor.shape.size() == 4 && (tensor.shape[1] == 1 || tensor.shape[1] == 3);

@@ -7,8 +7,8 @@
 
 #include "libfrag/base/json.h"
 #include "libfrag/base/unicode.h"
-#include "trainer/transfer/pretrained/refuse.h"
 #include "trainer/transfer/pretrained/stored_tensors.h"
+#include "trainer/transfer/refuse.h"
 
 namespace frag::trainer {
 namespace {

@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "libfrag/base/unicode.h"
-#include "trainer/transfer/pretrained/refuse.h"
 #include "trainer/transfer/pretrained/unpickler.h"
+#include "trainer/transfer/refuse.h"
 
 namespace frag::trainer {
 namespace {

@@ -1,23 +1,27 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "trainer/transfer/pretrained/pretrained.h"
 
+#include <cmath>
 #include <cstdio>
 #include <numeric>
 #include <unordered_set>
 
 #include "libfrag/base/digest.h"
 #include "libfrag/base/file.h"
+#include "libfrag/base/note.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
 #include "libfrag/weights/optimiser_tensors.h"
 #include "trainer/data/input_match.h"
 #include "trainer/settings/module_file.h"
+#include "trainer/transfer/hub/hub.h"
+#include "trainer/transfer/hub/hub_folder.h"
 #include "trainer/transfer/pretrained/checkpoint_names.h"
 #include "trainer/transfer/pretrained/foreign_safetensors.h"
-#include "trainer/transfer/pretrained/hub_folder.h"
-#include "trainer/transfer/pretrained/refuse.h"
 #include "trainer/transfer/pretrained/timm.h"
 #include "trainer/transfer/pretrained/torch_file.h"
+#include "trainer/transfer/pretrained/transformer_weights.h"
+#include "trainer/transfer/refuse.h"
 
 namespace frag::trainer {
 namespace {
@@ -103,6 +107,11 @@ bool differ_in_colour(const TensorInfo& one, const TensorInfo& other) {
          one.shape[2] == other.shape[2] && one.shape[3] == other.shape[3];
 }
 
+bool differ_in_grid(const TensorInfo& one, const TensorInfo& other) {
+  return one.dtype == other.dtype && one.shape.size() == 3 && one.shape[0] == 1 &&
+         grid_of(one.shape[1]) > 0 && one.shape[2] == other.shape[2];
+}
+
 // A grey pixel is three equal colours. Each was divided by its own deviation, and is now by `one`.
 std::vector<float> summed_colours(const std::vector<float>& weights, std::size_t kernel,
                                   const std::vector<double>& deviations, double one) {
@@ -125,39 +134,81 @@ std::vector<float> spread_grey(const std::vector<float>& weights, std::size_t ke
   return spread;
 }
 
-}  // namespace
-
-SeenSources Pretrained::seen() const {
-  if (card) return seen_by(*card);
-  const std::string file = printable(fs::path(name).filename().string());
-  return {.published = {architecture.empty() ? file : printable(architecture)}};
+void adopt_own(Pretrained& pretrained) {
+  const ModelCard card = model_card_from_json(pretrained.weights.layout.card, "model card");
+  pretrained.card = card;
+  pretrained.weights = rounds::trained_network(std::move(pretrained.weights));
+  pretrained.mean = card.mean;
+  pretrained.deviation = card.deviation;
+  pretrained.norm_epsilon = card.norm_epsilon;
+  pretrained.input = card.input;
+  if (card.model == kTransformer) pretrained.transformer = card.transformer;
 }
 
-Pretrained read_pretrained(const fs::path& place) {
-  const fs::path path = weights_in(place);
-  Pretrained pretrained{
-      .name = path.string(), .digest = {}, .weights = {}, .card = {}, .mean = {}, .deviation = {}};
-  read_tensors(pretrained, path);
-  try {
-    if (const Json& card = pretrained.weights.layout.card; !card.is_null()) {
-      pretrained.card = model_card_from_json(card, "model card");
-      pretrained.weights = rounds::trained_network(std::move(pretrained.weights));
-      pretrained.mean = pretrained.card->mean;
-      pretrained.deviation = pretrained.card->deviation;
-      pretrained.norm_epsilon = pretrained.card->norm_epsilon;
-      return pretrained;
-    }
-    pretrained.dropped = unwrap_network(pretrained.weights);
-  } catch (const Error& error) {
-    refuse(path.string() + ": " + error.what());
-  }
-  const HubSettings hub = read_hub_settings(path.parent_path());
+void adopt_published(Pretrained& pretrained, const HubSettings& hub) {
+  pretrained.dropped = unwrap_network(pretrained.weights);
+  // A model that its configuration names has nothing else under this name than its head.
+  const auto is_head = [&](const std::string& name) {
+    return !hub.architecture.empty() && name.starts_with("classifier.");
+  };
+  std::erase_if(pretrained.dropped, is_head);
   pretrained.architecture = hub.architecture;
   pretrained.fault = hub.fault;
+  pretrained.input = hub.input;
   set_published_scaling(pretrained, hub);
   pretrained.norm_epsilon = timm_norm_epsilon(pretrained.weights.layout);
   rename_timm_tensors(pretrained.weights.layout);
   rename_transformers_tensors(pretrained.weights.layout);
+  const auto transformer = adopt_transformer(pretrained.weights, hub);
+  if (!transformer) return;
+  pretrained.transformer = transformer->shape;
+  pretrained.input = transformer->input;
+  if (!transformer->guessed_heads && !hub.mean.empty()) return;
+  const std::string heads = count_of(static_cast<std::uint64_t>(transformer->shape.heads), "head");
+  print_note(pretrained.name + " lacks its configuration, so these are assumed: " +
+             (transformer->guessed_heads ? heads : "") +
+             (transformer->guessed_heads && hub.mean.empty() ? ", " : "") +
+             (hub.mean.empty() ? "ImageNet's mean and deviation" : "") +
+             "; if they are wrong, put the model's .json files next to it");
+}
+
+}  // namespace
+
+bool Pretrained::has_head_for(const std::vector<std::string>& classes) const {
+  return card && card->classes == classes && (!transformer || *transformer == card->transformer);
+}
+
+SeenSources Pretrained::seen() const {
+  if (card) return seen_by(*card);
+  if (!hub_name.empty()) return {.published = {hub_name}};
+  const std::string file = printable(fs::path(name).filename().string());
+  return {.published = {architecture.empty() ? file : printable(architecture)}};
+}
+
+Pretrained read_pretrained(const fs::path& place, const std::string& pooling) {
+  const bool from_hub = !fs::exists(place) && is_hub_name(place.string());
+  const fs::path path = weights_in(from_hub ? fetch_from_hub(place.string()) : place);
+  Pretrained pretrained{.name = (from_hub ? place : path).string(),
+                        .digest = {},
+                        .weights = {},
+                        .card = {},
+                        .mean = {},
+                        .deviation = {},
+                        .hub_name = from_hub ? place.string() : ""};
+  read_tensors(pretrained, path);
+  const bool own = !pretrained.weights.layout.card.is_null();
+  const HubSettings hub = own ? HubSettings() : read_hub_settings(path.parent_path());
+  try {
+    own ? adopt_own(pretrained) : adopt_published(pretrained, hub);
+  } catch (const Error& error) {
+    refuse(pretrained.name + ": " + error.what());
+  }
+  if (pooling.empty()) return pretrained;
+  if (!pretrained.transformer) {
+    throw Error(Errc::usage, "only transformers have a choice of pooling, and " + pretrained.name +
+                                 " is none; leave it out");
+  }
+  pretrained.transformer->pooling = parse_pooling(pooling);
   return pretrained;
 }
 
@@ -170,6 +221,7 @@ std::string model_of(const Pretrained& pretrained, const std::optional<std::stri
                                    printable(pretrained.architecture) +
                                    "; use weights for a model that `fragtrain models` lists");
     }
+    if (pretrained.transformer) return kTransformer;
     throw Error(Errc::usage,
                 pretrained.name + " does not name its model; name it, such as --model resnet18");
   }
@@ -183,7 +235,7 @@ std::string model_of(const Pretrained& pretrained, const std::optional<std::stri
 }
 
 std::int64_t input_of(const Pretrained& pretrained, const std::string& model) {
-  return pretrained.card ? pretrained.card->input : model_info(model).input;
+  return pretrained.input > 0 ? pretrained.input : model_info(model).input;
 }
 
 namespace {
@@ -207,7 +259,7 @@ bool is_in_body(const TensorInfo& unknown, const rounds::TensorLayout& ours,
 // `fresh` with the numbers of `pretrained`, except for the tensors in `head`.
 ModelWeights begun_with(const Pretrained& pretrained, const ModelCard& card, ModelWeights fresh,
                         const std::set<std::string>& head) {
-  const bool keeps_head = pretrained.card && pretrained.card->classes == card.classes;
+  const bool keeps_head = pretrained.has_head_for(card.classes);
   const rounds::TensorLayout& theirs = pretrained.weights.layout;
   std::vector<std::string> problems;
   const auto shape_of = [](const TensorInfo& tensor) { return rounds::shape_text(tensor.shape); };
@@ -225,6 +277,10 @@ ModelWeights begun_with(const Pretrained& pretrained, const ModelCard& card, Mod
         pretrained.weights.numbers[static_cast<std::size_t>(found - theirs.tensors.data())];
     if (found->dtype == wanted.dtype && found->shape == wanted.shape) {
       fresh.numbers[i] = numbers;
+    } else if (wanted.name == kPositions && differ_in_grid(*found, wanted)) {
+      fresh.numbers[i].floats =
+          resized_positions(numbers.floats, grid_of(found->shape[1]), grid_of(wanted.shape[1]),
+                            card.transformer.resizing);
     } else if (differ_in_colour(*found, wanted)) {
       const auto kernel = static_cast<std::size_t>(wanted.shape[2] * wanted.shape[3]);
       fresh.numbers[i].floats =
@@ -285,13 +341,14 @@ InputFacts facts_of_weights(const Pretrained& pretrained) {
 }
 
 // Says how the input of `card` differs from that of the weights, and returns by how much its levels
-// are higher: 1 if they are similar.
+// are higher: 1 if they are similar. It is a power of two, so that other samples of the dataset
+// give the same network, and share its kept features.
 double compare_with_weights(const Pretrained& pretrained, const ModelCard& card) {
   const InputFacts trained = facts_of_weights(pretrained);
   double gain = 1;
   for (const Difference& difference : compare_input(trained, facts_of(card))) {
     const bool levels = difference.aspect == Aspect::levels;
-    if (levels) gain = card.levels->high / trained.levels->high;
+    if (levels) gain = std::exp2(std::round(std::log2(card.levels->high / trained.levels->high)));
     if (!difference.severe) continue;
     std::fprintf(stderr, "fragtrain: note: for the first weights, %s; %s\n",
                  difference.text.c_str(),
@@ -309,6 +366,7 @@ Network network_from(const Pretrained& pretrained, ModelCard card, std::uint64_t
   card.mean = for_channels(pretrained.mean, card.channels);
   card.deviation = for_channels(pretrained.deviation, card.channels);
   card.norm_epsilon = pretrained.norm_epsilon;
+  card.transformer = pretrained.transformer.value_or(TransformerShape());
   // The earlier sources alone would pass for the whole list.
   if (card.sources.known() && pretrained.card) card.sources.add(pretrained.card->sources);
   card.seen.inherit(pretrained.seen());

@@ -27,21 +27,28 @@ struct Pretrained {
   std::string architecture = {};            // timm's name of the model; empty if unknown
   std::vector<std::string> dropped = {};    // tensors of the file outside the network
   std::string fault = {};                   // as in HubSettings
+  std::int64_t input = 0;  // edge in pixels that they were trained with; 0 if unknown
+  std::optional<TransformerShape> transformer = {};
+  std::string hub_name = {};  // OWNER/NAME, if they are from the hub
+
+  // Whether their last layer serves for these classes.
+  bool has_head_for(const std::vector<std::string>& classes) const;
 
   // Published weights are only named.
   SeenSources seen() const;
 };
 
-// Reads a run folder, a safetensors file, a file of torch.save() (torch_file.h), or a folder of a
-// model hub (hub_folder.h). Throws
-// Errc::not_found, or Errc::bad_input that names the file.
-Pretrained read_pretrained(const std::filesystem::path& place);
+// Reads a run folder, a safetensors file, a file of torch.save() (torch_file.h), a folder of a
+// model hub (hub_folder.h), or else a model on the hub (hub.h). `pooling` is one of kPoolingNames,
+// for a transformer; empty: its own. Throws Errc::not_found, Errc::bad_input that names the file,
+// Errc::usage for the pooling, and errors of fetch_from_hub().
+Pretrained read_pretrained(const std::filesystem::path& place, const std::string& pooling = "");
 
 // The name of their model: `given`, or that in the card or in config.json. Throws Errc::usage if
 // none names one of our models, or if it is a TorchScript module.
 std::string model_of(const Pretrained& pretrained, const std::optional<std::string>& given);
 
-// The input size that they were trained with: the card's, or the model's usual one.
+// The input size that they were trained with, or else the model's usual one.
 std::int64_t input_of(const Pretrained& pretrained, const std::string& model);
 
 // A network with these weights for the model, classes and channels of `card`. Its mean and

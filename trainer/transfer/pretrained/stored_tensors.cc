@@ -6,7 +6,7 @@
 
 #include "libfrag/base/unicode.h"
 #include "libfrag/weights/half.h"
-#include "trainer/transfer/pretrained/refuse.h"
+#include "trainer/transfer/refuse.h"
 
 namespace frag::trainer {
 namespace {

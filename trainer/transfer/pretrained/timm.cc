@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "trainer/network/network.h"
+#include "trainer/transfer/hub/hub_folder.h"
 
 namespace frag::trainer {
 namespace {
@@ -94,6 +95,7 @@ Renaming renaming_of(const LayerNames& layers) {
 }  // namespace
 
 std::optional<std::string> model_of_timm(const std::string& architecture) {
+  if (is_transformer(architecture)) return kTransformer;
   for (const ModelInfo& model : list_models()) {
     const bool renamed = !model.timm_name.empty() && model.timm_name == architecture;
     if (renamed || model.name == architecture) return model.name;

@@ -15,8 +15,8 @@
 #include <memory>
 
 #include "trainer/transfer/pretrained/pickled_tensors.h"
-#include "trainer/transfer/pretrained/refuse.h"
 #include "trainer/transfer/pretrained/stored_tensors.h"
+#include "trainer/transfer/refuse.h"
 
 namespace frag::trainer {
 namespace {

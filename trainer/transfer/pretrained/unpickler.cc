@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "libfrag/base/unicode.h"
-#include "trainer/transfer/pretrained/refuse.h"
+#include "trainer/transfer/refuse.h"
 
 namespace frag::trainer {
 namespace {

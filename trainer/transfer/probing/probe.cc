@@ -3,9 +3,9 @@
 
 #include <limits>
 
+#include "libfrag/base/note.h"
 #include "trainer/evaluation/measures/calibration.h"
-#include "trainer/transfer/pretrained/pretrained.h"
-#include "trainer/transfer/probing/features.h"
+#include "trainer/transfer/embedding/embed.h"
 
 namespace frag::trainer {
 namespace {
@@ -26,28 +26,42 @@ void set_head(Network& network, const LinearHead& head) {
   network.set_head(head.weight, head.bias);
 }
 
+LabelledFeatures labelled(std::vector<float> values, const FragmentSet& set) {
+  const auto width = static_cast<std::int64_t>(values.size() / set.size());
+  return {.values = std::move(values), .labels = set.labels(), .width = width};
+}
+
+// Keeping features only saves time, so a folder that cannot be written does not end a probe.
+LabelledFeatures features_of(const Encoder& encoder, Network& network, const FragmentSet& set,
+                             const Catalog& catalog) {
+  try {
+    FeatureStore store(encoder.folder(network), catalog);
+    return labelled(kept_features(network, set, store), set);
+  } catch (const Error& error) {
+    if (error.code() != Errc::io && error.code() != Errc::not_found) throw;
+    print_note(std::string("features are not cached: ") + error.what());
+    return labelled(network.features(set), set);
+  }
+}
+
 }  // namespace
 
 Probe probe(const ProbeRequest& request, Access& access) {
   const Catalog& catalog = access.catalog();
-  const Pretrained pretrained = read_pretrained(request.from);
-  const std::string model = model_of(pretrained, request.model);
-  const InputShape shape =
-      natural_shape(catalog, request.input.value_or(input_of(pretrained, model)));
+  const Encoder encoder(request.encoder, catalog);
+  const InputShape shape = encoder.shape();
   const SampleSpec training = sample_of(request, catalog, request.split);
   std::optional<SampleSpec> validation;
   if (request.split != "val" && has_split(catalog, "val"))
     validation = sample_of(request, catalog, "val");
-  warn_about_pool(catalog, training, pretrained.seen());
+  warn_about_pool(catalog, training, encoder.pretrained().seen());
   FragmentSet fragments = read_fragments(access, training, shape, "fragments");
-  ModelCard card = make_card(model, catalog, fragments);
+  ModelCard card = make_card(encoder.model(), catalog, fragments);
   record_training(card, catalog, training, validation);
-  Network network = network_from(pretrained, std::move(card), request.seed);
-  if (network.feature_count() == 0)
-    throw Error(Errc::usage, model + " does not have one last linear layer");
+  Network network = encoder.network(std::move(card), request.seed);
 
   const auto classes = static_cast<std::int64_t>(catalog.classes().size());
-  const LabelledFeatures features = cached_features_of(network, pretrained.digest, fragments);
+  const LabelledFeatures features = features_of(encoder, network, fragments, catalog);
   const std::size_t count = features.labels.size();
   const auto fitted = [&](double decay) { return fit_head(features, classes, decay); };
   if (!validation) {
@@ -56,8 +70,8 @@ Probe probe(const ProbeRequest& request, Access& access) {
   }
 
   fragments = FragmentSet(shape);
-  const LabelledFeatures held = cached_features_of(
-      network, pretrained.digest, read_fragments(access, *validation, shape, "validation"));
+  const LabelledFeatures held = features_of(
+      encoder, network, read_fragments(access, *validation, shape, "validation"), catalog);
   LinearHead best;
   double decay = 0;
   HeadScore least{.loss = std::numeric_limits<double>::infinity()};
@@ -77,11 +91,12 @@ Probe probe(const ProbeRequest& request, Access& access) {
 
 Network begin_with(const Pretrained& pretrained, ModelCard card, std::uint64_t seed,
                    const FragmentSet& sample) {
-  const bool knows_classes = pretrained.card && pretrained.card->classes == card.classes;
+  const bool knows_classes = pretrained.has_head_for(card.classes);
   const auto classes = static_cast<std::int64_t>(card.classes.size());
   Network network = network_from(pretrained, std::move(card), seed);
   if (knows_classes || network.feature_count() == 0) return network;
-  set_head(network, fit_head(features_of(network, sample), classes, kUsualDecay));
+  network.pack(Precision::full);
+  set_head(network, fit_head(labelled(network.features(sample), sample), classes, kUsualDecay));
   return network;
 }
 

@@ -10,18 +10,16 @@
 
 #include "libfrag/fetching/access.h"
 #include "trainer/network/network.h"
-#include "trainer/transfer/pretrained/pretrained.h"
+#include "trainer/transfer/embedding/encoder.h"
 #include "trainer/transfer/probing/linear_head.h"
 
 namespace frag::trainer {
 
 struct ProbeRequest {
-  std::string from;                       // weights, as read_pretrained takes them
-  std::optional<std::string> model = {};  // default: that of the weights
+  EncoderRequest encoder;
   std::string split = "train";
   std::optional<std::uint64_t> count =
-      {};                                  // fragments; default: as many as there are, at most 3000
-  std::optional<std::int64_t> input = {};  // pixels; default: that of the weights, or the model's
+      {};  // fragments; default: as many as there are, at most 3000
   std::uint64_t seed = 1;
 };
 

@@ -17,7 +17,7 @@ namespace {
 // A dataset of stripes of three widths, and random weights: even these tell widths apart.
 struct StripedImages {
   test::TempDir dir;
-  ProbeRequest request{.from = (dir / "random.safetensors").string(), .count = 90};
+  ProbeRequest request{.encoder = {.from = (dir / "random.safetensors").string()}, .count = 90};
 
   StripedImages() {
     ::setenv("XDG_CACHE_HOME", (dir / "cache").c_str(), 1);

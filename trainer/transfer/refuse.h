@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// How this folder reports files with weights that cannot be used.
+// How files with weights that cannot be used are reported.
 #pragma once
 
 #include <string>

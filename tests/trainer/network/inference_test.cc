@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: Apache-2.0
+#include <algorithm>
+#include <catch2/catch.hpp>
+#include <cmath>
+#include <limits>
+
+#include "tests/support/support.h"
+#include "tests/trainer/learning_sets.h"
+#include "trainer/training/training.h"
+
+using namespace frag;
+using namespace frag::trainer;
+
+namespace {
+
+// Norms, biases and scales differ from their first values, so that folding them has an effect.
+Network unusual_network(const FragmentSet& set, const std::string& model) {
+  ModelCard card = test::striped_card(set, model);
+  card.transformer = {.patch = 8,
+                      .width = 48,
+                      .depth = 2,
+                      .heads = 3,
+                      .hidden = 40,
+                      .layer_scale = true,
+                      .registers = 2};
+  Network network(card, 1);
+  rounds::ModelWeights weights = network.numbers();
+  SplitMix64 random(1);
+  for (const rounds::TensorInfo& tensor : weights.layout.tensors) {
+    if (tensor.shape.size() != 1 && !tensor.name.ends_with("layer_scale")) continue;
+    for (float& number : weights.of(tensor).floats)
+      number += static_cast<float>(random.below(100)) / 500;
+  }
+  network.load(weights, "w");
+  return network;
+}
+
+// The largest difference, as a share of the largest expected number.
+float relative_distance(const std::vector<float>& found, const std::vector<float>& expected) {
+  float distance = 0, largest = 0;
+  for (std::size_t i = 0; i < expected.size(); ++i) {
+    distance = std::max(distance, std::abs(found.at(i) - expected[i]));
+    largest = std::max(largest, std::abs(expected[i]));
+  }
+  return distance / largest;
+}
+
+}  // namespace
+
+TEST_CASE("packed networks of every family compute the same logits") {
+  const std::string model =
+      GENERATE("small", "mlp", "tcnn2", "vgg11_small", "resnet18", "resnet50", "inception_v3",
+               "mobilenet_v3_small", "efficientnet_lite0", "convnext_tiny", "vit");
+  INFO(model);
+  const FragmentSet set =
+      test::striped_set(3, 1, std::max<std::int64_t>(model_info(model).smallest_input, 40));
+  Network network = unusual_network(set, model);
+  const std::vector<float> expected = network.logits(set);
+  const ActivationMaps evidence = network.activation(set, set.labels());
+  CHECK(network.pack(Precision::full) == Precision::full);
+  CHECK(relative_distance(network.logits(set), expected) < 2e-5);
+  if (evidence.edge > 1 && std::ranges::max(evidence.values) > 0)
+    CHECK(relative_distance(network.activation(set, set.labels()).values, evidence.values) < 1e-2);
+  if (network.pack(Precision::mixed) != Precision::mixed) return;  // without AVX-512
+  CHECK(relative_distance(network.logits(set), expected) < 0.05);
+  CHECK(network.activation(set, set.labels()).edge == evidence.edge);
+}
+
+TEST_CASE("the features of a packed network do not depend on the other fragments") {
+  const FragmentSet set = test::striped_set(70);
+  Network network = unusual_network(set, GENERATE("resnet18", "vit"));
+  network.pack();
+  const std::vector<float> all = network.features(set);
+  const auto width = static_cast<std::ptrdiff_t>(network.feature_count());
+  for (const std::uint32_t i : {0U, 37U, 69U}) {
+    const std::vector<float> alone = network.features(set.subset({&i, 1}));
+    CHECK(std::equal(alone.begin(), alone.end(), all.begin() + i * width));
+  }
+}
+
+TEST_CASE("a packed network follows weights that are loaded or trained") {
+  const FragmentSet set = test::striped_set(8);
+  Network network(test::striped_card(set), 1), other(test::striped_card(set), 2);
+  network.pack();
+  network.load(other.numbers(), "w");
+  CHECK(network.logits(set) == other.logits(set));
+  network.pack();
+  for (Network* one : {&network, &other}) Training(*one, {{.batch = 8}}).epoch(set, 0);
+  CHECK(network.logits(set) == other.logits(set));
+}
+
+TEST_CASE("weights that are not finite are refused, although activations may hide them") {
+  Network network(test::striped_card(test::striped_set(3)), 1);
+  rounds::ModelWeights weights = network.numbers();
+  weights.numbers.front().floats.front() = std::numeric_limits<float>::quiet_NaN();
+  network.load(weights, "w");
+  CHECK_THROWS_AS(network.pack(), NoNumbers);
+}
+
+TEST_CASE("every family trains in mixed precision") {
+  const std::string model =
+      GENERATE("mlp", "tcnn2", "vgg11_small", "resnet18", "inception_v3", "mobilenet_v3_small",
+               "efficientnet_lite0", "convnext_tiny", "vit");
+  INFO(model);
+  const FragmentSet set =
+      test::striped_set(2, 1, std::max<std::int64_t>(model_info(model).smallest_input, 40));
+  Network network = unusual_network(set, model);
+  if (network.pack(Precision::mixed) != Precision::mixed) return;  // without AVX-512
+  const auto loss_in = [&](Precision precision) {
+    Network copy(network.numbers(), "w");
+    return Training(copy, {{.batch = 2, .keep_statistics = true, .precision = precision}})
+        .epoch(set, 0)
+        .loss;
+  };
+  CHECK(loss_in(Precision::mixed) == Approx(loss_in(Precision::full)).epsilon(0.05));
+  Training with_batch_norms(network, {{.batch = 2, .precision = Precision::mixed}});
+  CHECK(std::isfinite(with_batch_norms.epoch(set, 0).loss));
+}

@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The options that choose a pretrained network and how it computes.
+#include <algorithm>
+#include <functional>
+
+#include "trainer/commands/commands.h"
+#include "trainer/transfer/embedding/encoder.h"
+
+namespace frag::trainer {
+namespace {
+
+cli::Option precision_option(cli::Command& command, std::function<void(Precision)> take) {
+  const auto read = [take = std::move(take)](const std::string& name) {
+    take(static_cast<Precision>(std::ranges::find(kPrecisionNames, name) - kPrecisionNames));
+  };
+  return command
+      .on("--precision", read,
+          "full: 32 bits; mixed: bfloat16 for convolutions and matrix products; auto: mixed if the "
+          "processor has bfloat16 in hardware")
+      .value_name("NAME")
+      .choices({std::begin(kPrecisionNames), std::end(kPrecisionNames)});
+}
+
+}  // namespace
+
+void add_precision(cli::Command& command, std::optional<Precision>& precision) {
+  precision_option(command, [&precision](Precision chosen) {
+    precision = chosen;
+  }).default_text("auto if the weights were fitted in bfloat16, otherwise full");
+}
+
+void add_pooling(cli::Command& command, std::string& pooling) {
+  command
+      .option("--pooling", pooling,
+              "Features of a transformer: its class token, or that and the mean of the patches")
+      .value_name("NAME")
+      .choices({std::begin(kPoolingNames), std::end(kPoolingNames)})
+      .default_text("that of the weights");
+}
+
+void add_encoder(cli::Command& command, EncoderRequest& request) {
+  command
+      .option("--from", request.from,
+              "Weights to use: OWNER/NAME on the Hugging Face hub, an earlier run, or published "
+              "ones (.safetensors, .pth, or a folder)")
+      .value_name("PLACE")
+      .required();
+  command.option("--model", request.model, "Name of their model (see `fragtrain models`)")
+      .value_name("MODEL")
+      .default_text("the one that the weights name");
+  command.option("--input", request.input, "Edge of the network's input in pixels")
+      .range(1, 4096)
+      .default_text("that of the weights, or the model's");
+  add_pooling(command, request.pooling);
+  precision_option(command, [&request](Precision chosen) {
+    request.precision = chosen;
+  }).default_text("auto");
+  command.option("--features", request.features, "Folder that keeps the features of all encoders")
+      .value_name("DIR")
+      .default_text("~/.cache/libfrag/features");
+}
+
+}  // namespace frag::trainer

@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// A network applied to fragments, batch by batch.
+#include <ATen/Functions.h>
+#include <c10/core/GradMode.h>
+
+#include <algorithm>
+#include <bit>
+#include <cmath>
+#include <functional>
+
+#include "libfrag/base/note.h"
+#include "libfrag/base/stop.h"
+#include "trainer/network/kernels/processor.h"
+#include "trainer/network/models/layers.h"
+#include "trainer/network/network_impl.h"
+#include "trainer/ranks/group.h"
+
+namespace frag::trainer {
+namespace {
+
+constexpr std::size_t kLargestBatch = 64;
+constexpr std::size_t kPackedPixels = std::size_t{4} * 224 * 224;  // of a batch
+
+constexpr const char* kNotFinite =
+    "the network's outputs are not finite; its weights cannot be used";
+
+// Packed layers are fastest if their maps stay in the cache.
+std::size_t packed_batch(std::int64_t edge) {
+  const std::size_t fitting = kPackedPixels / static_cast<std::size_t>(edge * edge);
+  return std::bit_floor(std::clamp<std::size_t>(fitting, 1, kLargestBatch));
+}
+
+// Activations of the kernels may turn NaN into 0, so the outputs would not show it.
+void require_finite(const models::Model& model) {
+  const c10::NoGradGuard no_grad;
+  for (const auto& tensors : {model.parameters(), model.buffers()}) {
+    for (const at::Tensor& tensor : tensors) {
+      if (!std::isfinite(tensor.sum().item<double>())) throw NoNumbers(kNotFinite);
+    }
+  }
+}
+
+}  // namespace
+
+Precision Network::pack(std::optional<Precision> precision) {
+  const Precision wanted =
+      precision.value_or(card().mixed_precision ? Precision::automatic : Precision::full);
+  const bool packs = impl_->device.is_cpu() && card().model != kTorchScript;
+  const bool may_mix = packs && kernels::bfloat16_support() != kernels::Bfloat16::absent;
+  if (wanted == Precision::mixed && !may_mix)
+    print_note("bfloat16 needs AVX-512 and a built-in model on the processor; using 32 bits");
+  if (!packs) return Precision::full;
+  const Precision chosen = may_mix ? precision_for(wanted, card().model) : Precision::full;
+  require_finite(*impl_->model);
+  models::pack_layers(*impl_->model, chosen == Precision::mixed ? at::kBFloat16 : at::kFloat);
+  impl_->packed = true;
+  return chosen;
+}
+
+void Network::Impl::unpack() {
+  if (std::exchange(packed, false)) models::pack_layers(*model, std::nullopt);
+}
+
+std::vector<float> Network::Impl::rows_of(const FragmentSet& set, std::uint8_t symmetry,
+                                          std::size_t width, Step step, Filling filling) {
+  const c10::NoGradGuard no_grad;
+  model->eval();
+  Group* group = Group::current();
+  const std::uint32_t ranks = group == nullptr ? 1 : static_cast<std::uint32_t>(group->ranks());
+  std::vector<std::uint32_t> order;  // this rank's share
+  for (auto i = group == nullptr ? 0 : static_cast<std::uint32_t>(group->rank()); i < set.size();
+       i += ranks)
+    order.push_back(i);
+  const std::size_t batch = packed ? packed_batch(card.input) : kLargestBatch;
+  std::vector<float> all(set.size() * width);
+  for (std::size_t from = 0; from < order.size(); from += batch) {
+    throw_if_stopped();
+    const auto indices = std::span(order).subspan(from, std::min(batch, order.size() - from));
+    std::vector<std::uint32_t> filled(indices.begin(), indices.end());
+    if (packed)
+      filled.resize(filling == Filling::whole_batches ? batch : std::bit_ceil(filled.size()));
+    const at::Tensor rows = std::invoke(step, *model, tensor_of(set, filled, symmetry))
+                                .to(at::kCPU, at::kFloat)
+                                .contiguous();
+    const float* row = rows.data_ptr<float>();
+    for (const std::uint32_t index : indices) {
+      std::copy_n(row, width, all.data() + index * width);
+      row += width;
+    }
+  }
+  if (group != nullptr) group->sum(all);
+  if (!std::ranges::all_of(all, [](float one) { return std::isfinite(one); }))
+    throw NoNumbers(kNotFinite);
+  return all;
+}
+
+}  // namespace frag::trainer

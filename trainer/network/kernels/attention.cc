@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+#include <ATen/Functions.h>
+
+#include <cmath>
+
+#include "trainer/network/kernels/kernels.h"
+#include "trainer/network/kernels/onednn.h"
+
+namespace frag::kernels {
+namespace {
+
+// to = factor * left right, with the numbers that these tensors hold at each call.
+class Product {
+ public:
+  Product(const at::Tensor& left, const at::Tensor& right, const at::Tensor& to, float factor)
+      : arguments_{{DNNL_ARG_SRC, memory_of(left, layout_of(left))},
+                   {DNNL_ARG_WEIGHTS, memory_of(right, layout_of(right))},
+                   {DNNL_ARG_DST, memory_of(to, layout_of(to))}} {
+    dnnl::primitive_attr attributes;
+    if (factor != 1) attributes.set_output_scales(0, {factor});
+    primitive_ =
+        dnnl::matmul({{layout_of(left), layout_of(right), layout_of(to)}, attributes, engine()});
+  }
+
+  void operator()() const { execute(primitive_, arguments_); }
+
+ private:
+  std::unordered_map<int, dnnl::memory> arguments_;
+  dnnl::matmul primitive_;
+};
+
+}  // namespace
+
+at::Tensor attention(const at::Tensor& x, std::int64_t heads) {
+  const std::int64_t images = x.size(0), tokens = x.size(1), width = x.size(2) / 3 / heads;
+  const at::Tensor all = x.view({images, tokens, 3, heads, width}).permute({0, 2, 3, 1, 4});
+  const at::Tensor result = at::empty({images, tokens, heads, width}, x.options());
+  // Image by image, so that the scores stay in the cache. The fastest products need dense tensors.
+  const at::Tensor parts = at::empty(all[0].sizes(), x.options());
+  const at::Tensor queries = parts[0], keys = parts[1].transpose(1, 2), values = parts[2];
+  const at::Tensor scores = at::empty({heads, tokens, tokens}, at::kFloat);
+  const at::Tensor shares = scores.to(x.scalar_type());
+  const at::Tensor mixed = at::empty_like(values);
+  const Product compare(queries, keys, scores, 1 / std::sqrt(static_cast<float>(width)));
+  const Product mix(shares, values, mixed, 1);
+  const dnnl::memory rows = memory_of(scores, layout_of(scores));
+  const dnnl::softmax_forward softmax(
+      {{dnnl::prop_kind::forward_inference, rows.get_desc(), 2}, engine()});
+  for (std::int64_t i = 0; i < images; ++i) {
+    parts.copy_(all[i]);
+    compare();
+    execute(softmax, {{DNNL_ARG_SRC, rows}, {DNNL_ARG_DST, rows}});
+    if (!shares.is_same(scores)) shares.copy_(scores);
+    mix();
+    result[i].copy_(mixed.transpose(0, 1));
+  }
+  return result.view({images, tokens, heads * width});
+}
+
+}  // namespace frag::kernels

@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/predicting/read_ahead.h"
+
+#include <condition_variable>
+#include <deque>
+#include <future>
+#include <mutex>
+#include <utility>
+
+#include "libfrag/base/stop.h"
+
+namespace frag::trainer {
+namespace {
+
+// Calls that one thread prepares and another makes.
+class Handover {
+ public:
+  using Call = std::function<void()>;
+
+  // An empty call ends them.
+  void put(Call call) {
+    const std::lock_guard lock(mutex_);
+    calls_.push_back(std::move(call));
+    changed_.notify_all();
+  }
+
+  // Throws if the other thread has given up.
+  void wait_until_taken() {
+    std::unique_lock lock(mutex_);
+    changed_.wait(lock, [this] { return calls_.empty() || abandoned_; });
+    if (abandoned_) throw Error(Errc::interrupted, "the images are no longer wanted");
+  }
+
+  Call take() {
+    std::unique_lock lock(mutex_);
+    changed_.wait(lock, [this] { return !calls_.empty(); });
+    Call call = std::move(calls_.front());
+    calls_.pop_front();
+    changed_.notify_all();
+    return call;
+  }
+
+  void abandon() {
+    const std::lock_guard lock(mutex_);
+    abandoned_ = true;
+    changed_.notify_all();
+  }
+
+ private:
+  std::mutex mutex_;  // guards everything below
+  std::condition_variable changed_;
+  std::deque<Call> calls_;
+  bool abandoned_ = false;
+};
+
+}  // namespace
+
+void read_ahead(const std::vector<std::unique_ptr<PictureSource>>& sources,
+                const PictureSource::Visit& visit, const PictureSource::LeftOut& left_out,
+                const std::function<void()>& file_done) {
+  Handover handover;
+  const auto hand_picture = [&](const Picture& picture) {
+    handover.put([&visit, &left_out, picture] {
+      try {
+        visit(picture);
+      } catch (const Error& error) {
+        if (error.code() != Errc::bad_input) throw;
+        left_out(picture.name, error.what());  // a slide shows its damage when it is rendered
+      }
+    });
+    handover.wait_until_taken();
+  };
+  const auto hand_reason = [&](const std::string& name, const std::string& reason) {
+    handover.put([&left_out, name, reason] { left_out(name, reason); });
+  };
+  const auto reading = std::async(std::launch::async, [&] {
+    try {
+      for (const auto& source : sources) {
+        for (std::size_t i = 0; i < source->size(); ++i) {
+          throw_if_stopped();
+          source->read(i, hand_picture, hand_reason);
+          handover.put(file_done);
+        }
+      }
+      handover.put({});
+    } catch (...) {
+      handover.put([failure = std::current_exception()] { std::rethrow_exception(failure); });
+    }
+  });
+  try {
+    while (const Handover::Call call = handover.take()) call();
+  } catch (...) {
+    handover.abandon();
+    throw;
+  }
+}
+
+}  // namespace frag::trainer

@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Computes the features of a dataset's fragments that are not kept yet.
+#pragma once
+
+#include <cstdint>
+
+#include "libfrag/features/feature_store.h"
+#include "libfrag/fetching/access.h"
+#include "trainer/transfer/embedding/encoder.h"
+#include "trainer/transfer/embedding/selection.h"
+
+namespace frag::trainer {
+
+// Decoded sources that an Access for embed() should keep. It reads them one after the other.
+inline constexpr std::size_t kEmbeddingCacheBytes = std::size_t{16} << 20;
+
+struct Embedded {
+  EncoderFolder folder;
+  std::uint64_t fragments = 0;  // selected
+  std::uint64_t computed = 0;   // of those; the others were kept already
+};
+
+// Keeps its results every few seconds, and when it is stopped. Errors of Encoder, Selection,
+// Access::read and FeatureStore.
+Embedded embed(const EncoderRequest& request, const SelectionRequest& selected, Access& access);
+
+// The features of fragments of the store's dataset, as Network::features() gives them. Computes and
+// keeps those that the store lacks.
+std::vector<float> kept_features(Network& network, const FragmentSet& set, FeatureStore& store);
+
+}  // namespace frag::trainer

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// A pretrained network as a function from fragments to features, and the folder that keeps them.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "libfrag/features/encoder_folder.h"
+#include "trainer/transfer/pretrained/pretrained.h"
+
+namespace frag::trainer {
+
+struct EncoderRequest {
+  std::string from;                        // weights, as read_pretrained takes them
+  std::optional<std::string> model = {};   // default: that of the weights
+  std::optional<std::int64_t> input = {};  // pixels; default: that of the weights, or the model's
+  std::string pooling = {};                // default: that of the weights
+  Precision precision = Precision::automatic;
+  std::string features = {};  // folder; default: usual_features_folder()
+};
+
+// Reads the weights, and settles the model and its input for a dataset.
+class Encoder {
+ public:
+  // Errors as read_pretrained and model_of.
+  Encoder(EncoderRequest request, const Catalog& catalog);
+
+  const Pretrained& pretrained() const { return pretrained_; }
+  const std::string& model() const { return model_; }
+  InputShape shape() const { return shape_; }
+
+  // As network_from, and packed; its card states the precision. Throws Errc::usage if the model has
+  // no features.
+  Network network(ModelCard card, std::uint64_t seed) const;
+
+  // For a card of such a network. Throws Errc::io.
+  EncoderFolder folder(const Network& network) const;
+
+ private:
+  const EncoderRequest request_;
+  const Pretrained pretrained_;
+  const std::string model_;
+  const InputShape shape_;
+};
+
+}  // namespace frag::trainer

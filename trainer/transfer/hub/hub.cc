@@ -1,0 +1,208 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/transfer/hub/hub.h"
+
+#include <algorithm>
+#include <cctype>
+#include <set>
+
+#include "libfrag/base/environment.h"
+#include "libfrag/base/file.h"
+#include "libfrag/base/note.h"
+#include "libfrag/base/stop.h"
+#include "libfrag/base/text.h"
+#include "libfrag/base/unicode.h"
+#include "libfrag/http/client/url.h"
+#include "trainer/transfer/hub/hub_cache.h"
+#include "trainer/transfer/hub/hub_download.h"
+#include "trainer/transfer/hub/hub_folder.h"
+#include "trainer/transfer/refuse.h"
+
+namespace frag::trainer {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr const char* kWithoutHub =
+    "copy the model's folder from another machine, and name that folder instead";
+
+bool is_hub_word(std::string_view word) {
+  constexpr std::string_view kLetters =
+      "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-.";
+  constexpr std::size_t kLongest = 96;
+  return !word.empty() && word.size() <= kLongest && word.front() != '.' && word.front() != '-' &&
+         word.find_first_not_of(kLetters) == std::string::npos &&
+         word.find("--") == std::string::npos;
+}
+
+bool hub_is_offline() {
+  std::string value = environment("HF_HUB_OFFLINE");
+  for (char& letter : value)
+    letter = static_cast<char>(std::tolower(static_cast<unsigned char>(letter)));
+  return std::set<std::string>{"1", "on", "yes", "true"}.contains(value);
+}
+
+http::ClientOptions options_for_hub() {
+  std::string token = environment("HF_TOKEN");
+  const fs::path file = hub_home() / "token";
+  if (token.empty() && fs::is_regular_file(file) && may_read(file)) token = read_file(file);
+  std::erase_if(token, [](char letter) { return letter <= ' '; });
+  return {.bearer_token = token, .cancelled = stop_requested};
+}
+
+std::string address_of_hub() {
+  const std::string address = environment("HF_ENDPOINT");
+  return http::normalise_base_url(address.empty() ? "https://huggingface.co" : address);
+}
+
+// Brings one revision of a model into the cache.
+class HubFetch {
+ public:
+  HubFetch(const std::string& model, const HubCache& cache) : model_(model), cache_(cache) {}
+
+  fs::path run(const std::string& revision) {
+    try {
+      revision_ = parse_hub_revision(ask("revision/" + revision));
+      files_ = parse_hub_files(ask("tree/" + revision_.commit));
+      bring(wanted_files());
+    } catch (const http::AnswerError& error) {
+      if (error.code() != Errc::refused && error.code() != Errc::not_found) explain(error);
+      refuse_access(error.status());
+    } catch (const Error& error) {
+      explain(error);
+    }
+    cache_.set_revision(revision, revision_.commit);
+    return cache_.snapshot(revision_.commit);
+  }
+
+ private:
+  Json ask(const std::string& question) {
+    const std::string url = address_ + "/api/models/" + model_ + "/" + question;
+    return http::Client(options_).get(url).expect_ok(http::shown_url(url)).json("the hub's answer");
+  }
+
+  const HubFile& listed(const std::string& name) const {
+    const auto found = files_.find(name);
+    if (found == files_.end() || fs::path(name).has_parent_path())
+      refuse("the part " + printable(name) + " of its weights is missing");
+    if (found->second.digest.empty()) throw http::AnswerError(Errc::refused, "", 403, std::nullopt);
+    return found->second;
+  }
+
+  // Of weights in shards, this brings the index, to read it.
+  std::vector<HubFile> wanted_files() {
+    const auto weights = std::ranges::find_if(
+        kWeightsFiles, [&](const char* name) { return files_.contains(name); });
+    if (weights == std::end(kWeightsFiles)) {
+      refuse(
+          "it has no model.safetensors or pytorch_model.bin; download its weights yourself, and "
+          "name that file");
+    }
+    std::vector<HubFile> files;
+    for (const char* name : {kModelSettings, kPixelSettings}) {
+      if (files_.contains(name)) files.push_back(listed(name));
+      if (!files_.contains(name)) cache_.mark_absent(revision_.commit, name);
+    }
+    files.push_back(listed(*weights));
+    if (!is_index_of_shards(*weights)) return files;
+    Progress progress("index", files.back().bytes, "bytes");
+    bring(files.back(), progress);
+    for (const std::string& name : names_of_shards(cache_.snapshot(revision_.commit) / *weights))
+      files.push_back(listed(name));
+    return files;
+  }
+
+  bool is_cached(const HubFile& file) const {
+    return fs::exists(cache_.blob(file)) && has_hub_digest(cache_.blob(file), file.digest);
+  }
+
+  void bring(const std::vector<HubFile>& files) {
+    std::uint64_t all = 0, lacking = 0;
+    for (const HubFile& file : files) {
+      all += file.bytes;
+      if (!is_cached(file)) lacking += file.bytes;
+    }
+    if (lacking > 0) {
+      print_note("downloading " + model_ + " (" + format_bytes(lacking) +
+                 ", licence: " + (revision_.licence.empty() ? "not stated" : revision_.licence) +
+                 ") from " + http::shown_url(address_) + " to " + cache_.root().string());
+    }
+    Progress progress(model_, all, "bytes");
+    for (const HubFile& file : files) bring(file, progress);
+  }
+
+  void bring(const HubFile& file, Progress& progress) {
+    const FileLock lock = cache_.lock(file);
+    if (is_cached(file)) {
+      progress.add(file.bytes);
+    } else {
+      download_blob(address_ + "/" + model_ + "/resolve/" + revision_.commit + "/" +
+                        http::percent_encode(file.name),
+                    options_, file, cache_.blob(file), progress);
+    }
+    cache_.link(revision_.commit, file);
+  }
+
+  // The hub does not tell strangers whether a private model exists.
+  [[noreturn]] void refuse_access(int status) const {
+    const std::string page = http::shown_url(address_) + "/" + model_;
+    const std::string token = options_.bearer_token.empty()
+                                  ? "set HF_TOKEN to a token of your account"
+                                  : "check that your token (HF_TOKEN) may read it";
+    if (revision_.gated)
+      throw Error(Errc::refused,
+                  model_ + " is gated; ask for access at " + page + ", and " + token);
+    throw Error(Errc::not_found, model_ +
+                                     ": there is no such file or folder, and the hub gives no such "
+                                     "model or revision (status " +
+                                     std::to_string(status) + "); check the name at " + page +
+                                     ". If it is private, " + token);
+  }
+
+  [[noreturn]] void explain(const Error& error) const {
+    std::string text = model_ + ": " + error.what();
+    if (error.code() == Errc::unavailable) {
+      text = model_ +
+             " is no file or folder here, and the hub does not deliver it: " + error.what() +
+             "; try again, which resumes a download, or " + kWithoutHub;
+    }
+    if (error.code() == Errc::io) text += "; free some space or set HF_HOME, and try again";
+    throw Error(error.code(), text);
+  }
+
+  const std::string& model_;
+  const HubCache& cache_;
+  const std::string address_ = address_of_hub();
+  const http::ClientOptions options_ = options_for_hub();
+  HubRevision revision_;
+  std::map<std::string, HubFile> files_;
+};
+
+}  // namespace
+
+bool is_hub_name(const std::string& text) {
+  const std::size_t slash = text.find('/'), at = text.find('@');
+  if (slash == std::string::npos || at < slash) return false;
+  const std::set<fs::path> of_files{".safetensors", ".pth",  ".pt", ".bin",
+                                    ".ckpt",        ".json", ".tar"};
+  const std::string_view all = text;
+  return is_hub_word(all.substr(0, slash)) && is_hub_word(all.substr(0, at).substr(slash + 1)) &&
+         (at == std::string::npos || is_hub_word(all.substr(at + 1))) &&
+         !of_files.contains(fs::path(text).extension());
+}
+
+fs::path fetch_from_hub(const std::string& name) {
+  const std::size_t at = name.find('@');
+  const std::string model = name.substr(0, at);
+  const std::string revision = at == std::string::npos ? "main" : name.substr(at + 1);
+  const HubCache cache(model);
+  const bool may_have_moved = at != std::string::npos && !is_git_id(revision);
+  if (!may_have_moved || hub_is_offline()) {
+    if (const auto folder = cache.complete(revision)) return *folder;
+  }
+  if (!hub_is_offline()) return HubFetch(model, cache).run(revision);
+  throw Error(Errc::not_found,
+              name + ": there is no such file or folder, and " + cache.root().string() +
+                  " lacks this model or a part of it; unset HF_HUB_OFFLINE, or " + kWithoutHub);
+}
+
+}  // namespace frag::trainer

@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Models by name, from the Hugging Face hub or from the cache that its own tools use.
+#pragma once
+
+#include <filesystem>
+#include <string>
+
+namespace frag::trainer {
+
+// Whether it is OWNER/NAME or OWNER/NAME@REVISION, and does not end like a file of weights.
+bool is_hub_name(const std::string& text);
+
+// The folder in the cache with that model's configuration and weights; nothing else is downloaded.
+// Asks the hub only if the cache lacks a file, or if the name has a branch or tag. Says on standard
+// error what it downloads. Throws Errc::not_found, Errc::refused (gated), Errc::unavailable,
+// Errc::bad_input (wrong digest, no weights) and Errc::io, each with the way out.
+std::filesystem::path fetch_from_hub(const std::string& name);
+
+}  // namespace frag::trainer

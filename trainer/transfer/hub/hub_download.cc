@@ -1,0 +1,105 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/transfer/hub/hub_download.h"
+
+#include <vector>
+
+#include "libfrag/base/file.h"
+#include "libfrag/base/stop.h"
+#include "libfrag/http/client/download.h"
+#include "trainer/transfer/hub/hub_cache.h"
+#include "trainer/transfer/refuse.h"
+
+namespace frag::trainer {
+namespace {
+
+constexpr int kFruitlessAttempts = 3;  // in a row
+constexpr std::size_t kDownloadBlock = std::size_t{1} << 20;
+
+class BlobDownload {
+ public:
+  BlobDownload(const std::string& url, const http::ClientOptions& options, std::uint64_t bytes,
+               std::filesystem::path part, Progress& progress)
+      : url_(url),
+        bytes_(bytes),
+        part_(std::move(part)),
+        progress_(progress),
+        downloader_(options, stop_requested) {}
+
+  std::uint64_t kept() const {
+    const std::uint64_t size = std::filesystem::exists(part_) ? file_size(part_) : 0;
+    return size <= bytes_ ? size : 0;
+  }
+
+  void finish() {
+    for (int fruitless = 0;;) {
+      const std::uint64_t before = most_;
+      try {
+        return receive();
+      } catch (const Error& error) {
+        fruitless = most_ > before ? 0 : fruitless + 1;
+        if (error.code() != Errc::unavailable || fruitless == kFruitlessAttempts) throw;
+      }
+    }
+  }
+
+ private:
+  // False if the server sends no ranges.
+  bool open_rest(std::uint64_t from) {
+    try {
+      downloader_.open(url_, http::ByteRange{from, bytes_ - from});
+      return true;
+    } catch (const http::AnswerError&) {
+      throw;
+    } catch (const Error& error) {
+      if (error.code() != Errc::refused) throw;
+      return false;
+    }
+  }
+
+  void receive() {
+    std::uint64_t from = kept();
+    reach(from);
+    if (from == bytes_ && from > 0) return;
+    if (from > 0 && !open_rest(from)) from = 0;
+    if (from == 0) downloader_.open(url_, bytes_);
+    FileWriter file(part_, from);
+    std::vector<char> block(kDownloadBlock);
+    while (const std::size_t count = downloader_.read(block.data(), block.size())) {
+      file.write({block.data(), count});
+      file.flush();
+      reach(file.size());
+    }
+    if (file.size() < bytes_) throw Error(Errc::unavailable, "the file ended early");
+    file.close();
+  }
+
+  void reach(std::uint64_t size) {
+    if (size > most_) progress_.add(size - std::exchange(most_, size));
+  }
+
+  const std::string& url_;
+  const std::uint64_t bytes_;
+  const std::filesystem::path part_;
+  Progress& progress_;
+  http::Downloader downloader_;
+  std::uint64_t most_ = 0;  // bytes that were ever there
+};
+
+}  // namespace
+
+void download_blob(const std::string& url, const http::ClientOptions& options, const HubFile& file,
+                   const std::filesystem::path& blob, Progress& progress) {
+  const std::filesystem::path part = blob.string() + ".incomplete";
+  BlobDownload download(url, options, file.bytes, part, progress);
+  // If bytes were kept, they may be what is wrong.
+  for (int attempts = download.kept() > 0 ? 2 : 1; attempts > 0; --attempts) {
+    download.finish();
+    if (has_hub_digest(part, file.digest)) return rename_durable(part, blob);
+    std::filesystem::remove(part);
+  }
+  refuse(file.name +
+         " does not have the digest that the hub states, so it was not kept; try again, "
+         "and check $HF_ENDPOINT and proxies");
+}
+
+}  // namespace frag::trainer
