@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 #
-# The Python package libfrag: Python files, and the native module over the public C++ headers.
+# The Python package libfrag: Python files, and the native module.
 find_package(Python3 REQUIRED COMPONENTS Interpreter Development.Module)
 find_package(pybind11 REQUIRED)
 
@@ -9,10 +9,10 @@ set(FRAG_PYTHON_FOLDER lib/python3/dist-packages CACHE STRING
 set(package ${CMAKE_BINARY_DIR}/python/libfrag)
 
 pybind11_add_module(frag_python MODULE NO_EXTRAS
-  src/arrays.cc src/dataset.cc src/module.cc src/operations.cc)
+  src/arrays.cc src/dataset.cc src/features.cc src/module.cc src/operations.cc)
 set_target_properties(frag_python PROPERTIES
   OUTPUT_NAME _native LIBRARY_OUTPUT_DIRECTORY ${package})
-target_link_libraries(frag_python PRIVATE frag_options $<LINK_ONLY:frag_api>)
+target_link_libraries(frag_python PRIVATE frag_options frag_api frag_features)
 # The module only passes calls on.
 target_compile_options(frag_python PRIVATE $<$<CONFIG:Release>:-O1>)
 # Other modules in the process may contain other versions of the same libraries.

@@ -10,12 +10,13 @@
 """
 from .dataset import Dataset
 from .errors import Error
+from .features import Features, embed
 from .loader import Loader
 from .operations import (
     Check, Cut, Leak, Plan, Prediction, Warned, check, cut, plan, predict, split, undo_split,
 )
 
 __all__ = [
-    "Check", "Cut", "Dataset", "Error", "Leak", "Loader", "Plan", "Prediction", "Warned",
-    "check", "cut", "plan", "predict", "split", "undo_split",
+    "Check", "Cut", "Dataset", "Error", "Features", "Leak", "Loader", "Plan", "Prediction",
+    "Warned", "check", "cut", "embed", "plan", "predict", "split", "undo_split",
 ]

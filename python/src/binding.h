@@ -24,6 +24,7 @@ namespace py = pybind11;
 
 // Adds classes and functions to the module.
 void add_dataset(py::module_& module);
+void add_features(py::module_& module);
 void add_memory(py::module_& module);
 void add_operations(py::module_& module);
 

@@ -24,6 +24,7 @@ PYBIND11_MODULE(_native, module) {
   py::register_exception_translator(translate);
   add_memory(module);
   add_dataset(module);
+  add_features(module);
   add_operations(module);
 }
 

@@ -1,0 +1,118 @@
+# SPDX-License-Identifier: Apache-2.0
+"""What an encoder computes from fragments, as arrays and as HDF5 files."""
+from __future__ import annotations
+
+import json
+import os
+import pathlib
+import subprocess
+import sys
+from collections.abc import Sequence
+from typing import Any
+
+import numpy as np
+
+from . import _native, hdf5
+from .dataset import Path, _texts
+from .errors import Error
+from .operations import _CODES
+
+
+class Features:
+    """The features that `fragtrain embed` has kept. Reading them does not need fragtrain.
+
+    places: the dataset, as for Dataset.
+    digest: of the encoder, as `fragtrain embed` prints it.
+    folder: as its option --features. Default: ~/.cache/libfrag/features.
+
+    features[ids] is float32 of shape (len(ids), width), for example with the ids of a Dataset.
+    """
+
+    def __init__(
+        self, places: Path | Sequence[Path], digest: str, *, folder: Path | None = None
+    ) -> None:
+        self._dataset = _native.Dataset(_texts(places), "", 0)
+        self._kept = _native.Features(self._dataset, digest, os.fspath(folder or ""))
+        self.digest = digest
+        self.encoder: dict[str, Any] = json.loads(self._kept.description())
+        self.width: int = self.encoder["width"]
+        self.images: list[str] = self._kept.images()
+
+    def ids(self, image: str | None = None) -> np.ndarray:
+        """The fragments that have features, of all images or of one: uint64, ascending."""
+        sources = [i for i, name in enumerate(self.images) if image in (None, name)]
+        if not sources:
+            raise Error(f"the dataset has no image {image!r}; see `images`", "not_found")
+        return np.concatenate([self._kept.ids(source) for source in sources])
+
+    def labels(self, ids: Sequence[int] | np.ndarray) -> list[str | None]:
+        """The name of each fragment's class."""
+        return [self._dataset.class_of(int(one)) for one in ids]
+
+    def __getitem__(self, ids: int | Sequence[int] | np.ndarray) -> np.ndarray:
+        wanted = np.asarray(ids)
+        if wanted.size > 0 and (wanted.dtype.kind not in "iu" or wanted.min() < 0):
+            raise TypeError("features are taken by fragment ids: whole numbers from 0")
+        rows = self._kept.read(wanted.astype(np.uint64).ravel())
+        return rows.reshape(*wanted.shape, self.width)
+
+    __iter__ = None  # ids have gaps
+
+    def write_hdf5(self, folder: Path, *, magnification: float | None = None) -> list[pathlib.Path]:
+        """Writes the fragments at 0 degrees in the layout of CLAM and TRIDENT, a file per image.
+
+        Needs h5py. Returns the files. Images without features are named with warnings.warn().
+
+        magnification: of the images at full resolution. Default: from their pixel size.
+        """
+        return hdf5.write_all(self._kept, self.encoder, pathlib.Path(folder), magnification)
+
+    def __repr__(self) -> str:
+        return f"<libfrag.Features {self.digest}: {self.width} of {self.encoder['name']}>"
+
+
+def embed(
+    places: Path | Sequence[Path],
+    encoder: Path,
+    *,
+    folder: Path | None = None,
+    **options: str | int,
+) -> Features:
+    """Computes the features that are not kept yet, with `fragtrain`, which must be installed.
+
+    encoder: OWNER/NAME on the Hugging Face hub, a run, or published weights.
+    options: those of `fragtrain embed`, such as angles="0", split="test" or input=168.
+    """
+    command = ["fragtrain", "embed", "--json", f"--from={os.fspath(encoder)}"]
+    command += [f"--{key.replace('_', '-')}={value}" for key, value in options.items()]
+    if folder is not None:
+        command.append(f"--features={os.fspath(folder)}")
+    answer = json.loads(_run([*command, *_texts(places)]))
+    return Features(places, answer["digest"], folder=answer["folder"])
+
+
+def _run(command: list[str]) -> str:
+    """The output. Notes, such as that of a download, are passed on as they come."""
+    try:
+        process = subprocess.Popen(
+            command, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True, errors="replace"
+        )
+    except FileNotFoundError:
+        message = "embed() needs the program fragtrain; install it, or add its folder to PATH"
+        raise Error(message, "not_found") from None
+    said = []
+    with process:
+        try:
+            for line in process.stderr or ():
+                said.append(line)
+                sys.stderr.write(line)
+            output = process.communicate()[0]
+        except KeyboardInterrupt:
+            process.terminate()
+            raise
+    if process.returncode != 0:
+        reasons = [line for line in said if line.startswith("fragtrain: ")]
+        reason = reasons[-1] if reasons else f"fragtrain ended with status {process.returncode}"
+        code = _CODES.get(process.returncode, "internal")
+        raise Error(reason.strip().removeprefix("fragtrain: "), code)
+    return output
