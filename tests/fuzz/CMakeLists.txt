@@ -6,8 +6,8 @@ add_custom_target(fuzzers)
 
 # The modules with parsers tell libFuzzer which branches an input takes. Others do not, because the
 # same build runs the tests, which that would slow down.
-foreach(module aggregator archive base dataset exporting http http_client http_server image key_set
-               labels meeting recipe rounds sample_spec tiff toml torch_file weights)
+foreach(module aggregator archive base dataset exporting http http_client http_server hub image
+               key_set labels meeting recipe rounds sample_spec tiff toml torch_file weights)
   target_compile_options(frag_${module} PRIVATE -fsanitize=fuzzer-no-link)
 endforeach()
 set_source_files_properties(${CMAKE_SOURCE_DIR}/libfrag/image/kernel/render_kernel.cc
@@ -47,5 +47,7 @@ frag_fuzzer(control_groups USES base)
 frag_fuzzer(host_list USES meeting)
 frag_fuzzer(key_set USES key_set)
 frag_fuzzer(foreign_safetensors USES torch_file)
+frag_fuzzer(hub_listing USES hub)
+frag_fuzzer(transformer_weights USES torch_file)
 frag_fuzzer(pickle USES torch_file)
 frag_fuzzer(torch_file USES torch_file)

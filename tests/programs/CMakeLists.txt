@@ -70,6 +70,7 @@ if(FRAG_TRAINER)
     docs/explanation/results.md)
   if(FRAG_PYTHON_PACKAGE)
     frag_document_test(python.md RELEASE_ONLY docs/how-to/python.md)
+    frag_document_test(encoders.md FULL docs/how-to/encoders.md)
   endif()
   foreach(page training few-images watching simulating workers sweeps)
     frag_document_test(${page}.md FULL docs/how-to/${page}.md)
@@ -92,6 +93,13 @@ if(FRAG_TRAINER)
     SCRIPT fragtrain/export_test.py)
   frag_script_test("checkpoints are read as people save them" FULL
     SCRIPT fragtrain/checkpoints_test.py)
+  frag_script_test("vision transformers equal timm's and learn" FULL
+    SCRIPT fragtrain/transformer_test.py)
+  frag_script_test("models come from the hub by name" FULL SCRIPT fragtrain/hub_test.py)
+  if(FRAG_PYTHON_PACKAGE)
+    frag_script_test("fragtrain embed computes each feature once" FULL
+      SCRIPT fragtrain/embed_test.py)
+  endif()
   frag_script_test("weights from timm give timm's logits" FULL SCRIPT fragtrain/timm_test.py)
   frag_script_test("fragtrain predict classifies files, folders and datasets" RELEASE_ONLY
     SCRIPT fragtrain/predict_test.py)

@@ -4,7 +4,7 @@
     documents_test.py docs/tutorials/guide.md ...
 
 For each document: all ```sh blocks run in order in one shell, and all ```toml blocks are valid
-recipes. Three pages have further checks: the recipe keys, the dataset format, and the examples in
+recipes. Four pages have further checks: the recipe keys, the dataset format, and the examples in
 Python.
 """
 import contextlib
@@ -148,7 +148,7 @@ def main():
         with tempfile.TemporaryDirectory() as folder:
             check_recipes(document, folder)
             output = run_commands(document, folder)
-            if document == "docs/how-to/python.md":
+            if document in ("docs/how-to/python.md", "docs/how-to/encoders.md"):
                 run_python(document, folder)
             if document == "README.md":
                 assert len(blocks(document, "sh")) >= 6 and "accuracy" in output, output

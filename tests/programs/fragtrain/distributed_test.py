@@ -93,6 +93,17 @@ def check_numbers(folder):
             assert difference < BOUND, (model, difference, losses)
 
 
+def check_mixed_precision(folder):
+    """Ranks train in bfloat16, and a run resumes in it on any processor."""
+    model = "resnet18_small"
+    words = ["--model", model, *NETWORKS[model]]
+    for more in (["--precision", "mixed"], ["--resume"]):
+        for process in start(folder, 2, "mixed", *words, *more):
+            assert process.wait() == 0, process.stderr.read()
+    assert 'precision = "mixed"' in (folder / "mixed/fit.toml").read_text()
+    assert abs(losses_of(folder / "mixed")[0] - losses_of(folder / f"{model}-1")[0]) < 0.1
+
+
 def check_unequal_ranks(folder):
     """Ranks with different datasets refuse to train together."""
     program("frag", "cut", "images", "stale.frag", "--tile", 64, "--seed", 2, cwd=folder)
@@ -161,6 +172,7 @@ def main():
             (folder / "job.toml").write_text(JOB.replace("http://127.0.0.1:1", mirror))
             check_worker(folder)
         check_numbers(folder)
+        check_mixed_precision(folder)
         check_unequal_ranks(folder)
         check_lost_rank(folder, 2, signal.SIGKILL)
         check_lost_rank(folder, 0, signal.SIGSTOP)
