@@ -232,6 +232,9 @@ Network::Impl::Impl(ModelCard card_in, const std::string& what, const ModuleFile
 }
 
 Network::Network(ModelCard card, std::uint64_t seed, const ModuleFile* module) {
+  if (card.classes.size() < 2)
+    throw Error(Errc::bad_input,
+                "a network needs at least two classes; give each class a folder of images");
   at::manual_seed(seed);
   impl_ = std::make_unique<Impl>(std::move(card), "model card", module);
 }

@@ -66,6 +66,22 @@ TEST_CASE("packed networks of every family compute the same logits") {
   CHECK(network.activation(set, set.labels()).edge == evidence.edge);
 }
 
+TEST_CASE("bfloat16 is right for any number of tokens") {
+  const FragmentSet set = test::striped_set(3, 1, GENERATE(8, 16, 24));
+  ModelCard card = test::striped_card(set, "vit");
+  card.transformer = {.patch = 8, .depth = 1};
+  Network network(card, 1);
+  const std::vector<float> expected = network.features(set);
+  network.pack(Precision::mixed);
+  CHECK(relative_distance(network.features(set), expected) < 0.03);
+}
+
+TEST_CASE("a network for one class is refused before it is trained") {
+  ModelCard card = test::striped_card(test::striped_set(3));
+  card.classes = {"only"};
+  CHECK_THAT(test::error_of([&] { Network(card, 1); }).what(), Catch::Contains("two classes"));
+}
+
 TEST_CASE("the features of a packed network do not depend on the other fragments") {
   const FragmentSet set = test::striped_set(70);
   Network network = unusual_network(set, GENERATE("resnet18", "vit"));

@@ -2,6 +2,7 @@
 #include <ATen/Functions.h>
 
 #include <cmath>
+#include <map>
 
 #include "trainer/network/kernels/kernels.h"
 #include "trainer/network/kernels/onednn.h"
@@ -29,9 +30,7 @@ class Product {
   dnnl::matmul primitive_;
 };
 
-}  // namespace
-
-at::Tensor attention(const at::Tensor& x, std::int64_t heads) {
+at::Tensor attend(const at::Tensor& x, std::int64_t heads) {
   const std::int64_t images = x.size(0), tokens = x.size(1), width = x.size(2) / 3 / heads;
   const at::Tensor all = x.view({images, tokens, 3, heads, width}).permute({0, 2, 3, 1, 4});
   const at::Tensor result = at::empty({images, tokens, heads, width}, x.options());
@@ -55,6 +54,19 @@ at::Tensor attention(const at::Tensor& x, std::int64_t heads) {
     result[i].copy_(mixed.transpose(0, 1));
   }
   return result.view({images, tokens, heads * width});
+}
+
+}  // namespace
+
+at::Tensor attention(const at::Tensor& x, std::int64_t heads) {
+  if (x.scalar_type() == at::kFloat) return attend(x, heads);
+  thread_local std::map<std::array<std::int64_t, 3>, bool> trusted;
+  const auto [entry, is_new] = trusted.try_emplace({x.size(1), x.size(2), heads}, false);
+  if (is_new) {
+    const at::Tensor trial = trial_numbers({1, x.size(1), x.size(2)});
+    entry->second = agree(attend(trial, heads), attend(trial.to(at::kFloat), heads));
+  }
+  return entry->second ? attend(x, heads) : attend(x.to(at::kFloat), heads).to(x.scalar_type());
 }
 
 }  // namespace frag::kernels

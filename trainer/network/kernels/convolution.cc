@@ -2,7 +2,6 @@
 #include <ATen/Functions.h>
 
 #include <map>
-#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -13,6 +12,7 @@ namespace frag::kernels {
 namespace {
 
 using Sizes = dnnl::memory::dims;
+constexpr auto kChannelsLast = at::MemoryFormat::ChannelsLast;
 
 std::int64_t places_in(std::int64_t edge, std::int64_t kernel, std::int64_t stride,
                        std::int64_t padding) {
@@ -56,56 +56,77 @@ struct PackedConvolution::Impl {
     dnnl::convolution_forward::primitive_desc layouts;
     dnnl::convolution_forward primitive;
     dnnl::memory weights;
+    at::ScalarType products, result;
   };
 
-  Convolution convolution;  // without its weight, once that is packed
+  const Convolution convolution;
   const at::ScalarType type;
-  const Sizes weight_sizes = convolution.weight.sizes().vec();
-  std::vector<dnnl::memory> packed{};  // plans share those with equal layouts
   std::map<std::pair<Sizes, at::ScalarType>, Plan> plans{};
 
   // oneDNN gives groups a dimension of their own.
   Sizes grouped_sizes() const {
-    Sizes sizes = weight_sizes;
+    Sizes sizes = convolution.weight.sizes().vec();
     if (convolution.groups == 1) return sizes;
     sizes[0] /= convolution.groups;
     sizes.insert(sizes.begin(), convolution.groups);
     return sizes;
   }
 
-  dnnl::memory weights_in(const dnnl::memory::desc& layout) {
-    for (const dnnl::memory& weights : packed) {
-      if (weights.get_desc() == layout) return weights;
+  dnnl::memory weights_in(const dnnl::memory::desc& layout) const {
+    for (const auto& [input, plan] : plans) {
+      if (plan.weights.get_desc() == layout) return plan.weights;
     }
-    const at::Tensor plain =
-        packed.empty() ? std::exchange(convolution.weight, {}).contiguous().view(grouped_sizes())
-                       : at::Tensor();
-    const dnnl::memory from = packed.empty() ? memory_of(plain, layout_of(plain)) : packed.front();
-    const dnnl::memory to(layout, engine());
+    const at::Tensor plain = convolution.weight.contiguous().view(grouped_sizes());
+    const dnnl::memory from = memory_of(plain, layout_of(plain));
+    dnnl::memory to(layout, engine());
     execute(dnnl::reorder(from, to), {{DNNL_ARG_FROM, from}, {DNNL_ARG_TO, to}});
-    return packed.emplace_back(to);
+    return to;
   }
 
-  const Plan& plan_for(const Sizes& in, at::ScalarType result) {
-    if (const auto known = plans.find({in, result}); known != plans.end()) return known->second;
+  Plan new_plan(const Sizes& in, at::ScalarType products, at::ScalarType result) const {
+    const at::IntArrayRef kernel = convolution.weight.sizes();
     const std::int64_t stride = convolution.stride;
     const Sizes padding(convolution.padding.begin(), convolution.padding.end());
-    const Sizes out{in[0], weight_sizes[0], places_in(in[2], weight_sizes[2], stride, padding[0]),
-                    places_in(in[3], weight_sizes[3], stride, padding[1])};
+    const Sizes out{in[0], kernel[0], places_in(in[2], kernel[2], stride, padding[0]),
+                    places_in(in[3], kernel[3], stride, padding[1])};
     const dnnl::convolution_forward::primitive_desc layouts(
         {dnnl::prop_kind::forward_inference,
          dnnl::algorithm::convolution_direct,
-         layout_of_maps(in, type),
-         {grouped_sizes(), data_type(type), dnnl::memory::format_tag::any},
+         layout_of_maps(in, products),
+         {grouped_sizes(), data_type(products), dnnl::memory::format_tag::any},
          layout_of(convolution.bias),
          layout_of_maps(out, result),
          {stride, stride},
          padding,
          padding},
         steps_after(convolution), engine());
-    const Plan plan{layouts, dnnl::convolution_forward(layouts),
-                    weights_in(layouts.weights_desc())};
-    return plans.emplace(std::pair(in, result), plan).first->second;
+    return {layouts, dnnl::convolution_forward(layouts), weights_in(layouts.weights_desc()),
+            products, result};
+  }
+
+  at::Tensor run(const Plan& plan, const at::Tensor& x, const at::Tensor& added) const {
+    const at::Tensor in = x.to(plan.products).contiguous(kChannelsLast);
+    const Sizes sizes = plan.layouts.dst_desc().dims();
+    at::Tensor out = added.defined() ? added.to(plan.result).contiguous(kChannelsLast)
+                                     : at::empty(sizes, plan.result, kChannelsLast);
+    TORCH_CHECK(out.sizes().equals(sizes) && added.defined() == convolution.adds);
+    execute(plan.primitive, {{DNNL_ARG_SRC, memory_of(in, plan.layouts.src_desc())},
+                             {DNNL_ARG_WEIGHTS, plan.weights},
+                             {DNNL_ARG_BIAS, memory_of(convolution.bias, plan.layouts.bias_desc())},
+                             {DNNL_ARG_DST, memory_of(out, plan.layouts.dst_desc())}});
+    return out;
+  }
+
+  Plan checked_plan(const Sizes& in, at::ScalarType result) const {
+    Plan exact = new_plan(in, at::kFloat, at::kFloat);
+    if (type == at::kFloat) return exact;
+    const Plan rounded = new_plan(in, type, result);
+    const at::Tensor x = trial_numbers(in);
+    const auto tried = [&](const Plan& plan) {
+      return run(plan, x,
+                 convolution.adds ? at::zeros(plan.layouts.dst_desc().dims()) : at::Tensor());
+    };
+    return agree(tried(rounded), tried(exact)) ? rounded : exact;
   }
 };
 
@@ -115,29 +136,20 @@ PackedConvolution::PackedConvolution(Convolution convolution, at::ScalarType typ
 PackedConvolution::~PackedConvolution() = default;
 
 at::Tensor PackedConvolution::operator()(const at::Tensor& x, const at::Tensor& added) {
-  constexpr auto kOrder = at::MemoryFormat::ChannelsLast;
-  TORCH_CHECK(added.defined() == impl_->convolution.adds);
-  const at::Tensor in = x.to(impl_->type).contiguous(kOrder);
-  const auto& [layouts, primitive, weights] =
-      impl_->plan_for(in.sizes().vec(), added.defined() ? added.scalar_type() : impl_->type);
-  const Sizes sizes = layouts.dst_desc().dims();
-  at::Tensor out =
-      added.defined() ? added.contiguous(kOrder) : at::empty(sizes, in.options(), kOrder);
-  TORCH_CHECK(out.sizes().equals(sizes));
-  execute(primitive, {{DNNL_ARG_SRC, memory_of(in, layouts.src_desc())},
-                      {DNNL_ARG_WEIGHTS, weights},
-                      {DNNL_ARG_BIAS, memory_of(impl_->convolution.bias, layouts.bias_desc())},
-                      {DNNL_ARG_DST, memory_of(out, layouts.dst_desc())}});
-  return out;
+  const at::ScalarType result = added.defined() ? added.scalar_type() : impl_->type;
+  const std::pair key(x.sizes().vec(), result);
+  auto plan = impl_->plans.find(key);
+  if (plan == impl_->plans.end())
+    plan = impl_->plans.emplace(key, impl_->checked_plan(key.first, result)).first;
+  return impl_->run(plan->second, x, added).to(result);
 }
 
 at::Tensor max_pool(const at::Tensor& x, std::int64_t kernel, std::int64_t stride,
                     std::int64_t padding) {
-  constexpr auto kOrder = at::MemoryFormat::ChannelsLast;
-  const at::Tensor in = x.contiguous(kOrder);
+  const at::Tensor in = x.contiguous(kChannelsLast);
   at::Tensor out = at::empty({x.size(0), x.size(1), places_in(x.size(2), kernel, stride, padding),
                               places_in(x.size(3), kernel, stride, padding)},
-                             x.options(), kOrder);
+                             x.options(), kChannelsLast);
   const auto from = layout_of_maps(in.sizes().vec(), x.scalar_type());
   const auto to = layout_of_maps(out.sizes().vec(), x.scalar_type());
   const dnnl::pooling_forward pool({{dnnl::prop_kind::forward_inference,

@@ -3,7 +3,8 @@
 // Runs oneDNN's primitives on LibTorch's tensors. Private to this folder.
 #pragma once
 
-#include <ATen/core/Tensor.h>
+#include <ATen/Functions.h>
+#include <c10/util/accumulate.h>
 
 #include <dnnl.hpp>
 #include <unordered_map>
@@ -39,6 +40,19 @@ inline void execute(const dnnl::primitive& primitive,
   dnnl::stream stream(engine());
   primitive.execute(stream, arguments);
   stream.wait();
+}
+
+// Some kernels for bfloat16 are wrong for some sizes, such as 2.6's convolution of five places. So
+// each is first compared with 32 bits, on these numbers.
+inline at::Tensor trial_numbers(at::IntArrayRef sizes) {
+  const at::Tensor places = at::arange(c10::multiply_integers(sizes), at::kLong);
+  return ((places * places + places).remainder(1021) - 510).div(256).to(at::kBFloat16).view(sizes);
+}
+
+inline bool agree(const at::Tensor& rounded, const at::Tensor& exact) {
+  constexpr float kTolerance = 0.03F;  // of the largest number
+  return (rounded - exact).abs().max().item<float>() <=
+         kTolerance * exact.abs().max().item<float>();
 }
 
 }  // namespace frag::kernels
