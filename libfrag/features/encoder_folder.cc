@@ -30,7 +30,12 @@ std::string list_encoders(const fs::path& root) {
   std::error_code absent;
   for (const fs::directory_entry& entry : fs::directory_iterator(root, absent)) {
     if (!fs::exists(entry.path() / kEncoderFile, absent)) continue;
-    const auto name = json_get<std::string>(description_in(entry), "name", entry.path().string());
+    const Json description = description_in(entry);
+    std::string name = json_get<std::string>(description, "name", entry.path().string());
+    for (const char* key : {"input", "channels", "precision"}) {
+      if (description.contains(key))
+        name += std::string("; ") + key + " " + description[key].dump();
+    }
     lines.insert(printable(entry.path().filename().string() + " (" + name + ")"));
   }
   return lines.empty() ? "none" : join(std::vector(lines.begin(), lines.end()), ", ");

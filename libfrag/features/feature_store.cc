@@ -25,8 +25,11 @@ std::string text_of_tiling(const Catalog& catalog) {
 
 }  // namespace
 
-FeatureStore::FeatureStore(EncoderFolder folder, const Catalog& catalog)
-    : folder_(std::move(folder)), catalog_(catalog), tiling_(text_of_tiling(catalog)) {}
+FeatureStore::FeatureStore(EncoderFolder folder, const Catalog& catalog, Damage damage)
+    : folder_(std::move(folder)),
+      catalog_(catalog),
+      damage_(damage),
+      tiling_(text_of_tiling(catalog)) {}
 
 std::span<const float> FeatureStore::find(FragmentId id) {
   const std::int64_t number = move_to(id);
@@ -65,7 +68,7 @@ void FeatureStore::flush() {
   if (!std::exchange(changed_, false)) return;
   make_folders(file().parent_path());
   const FileLock only_writer = folder_.lock();
-  block_.merge(read_file_of_block(false));
+  block_.merge(read_file_of_block(Damage::unsaid));
   const std::filesystem::path unfinished = file().string() + kUnfinished;
   std::error_code failure;
   try {
@@ -88,7 +91,7 @@ std::int64_t FeatureStore::move_to(FragmentId id) {
     const Json pixels{source.pixels, source.width, source.height, source.channels, source.bits};
     name_ = xxh3_128_hex(pixels.dump() + tiling_) + "-" + std::to_string(block);
     end_ = 0;  // if reading fails
-    block_ = read_file_of_block(true);
+    block_ = read_file_of_block(damage_);
     first_of_source_ = source.first_fragment;
     first_ = first_of_source_ + block * kBlock;
     end_ = std::min(first_ + kBlock, first_of_source_ + source.fragments);
@@ -100,11 +103,12 @@ std::filesystem::path FeatureStore::file() const {
   return folder_.path() / name_.substr(0, 2) / (name_ + ".safetensors");
 }
 
-FeatureBlock FeatureStore::read_file_of_block(bool notes_damage) const {
+FeatureBlock FeatureStore::read_file_of_block(Damage damage) const {
   if (!std::filesystem::exists(file())) return {};
   auto block = parse_feature_block(read_file(file()), folder_.width(), folder_.digest() + name_);
   if (block) return std::move(*block);
-  if (notes_damage) print_note(file().string() + " is damaged, so its features count as missing");
+  if (damage == Damage::noted)
+    print_note(file().string() + " is damaged, so its features count as missing");
   return {};
 }
 

@@ -21,12 +21,14 @@ class FeatureStore {
  public:
   static constexpr std::uint64_t kBlock = 1024;  // ids per file
 
+  enum class Damage { noted, unsaid };
+
   // `catalog` must outlive it.
-  FeatureStore(EncoderFolder folder, const Catalog& catalog);
+  FeatureStore(EncoderFolder folder, const Catalog& catalog, Damage damage = Damage::noted);
 
   const EncoderFolder& folder() const { return folder_; }
 
-  // Empty if they are not kept; a damaged file counts as absent, with a note. Valid until the next
+  // Empty if they are not kept; a damaged file counts as absent. Valid until the next
   // call. Errc::not_found for an id that the dataset lacks.
   std::span<const float> find(FragmentId id);
 
@@ -41,10 +43,11 @@ class FeatureStore {
   // Returns the fragment's number within its source.
   std::int64_t move_to(FragmentId id);
   std::filesystem::path file() const;
-  FeatureBlock read_file_of_block(bool notes_damage) const;
+  FeatureBlock read_file_of_block(Damage damage) const;
 
   const EncoderFolder folder_;
   const Catalog& catalog_;
+  const Damage damage_;
   const std::string tiling_;  // what decides the fragments of a source, apart from its pixels
 
   FragmentId first_ = 0, end_ = 0;  // of the block in memory

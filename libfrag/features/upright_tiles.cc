@@ -16,6 +16,10 @@ UprightTiles upright_tiles(const SourceStore& store, std::uint32_t source) {
                 "tars and stripped datasets do not record where their pixels were; "
                 "use the dataset that was cut from the images");
   }
+  if (catalog.recipe().fit == Fit::whole)
+    throw Error(
+        Errc::usage,
+        "these fragments are whole images, which have no grid; take their features as arrays");
   const auto angle = std::ranges::find(catalog.angles(), 0, &Angle::millidegrees);
   if (angle == catalog.angles().end())
     throw Error(Errc::usage, "the dataset has no fragments at 0 degrees; cut it with --angles 0");

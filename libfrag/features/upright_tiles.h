@@ -18,7 +18,8 @@ struct UprightTiles {
   double micrometres_per_pixel = 0;    // at full resolution; 0: unknown
 };
 
-// Opens the source's file. Errc::usage if the dataset has no angle 0, is stripped or is in tars.
+// Opens the source's file. Errc::usage if the dataset has no tiles at 0 degrees, is stripped or
+// is in tars.
 UprightTiles upright_tiles(const SourceStore& store, std::uint32_t source);
 
 }  // namespace frag

@@ -38,12 +38,15 @@ class Features:
         self.width: int = self.encoder["width"]
         self.images: list[str] = self._kept.images()
 
-    def ids(self, image: str | None = None) -> np.ndarray:
-        """The fragments that have features, of all images or of one: uint64, ascending."""
+    def ids(self, image: str | None = None, *, split: str | None = None) -> np.ndarray:
+        """The fragments that have features, of all or one image or split: uint64, ascending."""
+        if split is not None and split not in self._dataset.splits:
+            splits = ", ".join(self._dataset.splits)
+            raise Error(f"the dataset has no split {split!r}; its splits are {splits}", "not_found")
         sources = [i for i, name in enumerate(self.images) if image in (None, name)]
         if not sources:
             raise Error(f"the dataset has no image {image!r}; see `images`", "not_found")
-        return np.concatenate([self._kept.ids(source) for source in sources])
+        return np.concatenate([self._kept.ids(source, split or "") for source in sources])
 
     def labels(self, ids: Sequence[int] | np.ndarray) -> list[str | None]:
         """The name of each fragment's class."""
@@ -76,7 +79,7 @@ def embed(
     encoder: Path,
     *,
     folder: Path | None = None,
-    **options: str | int,
+    **options: str | float | Sequence[float],
 ) -> Features:
     """Computes the features that are not kept yet, with `fragtrain`, which must be installed.
 
@@ -84,11 +87,15 @@ def embed(
     options: those of `fragtrain embed`, such as angles="0", split="test" or input=168.
     """
     command = ["fragtrain", "embed", "--json", f"--from={os.fspath(encoder)}"]
-    command += [f"--{key.replace('_', '-')}={value}" for key, value in options.items()]
+    command += [f"--{key.replace('_', '-')}={_text(value)}" for key, value in options.items()]
     if folder is not None:
         command.append(f"--features={os.fspath(folder)}")
     answer = json.loads(_run([*command, *_texts(places)]))
     return Features(places, answer["digest"], folder=answer["folder"])
+
+
+def _text(value: str | float | Sequence[float]) -> str:
+    return ",".join(map(str, value)) if isinstance(value, (list, tuple)) else str(value)
 
 
 def _run(command: list[str]) -> str:

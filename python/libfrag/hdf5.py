@@ -29,13 +29,13 @@ def write_all(
     except ImportError:
         message = "write_hdf5() needs h5py; run `pip install h5py`, or install python3-h5py"
         raise Error(message, "not_found") from None
-    if magnification is not None and not magnification > 0:
-        raise Error(f"the magnification is {magnification}, but must be above 0", "usage")
+    if magnification is not None and (isinstance(magnification, str) or not magnification > 0):
+        raise Error(f"the magnification is {magnification!r}; use a number such as 20", "usage")
     images = kept.images()
     written, left_out, unscaled = [], [], []
     for source, (image, stem) in enumerate(zip(images, _stems(images), strict=True)):
         ids, corners, edge, downsample, micrometres = kept.upright(source)
-        if not np.isin(ids, kept.ids(source)).any():
+        if not np.isin(ids, kept.ids(source, "")).any():
             left_out.append(image)
             continue
         if magnification is None and micrometres == 0:

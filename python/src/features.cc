@@ -29,8 +29,11 @@ class KeptFeatures {
     return names;
   }
 
-  py::object ids(std::uint32_t source) const {
+  // `split` may be empty.
+  py::object ids(std::uint32_t source, const std::string& split) const {
     const Catalog& catalog = dataset_->catalog();
+    if (!split.empty() && catalog.sources().split(source) != split)
+      return array_of(std::vector<FragmentId>());
     FeatureStore store(folder_, catalog);
     std::vector<FragmentId> kept;
     const FragmentId first = catalog.sources().first_fragment(source);
