@@ -147,7 +147,8 @@ std::vector<TrainKey> table() {
       {.name = "learning_rate",
        .value = number(&S::learning_rate, 0, 1e6),
        .help = "Learning rate",
-       .usual = "the model's, lower for adam, adamw and adagrad; a tenth with learned weights",
+       .usual = "the model's, lower for adam, adamw and adagrad; a tenth with learned weights, for "
+                "vit a hundredth",
        .alias = "lr"},
       {.name = "momentum",
        .value = number(&S::momentum, 0, 1),

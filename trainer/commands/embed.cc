@@ -26,7 +26,8 @@ Embedded embed_or_advise(const EmbedArguments& arguments, Access& access) {
   } catch (const Error& error) {
     const std::string resumes = "the same command resumes with what is kept";
     if (error.code() == Errc::interrupted) throw Error(error.code(), "stopped; " + resumes);
-    if (error.code() == Errc::io) throw Error(error.code(), error.what() + ("; " + resumes));
+    if (error.code() == Errc::io)
+      throw Error(error.code(), error.what() + ("; once that is repaired, " + resumes));
     throw;
   }
 }
@@ -47,8 +48,9 @@ void run(const EmbedArguments& arguments) {
     std::printf("%s\n", json_text(json, 2).c_str());
     return;
   }
-  std::printf("%s: %s at %d px, precision %s\n", encoder["name"].get<std::string>().c_str(),
+  std::printf("%s: %s of %s at %d px, precision %s\n", encoder["name"].get<std::string>().c_str(),
               count_of(static_cast<std::uint64_t>(folder.width()), "feature").c_str(),
+              count_of(encoder["channels"].get<std::uint64_t>(), "channel").c_str(),
               encoder["input"].get<int>(), encoder["precision"].get<std::string>().c_str());
   std::printf("%s: %s computed in %s, %s kept from before\n",
               count_of(fragments, "fragment").c_str(), format_count(computed).c_str(),

@@ -178,12 +178,22 @@ void Predict::write_row(const std::string& line) {
 
 void Predict::take(const Picture& picture, Progress& progress) {
   std::uint64_t fragments = 0;
-  const auto prediction = classify(network_, picture, arguments_.views, [&](std::uint64_t some) {
+  const auto count = [&](std::uint64_t some) {
     throw_if_stopped();
     fragments += some;
     progress.say(picture.name + ": " + format_count(fragments) + " of " +
                  count_of(picture.tiles.size(), "fragment"));
-  });
+  };
+  PicturePrediction prediction;
+  try {
+    prediction = classify(network_, picture, arguments_.views, count);
+  } catch (const NoNumbers&) {
+    throw;
+  } catch (const Error& error) {
+    if (error.code() != Errc::bad_input) throw;
+    left_out_.emplace_back(picture.name, error.what());  // a slide shows its damage only now
+    return;
+  }
   const ModelCard& card = network_.card();
   write_row(picture_line(prediction, card));
   if (arguments_.json) pictures_.push_back(to_json(prediction, card));

@@ -60,14 +60,7 @@ void read_ahead(const std::vector<std::unique_ptr<PictureSource>>& sources,
                 const std::function<void()>& file_done) {
   Handover handover;
   const auto hand_picture = [&](const Picture& picture) {
-    handover.put([&visit, &left_out, picture] {
-      try {
-        visit(picture);
-      } catch (const Error& error) {
-        if (error.code() != Errc::bad_input) throw;
-        left_out(picture.name, error.what());  // a slide shows its damage when it is rendered
-      }
-    });
+    handover.put([&visit, picture] { visit(picture); });
     handover.wait_until_taken();
   };
   const auto hand_reason = [&](const std::string& name, const std::string& reason) {

@@ -79,8 +79,9 @@ TrainSpec usual_in_runs() {
 
 Json with_defaults_of_model(Json given, const ModelInfo& model, bool learned) {
   const TrainSpec chosen{.optimizer = optimiser_in(given)};
+  const double share = model.name == kTransformer ? kLearnedShare * kLearnedShare : kLearnedShare;
   fill(given, "batch", model.batch);
-  fill(given, "learning_rate", usual_rate(chosen.optimizer, model) * (learned ? kLearnedShare : 1));
+  fill(given, "learning_rate", usual_rate(chosen.optimizer, model) * (learned ? share : 1));
   fill(given, "momentum", chosen.has_momentum() ? model.momentum : 0.0);
   fill(given, "weight_decay",
        chosen.optimizer == OptimiserKind::adamw ? kDecoupledDecay : model.weight_decay);

@@ -47,9 +47,9 @@ std::string option_of(const TrainKey& key);
 TrainSpec usual_in_runs();
 
 // Adds the missing keys that depend on the model. Networks that begin with learned weights take a
-// tenth of the learning rate and keep the statistics of their batch norms, because the weights
-// expect them. Adam and AdamW use a tenth of the model's learning rate, at most 0.001, Adagrad at
-// most 0.01; AdamW has a weight decay of 0.01.
+// tenth of the learning rate (transformers a hundredth) and keep the statistics of their batch
+// norms, because the weights expect them. Adam and AdamW use a tenth of the model's learning rate,
+// at most 0.001, Adagrad at most 0.01; AdamW has a weight decay of 0.01.
 Json with_defaults_of_model(Json given, const ModelInfo& model, bool learned);
 
 // Every key of train_keys() as the user wrote it, or with its default.

@@ -103,7 +103,8 @@ def check_other_places(first):
 def check_hdf5():
     """The coordinates lead to the pixels of the file, although the source was cropped."""
     program("frag", "cut", "images", "cropped.frag", *CUT, "--crop", "left=7,top=3")
-    features = libfrag.embed("cropped.frag", "run", folder="whole", angles=0, split="test")
+    features = libfrag.embed("cropped.frag", "run", folder="whole", angles=[0], split="test")
+    assert len(features.ids(split="train")) == 0 < len(features.ids(split="test"))
     with warnings.catch_warnings(record=True) as said:
         warnings.simplefilter("always")
         files = features.write_hdf5("h5", magnification=20)

@@ -184,6 +184,17 @@ def check_names_of_transformers(lab):
     assert "activation quick_gelu" in lab.probe(quick, status=3)
 
 
+def check_grey(lab):
+    """Grey images give the last layer of three equal colours, which have different means."""
+    hub = lab.publish(random_model().state_dict(), config=timm_config())
+    lab.run("frag", "cut", "images", "grey.frag", "--tile", EDGE, "--angles", 0, "--split", "train")
+    answers = []
+    for dataset in ("gels.frag", "grey.frag"):
+        lab.run("fragtrain", "probe", dataset, "--from", hub, "--count", 40, "-o", lab.weights)
+        answers.append(read_safetensors(lab.weights)[0]["head.weight"])
+    assert torch.allclose(*answers, rtol=0.01, atol=1e-3)
+
+
 def check_other_transformers(lab):
     for options, reason in (
         ({"pre_norm": True}, "layer norm_pre."),
@@ -229,6 +240,7 @@ def main():
         check_resized_positions(lab)
         check_names_of_meta(lab)
         check_names_of_transformers(lab)
+        check_grey(lab)
         check_other_transformers(lab)
         check_learning(lab)
 

@@ -81,7 +81,8 @@ Embedded embed(const EncoderRequest& request, const SelectionRequest& selected, 
   Embedded result{.folder = encoder->folder(network), .fragments = selection.size()};
   encoder.reset();  // frees a copy of the weights
 
-  FeatureStore known(result.folder, access.catalog()), store(result.folder, access.catalog());
+  FeatureStore known(result.folder, access.catalog());
+  FeatureStore store(result.folder, access.catalog(), FeatureStore::Damage::unsaid);
   Progress progress("embed", selection.size(), "fragments");
   const auto render_missing = [&] {
     std::vector<FragmentId> ids;

@@ -66,7 +66,7 @@ class HubFetch {
       bring(wanted_files());
     } catch (const http::AnswerError& error) {
       if (error.code() != Errc::refused && error.code() != Errc::not_found) explain(error);
-      refuse_access(error.status());
+      refuse_access(revision, error.status());
     } catch (const Error& error) {
       explain(error);
     }
@@ -143,7 +143,7 @@ class HubFetch {
   }
 
   // The hub does not tell strangers whether a private model exists.
-  [[noreturn]] void refuse_access(int status) const {
+  [[noreturn]] void refuse_access(const std::string& revision, int status) const {
     const std::string page = http::shown_url(address_) + "/" + model_;
     const std::string token = options_.bearer_token.empty()
                                   ? "set HF_TOKEN to a token of your account"
@@ -151,11 +151,11 @@ class HubFetch {
     if (revision_.gated)
       throw Error(Errc::refused,
                   model_ + " is gated; ask for access at " + page + ", and " + token);
-    throw Error(Errc::not_found, model_ +
-                                     ": there is no such file or folder, and the hub gives no such "
-                                     "model or revision (status " +
-                                     std::to_string(status) + "); check the name at " + page +
-                                     ". If it is private, " + token);
+    throw Error(Errc::not_found,
+                model_ +
+                    " is no file or folder, and the hub gives no such model with the revision " +
+                    revision + " (status " + std::to_string(status) + "); check the name at " +
+                    page + ". If it is private, " + token);
   }
 
   [[noreturn]] void explain(const Error& error) const {

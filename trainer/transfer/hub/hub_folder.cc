@@ -66,8 +66,9 @@ void read_timm_transformer(const Json& config, HubSettings& settings) {
   if (const Json more = config.value("model_args", Json()); more.is_object()) all.update(more);
   if (const std::int64_t edge = edge_in(all.value("img_size", Json()))) settings.input = edge;
   settings.transformer = {.heads = stated<std::int64_t>(all, "num_heads"),
-                          .resizing = PositionResizing::antialiased,
                           .activation = stated<std::string>(all, "act_layer").value_or("")};
+  if (config.contains("pretrained_cfg"))
+    settings.transformer.resizing = PositionResizing::antialiased;
   const std::string pool = stated<std::string>(all, "global_pool").value_or("token");
   if (pool.empty()) settings.transformer.pooling = TokenPooling::class_and_mean;
   if (!pool.empty() && pool != "token")
@@ -81,7 +82,6 @@ void read_transformer(const Json& config, HubSettings& settings) {
   const bool dino = settings.architecture.starts_with("dinov2");
   const bool registers =
       json_get_or<std::int64_t>(config, "num_register_tokens", 0, kConfiguration) > 0;
-  settings.input = edge_in(config.value("image_size", Json()));
   settings.transformer = {
       .heads = stated<std::int64_t>(config, "num_attention_heads").value_or(12),
       .epsilon = stated<double>(config, "layer_norm_eps").value_or(dino ? 1e-6 : 1e-12),
@@ -167,11 +167,16 @@ HubSettings read_hub_settings(const fs::path& folder) {
 
 fs::path weights_in(const fs::path& place) {
   if (!fs::exists(place))
-    throw Error(Errc::not_found, place.string() + ": this run or weights file does not exist");
+    throw Error(Errc::not_found, place.string() +
+                                     ": this run or weights file does not exist; a model on the "
+                                     "hub is named like facebook/dinov2-small");
   if (!fs::is_directory(place)) return place;
   for (const char* name : kWeightsFiles) {
     if (fs::exists(place / name)) return place / name;
   }
+  if (fs::is_directory(place / "snapshots"))
+    refuse(place.string() +
+           " is a model in the hub's cache; name one of the folders in its snapshots/");
   refuse(place.string() +
          ": the folder has no weights.safetensors, model.safetensors or pytorch_model.bin");
 }

@@ -163,13 +163,14 @@ void adopt_published(Pretrained& pretrained, const HubSettings& hub) {
   if (!transformer) return;
   pretrained.transformer = transformer->shape;
   pretrained.input = transformer->input;
-  if (!transformer->guessed_heads && !hub.mean.empty()) return;
-  const std::string heads = count_of(static_cast<std::uint64_t>(transformer->shape.heads), "head");
-  print_note(pretrained.name + " lacks its configuration, so these are assumed: " +
-             (transformer->guessed_heads ? heads : "") +
-             (transformer->guessed_heads && hub.mean.empty() ? ", " : "") +
-             (hub.mean.empty() ? "ImageNet's mean and deviation" : "") +
-             "; if they are wrong, put the model's .json files next to it");
+  std::vector<std::string> assumed;
+  if (transformer->guessed_heads)
+    assumed.push_back(count_of(static_cast<std::uint64_t>(transformer->shape.heads), "head"));
+  if (hub.mean.empty()) assumed.emplace_back("ImageNet's mean and deviation");
+  if (assumed.empty()) return;
+  print_note(pretrained.name +
+             " lacks a part of its configuration, so these are assumed: " + join(assumed, ", ") +
+             "; if the model's page states others, put them into .json files next to it");
 }
 
 }  // namespace
@@ -256,6 +257,19 @@ bool is_in_body(const TensorInfo& unknown, const rounds::TensorLayout& ours,
   });
 }
 
+// Each colour also had its own mean. Patches have no padding, so their bias can make up for that.
+void shift_bias_for_grey(const Pretrained& pretrained, double mean, ModelWeights& ours) {
+  const std::vector<float>& weights =
+      pretrained.weights.of(*pretrained.weights.layout.find(kPatches)).floats;
+  std::vector<float>& bias = ours.of(*ours.layout.find("patch_embed.proj.bias")).floats;
+  const std::size_t kernel = weights.size() / bias.size() / 3;
+  for (std::size_t i = 0; i < weights.size(); ++i) {
+    const std::size_t colour = i / kernel % 3;
+    bias[i / kernel / 3] += static_cast<float>(weights[i] * (mean - pretrained.mean[colour]) /
+                                               pretrained.deviation[colour]);
+  }
+}
+
 // `fresh` with the numbers of `pretrained`, except for the tensors in `head`.
 ModelWeights begun_with(const Pretrained& pretrained, const ModelCard& card, ModelWeights fresh,
                         const std::set<std::string>& head) {
@@ -305,6 +319,8 @@ ModelWeights begun_with(const Pretrained& pretrained, const ModelCard& card, Mod
   if (!problems.empty())
     refuse(pretrained.name + " does not fit the model " + card.model + ": " +
            some_tensors(problems));
+  if (card.model == kTransformer && card.channels == 1 && theirs.find(kPatches)->shape[1] == 3)
+    shift_bias_for_grey(pretrained, card.mean[0], fresh);
   if (!unused.empty()) {
     std::fprintf(stderr,
                  "fragtrain: note: the model %s does not use %s; that is right for a head, but not "

@@ -19,7 +19,6 @@ struct Floats {
 };
 using Tensors = std::map<std::string, Floats>;
 
-constexpr const char* kPatches = "patch_embed.proj.weight";
 constexpr const char* kPatchesOfTransformers = "embeddings.patch_embeddings.projection.weight";
 
 // Parts of names, theirs and ours. Each is replaced once, in this order.
@@ -77,6 +76,7 @@ Tensors take_tensors(rounds::ModelWeights& weights) {
       refuse("transformers with the layer " + printable(name) + " are not supported");
     // The first serves only in pretraining, the second comes after the features.
     if (name == "mask_token" || name.starts_with("pooler.")) continue;
+    if (name == "reg_token" && info.elements() == 0) continue;
     if (info.dtype != rounds::DType::f32) refuse(printable(name) + " holds whole numbers");
     if (!tensors.emplace(name, Floats{info.shape, std::move(weights.numbers[i].floats)}).second)
       refuse("it has the tensor " + printable(name) + " under two names");

@@ -11,6 +11,7 @@
 
 namespace frag::trainer {
 
+inline constexpr char kPatches[] = "patch_embed.proj.weight";
 inline constexpr char kPositions[] = "pos_embed";  // [1, patches, width]
 
 struct PublishedTransformer {
