@@ -22,9 +22,15 @@ struct PageLevel {
   bool operator==(const PageLevel&) const = default;
 };
 
-// Which channels of a page to read, counted from 0: one as grey, or two or three as red, green and
-// blue. Empty: the page as it is.
+// Which channels of a page to read, counted from 0: one as grey, two or three as red, green and
+// blue, or up to kMostChannels as they are. Empty: the page as it is.
 using PickedChannels = std::vector<std::uint8_t>;
+inline constexpr std::int64_t kMostChannels = 16;
+
+// The channels of the image that they become; at least one must be picked.
+inline std::int64_t channels_of_picked(const PickedChannels& picked) {
+  return picked.size() == 2 ? 3 : static_cast<std::int64_t>(picked.size());
+}
 
 // What is known about a page without decoding its pixels.
 struct PageInfo {
@@ -39,6 +45,11 @@ struct PageInfo {
   // True if reading a region decodes only that region, false if it decodes the whole page.
   bool by_region = false;
   std::vector<PageLevel> levels;  // largest first; at least one
+  // Rows at the bottom of level 0 that show the microscope's data bar.
+  std::int64_t data_bar = 0;
+  // Where the scanned area of a slide begins, in pixels of level 0. QuPath counts from there.
+  std::int64_t origin_x = 0;
+  std::int64_t origin_y = 0;
 };
 
 // The version of how files are decoded. Increases whenever a file gives other pixels, or is refused
@@ -51,9 +62,13 @@ enum class Decoder {
   // channels, thumbnails or labels (libfrag/tiff/layout.h). Contrast is corrected before 16-bit
   // samples are reduced to 8 bits.
   v2 = 2,
+  // Samples are the stored ones: of JPEG and JPEG 2000 tiles, and of channels with a display
+  // colour. Display copies, data bars and unscanned areas are not the specimen. Slides are scaled
+  // from their nearest finer level. Tables and outlines are read as their programs show them.
+  v3 = 3,
 };
 // For new datasets, and for files that belong to no dataset.
-inline constexpr Decoder kNewestDecoder = Decoder::v2;
+inline constexpr Decoder kNewestDecoder = Decoder::v3;
 
 struct ReadOptions {
   // 16: keeps 16 bits if the file has them. 8: 16-bit samples are converted: v * 255 / 65535,

@@ -129,9 +129,9 @@ std::string channels_text(const std::vector<std::string>& names) {
 void check_picked(const PickedChannels& picked, std::int64_t colours,
                   const std::vector<std::string>& names) {
   if (picked.empty() && colours == 0) {
-    throw Error(Errc::bad_input,
-                "it has " + channels_text(names) +
-                    "; pick one, or up to three as red, green and blue, with channels = [0]");
+    throw Error(Errc::bad_input, "it has " + channels_text(names) +
+                                     "; pick one, or up to three as red, green and blue, with "
+                                     "channels = [0]; up to 16 can be picked");
   }
   for (const std::uint8_t channel : picked) {
     if (channel < names.size()) continue;
@@ -190,7 +190,7 @@ PageInfo ImageFile::info(std::uint32_t page, const PickedChannels& picked) const
   check_page(*file_, page);
   PageInfo info = file_->info(page);
   check_picked(picked, info.channels, channel_names(info));
-  if (!picked.empty()) info.channels = picked.size() == 1 ? 1 : 3;
+  if (!picked.empty()) info.channels = channels_of_picked(picked);
   return info;
 }
 
