@@ -76,7 +76,7 @@ frag_library(image
           image/formats/samples.cc image/formats/tiff_images.cc image/formats/vips_file.cc
           image/formats/vips_misread.cc image/formats/vips_open.cc image/formats/vips_page.cc
           image/image.cc image/kernel/render_kernel.cc image/metadata.cc image/pixel_scale.cc
-          image/png_filter.cc image/pyramid.cc image/render.cc image/resize.cc image/synth.cc
+          image/png_filter.cc image/pyramid.cc image/render.cc image/resize.cc image/scaling.cc image/synth.cc
           image/turned_rows.cc image/vips_session.cc
   USES geometry tiff
   LIBRARIES hwy::hwy PkgConfig::VIPS opencv_core opencv_imgproc PkgConfig::TURBOJPEG

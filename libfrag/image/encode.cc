@@ -43,6 +43,13 @@ class Chunk {
 
 }  // namespace
 
+void require_three_channels(const std::string& format, std::int64_t channels) {
+  if (channels <= 3) return;
+  throw Error(Errc::usage, format + " holds three channels, but the fragments have " +
+                               std::to_string(channels) + "; use the format raw, or " +
+                               kChooseChannels);
+}
+
 void PngEncoder::Deleter::operator()(libdeflate_compressor* compressor) const {
   libdeflate_free_compressor(compressor);
 }
@@ -51,6 +58,7 @@ PngEncoder::PngEncoder() = default;
 PngEncoder::~PngEncoder() = default;
 
 std::string_view PngEncoder::encode(const Image& image) {
+  require_three_channels("PNG", image.channels());
   file_.assign("\x89PNG\r\n\x1a\n", 8);
   Chunk header(file_, "IHDR");
   put_u32(file_, static_cast<std::uint32_t>(image.width()));
@@ -93,6 +101,7 @@ JpegEncoder::JpegEncoder() : handle_(tjInitCompress()) {
 JpegEncoder::~JpegEncoder() = default;
 
 std::string_view JpegEncoder::encode(const Image& image, int quality) {
+  require_three_channels("JPEG", image.channels());
   if (image.bits() != 8)
     throw Error(Errc::usage,
                 "JPEG stores 8 bits per sample, not 16; use PNG, or convert the image to 8 bits");

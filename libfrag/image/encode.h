@@ -17,7 +17,11 @@ struct libdeflate_compressor;
 
 namespace frag {
 
-// Encodes any Image as PNG without loss. The bytes may differ between versions of libdeflate.
+// Throws Errc::usage with the way out if there are more.
+void require_three_channels(const std::string& format, std::int64_t channels);
+
+// Encodes up to three channels as PNG without loss. The bytes may differ between versions of
+// libdeflate.
 //
 // Each image uses one row filter, chosen from a sample of its rows. The noise that remains of a
 // photograph has no repetition, so it is stored as Huffman-coded literals, which is faster.

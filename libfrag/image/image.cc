@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "libfrag/image/image.h"
 
+#include <algorithm>
 #include <bit>
 #include <cstring>
 
 #include "libfrag/base/digest.h"
 #include "libfrag/base/error.h"
 #include "libfrag/geometry/tiling.h"
+#include "libfrag/image/page.h"
 #include "libfrag/image/pixel_digest.h"
 
 namespace frag {
@@ -15,15 +17,19 @@ namespace frag {
 static_assert(std::endian::native == std::endian::little,
               "16-bit samples are copied without swapping bytes");
 
+bool is_pixel_kind(std::int64_t channels, std::int64_t bits) {
+  return (channels == 1 || (channels >= 3 && channels <= kMostChannels)) &&
+         (bits == 8 || bits == 16);
+}
+
 Image::Image(std::int64_t width, std::int64_t height, std::int64_t channels, int bits)
     : width_(width), height_(height), channels_(channels), bits_(bits) {
-  const bool kind_known = (channels == 1 || channels == 3) && (bits == 8 || bits == 16);
-  if (width < 1 || height < 1 || !kind_known) {
+  if (width < 1 || height < 1 || !is_pixel_kind(channels, bits)) {
     throw Error(Errc::internal, "an image of " + std::to_string(width) + "x" +
                                     std::to_string(height) + " with " + std::to_string(channels) +
                                     " channels of " + std::to_string(bits) + " bits");
   }
-  stride_ = width * pixel_bytes() + kPadBytes;
+  stride_ = width * pixel_bytes() + std::max(kPadBytes, pixel_bytes());
   data_ = std::make_unique<std::uint8_t[]>(memory());
 }
 
@@ -45,8 +51,7 @@ Image Image::from_packed(std::string_view bytes, std::int64_t width, std::int64_
                          std::int64_t channels, int bits) {
   // The sizes may be untrusted. Check them first, so that their product cannot overflow.
   const bool plausible = width >= 1 && height >= 1 && width <= kMaxEdge && height <= kMaxEdge &&
-                         (channels == 1 || channels == 3) &&
-                         (bits == 8 || (bits == 16 && channels == 1));
+                         is_pixel_kind(channels, bits);
   if (!plausible ||
       static_cast<std::int64_t>(bytes.size()) != width * height * channels * bits / 8) {
     throw Error(Errc::bad_input, std::to_string(bytes.size()) + " bytes of pixels do not match " +

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // An image in memory: interleaved samples of 8 or 16 bits. Rows are padded, so that vector code may
-// read past the last pixel. Fragments have 16 bits only if they are grey.
+// read past the last pixel.
 //
 // Moving an Image is cheap; clone() copies it. Any number of threads may read one Image.
 #pragma once
@@ -14,15 +14,22 @@
 
 namespace frag {
 
+// 1 (grey), 3 (RGB, or three dyes) or 4 to 16 channels (dyes), of 8 or 16 bits per sample.
+bool is_pixel_kind(std::int64_t channels, std::int64_t bits);
+
+// How a user gets fragments for something that holds three channels; the end of a message.
+inline constexpr char kChooseChannels[] =
+    "cut the images again with up to three of them, as in --channels 0,1,4";
+
 class Image {
  public:
-  // Bytes after each row, and rows after the last one, that may be read. They are zero.
+  // Bytes after each row (at least a pixel), and rows after the last one, that may be read. They
+  // are zero.
   static constexpr std::int64_t kPadBytes = 16;
   static constexpr std::int64_t kPadRows = 1;
 
   Image() = default;
-  // A black image. `width` and `height` are at least 1 pixel, `channels` is 1 (grey) or 3 (RGB),
-  // and `bits` per sample is 8 or 16.
+  // A black image. `width` and `height` are at least 1 pixel, and is_pixel_kind() holds.
   Image(std::int64_t width, std::int64_t height, std::int64_t channels, int bits = 8);
 
   std::int64_t width() const { return width_; }

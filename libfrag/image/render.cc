@@ -117,11 +117,12 @@ class RunRenderer {
     std::array<Run, kRunLength> runs;
     std::size_t ready = 0;
     const auto flush = [&] {
-      render_runs(layout_, columns_, std::span(runs).first(std::exchange(ready, 0)));
+      if (has_kernel_)
+        render_runs(layout_, columns_, std::span(runs).first(std::exchange(ready, 0)));
     };
     for (std::int64_t v = 0; v < out_.height(); ++v) {
       const Place row = places_.row(v);
-      if (all_inside_ || inside(reach_of({from + row, to + row}))) {
+      if (has_kernel_ && (all_inside_ || inside(reach_of({from + row, to + row})))) {
         runs[ready++] = run_at(least + row, out_.row(v) + first * out_.pixel_bytes());
         if (ready == runs.size()) flush();
       } else {
@@ -159,8 +160,8 @@ class RunRenderer {
            fits(reach.least.y, reach.most.y, source_.source_height);
   }
 
-  // Renders a run that touches the edge of the source. In tiles, this happens only within 1/50
-  // degree of a right angle.
+  // Renders a run of dyes, or one that touches the edge of the source. In tiles, that happens only
+  // within 1/50 degree of a right angle.
   void render_clamped(std::int64_t first, std::int64_t count, std::int64_t v) {
     const int bits = weight_bits(layout_.bits);
     const auto clamped = [this, bits](std::int64_t place, std::int64_t edge) {
@@ -184,25 +185,27 @@ class RunRenderer {
   const PixelLayout layout_;
   const std::int64_t half_;
   const bool all_inside_;
+  const bool has_kernel_ = out_.channels() == 1 || out_.pixel_bytes() == 3;
   RunColumns columns_;
 };
 
 // Copies pixels. `per_column` and `per_row` are the distances in the source, in bytes, between
 // output pixels that are neighbours in a row or column. Works in small squares for the cache's
 // sake, because one direction changes the source row at each step.
-template <std::size_t kPixelBytes>
+template <std::int64_t kPixelBytes>  // 0: those of `out`
 void copy_pixels(const std::uint8_t* from, std::int64_t per_column, std::int64_t per_row,
                  Image& out) {
   constexpr std::int64_t kSquare = 32;
+  const std::int64_t bytes = kPixelBytes > 0 ? kPixelBytes : out.pixel_bytes();
   for (std::int64_t top = 0; top < out.height(); top += kSquare) {
     for (std::int64_t left = 0; left < out.width(); left += kSquare) {
       const std::int64_t bottom = std::min(top + kSquare, out.height());
       const std::int64_t right = std::min(left + kSquare, out.width());
       for (std::int64_t v = top; v < bottom; ++v) {
         const std::uint8_t* pixel = from + v * per_row + left * per_column;
-        std::uint8_t* to = out.row(v) + left * std::int64_t{kPixelBytes};
-        for (std::int64_t u = left; u < right; ++u, pixel += per_column, to += kPixelBytes)
-          std::memcpy(to, pixel, kPixelBytes);
+        std::uint8_t* to = out.row(v) + left * bytes;
+        for (std::int64_t u = left; u < right; ++u, pixel += per_column, to += bytes)
+          std::memcpy(to, pixel, static_cast<std::size_t>(bytes));
       }
     }
   }
@@ -224,7 +227,8 @@ void copy_right_angle(const SourceWindow& source, const Angle& angle, std::int64
   const std::int64_t per_column = c * pixel + s * stride, per_row = c * stride - s * pixel;
   if (pixel == 1) return copy_pixels<1>(from, per_column, per_row, out);
   if (pixel == 2) return copy_pixels<2>(from, per_column, per_row, out);
-  copy_pixels<3>(from, per_column, per_row, out);
+  if (pixel == 3) return copy_pixels<3>(from, per_column, per_row, out);
+  copy_pixels<0>(from, per_column, per_row, out);
 }
 
 // True if all positions are pixels of the source.

@@ -87,11 +87,24 @@ inline void render_sample(const std::uint8_t* at, std::int64_t stride, std::int3
   std::memcpy(out, mixed, sizeof mixed);
 }
 
+// The same for any number of channels.
+template <typename Sample>
+inline void render_channels(const PixelLayout& layout, const std::uint8_t* at, std::int32_t fx,
+                            std::int32_t fy, std::uint8_t* out) {
+  const auto* upper = reinterpret_cast<const Sample*>(at);
+  const auto* lower = reinterpret_cast<const Sample*>(at + layout.stride);
+  const std::int64_t channels = layout.channels;
+  for (std::int64_t i = 0; i < channels; ++i) {
+    const Sample neighbours[2][2] = {{upper[i], upper[i + channels]},
+                                     {lower[i], lower[i + channels]}};
+    reinterpret_cast<Sample*>(out)[i] = interpolate(neighbours, fx, fy);
+  }
+}
+
 inline void render_sample(const PixelLayout& layout, const std::uint8_t* at, std::int32_t fx,
                           std::int32_t fy, std::uint8_t* out) {
-  if (layout.channels == 3) return render_sample<3, std::uint8_t>(at, layout.stride, fx, fy, out);
-  if (layout.bits == 16) return render_sample<1, std::uint16_t>(at, layout.stride, fx, fy, out);
-  render_sample<1, std::uint8_t>(at, layout.stride, fx, fy, out);
+  if (layout.bits == 16) return render_channels<std::uint16_t>(layout, at, fx, fy, out);
+  render_channels<std::uint8_t>(layout, at, fx, fy, out);
 }
 
 }  // namespace frag
