@@ -27,6 +27,7 @@ if(FRAG_TESTS)
             image/formats/vips_file_test.cc image/formats/vips_misread_test.cc
             image/metadata_test.cc image/pixel_scale_test.cc image/pyramid_test.cc
             image/render_test.cc image/synth_test.cc image/turned_rows_test.cc
+            image/dyes_test.cc image/scaling_test.cc
     USES image test_support
     LIBRARIES hwy::hwy opencv_core opencv_imgcodecs opencv_imgproc PkgConfig::VIPS
               PkgConfig::LIBDEFLATE)
@@ -141,6 +142,8 @@ if(FRAG_TESTS)
       SCRIPT python/package_test.py)
     frag_script_test("the Python loaders give every fragment once and resume" RELEASE_ONLY
       SCRIPT python/loader_test.py)
+    frag_script_test("slides are cut at one pixel size" RELEASE_ONLY
+      SCRIPT programs/frag/scaled_slides_test.py)
   endif()
 endif()
 

@@ -27,8 +27,11 @@ struct InfoArguments {
 std::set<std::string> pixel_kinds(const Catalog& catalog) {
   std::set<std::string> kinds;
   for (std::size_t i = 0; i < catalog.sources().size(); ++i) {
+    const std::int64_t channels = catalog.sources().channels(i);
     kinds.insert(std::to_string(catalog.sources().bits(i)) + "-bit " +
-                 (catalog.sources().channels(i) == 1 ? "grey" : "RGB"));
+                 (channels == 1   ? "grey"
+                  : channels == 3 ? "RGB"
+                                  : std::to_string(channels) + " channels"));
   }
   return kinds;
 }

@@ -29,15 +29,16 @@ constexpr std::size_t kQueueBytes = std::size_t{256} << 20;
 class Shaper {
  public:
   Shaper(const Catalog& catalog, const BatchShape& shape) {
-    if (shape.channels != 0 && shape.channels != 1 && shape.channels != 3)
+    natural_ = natural_shape(catalog, shape.edge);
+    const bool converts = shape.channels != 0 && shape.channels != natural_.channels;
+    if (converts && shape.channels != 1 && shape.channels != 3)
       throw Error(Errc::usage, "channels " + std::to_string(shape.channels) +
                                    " is not possible; use 1 (grey) or 3 (RGB)");
     if (shape.edge < 0 || shape.edge > kMostEdge)
       throw Error(Errc::usage, "size " + std::to_string(shape.edge) +
                                    " is out of range; use 1 to " + std::to_string(kMostEdge) +
                                    " pixels, or 0 to keep the size");
-    natural_ = natural_shape(catalog, shape.edge);
-    if (shape.channels == 0 || shape.channels == natural_.channels) return;
+    if (!converts) return;
     natural_.channels = shape.channels;
     natural_.bits = 8;
   }

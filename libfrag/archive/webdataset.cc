@@ -11,6 +11,7 @@
 #include "libfrag/base/json.h"
 #include "libfrag/base/text.h"
 #include "libfrag/image/image.h"
+#include "libfrag/image/page.h"
 
 namespace frag {
 namespace {
@@ -90,10 +91,9 @@ std::int64_t number_of(const Json& json, const char* key, std::int64_t most) {
 void read_shape(const Json& json, SampleFacts& facts) {
   const std::int64_t width = number_of(json, "width", kMaxEdge),
                      height = number_of(json, "height", kMaxEdge);
-  const std::int64_t channels = number_of(json, "channels", 3), bits = number_of(json, "bits", 16);
-  const bool whole =
-      width > 0 && height > 0 && (channels == 1 || channels == 3) && (bits == 8 || bits == 16);
-  if (!whole || (bits == 16 && channels == 3)) return;
+  const std::int64_t channels = number_of(json, "channels", kMostChannels),
+                     bits = number_of(json, "bits", 16);
+  if (width == 0 || height == 0 || !is_pixel_kind(channels, bits)) return;
   facts.width = width;
   facts.height = height;
   facts.channels = channels;

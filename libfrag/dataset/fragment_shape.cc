@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "libfrag/base/error.h"
 #include "libfrag/base/text.h"
 #include "libfrag/image/convert.h"
 #include "libfrag/image/resize.h"
@@ -11,15 +12,27 @@ namespace frag {
 namespace {
 
 // Level v becomes 257 v, so black and white stay what they are.
-Image to_16_bit(const Image& grey) {
-  Image out(grey.width(), grey.height(), 1, 16);
-  for (std::int64_t y = 0; y < grey.height(); ++y) {
-    const std::uint8_t* in = grey.row(y);
+Image to_16_bit(const Image& image) {
+  Image out(image.width(), image.height(), image.channels(), 16);
+  for (std::int64_t y = 0; y < image.height(); ++y) {
+    const std::uint8_t* in = image.row(y);
     std::uint16_t* row = out.row16(y);
-    for (std::int64_t x = 0; x < grey.width(); ++x)
+    for (std::int64_t x = 0; x < image.width() * image.channels(); ++x)
       row[x] = static_cast<std::uint16_t>(in[x] * 257);
   }
   return out;
+}
+
+// Only grey and colour convert into each other.
+Image in_channels(const Image& fragment, std::int64_t channels) {
+  if (fragment.channels() == channels) return fragment.clone();
+  if (fragment.channels() <= 3 && channels <= 3)
+    return channels == 1 ? to_gray(fragment) : to_rgb(fragment);
+  throw Error(Errc::usage,
+              "the fragments have " +
+                  count_of(static_cast<std::uint64_t>(fragment.channels()), "channel") + ", but " +
+                  std::to_string(channels) + " are wanted; " +
+                  (channels <= 3 ? kChooseChannels : "cut the images with the same --channels"));
 }
 
 std::uint64_t count_deep(const SourceTable& sources) {
@@ -31,10 +44,11 @@ std::uint64_t count_deep(const SourceTable& sources) {
 }  // namespace
 
 Image in_samples(const Image& fragment, InputShape shape) {
-  if (shape.bits == 16)
-    return fragment.bits() == 16 ? fragment.clone() : to_16_bit(to_gray(fragment));
+  if (fragment.channels() == shape.channels && fragment.bits() == shape.bits)
+    return fragment.clone();
   if (fragment.bits() != 8) return in_samples(to_8_bit(fragment), shape);
-  return shape.channels == 1 ? to_gray(fragment) : to_rgb(fragment);
+  Image converted = in_channels(fragment, shape.channels);
+  return shape.bits == 16 ? to_16_bit(converted) : std::move(converted);
 }
 
 Image in_shape(const Image& fragment, InputShape shape) {
@@ -47,16 +61,17 @@ Image in_shape(const Image& fragment, InputShape shape) {
 std::int64_t natural_channels(const Catalog& catalog) {
   if (catalog.recipe().channels == Channels::gray) return 1;
   if (catalog.recipe().channels == Channels::rgb) return 3;
-  const auto& sources = catalog.sources();
-  return std::any_of(sources.begin(), sources.end(),
-                     [](const Source& s) { return s.channels == 3; })
-             ? 3
-             : 1;
+  std::int64_t channels = 1;
+  for (std::size_t i = 0; i < catalog.sources().size(); ++i)
+    channels = std::max(channels, catalog.sources().channels(i));
+  return channels;
 }
 
 InputShape natural_shape(const Catalog& catalog, std::int64_t edge) {
   const std::int64_t channels = natural_channels(catalog);
-  const bool deep = channels == 1 && count_deep(catalog.sources()) > 0;
+  bool deep = false;
+  for (std::size_t i = 0; i < catalog.sources().size(); ++i)
+    deep = deep || (catalog.sources().bits(i) == 16 && catalog.sources().channels(i) == channels);
   return {.edge = edge, .channels = channels, .bits = deep ? 16 : 8};
 }
 

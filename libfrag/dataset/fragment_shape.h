@@ -15,21 +15,21 @@ namespace frag {
 
 struct InputShape {
   std::int64_t edge = 64;     // pixels
-  std::int64_t channels = 1;  // 1 (grey) or 3 (RGB)
-  int bits = 8;               // 8, or 16 for grey
+  std::int64_t channels = 1;  // 1 (grey), 3 (RGB), or up to 16 dyes
+  int bits = 8;               // 8 or 16
 
   bool operator==(const InputShape&) const = default;
 };
 
 // in_samples converts a fragment of any type to the shape's channels and bits. in_shape also
-// resizes it to the edge, averaging over areas when it shrinks.
+// resizes it to the edge, averaging over areas when it shrinks. Errc::usage if the channels differ
+// and either has more than three.
 Image in_samples(const Image& fragment, InputShape shape);
 Image in_shape(const Image& fragment, InputShape shape);
 
-// The channels needed to represent the dataset: 3 if a source is in colour and the recipe keeps it,
-// else 1.
+// The channels needed to represent the dataset: the most that a source has.
 std::int64_t natural_channels(const Catalog& catalog);
-// The shape that keeps all samples of the dataset: 16 bits if it is grey and a source has them.
+// The shape that keeps all samples of the dataset: 16 bits if a source of its channels has them.
 InputShape natural_shape(const Catalog& catalog, std::int64_t edge);
 // What a network with that input loses or misses in the dataset's bits, for the user; empty if they
 // agree.

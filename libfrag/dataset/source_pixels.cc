@@ -11,6 +11,7 @@
 #include "libfrag/image/convert.h"
 #include "libfrag/image/pixel_digest.h"
 #include "libfrag/image/resize.h"
+#include "libfrag/image/scaling.h"
 
 namespace frag {
 namespace {
@@ -57,6 +58,33 @@ std::int64_t scaled(std::int64_t edge, double from, double to) {
   return std::max<std::int64_t>(1, std::llround(static_cast<double>(edge) * from / to));
 }
 
+// The recipe's margins, and at least the microscope's data bar unless the source has its own box.
+Crop margins_of(const PageInfo& page, const Recipe& recipe, const Source& row, Decoder decoder) {
+  Crop crop = recipe.crop;
+  if (decoder < Decoder::v3 || row.box) return crop;
+  const double rows = static_cast<double>(page.data_bar) / level_of(page, row.level).downsample;
+  crop.bottom = std::max(crop.bottom, static_cast<std::int64_t>(std::ceil(rows)));
+  return crop;
+}
+
+// Moves a source of level 0 to the coarsest level whose pixels are at most `most` times as large.
+void take_nearest_level(const PageInfo& page, double most, Source& row) {
+  constexpr double kTolerance = 1.03;  // scanners state 0.2527 for 0.25
+  for (std::uint32_t level = 1; level < page.levels.size(); ++level) {
+    if (page.levels[level].downsample <= most * kTolerance) row.level = level;
+  }
+  if (row.level == 0 || !row.box) return;
+  const PageLevel& level = page.levels[row.level];
+  const auto place = [&](std::int64_t at, std::int64_t least, std::int64_t last) {
+    return std::clamp<std::int64_t>(std::llround(static_cast<double>(at) / level.downsample), least,
+                                    last);
+  };
+  const std::int64_t x = place(row.box->x, 0, level.width - 1),
+                     y = place(row.box->y, 0, level.height - 1);
+  row.box = Box{x, y, place(row.box->x + row.box->width, x + 1, level.width) - x,
+                place(row.box->y + row.box->height, y + 1, level.height) - y};
+}
+
 Footprint footprint_of(const PageInfo& page, const Box& box, const Source& row,
                        const Recipe& recipe) {
   const double downsample = level_of(page, row.level).downsample;
@@ -89,7 +117,7 @@ void lay_out_source(const ImageFile& file, const Recipe& recipe, Source& row, St
   const Box all = {0, 0, level.width, level.height};
   const Box asked = row.box.value_or(all);
   require_inside(asked, level);
-  const Box box = cropped(asked, recipe.crop);
+  const Box box = cropped(asked, margins_of(page, recipe, row, file.decoder()));
   row.box = box == all ? std::nullopt : std::optional(box);
   row.width = box.width;
   row.height = box.height;
@@ -109,11 +137,14 @@ void lay_out_source(const ImageFile& file, const Recipe& recipe, Source& row, St
     row.width = scaled(box.width, own, recipe.micrometres_per_pixel);
     row.height = scaled(box.height, own, recipe.micrometres_per_pixel);
     row.micrometres_per_pixel = recipe.micrometres_per_pixel;
+    if (file.decoder() >= Decoder::v3 && row.level == 0)
+      take_nearest_level(page, recipe.micrometres_per_pixel / own, row);
   }
   row.channels = recipe.channels == Channels::gray  ? 1
                  : recipe.channels == Channels::rgb ? 3
                                                     : page.channels;
-  row.bits = recipe.bits == 16 && page.bits == 16 && row.channels == 1 ? 16 : 8;
+  row.bits =
+      recipe.bits == 16 && page.bits == 16 && (row.channels == 1 || !row.picked.empty()) ? 16 : 8;
   if (row.width > kMaxEdge || row.height > kMaxEdge)
     throw Error(Errc::bad_input,
                 size_text(row.width, row.height) + " pixels; an edge is longer than the limit");
@@ -146,11 +177,15 @@ SourcePixels::SourcePixels(ImageFile file, const Source& row, const Recipe& reci
   scaled_ = box_.width != width_ || box_.height != height_;
   const std::int64_t bytes = width_ * height_ * channels_ * row.bits / 8;
   by_region_ = page.by_region && bytes > whole_bytes;
-  if (by_region_ && (scaled_ || contrast_ == Contrast::equalise || contrast_ == Contrast::clahe)) {
-    throw Error(Errc::bad_input,
-                size_text(box_.width, box_.height) +
-                    " pixels are too many to scale, equalise or apply CLAHE; choose a "
-                    "smaller level of its pyramid or leave these keys out");
+  scales_regions_ = scaled_ && !recipe.resize && file_.decoder() >= Decoder::v3;
+  reads_blocks_ = page.by_region;
+  const bool needs_all = contrast_ == Contrast::equalise || contrast_ == Contrast::clahe;
+  if (by_region_ && (needs_all || (scaled_ && !scales_regions_))) {
+    throw Error(
+        Errc::bad_input,
+        size_text(box_.width, box_.height) + " pixels are too many to " +
+            (needs_all ? "equalise or apply CLAHE" : "scale for a dataset or network of 0.2.0") +
+            "; choose a smaller level of its pyramid or leave these keys out");
   }
 }
 
@@ -162,7 +197,17 @@ Image SourcePixels::read(const Box& box) const {
   return pixels;
 }
 
+Image SourcePixels::uncorrected(const Box& box) const {
+  const auto read_in_box = [this](const Box& part) {
+    return read({box_.x + part.x, box_.y + part.y, part.width, part.height});
+  };
+  if (!scales_regions_) return read_in_box(box);
+  return AreaScaling{box_.width, box_.height, width_, height_}.region(box, read_in_box,
+                                                                      reads_blocks_);
+}
+
 Image SourcePixels::uncorrected() const {
+  if (scales_regions_) return uncorrected({0, 0, width_, height_});
   Image pixels = read(box_);
   if (scaled_) return resize_area(pixels, width_, height_);
   return pixels;
@@ -193,7 +238,7 @@ Image SourcePixels::corrected(Image pixels) const {
 }
 
 Image SourcePixels::region(const Box& box) const {
-  return corrected(read({box_.x + box.x, box_.y + box.y, box.width, box.height}));
+  return corrected(uncorrected(box));
 }
 
 // Shrinks band by band; each band ends where a row of the small image ends.
@@ -229,7 +274,7 @@ void SourcePixels::for_each_band(const VisitBand& visit) const {
 void SourcePixels::for_each_uncorrected_band(const VisitBand& visit) const {
   if (!by_region_) return visit(0, uncorrected());
   for (std::int64_t top = 0; top < height_; top += kBandRows)
-    visit(top, read({box_.x, box_.y + top, width_, std::min(kBandRows, height_ - top)}));
+    visit(top, uncorrected({0, top, width_, std::min(kBandRows, height_ - top)}));
 }
 
 std::string digest_of(const SourcePixels& pixels) {

@@ -64,6 +64,7 @@ class SourcePixels {
 
  private:
   Image read(const Box& box) const;
+  Image uncorrected(const Box& box) const;
   // Corrects one channel, or all of them together.
   void correct(Image& pixels, std::size_t channel) const;
   Image shrink(std::int64_t width, std::int64_t height) const;
@@ -80,6 +81,8 @@ class SourcePixels {
   Contrast contrast_;
   std::size_t separate_;  // channels with a contrast of their own; 0: they share one
   bool scaled_;
+  bool scales_regions_;  // by scaling.h; otherwise OpenCV scales the whole image
+  bool reads_blocks_;    // the file gives a region without decoding all
   bool by_region_;
 };
 
@@ -90,7 +93,9 @@ struct StatedScale {
 };
 
 // Fills in the box, size, channels, bits and pixel size of `row` from its page, its box (if given)
-// and the recipe. Errc::bad_input with the reason if the page cannot become a source.
+// and the recipe. Errc::bad_input with the reason if the page cannot become a source. From
+// decoder 3 on, it leaves out a data bar, and a source of level 0 that is scaled gets the nearest
+// finer level.
 void lay_out_source(const ImageFile& file, const Recipe& recipe, Source& row,
                     StatedScale stated = {});
 

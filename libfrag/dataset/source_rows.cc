@@ -10,6 +10,7 @@
 #include "libfrag/base/error.h"
 #include "libfrag/base/json.h"
 #include "libfrag/dataset/layout.h"
+#include "libfrag/image/image.h"
 
 namespace frag {
 namespace {
@@ -61,7 +62,7 @@ std::vector<KeptClass> kept_of(Value& in) {
 PickedChannels picked_of(Value& in) {
   PickedChannels picked;
   for (const std::int64_t channel : numbers_of(in)) {
-    if (!std::in_range<std::uint8_t>(channel) || picked.size() == 3)
+    if (!std::in_range<std::uint8_t>(channel) || std::ssize(picked) == kMostChannels)
       throw Error(Errc::bad_input, "\"picked\" is out of range");
     picked.push_back(static_cast<std::uint8_t>(channel));
   }
@@ -71,7 +72,7 @@ PickedChannels picked_of(Value& in) {
 // [low, high], or as many pairs as there are picked channels.
 std::vector<Stretch> stretch_of(Value& in) {
   const std::vector<std::int64_t> levels = numbers_of(in);
-  bool valid = levels.size() == 2 || levels.size() == 4 || levels.size() == 6;
+  bool valid = !levels.empty() && levels.size() % 2 == 0 && std::ssize(levels) <= 2 * kMostChannels;
   std::vector<Stretch> stretch;
   for (std::size_t i = 0; valid && i < levels.size(); i += 2) {
     const std::int64_t low = levels[i], high = levels[i + 1];
@@ -166,9 +167,8 @@ void read_row(Document&& document, Row& row) {
 }
 
 void check_pixels(const Source& source) {
-  if ((source.channels != 1 && source.channels != 3)) refuse("\"channels\" must be 1 or 3");
-  if (source.bits != 8 && !(source.bits == 16 && source.channels == 1))
-    refuse("\"bits\" must be 8, or 16 for grey");
+  if (!is_pixel_kind(source.channels, 8)) refuse("\"channels\" must be 1, or 3 to 16");
+  if (!is_pixel_kind(1, source.bits)) refuse("\"bits\" must be 8 or 16");
   if (source.width < 1 || source.height < 1 || source.width > kMaxEdge || source.height > kMaxEdge)
     refuse("\"width\" or \"height\" is out of range");
   if (source.micrometres_per_pixel < 0) refuse("\"micrometres_per_pixel\" is negative");

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "libfrag/pages/on_screen.h"
 
+#include <vector>
+
 #include "libfrag/image/contrast.h"
 #include "libfrag/image/convert.h"
 
@@ -12,6 +14,12 @@ Image on_screen(const Image& image) {
 
 Image on_screen(const Image& part, const Image& whole) {
   if (part.bits() == 8) return to_rgb(part);
+  if (part.channels() > 1) {  // each dye has its own brightness
+    std::vector<Image> dyes;
+    for (int dye = 0; dye < part.channels(); ++dye)
+      dyes.push_back(channel_of(on_screen(channel_of(part, dye), channel_of(whole, dye)), 0));
+    return to_rgb(join_channels(dyes));
+  }
   Histogram histogram(whole.bits());
   histogram.add(whole);
   Image stretched = part.clone();

@@ -78,9 +78,9 @@ void check_pixels(const Recipe& recipe) {
   }
   if (recipe.bits != 8 && recipe.bits != 16)
     out_of_range("bits", std::to_string(recipe.bits), "it must be 8 or 16");
-  if (recipe.bits == 16 && (recipe.channels == Channels::rgb || recipe.picked.size() > 1))
+  if (recipe.bits == 16 && recipe.channels == Channels::rgb)
     throw Error(Errc::usage,
-                "bits 16 requires channels gray, keep or a single one, because RGB has 8 bits");
+                "bits 16 requires channels gray, keep or numbers, because RGB has 8 bits");
 }
 
 }  // namespace

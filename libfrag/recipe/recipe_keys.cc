@@ -254,10 +254,10 @@ Json get_stride(const Recipe& recipe) {
   return recipe.tiling().stride;
 }
 
-// "gray", or the numbers of one to three channels: 1, [0, 2] or "0,2".
+// "gray", or the numbers of one to 16 channels: 1, [0, 2] or "0,2".
 void set_channels(Recipe& recipe, const Json& value) {
   static constexpr const char* kExpected =
-      "gray, rgb, keep, or the numbers of one to three channels such as 0,2";
+      "gray, rgb, keep, or the numbers of one to 16 channels such as 0,2";
   recipe.picked.clear();
   recipe.channels = Channels::keep;
   const bool named = value.is_string() && !value.get<std::string>().empty() &&
@@ -275,7 +275,7 @@ void set_channels(Recipe& recipe, const Json& value) {
   } else {
     numbers.push_back(integer_of<std::int64_t>(value, kExpected));
   }
-  if (numbers.empty() || numbers.size() > 3) must_be(kExpected);
+  if (numbers.empty() || std::ssize(numbers) > kMostChannels) must_be(kExpected);
   for (const std::int64_t number : numbers) {
     if (!std::in_range<std::uint8_t>(number)) must_be(kExpected);
     recipe.picked.push_back(static_cast<std::uint8_t>(number));
@@ -308,13 +308,16 @@ constexpr RecipeKey kKeys[] = {
     key<&Recipe::crop>("crop", "Margins to cut off first, in pixels, as in bottom=64,left=2"),
     key<&Recipe::micrometres_per_pixel>(
         "micrometres_per_pixel",
-        "Resolution to scale sources to, in micrometres per pixel (0: no scaling)"),
+        "Resolution to scale sources to, in micrometres per pixel; slides are read from their "
+        "nearest finer level (0: no scaling)"),
     key<&Recipe::resize>("resize", "Size of every fragment, as in 64x64 (requires fit whole)"),
     {"channels",
      "Channels of fragments: gray, rgb or keep; or, for files with several channels, the number "
-     "from 0 of one (grey), or of up to three as red, green and blue, as in 0,2",
+     "from 0 of one (grey), of up to three as red, green and blue, as in 0,2, or of up to 16",
      set_channels, get_channels},
-    key<&Recipe::bits>("bits", "Bits per sample: 8, or 16 to keep 16 bits of grey sources"),
+    key<&Recipe::bits>("bits",
+                       "Bits per sample: 8, or 16 to keep 16 bits of grey sources and of channels "
+                       "given by number"),
     key<&Recipe::contrast>("contrast",
                            "Contrast correction per source: none, stretch, equalise or clahe"),
     key<&Recipe::min_detail>("min_detail",

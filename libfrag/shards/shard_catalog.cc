@@ -217,6 +217,9 @@ class Builder {
     row.pixels = picture.digest;
     row.fragments = 1;
     const bool raw = picture.extension == "raw";
+    if (raw && facts.channels > 3)
+      throw Error(Errc::bad_input,
+                  "tars of more than three channels are not read; use the dataset itself");
     if (raw || (sample.pixels.empty() && facts.width > 0)) {
       take_shape(facts, row);
       if (raw && (facts.width == 0 ||

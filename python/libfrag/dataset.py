@@ -37,7 +37,7 @@ class Dataset:
     rank, ranks: the share of this process. Shares are disjoint, and differ by at most 1 in size.
         Every stretch of a share is balanced like the sample.
     size: height and width in pixels to which fragments are resized. Default: as they are.
-    channels: 1 (grey) or 3 (RGB). Default: as in the dataset.
+    channels: 1 (grey) or 3 (RGB). Default: as in the dataset, which may have up to 16.
     transform: called with each image that is taken by its position.
     sample: other keys of docs/reference/sampling.md, such as fold=2.
 

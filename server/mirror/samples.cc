@@ -92,7 +92,11 @@ struct SampleBody {
         members(served.texts(), asked.settings.format, asked.settings.repeats),
         layout(asked.settings.format == SampleFormat::raw
                    ? std::optional<RawLayout>(std::in_place, served.texts(), run)
-                   : std::nullopt) {}
+                   : std::nullopt) {
+    if (layout || served.catalog().recipe().picked.empty()) return;
+    require_three_channels(name_of(asked.settings.format),
+                           channels_of_picked(served.catalog().recipe().picked));
+  }
 
   SampleBody(const SampleBody&) = delete;
   SampleBody& operator=(const SampleBody&) = delete;

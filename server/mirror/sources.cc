@@ -173,7 +173,8 @@ std::string draw_picture(const ServedDataset& dataset, std::uint32_t source, std
   const std::int64_t edge = std::max(w, h);
   const Image picture =
       pixels->whole ? resize_area(*pixels->whole, w, h) : pixels->by_region->overview(edge);
-  return encode_jpeg(to_8_bit(picture), kSampleJpegQuality);
+  return encode_jpeg(picture.channels() > 3 ? to_rgb(picture) : to_8_bit(picture),
+                     kSampleJpegQuality);
 }
 
 }  // namespace

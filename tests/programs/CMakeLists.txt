@@ -99,6 +99,8 @@ if(FRAG_TRAINER)
   if(FRAG_PYTHON_PACKAGE)
     frag_script_test("fragtrain embed computes each feature once" FULL
       SCRIPT fragtrain/embed_test.py)
+    frag_script_test("five channels are cut, served and learned" FULL
+      SCRIPT fragtrain/fluorescence_test.py)
   endif()
   frag_script_test("weights from timm give timm's logits" FULL SCRIPT fragtrain/timm_test.py)
   frag_script_test("fragtrain predict classifies files, folders and datasets" RELEASE_ONLY

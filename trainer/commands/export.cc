@@ -38,7 +38,10 @@ void run(const ExportArguments& arguments) {
   // After /dev/stdout, the line would become part of the file.
   if (!std::filesystem::is_regular_file(std::filesystem::symlink_status(arguments.output))) return;
   std::printf("%s: %s, %s, input %lldx%lld px, %s, %s\n", arguments.output.c_str(),
-              card.model.c_str(), card.channels == 1 ? "grey" : "colour",
+              card.model.c_str(),
+              card.channels == 1   ? "grey"
+              : card.channels == 3 ? "colour"
+                                   : "multichannel",
               static_cast<long long>(card.input), static_cast<long long>(card.input),
               join(card.classes, ", ").c_str(), format_bytes(file.size()).c_str());
   if (arguments.form == "onnx") std::printf("resize fragments by %s\n", kResizing);

@@ -69,8 +69,8 @@ void add_models(cli::Command& program) {
       add_learning_command(program, "models", "fragtrain models --channels 3 --classes 4");
   const auto arguments = std::make_shared<ModelsArguments>();
   command.flag("--json", arguments->json, "Print JSON");
-  command.option("--channels", arguments->channels, "Channels to count parameters for: 1 or 3")
-      .choices({"1", "3"});
+  command.option("--channels", arguments->channels, "Channels to count parameters for")
+      .range(1, kMostChannels);
   command.option("--classes", arguments->classes, "Classes to count parameters for")
       .range(2, 100000);
   command.option("--input", arguments->input, "Edge of the input in pixels")

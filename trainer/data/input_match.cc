@@ -4,7 +4,6 @@
 #include <algorithm>
 #include <array>
 #include <cstdio>
-#include <cstring>
 #include <functional>
 #include <numeric>
 #include <set>
@@ -165,16 +164,13 @@ void LevelCounter::add(const FragmentSet& set) {
     std::vector<std::uint64_t>& counts = counts_[set.labels()[i]];
     counts.resize(std::size_t{1} << (deep ? 16 - kDroppedBits : 8));
     const std::uint8_t* pixels = set.pixels(i);
+    const auto level_at = [&](std::size_t at) -> std::size_t {
+      return deep ? reinterpret_cast<const std::uint16_t*>(pixels)[at] >> kDroppedBits : pixels[at];
+    };
     for (std::size_t at = 0; at < set.values(); at += kPixelStep * channels) {
-      if (deep) {
-        std::uint16_t level = 0;
-        std::memcpy(&level, pixels + 2 * at, sizeof level);
-        ++counts[level >> kDroppedBits];
-        continue;
-      }
       for (std::size_t c = 0; c < channels; ++c) {
-        ++counts[pixels[at + c]];
-        coloured_ = coloured_ || pixels[at + c] != pixels[at];
+        ++counts[level_at(at + c)];
+        coloured_ = coloured_ || level_at(at + c) != level_at(at);
       }
     }
   }

@@ -170,7 +170,7 @@ void add_noise(Image& pixels, double strength, const LevelRange& range, SplitMix
 
 // Optical density is the negative logarithm of a level, so its factor is the level's exponent.
 void change_colour(Image& pixels, double strength, SplitMix64 stream) {
-  if (pixels.channels() != 3) return;
+  if (pixels.channels() != 3 || pixels.bits() != 8) return;
   std::array<std::array<std::uint8_t, 256>, 3> tables;
   for (auto& table : tables) {
     const double factor = 1 + strength * (2 * stream.uniform() - 1);

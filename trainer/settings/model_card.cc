@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "libfrag/base/text.h"
+#include "libfrag/image/image.h"
 #include "trainer/settings/module_file.h"
 
 namespace frag::trainer {
@@ -118,9 +119,8 @@ ModelCard model_card_from_json(const Json& json, const std::string& what) {
           "key \"module_sha256\" must be 64 hexadecimal digits if the model is \"torchscript\", "
           "and absent otherwise");
   require(card.classes.size() >= 2, what, "key \"classes\" must name at least 2 classes");
-  require(card.channels == 1 || card.channels == 3, what, "key \"channels\" must be 1 or 3");
-  require(card.bits == 8 || (card.bits == 16 && card.channels == 1), what,
-          "key \"bits\" must be 8, or 16 for one channel");
+  require(is_pixel_kind(card.channels, 8), what, "key \"channels\" must be 1, or 3 to 16");
+  require(is_pixel_kind(1, card.bits), what, "key \"bits\" must be 8 or 16");
   require(card.input >= 1 && card.input <= 4096, what,
           "key \"input\" must be between 1 and 4096 pixels");
   require(std::isfinite(card.temperature) && card.temperature > 0, what,

@@ -57,9 +57,9 @@ struct Levels {
 struct ModelCard {
   std::string model;                 // a name that `fragtrain models` lists
   std::vector<std::string> classes;  // by class number; at least 2
-  std::int64_t channels = 1;         // 1 (grey) or 3 (RGB)
+  std::int64_t channels = 1;         // 1 (grey), 3 (RGB), or up to 16 dyes
   std::int64_t input = 64;           // edge of the network's input, pixels
-  int bits = 8;                      // of the pixels: 8, or 16 for grey
+  int bits = 8;                      // of the pixels: 8 or 16
   std::vector<double> mean;          // per channel, in levels of 0..255 (see levels_per_unit)
   std::vector<double> deviation;     // per channel, above 0; "std" in JSON
   std::string dataset = {};          // id of the dataset of its first training; may be empty

@@ -23,7 +23,7 @@ struct BatchShape {
   // Height and width in pixels, to which fragments are resized by averaging; 0: keep their size,
   // which must be the same for all.
   std::int64_t edge = 0;
-  // 1 (grey) or 3 (RGB); 0: 3 if the dataset has colours, else 1. Grey keeps 16-bit samples.
+  // 1 (grey) or 3 (RGB); 0: those of the dataset, up to 16, with their 16-bit samples.
   std::int64_t channels = 0;
 };
 

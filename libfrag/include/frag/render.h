@@ -18,7 +18,7 @@ using FragmentId = std::uint64_t;
 struct Pixels {
   std::int64_t width = 0;     // pixels
   std::int64_t height = 0;    // pixels
-  std::int64_t channels = 0;  // 1 (grey) or 3 (RGB)
+  std::int64_t channels = 0;  // 1 (grey), 3 (RGB), or up to 16 dyes
   int bits = 8;               // per sample: 8, or 16 if channels is 1
   // The first row is the top one. A sample takes bits / 8 bytes, little-endian.
   std::vector<std::uint8_t> bytes;

@@ -378,6 +378,14 @@ double compare_with_weights(const Pretrained& pretrained, const ModelCard& card)
 
 Network network_from(const Pretrained& pretrained, ModelCard card, std::uint64_t seed) {
   compare_architecture(pretrained, card.model);
+  if (const std::int64_t theirs = std::ssize(pretrained.mean);
+      theirs != card.channels && std::max(theirs, card.channels) > 3) {
+    throw Error(Errc::usage,
+                pretrained.name + " takes " + count_of(pretrained.mean.size(), "channel") +
+                    ", but the fragments have " + std::to_string(card.channels) + "; " +
+                    (theirs <= 3 ? kChooseChannels : "cut the images with the same --channels") +
+                    ", or train without --from");
+  }
   const double gain = compare_with_weights(pretrained, card);
   card.mean = for_channels(pretrained.mean, card.channels);
   card.deviation = for_channels(pretrained.deviation, card.channels);
