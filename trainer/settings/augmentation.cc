@@ -12,6 +12,7 @@
 #include "libfrag/base/random.h"
 #include "libfrag/base/text.h"
 #include "libfrag/image/blur.h"
+#include "libfrag/image/convert.h"
 
 namespace frag::trainer {
 namespace {
@@ -170,7 +171,7 @@ void add_noise(Image& pixels, double strength, const LevelRange& range, SplitMix
 
 // Optical density is the negative logarithm of a level, so its factor is the level's exponent.
 void change_colour(Image& pixels, double strength, SplitMix64 stream) {
-  if (pixels.channels() != 3 || pixels.bits() != 8) return;
+  if (pixels.channels() != 3) return;
   std::array<std::array<std::uint8_t, 256>, 3> tables;
   for (auto& table : tables) {
     const double factor = 1 + strength * (2 * stream.uniform() - 1);
@@ -208,6 +209,23 @@ void erase_rectangle(Image& pixels, double probability, double grey, SplitMix64 
       fill(pixels.row(y), rounded<std::uint8_t>(grey));
     }
   }
+}
+
+// `own_seed` decides the levels, `seed` the rest.
+void change_together(Image& pixels, const Augmentation& augmentation, std::uint64_t seed,
+                     std::uint64_t own_seed) {
+  const LevelRange range = range_of(pixels);
+  if (augmentation.colour > 0)
+    change_colour(pixels, augmentation.colour, stream_for(seed, Purpose::colour));
+  if (augmentation.blur > 0) {
+    pixels = gaussian_blur(pixels, augmentation.blur * stream_for(seed, Purpose::blur).uniform());
+  }
+  if (augmentation.light > 0)
+    change_light(pixels, augmentation.light, range, stream_for(own_seed, Purpose::light));
+  if (augmentation.noise > 0)
+    add_noise(pixels, augmentation.noise, range, stream_for(own_seed, Purpose::noise));
+  if (augmentation.erase > 0)
+    erase_rectangle(pixels, augmentation.erase, range.centre, stream_for(seed, Purpose::erase));
 }
 
 }  // namespace
@@ -248,18 +266,15 @@ std::uint8_t drawn_symmetry(const Augmentation& augmentation, std::uint64_t seed
 
 void change_pixels(Image& pixels, const Augmentation& augmentation, std::uint64_t seed) {
   if (!augmentation.changes_pixels()) return;
-  const LevelRange range = range_of(pixels);
-  if (augmentation.colour > 0)
-    change_colour(pixels, augmentation.colour, stream_for(seed, Purpose::colour));
-  if (augmentation.blur > 0) {
-    pixels = gaussian_blur(pixels, augmentation.blur * stream_for(seed, Purpose::blur).uniform());
+  if (pixels.channels() == 1 || pixels.bits() == 8)
+    return change_together(pixels, augmentation, seed, seed);
+  // One dye may be a thousand times darker than another, so each has its own range.
+  std::vector<Image> dyes;
+  for (int dye = 0; dye < pixels.channels(); ++dye) {
+    dyes.push_back(channel_of(pixels, dye));
+    change_together(dyes.back(), augmentation, seed, mix64(seed + dyes.size()));
   }
-  if (augmentation.light > 0)
-    change_light(pixels, augmentation.light, range, stream_for(seed, Purpose::light));
-  if (augmentation.noise > 0)
-    add_noise(pixels, augmentation.noise, range, stream_for(seed, Purpose::noise));
-  if (augmentation.erase > 0)
-    erase_rectangle(pixels, augmentation.erase, range.centre, stream_for(seed, Purpose::erase));
+  pixels = join_channels(dyes);
 }
 
 }  // namespace frag::trainer

@@ -28,7 +28,7 @@ def write_images():
 
     for name, grain in (("fine", 0.7), ("coarse", 3)):
         Path("images", name).mkdir(parents=True)
-        for number in range(8):
+        for number in range(24):
             dyes = [texture(random.uniform(0.7, 3), 40_000) for _ in range(4)]
             planes = np.stack([*dyes, texture(grain, 120)]).astype(np.uint16)
             images[f"{name}/{number}.ome.tif"] = planes.transpose(1, 2, 0)
@@ -49,9 +49,8 @@ def check_formats(mirror):
     sample = ["--count", 4, "-o", "sample.tar", "--format"]
     program("frag", "fetch", mirror, "--by", "fragments", *sample, "raw")
     assert "--channels 0,1,4" in program("frag", "sample", "five.frag", *sample, "png", status=2)
-    identifier = libfrag.Dataset(mirror).id
     try:
-        urllib.request.urlopen(f"{mirror}/v1/datasets/{identifier}/sample?count=4&format=png")
+        urllib.request.urlopen(f"{mirror}/v1/sample?count=4&format=png")
         raise AssertionError("the mirror began to send")
     except urllib.error.HTTPError as error:
         assert (error.code, b"--channels" in error.read()) == (400, True)
@@ -60,8 +59,8 @@ def check_formats(mirror):
 
 
 def check_training(mirror):
-    words = ["--input", TILE, "--count", 400, "--epochs", 4, "--optimizer", "adam", "--threads", 1]
-    program("fragtrain", "fit", mirror, *words, "--augment", "turns,blur:0.3,colour", "-o", "run")
+    words = ["--input", TILE, "--count", 600, "--epochs", 5, "--optimizer", "adam", "--threads", 1]
+    program("fragtrain", "fit", mirror, *words, "--augment", "turns,noise,light", "-o", "run")
     accuracy = json.loads(program("fragtrain", "eval", "run", "five.frag", "--json"))["accuracy"]
     print(f"accuracy {accuracy:.3f}")
     assert accuracy > 0.95
