@@ -128,6 +128,12 @@ double scale_of(const VImage& image, const std::string& first_description) {
   return micrometres_per_pixel(hints);
 }
 
+// The offset that OpenSlide states in `field`, or 0 if it is not within `edge` pixels.
+std::int64_t origin_of(const VImage& image, const std::string& field, int edge) {
+  const double origin = number_or_zero(image, field);
+  return origin > 0 && origin < edge ? std::llround(origin) : 0;
+}
+
 // True if `level` may be a smaller copy of `base`: its size is that of `base` divided by the same
 // whole number in both directions, within the rounding errors of repeated halving.
 bool is_reduced(const VImage& base, const VImage& level) {
@@ -229,6 +235,10 @@ VipsPage describe_page(const VipsInput& input, std::uint32_t page, const VipsPag
   info.bits = described.kind.wide ? 16 : 8;
   info.micrometres_per_pixel = scale_of(base, pages.description);
   info.by_region = picture.by_region && input.format->vips.by_region;
+  if (input.decoder >= Decoder::v3) {
+    info.origin_x = origin_of(base, "openslide.bounds-x", base.width());
+    info.origin_y = origin_of(base, "openslide.bounds-y", base.height());
+  }
   return described;
 }
 
