@@ -58,6 +58,7 @@ double micrometres_per_pixel(const ScaleHints& hints) {
   if (const double slide = plausible(hints.slide_micrometres); slide > 0) return slide;
   if (const double ome = from_ome(hints); ome > 0) return ome;
   if (const double imagej = from_imagej(hints); imagej > 0) return imagej;
+  if (const double own = plausible(hints.microscope_micrometres); own > 0) return own;
   return from_resolution(hints);
 }
 

@@ -7,11 +7,11 @@
 //   2. OME-XML in the TIFF's ImageDescription: PhysicalSizeX and PhysicalSizeY of the first image.
 //   3. ImageJ: an ImageDescription that starts with "ImageJ" and names a unit of length. The TIFF's
 //      XResolution is in pixels per unit.
-//   4. A resolution in pixels per inch or centimetre, if it is at least 2,540 dpi (10 micrometres
-//   per
-//      pixel). Cameras, scanners and drawing programs write lower values (72 to 1,200 dpi), which
-//      describe the size on paper.
-// Ignores scales outside of 1 picometre to 1 millimetre, and in 2 to 4 also those that differ by
+//   4. The tag of an electron microscope (libfrag/tiff/microscope.h).
+//   5. A resolution in pixels per inch or centimetre, if it is at least 2,540 dpi (10 micrometres
+//      per pixel). Cameras, scanners and drawing programs write lower values (72 to 1,200 dpi),
+//      which describe the size on paper.
+// Ignores scales outside of 1 picometre to 1 millimetre, and in 2 to 5 also those that differ by
 // more than 1 % between the two directions.
 #pragma once
 
@@ -25,7 +25,8 @@ struct ScaleHints {
   // Resolution: in pixels per millimetre if unit_named, else the number in the file.
   double per_unit_x = 0;
   double per_unit_y = 0;
-  bool unit_named = false;  // the file gives the resolution per inch or centimetre
+  bool unit_named = false;            // the file gives the resolution per inch or centimetre
+  double microscope_micrometres = 0;  // 0: none
 };
 
 // Micrometres per pixel, or 0 if the hints do not give a scale.

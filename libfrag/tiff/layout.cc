@@ -11,6 +11,7 @@
 #include "libfrag/base/error.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
+#include "libfrag/tiff/microscope.h"
 #include "libfrag/tiff/ome.h"
 
 namespace frag {
@@ -31,6 +32,7 @@ struct Directory {
   std::uint64_t planes = 1;     // of a MetaMorph stack
   bool compressed = false;
   bool reduced = false, mask = false;
+  bool measured = false;    // by a camera of Olympus SIS
   std::string description;  // of the first directory
   QptiffPage qptiff;
 };
@@ -89,6 +91,9 @@ Directory read_directory(const TiffTags& tags, const std::vector<TiffTag>& liste
       case 33629:  // MetaMorph's UIC2Tag: six 32-bit numbers per plane, counted as planes
         directory.planes = std::max<std::uint64_t>(1, tag.bytes / tag.value_bytes);
         break;
+      case kOlympusSisTag:
+        directory.measured = true;
+        break;
       default:
         break;
     }
@@ -139,7 +144,7 @@ class Arranger {
   explicit Arranger(std::vector<Directory> directories)
       : directories_(std::move(directories)), taken_(directories_.size(), false) {}
 
-  TiffLayout run() {
+  TiffLayout run(bool display_copies) {
     const Directory& first = directories_.front();
     const auto count = static_cast<std::uint32_t>(directories_.size());
     layout_.directories = count;
@@ -148,6 +153,7 @@ class Arranger {
       take_ome(described);
     take_qptiff();
     take_imagej();
+    if (!display_copies) pass_over_display_copies();
     for (std::uint32_t i = 0; i < count; ++i) {
       if (!taken_[i]) take_plain(i);
     }
@@ -226,6 +232,20 @@ class Arranger {
     }
   }
 
+  // Olympus SIS writes an 8-bit copy for the screen next to the measured one, which has its tag.
+  void pass_over_display_copies() {
+    const auto shows = [this](const Directory& copy, std::size_t other) {
+      if (other >= directories_.size()) return false;
+      const Directory& image = directories_[other];
+      return image.measured && !copy.measured && copy.bits == 8 && copy.width == image.width &&
+             copy.height == image.height && (image.bits > 8 || copy.samples > image.samples);
+    };
+    for (std::uint32_t i = 0; i < directories_.size(); ++i) {
+      if (!taken_[i] && (shows(directories_[i], i + 1) || (i > 0 && shows(directories_[i], i - 1))))
+        pass_over(i, "display copy", false);
+    }
+  }
+
   void take_plain(std::uint32_t i) {
     const Directory& directory = directories_[i];
     if (directory.mask) {
@@ -260,7 +280,7 @@ class Arranger {
 
 }  // namespace
 
-TiffLayout arrange_directories(TiffTags tags, std::uint32_t most) {
+TiffLayout arrange_directories(TiffTags tags, std::uint32_t most, bool display_copies) {
   std::vector<Directory> found;
   while (found.size() < most) {
     const std::vector<TiffTag> listed = tags.next();
@@ -269,7 +289,7 @@ TiffLayout arrange_directories(TiffTags tags, std::uint32_t most) {
   }
   if (found.empty()) return {};
   require_directories(tags, found);
-  return Arranger(std::move(found)).run();
+  return Arranger(std::move(found)).run(display_copies);
 }
 
 }  // namespace frag

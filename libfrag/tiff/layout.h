@@ -35,7 +35,8 @@ struct TiffLayout {
 };
 
 // Arranges at most the first `most` directories of a file. Errc::bad_input for a stack whose
-// first image alone has a directory, because the others cannot be read.
-TiffLayout arrange_directories(TiffTags tags, std::uint32_t most);
+// first image alone has a directory, because the others cannot be read. Without
+// `display_copies`, the copy that a camera adds for the screen is a companion.
+TiffLayout arrange_directories(TiffTags tags, std::uint32_t most, bool display_copies = true);
 
 }  // namespace frag

@@ -33,6 +33,9 @@ class TiffTags {
   // The tags of the next directory, that is, of the next page. Empty after the last one and if the
   // file is damaged or not a TIFF; never ends if the directories form a circle.
   std::vector<TiffTag> next();
+  // The offset of the directory that next() reads.
+  std::uint64_t place() const { return next_; }
+  void go_to(std::uint64_t place) { next_ = place; }
   // The value of a tag, in the file's byte order. Shorter if the file ends earlier.
   std::string value(const TiffTag& tag) const { return read_(tag.at, tag.bytes); }
   // The first value of a tag with whole numbers.

@@ -25,6 +25,7 @@ enum class ImageFormat {
   slide,     // whole slides that OpenSlide reads: SVS, NDPI, MRXS, SCN, ...
   idx,       // idx3-ubyte and idx4-ubyte, plain or gzip
   cifar,     // the binary batches of CIFAR-10 and CIFAR-100
+  bmp,
 };
 
 // An encoded file in memory.

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "libfrag/base/text.h"
+#include "libfrag/image/formats/bmp.h"
 #include "libfrag/image/formats/openers.h"
 #include "libfrag/image/formats/raw_sets.h"
 #include "libfrag/image/formats/vips_file.h"
@@ -59,12 +60,11 @@ constexpr RefusedRow kRefused[] = {
     {0, "PF\n"sv, "a floating-point PFM file", kScaleAdvice},
     {0, "Pf\n"sv, "a floating-point PFM file", kScaleAdvice},
     {0, "P7\n"sv, "a PAM file", kSaveAs},
-    {0, "BM"sv, "a BMP file", kSaveAs},
 };
 
 // Cannot be read, but users should be told.
-constexpr std::array kRefusedExtensions = {".bmp"sv, ".heic"sv, ".avif"sv, ".jxl"sv,
-                                           ".psd"sv, ".czi"sv,  ".nd2"sv,  ".lif"sv};
+constexpr std::array kRefusedExtensions = {".heic"sv, ".avif"sv, ".jxl"sv, ".psd"sv,
+                                           ".czi"sv,  ".nd2"sv,  ".lif"sv};
 
 // The ends of extensions: ".jpg~" is a backup too.
 constexpr std::array kSideFileEndings = {
@@ -209,6 +209,11 @@ constexpr Format kFormats[] = {
      .recognises = is_jpeg2000,
      .open = open_jpeg2000,
      .vips = {.operation = "jp2kload_source", .level_option = "page"}},
+    {.id = ImageFormat::bmp,
+     .name = "BMP",
+     .extension = ".bmp",
+     .recognises = is_bmp,
+     .open = open_bmp},
     // OpenSlide recognises and opens slides, by their paths: see ImageFile::from_path().
     {.id = ImageFormat::slide,
      .name = "whole slide",

@@ -5,6 +5,7 @@
 #include <string>
 #include <utility>
 
+#include "libfrag/image/formats/tiff_file.h"
 #include "libfrag/image/formats/tiff_images.h"
 #include "libfrag/image/formats/vips_file.h"
 #include "libfrag/image/formats/vips_misread.h"
@@ -14,7 +15,11 @@ namespace {
 
 Format::Opened arranged(Format::Opened tiff, const TiffTags& tags) {
   require_readable_planes(tags);
-  return arrange_images(std::move(tiff), tags);
+  return arrange_images(std::move(tiff), tags, Decoder::v2);
+}
+
+Format::Opened through_libtiff(const TiffBytes& bytes, Decoder decoder) {
+  return arrange_images(open_tiff_directories(bytes), bytes.tags(), decoder);
 }
 
 }  // namespace
@@ -22,11 +27,17 @@ Format::Opened arranged(Format::Opened tiff, const TiffTags& tags) {
 Format::Opened open_tiff(const Format& format, HeldFile file) {
   const std::string_view bytes = file.bytes;
   const Decoder decoder = file.decoder;
+  if (decoder >= Decoder::v3)
+    return through_libtiff({.memory = bytes, .owner = file.owner, .size = bytes.size()}, decoder);
   Format::Opened tiff = open_vips(format, std::move(file));
   return decoder == Decoder::v1 ? tiff : arranged(std::move(tiff), TiffTags(bytes));
 }
 
 Format::Opened open_tiff_part(const Format& format, const FilePart& part) {
+  if (part.decoder >= Decoder::v3) {
+    return through_libtiff({.file = part.file, .offset = part.offset, .size = part.count},
+                           part.decoder);
+  }
   Format::Opened tiff = open_vips_part(format, part);
   if (part.decoder == Decoder::v1) return tiff;
   return arranged(std::move(tiff), TiffTags(part.file, part.offset, part.count));

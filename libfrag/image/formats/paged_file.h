@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The interface between ImageFile (read.h) and the decoders: libvips (vips_file.h) and our own
-// (raw_sets.h). Private to libfrag/image. Thread-safe.
+// The interface between ImageFile (read.h) and the decoders: libvips (vips_file.h), libtiff
+// (tiff_file.h) and our own (raw_sets.h, bmp.h). Private to libfrag/image. Thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -24,14 +24,22 @@ class PagedFile {
   ImageFormat format() const { return format_; }
   virtual std::uint32_t pages() const = 0;
   // Everywhere, `page` is below pages().
+  // A grey or RGB page with one more sample has `names` for all; read() then gets the picked one.
   virtual PageInfo info(std::uint32_t page) const = 0;
   // `options.level` exists and contains `box`. The box has at most kMaxPixels; so does the level,
   // unless the page is read by region.
   virtual Image read(std::uint32_t page, const ReadOptions& options, const Box& box) const = 0;
+  // Reads a page that is one channel of an image, as grey.
+  virtual Image read_as_channel(std::uint32_t page, ReadOptions options, const Box& box) const {
+    options.picked.clear();
+    options.gray = true;
+    return read(page, options, box);
+  }
   // The number of thumbnails, masks, labels and overviews, which are not pages.
   virtual std::size_t companions() const { return 0; }
   // See ImageFile.
   virtual bool doubtful() const { return false; }
+  virtual const char* unbounded(std::uint32_t) const { return nullptr; }
   virtual std::optional<int> label(std::uint32_t) const { return std::nullopt; }
   virtual std::optional<int> superclass(std::uint32_t) const { return std::nullopt; }
 

@@ -26,8 +26,25 @@ const Format& recognised(std::string_view start, std::string_view name) {
   throw Error(Errc::bad_input, unknown_format(start));
 }
 
+// These files hold a small image in an ordinary format; the slide is in a folder next to them.
+void refuse_preview(std::string_view name, Decoder decoder) {
+  if (decoder < Decoder::v3) return;
+  const std::string extension = lower_extension(name);
+  if (extension == ".mrxs") {
+    throw Error(Errc::bad_input,
+                "only the preview of a MIRAX slide; keep the folder of the same name, with "
+                "Slidedat.ini and all .dat files, next to it, and .mrxs in lower case");
+  }
+  if (extension == ".vsi") {
+    throw Error(Errc::bad_input,
+                "only the preview of an Olympus VSI slide; keep its folder of .ets files next to "
+                "it and install Bio-Formats, or export it as OME-TIFF");
+  }
+}
+
 FilePointer open_bytes(std::string_view bytes, std::shared_ptr<const void> owner,
                        std::string_view name, Decoder decoder) {
+  refuse_preview(name, decoder);
   const Format& format = recognised(bytes, name);
   return format.open(format, {bytes, std::move(owner), name, decoder});
 }
@@ -39,6 +56,7 @@ FilePointer open_owned(std::string bytes, std::string_view name, Decoder decoder
 
 FilePointer open_part(const std::shared_ptr<const FileReader>& file, std::uint64_t offset,
                       std::uint64_t count, std::string_view name, Decoder decoder) {
+  refuse_preview(name, decoder);
   const std::string head = file->read(offset, std::min<std::uint64_t>(count, kSniffedBytes));
   const Format& format = recognised(head, name);
   try {
@@ -142,9 +160,11 @@ void check_picked(const PickedChannels& picked, std::int64_t colours,
 
 // The names of the channels of any page.
 std::vector<std::string> channel_names(const PageInfo& info) {
-  if (info.channels == 1) return {"grey"};
-  if (info.channels == 3) return {"red", "green", "blue"};
-  return info.names;
+  if (info.channels == 0) return info.names;
+  std::vector<std::string> names = {"grey"};
+  if (info.channels == 3) names = {"red", "green", "blue"};
+  names.resize(std::max(names.size(), info.names.size()));
+  return names;
 }
 
 }  // namespace
@@ -219,7 +239,8 @@ Image ImageFile::read_picked(std::uint32_t page, const ReadOptions& options, con
   ReadOptions one = options;
   one.picked.clear();
   one.gray = false;
-  const bool colours = file_->info(page).channels != 0;
+  const PageInfo stored = file_->info(page);
+  const bool colours = stored.channels != 0 && stored.names.empty();
   const Image all = colours ? file_->read(page, one, box) : Image();
   std::vector<Image> channels;
   for (const std::uint8_t channel : options.picked) {
@@ -227,6 +248,11 @@ Image ImageFile::read_picked(std::uint32_t page, const ReadOptions& options, con
     channels.push_back(colours ? channel_of(all, channel) : file_->read(page, one, box));
   }
   return channels.size() == 1 ? std::move(channels.front()) : join_channels(channels);
+}
+
+const char* ImageFile::unbounded(std::uint32_t page) const {
+  check_page(*file_, page);
+  return file_->unbounded(page);
 }
 
 bool ImageFile::doubtful() const {

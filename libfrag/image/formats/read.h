@@ -49,7 +49,7 @@ class ImageFile {
   std::size_t companions() const;
 
   // Describes a page, counted from 0, as read() with `picked` returns it. Errc::usage if the page
-  // does not exist; Errc::bad_input for samples that are not unsigned with at most 16 bits, a
+  // does not exist; Errc::bad_input for a kind of samples that cannot be read, a
   // picked channel that does not exist, and if none is picked of channels that are neither grey nor
   // RGB.
   PageInfo info(std::uint32_t page, const PickedChannels& picked = {}) const;
@@ -59,6 +59,10 @@ class ImageFile {
   Image read(std::uint32_t page, const ReadOptions& options = {}) const;
   // Reads a part of what read() returns. Errc::usage if `box` is empty or not within the level.
   Image read_region(std::uint32_t page, const ReadOptions& options, const Box& box) const;
+
+  // "floating-point numbers", "signed integers", ... if the samples of a page have no fixed white,
+  // so that read() maps their own range to 16 bits (sample_range.h); else null. Errors as info().
+  const char* unbounded(std::uint32_t page) const;
 
   // True if a JPEG decoder found extra bytes after the pixels it read so far. They may be damaged.
   bool doubtful() const;

@@ -36,10 +36,11 @@ class TiffImages final : public PagedFile {
     const std::uint32_t directory = channels[options.picked.front()];
     if (directories_->info(directory).levels != directories_->info(channels.front()).levels)
       throw Error(Errc::bad_input, "its channels differ in size; save each as a separate file");
-    ReadOptions plain = options;
-    plain.picked.clear();
-    plain.gray = true;
-    return directories_->read(directory, plain, box);
+    return directories_->read_as_channel(directory, options, box);
+  }
+
+  const char* unbounded(std::uint32_t page) const override {
+    return directories_->unbounded(layout_.images[page].directories.front());
   }
 
   bool doubtful() const override { return directories_->doubtful(); }
@@ -53,9 +54,9 @@ class TiffImages final : public PagedFile {
 }  // namespace
 
 std::shared_ptr<const PagedFile> arrange_images(std::shared_ptr<const PagedFile> directories,
-                                                TiffTags tags) {
+                                                TiffTags tags, Decoder decoder) {
   const std::uint32_t pages = directories->pages();
-  TiffLayout layout = arrange_directories(std::move(tags), pages);
+  TiffLayout layout = arrange_directories(std::move(tags), pages, decoder < Decoder::v3);
   // libtiff may find directories in a damaged file that we do not.
   if (layout.directories < pages) return directories;
   const bool plain =

@@ -14,6 +14,6 @@ namespace frag {
 // `directories` has one page per directory, or one for a pyramid. Returns it unchanged if each of
 // its pages is an image.
 std::shared_ptr<const PagedFile> arrange_images(std::shared_ptr<const PagedFile> directories,
-                                                TiffTags tags);
+                                                TiffTags tags, Decoder decoder);
 
 }  // namespace frag

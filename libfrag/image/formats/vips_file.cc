@@ -11,6 +11,7 @@
 
 #include "libfrag/base/error.h"
 #include "libfrag/image/convert.h"
+#include "libfrag/image/formats/extra_sample.h"
 #include "libfrag/image/formats/jpeg_decode.h"
 #include "libfrag/image/formats/vips_open.h"
 #include "libfrag/image/formats/vips_page.h"
@@ -33,15 +34,22 @@ Image pull(const VipsPicture& picture, const VipsPage& page, const ReadOptions& 
   // If rows are decoded from the top, all of them are read, so that a file truncated below the box
   // is an error too.
   const auto end = static_cast<int>(page.info.by_region ? box.y + box.height : image.height());
+  std::optional<ExtraSampleTally> tally;
+  if (page.may_have_dye && options.picked.empty()) tally.emplace(page.kind.white);
   for (auto top = static_cast<int>(page.info.by_region ? box.y : 0); top < end; top += kBandRows) {
     const int rows = std::min(kBandRows, end - top);
     region.prepare(x, top, width, rows);
+    for (int y = top; tally && y < top + rows; ++y) {
+      tally->add(region.addr(x, y) + page.kind.colours * (page.kind.wide ? 2 : 1), page.kind.wide,
+                 page.kind.samples, width);
+    }
     const std::int64_t last = std::min<std::int64_t>(top + rows, box.y + box.height);
     for (std::int64_t y = std::max<std::int64_t>(top, box.y); y < last; ++y) {
       const VipsPel* in = region.addr(static_cast<int>(box.x), static_cast<int>(y));
       convert_row(page.kind, options, in, box.width, pixels.row(y - box.y));
     }
   }
+  if (tally && tally->varies_like_dye()) throw_extra_channel(page.kind.colours);
   return pixels;
 }
 
@@ -60,7 +68,8 @@ class VipsFile final : public PagedFile {
   PageInfo info(std::uint32_t page) const override { return described(page).info; }
 
   Image read(std::uint32_t number, const ReadOptions& options, const Box& box) const override {
-    const VipsPage page = described(number);
+    VipsPage page = described(number);
+    if (!options.picked.empty()) page.kind.colours = 0;
     const auto level = static_cast<std::size_t>(options.level);
     const PageLevel& size = page.info.levels[level];
     const bool transposed = page.orientation.transposed();

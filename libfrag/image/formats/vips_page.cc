@@ -231,7 +231,11 @@ VipsPage describe_page(const VipsInput& input, std::uint32_t page, const VipsPag
   info.width = info.levels.front().width;
   info.height = info.levels.front().height;
   info.channels = described.kind.colours;
-  if (info.channels == 0) info.names.resize(static_cast<std::size_t>(described.kind.samples));
+  // The alpha of a slide only marks what was not scanned.
+  described.may_have_dye =
+      described.kind.alpha && input.decoder >= Decoder::v3 && input.slide.empty();
+  if (info.channels == 0 || described.may_have_dye)
+    info.names.resize(static_cast<std::size_t>(described.kind.samples));
   info.bits = described.kind.wide ? 16 : 8;
   info.micrometres_per_pixel = scale_of(base, pages.description);
   info.by_region = picture.by_region && input.format->vips.by_region;

@@ -18,6 +18,7 @@ struct VipsPage {
   SampleKind kind;
   Orientation orientation;
   std::vector<VipsPart> parts;  // one per level
+  bool may_have_dye = false;    // in the place of alpha
 };
 
 // The frames or TIFF directories of a file.

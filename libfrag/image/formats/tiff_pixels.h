@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// One directory of a TIFF file, with its smaller levels, as the pixels of an Image. Private to
+// libfrag/image. Thread-safe.
+#pragma once
+
+#include <cstdint>
+#include <mutex>
+#include <optional>
+#include <vector>
+
+#include "libfrag/image/formats/sample_range.h"
+#include "libfrag/image/formats/samples.h"
+#include "libfrag/image/formats/tiff_block_reader.h"
+
+namespace frag {
+
+class TiffPixels {
+ public:
+  // `levels` have the same samples, largest first. `blocks` must outlive this object.
+  // `in_stack_format`: see has_display_colour(). Errors as require_readable().
+  TiffPixels(TiffBlockReader& blocks, std::vector<TiffDirectory> levels, bool in_stack_format);
+
+  // Without what only other tags tell: the pixel size and the data bar.
+  PageInfo info() const;
+  const TiffDirectory& base() const { return levels_.front(); }
+  // As PagedFile::read(). A picked sample is returned as stored, without palette or transparency.
+  Image read(const ReadOptions& options, const Box& box) const;
+
+ private:
+  // One sample of the rows that convert_row() gets.
+  struct Strand {
+    int sample = 0;
+    const std::vector<std::uint16_t>* table = nullptr;
+    const SampleRange* range = nullptr;
+  };
+  struct Reading {
+    const TiffDirectory* level = nullptr;
+    std::vector<Strand> strands;
+    SampleKind kind;
+    ReadOptions options;
+    bool direct = false;  // the rows of a block are those that convert_row() needs
+    bool keep = false;
+    Box box;  // in the stored image
+  };
+
+  std::uint16_t white() const;
+  std::vector<Strand> strands_for(const ReadOptions& options) const;
+  Reading plan(const ReadOptions& options, const Box& box) const;
+  void read_block(const Reading& reading, std::int64_t number, Image& pixels) const;
+  // Calls visit(first, step, count) for each row of each block of a sample, while it returns true.
+  template <class Visit>
+  void scan(int sample, Visit visit) const;
+  const SampleRange& range_of(int sample) const;
+  void require_no_dye() const;
+
+  TiffBlockReader& blocks_;
+  std::vector<TiffDirectory> levels_;
+  int stored_colours_ = 1;  // samples that hold the colour: 1 or 3
+  int colours_ = 1;         // as PageInfo::channels
+  bool alpha_ = false;
+  bool indexed_ = false;
+  std::vector<std::uint16_t> inversion_;  // for files whose 0 is white
+
+  // Found on the first read, from the whole image, so that all regions agree.
+  mutable std::mutex mutex_;
+  mutable std::vector<std::optional<SampleRange>> ranges_;
+  mutable std::optional<bool> has_dye_;
+};
+
+}  // namespace frag
