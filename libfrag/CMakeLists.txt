@@ -63,7 +63,7 @@ frag_library(geometry
 
 # What the tags and descriptions of a TIFF file say about its directories.
 frag_library(tiff O1
-  SOURCES tiff/layout.cc tiff/length_unit.cc tiff/ome.cc tiff/tags.cc
+  SOURCES tiff/layout.cc tiff/length_unit.cc tiff/microscope.cc tiff/ome.cc tiff/tags.cc
   USES base
   LIBRARIES pugixml::pugixml)
 
@@ -78,9 +78,13 @@ frag_library(image
           image/image.cc image/kernel/render_kernel.cc image/metadata.cc image/pixel_scale.cc
           image/png_filter.cc image/pyramid.cc image/render.cc image/resize.cc image/scaling.cc image/synth.cc
           image/turned_rows.cc image/vips_session.cc
+          image/formats/bmp.cc image/formats/extra_sample.cc image/formats/sample_range.cc
+          image/formats/tiff_block.cc image/formats/tiff_block_reader.cc
+          image/formats/tiff_directory.cc image/formats/tiff_file.cc image/formats/tiff_handle.cc
+          image/formats/tiff_jpeg.cc image/formats/tiff_jpeg2000.cc image/formats/tiff_pixels.cc
   USES geometry tiff
   LIBRARIES hwy::hwy PkgConfig::VIPS opencv_core opencv_imgproc PkgConfig::TURBOJPEG
-            PkgConfig::LIBDEFLATE)
+            PkgConfig::LIBDEFLATE PkgConfig::LIBTIFF PkgConfig::OPENJPEG)
 # Adds the newest x86 instruction set, which Highway omits by default. Public, because tests and
 # benchmarks go through the list of instruction sets.
 target_compile_definitions(frag_image PUBLIC HWY_WANT_AVX3_DL)

@@ -41,6 +41,8 @@ LIBRARIES = {
     "libjpeg-turbo": r"turbojpeg\.h$",
     "libonnx": r"onnx/",
     "oneDNN": r"dnnl\.hpp",
+    "libtiff": r"tiffio\.h$",
+    "OpenJPEG": r"openjpeg\.h$",
     "libvips": r"vips/",
     "nlohmann-json": r"nlohmann/",
     "oneTBB": r"(oneapi/)?tbb/",
