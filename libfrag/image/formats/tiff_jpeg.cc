@@ -17,7 +17,7 @@ namespace {
 struct JpegFrame {
   int marker = 0;  // 0: there is no frame
   int bits = 0, width = 0, height = 0, samples = 0;
-  bool subsampled = false;
+  bool implies_ycc = false;  // it is subsampled, or follows an EXIF block
 };
 
 JpegFrame frame_of(std::string_view stream) {
@@ -25,13 +25,15 @@ JpegFrame frame_of(std::string_view stream) {
     return at < stream.size() ? static_cast<unsigned char>(stream[at]) : 0;
   };
   const auto word = [&byte](std::size_t at) { return byte(at) << 8 | byte(at + 1); };
+  bool exif = false;
   for (std::size_t at = 2; byte(at) == 0xff;) {
     const int marker = byte(at + 1);
     if (marker >> 4 == 0xc && marker != 0xc4 && marker != 0xc8 && marker != 0xcc) {
       const int samples = byte(at + 9);
       return {marker,       byte(at + 4), word(at + 7),
-              word(at + 5), samples,      samples > 1 && byte(at + 11) != byte(at + 14)};
+              word(at + 5), samples,      samples > 1 && (exif || byte(at + 11) != byte(at + 14))};
     }
+    exif = exif || (marker == 0xe1 && byte(at + 4) == 'E');
     at += marker == 0xff ? 1 : 2 + static_cast<std::size_t>(word(at + 2));
   }
   return {};
@@ -71,7 +73,7 @@ TiffBlock decode_jpeg_block(std::string_view tables, std::string_view stream,
   if (frame.samples == 2 || frame.samples > 4)
     throw_unread_tiff("JPEG compression of " + std::to_string(frame.samples) + " channels");
   const std::string file =
-      whole_jpeg(tables, stream, directory.photometric != PHOTOMETRIC_YCBCR && !frame.subsampled);
+      whole_jpeg(tables, stream, directory.photometric != PHOTOMETRIC_YCBCR && !frame.implies_ycc);
   // A new decoder, because a used one would lend its tables to a stream that lacks them.
   const std::unique_ptr<void, int (*)(tjhandle)> decoder(tjInitDecompress(), tjDestroy);
   if (!decoder) throw std::bad_alloc();
