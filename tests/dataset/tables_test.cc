@@ -70,8 +70,8 @@ TEST_CASE("tables are read back equal, and equal tables give equal bytes") {
 TEST_CASE("tables name their decoder unless it is the first") {
   Tables tables = small_tables();
   const MetadataFiles now = encode(tables);
-  CHECK(Json::parse(now.dataset_json)["decoder"] == 2);
-  CHECK(Catalog(now).decoder() == Decoder::v2);
+  CHECK(Json::parse(now.dataset_json)["decoder"] == static_cast<int>(kNewestDecoder));
+  CHECK(Catalog(now).decoder() == kNewestDecoder);
   tables.decoder = Decoder::v1;
   const MetadataFiles before = encode(tables);
   CHECK_FALSE(Json::parse(before.dataset_json).contains("decoder"));

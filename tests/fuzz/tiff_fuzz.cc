@@ -3,6 +3,7 @@
 // The directories of a TIFF file and how they belong together.
 #include "libfrag/base/error.h"
 #include "libfrag/tiff/layout.h"
+#include "libfrag/tiff/microscope.h"
 #include "libfrag/tiff/ome.h"
 #include "tests/fuzz/fuzz.h"
 
@@ -10,12 +11,15 @@ FRAG_FUZZ(bytes) {
   constexpr std::uint32_t kMost = 100;
   frag::TiffTags tags(bytes);
   for (std::uint32_t page = 0; page < kMost; ++page) {
-    for (const frag::TiffTag& tag : tags.next()) {
+    const std::vector<frag::TiffTag> directory = tags.next();
+    if (frag::read_microscope(tags, directory).data_bar < 0) __builtin_trap();
+    for (const frag::TiffTag& tag : directory) {
       if (tags.value(tag).size() > bytes.size()) __builtin_trap();
     }
   }
   try {
-    if (arrange_directories(frag::TiffTags(bytes), kMost).directories > kMost) __builtin_trap();
+    if (arrange_directories(frag::TiffTags(bytes), kMost, false).directories > kMost)
+      __builtin_trap();
   } catch (const frag::Error&) {
   }
   std::size_t planes = 0;

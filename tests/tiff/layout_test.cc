@@ -116,3 +116,10 @@ TEST_CASE("damaged files and other formats have no layout") {
   CHECK(arrange_directories(TiffTags(std::string_view(file).substr(0, file.size() - 9)), 100)
             .directories == 1);
 }
+
+TEST_CASE("the display copy of an Olympus SIS camera is an image only on request") {
+  const std::string file =
+      tiff_of({{.samples = 3}, {.bits = 16, .tags = {{33560, 0}}}, {.width = 9}});
+  CHECK(images_of(arrange_directories(TiffTags(file), 100, false)) == Directories{{1}, {2}});
+  CHECK(images_of(arrange_directories(TiffTags(file), 100)) == Directories{{0}, {1}, {2}});
+}

@@ -51,7 +51,6 @@ TEST_CASE("the error for an unsupported file names its format and suggests a rem
   dicom.replace(128, 4, "DICM");
   const auto row = GENERATE_REF(values<Row>({
       {"%PDF-1.7", "a PDF file"},
-      {"BM6\x10", "a BMP file"},
       {"<svg xmlns", "an SVG drawing"},
       {"<?xml version='1.0'?>\n<svg", "an SVG drawing"},
       {std::string("\0\0\0\x18"

@@ -15,8 +15,10 @@ using vips::VImage;
 
 namespace {
 
-std::string refused(const VImage& image, const std::string& suffix) {
-  const Error error = error_of([&] { ImageFile::from_bytes(saved(image, suffix)).info(0); });
+std::string refused(const VImage& image, const std::string& suffix,
+                    Decoder decoder = kNewestDecoder) {
+  const Error error =
+      error_of([&] { ImageFile::from_bytes(saved(image, suffix), {}, decoder).info(0); });
   CHECK(error.code() == Errc::bad_input);
   return error.what();
 }
@@ -34,10 +36,14 @@ TEST_CASE("unsupported kinds of pixels are refused by name") {
   CHECK(refused(as(rgb.bandjoin(0), VIPS_INTERPRETATION_CMYK), ".jpg").find("CMYK") !=
         std::string::npos);
   CHECK(refused(rgb.colourspace(VIPS_INTERPRETATION_LAB), ".tif").find("Lab") != std::string::npos);
-  CHECK(refused(gray.cast(VIPS_FORMAT_FLOAT), ".tif").find("floating-point") != std::string::npos);
-  CHECK(refused(rgb.cast(VIPS_FORMAT_FLOAT), ".tif").find("floating-point") != std::string::npos);
-  CHECK(refused(gray.cast(VIPS_FORMAT_SHORT), ".tif").find("signed") != std::string::npos);
-  CHECK(refused(gray.cast(VIPS_FORMAT_UINT), ".tif").find("32-bit") != std::string::npos);
+  CHECK(refused(gray.cast(VIPS_FORMAT_FLOAT), ".tif", Decoder::v2).find("floating-point") !=
+        std::string::npos);
+  CHECK(refused(rgb.cast(VIPS_FORMAT_FLOAT), ".tif", Decoder::v2).find("floating-point") !=
+        std::string::npos);
+  CHECK(refused(gray.cast(VIPS_FORMAT_SHORT), ".tif", Decoder::v2).find("signed") !=
+        std::string::npos);
+  CHECK(refused(gray.cast(VIPS_FORMAT_UINT), ".tif", Decoder::v2).find("32-bit") !=
+        std::string::npos);
   CHECK(refused(as(rgb.bandjoin(rgb), VIPS_INTERPRETATION_MULTIBAND)
                     .extract_band(0, VImage::option()->set("n", 5)),
                 ".tif")

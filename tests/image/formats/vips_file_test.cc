@@ -178,18 +178,18 @@ TEST_CASE("all eight orientations are applied to images and regions") {
 
 TEST_CASE("transparent pixels are blended with white") {
   const VImage gray = vips_of(Image(8, 8, 1)).bandjoin(128);
-  const VImage rgb = vips_of(Image(8, 8, 3)).bandjoin(0);
+  const VImage rgb = vips_of(Image(8, 8, 3)).bandjoin(64);
   for (const char* suffix : {".png", ".tif"}) {
     const Image over_gray = ImageFile::from_bytes(saved(gray, suffix)).read(0);
     CHECK(over_gray.channels() == 1);
     CHECK((over_gray.packed() == std::string(64, 127)));
-    CHECK((ImageFile::from_bytes(saved(rgb, suffix)).read(0).packed() == std::string(192, '\xff')));
+    CHECK((ImageFile::from_bytes(saved(rgb, suffix)).read(0).packed() == std::string(192, '\xbf')));
   }
 }
 
 TEST_CASE("an extra sample in a TIFF is transparency only if its page says so") {
   const Image colours = noise_image(48, 32, 3, 1);
-  VImage tall = vips_of(colours).bandjoin(40).copy();
+  VImage tall = vips_of(colours).bandjoin(140).copy();
   tall.set(VIPS_META_PAGE_HEIGHT, 16);
   for (const char* suffix : {".tif", ".tif[bigtiff]"}) {
     INFO(suffix);

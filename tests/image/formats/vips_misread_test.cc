@@ -20,7 +20,7 @@ std::size_t codestream_at(const std::string& file) {
 }
 
 std::string why_refused(const std::string& file) {
-  const Error error = error_of([&] { ImageFile::from_bytes(file); });
+  const Error error = error_of([&] { ImageFile::from_bytes(file, {}, Decoder::v2); });
   CHECK(error.code() == Errc::bad_input);
   return error.what();
 }
@@ -87,7 +87,7 @@ TEST_CASE("a JPEG 2000 file that ends in its header is left to libvips") {
     CHECK_NOTHROW(require_plain_grid(file.substr(0, size)));
 }
 
-TEST_CASE("grey TIFF pages with separate planes are refused, those in colour are read") {
+TEST_CASE("decoder 2 refuses grey TIFF pages with separate planes, and reads those in colour") {
   const auto planes = [](std::uint32_t photometric) {
     return test::tiff_of({{.width = 4, .samples = 3, .tags = {{262, photometric}, {284, 2}}}});
   };
