@@ -19,11 +19,14 @@ if(FRAG_TESTS)
   frag_test(geometry
     SOURCES geometry/angle_test.cc geometry/free_turn_test.cc geometry/tiling_test.cc
     USES geometry)
-  frag_test(tiff SOURCES tiff/layout_test.cc tiff/ome_test.cc USES tiff test_support)
+  frag_test(tiff
+    SOURCES tiff/layout_test.cc tiff/microscope_test.cc tiff/ome_test.cc
+    USES tiff test_support)
   frag_test(image
     SOURCES image/contrast_test.cc image/convert_test.cc image/encode_test.cc
             image/formats/formats_test.cc image/formats/raw_sets_test.cc image/formats/read_test.cc
             image/formats/samples_test.cc image/formats/vips_faults_test.cc
+            image/formats/bmp_test.cc image/formats/tiff_file_test.cc
             image/formats/vips_file_test.cc image/formats/vips_misread_test.cc
             image/metadata_test.cc image/pixel_scale_test.cc image/pyramid_test.cc
             image/render_test.cc image/synth_test.cc image/turned_rows_test.cc

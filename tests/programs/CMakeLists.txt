@@ -7,6 +7,8 @@ frag_script_test("frag doctor says what is in the way" RELEASE_ONLY SCRIPT frag/
 frag_script_test("frag cut extends and replaces datasets" SCRIPT frag/cut_options_test.sh)
 frag_script_test("frag cut reads files of other programs"
   SCRIPT frag/cut_formats_test.py ARGS files)
+frag_script_test("frag cut reads every kind of TIFF as tifffile does" RELEASE_ONLY
+  SCRIPT frag/tiff_kinds_test.py)
 frag_script_test("frag cut reads whole slides in DICOM" FULL SCRIPT frag/dicom_test.py)
 frag_script_test("frag cut keeps a published split" FULL SCRIPT frag/cut_formats_test.py ARGS sets)
 frag_script_test("frag cut resumes after an interruption" FULL SCRIPT frag/cut_resume_test.sh)
