@@ -13,6 +13,7 @@ from pathlib import Path
 
 import numpy
 import tifffile
+
 from programs import program
 
 COMPRESSIONS = [None, "zlib", "lzma", "packbits", "lzw", "zstd", "jpeg", "jpeg2000", "webp", "lerc",
