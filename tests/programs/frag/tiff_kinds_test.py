@@ -3,9 +3,11 @@
 
 With the package imagecodecs, tifffile writes many more compressions.
 """
+import functools
 import itertools
 import json
 import logging
+import lzma
 import re
 import tarfile
 import tempfile
@@ -126,6 +128,7 @@ def compare(folder, channel):
 
 def main():
     logging.disable(logging.ERROR)  # tifffile complains of some files that it wrote
+    lzma.compress = functools.partial(lzma.compress, preset=0)  # the default is slow to start
     with tempfile.TemporaryDirectory() as work:
         folder = Path(work) / "images"
         (folder / "a").mkdir(parents=True)
