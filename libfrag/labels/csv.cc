@@ -60,11 +60,11 @@ char separator_of(std::string_view text) {
 // One pass of libcsv over a text: its callbacks, and the line numbers that libcsv does not count.
 class Reading {
  public:
-  Reading(std::string_view text, const std::string& name,
+  Reading(const CsvText& csv, const std::string& name,
           const std::function<void(const CsvRow&)>& take)
-      : text_(text), name_(name), take_(take) {
+      : text_(csv.text), name_(name), take_(take), first_line_(csv.first_line) {
     csv_init(&parser_, CSV_STRICT | CSV_STRICT_FINI | CSV_REPALL_NL);
-    csv_set_delim(&parser_, static_cast<unsigned char>(separator_of(text)));
+    csv_set_delim(&parser_, static_cast<unsigned char>(csv.separator));
   }
   ~Reading() { csv_free(&parser_); }
   Reading(const Reading&) = delete;
@@ -80,7 +80,7 @@ class Reading {
       rethrow();
       if (read < piece.size()) {
         refuse_line(
-            name_, line_at(text_, at + read),
+            name_, first_line_ - 1 + line_at(text_, at + read),
             "a quote inside an unquoted field; put the whole field in quotes and double each "
             "quote in it");
       }
@@ -89,7 +89,7 @@ class Reading {
     rethrow();
     if (!whole)
       refuse_line(name_, line_, "a quoted field in the row that begins here is not closed");
-    if (columns_ == 0)
+    if (!has_rows_)
       refuse_line(name_, 1, "there is no header row; the first row must name the columns");
   }
 
@@ -131,12 +131,7 @@ class Reading {
     // libcsv reports a line of spaces as one empty field.
     const bool blank = used_ == 0 || (used_ == 1 && fields_[0].empty());
     if (!blank) {
-      if (columns_ == 0) columns_ = used_;
-      if (used_ != columns_) {
-        refuse_line(name_, line_,
-                    "the row has " + std::to_string(used_) + " fields, but the header has " +
-                        std::to_string(columns_));
-      }
+      has_rows_ = true;
       take_({line_, {fields_.data(), used_}});
     }
     line_ += lines_inside_ + 1;
@@ -151,8 +146,9 @@ class Reading {
   // reused for every row; the first used_ belong to the current one
   std::vector<std::string> fields_;
   std::size_t used_ = 0;
-  std::size_t columns_ = 0;  // in the header; 0 before it is read
-  std::int64_t line_ = 1;    // where the row begins
+  bool has_rows_ = false;
+  const std::int64_t first_line_;
+  std::int64_t line_ = first_line_;  // where the row begins
   std::int64_t lines_inside_ = 0;
   bool after_return_ = false;
   std::exception_ptr failure_;
@@ -168,7 +164,39 @@ void read_csv(std::string_view text, const std::string& name,
               const std::function<void(const CsvRow&)>& take) {
   if (text.starts_with("\xef\xbb\xbf")) text.remove_prefix(3);
   require_utf8(text, name);
-  Reading(text, name, take).run();
+  std::size_t columns = 0;
+  read_csv_rows({text, separator_of(text)}, name, [&](const CsvRow& row) {
+    if (columns == 0) columns = row.fields.size();
+    if (row.fields.size() != columns) {
+      refuse_line(name, row.line,
+                  "the row has " + std::to_string(row.fields.size()) +
+                      " fields, but the header has " + std::to_string(columns));
+    }
+    take(row);
+  });
+}
+
+void read_csv_rows(const CsvText& csv, const std::string& name,
+                   const std::function<void(const CsvRow&)>& take) {
+  Reading(csv, name, take).run();
+}
+
+std::vector<std::string> first_csv_row(const CsvText& csv) {
+  const std::string_view text = csv.text.substr(0, 1 << 16);
+  std::size_t end = 0;
+  for (bool quoted = false; end < text.size(); ++end) {
+    if (text[end] == '"') quoted = !quoted;
+    if (!quoted && (text[end] == '\n' || text[end] == '\r')) break;
+  }
+  std::vector<std::string> fields;
+  try {
+    read_csv_rows({text.substr(0, end), csv.separator}, "", [&fields](const CsvRow& row) {
+      fields.assign(row.fields.begin(), row.fields.end());
+    });
+  } catch (const Error&) {
+    return {};
+  }
+  return fields;
 }
 
 }  // namespace frag

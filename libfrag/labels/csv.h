@@ -13,6 +13,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace frag {
 
@@ -27,6 +28,20 @@ struct CsvRow {
 // reading and propagates.
 void read_csv(std::string_view text, const std::string& name,
               const std::function<void(const CsvRow&)>& take);
+
+// A part of a file in UTF-8, with a known separator.
+struct CsvText {
+  std::string_view text;
+  char separator = ',';
+  std::int64_t first_line = 1;
+};
+
+// As read_csv(), but rows may differ in their number of fields.
+void read_csv_rows(const CsvText& csv, const std::string& name,
+                   const std::function<void(const CsvRow&)>& take);
+
+// The fields of the first row, within the first 64 KiB; none if it is malformed.
+std::vector<std::string> first_csv_row(const CsvText& csv);
 
 // Throws Errc::bad_input: "NAME:LINE: WHY".
 [[noreturn]] void refuse_line(const std::string& name, std::int64_t line, const std::string& why);

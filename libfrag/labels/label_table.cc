@@ -2,7 +2,8 @@
 #include "libfrag/labels/label_table.h"
 
 #include <algorithm>
-#include <array>
+#include <cmath>
+#include <iterator>
 #include <limits>
 #include <map>
 #include <tuple>
@@ -12,93 +13,139 @@
 #include "libfrag/base/unicode.h"
 #include "libfrag/geometry/tiling.h"
 #include "libfrag/labels/csv.h"
+#include "libfrag/labels/table_cells.h"
+#include "libfrag/labels/table_columns.h"
+#include "libfrag/labels/table_file.h"
+#include "libfrag/labels/table_groups.h"
+#include "libfrag/labels/table_notes.h"
+#include "libfrag/labels/table_paths.h"
 #include "libfrag/recipe/label_rule.h"
 #include "libfrag/recipe/path_rule.h"
 
 namespace frag {
 namespace {
 
-enum Column { kPath, kClass, kGroup, kSplit, kPage, kX, kY, kW, kH, kScale, kColumns };
-constexpr std::array<std::string_view, kColumns> kColumnNames = {
-    "path", "class", "group", "split", "page", "x", "y", "w", "h", "mpp"};
-constexpr std::size_t kAbsent = std::numeric_limits<std::size_t>::max();
-
 bool has_control(std::string_view text) {
   return std::any_of(text.begin(), text.end(),
                      [](char c) { return static_cast<unsigned char>(c) < 0x20 || c == 0x7f; });
 }
 
-// Receives header and rows from the CSV reader.
+// Receives header and rows from read_table().
 class TableReader {
  public:
-  TableReader(const std::string& name, std::span<const std::string> files)
-      : name_(name), files_(files) {
-    at_.fill(kAbsent);
-    for (const std::string& file : files) {
+  TableReader(const std::string& name, const LabelRule& rule, const TableContext& context)
+      : name_(name),
+        files_(context.files),
+        literal_(context.decoder < Decoder::v3),
+        search_{rule.columns, ColumnRole::class_name, !context.has_group_rule, literal_} {
+    for (const std::string& file : files_) {
       if (!is_ascii(file)) file_of_form_.emplace(normal_form(file), file);
     }
+    for (const std::string& one : rule.classes) {
+      listed_[normal_form(one)] = normal_form(one);
+      listed_.emplace(name_of_cell(one), normal_form(one));
+    }
+  }
+
+  int rate(std::span<const std::string> cells) const {
+    return TableColumns(cells, search_).rating();
   }
 
   void take(const CsvRow& row) {
     line_ = row.line;
-    if (!header_seen_) return take_header(row);
+    if (!columns_) return take_header(row);
+    for (std::size_t i = 0; i < filled_.size(); ++i)
+      filled_[i] = filled_[i] || !row.fields[i].empty();
     LabelRow label;
     label.line = row.line;
+    label.class_name = class_of(row);
+    take_group(row, label);
+    if (label.class_name.empty()) return take_unlabelled(row, std::move(label));
     label.path = path_of(row);
-    label.class_name = normal_form(text(row, kClass));
     const std::string problem = class_name_problem(label.class_name);
     if (!problem.empty())
-      fail("the class " + in_quotes(label.class_name) + " of " + label.path + " " + problem);
-    label.group = normal_form(text(row, kGroup));
+      fail("the class " + in_quotes(printable(label.class_name)) + " of " + label.path + " " +
+           problem);
     if (has_control(label.group)) fail("the group of " + label.path + " has a control character");
-    if (const std::string& split = text(row, kSplit); !split.empty()) {
-      label.split = split_named(split).value_or("");
+    if (const std::string split = value(row, ColumnRole::split); !split.empty()) {
+      label.split = split_named(without_case(split)).value_or("");
       if (label.split.empty())
         fail("the split " + in_quotes(split) +
              " is not one of train, val, test, fold0, fold1, ...");
     }
-    label.page = number(row, kPage, 0, std::numeric_limits<std::uint32_t>::max());
+    label.page = number(row, ColumnRole::page, 0, std::numeric_limits<std::uint32_t>::max());
     label.box = box_of(row);
     label.micrometres_per_pixel = scale_of(row);
     rows.push_back(std::move(label));
   }
 
-  std::vector<LabelRow> rows;
+  // These need the header.
+  bool has_groups() const { return columns_->index_of(ColumnRole::group).has_value(); }
+  std::string group_note() const { return note_on_group_column(header_, *columns_); }
+  std::vector<std::string> notes() const { return notes_on_columns(header_, *columns_, filled_); }
+
+  std::vector<LabelRow> rows;  // in the table's order, also those without a class
 
  private:
   [[noreturn]] void fail(const std::string& why) const { refuse_line(name_, line_, why); }
 
   void take_header(const CsvRow& row) {
-    header_seen_ = true;
-    for (std::size_t i = 0; i < row.fields.size(); ++i) {
-      std::string title = row.fields[i];
-      for (char& c : title) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-      const auto known = std::find(kColumnNames.begin(), kColumnNames.end(), title);
-      if (known == kColumnNames.end()) continue;
-      std::size_t& column = at_[static_cast<std::size_t>(known - kColumnNames.begin())];
-      if (column != kAbsent) fail("two columns are named " + in_quotes(title));
-      column = i;
-    }
-    for (const Column needed : {kPath, kClass}) {
-      if (at_[needed] == kAbsent) {
-        fail("no column is named " + in_quotes(std::string(kColumnNames[needed])) +
-             "; the columns are " + join({row.fields.begin(), row.fields.end()}, ", "));
-      }
-    }
-    for (std::size_t column = kX; column <= kH; ++column) {
-      if ((at_[column] == kAbsent) != (at_[kX] == kAbsent))
-        fail("a box needs all four columns x, y, w and h");
+    header_.assign(row.fields.begin(), row.fields.end());
+    filled_.resize(header_.size());
+    const TableColumns& columns = columns_.emplace(header_, search_);
+    if (!columns.problem().empty()) fail(columns.problem());
+    for (const ColumnRole role : {ColumnRole::y, ColumnRole::w, ColumnRole::h}) {
+      if (columns.index_of(role).has_value() != columns.index_of(ColumnRole::x).has_value())
+        fail("a box needs all four columns x, y, w and h; --columns x=,y=,w=,h= uses none");
     }
   }
 
-  const std::string& text(const CsvRow& row, Column column) const {
-    static const std::string kNothing;
-    return at_[column] == kAbsent ? kNothing : row.fields[at_[column]];
+  // Such a row may be a total or a remark, so nothing in it is an error.
+  void take_unlabelled(const CsvRow& row, LabelRow label) {
+    try {
+      label.path = path_of(row);
+    } catch (const Error&) {
+      label.path.clear();
+    }
+    label.split = split_named(value(row, ColumnRole::split)).value_or("");
+    rows.push_back(std::move(label));
+  }
+
+  const std::string& text(const CsvRow& row, ColumnRole role) const {
+    return columns_->cell(row, role);
+  }
+
+  // Empty for NA and the like.
+  std::string value(const CsvRow& row, ColumnRole role) const {
+    const std::string cell = tidy_cell(text(row, role));
+    return is_missing_value(cell) ? "" : cell;
+  }
+
+  std::string name_of_cell(const std::string& cell) const {
+    return literal_ ? normal_form(cell) : name_in_cell(cell);
+  }
+
+  // What labels.classes lists is a class in that spelling, even NA and 1.0.
+  std::string class_of(const CsvRow& row) const {
+    const std::string& cell = text(row, ColumnRole::class_name);
+    const std::string name = name_of_cell(cell);
+    for (const std::string& spelling : {normal_form(cell), name}) {
+      if (const auto listed = listed_.find(spelling); listed != listed_.end())
+        return listed->second;
+    }
+    if (literal_ && class_name_problem(name).empty()) return name;
+    return is_missing_value(name) ? "" : name;
+  }
+
+  void take_group(const CsvRow& row, LabelRow& label) const {
+    label.group = name_of_cell(text(row, ColumnRole::group));
+    label.says_no_group = !literal_ && !label.group.empty() && is_missing_value(label.group);
+    if (label.says_no_group) label.group.clear();
   }
 
   // A normalized path inside the image folder: two spellings of one path give the same result.
   std::string path_of(const CsvRow& row) const {
-    std::string path = text(row, kPath);
+    std::string path = text(row, ColumnRole::path);
     std::replace(path.begin(), path.end(), '\\', '/');
     if (path.empty()) fail("the path is empty");
     if (has_control(path)) fail("the path has a control character");
@@ -127,45 +174,52 @@ class TableReader {
     return file == file_of_form_.end() ? path : file->second;
   }
 
-  std::optional<std::int64_t> number(const CsvRow& row, Column column, std::int64_t least,
+  std::optional<std::int64_t> number(const CsvRow& row, ColumnRole role, std::int64_t least,
                                      std::int64_t most) const {
-    const std::string& digits = text(row, column);
+    const std::string digits = value(row, role);
     if (digits.empty()) return std::nullopt;
-    const auto value = parse_integer(digits);
-    if (!value || *value < least || *value > most) {
-      fail(std::string(kColumnNames[column]) + " is " + in_quotes(digits) +
-           "; it must be a whole number from " + std::to_string(least) + " to " +
-           std::to_string(most));
+    // In many countries 2.000 is two thousand.
+    const bool is_unclear = digits.ends_with(".000") && !digits.starts_with('0');
+    const auto found = is_unclear ? std::nullopt : number_in_cell(digits);
+    if (!found || *found != std::floor(*found) || *found < static_cast<double>(least) ||
+        *found > static_cast<double>(most)) {
+      fail(std::string(kColumnRoles.at(static_cast<std::size_t>(role))) + " is " +
+           in_quotes(digits) + "; it must be a whole number from " + std::to_string(least) +
+           " to " + std::to_string(most));
     }
-    return value;
+    return static_cast<std::int64_t>(*found);
   }
 
   std::optional<Box> box_of(const CsvRow& row) const {
-    const auto x = number(row, kX, 0, kMaxEdge - 1);
-    const auto y = number(row, kY, 0, kMaxEdge - 1);
-    const auto width = number(row, kW, 1, kMaxEdge);
-    const auto height = number(row, kH, 1, kMaxEdge);
+    const auto x = number(row, ColumnRole::x, 0, kMaxEdge - 1);
+    const auto y = number(row, ColumnRole::y, 0, kMaxEdge - 1);
+    const auto width = number(row, ColumnRole::w, 1, kMaxEdge);
+    const auto height = number(row, ColumnRole::h, 1, kMaxEdge);
     if (!x && !y && !width && !height) return std::nullopt;
     if (!x || !y || !width || !height) fail("a box needs all of x, y, w and h, or none of them");
     return Box{*x, *y, *width, *height};
   }
 
   double scale_of(const CsvRow& row) const {
-    const std::string& digits = text(row, kScale);
+    const std::string digits = value(row, ColumnRole::mpp);
     if (digits.empty()) return 0;
-    const auto value = parse_number(digits);
-    if (!value || *value < 0.001 || *value > 1000) {
+    const auto scale = number_in_cell(digits);
+    if (!scale || *scale < 0.001 || *scale > 1000) {
       fail("mpp is " + in_quotes(digits) +
            "; it must be the micrometres per pixel, from 0.001 to 1000, or empty");
     }
-    return *value;
+    return *scale;
   }
 
   const std::string& name_;
   const std::span<const std::string> files_;
   std::map<std::string, std::string> file_of_form_;  // names that are not ASCII, by normal form
-  std::array<std::size_t, kColumns> at_;             // field index of each column
-  bool header_seen_ = false;
+  const bool literal_;
+  const ColumnSearch search_;
+  std::map<std::string, std::string> listed_;  // labels.classes, by the cells that mean them
+  std::vector<std::string> header_;
+  std::optional<TableColumns> columns_;
+  std::vector<bool> filled_;  // by column: a row has a value in it
   std::int64_t line_ = 0;
 };
 
@@ -190,11 +244,6 @@ std::vector<LabelRow> sorted(std::vector<LabelRow> rows) {
   return out;
 }
 
-std::string both_lines(const LabelRow& a, const LabelRow& b) {
-  return "lines " + std::to_string(std::min(a.line, b.line)) + " and " +
-         std::to_string(std::max(a.line, b.line));
-}
-
 void check_neighbours(const LabelRow& a, const LabelRow& b, const std::string& name) {
   if (a.path != b.path) return;
   if (a.page == b.page && a.box == b.box) {
@@ -210,48 +259,66 @@ void check_neighbours(const LabelRow& a, const LabelRow& b, const std::string& n
   }
 }
 
-// Pages and boxes of a file look similar, so they are in different splits only if the table says
-// so.
-void fill_groups(LabelRow* first, LabelRow* last, const std::string& name) {
-  const LabelRow* stated = nullptr;
-  const LabelRow* other = nullptr;
-  for (const LabelRow* row = first; row != last; ++row) {
-    if (row->group.empty()) continue;
-    if (stated == nullptr) stated = row;
-    if (row->group != stated->group) other = row;
-  }
-  if (stated == nullptr) return;
-  for (LabelRow* row = first; row != last; ++row) {
-    if (!row->group.empty()) continue;
-    if (other != nullptr) {
-      refuse_line(name, row->line,
-                  "the group is empty, and " + both_lines(*stated, *other) + " give " + row->path +
-                      " two different groups; give this row a group");
-    }
-    row->group = stated->group;
-  }
-}
-
-}  // namespace
-
-std::vector<LabelRow> parse_label_table(std::string_view csv, const std::string& name,
-                                        std::span<const std::string> files) {
-  TableReader reader(name, files);
-  // A row has at least a path, a class and a line end.
-  const auto lines = static_cast<std::size_t>(std::count(csv.begin(), csv.end(), '\n'));
-  reader.rows.reserve(std::min(lines, csv.size() / 8));
-  read_csv(csv, name, [&reader](const CsvRow& row) { reader.take(row); });
-  std::vector<LabelRow> rows = sorted(std::move(reader.rows));
+void check_files(std::vector<LabelRow>& rows, const std::string& name) {
   for (std::size_t first = 0; first < rows.size();) {
     std::size_t last = first + 1;
     while (last < rows.size() && rows[last].path == rows[first].path) {
       check_neighbours(rows[last - 1], rows[last], name);
       ++last;
     }
-    fill_groups(rows.data() + first, rows.data() + last, name);
+    share_group_of_file(std::span(rows).subspan(first, last - first), name);
     first = last;
   }
-  return rows;
+}
+
+// Moves the rows without a class to table.unlabelled, and returns a note on them.
+std::string set_unlabelled_aside(LabelTable& table) {
+  const auto has_no_class = [](const LabelRow& row) { return row.class_name.empty(); };
+  const std::size_t all = table.rows.size();
+  std::copy_if(table.rows.begin(), table.rows.end(), std::back_inserter(table.unlabelled),
+               has_no_class);
+  const std::size_t count = std::erase_if(table.rows, has_no_class);
+  if (count == 0) return {};
+  const std::int64_t first = table.unlabelled.front().line;
+  table.unlabelled = sorted(std::move(table.unlabelled));
+  return format_count(count) + " of " + count_of(all, "row") +
+         (count == 1
+              ? " has no class (empty, NA or similar) and is left out: line "
+              : " have no class (empty, NA or similar) and are left out, the first in line ") +
+         std::to_string(first);
+}
+
+}  // namespace
+
+LabelTable parse_label_table(std::string_view bytes, const std::string& name, const LabelRule& rule,
+                             const TableContext& context) {
+  TableReader reader(name, rule, context);
+  const auto rate = [&reader](std::span<const std::string> cells) { return reader.rate(cells); };
+  LabelTable table;
+  std::vector<std::string>& notes = table.notes;
+  notes = read_table(bytes, name, {rate, rule.sheet},
+                     [&reader](const CsvRow& row) { reader.take(row); });
+  table.rows = std::move(reader.rows);
+  std::vector<std::string> on_groups = {reader.group_note()};
+  const bool gives_groups = reader.has_groups() && !context.has_group_rule;
+  if (context.decoder >= Decoder::v3) {
+    notes.push_back(complete_paths(table.rows, name, context.files, context.is_image));
+    if (gives_groups) on_groups.push_back(repeat_groups_downwards(table.rows));
+  }
+  std::erase(on_groups, "");
+  table.about_groups = join(on_groups, "; ");
+  notes.push_back(set_unlabelled_aside(table));
+  table.rows = sorted(std::move(table.rows));
+  check_files(table.rows, name);
+  if (gives_groups) on_groups.push_back(note_on_empty_groups(table.rows));
+  const auto add = [&notes](const std::vector<std::string>& more) {
+    notes.insert(notes.end(), more.begin(), more.end());
+  };
+  add(on_groups);
+  add(reader.notes());
+  if (rule.classes.empty()) add(notes_on_class_cells(table.rows));
+  std::erase(notes, "");
+  return table;
 }
 
 }  // namespace frag

@@ -1,50 +1,57 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The CSV of labels: each row gives the class of one source, which is a file, a page of a file, or
-// a box of either.
+// The table of labels: each row gives the class of one source, which is a file, a page of a file,
+// or a box of either.
 //
 //   path,class,group,split,page,x,y,w,h,mpp
 //   2024/slide-07.png,gel,patient-3,train,,,,,,0.25
 //
-// path and class are required; columns may come in any order and case, and other columns are
-// ignored. Paths are relative to the image folder, with / or \ as separator. Pages count from 0. A
+// path and class are required; table_columns.h finds the columns, and table_file.h reads the
+// file. Paths are relative to the image folder, with / or \ as separator. Pages count from 0. A
 // box is in pixels of the upright page; its four columns must all be present and filled, or all be
 // empty. mpp is micrometres per pixel. Pure functions.
 #pragma once
 
-#include <cstdint>
-#include <optional>
+#include <functional>
 #include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "libfrag/geometry/box.h"
+#include "libfrag/image/page.h"
+#include "libfrag/labels/label_row.h"
+#include "libfrag/recipe/label_rule.h"
 
 namespace frag {
 
-struct LabelRow {
-  std::string path;  // relative, without "." and empty parts
-  std::string class_name;
-  std::string group;                 // empty: not given
-  std::string split;                 // empty: not given
-  std::optional<std::int64_t> page;  // nullopt: every page of the file
-  std::optional<Box> box;            // nullopt: the whole page
-  double micrometres_per_pixel = 0;  // 0: not given
-  std::int64_t line = 0;             // line number in the table
+// What the reading of a table depends on besides its rule.
+struct TableContext {
+  // Before v3, cells are taken literally, paths must be exact, and only `group` is the group.
+  Decoder decoder = kNewestDecoder;
+  bool has_group_rule = false;           // an expression gives groups, so none are guessed
+  std::span<const std::string> files{};  // in the image folder, sorted
+  std::function<bool(const std::string&)> is_image = [](const std::string&) { return true; };
 };
 
-// The rows of `csv`, sorted by path, page and box. If the rows of a file give one group, its rows
-// without a group get that one too. Classes and groups are in normal form (base/unicode.h). `files`
-// are those in the image folder, sorted: a path that equals one of them in normal form gets its
-// spelling. Errc::bad_input with `name` and the line for:
+struct LabelTable {
+  std::vector<LabelRow> rows;        // with a class, sorted by path, page and box
+  std::vector<LabelRow> unlabelled;  // without one, sorted likewise; a path may be empty
+  std::vector<std::string> notes;    // for people: what was guessed, left out or not used
+  std::string about_groups;          // those of the notes that say how groups were guessed
+};
+
+// The table in `bytes`, under the columns, sheet and classes of `rule`. If the rows of a file give
+// one group, its rows without a group get that one too. Classes and groups are in normal form
+// (base/unicode.h). A path that means one of the context's files gets its spelling. Errc::bad_input
+// with `name` and the line for:
 //
-// - everything that read_csv() refuses, a missing column, an empty class or path, a path outside
-// the folder, an invalid split, and a number that is invalid or out of range;
+// - everything that read_table() refuses, a missing column, a class without a path, a path outside
+// the folder or with several meanings, an invalid split, and a number that is invalid or out of
+// range;
 //
 // - the same path, page and box in two rows, a file listed both as a whole and by pages, and a file
 // with several groups and a row without one; the message names both lines.
-std::vector<LabelRow> parse_label_table(std::string_view csv, const std::string& name,
-                                        std::span<const std::string> files = {});
+LabelTable parse_label_table(std::string_view bytes, const std::string& name,
+                             const LabelRule& rule = {}, const TableContext& context = {});
 
 }  // namespace frag

@@ -18,15 +18,13 @@
 #include "libfrag/labels/image_files.h"
 #include "libfrag/labels/label_table.h"
 #include "libfrag/labels/scan_notes.h"
+#include "libfrag/labels/table_file.h"
 #include "libfrag/recipe/path_rule.h"
 
 namespace frag {
 namespace {
 
 namespace fs = std::filesystem;
-
-// A table of a million rows with long paths is well below this.
-constexpr std::uint64_t kMaxTableBytes = std::uint64_t{1} << 31;
 
 bool is_set_file(const std::string& name) {
   static const RE2 kIdx(R"(images[-.]idx[34]-ubyte(?:\.gz)?$)");
@@ -65,7 +63,8 @@ bool is_below(const std::string& name, const std::vector<std::string>& names,
 
 class Scanner {
  public:
-  Scanner(const fs::path& images, const LabelRule& rule) : images_(images), rule_(rule) {
+  Scanner(const fs::path& images, const LabelRule& rule, const ScanOptions& options)
+      : images_(images), rule_(rule), options_(options) {
     for (const std::string& name : rule.classes) classes_.insert(normal_form(name));
     if (!rule.expression.empty()) expression_ = std::make_unique<PathRule>(rule.expression);
   }
@@ -83,7 +82,8 @@ class Scanner {
     std::stable_sort(scan_.left_out.begin(), scan_.left_out.end(),
                      [](const LeftOut& a, const LeftOut& b) { return a.name < b.name; });
     require_some();
-    scan_.notes = notes_on_folders(images_, rule_, walk, scan_);
+    for (std::string& note : notes_on_folders(images_, rule_, walk, scan_))
+      scan_.notes.push_back(std::move(note));
     return std::move(scan_);
   }
 
@@ -145,17 +145,40 @@ class Scanner {
     for (const auto& [name, kind] : others) pass_over(name, kind);
   }
 
+  LabelTable read_label_table(const std::vector<std::string>& names) {
+    const fs::path path = images_ / rule_.file;
+    const TableContext context{
+        options_.decoder,
+        options_.has_group_rule || rule_.expression.find("(?P<group>") != std::string::npos, names,
+        [&](const std::string& name) { return kind_of(name, names).is == FileKind::image; }};
+    LabelTable table =
+        parse_label_table(read_file(path, kMaxTableBytes), path.string(), rule_, context);
+    for (const std::string& note : table.notes) scan_.notes.push_back(rule_.file + ": " + note);
+    if (!table.about_groups.empty()) scan_.about_groups = rule_.file + ": " + table.about_groups;
+    return table;
+  }
+
+  // An image that no row with a class lists.
+  void leave_out_unlisted(const std::string& name, const std::vector<LabelRow>& unlabelled) {
+    const auto row = std::lower_bound(
+        unlabelled.begin(), unlabelled.end(), name,
+        [](const LabelRow& one, const std::string& path) { return one.path < path; });
+    if (row == unlabelled.end() || row->path != name)
+      return leave_out(name, LeftOutFor::unlisted, rule_.file + " does not list it");
+    leave_out(name, LeftOutFor::unlisted,
+              rule_.file + ":" + std::to_string(row->line) + " gives it no class");
+  }
+
   // `names` and rows are both sorted, so one pass over the two finds missing and unlisted files.
   void take_table(const std::vector<std::string>& names) {
-    const fs::path table = images_ / rule_.file;
-    std::vector<LabelRow> rows =
-        parse_label_table(read_file(table, kMaxTableBytes), table.string(), names);
+    const LabelTable table = read_label_table(names);
+    const std::vector<LabelRow>& rows = table.rows;
     scan_.files.reserve(rows.size());
     auto next = names.begin();
     const auto pass = [&] {
       const FileKind kind = kind_of(*next, names);
       if (kind.is == FileKind::image) {
-        leave_out(*next, LeftOutFor::unlisted, rule_.file + " does not list it");
+        leave_out_unlisted(*next, table.unlabelled);
       } else {
         pass_over(*next, kind);
       }
@@ -285,6 +308,7 @@ class Scanner {
 
   const fs::path& images_;
   const LabelRule& rule_;
+  const ScanOptions options_;
   std::set<std::string> classes_;  // in normal form
   std::unique_ptr<const PathRule> expression_;
   std::set<std::string> sidecars_;  // masks and annotations
@@ -300,8 +324,8 @@ const char* name_of(LeftOutFor reason) {
   return "";
 }
 
-SourceScan scan_sources(const fs::path& images, const LabelRule& rule) {
-  return Scanner(images, rule).run();
+SourceScan scan_sources(const fs::path& images, const LabelRule& rule, const ScanOptions& options) {
+  return Scanner(images, rule, options).run();
 }
 
 std::vector<LabelledFile> scan_class_folders(const fs::path& images) {

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "libfrag/geometry/box.h"
+#include "libfrag/image/page.h"
 #include "libfrag/recipe/label_rule.h"
 
 namespace frag {
@@ -33,7 +34,7 @@ struct LabelledFile {
 
 // Why an image that exists, or that a table lists, is not a source.
 enum class LeftOutFor {
-  unlisted,     // the table does not list it
+  unlisted,     // the table does not list it, or gives it no class
   missing,      // the table lists it, but it does not exist
   no_match,     // its path does not match the expression or has no class folder
   other_class,  // its class is not in the rule's classes
@@ -67,6 +68,13 @@ struct SourceScan {
   std::vector<LeftOut> left_out;    // sorted by name
   std::vector<PassedOver> passed;   // sorted by name
   std::vector<std::string> notes;   // possible mistakes, described for people
+  std::string
+      about_groups;  // how a table's groups were guessed, for errors on groups; may be empty
+};
+
+struct ScanOptions {
+  Decoder decoder = kNewestDecoder;  // of the dataset that gets the sources
+  bool has_group_rule = false;       // the recipe has a group expression
 };
 
 // The sources in the folder `images` under `rule`, which must be valid. Hidden files and folders
@@ -77,7 +85,8 @@ struct SourceScan {
 // Errc::not_found if `images` is not a folder or the table is missing; Errc::bad_input if no source
 // remains, the table is malformed, a path captures an invalid class or split, or two sources would
 // share a mask; Errc::io.
-SourceScan scan_sources(const std::filesystem::path& images, const LabelRule& rule);
+SourceScan scan_sources(const std::filesystem::path& images, const LabelRule& rule,
+                        const ScanOptions& options = {});
 
 // scan_sources() with the default rule: all image files in the folders of `images`, each of which
 // is a class. Sorted by name, so that every machine gives them the same numbers. Errc::bad_input if

@@ -126,6 +126,37 @@ void check_classes(const LabelRule& rule) {
   }
 }
 
+// { class = "Grade" }, or from a command line "class=Grade,group=".
+void set_columns(LabelRule& rule, const Json& value) {
+  if (value.is_object()) {
+    for (const auto& [role, title] : value.items()) rule.columns[role] = text_of("columns", title);
+    return;
+  }
+  std::string* title = nullptr;
+  for (const std::string& part : split_text(text_of("columns", value), ',')) {
+    if (const std::size_t equals = part.find('='); equals != std::string::npos) {
+      title = &rule.columns[std::string(trimmed(part.substr(0, equals)))];
+      *title = trimmed(part.substr(equals + 1));
+    } else if (title != nullptr) {
+      *title += "," + part;
+    } else {
+      fail("columns",
+           "is " + in_quotes(printable(part)) + "; write it as in class=Grade,group=Patient");
+    }
+  }
+}
+
+void check_columns(const LabelRule& rule) {
+  const std::vector<std::string> roles(kColumnRoles.begin(), kColumnRoles.end());
+  for (const auto& [role, title] : rule.columns) {
+    if (std::find(roles.begin(), roles.end(), role) == roles.end())
+      fail("columns", "has an unknown key: " + is_none_of(role, roles));
+    if (!is_utf8(title)) fail("columns", "has a title that is not UTF-8");
+    if (title.empty() && (role == "path" || role == "class"))
+      fail("columns", "has no title for " + role + ", but a table needs this column");
+  }
+}
+
 // A key of another kind of labels is an error; ignoring it would label by something else.
 void refuse_strangers(const LabelRule& rule) {
   const auto only = [&rule](const char* key, bool set, LabelsFrom owner) {
@@ -135,6 +166,8 @@ void refuse_strangers(const LabelRule& rule) {
     }
   };
   only("file", !rule.file.empty(), LabelsFrom::csv);
+  only("columns", !rule.columns.empty(), LabelsFrom::csv);
+  only("sheet", !rule.sheet.empty(), LabelsFrom::csv);
   only("mask", !rule.mask.empty(), LabelsFrom::mask);
   only("values", !rule.values.empty(), LabelsFrom::mask);
   only("annotations", !rule.annotations.empty(), LabelsFrom::geojson);
@@ -231,6 +264,7 @@ void LabelRule::validate() const {
   if (from == LabelsFrom::geojson)
     require_pattern("annotations", annotations, "{dir}/{stem}.geojson");
   check_classes(*this);
+  check_columns(*this);
   if (min_share < 1 || min_share > kMillion) {
     fail("min_share",
          "is " + std::to_string(min_share) + " millionths; it must be from 1 to 1000000");
@@ -244,6 +278,10 @@ void set_key(LabelRule& rule, const std::string& key, const Json& value) {
     rule.expression = text_of(key, value);
   } else if (key == "file") {
     rule.file = text_of(key, value);
+  } else if (key == "columns") {
+    set_columns(rule, value);
+  } else if (key == "sheet") {
+    rule.sheet = text_of(key, value);
   } else if (key == "mask") {
     rule.mask = text_of(key, value);
   } else if (key == "annotations") {
@@ -260,8 +298,16 @@ void set_key(LabelRule& rule, const std::string& key, const Json& value) {
     throw Error(Errc::usage,
                 in_quotes(key) +
                     " is not a key of labels; the keys are from, expression, file, mask, values, " +
-                    "annotations, min_share and classes");
+                    "annotations, min_share, classes, columns and sheet");
   }
+}
+
+bool is_table_name(std::string_view name) {
+  static const std::set<std::string> kEndings = {".txt", ".tab",  ".xlsx", ".xlsm",
+                                                 ".xls", ".xlsb", ".ods",  ".numbers"};
+  const std::string ending = lower_extension(name);
+  return ending == ".csv" || ending == ".tsv" ||
+         (kEndings.contains(ending) && name.find('{') == std::string_view::npos);
 }
 
 Json to_json(const LabelRule& rule) {
@@ -272,6 +318,8 @@ Json to_json(const LabelRule& rule) {
   };
   add_text("expression", rule.expression);
   add_text("file", rule.file);
+  if (!rule.columns.empty()) json["columns"] = rule.columns;
+  add_text("sheet", rule.sheet);
   add_text("mask", rule.mask);
   for (const auto& [name, colour] : rule.values) json["values"][name] = colour_json(colour);
   add_text("annotations", rule.annotations);

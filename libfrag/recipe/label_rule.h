@@ -7,6 +7,8 @@
 //   expression = '(?P<class>[^/]+)/(?P<group>patient-\d+)/'   # matched against a source's path;
 //                                # captures class (with from = "path"), group and split
 //   file = "labels.csv"          # csv: path,class[,group,split,page,x,y,w,h]; in the image folder
+//   columns = { class = "Grade", group = "" }   # csv: titles of its columns; "": none
+//   sheet = "2024"               # csv: sheet of a workbook
 //   mask = "masks/{stem}.png"    # mask: {dir}, {name} and {stem} come from the source's path
 //   values = { tumour = 255, stroma = "#80ff00" }   # mask: grey value or colour of each class
 //   annotations = "{dir}/{stem}.geojson"            # geojson
@@ -16,6 +18,7 @@
 // Values and pure functions; thread-safe.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <map>
 #include <string>
@@ -49,6 +52,10 @@ inline constexpr std::int64_t kMillion = 1'000'000;
 // none.
 inline constexpr std::size_t kMaxMapClasses = 255;
 
+// What the columns of a table can mean.
+inline constexpr std::array<const char*, 10> kColumnRoles = {
+    "path", "class", "group", "split", "page", "x", "y", "w", "h", "mpp"};
+
 struct LabelRule {
   LabelsFrom from = LabelsFrom::folder;
   std::string expression;  // RE2 syntax; empty: none
@@ -59,6 +66,9 @@ struct LabelRule {
   std::int64_t min_share =
       kMillion / 2;  // in millionths, in [1, kMillion]; read as llround(share * 1e6)
   std::vector<std::string> classes;  // empty: the class names found, sorted as bytes
+  // Titles of a table's columns, by kColumnRoles. An empty title: no column has this role.
+  std::map<std::string, std::string> columns;
+  std::string sheet;  // of a workbook; empty: the first with a table
 
   // True if the class of a fragment depends on its position in the source.
   bool within_sources() const { return from == LabelsFrom::mask || from == LabelsFrom::geojson; }
@@ -73,6 +83,9 @@ struct LabelRule {
 // Sets `key` of the table to `value`, as written in the recipe; Errc::usage for an unknown key or a
 // value of the wrong type.
 void set_key(LabelRule& rule, const std::string& key, const Json& value);
+
+// Whether `name` ends like a table, also one in a format that is only refused by name.
+bool is_table_name(std::string_view name);
 
 // Only "from" and the keys that differ from their defaults.
 Json to_json(const LabelRule& rule);

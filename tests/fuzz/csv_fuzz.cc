@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A label table. Its rows must be sorted and distinct, and their paths must stay in the image
-// folder.
+// A label table, as text or as a workbook. Its rows must be sorted and distinct, and their paths
+// must stay in the image folder.
 #include <tuple>
 
 #include "libfrag/labels/label_table.h"
 #include "tests/fuzz/fuzz.h"
 
 FRAG_FUZZ(bytes) {
-  const auto rows = frag::parse_label_table(bytes, "labels.csv");
+  const auto rows = frag::parse_label_table(bytes, "labels.csv").rows;
   for (std::size_t i = 0; i < rows.size(); ++i) {
     const std::string path = "/" + rows[i].path + "/";
     if (path.find("/../") != std::string::npos || path.find("//") != std::string::npos)

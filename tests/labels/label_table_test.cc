@@ -3,6 +3,7 @@
 
 #include <catch2/catch.hpp>
 
+#include "libfrag/base/text.h"
 #include "tests/support/support.h"
 
 using namespace frag;
@@ -11,13 +12,33 @@ using frag::test::error_of;
 namespace {
 
 std::vector<LabelRow> rows_of(const std::string& csv) {
-  return parse_label_table(csv, "l.csv");
+  return parse_label_table(csv, "l.csv").rows;
 }
 
 std::string table_error(const std::string& csv) {
   const Error error = error_of([&] { rows_of(csv); });
   CHECK(error.code() == Errc::bad_input);
   return error.what();
+}
+
+// "PATH CLASS GROUP" of each row, separated by "|".
+std::string summary_of(const LabelTable& table) {
+  std::vector<std::string> lines;
+  for (const LabelRow& row : table.rows)
+    lines.push_back(row.path + " " + row.class_name + " " + row.group);
+  return join(lines, "|");
+}
+
+bool has_note(const LabelTable& table, const std::string& part) {
+  return join(table.notes, "\n").find(part) != std::string::npos;
+}
+
+LabelTable table_with_classes(const std::string& cells, const LabelRule& rule = {}) {
+  std::string csv = "path\tclass\n";
+  int number = 0;
+  for (const std::string& cell : split_text(cells, ' '))
+    csv += std::to_string(number++) + "\t" + cell + "\n";
+  return parse_label_table(csv, "l.csv", rule);
 }
 
 }  // namespace
@@ -61,7 +82,7 @@ TEST_CASE("a repeated box is refused, another box of the page is not") {
 }
 
 TEST_CASE("a table written by Windows is understood") {
-  const auto rows = parse_label_table("Path;CLASS\n2024\\.\\a.png;x\n", "l.csv");
+  const auto rows = rows_of("Path;CLASS\n2024\\.\\a.png;x\n");
   REQUIRE(rows.size() == 1);
   CHECK(rows[0].path == "2024/a.png");
 }
@@ -80,7 +101,6 @@ TEST_CASE("a path that leads out of the image folder is refused") {
 }
 
 TEST_CASE("a row's class, split and numbers are checked") {
-  CHECK(table_error("path,class\na.png,\n") == "l.csv:2: the class \"\" of a.png is empty");
   CHECK(table_error("path,class\na.png,a/b\n").find("has a slash") != std::string::npos);
   CHECK(rows_of("path,class,split\na.png,x,Validation\n")[0].split == "val");
   CHECK(table_error("path,class,split\na.png,x,later\n")
@@ -98,9 +118,10 @@ TEST_CASE("a row's class, split and numbers are checked") {
 }
 
 TEST_CASE("a header without a required column is an error that lists its columns") {
-  CHECK(table_error("file,class\n") ==
-        "l.csv:1: no column is named \"path\"; the columns are file, class");
-  CHECK(table_error("path,label\n").find("no column is named \"class\"") != std::string::npos);
+  CHECK(table_error("Foto,class\n") ==
+        "l.csv:1: no column is named \"path\"; the columns are Foto, class; choose one with "
+        "--columns path=NAME, or add a header row");
+  CHECK(table_error("path,Befund\n").find("no column is named \"class\"") != std::string::npos);
   CHECK(table_error("path,class,x,y\n").find("a box needs all four columns x, y, w and h") !=
         std::string::npos);
   CHECK(table_error("path,class,CLASS\n").find("two columns are named \"class\"") !=
@@ -126,7 +147,9 @@ TEST_CASE("a file may have several groups only if every row gives its own") {
 
 TEST_CASE("a path gets the spelling of the file if only their Unicode forms differ") {
   const std::vector<std::string> files = {"Ja\u0308ger.png", "a.png"};
-  const auto rows = parse_label_table("path,class\nJ\u00e4ger.png,x\na.png,x\n", "l.csv", files);
+  const auto rows =
+      parse_label_table("path,class\nJ\u00e4ger.png,x\na.png,x\n", "l.csv", {}, {.files = files})
+          .rows;
   CHECK(rows[0].path == files[0]);
   CHECK(rows[1].path == files[1]);
 }
@@ -136,4 +159,96 @@ TEST_CASE("a class and a group have one spelling in all Unicode forms") {
       rows_of("path,class,group\na.png,J\u00e4ger,J\u00e4ger\nb.png,Ja\u0308ger,Ja\u0308ger\n");
   CHECK(rows[0].class_name == rows[1].class_name);
   CHECK(rows[0].group == rows[1].group);
+}
+
+TEST_CASE("a column that names patients is the group, with a note") {
+  const std::string title =
+      GENERATE(as<std::string>{}, "patient", "case_id", "Group ID", "groups", "Mouse No.");
+  const auto table = parse_label_table("File name,label,age," + title + "\na,x,50,P1\n", "l.csv");
+  CHECK(summary_of(table) == "a x P1");
+  CHECK(has_note(table, "\"" + title + "\" is the group"));
+  CHECK(has_note(table, "\"File name\" is the path, \"label\" is the class"));
+  CHECK(has_note(table, "the column \"age\" is not used"));
+}
+
+TEST_CASE("the patient is the group rather than the slide, and a stated group rather than both") {
+  const std::string csv = "slide_id,case_id,label,site\ns1,P1,x,A\n";
+  CHECK(summary_of(parse_label_table(csv, "l.csv")) == "s1 x P1");
+  const auto by_rule = parse_label_table(csv, "l.csv", {}, {.has_group_rule = true});
+  CHECK(summary_of(by_rule) == "s1 x ");
+  CHECK(has_note(by_rule, "--columns group=\"case_id\""));
+  LabelRule rule;
+  set_key(rule, "columns", "group=Site");
+  CHECK(summary_of(parse_label_table(csv, "l.csv", rule)) == "s1 x A");
+  set_key(rule, "columns", "group=,class=site");
+  CHECK(summary_of(parse_label_table(csv, "l.csv", rule)) == "s1 A ");
+  set_key(rule, "columns", "group=ward");
+  CHECK_THROWS_WITH(parse_label_table(csv, "l.csv", rule), Catch::Contains("named \"ward\""));
+}
+
+TEST_CASE("invisible characters and a decimal zero make no other class or group") {
+  CHECK(summary_of(parse_label_table("path;class;group\na;1.0;P\u00a01\u00a0\nb;1,00;\u200bP  1\n"
+                                     "c;\" 1\";7.0\n",
+                                     "l.csv")) == "a 1 P 1|b 1 P 1|c 1 7");
+}
+
+TEST_CASE("a group that is written once also applies to the rows below it") {
+  const auto table =
+      parse_label_table("path,class,group\nd,,P1\nc,x,\nb,x,P2\na,x,\ne,x,NA\nf,x,\n", "l.csv");
+  CHECK(summary_of(table) == "a x P2|b x P2|c x P1|e x |f x ");
+  CHECK(has_note(table, "2 of 6 rows have no group; as in merged cells"));
+}
+
+TEST_CASE("an empty group among repeated ones stays empty, with a note") {
+  const auto table = parse_label_table("path,class,group\na,x,P1\nb,x,P1\nc,x,\n", "l.csv");
+  CHECK(summary_of(table) == "a x P1|b x P1|c x ");
+  CHECK(has_note(table, "1 of 3 rows has no group, for example line 4"));
+}
+
+TEST_CASE("rows without a class are left out, unless the recipe lists that class") {
+  const auto table = table_with_classes("Na  NA #N/A nan None");
+  CHECK(summary_of(table) == "0 Na |5 None ");
+  CHECK(table.unlabelled.size() == 4);
+  CHECK(has_note(table, "4 of 6 rows have no class"));
+  LabelRule rule;
+  rule.classes = {"NA", "1.0"};
+  CHECK(summary_of(table_with_classes("NA 1 1.0", rule)) == "0 NA |1 1.0 |2 1.0 ");
+}
+
+TEST_CASE("cells that are probably no classes get a note") {
+  CHECK(has_note(table_with_classes("0.31 1.7 2.25 0.9 3.1"), "look like measurements"));
+  CHECK(has_note(table_with_classes("a b a|b"), "like a list"));
+  CHECK(has_note(table_with_classes("a b a,b"), "like a list"));
+  CHECK(has_note(table_with_classes("a ?"), "if it means no class"));
+  for (const char* cells : {"01 1", "0.5 0,50", "gel gel.", "gel \uff47el"})
+    CHECK(has_note(table_with_classes(cells), "give them one spelling"));
+  CHECK(table_with_classes("0 1 2 + - 3+4 4+3").notes.empty());
+}
+
+TEST_CASE("numbers may have a decimal comma, unless it could mark thousands") {
+  const auto rows = rows_of("path;class;mpp;page\na;x;0,25;2.0\nb;x;NA;\n");
+  CHECK(rows[0].micrometres_per_pixel == 0.25);
+  CHECK(rows[0].page == 2);
+  CHECK(rows[1].micrometres_per_pixel == 0);
+  CHECK(table_error("path;class;mpp\na;x;1,000\n").find("mpp is \"1,000\"") != std::string::npos);
+  CHECK(table_error("path;class;page\na;x;2.000\n").find("page is") != std::string::npos);
+}
+
+TEST_CASE("a name without extension or folder means the one image that has it") {
+  const std::vector<std::string> files = {"A.PNG", "b.ome.tif", "d/c.1.svs", "e.png", "e.tif"};
+  const auto read = [&files](const std::string& rows) {
+    return summary_of(parse_label_table("path,class\n" + rows, "l.csv", {}, {.files = files}));
+  };
+  CHECK(read("a.png,x\nb,x\nc.1,x\n") == "A.PNG x |b.ome.tif x |d/c.1.svs x ");
+  CHECK(read("d/c.1.svs,x\nc.1.svs,y\n") == "c.1.svs y |d/c.1.svs x ");
+  CHECK_THROWS_WITH(read("e,x\n"), Catch::Contains("l.csv:2: \"e\" can mean e.png or e.tif"));
+}
+
+TEST_CASE("a dataset of an earlier decoder reads its table literally") {
+  const TableContext old{.decoder = Decoder::v2};
+  const auto table = parse_label_table("path,class,patient\na,NA,P1\nb,1.0,P1\n", "l.csv", {}, old);
+  CHECK(summary_of(table) == "a NA |b 1.0 ");
+  CHECK(has_note(table, "\"patient\" is not used"));
+  CHECK(summary_of(parse_label_table("path,class,group\na,x,P\u00a0\nb,x,\n", "l.csv", {}, old)) ==
+        "a x P\u00a0|b x ");
 }

@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// What the cells of a table mean to the people who typed them. Pure functions on UTF-8.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace frag {
+
+// `cell` as it looks: in normal form, without invisible characters and outer spaces, and with one
+// plain space for each run of spaces, no-break spaces, tabs and line ends.
+std::string tidy_cell(std::string_view cell);
+
+// A class or a group: tidy_cell(), and "1" for "1.0" and "1,00".
+std::string name_in_cell(std::string_view cell);
+
+// Whether a tidy cell is empty, or is what R, pandas, databases or spreadsheets write for no value.
+bool is_missing_value(std::string_view cell);
+
+// A number with a decimal point or comma. nullopt also for "1,000", which has two meanings.
+std::optional<double> number_in_cell(std::string_view cell);
+
+}  // namespace frag
