@@ -7,8 +7,10 @@
 #include <string_view>
 #include <utility>
 
+#include "libfrag/base/error.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
+#include "libfrag/cutting/group_channels.h"
 
 namespace frag {
 namespace {
@@ -98,10 +100,21 @@ std::vector<std::string> notes_on_groups(const Catalog& catalog) {
   std::vector<std::string> notes = {
       note_on_classes(catalog), note_on_named_classes(catalog),
       note_on_case("classes", {catalog.classes().begin(), catalog.classes().end()})};
-  if (!catalog.anonymous())
+  if (!catalog.anonymous()) {
     notes.push_back(note_on_case("groups", named_groups(catalog.sources())));
+    notes.push_back(note_on_channel_files(catalog.sources()));
+  }
   std::erase(notes, "");
   return notes;
+}
+
+void explain_groups(const SourceScan& scan, const std::function<void()>& split) {
+  try {
+    split();
+  } catch (const Error& error) {
+    if (error.code() != Errc::bad_input || scan.about_groups.empty()) throw;
+    throw Error(error.code(), error.what() + ("; " + scan.about_groups));
+  }
 }
 
 }  // namespace frag

@@ -6,12 +6,15 @@
 //   gels/a.png,gels/a.png
 //   gels/copy-of-a.jpg,gels/a.png
 //
+// read_table() reads it, and its columns may have the usual names of paths and groups.
+//
 // Immutable after construction; thread-safe.
 #pragma once
 
 #include <cstddef>
 #include <filesystem>
 #include <map>
+#include <optional>
 #include <string>
 
 #include "libfrag/dataset/tables.h"
@@ -31,8 +34,11 @@ class GroupTable {
              const std::map<std::string, std::string>& originals = {}) const;
 
  private:
+  std::optional<std::string> group_of(const std::string& source, Decoder decoder) const;
+
   std::string file_;
-  std::map<std::string, std::string> group_of_;  // by source
+  std::map<std::string, std::string> group_of_;       // by source
+  std::map<std::string, std::string> tidy_group_of_;  // by tidy_cell() of the source
 };
 
 }  // namespace frag

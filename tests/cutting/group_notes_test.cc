@@ -3,6 +3,7 @@
 
 #include <catch2/catch.hpp>
 
+#include "libfrag/cutting/cut.h"
 #include "libfrag/dataset/folder.h"
 #include "tests/support/support.h"
 
@@ -30,4 +31,22 @@ TEST_CASE("groups and classes that differ only by letter case are listed in pair
   CHECK(notes[0].find("classes that differ only by letter case: \"Cells\" and \"cells\"") == 0);
   CHECK(notes[1].find(
             "groups that differ only by letter case: \"J\u00c4GER\" and \"j\u00e4ger\"") == 0);
+}
+
+TEST_CASE("a cut keeps a table's patients together and names the column if it cannot") {
+  const test::TempDir dir;
+  test::write_image_set(dir / "images", 2, 3, 48, 48);
+  CutOptions options = test::small_cut(dir);
+  options.recipe.labels.from = LabelsFrom::csv;
+  options.recipe.labels.file = "l.csv";
+  test::write_text(dir / "images/l.csv",
+                   "path,class,patient,split\nclass0/0,a,P1,train\nclass0/1,a,P1,test\n");
+  CHECK_THROWS_WITH(cut(options), Catch::Contains("\"patient\" is the group"));
+  test::write_text(dir / "images/l.csv",
+                   "path,class,patient\nclass0/0,a,P1\nclass0/1,a,\nclass0/2,NA,P2\nclass1/0,b,\n");
+  CHECK(cut(options).skipped.empty());
+  const Tables tables = DatasetFolder(options.dataset).read_tables();
+  REQUIRE(tables.sources.size() == 3);
+  CHECK(tables.sources.group(1) == "P1");
+  CHECK(tables.sources.group(2) == "P2");
 }

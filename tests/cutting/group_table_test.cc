@@ -47,6 +47,15 @@ TEST_CASE("a cut unites the sources of a table, also with hashed names") {
   CHECK(sizes.size() == 5);
 }
 
+TEST_CASE("a table of groups may be saved by a spreadsheet") {
+  const TempDir dir;
+  const auto path = test::small_dataset(dir);
+  test::write_text(dir / "groups.csv",
+                   "Study\r\nFile;Patient\r\nclass0\\1;P1\xa0\r\nclass1/2.png;P1\r\n;\r\n");
+  resplit(path, {.groups = dir / "groups.csv"});
+  CHECK(groups_in(path).at("class0/1.png") == groups_in(path).at("class1/2.png"));
+}
+
 TEST_CASE("a table that cannot be meant for the dataset is refused") {
   const TempDir dir;
   const auto path = test::small_dataset(dir);
@@ -56,7 +65,7 @@ TEST_CASE("a table that cannot be meant for the dataset is refused") {
            Errc::bad_input;
   };
   CHECK(refuse("source,group\nother.png,x\n"));
-  CHECK(refuse("path,group\nclass0/0.png,x\n"));
+  CHECK(refuse("thing,group\nclass0/0.png,x\n"));
   CHECK(refuse("source,group\nclass0/0.png,x\nclass0/0.png,y\n"));
   CHECK(refuse("source,group\nclass0/0.png,\n"));
 }
