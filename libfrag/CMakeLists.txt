@@ -123,8 +123,10 @@ frag_library(labels
   SOURCES labels/annotations.cc labels/csv.cc labels/draw_annotations.cc labels/file_walk.cc
           labels/image_files.cc labels/image_sets.cc labels/label_map.cc labels/label_table.cc
           labels/labels.cc labels/scan_notes.cc
+          labels/table_cells.cc labels/table_columns.cc labels/table_file.cc labels/table_groups.cc
+          labels/table_notes.cc labels/table_paths.cc labels/table_text.cc labels/xlsx.cc
   USES dataset
-  LIBRARIES PkgConfig::RE2 simdjson::simdjson frag_csv)
+  LIBRARIES PkgConfig::RE2 simdjson::simdjson frag_csv PkgConfig::LIBARCHIVE pugixml::pugixml)
 
 frag_library(sampling
   SOURCES sampling/draw.cc sampling/id_set.cc sampling/lane.cc sampling/lane_order.cc
@@ -156,6 +158,7 @@ frag_library(checking O1
 frag_library(cutting O1
   SOURCES cutting/anonymiser.cc cutting/coverage.cc cutting/cut.cc cutting/cut_report.cc
           cutting/early_split.cc cutting/examine.cc cutting/existing.cc cutting/file_state.cc
+          cutting/group_channels.cc
           cutting/group_notes.cc cutting/group_rule.cc cutting/group_table.cc cutting/journal.cc
           cutting/kept_splits.cc cutting/known_files.cc cutting/plan.cc cutting/plan_cost.cc
           cutting/remarks.cc cutting/resplit.cc cutting/resume.cc cutting/splits.cc

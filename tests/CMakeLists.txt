@@ -45,8 +45,9 @@ if(FRAG_TESTS)
             dataset/source_cache_test.cc dataset/tables_test.cc labels/annotations_test.cc
             labels/csv_test.cc labels/label_map_test.cc labels/label_table_test.cc
             labels/labels_test.cc recipe/cell_grid_test.cc recipe/detail_map_test.cc
-            recipe/label_rule_test.cc recipe/recipe_test.cc
-    USES labels test_support)
+            recipe/label_rule_test.cc recipe/recipe_test.cc labels/table_file_test.cc
+    USES labels test_support
+    LIBRARIES PkgConfig::LIBARCHIVE)
   frag_test(split
     SOURCES split/assign_test.cc split/audit_test.cc split/balance_test.cc
             split/personal_names_test.cc split/united_groups_test.cc
@@ -79,7 +80,8 @@ if(FRAG_TESTS)
   frag_test(cutting
     SOURCES cutting/append_test.cc cutting/coverage_test.cc cutting/cut_channels_test.cc
             cutting/cut_labels_test.cc cutting/cut_pixels_test.cc cutting/cut_storage_test.cc
-            cutting/cut_test.cc cutting/group_notes_test.cc cutting/group_rule_test.cc
+            cutting/cut_test.cc cutting/group_notes_test.cc
+            cutting/group_channels_test.cc cutting/group_rule_test.cc
             cutting/group_table_test.cc cutting/plan_test.cc cutting/resplit_test.cc
             cutting/store_writer_test.cc
     USES cutting test_support)

@@ -37,6 +37,13 @@ void RecipeOptions::add_to(cli::Command& command) {
         .value_name(value_name(key))
         .group("Recipe");
   }
+  command
+      .on(
+          "--columns", [this](const std::string& text) { keys.emplace_back("columns", text); },
+          "Columns of the table of --labels, as in path=File,class=Grade,group=Patient; group= "
+          "uses none (default: by their names)")
+      .value_name("TEXT")
+      .group("Recipe");
 }
 
 void print_notes(const std::vector<std::string>& notes) {

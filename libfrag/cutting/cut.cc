@@ -61,7 +61,9 @@ class Cutter {
       : options_(options),
         recipe_(recipe_of(options, old)),
         angles_(old != nullptr ? old->catalog().angles() : recipe_.make_angles()),
-        scan_(scan_sources(options.images, recipe_.labels)),
+        scan_(scan_sources(
+            options.images, recipe_.labels,
+            {old != nullptr ? old->catalog().decoder() : kNewestDecoder, !recipe_.group.empty()})),
         builder_(recipe_, angles_, options, old) {
     result_.notes = scan_.notes;
     if (old == nullptr) require_replaceable(options.dataset, scan_.files);
@@ -89,7 +91,7 @@ class Cutter {
       for (std::string& note : known->notes(options.images))
         result_.notes.push_back(std::move(note));
     } else {
-      require_possible_split(scan_.files, recipe_);
+      explain_groups(scan_, [this] { require_possible_split(scan_.files, recipe_); });
       note(note_on_shares(recipe_.split));
     }
   }
@@ -268,7 +270,8 @@ class Cutter {
                       " images can be used; the first is " + result_.skipped.front().name + ": " +
                       result_.skipped.front().reason);
     }
-    Tables tables = build();
+    Tables tables;
+    explain_groups(scan_, [&] { tables = build(); });
     const std::string id = staging.publish(tables);
     report_.save(report_file_of(options_.dataset));
     const Catalog catalog(id, std::move(tables));

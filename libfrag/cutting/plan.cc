@@ -277,7 +277,8 @@ Plan plan_size(std::int64_t width, std::int64_t height, std::uint64_t sources,
 
 Plan plan_folder(const std::filesystem::path& images, const Recipe& recipe) {
   recipe.validate();
-  const SourceScan scan = scan_sources(images, recipe.labels);
+  const SourceScan scan =
+      scan_sources(images, recipe.labels, {kNewestDecoder, !recipe.group.empty()});
   std::vector<Headers> headers(scan.files.size());
   {
     Progress progress("plan", scan.files.size(), "images");

@@ -169,7 +169,7 @@ void read(const Json& value, LabelRule& out) {
     if (text.find("(?P<class>") != std::string::npos) {
       rule.from = LabelsFrom::path;
       rule.expression = text;
-    } else if (text.ends_with(".csv") || text.ends_with(".tsv")) {
+    } else if (is_table_name(text)) {
       rule.from = LabelsFrom::csv;
       rule.file = text;
     } else if (text.ends_with("json") && text.find('{') != std::string::npos) {
@@ -391,7 +391,11 @@ Recipe make_recipe(const std::filesystem::path& path, std::span<const KeyText> k
   for (const auto& [name, text] : keys) {
     // An overlap replaces the stride of the recipe file, and a stride its overlap.
     if (name == "overlap") recipe.stride = 0;
-    set_from_text(recipe, key_named(name), text);
+    if (name != "columns") set_from_text(recipe, key_named(name), text);
+  }
+  // Last, because "labels" replaces the whole rule.
+  for (const auto& [name, text] : keys) {
+    if (name == "columns") set_key(recipe.labels, name, text);
   }
   recipe.split = complete_split(recipe.split);
   recipe.validate();
