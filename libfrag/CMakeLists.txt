@@ -82,6 +82,7 @@ frag_library(image
           image/formats/tiff_block.cc image/formats/tiff_block_reader.cc
           image/formats/tiff_directory.cc image/formats/tiff_file.cc image/formats/tiff_handle.cc
           image/formats/tiff_jpeg.cc image/formats/tiff_jpeg2000.cc image/formats/tiff_pixels.cc
+          image/channel_stack.cc image/formats/bio_formats.cc
   USES geometry tiff
   LIBRARIES hwy::hwy PkgConfig::VIPS opencv_core opencv_imgproc PkgConfig::TURBOJPEG
             PkgConfig::LIBDEFLATE PkgConfig::LIBTIFF PkgConfig::OPENJPEG)
@@ -108,6 +109,7 @@ frag_library(split
 frag_library(recipe
   SOURCES recipe/about.cc recipe/cell_grid.cc recipe/detail_map.cc recipe/label_rule.cc
           recipe/path_rule.cc recipe/recipe.cc recipe/recipe_keys.cc recipe/recipe_toml.cc
+          recipe/unscanned.cc
   USES image split toml
   LIBRARIES PkgConfig::RE2)
 
@@ -115,7 +117,7 @@ frag_library(dataset
   SOURCES dataset/catalog.cc dataset/folder.cc dataset/fragment_bits.cc dataset/fragment_shape.cc
           dataset/made_for_version.cc dataset/origin.cc dataset/renderer.cc dataset/source_cache.cc
           dataset/source_pixels.cc dataset/source_rows.cc dataset/source_store.cc
-          dataset/source_table.cc dataset/tables.cc
+          dataset/source_table.cc dataset/tables.cc dataset/mixed_scales.cc
   USES recipe
   LIBRARIES simdjson::simdjson)
 
@@ -163,7 +165,7 @@ frag_library(cutting O1
           cutting/kept_splits.cc cutting/known_files.cc cutting/plan.cc cutting/plan_cost.cc
           cutting/remarks.cc cutting/resplit.cc cutting/resume.cc cutting/splits.cc
           cutting/staging.cc cutting/store_writer.cc cutting/synth_set.cc cutting/table_builder.cc
-          cutting/tile_classes.cc
+          cutting/tile_classes.cc cutting/channel_files.cc cutting/prepared_file.cc
   USES exporting labels split
   LIBRARIES TBB::tbb)
 

@@ -112,7 +112,8 @@ TileClasses::TileClasses(const LabelledFile& entry, const ImageFile& file, const
       recipe.fit == Fit::whole ? std::min(row.width, row.height) : recipe.tile;
   if (recipe.leaves_out())
     detail_.emplace(
-        CellGrid::for_tile(Placement::whole(row.width, row.height), row.width, row.height, tile));
+        CellGrid::for_tile(Placement::whole(row.width, row.height), row.width, row.height, tile),
+        file.decoder() >= Decoder::v3 && recipe.detail_rule().seeks_dark_foreground());
   if (!recipe.labels.within_sources()) return;
   const Placement placement = placement_of(file, row);
   if (recipe.labels.from == LabelsFrom::mask) {

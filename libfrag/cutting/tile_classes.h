@@ -40,6 +40,8 @@ class TileClasses {
 
   // Sets source.kept; Errc::bad_input if no fragment is kept.
   void decide(ExaminedSource& source);
+  // After decide(): whether black areas were taken for background.
+  bool has_unscanned() const { return detail_ && detail_->found_unscanned(); }
 
  private:
   const Recipe& recipe_;

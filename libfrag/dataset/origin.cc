@@ -68,6 +68,7 @@ Json fragment_recipe_json(const Recipe& recipe) {
   for (const RecipeKey& key : recipe_keys()) {
     if (is_of_fragments(key)) json[key.name] = key.get(recipe);
   }
+  if (recipe.channel_files.empty()) json.erase("channel_files");  // so that digests stay the same
   return json;
 }
 

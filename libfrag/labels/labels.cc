@@ -48,7 +48,8 @@ constexpr LeftOutName kLeftOutNames[] = {
     {LeftOutFor::unlisted, "unlisted"},   {LeftOutFor::missing, "missing"},
     {LeftOutFor::no_match, "no_match"},   {LeftOutFor::other_class, "other_class"},
     {LeftOutFor::no_labels, "no_labels"}, {LeftOutFor::bad_name, "bad_name"},
-    {LeftOutFor::dead_link, "dead_link"}, {LeftOutFor::unreadable, "unreadable"}};
+    {LeftOutFor::dead_link, "dead_link"}, {LeftOutFor::unreadable, "unreadable"},
+    {LeftOutFor::bad_field, "bad_field"}};
 
 // Whether one of the file's folders has such an ending among `names`, those of all files, sorted.
 bool is_below(const std::string& name, const std::vector<std::string>& names,
@@ -94,8 +95,8 @@ class Scanner {
 
   void take_passed(const std::vector<Passed>& passed) {
     for (const auto& [name, why] : passed) {
-      if (why == Passed::unreadable) {
-        leave_out(name, LeftOutFor::unreadable, "no permission to read this folder");
+      if (why == Passed::unreadable || why == Passed::zarr) {
+        leave_out(name, LeftOutFor::unreadable, text_of(why));
       } else if (why == Passed::dead_link && looks_like_image(name)) {
         leave_out(name, LeftOutFor::dead_link, "a link to a missing file");
       } else {

@@ -30,6 +30,8 @@ struct LabelledFile {
   std::optional<Box> box;            // in pixels of the upright page; nullopt: the whole page
   std::filesystem::path labels;      // the mask or annotations file; empty for other rules
   double micrometres_per_pixel = 0;  // of a page that does not say so itself; 0: not given
+  // The files of all channels, if `path` is one of them.
+  std::vector<std::filesystem::path> channel_files{};
 };
 
 // Why an image that exists, or that a table lists, is not a source.
@@ -41,7 +43,8 @@ enum class LeftOutFor {
   no_labels,    // it has no mask or annotations
   bad_name,     // its name is not UTF-8
   dead_link,    // a link to a missing file
-  unreadable,   // a folder without read permission
+  unreadable,   // a folder without read permission, or an OME-Zarr image
+  bad_field,    // its channels cannot be joined
 };
 
 const char* name_of(LeftOutFor reason);

@@ -92,6 +92,9 @@ const char* text_of(Passed::Why why) {
       return "not a regular file";
     case Passed::unreadable:
       return "no permission to read this folder";
+    case Passed::zarr:
+      return "an OME-Zarr image, which frag does not read; export it as OME-TIFF, for example with "
+             "QuPath or raw2ometiff";
   }
   return "";
 }

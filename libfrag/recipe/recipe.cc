@@ -124,6 +124,7 @@ DetailRule Recipe::detail_rule() const {
 Json to_json(const Recipe& recipe) {
   Json json = Json::object();
   for (const RecipeKey& key : recipe_keys()) json[key.name] = key.get(recipe);
+  if (recipe.channel_files.empty()) json.erase("channel_files");  // so that ids stay the same
   if (!recipe.about.empty()) json["about"] = to_json(recipe.about);
   return json;
 }
@@ -132,11 +133,14 @@ Recipe recipe_from_json(const Json& json) {
   const std::string what = "dataset.json: recipe";
   Recipe recipe;
   for (const RecipeKey& key : recipe_keys()) {
+    if (key.name == std::string_view("channel_files")) continue;
     if (!json.is_object() || !json.contains(key.name))
       throw Error(Errc::bad_input, what + ": key \"" + key.name + "\" is missing");
   }
   try {
-    for (const RecipeKey& key : recipe_keys()) key.set(recipe, json.at(key.name));
+    for (const RecipeKey& key : recipe_keys()) {
+      if (json.contains(key.name)) key.set(recipe, json.at(key.name));
+    }
     recipe.validate();
   } catch (const Error& error) {
     throw Error(Errc::bad_input, what + ": " + error.what());

@@ -97,6 +97,9 @@ struct Recipe {
 
   About about;  // for people only
 
+  // If each channel is a file: what marks their paths, by channel, in RE2 syntax.
+  std::vector<std::string> channel_files;
+
   // Errc::usage names the key and the value that is out of range.
   void validate() const;
   TilingSpec tiling() const;
@@ -143,6 +146,9 @@ Recipe make_recipe(const std::filesystem::path& path, std::span<const KeyText> k
 Recipe read_recipe(const std::filesystem::path& path);
 // `name` is used in messages.
 Recipe parse_recipe(std::string_view toml, const std::string& name);
+
+// Recipe::channel_files from "_w1,_w2" or a list. Errc::usage says what is wrong.
+std::vector<std::string> channel_marks_of(const Json& value);
 
 // The value of the key `channels` for people: "keep", "0, 2".
 std::string channels_text(const Recipe& recipe);

@@ -337,6 +337,10 @@ constexpr RecipeKey kKeys[] = {
                         "Shares of train/val/test or train/test (80 means 80/20), a single "
                         "split for all images (train, test), or \"5 folds\""),
     key<&Recipe::seed>("seed", "Seed of the split"),
+    {"channel_files",
+     "Join one file per channel: what marks the path of each channel, as in _w1,_w2,_w3",
+     [](Recipe& recipe, const Json& value) { recipe.channel_files = channel_marks_of(value); },
+     [](const Recipe& recipe) { return Json(recipe.channel_files); }},
 };
 
 const RecipeKey& key_named(const std::string& name) {
@@ -375,6 +379,24 @@ std::string channels_text(const Recipe& recipe) {
   return numbers.empty() ? name_of(recipe.channels) : join(numbers, ", ");
 }
 
+std::vector<std::string> channel_marks_of(const Json& value) {
+  static constexpr const char* kExpected = "2 to 16 different marks of channels, such as _w1,_w2";
+  const Json list = value.is_string() ? Json(split_text(text_of(value), ',')) : value;
+  if (!list.is_array() || list.size() == 1 || std::cmp_greater(list.size(), kMostChannels))
+    must_be(kExpected);
+  std::vector<std::string> marks;
+  for (const Json& item : list) {
+    const std::string text = text_of(item);
+    const std::string mark(value.is_string() ? trimmed(text) : std::string_view(text));
+    if (mark.empty() || std::find(marks.begin(), marks.end(), mark) != marks.end())
+      must_be(kExpected);
+    if (const RE2 expression(mark, RE2::Quiet); !expression.ok())
+      throw Error(Errc::usage, mark + " is not a regular expression: " + expression.error());
+    marks.push_back(mark);
+  }
+  return marks;
+}
+
 std::span<const RecipeKey> recipe_keys() {
   return kKeys;
 }
@@ -398,6 +420,10 @@ Recipe make_recipe(const std::filesystem::path& path, std::span<const KeyText> k
     if (name == "columns") set_key(recipe.labels, name, text);
   }
   recipe.split = complete_split(recipe.split);
+  if (recipe.channels == Channels::keep && recipe.picked.empty()) {
+    for (std::size_t i = 0; i < recipe.channel_files.size(); ++i)
+      recipe.picked.push_back(static_cast<std::uint8_t>(i));
+  }
   recipe.validate();
   return recipe;
 }

@@ -293,6 +293,8 @@ const char* name_of(WarningKind kind) {
       return "slide_image";
     case WarningKind::even:
       return "even";
+    case WarningKind::scale:
+      return "scale";
   }
   return "";
 }
@@ -313,6 +315,8 @@ const char* meaning_of(WarningKind kind) {
       return "a slide file that contains its label or overview image";
     case WarningKind::even:
       return "an image without any detail to compare";
+    case WarningKind::scale:
+      return "sources that differ in pixel size";
   }
   return "";
 }

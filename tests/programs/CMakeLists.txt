@@ -10,6 +10,8 @@ frag_script_test("frag cut reads files of other programs"
 frag_script_test("frag cut reads every kind of TIFF as tifffile does" RELEASE_ONLY
   SCRIPT frag/tiff_kinds_test.py)
 frag_script_test("frag cut reads whole slides in DICOM" FULL SCRIPT frag/dicom_test.py)
+frag_script_test("frag cut names what vendor formats need" SCRIPT frag/vendor_test.py ARGS missing)
+frag_script_test("frag cut converts vendor formats" FULL SCRIPT frag/vendor_test.py ARGS installed)
 frag_script_test("frag cut keeps a published split" FULL SCRIPT frag/cut_formats_test.py ARGS sets)
 frag_script_test("frag cut resumes after an interruption" FULL SCRIPT frag/cut_resume_test.sh)
 frag_script_test("frag check finds leaks" SCRIPT frag/check_test.sh)

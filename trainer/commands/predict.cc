@@ -47,6 +47,7 @@ struct PredictArguments {
   std::optional<Precision> precision;
   bool skip_bad = false;
   bool json = false;
+  std::string channel_files;  // empty: as in training
 };
 
 // How the fragments for the network were cut, as far as its model card says.
@@ -100,14 +101,16 @@ class Predict {
         module_(load_module(arguments.weights)),
         network_(load_weights(arguments.weights), arguments.weights,
                  module_ ? &*module_ : nullptr) {
-    const PictureRules rules{.recipe = recipe_of(network_.card(), remarks_),
-                             .angles = arguments.angles,
-                             .split = arguments.split,
-                             .decoder = network_.card().decoder,
-                             .whole_paths = arguments.places.size() > 1,
-                             .trained = facts_of(network_.card()),
-                             .pixel_size = arguments.pixel_size,
-                             .as_cut = arguments.as_cut};
+    PictureRules rules{.recipe = recipe_of(network_.card(), remarks_),
+                       .angles = arguments.angles,
+                       .split = arguments.split,
+                       .decoder = network_.card().decoder,
+                       .whole_paths = arguments.places.size() > 1,
+                       .trained = facts_of(network_.card()),
+                       .pixel_size = arguments.pixel_size,
+                       .as_cut = arguments.as_cut};
+    if (!arguments.channel_files.empty())
+      rules.recipe.channel_files = channel_marks_of(arguments.channel_files);
     if (arguments.pixel_size > 0 && (!rules.trained.pixel_sizes || rules.trained.tile == 0)) {
       remarks_.add(
           {"--pixel-size scales nothing, because the weights record no pixel size of tiles", true});
@@ -323,6 +326,10 @@ void add_predict(cli::Command& program) {
       .value_name("SIZE")
       .range(1e-6, 1e6)
       .default_text("what each file states");
+  command
+      .option("--channel-files", arguments->channel_files,
+              "Join one file per channel: what marks the path of each channel, as in _w1,_w2,_w3")
+      .default_text("as in training");
   command.flag("--as-cut", arguments->as_cut,
                "Classify the fragments of datasets as they are, even if training cut differently");
   add_views(command, arguments->views);

@@ -60,6 +60,7 @@ enum class WarningKind {
   date,         // a file that records when it was taken
   slide_image,  // a slide file that contains its label or overview image
   even,         // an image without any detail to compare
+  scale,        // sources that differ in pixel size
 };
 // The name in JSON, for example "slide_image".
 const char* name_of(WarningKind kind);
