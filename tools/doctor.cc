@@ -20,6 +20,7 @@
 #include "libfrag/base/text.h"
 #include "libfrag/cli/help.h"
 #include "libfrag/fetching/file_cache.h"
+#include "libfrag/image/formats/bio_formats.h"
 #include "libfrag/image/formats/formats.h"
 #include "libfrag/image/formats/read.h"
 #include "libfrag/image/render.h"
@@ -44,6 +45,14 @@ Finding readable_formats() {
     }
   }
   return {"images", "reads " + join(readable, ", "), join(advice, "; ")};
+}
+
+Finding vendor_formats() {
+  const BioFormats found = find_bio_formats();
+  const std::string files = join(vendor_extensions(), " ");
+  if (found.command.empty())
+    return {"Bio-Formats", "is missing, so these files are not read: " + files, found.advice};
+  return {"Bio-Formats", found.place + " converts " + files, ""};
 }
 
 Finding processor() {
@@ -122,8 +131,8 @@ Finding training() {
 
 void run(bool json) {
   const std::vector<Finding> findings{
-      readable_formats(),       processor(), cache_disk(), open_files(), port_of("fragd", 8080),
-      port_of("fragagg", 8090), training()};
+      readable_formats(),     vendor_formats(),         processor(), cache_disk(), open_files(),
+      port_of("fragd", 8080), port_of("fragagg", 8090), training()};
   constexpr std::size_t kIndent = 12;
   const std::size_t width = cli::help_width();
   Json list = Json::array();

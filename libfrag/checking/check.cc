@@ -14,6 +14,7 @@
 #include "libfrag/base/unicode.h"
 #include "libfrag/comparing/rotation_search.h"
 #include "libfrag/comparing/view_search.h"
+#include "libfrag/dataset/mixed_scales.h"
 #include "libfrag/image/metadata.h"
 
 namespace frag {
@@ -148,6 +149,8 @@ class Checker {
       ++report.even;
       add(WarningKind::even, sketched_[i], {"too uniform; compared by pixel digest only"});
     }
+    if (const auto mixed = find_mixed_scales(folder_.catalog()))
+      report.warnings.push_back({WarningKind::scale, mixed->finest, mixed->text});
     std::stable_sort(report.warnings.begin(), report.warnings.end(),
                      [](const AuditWarning& a, const AuditWarning& b) { return a.kind < b.kind; });
   }

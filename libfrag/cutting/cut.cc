@@ -14,6 +14,7 @@
 #include "libfrag/base/stop.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
+#include "libfrag/cutting/channel_files.h"
 #include "libfrag/cutting/cut_report.h"
 #include "libfrag/cutting/early_split.h"
 #include "libfrag/cutting/existing.h"
@@ -26,6 +27,7 @@
 #include "libfrag/cutting/table_builder.h"
 #include "libfrag/dataset/folder.h"
 #include "libfrag/dataset/layout.h"
+#include "libfrag/dataset/mixed_scales.h"
 #include "libfrag/labels/labels.h"
 
 namespace frag {
@@ -61,9 +63,8 @@ class Cutter {
       : options_(options),
         recipe_(recipe_of(options, old)),
         angles_(old != nullptr ? old->catalog().angles() : recipe_.make_angles()),
-        scan_(scan_sources(
-            options.images, recipe_.labels,
-            {old != nullptr ? old->catalog().decoder() : kNewestDecoder, !recipe_.group.empty()})),
+        scan_(scan_for_recipe(options.images, recipe_,
+                              old != nullptr ? old->catalog().decoder() : kNewestDecoder)),
         builder_(recipe_, angles_, options, old) {
     result_.notes = scan_.notes;
     if (old == nullptr) require_replaceable(options.dataset, scan_.files);
@@ -71,8 +72,9 @@ class Cutter {
     for (const LeftOut& left : scan_.left_out) {
       report_.add_left_out(left.name, left.text);
       if (left.reason != LeftOutFor::unlisted) result_.skipped.push_back({left.name, left.text});
-      const bool broken =
-          left.reason == LeftOutFor::dead_link || left.reason == LeftOutFor::unreadable;
+      const bool broken = left.reason == LeftOutFor::dead_link ||
+                          left.reason == LeftOutFor::unreadable ||
+                          left.reason == LeftOutFor::bad_field;
       if (broken && options.on_bad_image == OnBadImage::stop)
         throw Error(Errc::bad_input, left.name + ": " + left.text);
     }
@@ -197,7 +199,7 @@ class Cutter {
     const auto finish = [&](Slot* slot) {
       throw_if_stopped();
       require_good(slot->examined);
-      put_or_leave_out(slot->examined, slot->entries.front().path, store);
+      put_or_leave_out(slot->examined, store);
       require_good(slot->examined);
       journal.add({slot->examined, store.position()});
       take(std::move(slot->examined));
@@ -216,9 +218,9 @@ class Cutter {
   }
 
   // A file may vanish or change after it was examined.
-  void put_or_leave_out(Examination& examined, const fs::path& path, StoreWriter& store) {
+  void put_or_leave_out(Examination& examined, StoreWriter& store) {
     try {
-      put(examined, path, store);
+      put(examined, store);
     } catch (const Error& error) {
       if (error.code() != Errc::not_found && error.code() != Errc::bad_input) throw;
       examined.problems.push_back(error.what());
@@ -227,7 +229,7 @@ class Cutter {
   }
 
   // Stores the bodies of a file and records their position in the journal.
-  void put(Examination& examined, const fs::path& path, StoreWriter& store) {
+  void put(Examination& examined, StoreWriter& store) {
     std::vector<ExaminedSource>& sources = examined.sources;
     if (sources.empty()) return;
     if (options_.storage == Storage::in_place) {
@@ -244,7 +246,7 @@ class Cutter {
       }
     } else {
       SourceFile file = sources.front().row.file;
-      examined.stored_from_path ? store.add_alone(path, examined.extension, file)
+      examined.stored_from_path ? store.add_alone(examined.file.path, examined.extension, file)
                                 : store.add(examined.bodies.front(), examined.extension, file);
       result_.bytes += file.bytes;
       for (ExaminedSource& source : sources) source.row.file = file;
@@ -280,6 +282,7 @@ class Cutter {
                                     [](const LabelledFile& file) { return !!file.split; });
     if (!stated) note(note_on_splits(catalog));
     for (const std::string& text : notes_on_groups(catalog)) note(text);
+    note(note_on_scales(catalog));
     for (const std::string& text : remarks_.notes()) note(text);
   }
 

@@ -7,6 +7,7 @@
 #include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
 #include "libfrag/cutting/group_rule.h"
+#include "libfrag/image/formats/bio_formats.h"
 #include "libfrag/image/formats/formats.h"
 #include "libfrag/split/assign.h"
 
@@ -23,6 +24,7 @@ bool may_have_pages(const std::string& name) {
 // Why a file is not an image, judging by its first bytes; empty if it is one.
 std::string problem_of(const LabelledFile& file) {
   if (!may_read(file.path)) return "no permission to read it";
+  if (vendor_format_of(file.name) != nullptr) return obstacle_to_converting(file.name);
   const std::string start = FileReader(file.path).first(kSniffedBytes);
   return sniff_format(start, file.name) ? "" : unknown_format(start);
 }

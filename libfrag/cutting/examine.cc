@@ -9,10 +9,12 @@
 #include "libfrag/base/error.h"
 #include "libfrag/base/file.h"
 #include "libfrag/cutting/tile_classes.h"
+#include "libfrag/dataset/mixed_scales.h"
 #include "libfrag/dataset/source_pixels.h"
 #include "libfrag/image/contrast.h"
 #include "libfrag/image/convert.h"
 #include "libfrag/image/encode.h"
+#include "libfrag/image/formats/bio_formats.h"
 #include "libfrag/image/formats/formats.h"
 #include "libfrag/image/pixel_digest.h"
 #include "libfrag/labels/image_sets.h"
@@ -87,7 +89,8 @@ class FileExaminer {
     }
     result_.state = state_of(entries_, settings_.recipe.labels);
     try {
-      open(path);
+      prepare(entries_.front());
+      open(result_.file.path);
     } catch (const Error& error) {
       if (error.code() != Errc::bad_input) throw;
       result_.problems.emplace_back(error.what());
@@ -110,8 +113,20 @@ class FileExaminer {
   }
 
  private:
+  void prepare(const LabelledFile& entry) {
+    if (settings_.storage == Storage::in_place && needs_preparing(entry)) {
+      throw Error(Errc::bad_input,
+                  "it must be converted to OME-TIFF and stored, so cut without --in-place");
+    }
+    result_.file = prepare_file(entry, settings_.recipe, settings_.decoder);
+    const bool is_new = result_.file.folder != nullptr;
+    file_bytes_ = is_new ? fs::file_size(result_.file.path) : result_.state.bytes;
+    remark(Remark::converted, is_new && vendor_format_of(entry.name) != nullptr ? 1 : 0);
+    remark(Remark::coloured, result_.file.from_colours ? 1 : 0);
+  }
+
   void open(const fs::path& path) {
-    if (result_.state.bytes <= kInMemory) bytes_ = read_file(path);
+    if (file_bytes_ <= kInMemory) bytes_ = read_file(path);
     if (is_whole_slide(path, bytes_, settings_.decoder)) bytes_.clear();
     if (!bytes_.empty()) {
       sha256_ = sha256_hex(bytes_);
@@ -152,6 +167,27 @@ class FileExaminer {
 
   void remark(Remark remark, std::uint64_t count) {
     if (count > 0) result_.remarks[remark] += count;
+  }
+
+  void remark_on_source(Remark remark, const std::string& detail) {
+    ++result_.remarks[remark];
+    result_.details.emplace(remark, detail);
+  }
+
+  // Says what lay_out_source() has decided.
+  void remark_on_layout(const LabelledFile& entry, const Source& row) {
+    const PageInfo page = file_->info(row.page, row.picked);
+    const bool is_v3 = file_->decoder() >= Decoder::v3;
+    if (scales_disagree(entry.micrometres_per_pixel, page.micrometres_per_pixel)) {
+      remark_on_source(is_v3 ? Remark::overruled : Remark::overruling,
+                       "the table has " + scale_text(entry.micrometres_per_pixel) + ", the file " +
+                           scale_text(page.micrometres_per_pixel));
+    }
+    const std::int64_t bar = page.data_bar * page.levels[row.level].height / page.height;
+    if (is_v3 && !entry.box && bar > settings_.recipe.crop.bottom) {
+      remark_on_source(Remark::data_bar, count_of(static_cast<std::uint64_t>(bar), "row") +
+                                             ", as with --crop bottom=" + std::to_string(bar));
+    }
   }
 
   void take_page(const LabelledFile& entry, std::uint32_t page) {
@@ -196,7 +232,8 @@ class FileExaminer {
     row.page = page;
     row.level = static_cast<std::uint32_t>(recipe.level);
     row.box = entry.box;
-    lay_out_source(*file_, recipe, row, {entry.micrometres_per_pixel, settings_.entry_overrules});
+    const bool overrules = settings_.entry_overrules || file_->decoder() >= Decoder::v3;
+    lay_out_source(*file_, recipe, row, {entry.micrometres_per_pixel, overrules});
     const Tiling tiling(row.width, row.height, settings_.angles, recipe.tiling());
     row.fragments = tiling.tiles();
     if (row.fragments == 0) {
@@ -206,7 +243,9 @@ class FileExaminer {
     TileClasses classes(entry, *file_, recipe, settings_.angles, tiling, row);
     measure(row, classes);
     classes.decide(source);
-    row.file.bytes = result_.state.bytes;
+    remark(Remark::unscanned, classes.has_unscanned() ? 1 : 0);
+    remark_on_layout(entry, row);
+    row.file.bytes = file_bytes_;
     row.file.sha256 = sha256_;
     if (settings_.storage == Storage::strip) strip(row);
     return source;
@@ -258,6 +297,10 @@ class FileExaminer {
                   "too large for --strip; choose a smaller level of its pyramid, crop it, or cut "
                   "without --strip");
     }
+    if (row.channels > 3) {
+      throw Error(Errc::bad_input,
+                  "--strip stores at most three channels; pick fewer, or cut without --strip");
+    }
     std::string png = encode_png(kept.as_stored());
     row.page = 0;
     row.level = 0;
@@ -279,6 +322,7 @@ class FileExaminer {
   const ExamineSettings& settings_;
   Examination result_;
   std::string bytes_;
+  std::uint64_t file_bytes_ = 0;
   std::string sha256_;
   std::optional<ImageFile> file_;
   std::optional<ImageSetLabels> set_labels_;

@@ -14,6 +14,7 @@
 
 #include "frag/cut.h"
 #include "libfrag/cutting/file_state.h"
+#include "libfrag/cutting/prepared_file.h"
 #include "libfrag/dataset/source_pixels.h"
 #include "libfrag/dataset/source_table.h"
 #include "libfrag/image/formats/read.h"
@@ -43,6 +44,12 @@ enum class Remark {
   other_pages,  // pages that the recipe's `page` passes over
   dark,         // sources of 16 bits that are nearly black in 8 bits
   doubtful,     // a JPEG file with extra bytes after its pixels
+  data_bar,     // sources whose data bar is left out
+  unscanned,    // sources with black areas that count as background
+  overruled,    // sources whose file states another pixel size than the table, which counts
+  overruling,   // the same in a dataset of an earlier decoder, in which the file's counts
+  converted,    // a file in a vendor format
+  coloured,     // a field with a channel whose file is in colour
 };
 
 struct Examination {
@@ -52,11 +59,13 @@ struct Examination {
   // Why the file, or some of its pages, gave no source.
   std::vector<std::string> problems;
   std::map<Remark, std::uint64_t> remarks;  // how many pages, sources or files they are about
+  std::map<Remark, std::string> details;    // the values of the first, for some remarks
   // What to store: one body for all sources, or one per source if pixels were re-encoded; empty if
   // the file is copied from its path (`stored_from_path`) or stays there.
   std::vector<std::string> bodies;
   std::string extension;  // of the stored file
   bool stored_from_path = false;
+  PreparedFile file{};  // what was read; not in the journal
 };
 
 // What examining needs besides the file.
@@ -66,7 +75,8 @@ struct ExamineSettings {
   Storage storage = Storage::copy;
   std::int64_t whole_bytes = SourcePixels::kWholeBytes;  // larger sources are read by region
   Decoder decoder = kNewestDecoder;
-  bool entry_overrules = false;  // an entry's pixel size also counts if the file gives its own
+  // An entry's pixel size also counts if the file gives its own. From decoder 3 on, it always does.
+  bool entry_overrules = false;
 };
 
 // Each page and box of a file is a source with its own name: "a.tif#2", "a.tif#2#0,0,64,64".

@@ -43,6 +43,7 @@ FileState state_of(std::span<const LabelledFile> entries, const LabelRule& rule)
                     or_null(entry.page), box, look_at(entry.labels)});
     if (entry.micrometres_per_pixel > 0) said.back().push_back(entry.micrometres_per_pixel);
   }
+  for (const fs::path& channel : entries.front().channel_files) said.push_back(look_at(channel));
   if (rule.from == LabelsFrom::set) {
     for (const fs::path& beside : label_files_of_set(path)) said.push_back(look_at(beside));
   }

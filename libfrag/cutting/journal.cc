@@ -62,12 +62,16 @@ Json entry_json(const JournalEntry& entry) {
   Json remarks = Json::array();
   for (const auto& [remark, count] : entry.examined.remarks)
     remarks.push_back({static_cast<int>(remark), count});
+  Json details = Json::array();
+  for (const auto& [remark, text] : entry.examined.details)
+    details.push_back({static_cast<int>(remark), text});
   return {{"name", entry.examined.name},
           {"bytes", entry.examined.state.bytes},
           {"changed", entry.examined.state.changed},
           {"labels", entry.examined.state.labels},
           {"problems", entry.examined.problems},
           {"remarks", remarks},
+          {"details", details},
           {"sources", sources},
           {"store", {entry.store.shards, entry.store.files, entry.store.open_bytes}}};
 }
@@ -83,6 +87,8 @@ JournalEntry entry_from(const Json& json) {
   entry.examined.problems = json_get<std::vector<std::string>>(json, "problems", what);
   for (const Json& remark : json_get<Json>(json, "remarks", what))
     entry.examined.remarks[remark.at(0).get<Remark>()] = remark.at(1).get<std::uint64_t>();
+  for (const Json& detail : json.value("details", Json::array()))
+    entry.examined.details[detail.at(0).get<Remark>()] = detail.at(1).get<std::string>();
   for (const Json& source : json_get<Json>(json, "sources", what))
     entry.examined.sources.push_back(source_from(source));
   const auto store = json_get<std::vector<std::uint64_t>>(json, "store", what);

@@ -11,6 +11,7 @@
 #include "libfrag/base/stop.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
+#include "libfrag/cutting/prepared_file.h"
 #include "libfrag/dataset/layout.h"
 
 namespace frag {
@@ -78,10 +79,16 @@ void KnownFiles::compare(std::span<const LabelledFile> entries) {
 }
 
 // Compares the size, then, if the file was modified, the digest. A stripped dataset does not have
-// the file.
+// the file. Of converted and joined files, only the time of modification can be compared.
 bool KnownFiles::is_replaced(const LabelledFile& entry, const SourceFile& stored) const {
   struct stat status {};
   if (old_.catalog().stripped() || ::stat(entry.path.c_str(), &status) != 0) return false;
+  if (needs_preparing(entry)) {
+    const auto is_newer = [&](const fs::path& path) {
+      return ::stat(path.c_str(), &status) == 0 && nanoseconds(status.st_mtim) > written_;
+    };
+    return is_newer(entry.path) || std::ranges::any_of(entry.channel_files, is_newer);
+  }
   if (static_cast<std::uint64_t>(status.st_size) != stored.bytes) return true;
   if (nanoseconds(status.st_ctim) <= written_) return false;
   if (::access(entry.path.c_str(), R_OK) != 0) return false;

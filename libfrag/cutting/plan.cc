@@ -12,12 +12,15 @@
 #include "libfrag/base/file.h"
 #include "libfrag/base/progress.h"
 #include "libfrag/base/stop.h"
+#include "libfrag/cutting/channel_files.h"
 #include "libfrag/cutting/coverage.h"
 #include "libfrag/cutting/group_notes.h"
 #include "libfrag/cutting/plan_cost.h"
+#include "libfrag/cutting/prepared_file.h"
 #include "libfrag/cutting/splits.h"
 #include "libfrag/cutting/table_builder.h"
 #include "libfrag/cutting/tile_classes.h"
+#include "libfrag/dataset/mixed_scales.h"
 #include "libfrag/dataset/source_pixels.h"
 #include "libfrag/image/formats/read.h"
 #include "libfrag/labels/image_sets.h"
@@ -74,24 +77,26 @@ ExaminedSource plan_source(const LabelledFile& entry, const ImageFile& file, con
   row.page = page;
   row.level = static_cast<std::uint32_t>(recipe.level);
   row.box = entry.box;
-  lay_out_source(file, recipe, row, {entry.micrometres_per_pixel});
+  lay_out_source(file, recipe, row, {entry.micrometres_per_pixel, true});
   const SourcePixels fits(file, row, recipe);  // refuses what is too large for the recipe
   require_labels(entry, file, recipe, row);
   return source;
 }
 
-Headers read_headers(const LabelledFile& entry, const Recipe& recipe) {
+// `prepared` is kept for the other entries of the same file, because converting takes seconds.
+Headers read_headers(const LabelledFile& entry, const Recipe& recipe, PreparedFile& prepared) {
   Headers headers;
   if (!may_read(entry.path)) {
     headers.problems.emplace_back("no permission to read it");
     return headers;
   }
   try {
+    if (prepared.path.empty()) prepared = prepare_file(entry, recipe, kNewestDecoder);
     SourceFile stored;
     stored.name = entry.name;
-    stored.bytes = std::filesystem::file_size(entry.path);
+    stored.bytes = std::filesystem::file_size(prepared.path);
     stored.sha256 = sha256_hex(entry.name);
-    const ImageFile file = ImageFile::from_path(entry.path);
+    const ImageFile file = ImageFile::from_path(prepared.path);
     std::optional<ImageSetLabels> set;
     if (recipe.labels.from == LabelsFrom::set) set.emplace(entry.path, file);
     const auto one = entry.page ? entry.page : recipe.page;
@@ -243,6 +248,7 @@ class Planner {
       if (!stated_) note(note_on_splits(catalog));
       for (const std::string& text : notes_on_groups(catalog)) note(text);
     }
+    note(note_on_scales(catalog));
     std::vector<SkippedImage> damaged;
     plan_.cost = measure_cost(catalog, entries_, damaged);
     for (const SkippedImage& image : damaged)
@@ -268,7 +274,8 @@ Plan plan_size(std::int64_t width, std::int64_t height, std::uint64_t sources,
   Source row;
   row.width = width;
   row.height = height;
-  row.channels = recipe.channels == Channels::rgb || recipe.picked.size() > 1 ? 3 : 1;
+  row.channels = recipe.channels == Channels::rgb ? 3 : 1;
+  if (!recipe.picked.empty()) row.channels = channels_of_picked(recipe.picked);
   row.bits = static_cast<int>(recipe.bits);
   Planner planner(recipe);
   planner.note(planner.add(row, sources));
@@ -277,15 +284,19 @@ Plan plan_size(std::int64_t width, std::int64_t height, std::uint64_t sources,
 
 Plan plan_folder(const std::filesystem::path& images, const Recipe& recipe) {
   recipe.validate();
-  const SourceScan scan =
-      scan_sources(images, recipe.labels, {kNewestDecoder, !recipe.group.empty()});
+  const SourceScan scan = scan_for_recipe(images, recipe);
   std::vector<Headers> headers(scan.files.size());
   {
     Progress progress("plan", scan.files.size(), "images");
     oneapi::tbb::parallel_for(std::size_t{0}, scan.files.size(), [&](std::size_t i) {
-      throw_if_stopped();
-      headers[i] = read_headers(scan.files[i], recipe);
-      progress.add(1);
+      const std::string& name = scan.files[i].name;
+      if (i > 0 && scan.files[i - 1].name == name) return;
+      PreparedFile prepared;
+      for (; i < scan.files.size() && scan.files[i].name == name; ++i) {
+        throw_if_stopped();
+        headers[i] = read_headers(scan.files[i], recipe, prepared);
+        progress.add(1);
+      }
     });
   }
   Planner planner(recipe);

@@ -77,6 +77,7 @@ class ShardMeter {
 
   void add(const Catalog& catalog, FragmentId id, const Image& fragment) {
     if (format_ == SampleFormat::jpg && fragment.bits() == 16) return;
+    if (format_ != SampleFormat::raw && fragment.channels() > 3) return;
     const Watch encoding;
     const EncodedFragment one = encode_fragment(catalog, id, sample_key(id), fragment, format_);
     encoding_.add(encoding.seconds());
@@ -163,7 +164,7 @@ class CostMeter {
     if (examined.sources.empty())
       throw Error(Errc::bad_input, examined.name + " contains no usable source");
     const Watch opening;
-    const ImageFile file = open(pages.front());
+    const ImageFile file = open(examined.file.path);
     const double opened = std::min(opening.seconds(), both);
     double pixels = 0;
     for (const ExaminedSource& source : examined.sources)
@@ -171,18 +172,18 @@ class CostMeter {
     const Watch decoding;
     const Image image = SourcePixels(file, examined.sources.front().row, planned_.recipe()).whole();
     const double decoded = decoding.seconds();
-    add(reading_, static_cast<double>(examined.state.bytes), opened);
+    add(reading_, static_cast<double>(examined.sources.front().row.file.bytes), opened);
     add(examining_, pixels, both - opened);
     add(decoding_, static_cast<double>(image.width() * image.height()), decoded);
     render_some(number, image);
   }
 
-  static ImageFile open(const LabelledFile& entry) {
-    if (is_whole_slide(entry.path, FileReader(entry.path).first(kSniffedBytes)))
-      return ImageFile::from_path(entry.path);
-    std::string bytes = read_file(entry.path);
+  static ImageFile open(const std::filesystem::path& path) {
+    if (is_whole_slide(path, FileReader(path).first(kSniffedBytes)))
+      return ImageFile::from_path(path);
+    std::string bytes = read_file(path);
     sha256_hex(bytes);
-    return ImageFile::from_bytes(std::move(bytes), entry.path.filename().string());
+    return ImageFile::from_bytes(std::move(bytes), path.filename().string());
   }
 
   void render_some(std::uint32_t number, const Image& source) {

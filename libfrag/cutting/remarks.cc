@@ -21,6 +21,22 @@ std::string sentence(Remark remark, std::uint64_t count) {
     case Remark::doubtful:
       return count_of(count, "file") + (count == 1 ? " has" : " have") +
              " extra bytes after the JPEG data, which can be a sign of damage; look at the pixels";
+    case Remark::data_bar:
+      return "the microscope's data bar is left out of " + count_of(count, "image");
+    case Remark::unscanned:
+      return "black areas of " + count_of(count, "image") +
+             " count as not scanned, and so as background";
+    case Remark::overruled:
+      return "the table's mpp overrules another pixel size in " + count_of(count, "image");
+    case Remark::overruling:
+      return "the table's mpp is not used for " + count_of(count, "image") +
+             " with another pixel size, because an earlier version began this dataset; to use it, "
+             "cut again with --force";
+    case Remark::converted:
+      return count_of(count, "file") + are + "converted to OME-TIFF by Bio-Formats";
+    case Remark::coloured:
+      return "channels of " + count_of(count, "field") +
+             " are files in colour; the brightest of red, green and blue is used";
   }
   return {};
 }
@@ -30,7 +46,11 @@ std::string sentence(Remark remark, std::uint64_t count) {
 void Remarks::add(const Examination& examined) {
   for (const auto& [remark, count] : examined.remarks) {
     Found& found = found_[remark];
-    if (found.count == 0) found.first = examined.name;
+    if (found.count == 0) {
+      const auto detail = examined.details.find(remark);
+      found.first = examined.name;
+      if (detail != examined.details.end()) found.first += " (" + detail->second + ")";
+    }
     found.count += count;
   }
 }

@@ -23,7 +23,7 @@ class Remarks {
  private:
   struct Found {
     std::uint64_t count = 0;
-    std::string first;  // name of a file
+    std::string first;  // name of a file, with its details
   };
   std::map<Remark, Found> found_;
 };

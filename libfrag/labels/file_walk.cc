@@ -2,10 +2,12 @@
 #include "libfrag/labels/file_walk.h"
 
 #include <dirent.h>
+#include <fcntl.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
 #include <memory>
 #include <string_view>
@@ -17,6 +19,14 @@ namespace {
 
 enum class Kind { file, folder, dead_link, linked_folder, special };
 enum class Links { follow, files_only };
+
+// Its files are chunks of one image, and there may be millions.
+bool is_zarr(DIR* folder) {
+  constexpr std::array kMarkers{".zgroup", ".zarray", "zarr.json"};
+  return std::ranges::any_of(kMarkers, [folder](const char* name) {
+    return faccessat(dirfd(folder), name, F_OK, 0) == 0;
+  });
+}
 
 // Lists a folder. readdir() distinguishes files from folders without a stat() each, and names stay
 // plain text: for a million files std::filesystem's iterator takes several times as long.
@@ -33,6 +43,10 @@ class Walker {
       return;
     }
     if (!open) throw_errno("list", folder);
+    if (is_zarr(open.get())) {
+      result.passed.push_back({below.empty() ? "./" : below, Passed::zarr});
+      return;
+    }
     std::vector<std::string> folders;
     for (;;) {
       errno = 0;

@@ -17,6 +17,7 @@ struct Passed {
     linked_folder,  // a link to a folder, below the top level of `folder`
     special,        // a device, a pipe, a socket
     unreadable,     // a folder without read permission
+    zarr,           // a folder that is a Zarr store; "./" if it is the walked one
   };
   std::string name;  // folders end in a slash, except linked ones
   Why why = hidden;

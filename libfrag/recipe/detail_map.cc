@@ -8,6 +8,7 @@
 #include "libfrag/base/error.h"
 #include "libfrag/base/text.h"
 #include "libfrag/recipe/label_rule.h"
+#include "libfrag/recipe/unscanned.h"
 
 namespace frag {
 namespace {
@@ -30,10 +31,22 @@ constexpr LumaTable kLuma;
 
 using Counts = std::array<std::uint64_t, 256>;
 
-Counts histogram_of(const std::vector<DetailCell>& cells) {
+Counts histogram_of(const DetailMap& map) {
   Counts histogram{};
-  for (const DetailCell& cell : cells) ++histogram[cell.sum / cell.pixels];
+  for (std::size_t i = 0; i < map.cells().size(); ++i) {
+    if (!map.is_unscanned(i)) ++histogram[map.cells()[i].sum / map.cells()[i].pixels];
+  }
   return histogram;
+}
+
+// Dyes have no luma: a place is as bright as its brightest one.
+template <class Sample>
+void brightest_of_row(const Sample* row, std::int64_t channels, std::vector<std::uint8_t>& out) {
+  for (std::uint8_t& level : out) {
+    level = static_cast<std::uint8_t>(*std::max_element(row, row + channels) >>
+                                      (8 * (sizeof(Sample) - 1)));
+    row += channels;
+  }
 }
 
 // With n0 and s0 the count and sum at or below a level and n1 and s1 above it, the variance between
@@ -66,19 +79,20 @@ std::optional<std::uint32_t> otsu(const Counts& histogram) {
 
 }  // namespace
 
-DetailMap::DetailMap(CellGrid grid, std::vector<DetailCell> cells)
-    : grid_(std::move(grid)), cells_(std::move(cells)) {
+DetailMap::DetailMap(CellGrid grid, std::vector<DetailCell> cells, std::vector<bool> unscanned)
+    : grid_(std::move(grid)), cells_(std::move(cells)), unscanned_(std::move(unscanned)) {
   if (static_cast<std::int64_t>(cells_.size()) != grid_.cells()) {
     throw Error(Errc::internal, "a detail map of " + std::to_string(cells_.size()) +
                                     " cells for a grid of " + std::to_string(grid_.cells()));
   }
-  threshold_ = otsu(histogram_of(cells_));
+  threshold_ = otsu(histogram_of(*this));
 }
 
-DetailMapBuilder::DetailMapBuilder(CellGrid grid)
+DetailMapBuilder::DetailMapBuilder(CellGrid grid, bool seeks_unscanned)
     : grid_(std::move(grid)),
       sums_(static_cast<std::size_t>(grid_.raster_width())),
-      squares_(static_cast<std::size_t>(grid_.raster_width())) {
+      squares_(static_cast<std::size_t>(grid_.raster_width())),
+      seeks_unscanned_(seeks_unscanned) {
   cells_.reserve(static_cast<std::size_t>(grid_.cells()));
 }
 
@@ -105,8 +119,9 @@ const std::uint8_t* DetailMapBuilder::gray_row(const Image& band, std::int64_t y
   line_.resize(width);
   std::uint8_t* out = line_.data();
   if (band.bits() == 16) {
-    const std::uint16_t* deep = band.row16(y);
-    for (std::size_t x = 0; x < width; ++x) out[x] = static_cast<std::uint8_t>(deep[x] >> 8);
+    brightest_of_row(band.row16(y), band.channels(), line_);
+  } else if (band.channels() != 3) {
+    brightest_of_row(row, band.channels(), line_);
   } else {
     for (std::size_t x = 0; x < width; ++x, row += 3) {
       out[x] = static_cast<std::uint8_t>(
@@ -143,7 +158,11 @@ void DetailMapBuilder::close_cells() {
 }
 
 DetailMap DetailMapBuilder::finish() {
-  return DetailMap(std::move(grid_), std::move(cells_));
+  std::vector<bool> unscanned;
+  if (seeks_unscanned_ && static_cast<std::int64_t>(cells_.size()) == grid_.cells())
+    unscanned = unscanned_cells(cells_, grid_.columns());
+  found_unscanned_ = !unscanned.empty();
+  return DetailMap(std::move(grid_), std::move(cells_), std::move(unscanned));
 }
 
 TileDetail detail_of_tile(const DetailMap& map, const Angle& angle, const TileFrame& frame) {
@@ -153,13 +172,13 @@ TileDetail detail_of_tile(const DetailMap& map, const Angle& angle, const TileFr
   // floor(sum / pixels) > threshold exactly if sum >= (threshold + 1) pixels.
   const std::uint64_t first_bright = map.threshold().value_or(0) + 1;
   for (const std::uint32_t number : numbers) {
+    if (map.is_unscanned(number)) continue;
     const DetailCell& cell = map.cells()[number];
     tile.pixels += cell.pixels;
     tile.sum += cell.sum;
     tile.squares += cell.squares;
-    tile.bright += cell.sum >= first_bright * cell.pixels;
+    ++(cell.sum >= first_bright * cell.pixels ? tile.bright : tile.dark);
   }
-  tile.dark = kLatticePoints - tile.bright;
   if (!map.threshold()) tile.bright = tile.dark = 0;
   return tile;
 }

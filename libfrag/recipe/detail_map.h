@@ -4,7 +4,9 @@
 // background.
 //
 // A cell stores the count, the sum and the sum of squares of its pixels' grey levels (8 bits: luma
-// as in to_gray(), or the high byte of 16 bits). A tile is described by the cells under its lattice
+// as in to_gray(); else the brightest channel, and of 16 bits its high byte).
+//
+// A tile is described by the cells under its lattice
 // (libfrag/recipe/cell_grid.h), each counted once per lattice point on it. Integer arithmetic
 // throughout. A DetailMap is immutable and thread-safe; a builder belongs to one thread.
 #pragma once
@@ -29,13 +31,16 @@ struct DetailCell {
 
 class DetailMap {
  public:
-  DetailMap(CellGrid grid, std::vector<DetailCell> cells);
+  // `unscanned` has a bit per cell, or none. Such cells are neither bright nor dark, have no detail
+  // and do not move the threshold.
+  DetailMap(CellGrid grid, std::vector<DetailCell> cells, std::vector<bool> unscanned = {});
 
   const CellGrid& grid() const { return grid_; }
   const DetailCell& at(std::int64_t column, std::int64_t row) const {
     return cells_[static_cast<std::size_t>(row * grid_.columns() + column)];
   }
   const std::vector<DetailCell>& cells() const { return cells_; }
+  bool is_unscanned(std::size_t cell) const { return !unscanned_.empty() && unscanned_[cell]; }
 
   // Otsu's threshold over the cells' means ("A threshold selection method from gray-level
   // histograms", 1979): the level from 0 to 254 that divides the means into two classes with the
@@ -46,6 +51,7 @@ class DetailMap {
  private:
   CellGrid grid_;
   std::vector<DetailCell> cells_;
+  std::vector<bool> unscanned_;
   std::optional<std::uint32_t> threshold_;
 };
 
@@ -53,14 +59,16 @@ class DetailMap {
 // the result.
 class DetailMapBuilder {
  public:
-  // The raster of `grid` must be the image that fragments are cut from.
-  explicit DetailMapBuilder(CellGrid grid);
+  // The raster of `grid` must be the image that fragments are cut from. unscanned.h says what
+  // `seeks_unscanned` finds.
+  explicit DetailMapBuilder(CellGrid grid, bool seeks_unscanned = false);
 
   // Adds the rows [top, top + band.height()) of the image, as wide as the raster. Errc::internal if
   // rows are missing or repeated.
   void add_rows(std::int64_t top, const Image& band);
   // Call after the last row.
   DetailMap finish();
+  bool found_unscanned() const { return found_unscanned_; }
 
  private:
   const std::uint8_t* gray_row(const Image& band, std::int64_t y);
@@ -74,6 +82,8 @@ class DetailMapBuilder {
   std::vector<DetailCell> cells_;   // of the finished cell rows
   std::int64_t next_row_ = 0;
   std::int64_t open_rows_ = 0;  // pixel rows in the open cells
+  bool seeks_unscanned_;
+  bool found_unscanned_ = false;
 };
 
 // Totals over the lattice of a tile.
@@ -82,7 +92,7 @@ struct TileDetail {
   std::uint64_t sum = 0;
   std::uint64_t squares = 0;
   std::int64_t bright = 0;  // lattice points on cells above the threshold
-  std::int64_t dark = 0;    // lattice points on other cells; both counts are 0 without a threshold
+  std::int64_t dark = 0;    // lattice points on other scanned cells; both are 0 without a threshold
 };
 TileDetail detail_of_tile(const DetailMap& map, const Angle& angle, const TileFrame& frame);
 
@@ -100,6 +110,10 @@ struct DetailRule {
   std::int64_t min_foreground = 0;
   Background background = Background::bright;
 
+  // Only then can black areas be mistaken for the specimen.
+  bool seeks_dark_foreground() const {
+    return min_foreground > 0 && background == Background::bright;
+  }
   bool operator==(const DetailRule&) const = default;
 };
 

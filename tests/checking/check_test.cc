@@ -194,3 +194,17 @@ TEST_CASE("blood smears split by source give no findings") {
   CHECK(report.alike_within == 0);
   CHECK(report.pairs_across == 576);
 }
+
+TEST_CASE("sources that differ in pixel size are a warning") {
+  const TempDir folder;
+  for (std::uint32_t i = 0; i < 2; ++i)
+    test::write_png(folder / ("images/" + std::to_string(i) + ".png"), gel(i));
+  test::write_text(folder / "images/labels.csv", "path,class,mpp\n0.png,a,0.5\n1.png,b,0.25\n");
+  CutOptions options = test::small_cut(folder);
+  options.recipe = parse_recipe("tile = 64\nsplit = 'train'\nlabels = 'labels.csv'", "recipe");
+  cut(options);
+  const AuditReport report = check(DatasetFolder(options.dataset), {});
+  REQUIRE(report.warnings.size() == 1);
+  CHECK(report.warnings[0].kind == WarningKind::scale);
+  CHECK(report.warnings[0].subject == "1.png");
+}

@@ -10,6 +10,8 @@
 #include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
+#include "libfrag/cutting/channel_files.h"
+#include "libfrag/cutting/prepared_file.h"
 #include "libfrag/dataset/layout.h"
 #include "libfrag/image/formats/formats.h"
 #include "libfrag/labels/file_walk.h"
@@ -26,6 +28,8 @@ namespace fs = std::filesystem;
 struct NamedPath {
   std::string name;
   fs::path path;
+  std::vector<fs::path> channel_files{};  // if `path` is one channel of a field
+  std::string problem{};                  // why its field cannot be joined
 };
 
 class FilePictures : public PictureSource {
@@ -45,6 +49,7 @@ class FilePictures : public PictureSource {
     if (!is_utf8(named.name)) return left_out(printable(named.name), kNotUtf8);
     if (!fs::exists(named.path)) return left_out(named.name, "it was removed or renamed");
     if (!may_read(named.path)) return left_out(named.name, "no permission to read it");
+    if (!named.problem.empty()) return left_out(named.name, named.problem);
     const auto attempt = [&](const std::string& prefix, const auto& work) {
       try {
         work();
@@ -53,14 +58,18 @@ class FilePictures : public PictureSource {
         left_out(named.name, prefix + error.what());
       }
     };
+    LabelledFile entry;
+    entry.name = named.name;
+    entry.path = named.path;
+    entry.channel_files = named.channel_files;
+    PreparedFile prepared;
     std::optional<ImageFile> file;
     std::vector<std::uint32_t> pages;
     attempt("", [&] {
-      file = ImageFile::from_path(named.path, rules_.decoder);
+      prepared = prepare_file(entry, rules_.recipe, rules_.decoder);
+      file = ImageFile::from_path(prepared.path, rules_.decoder);
       pages = pages_of(*file);
     });
-    LabelledFile entry;
-    entry.name = named.name;
     for (const std::uint32_t page : pages) {
       std::optional<Picture> picture;
       attempt(file->pages() > 1 ? "page " + std::to_string(page) + ": " : "",
@@ -91,20 +100,54 @@ bool is_map(const std::string& name) {
   return std::ranges::any_of(kEndings, [&](const char* ending) { return name.ends_with(ending); });
 }
 
+NamedPath named_field(const fs::path& folder, const ChannelField& field, std::string name) {
+  NamedPath named{std::move(name), folder / field.files.front(), {}, field.problem};
+  for (const std::string& file : field.files) named.channel_files.push_back(folder / file);
+  return named;
+}
+
+// A file that is named alone finds its other channels in its folder.
+NamedPath with_other_channels(const fs::path& path, const std::vector<std::string>& marks) {
+  if (marks.empty()) return {path.string(), path};
+  const fs::path folder = fs::absolute(path).parent_path();
+  std::vector<std::string> names;
+  std::error_code unlisted;  // then the file is read alone
+  for (const fs::directory_entry& entry : fs::directory_iterator(folder, unlisted))
+    names.push_back(entry.path().filename().string());
+  std::ranges::sort(names);
+  for (const ChannelField& field : find_channel_fields(names, marks).fields) {
+    if (std::ranges::count(field.files, path.filename().string()) > 0)
+      return named_field(folder, field, path.string());
+  }
+  return {path.string(), path};
+}
+
 std::unique_ptr<PictureSource> open_folder(const fs::path& folder, const PictureRules& rules) {
   const auto shown = [&](const std::string& name) {
     return rules.whole_paths ? (folder / name).string() : name;
   };
   const FolderWalk walk = walk_folder(folder);
-  std::vector<NamedPath> files;
+  std::vector<std::string> images;
   PictureSource::Ignored ignored;
   for (const std::string& name : walk.files) {
     const FileKind kind = is_map(name) ? FileKind{FileKind::other,
                                                   "it is named like a map of predict; to classify "
                                                   "it, give its path"}
                                        : kind_of_file(folder, name);
-    if (kind.is == FileKind::image) files.push_back({shown(name), folder / name});
+    if (kind.is == FileKind::image) images.push_back(name);
     if (kind.is == FileKind::other) ignored.emplace_back(printable(shown(name)), kind.reason);
+  }
+  // Without any field, the files may hold all their channels themselves.
+  const ChannelFields found = find_channel_fields(images, rules.recipe.channel_files);
+  std::vector<NamedPath> files;
+  for (const ChannelField& field : found.fields)
+    files.push_back(named_field(folder, field, shown(field.files.front())));
+  for (const std::string& name : found.unmarked) {
+    if (found.fields.empty()) {
+      files.push_back({shown(name), folder / name});
+    } else {
+      ignored.emplace_back(printable(shown(name)), kUnmarked);
+    }
   }
   for (const Passed& entry : walk.passed) {
     const bool is_clutter = entry.why == Passed::hidden && !entry.name.ends_with('/') &&
@@ -128,8 +171,9 @@ std::unique_ptr<PictureSource> open_pictures(const std::string& place, const Pic
   if (!rules.split.empty())
     throw Error(Errc::usage, place + " is not a dataset and has no splits; leave out --split");
   if (fs::is_directory(place)) return open_folder(place, rules);
-  return std::make_unique<FilePictures>(std::vector<NamedPath>{{place, place}},
-                                        PictureSource::Ignored(), rules);
+  return std::make_unique<FilePictures>(
+      std::vector<NamedPath>{with_other_channels(place, rules.recipe.channel_files)},
+      PictureSource::Ignored(), rules);
 }
 
 }  // namespace frag::trainer

@@ -1,0 +1,111 @@
+# SPDX-License-Identifier: Apache-2.0
+"""`frag cut` on the formats of microscope makers.
+
+    vendor_test.py missing      without Bio-Formats, messages name the format and the way out
+    vendor_test.py installed    with the folder $FRAG_OTHERS that tests/install-others makes
+"""
+import json
+import os
+import struct
+import sys
+import tarfile
+import tempfile
+from pathlib import Path
+
+import numpy
+from programs import program
+
+OTHERS = Path(os.environ.get("FRAG_OTHERS", "/nowhere")).absolute() / "bioformats"
+JAR = OTHERS / "bioformats/jars/bioformats_package.jar"
+WHOLE = ("--fit", "whole", "--split", "train", "--bits", "16", "--force")
+PLANES = numpy.random.default_rng(1).integers(0, 65536, (2, 48, 64), numpy.uint16)
+
+
+def write(name: str, content: bytes) -> None:
+    Path(name).parent.mkdir(parents=True, exist_ok=True)
+    Path(name).write_bytes(content)
+
+
+def write_mrc(name: str) -> None:
+    header = bytearray(1024)
+    struct.pack_into("<4i", header, 0, 64, 48, 1, 6)
+    struct.pack_into("<3i", header, 28, 64, 48, 1)
+    struct.pack_into("<3i", header, 64, 1, 2, 3)
+    header[208:214] = b"MAP \x44\x44"
+    write(name, bytes(header) + PLANES[0].tobytes())
+
+
+def doctor() -> dict[str, str]:
+    findings = json.loads(program("frag", "doctor", "--json"))
+    return next(one for one in findings if one["about"] == "Bio-Formats")
+
+
+def only_fragment(dataset: str) -> bytes:
+    program("frag", "sample", dataset, "--format", "raw", "-o", "sample.tar")
+    with tarfile.open("sample.tar") as tar:
+        (member,) = (one for one in tar if one.name.endswith(".raw"))
+        file = tar.extractfile(member)
+        assert file
+        return file.read()
+
+
+def missing() -> None:
+    os.environ["PATH"] = "/nowhere"
+    write_mrc("mrc/a/x.mrc")
+    said = program("frag", "cut", "mrc", "d.frag", status=3)
+    assert "x.mrc: the format MRC needs Bio-Formats" in said and "bfconvert" in said, said
+    assert "FRAG_BIOFORMATS" in doctor()["advice"]
+    os.environ["FRAG_BIOFORMATS"] = "lost.jar"
+    assert "lost.jar, which is no readable file" in doctor()["advice"]
+    write("lost.jar", b"")
+    assert "install Java" in doctor()["advice"]
+    for marker in (".zgroup", "zarr.json"):
+        write(f"in{marker}/a/x.ome.zarr/{marker}", b"{}")
+        said = program("frag", "cut", f"in{marker}", "d.frag", status=3)
+        assert "a/x.ome.zarr/: an OME-Zarr image" in said and "OME-TIFF" in said, said
+
+
+def czi_keeps_channels_and_scale() -> None:
+    sys.path.append(str(OTHERS))
+    from pylibCZIrw import czi
+
+    Path("czi/a").mkdir(parents=True)
+    with czi.create_czi("czi/a/Gewebe \u00fc.czi") as file:
+        for channel, plane in enumerate(PLANES):
+            file.write(plane[..., None], plane={"C": channel})
+        file.write_metadata(scale_x=0.25e-6, scale_y=0.25e-6)
+    program("frag", "cut", "czi", "czi.frag", *WHOLE, "--channels", 1)
+    assert only_fragment("czi.frag") == PLANES[1].tobytes()
+    row = json.loads(Path("czi.frag/sources.jsonl").read_text(encoding="utf-8"))
+    assert abs(row["micrometres_per_pixel"] - 0.25) < 1e-6, row
+
+
+def installed() -> None:
+    if not JAR.exists():
+        print("SKIPPED: FRAG_OTHERS names no folder with Bio-Formats; see tests/install-others",
+              file=sys.stderr)
+        sys.exit(77)
+    os.environ["FRAG_BIOFORMATS"] = str(JAR)
+    assert not doctor()["advice"]
+    czi_keeps_channels_and_scale()
+    write_mrc("mrc/a/x.mrc")
+    write("mrc/a/y.lif", b"")
+    program("frag", "cut", "mrc", "jar.frag", *WHOLE)
+    assert "cannot convert this Leica LIF file" in Path("jar.frag.report.csv").read_text()
+
+    del os.environ["FRAG_BIOFORMATS"]
+    script = f'#!/bin/sh\nexec java -cp "{JAR}" loci.formats.tools.ImageConverter "$@"\n'
+    write("bin/bfconvert", script.encode())
+    Path("bin/bfconvert").chmod(0o755)
+    os.environ["PATH"] += ":bin"
+    program("frag", "cut", "mrc", "path.frag", *WHOLE)
+    assert Path("path.frag/dataset.json").read_bytes() == Path("jar.frag/dataset.json").read_bytes()
+
+    os.environ["PATH"] = "/nowhere"  # readers need no Java
+    assert only_fragment("jar.frag") == PLANES[0][::-1].tobytes()  # MRC begins at the bottom
+
+
+os.environ.pop("FRAG_BIOFORMATS", None)
+with tempfile.TemporaryDirectory() as folder:
+    os.chdir(folder)
+    {"missing": missing, "installed": installed}[sys.argv[1]]()
