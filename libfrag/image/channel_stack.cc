@@ -43,19 +43,38 @@ std::string ome_of_stack(const StackShape& shape) {
   return xml + "<TiffData/></Pixels></Image></OME>";
 }
 
+int read_stack_rows(VipsRegion* region, void* /*sequence*/, void* samples, void* /*unused*/,
+                    gboolean* /*stop*/) {
+  const VipsRect& part = region->valid;
+  const std::uint64_t pixel = VIPS_IMAGE_SIZEOF_PEL(region->im);
+  try {
+    for (int y = part.top; y < part.top + part.height; ++y) {
+      static_cast<const FileReader*>(samples)->read_into(
+          pixel * y * region->im->Xsize + pixel * part.left,
+          reinterpret_cast<char*>(VIPS_REGION_ADDR(region, part.left, y)), pixel * part.width);
+    }
+    return 0;
+  } catch (const Error& error) {
+    vips_error("frag", "%s", error.what());
+    return -1;
+  }
+}
+
 // libvips writes a tall image as pages of equal height.
-void save_stack(const std::string& samples, const StackShape& shape, const std::string& path) {
+void save_stack(FileReader& samples, const StackShape& shape, const std::string& path) {
   const auto rows = shape.height * shape.pages * static_cast<std::int64_t>(shape.channels.size());
   const bool deep = shape.bits == 16;
-  vips::VImage planes =
-      vips::VImage::rawload(
-          samples.c_str(), static_cast<int>(shape.width), static_cast<int>(rows), 1,
-          vips::VImage::option()
-              ->set("format", deep ? VIPS_FORMAT_USHORT : VIPS_FORMAT_UCHAR)
-              ->set("interpretation", deep ? VIPS_INTERPRETATION_GREY16 : VIPS_INTERPRETATION_B_W))
-          .copy();
+  vips::VImage planes(vips_image_new());
+  VipsImage* image = planes.get_image();
+  vips_image_init_fields(image, static_cast<int>(shape.width), static_cast<int>(rows), 1,
+                         deep ? VIPS_FORMAT_USHORT : VIPS_FORMAT_UCHAR, VIPS_CODING_NONE,
+                         deep ? VIPS_INTERPRETATION_GREY16 : VIPS_INTERPRETATION_B_W, 1, 1);
   planes.set(VIPS_META_PAGE_HEIGHT, static_cast<int>(shape.height));
   planes.set(VIPS_META_IMAGEDESCRIPTION, ome_of_stack(shape).c_str());
+  if (vips_image_pipelinev(image, VIPS_DEMAND_STYLE_FATSTRIP, nullptr) != 0 ||
+      vips_image_generate(image, nullptr, read_stack_rows, nullptr, &samples, nullptr) != 0) {
+    throw vips::VError();
+  }
   planes.tiffsave(path.c_str(), vips::VImage::option()
                                     ->set("compression", VIPS_FOREIGN_TIFF_COMPRESSION_DEFLATE)
                                     ->set("bigtiff", shape.width * rows > (std::int64_t{1} << 30)));
@@ -85,7 +104,8 @@ std::filesystem::path ChannelStack::finish() {
   start_vips();
   try {
     const VipsTurn turn(VipsTurn::Kind::shared);
-    save_stack(folder_ / kStackSamples, shape_, path);
+    FileReader samples(folder_ / kStackSamples);
+    save_stack(samples, shape_, path);
   } catch (const vips::VError& error) {
     throw Error(Errc::io, "write " + path.string() + first_complaint(error));
   }

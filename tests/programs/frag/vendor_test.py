@@ -90,7 +90,7 @@ def installed() -> None:
     czi_keeps_channels_and_scale()
     write_mrc("mrc/a/x.mrc")
     write("mrc/a/y.lif", b"")
-    program("frag", "cut", "mrc", "jar.frag", *WHOLE)
+    program("frag", "cut", "mrc", "jar.frag", *WHOLE, status=8)
     assert "cannot convert this Leica LIF file" in Path("jar.frag.report.csv").read_text()
 
     del os.environ["FRAG_BIOFORMATS"]
@@ -98,7 +98,7 @@ def installed() -> None:
     write("bin/bfconvert", script.encode())
     Path("bin/bfconvert").chmod(0o755)
     os.environ["PATH"] += ":bin"
-    program("frag", "cut", "mrc", "path.frag", *WHOLE)
+    program("frag", "cut", "mrc", "path.frag", *WHOLE, status=8)
     assert Path("path.frag/dataset.json").read_bytes() == Path("jar.frag/dataset.json").read_bytes()
 
     os.environ["PATH"] = "/nowhere"  # readers need no Java
