@@ -101,8 +101,8 @@ class FieldJoiner {
   }
 
   std::span<const LabelledFile> entries_of(const std::string& name) const {
-    const auto [first, last] = std::ranges::equal_range(single_, name, {}, &LabelledFile::name);
-    return {first, last};
+    return {std::ranges::lower_bound(single_, name, {}, &LabelledFile::name),
+            std::ranges::upper_bound(single_, name, {}, &LabelledFile::name)};
   }
 
   // Empty if the labelled files of a field agree with `own`.

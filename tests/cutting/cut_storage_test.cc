@@ -289,7 +289,7 @@ TEST_CASE("a whole slide is cut and read back whatever its name, copied or in pl
   }
 }
 
-TEST_CASE("a label table gives a scale to files without one; a file's own scale counts first") {
+TEST_CASE("a label table gives a scale to files without one, and overrules a file's own") {
   const TempDir dir;
   test::write_text(dir / "images/slide.svs", small_slide());  // 0.5 micrometres per pixel
   for (const char* name : {"stated.png", "unknown.png"})
@@ -306,6 +306,6 @@ TEST_CASE("a label table gives a scale to files without one; a file's own scale 
   CHECK(result.skipped[0].name == "unknown.png");
   CHECK(holds(result.skipped[0].reason, "column mpp"));
   const DatasetFolder folder(options.dataset);
-  CHECK(folder.catalog().sources().width(0) == 32);
+  CHECK(folder.catalog().sources().width(0) == 128);
   CHECK(folder.catalog().sources().width(1) == 24);
 }

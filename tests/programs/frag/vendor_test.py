@@ -13,6 +13,7 @@ import tempfile
 from pathlib import Path
 
 import numpy
+
 from programs import program
 
 OTHERS = Path(os.environ.get("FRAG_OTHERS", "/nowhere")).absolute() / "bioformats"
