@@ -40,6 +40,8 @@ LIBRARIES = {
     "libdeflate": r"libdeflate\.h$",
     "libjpeg-turbo": r"turbojpeg\.h$",
     "libonnx": r"onnx/",
+    "libpng": r"png\.h$",
+    "libtiff": r"tiffio\.h$",
     "oneDNN": r"dnnl\.hpp",
     "libtiff": r"tiffio\.h$",
     "OpenJPEG": r"openjpeg\.h$",
