@@ -97,7 +97,9 @@ Footprint footprint_of(const PageInfo& page, const Box& box, const Source& row,
           .y = full(box.y),
           .pixel_width = full(box.width) / static_cast<double>(row.width),
           .pixel_height = full(box.height) / static_cast<double>(row.height),
-          .micrometres_per_pixel = recipe.resize ? 0 : micrometres};
+          .micrometres_per_pixel = recipe.resize ? 0 : micrometres,
+          .origin_x = static_cast<double>(page.origin_x),
+          .origin_y = static_cast<double>(page.origin_y)};
 }
 
 // The darkest sample becomes 0 and the brightest 255, so that few levels are lost.

@@ -23,7 +23,8 @@ namespace frag {
 struct Footprint {
   double x = 0, y = 0;
   double pixel_width = 1, pixel_height = 1;
-  double micrometres_per_pixel = 0;  // of the source; 0: unknown
+  double micrometres_per_pixel = 0;   // of the source; 0: unknown
+  double origin_x = 0, origin_y = 0;  // of the page's scanned area, from which QuPath counts
 };
 
 class SourcePixels {
