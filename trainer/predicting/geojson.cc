@@ -14,9 +14,10 @@
 namespace frag::trainer {
 namespace {
 
-// A point of the image in the pixels of its file, which a viewer shows.
+// A point of the image in the pixels of its file, from the corner at which QuPath shows it.
 Json point_of(const Footprint& footprint, double x, double y) {
-  return {footprint.x + x * footprint.pixel_width, footprint.y + y * footprint.pixel_height};
+  return {footprint.x - footprint.origin_x + x * footprint.pixel_width,
+          footprint.y - footprint.origin_y + y * footprint.pixel_height};
 }
 
 Json ring_of(const Picture& picture, const TileAddress& tile) {
