@@ -37,8 +37,8 @@ std::string text_of(const std::string& key, const Json& value) {
 }
 
 MaskColour colour_of(const std::string& class_name, const Json& value) {
-  if (value.is_number_unsigned() && value.get<std::uint64_t>() <= 255) {
-    return value.get<MaskColour>() * kGreyStep;
+  if (value.is_number_unsigned() && value.get<std::uint64_t>() < kLargeMaskValue) {
+    return mask_value(value.get<std::uint32_t>());
   }
   if (value.is_string()) {
     const auto text = value.get<std::string>();
@@ -50,10 +50,11 @@ MaskColour colour_of(const std::string& class_name, const Json& value) {
     }
   }
   fail("values", class_name + " = " + value.dump() +
-                     " is neither a grey value from 0 to 255 nor a colour as in \"#80ff00\"");
+                     " is neither a number from 0 to 2^31 - 1 nor a colour as in \"#80ff00\"");
 }
 
 Json colour_json(MaskColour colour) {
+  if (colour >= kLargeMaskValue) return colour - kLargeMaskValue;
   if (colour % kGreyStep == 0 && colour / kGreyStep <= 255) return colour / kGreyStep;
   char text[8];
   std::snprintf(text, sizeof text, "#%06x", colour & 0xffffffu);

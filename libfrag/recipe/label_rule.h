@@ -44,6 +44,11 @@ LabelsFrom parse_labels_from(std::string_view name);
 
 // 0xRRGGBB. A grey value v is the colour with v in all three channels.
 using MaskColour = std::uint32_t;
+// A number above 255, of a mask with more than 8 bits, is stored with this bit.
+inline constexpr MaskColour kLargeMaskValue = MaskColour{1} << 31;
+inline MaskColour mask_value(std::uint32_t number) {
+  return number <= 255 ? number * 0x010101 : number | kLargeMaskValue;
+}
 
 // Shares are compared in millionths, so that rounding never decides a label.
 inline constexpr std::int64_t kMillion = 1'000'000;

@@ -158,6 +158,13 @@ void read(const Json& value, std::optional<PixelSize>& out) {
   }
 }
 
+bool is_outlines_pattern(const std::string& text) {
+  const std::string end = lower_extension(text);
+  return text.find('{') != std::string::npos &&
+         (text.ends_with("json") || end.ends_with("json") || end == ".xml" || end == ".zip" ||
+          end == ".roi" || end == ".gz" || end == ".qpdata");
+}
+
 // Reads the table or, from a command line, "folder", "set", a CSV's name, an expression with
 // (?P<class>...), or the path of annotations.
 void read(const Json& value, LabelRule& out) {
@@ -172,7 +179,7 @@ void read(const Json& value, LabelRule& out) {
     } else if (is_table_name(text)) {
       rule.from = LabelsFrom::csv;
       rule.file = text;
-    } else if (text.ends_with("json") && text.find('{') != std::string::npos) {
+    } else if (is_outlines_pattern(text)) {
       rule.from = LabelsFrom::geojson;
       rule.annotations = text;
     } else if (text == "folder" || text == "set") {
