@@ -20,6 +20,7 @@
 #include "libfrag/cutting/existing.h"
 #include "libfrag/cutting/group_notes.h"
 #include "libfrag/cutting/journal.h"
+#include "libfrag/cutting/label_notes.h"
 #include "libfrag/cutting/remarks.h"
 #include "libfrag/cutting/resume.h"
 #include "libfrag/cutting/splits.h"
@@ -259,6 +260,7 @@ class Cutter {
     for (const std::string& problem : examined.problems)
       result_.skipped.push_back({examined.name, problem});
     remarks_.add(examined);
+    label_notes_.add(examined);
     report_.add(examined);
     result_.added += examined.sources.size();
     for (ExaminedSource& source : examined.sources) builder_.add(std::move(source));
@@ -284,6 +286,7 @@ class Cutter {
     for (const std::string& text : notes_on_groups(catalog)) note(text);
     note(note_on_scales(catalog));
     for (const std::string& text : remarks_.notes()) note(text);
+    for (const std::string& text : label_notes_.notes()) note(text);
   }
 
   // Groups may be missing because images were left out; the error then names the first of them.
@@ -316,6 +319,7 @@ class Cutter {
   TableBuilder builder_;
   CutReport report_;
   Remarks remarks_;
+  LabelNotes label_notes_;
   CutResult result_;
 };
 

@@ -6,6 +6,7 @@
 #include "libfrag/base/csv_cell.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
+#include "libfrag/cutting/label_notes.h"
 
 namespace frag {
 namespace {
@@ -32,6 +33,7 @@ void CutReport::add(const Examination& examined) {
   row.fate = examined.sources.empty() ? "left out" : reasons.empty() ? "used" : "used in part";
   row.counts = std::to_string(examined.sources.size()) + "," + std::to_string(fragments) + "," +
                std::to_string(kept);
+  for (const std::string& note : notes_on_labels(examined)) reasons.push_back(note);
   row.reason = join(reasons, "; ");
 }
 

@@ -36,6 +36,7 @@ struct ExaminedSource {
   std::string class_name;                   // empty if its fragments have their own classes
   std::vector<ClassBits> kept;              // empty if all fragments are of class_name
   std::optional<std::string> group, split;  // if the labels state them
+  std::vector<std::string> notes{};         // on its mask or annotations
 };
 
 // What users may want to know about a file that could be used.

@@ -35,6 +35,7 @@ Json source_json(const ExaminedSource& source) {
                {"class", source.class_name}};
   if (source.group) json["group"] = *source.group;
   if (source.split) json["split"] = *source.split;
+  if (!source.notes.empty()) json["notes"] = source.notes;
   for (const ClassBits& kept : source.kept)
     json["kept"].push_back(Json::array({kept.class_name, pack_bits(kept.bits)}));
   return json;
@@ -47,6 +48,7 @@ ExaminedSource source_from(const Json& json) {
   source.class_name = json_get<std::string>(json, "class", what);
   if (json.contains("group")) source.group = json_get<std::string>(json, "group", what);
   if (json.contains("split")) source.split = json_get<std::string>(json, "split", what);
+  source.notes = json_get_or(json, "notes", source.notes, what);
   if (json.contains("kept")) {
     for (const Json& kept : json["kept"])
       source.kept.push_back({kept.at(0).get<std::string>(),
