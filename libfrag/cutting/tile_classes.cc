@@ -3,11 +3,11 @@
 
 #include <algorithm>
 #include <bit>
-#include <set>
 
 #include "libfrag/base/error.h"
-#include "libfrag/base/file.h"
-#include "libfrag/base/unicode.h"
+#include "libfrag/base/text.h"
+#include "libfrag/labels/mask_file.h"
+#include "libfrag/labels/shown_outlines.h"
 
 namespace frag {
 namespace {
@@ -25,26 +25,23 @@ Placement placement_of(const ImageFile& file, const Source& row) {
   return placement;
 }
 
-CellGrid grid_of(const ImageFile& mask, const Recipe& recipe, const Placement& placement) {
-  const PageInfo info = mask.info(0);
-  return mask_grid(placement, info.width, info.height, recipe.tile);
+bool is_page_chosen(const LabelledFile& entry, const Recipe& recipe) {
+  return entry.page || recipe.page;
 }
 
-LabelMap read_mask(const LabelledFile& entry, const Recipe& recipe, const Placement& placement,
-                   const std::vector<std::string>& classes) {
-  const ImageFile mask = ImageFile::from_path(entry.labels);
-  const PageInfo info = mask.info(0);
-  const CellGrid grid = grid_of(mask, recipe, placement);
-  LabelMapBuilder builder(grid, mask_colours(recipe.labels, classes));
-  ReadOptions options;
-  options.bits = info.channels == 1 ? info.bits : 8;
-  constexpr std::int64_t kRows = 1024;
-  const std::int64_t step = info.by_region ? kRows : info.height;
-  for (std::int64_t top = 0; top < info.height; top += step) {
-    builder.add_rows(
-        top, mask.read_region(0, options, {0, top, info.width, std::min(step, info.height - top)}));
-  }
-  return builder.finish();
+MaskFile open_mask(const LabelledFile& entry, const ImageFile& file, const Recipe& recipe,
+                   const Source& row) {
+  std::vector<MaskColour> values;
+  for (const auto& [name, value] : recipe.labels.values) values.push_back(value);
+  return MaskFile(entry.labels,
+                  {row.page, file.pages(), is_page_chosen(entry, recipe), file.decoder()},
+                  std::move(values));
+}
+
+// A smaller mask may be meant for the scanned area, if that has the slide's proportions.
+bool is_off_scanned_area(const MaskFile& mask, const Placement& placement, const PageInfo& page) {
+  return (page.origin_x > 0 || page.origin_y > 0) && mask.width() != placement.region.width &&
+         mask.width() != placement.original_width;
 }
 
 // Annotations are in level 0 pixels: cells of another level are converted by its scale.
@@ -65,14 +62,14 @@ Placement at_full_resolution(Placement placement, const PageInfo& page) {
   return placement;
 }
 
-// The classes of the annotations, in the order of their numbers.
-std::vector<std::string> classes_of(const Annotations& annotations, const Recipe& recipe) {
-  std::vector<std::string> classes;
-  for (const std::string& name : recipe.labels.classes) classes.push_back(normal_form(name));
-  if (!classes.empty()) return classes;
-  std::set<std::string> names;
-  for (const Region& region : annotations.regions) names.insert(region.class_name);
-  return {names.begin(), names.end()};
+ShownOutlines open_outlines(const LabelledFile& entry, const ImageFile& file, const Recipe& recipe,
+                            const Source& row) {
+  OutlinedPage page{.info = file.info(row.page, row.picked),
+                    .page = row.page,
+                    .is_chosen = is_page_chosen(entry, recipe),
+                    .decoder = file.decoder()};
+  if (file.pages() > 1) page.slices = slices_of_stack(entry.path, file.pages());
+  return show_outlines(read_annotations(entry.labels, file.decoder()), page, recipe.labels.classes);
 }
 
 }  // namespace
@@ -93,16 +90,10 @@ std::string too_small_text(std::int64_t width, std::int64_t height, std::span<co
 
 void require_labels(const LabelledFile& entry, const ImageFile& file, const Recipe& recipe,
                     const Source& row) {
-  if (recipe.labels.from == LabelsFrom::mask)
-    grid_of(ImageFile::from_path(entry.labels), recipe, placement_of(file, row));
-  if (recipe.labels.from != LabelsFrom::geojson) return;
-  const Annotations annotations = read_annotations(entry.labels);
-  const std::vector<std::string> classes = classes_of(annotations, recipe);
-  const auto counts = [&classes](const Region& region) {
-    return std::find(classes.begin(), classes.end(), region.class_name) != classes.end();
-  };
-  if (std::none_of(annotations.regions.begin(), annotations.regions.end(), counts))
-    throw Error(Errc::bad_input, "its annotations have no area with a class");
+  if (recipe.labels.from == LabelsFrom::geojson) open_outlines(entry, file, recipe, row);
+  if (recipe.labels.from != LabelsFrom::mask) return;
+  const MaskFile mask = open_mask(entry, file, recipe, row);
+  mask_grid(placement_of(file, row), mask.width(), mask.height(), recipe.tile);
 }
 
 TileClasses::TileClasses(const LabelledFile& entry, const ImageFile& file, const Recipe& recipe,
@@ -116,17 +107,25 @@ TileClasses::TileClasses(const LabelledFile& entry, const ImageFile& file, const
         file.decoder() >= Decoder::v3 && recipe.detail_rule().seeks_dark_foreground());
   if (!recipe.labels.within_sources()) return;
   const Placement placement = placement_of(file, row);
+  const PageInfo page = file.info(row.page, row.picked);
   if (recipe.labels.from == LabelsFrom::mask) {
     for (const auto& [name, colour] : recipe.labels.values) classes_.push_back(name);
-    labels_.emplace(read_mask(entry, recipe, placement, classes_));
+    MaskFile mask = open_mask(entry, file, recipe, row);
+    labels_.emplace(mask.read(mask_grid(placement, mask.width(), mask.height(), recipe.tile)));
+    notes_ = mask.notes();
+    if (is_off_scanned_area(mask, placement, page)) {
+      notes_.emplace_back(
+          "its mask is laid on the whole slide; one from QuPath shows only the scanned area, so "
+          "export outlines there instead");
+    }
     return;
   }
-  const Annotations annotations = read_annotations(entry.labels);
-  classes_ = classes_of(annotations, recipe);
-  const PageInfo page = file.info(row.page, row.picked);
+  const ShownOutlines shown = open_outlines(entry, file, recipe, row);
+  classes_ = shown.classes;
+  notes_ = shown.notes;
   const CellGrid grid =
       CellGrid::for_tile(at_full_resolution(placement, page), page.width, page.height, tile);
-  labels_.emplace(draw_annotations(grid, annotations, classes_));
+  labels_.emplace(draw_annotations(grid, shown.annotations, classes_));
 }
 
 void TileClasses::add_rows(std::int64_t top, const Image& band) {
@@ -159,7 +158,8 @@ void TileClasses::decide(ExaminedSource& source) {
     throw Error(Errc::bad_input,
                 std::string("none of its ") + std::to_string(tiling_.tiles()) + " fragments " +
                     (labels_ ? "has a class"
-                             : "has enough structure to be kept (min_detail, min_foreground)"));
+                             : "has enough structure to be kept (min_detail, min_foreground)") +
+                    (notes_.empty() ? "" : "; ") + join(notes_, "; "));
   }
   if (!labels_ && left == tiling_.tiles()) return;
   for (ClassBits& entry : kept) {
@@ -167,6 +167,7 @@ void TileClasses::decide(ExaminedSource& source) {
       source.kept.push_back(std::move(entry));
   }
   if (labels_) source.class_name.clear();
+  source.notes = notes_;
 }
 
 }  // namespace frag

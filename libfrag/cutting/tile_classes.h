@@ -50,6 +50,7 @@ class TileClasses {
   std::optional<DetailMapBuilder> detail_;
   std::optional<LabelMap> labels_;
   std::vector<std::string> classes_;  // names for the numbers in labels_
+  std::vector<std::string> notes_;    // on the mask or annotations
 };
 
 }  // namespace frag

@@ -64,11 +64,9 @@ class Painter {
     rows_ = {y_axis_.first_at(low.y), y_axis_.first_at(high.y)};
     touched_ = {x_axis_.first_at(low.x), x_axis_.first_at(high.x)};
     if (rows_.first == rows_.end || touched_.first == touched_.end) return;
-    flips_.assign(static_cast<std::size_t>((rows_.end - rows_.first) * width()), 0);
-    for (const auto& ring : region.rings) {
-      for (std::size_t i = 0; i < ring.size(); ++i) cross(ring[i], ring[(i + 1) % ring.size()]);
-    }
-    fill(class_number);
+    std::vector<std::uint8_t> inside = inside_of(region.rings);
+    for (const AnnotationRing& ring : region.cut_outs) cut_out(ring, inside);
+    fill(inside, class_number);
   }
 
   std::vector<std::uint8_t> cells;
@@ -76,28 +74,52 @@ class Painter {
  private:
   std::int64_t width() const { return touched_.end - touched_.first + 1; }
 
+  // 1 for each of the region's cells that lies within an odd number of the rings.
+  std::vector<std::uint8_t> inside_of(std::span<const AnnotationRing> rings) {
+    flips_.assign(static_cast<std::size_t>((rows_.end - rows_.first) * width()), 0);
+    for (const auto& ring : rings) {
+      for (std::size_t i = 0; i < ring.size(); ++i) cross(ring[i], ring[(i + 1) % ring.size()]);
+    }
+    // Each row has an even number of crossings, so it ends outside.
+    std::uint8_t inside = 0;
+    for (std::uint8_t& flip : flips_) flip = inside ^= flip;
+    return std::move(flips_);
+  }
+
+  void cut_out(const AnnotationRing& ring, std::vector<std::uint8_t>& inside) {
+    const auto [top, bottom] = std::minmax_element(
+        ring.begin(), ring.end(), [](const auto& a, const auto& b) { return a.y < b.y; });
+    const Range all = rows_;
+    rows_ = {std::max(all.first, y_axis_.first_at(top->y)),
+             std::min(all.end, y_axis_.first_at(bottom->y))};
+    if (rows_.first < rows_.end) {
+      std::uint8_t* cell = inside.data() + (rows_.first - all.first) * width();
+      for (const std::uint8_t cut : inside_of({&ring, 1})) *cell++ &= cut ^ 1;
+    }
+    rows_ = all;
+  }
+
   // Marks, in every row that the edge crosses, the first cell to the right of the crossing. An edge
   // crosses the rows whose centre is at or below its upper end and above its lower end, so that a
   // corner counts once. Coordinates are below 2^30 in magnitude, their products below 2^62.
   void cross(AnnotationPoint a, AnnotationPoint b) {
     if (a.y > b.y) std::swap(a, b);
-    const std::int64_t end = y_axis_.first_at(b.y);
-    for (std::int64_t row = y_axis_.first_at(a.y); row < end; ++row) {
+    const std::int64_t end = std::min(rows_.end, y_axis_.first_at(b.y));
+    for (std::int64_t row = std::max(rows_.first, y_axis_.first_at(a.y)); row < end; ++row) {
       const std::int64_t fall = y_axis_.centre(row) - a.y;
       const std::int64_t at = a.x + ceil_div(fall * (b.x - a.x), b.y - a.y);
-      flips_[static_cast<std::size_t>((row - rows_.first) * width() + x_axis_.first_at(at) -
-                                      touched_.first)] ^= 1;
+      const std::int64_t column = std::clamp(x_axis_.first_at(at), touched_.first, touched_.end);
+      flips_[static_cast<std::size_t>((row - rows_.first) * width() + column - touched_.first)] ^=
+          1;
     }
   }
 
-  void fill(std::uint8_t class_number) {
-    const std::uint8_t* flip = flips_.data();
-    for (std::int64_t row = rows_.first; row < rows_.end; ++row, ++flip) {
+  void fill(const std::vector<std::uint8_t>& inside, std::uint8_t class_number) {
+    const std::uint8_t* cell = inside.data();
+    for (std::int64_t row = rows_.first; row < rows_.end; ++row, ++cell) {
       std::uint8_t* out = cells.data() + row * columns_;
-      std::uint8_t inside = 0;
       for (std::int64_t column = touched_.first; column < touched_.end; ++column) {
-        inside ^= *flip++;
-        if (inside != 0) out[column] = class_number;
+        if (*cell++ != 0) out[column] = class_number;
       }
     }
   }
@@ -124,8 +146,11 @@ LabelMap draw_annotations(const CellGrid& grid, const Annotations& annotations,
   Painter painter(grid);
   for (const Region& region : annotations.regions) {
     const auto found = std::find(classes.begin(), classes.end(), region.class_name);
-    if (found != classes.end())
+    if (found != classes.end()) {
       painter.paint(region, static_cast<std::uint8_t>(found - classes.begin()));
+    } else if (region.class_name.empty()) {
+      painter.paint(region, LabelMap::kNone);
+    }
   }
   return LabelMap(grid, std::move(painter.cells));
 }

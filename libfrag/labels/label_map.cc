@@ -117,10 +117,9 @@ const std::uint8_t* LabelMapBuilder::kinds_of_row(const Image& band, std::int64_
   std::uint8_t* out = line_.data();
   const std::uint8_t* row = band.row(y);
   const std::uint16_t* deep = band.row16(y);
-  const auto none = static_cast<std::uint8_t>(colours_.size());
   if (band.bits() == 16) {
     for (std::size_t x = 0; x < line_.size(); ++x)
-      out[x] = deep[x] < 256 ? gray_kinds_[deep[x]] : none;
+      out[x] = deep[x] < 256 ? gray_kinds_[deep[x]] : kind_of(mask_value(deep[x]));
   } else if (band.channels() == 1) {
     for (std::size_t x = 0; x < line_.size(); ++x) out[x] = gray_kinds_[row[x]];
   } else {

@@ -3,7 +3,7 @@
 // The class at each place in a source, at low resolution, and from it the class of each fragment.
 //
 // A cell of the map has one class or none: for a mask, that of most of the cell's pixels; for
-// annotations, that of the last region that contains the cell's centre. A tile has the class that
+// annotations, that of the top region that contains the cell's centre. A tile has the class that
 // most points of its lattice (libfrag/recipe/cell_grid.h) lie on, if these are at least a given
 // share of the 256. Integer arithmetic throughout. A LabelMap is immutable and thread-safe; a
 // builder belongs to one thread.
@@ -94,8 +94,8 @@ std::vector<MaskColour> mask_colours(const LabelRule& rule, std::span<const std:
 
 // Makes a map from annotations. The raster of `grid` must be the original itself, so that
 // coordinates are its pixels; a cell's centre is that of its part inside the raster. A centre on an
-// edge counts as inside only on the left and upper edges of a region. Regions with classes that are
-// not in `classes` are ignored.
+// edge counts as inside only on the left and upper edges of a region. Later regions cover earlier
+// ones. A region with an empty class erases; one with a class that is not in `classes` is ignored.
 LabelMap draw_annotations(const CellGrid& grid, const Annotations& annotations,
                           std::span<const std::string> classes);
 
