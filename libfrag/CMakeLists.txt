@@ -130,6 +130,13 @@ frag_library(labels
   USES dataset
   LIBRARIES PkgConfig::RE2 simdjson::simdjson frag_csv PkgConfig::LIBARCHIVE pugixml::pugixml)
 
+target_sources(frag_labels PRIVATE
+  labels/imagej_outlines.cc labels/json_outlines.cc labels/mask_file.cc labels/outline_list.cc
+  labels/packed_outlines.cc labels/saved_outlines.cc labels/shown_outlines.cc labels/slices.cc
+  labels/stored_mask.cc labels/xml_outlines.cc)
+target_link_libraries(frag_labels PRIVATE
+  PkgConfig::LIBARCHIVE PkgConfig::LIBPNG PkgConfig::LIBTIFF pugixml::pugixml)
+
 frag_library(sampling
   SOURCES sampling/draw.cc sampling/id_set.cc sampling/lane.cc sampling/lane_order.cc
           sampling/pool.cc sampling/rank_share.cc sampling/sampler.cc
@@ -165,7 +172,7 @@ frag_library(cutting O1
           cutting/kept_splits.cc cutting/known_files.cc cutting/plan.cc cutting/plan_cost.cc
           cutting/remarks.cc cutting/resplit.cc cutting/resume.cc cutting/splits.cc
           cutting/staging.cc cutting/store_writer.cc cutting/synth_set.cc cutting/table_builder.cc
-          cutting/tile_classes.cc cutting/channel_files.cc cutting/prepared_file.cc
+          cutting/tile_classes.cc cutting/channel_files.cc cutting/prepared_file.cc cutting/label_notes.cc
   USES exporting labels split
   LIBRARIES TBB::tbb)
 

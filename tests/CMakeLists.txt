@@ -83,7 +83,7 @@ if(FRAG_TESTS)
             cutting/cut_test.cc cutting/group_notes_test.cc
             cutting/group_channels_test.cc cutting/group_rule_test.cc
             cutting/group_table_test.cc cutting/plan_test.cc cutting/resplit_test.cc
-            cutting/store_writer_test.cc cutting/channel_files_test.cc cutting/remarks_test.cc
+            cutting/store_writer_test.cc cutting/channel_files_test.cc cutting/remarks_test.cc cutting/tile_classes_test.cc
     USES cutting test_support)
   frag_test(pages
     SOURCES pages/on_screen_test.cc pages/preview_test.cc pages/report_test.cc

@@ -62,7 +62,7 @@ endfunction()
 frag_document_test("the guides" RELEASE_ONLY
   docs/tutorials/guide.md docs/reference/recipes.md docs/reference/labels.md docs/how-to/checking.md
   docs/reference/dataset-format.md docs/how-to/mirror-operator.md docs/how-to/fetching.md
-  docs/how-to/aggregator.md docs/how-to/slurm.md)
+  docs/how-to/aggregator.md docs/how-to/slurm.md docs/reference/outlines.md)
 
 if(FRAG_TRAINER)
   frag_script_test("the reference has every option, job key and variable" RELEASE_ONLY
