@@ -1,18 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Annotations. Accepted ones can be drawn, and every drawn value is a class or kNone.
+// Outlines in every format. Accepted ones can be drawn, and every drawn value is a class or kNone.
 #include "libfrag/labels/label_map.h"
+#include "libfrag/labels/shown_outlines.h"
 #include "tests/fuzz/fuzz.h"
 
 FRAG_FUZZ(bytes) {
-  const frag::Annotations found = frag::parse_annotations(bytes, "a.geojson");
-  std::vector<std::string> classes;
-  for (const auto& region : found.regions) {
-    if (classes.size() < 3) classes.push_back(region.class_name);
-  }
+  frag::OutlinedPage page;
+  page.info.width = 50;
+  page.info.height = 30;
+  const frag::ShownOutlines shown =
+      frag::show_outlines(frag::parse_annotations(bytes, "a.geojson"), page, {});
   const frag::CellGrid grid(frag::Placement::whole(50, 30), 50, 30, 4);
-  const frag::LabelMap map = frag::draw_annotations(grid, found, classes);
+  const frag::LabelMap map = frag::draw_annotations(grid, shown.annotations, shown.classes);
   for (const std::uint8_t cell : map.cells()) {
-    if (cell >= classes.size() && cell != frag::LabelMap::kNone) __builtin_trap();
+    if (cell >= shown.classes.size() && cell != frag::LabelMap::kNone) __builtin_trap();
   }
 }

@@ -32,6 +32,14 @@ std::string annotation_error(const std::string& text) {
   return error.what();
 }
 
+// The reason why `odd` is left out of a file whose other feature is read.
+std::string odd_reason(const std::string& odd) {
+  const Annotations found = parsed("[" + feature(polygon("[" + kTriangle + "]")) + "," + odd + "]");
+  CHECK(found.regions.size() == 1);
+  CHECK(found.odd == 1);
+  return found.first_odd;
+}
+
 }  // namespace
 
 TEST_CASE("a collection, a bare list and a single feature give the same regions") {
@@ -107,50 +115,61 @@ TEST_CASE("cells and detections are not annotations, in files of any age") {
   CHECK(found.objects == 3);
 }
 
-TEST_CASE("invalid rings are refused with feature and ring number") {
-  const std::string good = feature(polygon("[" + kTriangle + "]"));
-  CHECK(annotation_error("[" + good + "," +
-                         feature(polygon("[" + kTriangle + ",[[0,0],[10,0],[0,10],[1,1]]]")) +
-                         "]") ==
-        "a.geojson: feature 2: ring 2 of its polygon is not closed: its last point differs from "
-        "its first");
-  CHECK(annotation_error(feature(polygon("[[[0,0],[1,1],[0,0]]]")))
-            .find("ring 1 of its polygon has fewer than three") != std::string::npos);
-  CHECK(annotation_error(feature(polygon("[[]]"))).find("fewer than three") != std::string::npos);
+TEST_CASE("open rings are closed, and specks cost only themselves") {
+  CHECK(parsed(feature(polygon("[[[0,0],[10,0],[0,10]],[[1,1],[2,2]]]"))).regions.at(0).rings ==
+        std::vector<AnnotationRing>{{{0, 0}, {2560, 0}, {0, 2560}}});
+  CHECK(odd_reason(feature(polygon("[[[0,0],[1,1],[0,0]]]"))) ==
+        "feature 2: it has fewer than three corners");
+  const Annotations parts =
+      parsed(feature(R"({"type": "MultiPolygon", "coordinates": [[[]],[)" + kTriangle + "]]}"));
+  CHECK(parts.regions.size() == 1);
+  CHECK(parts.odd == 1);
 }
 
-TEST_CASE("coordinates that are not pixels are refused") {
+TEST_CASE("coordinates that are not pixels cost their feature") {
   const auto with = [](const std::string& x) {
-    return feature(polygon("[[[" + x + ",0],[10,0],[0,10],[" + x + ",0]]]"));
+    return odd_reason(feature(polygon("[[[" + x + ",0],[10,0],[0,10],[" + x + ",0]]]")));
   };
-  CHECK(annotation_error(with("3e6")).find("the coordinate 3000000 is outside any image") !=
-        std::string::npos);
-  CHECK(annotation_error(with("-3e6")).find("is outside any image") != std::string::npos);
-  CHECK(annotation_error(with("1e999")).find("not JSON") != std::string::npos);
-  CHECK(annotation_error(with("NaN")).find("not JSON") != std::string::npos);
-  CHECK(annotation_error(with("99999999999999999999")).find("a.geojson: ") == 0);
-  CHECK(annotation_error(with("\"1\"")).find("a coordinate is not a number") != std::string::npos);
-  CHECK(annotation_error(feature(polygon("[[[0],[1],[2],[0]]]")))
-            .find("a point has fewer than two coordinates") != std::string::npos);
+  CHECK_THAT(with("3e6"), Catch::Contains("the coordinate 3000000 is outside any image"));
+  for (const char* far : {"-3e6", "99999999999999999999"})
+    CHECK_THAT(with(far), Catch::Contains("is outside any image"));
+  for (const char* odd : {"1e999", "NaN", "-Infinity", "\"x\""})
+    CHECK_THAT(with(odd), Catch::Contains("a coordinate is not a number"));
+  CHECK_THAT(odd_reason(feature(polygon("[[[0],[1],[2],[0]]]"))),
+             Catch::Contains("a point has fewer than two coordinates"));
 }
 
-TEST_CASE("wrong and deep nesting is refused") {
-  CHECK(
-      annotation_error(feature(polygon(kTriangle))).find("a point of its geometry is not a list") !=
-      std::string::npos);
-  CHECK(annotation_error(feature(polygon("5")))
-            .find("\"coordinates\" of its geometry is missing or not a list") != std::string::npos);
-  CHECK(annotation_error(feature(polygon("[5]"))).find("a ring of its geometry is not a list") !=
-        std::string::npos);
-  CHECK(annotation_error(feature(R"({"type": "Circle"})"))
-            .find("its geometry is of the type \"Circle\"") != std::string::npos);
-  CHECK(
-      annotation_error(
-          feature(
-              R"({"type": "GeometryCollection", "geometries": [{"type": "GeometryCollection"}]})"))
-          .find("\"GeometryCollection\"") != std::string::npos);
+TEST_CASE("wrong nesting costs its feature, and deep nesting is refused") {
+  CHECK(odd_reason(feature(polygon(kTriangle))) == "feature 2: a point is missing or not a list");
+  CHECK_THAT(odd_reason(feature(polygon("5"))), Catch::Contains("\"coordinates\" is missing"));
+  CHECK_THAT(odd_reason(feature(polygon("[5]"))), Catch::Contains("a ring is missing"));
+  CHECK_THAT(odd_reason(feature(R"({"type": "Circle"})")), Catch::Contains("\"Circle\""));
+  CHECK_THAT(
+      odd_reason(feature(
+          R"({"type": "GeometryCollection", "geometries": [{"type": "GeometryCollection"}]})")),
+      Catch::Contains("\"GeometryCollection\""));
+  CHECK(odd_reason("3") == "feature 2: it is not an object of the type \"Feature\"");
   CHECK(annotation_error(std::string(100000, '[') + std::string(100000, ']'))
             .find("a.geojson: more than 64 levels of nesting") == 0);
+}
+
+TEST_CASE("GeoJSON as Windows, scripts and people save it gives the same region") {
+  const auto named = [](const std::string& name, const std::string& more = "") {
+    return feature(polygon("[" + kTriangle + "]"),
+                   R"({"classification": ")" + name + '"' + more + "}");
+  };
+  std::string wide = "\xff\xfe";
+  for (const char c : named("N\xe4he")) wide += {c, '\0'};
+  for (const std::string& text :
+       {wide, named("N\xe4he"), named(" Nähe\u00a0"), named("Nähe", R"(, "mean": NaN)"),
+        "// by hand\r\n[" + named("Nähe", ", /* ] */") + ",]",
+        named("Nähe") + "\n" + feature("null")}) {
+    const Annotations found = parsed(text);
+    REQUIRE(found.regions.size() == 1);
+    CHECK(found.regions[0].class_name == "Nähe");
+  }
+  CHECK(parsed(named("NaN, // a", ",")).regions.at(0).class_name == "NaN, __ a");
+  CHECK_THAT(annotation_error("[\n\n{'type': 1}]"), Catch::Contains("line 3"));
 }
 
 TEST_CASE("a file without annotations is refused with the expected contents") {
@@ -162,11 +181,17 @@ TEST_CASE("a file without annotations is refused with the expected contents") {
             .find("its \"type\" is \"Topology\"; annotations must be") != std::string::npos);
   CHECK(annotation_error(R"({"type": "FeatureCollection"})").find("\"features\" is missing") !=
         std::string::npos);
-  CHECK(annotation_error("[3]").find("feature 1: it is not an object of the type \"Feature\"") !=
-        std::string::npos);
+  CHECK_THAT(annotation_error("\xac\xed"), Catch::Contains("Export objects as GeoJSON"));
+  CHECK_THAT(annotation_error("<svg/>"), Catch::Contains("convert the outlines to GeoJSON"));
+  CHECK_THAT(annotation_error("<Annotations>\n<a>"), Catch::Contains("not XML: line 2"));
+  CHECK_THAT(annotation_error("PK\3\4"), Catch::Contains("cannot be unpacked"));
 }
 
-TEST_CASE("a class that cannot be a folder name is refused") {
-  CHECK(annotation_error(feature(polygon("[" + kTriangle + "]"), R"({"classification": "../x"})"))
-            .find("feature 1: its class \"../x\" has a slash") != std::string::npos);
+TEST_CASE("every class can be the name of a folder") {
+  const std::string area = polygon("[" + kTriangle + "]");
+  const Annotations found = parsed(feature(area, R"({"classification": "../x"})"));
+  CHECK(found.regions.at(0).class_name == ".._x");
+  CHECK(found.renamed == "../x");
+  CHECK_THAT(odd_reason(feature(area, R"({"classification": ".."})")),
+             Catch::Contains("rename it"));
 }

@@ -1,0 +1,11 @@
+<annotation>
+<object><name>a</name><deleted>0</deleted><polygon>
+<pt><x>0</x><y>0</y></pt><pt><x>32</x><y>0</y></pt><pt><x>32</x><y>32</y></pt><pt><x>0</x><y>32</y></pt>
+</polygon></object>
+<object><name>b</name><deleted>0</deleted><polygon>
+<pt><x>32</x><y>0</y></pt><pt><x>64</x><y>0</y></pt><pt><x>64</x><y>32</y></pt><pt><x>32</x><y>32</y></pt>
+</polygon></object>
+<object><name>c</name><deleted>1</deleted><polygon>
+<pt><x>0</x><y>0</y></pt><pt><x>16</x><y>0</y></pt><pt><x>16</x><y>32</y></pt><pt><x>0</x><y>32</y></pt>
+</polygon></object>
+</annotation>
