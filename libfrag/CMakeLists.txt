@@ -133,7 +133,7 @@ frag_library(labels
 target_sources(frag_labels PRIVATE
   labels/imagej_outlines.cc labels/json_outlines.cc labels/mask_file.cc labels/outline_list.cc
   labels/packed_outlines.cc labels/saved_outlines.cc labels/shown_outlines.cc labels/slices.cc
-  labels/stored_mask.cc labels/xml_outlines.cc)
+  labels/palette_swap.cc labels/stored_mask.cc labels/xml_outlines.cc)
 target_link_libraries(frag_labels PRIVATE
   PkgConfig::LIBARCHIVE PkgConfig::LIBPNG PkgConfig::LIBTIFF pugixml::pugixml)
 

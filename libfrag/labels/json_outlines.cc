@@ -73,7 +73,8 @@ class GeoJsonReader {
   void take(const element& item) {
     list_.attempt(place(++feature_), [&] {
       object feature;
-      if (item.get(feature) != simdjson::SUCCESS || text_at(feature, "type") != "Feature")
+      if (item.get(feature) != simdjson::SUCCESS ||
+          (text_at(feature, "type") != "Feature" && !feature["geometry"].is_object()))
         throw OddOutline("it is not an object of the type \"Feature\"");
       take_feature(feature);
     });

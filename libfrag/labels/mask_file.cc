@@ -59,11 +59,8 @@ void MaskFile::refuse(const std::string& why) const {
 }
 
 void MaskFile::open(const MaskedPage& source) {
-  stored_ = StoredMask::open(path_);
-  if (stored_ && !stored_->palette.empty() &&
-      (decoder_ < Decoder::v3 || std::any_of(values_.begin(), values_.end(), is_colour_value))) {
-    stored_.reset();
-  }
+  const bool names_colours = std::any_of(values_.begin(), values_.end(), is_colour_value);
+  stored_ = StoredMask::open(path_, decoder_ >= Decoder::v3 && !names_colours);
   if (!stored_) open_image();
   page_ = page_of_mask(source, stored_ ? stored_->pages : image_->pages());
   width_ = stored_ ? stored_->width : image_->info(page_).width;

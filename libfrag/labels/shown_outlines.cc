@@ -36,9 +36,12 @@ double size_of_region(const Region& region, OutlineFormat format) {
   return std::abs(size);
 }
 
-std::string outlines_that(std::uint64_t count, const std::string& what, const char* has_or_is) {
-  const bool has = std::string_view(has_or_is) == "has";
-  return count_of(count, what) + " " + (count == 1 ? has_or_is : has ? "have" : "are") + " ";
+std::string counted_are(std::uint64_t count, const std::string& thing) {
+  return count_of(count, thing) + (count == 1 ? " is " : " are ");
+}
+
+std::string counted_have(std::uint64_t count, const std::string& thing) {
+  return count_of(count, thing) + (count == 1 ? " has " : " have ");
 }
 
 const char* how_to_classify(OutlineFormat format) {
@@ -57,17 +60,17 @@ const char* how_to_classify(OutlineFormat format) {
 std::vector<std::string> notes_on_outlines(const Annotations& found) {
   std::vector<std::string> notes;
   if (found.odd > 0) {
-    notes.push_back(outlines_that(found.odd, "outline", "is") + "left out (" +
+    notes.push_back(counted_are(found.odd, "outline") + "left out (" +
                     (found.odd > 1 ? "the first is " : "") + found.first_odd + ")");
   }
   if (found.unclassified > 0) {
-    notes.push_back(outlines_that(found.unclassified, "outline", "has") + "no class (" +
+    notes.push_back(counted_have(found.unclassified, "outline") + "no class (" +
                     how_to_classify(found.format) + ")");
   }
   if (found.shapes > 0)
-    notes.push_back(outlines_that(found.shapes, "shape", "has") + "no area (points, lines, text)");
+    notes.push_back(counted_have(found.shapes, "shape") + "no area (points, lines, text)");
   if (found.objects > 0) {
-    notes.push_back(outlines_that(found.objects, "object", "is") +
+    notes.push_back(counted_are(found.objects, "object") +
                     "not used (cells, detections or tiles; only annotations count)");
   }
   if (!found.renamed.empty()) {
@@ -129,7 +132,7 @@ class OutlineShower {
       });
     });
     if (lost > 0) {
-      shown_.notes.push_back(outlines_that(lost, "outline", "is") +
+      shown_.notes.push_back(counted_are(lost, "outline") +
                              "on a slice that the image does not have");
     }
     const auto others =
@@ -178,7 +181,7 @@ class OutlineShower {
           [&](const AnnotationRing& ring) { return RingBounds(ring).meets(image); });
     });
     if (outside == 0) return;
-    shown_.notes.push_back(outlines_that(outside, "outline", "is") +
+    shown_.notes.push_back(counted_are(outside, "outline") +
                            "outside the image (coordinates must be pixels at full resolution)");
   }
 
@@ -186,6 +189,7 @@ class OutlineShower {
   // dataset erases what lies below it; only Region* is a mere frame.
   void stack() {
     std::vector<std::pair<double, Region>> sized;
+    std::set<std::string> starred;
     for (Region& region : regions()) {
       double size = size_of_region(region, format());
       const std::string name = region.class_name;
@@ -197,10 +201,15 @@ class OutlineShower {
       }
       if (is_helper && base == "region*") continue;
       if (is_helper && base == "ignore*") size = -1;
+      if (is_helper && base != "ignore*") starred.insert(name);
       sized.emplace_back(size, std::move(region));
     }
     std::stable_sort(sized.begin(), sized.end(),
                      [](const auto& a, const auto& b) { return a.first > b.first; });
+    if (!starred.empty()) {
+      shown_.notes.push_back("areas of " + join({starred.begin(), starred.end()}, ", ") +
+                             " are left out, as QuPath ignores classes that end in *");
+    }
     regions().clear();
     for (auto& [size, region] : sized) regions().push_back(std::move(region));
   }

@@ -11,11 +11,13 @@
 #include <cstdio>
 #include <cstring>
 #include <type_traits>
+#include <utility>
 
 #include "libfrag/base/error.h"
 #include "libfrag/base/file.h"
 #include "libfrag/geometry/tiling.h"
-#include "libfrag/image/page.h"
+#include "libfrag/image/formats/read.h"
+#include "libfrag/labels/palette_swap.h"
 
 namespace frag {
 namespace {
@@ -62,6 +64,29 @@ class PaletteMask final : public StoredMask {
 
  private:
   std::vector<std::uint8_t> indices_;
+};
+
+// A file whose palette shows each index as that grey.
+class GreyIndexMask final : public StoredMask {
+ public:
+  GreyIndexMask(ImageFile file, std::vector<MaskColour> colours) : file_(std::move(file)) {
+    width = file_.info(0).width;
+    height = file_.info(0).height;
+    palette = std::move(colours);
+  }
+
+  void read(std::uint32_t page, const VisitRow& visit) override {
+    const Image greys = file_.read(page);
+    std::vector<std::int64_t> row(static_cast<std::size_t>(width));
+    for (std::int64_t y = 0; y < height; ++y) {
+      const std::uint8_t* pixel = greys.row(y);
+      for (std::int64_t& index : row) index = *std::exchange(pixel, pixel + greys.channels());
+      visit(row);
+    }
+  }
+
+ private:
+  ImageFile file_;
 };
 
 using UnpackSamples = void (*)(const std::uint8_t* bytes, std::span<std::int64_t> numbers);
@@ -116,9 +141,11 @@ class TiffMask final : public StoredMask {
     tiff_.reset(TIFFOpenExt(path.c_str(), "rm", options.get()));
   }
 
-  bool stores_numbers() const {
-    return tiff_ && (has_palette() || field<std::uint16_t>(TIFFTAG_BITSPERSAMPLE) > 16 ||
-                     field<std::uint16_t>(TIFFTAG_SAMPLEFORMAT) != SAMPLEFORMAT_UINT);
+  bool stores_numbers(bool as_indices) const {
+    if (!tiff_) return false;
+    if (has_palette()) return as_indices;
+    return field<std::uint16_t>(TIFFTAG_BITSPERSAMPLE) > 16 ||
+           field<std::uint16_t>(TIFFTAG_SAMPLEFORMAT) != SAMPLEFORMAT_UINT;
   }
 
   // Directories of another size are levels or thumbnails.
@@ -232,16 +259,24 @@ class TiffMask final : public StoredMask {
 
 }  // namespace
 
-std::unique_ptr<StoredMask> StoredMask::open(const std::filesystem::path& path) {
+std::unique_ptr<StoredMask> StoredMask::open(const std::filesystem::path& path, bool as_indices) {
   constexpr std::size_t kColourType = 25;  // in the first chunk of a PNG
   const std::string start = FileReader(path).first(kColourType + 1);
-  if (start.starts_with("\x89PNG") && start.size() > kColourType &&
+  if (as_indices && (start.starts_with("GIF8") || start.starts_with("BM"))) {
+    std::string bytes = read_file(path, std::uint64_t{1} << 30);
+    std::vector<MaskColour> palette = swap_palette_for_indices(bytes);
+    if (palette.empty()) return nullptr;
+    const ImageFile file = ImageFile::from_bytes(std::move(bytes));
+    if (file.pages() > 1) return nullptr;
+    return std::make_unique<GreyIndexMask>(file, std::move(palette));
+  }
+  if (as_indices && start.starts_with("\x89PNG") && start.size() > kColourType &&
       start[kColourType] == PNG_COLOR_TYPE_PALETTE) {
     return std::make_unique<PaletteMask>(path);
   }
   if (!start.starts_with("II") && !start.starts_with("MM")) return nullptr;
   auto tiff = std::make_unique<TiffMask>(path);
-  if (!tiff->stores_numbers()) return nullptr;
+  if (!tiff->stores_numbers(as_indices)) return nullptr;
   tiff->find_pages();
   return tiff;
 }

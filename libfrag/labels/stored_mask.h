@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The numbers that a mask stores, if a reader of images would change them: the indices of a PNG or
-// TIFF with a palette, and TIFF samples that are signed, floats or deeper than 16 bits.
+// The numbers that a mask stores, if a reader of images would change them: the indices of a
+// palette, and TIFF samples that are signed, floats or deeper than 16 bits.
 //
 // Errors are Errc::bad_input. An object belongs to one thread.
 #pragma once
@@ -23,8 +23,8 @@ class StoredMask {
   static constexpr std::int64_t kFraction = INT64_MIN;
   using VisitRow = std::function<void(std::span<const std::int64_t> numbers)>;
 
-  // Null for any other file.
-  static std::unique_ptr<StoredMask> open(const std::filesystem::path& path);
+  // Null for any other file, and for a palette unless `as_indices`.
+  static std::unique_ptr<StoredMask> open(const std::filesystem::path& path, bool as_indices);
   virtual ~StoredMask() = default;
 
   // Visits the rows of a page from the top.

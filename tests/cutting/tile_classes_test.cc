@@ -10,6 +10,7 @@
 #include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
 #include "libfrag/cutting/label_notes.h"
+#include "libfrag/labels/palette_swap.h"
 #include "libfrag/labels/shown_outlines.h"
 #include "tests/support/source_file.h"
 #include "tests/support/support.h"
@@ -112,6 +113,7 @@ TEST_CASE("classes that end in * are frames or take their area out") {
   CHECK(image.by_outlines(drawn + qupath_columns("Region*", 1, 2)) == "0:tsss/tsss");
   CHECK(image.by_outlines(qupath_columns("Ignore*", 0, 2) + drawn) == "0:..ss/..ss");
   CHECK(image.by_outlines(qupath_columns("Fold*", 0, 2) + drawn) == "0:t.ss/t.ss");
+  CHECK_THAT(image.said, Catch::Contains("areas of Fold* are left out"));
   CHECK(image.by_outlines(qupath_columns("Region*", 0, 4)).empty());
   CHECK_THAT(image.said, Catch::Contains("\"Region*\" is not a class"));
   image.decoder = Decoder::v2;
@@ -196,6 +198,10 @@ TEST_CASE("a palette gives indices, unless the values are its colours or greys")
   const std::string coloured = outline_sample("mask/palette.png");
   CHECK(image.by_mask(coloured) == "0:.abb/.abb");
   CHECK(image.by_mask(outline_sample("mask/palette.tif")) == "0:.abb/.abb");
+  CHECK(image.by_mask(outline_sample("mask/palette.gif")) == "0:.abb/.abb");
+  std::string bmp = outline_sample("mask/palette.bmp");
+  CHECK(swap_palette_for_indices(bmp) == std::vector<MaskColour>{0, 0x800000, 0x008000});
+  CHECK(swap_palette_for_indices(bmp) == std::vector<MaskColour>{0, 0x010101, 0x020202});
   CHECK(image.by_mask(coloured, "r = '#800000'") == "0:.r../.r..");
   CHECK(image.by_mask(outline_sample("mask/greys.png"), "a = 80, b = 255") == "0:.abb/.abb");
   CHECK(image.by_mask(outline_sample("mask/greys.png")) == "0:.abb/.abb");

@@ -12,7 +12,7 @@ FRAG_FUZZ(bytes) {
   frag::FileWriter file(path);
   file.write(bytes);
   file.flush();
-  const auto mask = frag::StoredMask::open(path);
+  const auto mask = frag::StoredMask::open(path, true);
   if (!mask || mask->width * mask->height > 1 << 20) return;
   mask->read(mask->pages - 1, [&mask](std::span<const std::int64_t> row) {
     if (std::ssize(row) != mask->width) __builtin_trap();
