@@ -45,8 +45,8 @@ double json_number(const JsonPart& json, const char* otherwise) {
 // Numbers after the second are heights and are ignored.
 OutlineCorners json_corners(const array& points) {
   OutlineCorners corners;
-  for (element point : points) {
-    const array numbers = json_list(std::move(point), "a point");
+  for (const element point : points) {
+    const array numbers = json_list(element(point), "a point");
     if (numbers.size() < 2) throw OddOutline("a point has fewer than two coordinates");
     corners.push_back({json_number(numbers.at(0), "a coordinate is not a number"),
                        json_number(numbers.at(1), "a coordinate is not a number")});
@@ -116,9 +116,9 @@ class GeoJsonReader {
     if (name.is_string() || (name.is_number() && decoder_ >= Decoder::v3)) return json_name(name);
     if (classification["names"].get(names) != simdjson::SUCCESS) return {};
     std::vector<std::string> parts;
-    for (element part : names) {
+    for (const element part : names) {
       if (!part.is_string()) throw OddOutline("a name in its classification is not a string");
-      parts.push_back(json_name(std::move(part)));
+      parts.push_back(json_name(element(part)));
     }
     return join(parts, ": ");
   }
@@ -142,9 +142,9 @@ class GeoJsonReader {
     } else if (type == "Polygon") {
       take_polygon(json_list(geometry["coordinates"], "\"coordinates\""));
     } else if (type == "MultiPolygon") {
-      for (element item : json_list(geometry["coordinates"], "\"coordinates\"")) {
+      for (const element item : json_list(geometry["coordinates"], "\"coordinates\"")) {
         list_.attempt(place(feature_),
-                      [&] { take_polygon(json_list(std::move(item), "a polygon")); });
+                      [&] { take_polygon(json_list(element(item), "a polygon")); });
       }
     } else {
       throw OddOutline("its geometry is of the type " + in_quotes(one_line(type, 40)) +
@@ -161,8 +161,8 @@ class GeoJsonReader {
 
   void take_polygon(const array& rings) {
     Region region{.class_name = class_name_, .rings = {}, .plane = plane_};
-    for (element ring : rings)
-      region.rings.push_back(ring_of_corners(json_corners(json_list(std::move(ring), "a ring"))));
+    for (const element ring : rings)
+      region.rings.push_back(ring_of_corners(json_corners(json_list(element(ring), "a ring"))));
     // An empty polygon is a valid GeoJSON way to have no area.
     if (region.rings.empty()) {
       ++list_.found.shapes;
