@@ -11,7 +11,7 @@ set_target_properties(libfrag PROPERTIES OUTPUT_NAME frag LINKER_LANGUAGE CXX)
 # Names, not paths: the linker finds these libraries in its default folders.
 set(FRAG_OUTSIDE_LIBRARIES ${VIPS_LIBRARIES} opencv_features2d
     opencv_flann opencv_imgproc opencv_core ${TURBOJPEG_LIBRARIES} ${LIBTIFF_LIBRARIES}
-    ${OPENJPEG_LIBRARIES}
+    ${OPENJPEG_LIBRARIES} ${LIBPNG_LIBRARIES}
     ${LIBDEFLATE_LIBRARIES} ${LIBARCHIVE_LIBRARIES} ${RE2_LIBRARIES} ${XXHASH_LIBRARIES}
     ${UTF8PROC_LIBRARIES} hwy tomlplusplus simdjson pugixml csv curl glib-2.0 tbb crypto)
 file(RELATIVE_PATH FRAG_PREFIX_FROM_PACKAGE /${CMAKE_INSTALL_LIBDIR}/cmake/libfrag /)

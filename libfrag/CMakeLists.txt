@@ -70,19 +70,19 @@ frag_library(tiff O1
 # Highway compiles this file once per instruction set.
 set_source_files_properties(image/kernel/render_kernel.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 frag_library(image
-  SOURCES image/blur.cc image/contrast.cc image/convert.cc image/deflate_literals.cc image/draw.cc
-          image/encode.cc image/formats/formats.cc image/formats/jpeg_decode.cc
-          image/formats/openers.cc image/formats/raw_sets.cc image/formats/read.cc
-          image/formats/samples.cc image/formats/tiff_images.cc image/formats/vips_file.cc
-          image/formats/vips_misread.cc image/formats/vips_open.cc image/formats/vips_page.cc
-          image/image.cc image/kernel/render_kernel.cc image/metadata.cc image/pixel_scale.cc
-          image/png_filter.cc image/pyramid.cc image/render.cc image/resize.cc image/scaling.cc image/synth.cc
-          image/turned_rows.cc image/vips_session.cc
-          image/formats/bmp.cc image/formats/extra_sample.cc image/formats/sample_range.cc
+  SOURCES image/blur.cc image/channel_stack.cc image/contrast.cc image/convert.cc
+          image/deflate_literals.cc image/draw.cc image/encode.cc image/formats/bio_formats.cc
+          image/formats/bmp.cc image/formats/extra_sample.cc image/formats/formats.cc
+          image/formats/jpeg_decode.cc image/formats/openers.cc image/formats/raw_sets.cc
+          image/formats/read.cc image/formats/sample_range.cc image/formats/samples.cc
           image/formats/tiff_block.cc image/formats/tiff_block_reader.cc
           image/formats/tiff_directory.cc image/formats/tiff_file.cc image/formats/tiff_handle.cc
-          image/formats/tiff_jpeg.cc image/formats/tiff_jpeg2000.cc image/formats/tiff_pixels.cc
-          image/channel_stack.cc image/formats/bio_formats.cc
+          image/formats/tiff_images.cc image/formats/tiff_jpeg.cc image/formats/tiff_jpeg2000.cc
+          image/formats/tiff_pixels.cc image/formats/vips_file.cc image/formats/vips_misread.cc
+          image/formats/vips_open.cc image/formats/vips_page.cc image/image.cc
+          image/kernel/render_kernel.cc image/metadata.cc image/pixel_scale.cc image/png_filter.cc
+          image/pyramid.cc image/render.cc image/resize.cc image/scaling.cc image/synth.cc
+          image/turned_rows.cc image/vips_session.cc
   USES geometry tiff
   LIBRARIES hwy::hwy PkgConfig::VIPS opencv_core opencv_imgproc PkgConfig::TURBOJPEG
             PkgConfig::LIBDEFLATE PkgConfig::LIBTIFF PkgConfig::OPENJPEG)
@@ -115,27 +115,24 @@ frag_library(recipe
 
 frag_library(dataset
   SOURCES dataset/catalog.cc dataset/folder.cc dataset/fragment_bits.cc dataset/fragment_shape.cc
-          dataset/made_for_version.cc dataset/origin.cc dataset/renderer.cc dataset/source_cache.cc
-          dataset/source_pixels.cc dataset/source_rows.cc dataset/source_store.cc
-          dataset/source_table.cc dataset/tables.cc dataset/mixed_scales.cc
+          dataset/made_for_version.cc dataset/mixed_scales.cc dataset/origin.cc dataset/renderer.cc
+          dataset/source_cache.cc dataset/source_pixels.cc dataset/source_rows.cc
+          dataset/source_store.cc dataset/source_table.cc dataset/tables.cc
   USES recipe
   LIBRARIES simdjson::simdjson)
 
 frag_library(labels
   SOURCES labels/annotations.cc labels/csv.cc labels/draw_annotations.cc labels/file_walk.cc
-          labels/image_files.cc labels/image_sets.cc labels/label_map.cc labels/label_table.cc
-          labels/labels.cc labels/scan_notes.cc
-          labels/table_cells.cc labels/table_columns.cc labels/table_file.cc labels/table_groups.cc
-          labels/table_notes.cc labels/table_paths.cc labels/table_text.cc labels/xlsx.cc
+          labels/image_files.cc labels/image_sets.cc labels/imagej_outlines.cc
+          labels/json_outlines.cc labels/label_map.cc labels/label_table.cc labels/labels.cc
+          labels/mask_file.cc labels/outline_list.cc labels/packed_outlines.cc
+          labels/palette_swap.cc labels/saved_outlines.cc labels/scan_notes.cc
+          labels/shown_outlines.cc labels/slices.cc labels/stored_mask.cc labels/table_cells.cc
+          labels/table_columns.cc labels/table_file.cc labels/table_groups.cc labels/table_notes.cc
+          labels/table_paths.cc labels/table_text.cc labels/xlsx.cc labels/xml_outlines.cc
   USES dataset
-  LIBRARIES PkgConfig::RE2 simdjson::simdjson frag_csv PkgConfig::LIBARCHIVE pugixml::pugixml)
-
-target_sources(frag_labels PRIVATE
-  labels/imagej_outlines.cc labels/json_outlines.cc labels/mask_file.cc labels/outline_list.cc
-  labels/packed_outlines.cc labels/saved_outlines.cc labels/shown_outlines.cc labels/slices.cc
-  labels/palette_swap.cc labels/stored_mask.cc labels/xml_outlines.cc)
-target_link_libraries(frag_labels PRIVATE
-  PkgConfig::LIBARCHIVE PkgConfig::LIBPNG PkgConfig::LIBTIFF pugixml::pugixml)
+  LIBRARIES PkgConfig::RE2 simdjson::simdjson frag_csv PkgConfig::LIBARCHIVE PkgConfig::LIBPNG
+            PkgConfig::LIBTIFF pugixml::pugixml)
 
 frag_library(sampling
   SOURCES sampling/draw.cc sampling/id_set.cc sampling/lane.cc sampling/lane_order.cc
@@ -165,14 +162,14 @@ frag_library(checking O1
   LIBRARIES TBB::tbb)
 
 frag_library(cutting O1
-  SOURCES cutting/anonymiser.cc cutting/coverage.cc cutting/cut.cc cutting/cut_report.cc
-          cutting/early_split.cc cutting/examine.cc cutting/existing.cc cutting/file_state.cc
-          cutting/group_channels.cc
-          cutting/group_notes.cc cutting/group_rule.cc cutting/group_table.cc cutting/journal.cc
-          cutting/kept_splits.cc cutting/known_files.cc cutting/plan.cc cutting/plan_cost.cc
-          cutting/remarks.cc cutting/resplit.cc cutting/resume.cc cutting/splits.cc
-          cutting/staging.cc cutting/store_writer.cc cutting/synth_set.cc cutting/table_builder.cc
-          cutting/tile_classes.cc cutting/channel_files.cc cutting/prepared_file.cc cutting/label_notes.cc
+  SOURCES cutting/anonymiser.cc cutting/channel_files.cc cutting/coverage.cc cutting/cut.cc
+          cutting/cut_report.cc cutting/early_split.cc cutting/examine.cc cutting/existing.cc
+          cutting/file_state.cc cutting/group_channels.cc cutting/group_notes.cc
+          cutting/group_rule.cc cutting/group_table.cc cutting/journal.cc cutting/kept_splits.cc
+          cutting/known_files.cc cutting/label_notes.cc cutting/plan.cc cutting/plan_cost.cc
+          cutting/prepared_file.cc cutting/remarks.cc cutting/resplit.cc cutting/resume.cc
+          cutting/splits.cc cutting/staging.cc cutting/store_writer.cc cutting/synth_set.cc
+          cutting/table_builder.cc cutting/tile_classes.cc
   USES exporting labels split
   LIBRARIES TBB::tbb)
 
@@ -223,13 +220,12 @@ frag_library(rounds
           rounds/coordination/rounds.cc rounds/coordination/usual_norm.cc rounds/coordinator.cc
           rounds/dgc.cc rounds/job_spec.cc rounds/local_settings.cc rounds/memory_store.cc
           rounds/messages.cc rounds/mismatch.cc rounds/ordered_work.cc rounds/result_check.cc
-          rounds/result_reader.cc rounds/result_writer.cc rounds/rule_memory.cc rounds/seen_mark.cc
-          rounds/rules/adag.cc rounds/rules/async.cc rounds/rules/asynchronous.cc
-          rounds/rules/averaging.cc rounds/rules/catalog.cc rounds/rules/diloco.cc
-          rounds/rules/downpour.cc rounds/rules/dynsgd.cc rounds/rules/elastic.cc
-          rounds/rules/entry.cc rounds/rules/fedadam.cc rounds/rules/fedavgm.cc
-          rounds/rules/fedbuff.cc rounds/rules/fedprox.cc rounds/rules/mean.cc
-          rounds/rules/median.cc rounds/rules/norm_clip.cc rounds/rules/sorted_columns.cc
-          rounds/rules/trimmed_mean.cc rounds/rules/weighted_sums.cc rounds/state.cc
-          rounds/status_tag.cc
+          rounds/result_reader.cc rounds/result_writer.cc rounds/rule_memory.cc rounds/rules/adag.cc
+          rounds/rules/async.cc rounds/rules/asynchronous.cc rounds/rules/averaging.cc
+          rounds/rules/catalog.cc rounds/rules/diloco.cc rounds/rules/downpour.cc
+          rounds/rules/dynsgd.cc rounds/rules/elastic.cc rounds/rules/entry.cc
+          rounds/rules/fedadam.cc rounds/rules/fedavgm.cc rounds/rules/fedbuff.cc
+          rounds/rules/fedprox.cc rounds/rules/mean.cc rounds/rules/median.cc
+          rounds/rules/norm_clip.cc rounds/rules/sorted_columns.cc rounds/rules/trimmed_mean.cc
+          rounds/rules/weighted_sums.cc rounds/seen_mark.cc rounds/state.cc rounds/status_tag.cc
   USES sample_spec train_spec weights)

@@ -23,14 +23,13 @@ if(FRAG_TESTS)
     SOURCES tiff/layout_test.cc tiff/microscope_test.cc tiff/ome_test.cc
     USES tiff test_support)
   frag_test(image
-    SOURCES image/contrast_test.cc image/convert_test.cc image/encode_test.cc
-            image/formats/formats_test.cc image/formats/raw_sets_test.cc image/formats/read_test.cc
-            image/formats/samples_test.cc image/formats/vips_faults_test.cc
-            image/formats/bmp_test.cc image/formats/tiff_file_test.cc
-            image/formats/vips_file_test.cc image/formats/vips_misread_test.cc
-            image/metadata_test.cc image/pixel_scale_test.cc image/pyramid_test.cc
-            image/render_test.cc image/synth_test.cc image/turned_rows_test.cc
-            image/dyes_test.cc image/scaling_test.cc
+    SOURCES image/contrast_test.cc image/convert_test.cc image/dyes_test.cc image/encode_test.cc
+            image/formats/bmp_test.cc image/formats/formats_test.cc image/formats/raw_sets_test.cc
+            image/formats/read_test.cc image/formats/samples_test.cc image/formats/tiff_file_test.cc
+            image/formats/vips_faults_test.cc image/formats/vips_file_test.cc
+            image/formats/vips_misread_test.cc image/metadata_test.cc image/pixel_scale_test.cc
+            image/pyramid_test.cc image/render_test.cc image/scaling_test.cc image/synth_test.cc
+            image/turned_rows_test.cc
     USES image test_support
     LIBRARIES hwy::hwy opencv_core opencv_imgcodecs opencv_imgproc PkgConfig::VIPS
               PkgConfig::LIBDEFLATE)
@@ -44,8 +43,8 @@ if(FRAG_TESTS)
     SOURCES dataset/folder_test.cc dataset/fragment_bits_test.cc dataset/renderer_test.cc
             dataset/source_cache_test.cc dataset/tables_test.cc labels/annotations_test.cc
             labels/csv_test.cc labels/label_map_test.cc labels/label_table_test.cc
-            labels/labels_test.cc recipe/cell_grid_test.cc recipe/detail_map_test.cc
-            recipe/label_rule_test.cc recipe/recipe_test.cc labels/table_file_test.cc
+            labels/labels_test.cc labels/table_file_test.cc recipe/cell_grid_test.cc
+            recipe/detail_map_test.cc recipe/label_rule_test.cc recipe/recipe_test.cc
     USES labels test_support
     LIBRARIES PkgConfig::LIBARCHIVE)
   frag_test(split
@@ -78,12 +77,12 @@ if(FRAG_TESTS)
     SOURCES checking/check_test.cc checking/diff_test.cc checking/verify_test.cc
     USES checking cutting test_support)
   frag_test(cutting
-    SOURCES cutting/append_test.cc cutting/coverage_test.cc cutting/cut_channels_test.cc
-            cutting/cut_labels_test.cc cutting/cut_pixels_test.cc cutting/cut_storage_test.cc
-            cutting/cut_test.cc cutting/group_notes_test.cc
-            cutting/group_channels_test.cc cutting/group_rule_test.cc
-            cutting/group_table_test.cc cutting/plan_test.cc cutting/resplit_test.cc
-            cutting/store_writer_test.cc cutting/channel_files_test.cc cutting/remarks_test.cc cutting/tile_classes_test.cc
+    SOURCES cutting/append_test.cc cutting/channel_files_test.cc cutting/coverage_test.cc
+            cutting/cut_channels_test.cc cutting/cut_labels_test.cc cutting/cut_pixels_test.cc
+            cutting/cut_storage_test.cc cutting/cut_test.cc cutting/group_channels_test.cc
+            cutting/group_notes_test.cc cutting/group_rule_test.cc cutting/group_table_test.cc
+            cutting/plan_test.cc cutting/remarks_test.cc cutting/resplit_test.cc
+            cutting/store_writer_test.cc cutting/tile_classes_test.cc
     USES cutting test_support)
   frag_test(pages
     SOURCES pages/on_screen_test.cc pages/preview_test.cc pages/report_test.cc
@@ -91,8 +90,8 @@ if(FRAG_TESTS)
   frag_test(fetching
     SOURCES fetching/access_test.cc fetching/at_once_test.cc fetching/cross_check_test.cc
             fetching/fault_proxy.cc fetching/fault_runs_test.cc fetching/file_cache_test.cc
-            fetching/file_servers_test.cc fetching/health_test.cc fetching/neighbours_test.cc
-            fetching/mirror_copy_test.cc fetching/mirrors_test.cc fetching/sample_fetch_test.cc
+            fetching/file_servers_test.cc fetching/health_test.cc fetching/mirror_copy_test.cc
+            fetching/mirrors_test.cc fetching/neighbours_test.cc fetching/sample_fetch_test.cc
             fetching/shard_set_test.cc shards/local_shards_test.cc shards/shard_store_test.cc
     USES checking fetching http_client http_server mirror test_support)
   frag_test(features SOURCES features/feature_store_test.cc USES features test_support)

@@ -240,7 +240,9 @@ class FileExaminer {
       throw Error(Errc::bad_input,
                   too_small_text(row.width, row.height, settings_.angles, recipe.tiling()));
     }
-    TileClasses classes(entry, *file_, recipe, settings_.angles, tiling, row);
+    LabelledFile opened = entry;
+    if (result_.file.folder) opened.path = result_.file.path;
+    TileClasses classes(opened, *file_, recipe, settings_.angles, tiling, row);
     measure(row, classes);
     classes.decide(source);
     remark(Remark::unscanned, classes.has_unscanned() ? 1 : 0);

@@ -36,13 +36,13 @@ constexpr auto kChannelMarks = std::to_array<ChannelMark>({
      kNoLetterBefore},
 });
 
-using ChannelField = std::vector<std::size_t>;  // its sources
+using TornField = std::vector<std::size_t>;  // its sources
 
 // The fields whose files are in several groups. A quarter of the sources must be in fields, because
 // running numbers and words also match a mark now and then.
-std::vector<ChannelField> torn_fields(const SourceTable& sources, const ChannelMark& mark) {
+std::vector<TornField> torn_fields(const SourceTable& sources, const ChannelMark& mark) {
   const RE2 pattern(std::string("(") + mark.after + ")" + mark.text);
-  std::map<std::pair<std::uint32_t, std::string>, ChannelField> fields;
+  std::map<std::pair<std::uint32_t, std::string>, TornField> fields;
   for (std::size_t i = 0; i < sources.size(); ++i) {
     std::string name(sources.name(i));
     if (!RE2::PartialMatch(name, pattern)) continue;
@@ -50,10 +50,10 @@ std::vector<ChannelField> torn_fields(const SourceTable& sources, const ChannelM
     fields[{sources[i].class_number, name}].push_back(i);
   }
   constexpr std::size_t kMostChannels = 64;
-  std::vector<ChannelField> torn;
+  std::vector<TornField> torn;
   std::size_t members = 0;
   for (const auto& entry : fields) {
-    const ChannelField& field = entry.second;
+    const TornField& field = entry.second;
     if (field.size() < 2 || field.size() > kMostChannels) continue;
     members += field.size();
     const auto apart = [&](std::size_t i) { return sources.group(i) != sources.group(field[0]); };
@@ -65,10 +65,10 @@ std::vector<ChannelField> torn_fields(const SourceTable& sources, const ChannelM
 
 // The number of groups that `expression` makes of the fields; 0 if it divides one.
 std::size_t groups_of_fields(const std::string& expression, const SourceTable& sources,
-                             const std::vector<ChannelField>& fields) {
+                             const std::vector<TornField>& fields) {
   const GroupRule rule("(?s)" + expression);  // a name may have a line end
   std::set<std::string> groups;
-  for (const ChannelField& field : fields) {
+  for (const TornField& field : fields) {
     const std::string group = rule.group_of(std::string(sources.name(field[0])));
     for (const std::size_t i : field) {
       if (rule.group_of(std::string(sources.name(i))) != group) return 0;
@@ -81,7 +81,7 @@ std::size_t groups_of_fields(const std::string& expression, const SourceTable& s
 // Captures the text before the mark or that after it, whichever tells more fields apart. Both
 // expressions match every name.
 std::string advice_on_fields(const std::string& mark, const SourceTable& sources,
-                             const std::vector<ChannelField>& fields) {
+                             const std::vector<TornField>& fields) {
   const std::string before = "^(.+?)(?:" + mark + "|$)";
   const std::string after = "^(?:.*" + mark + ")?(.+)";
   const std::size_t by_start = groups_of_fields(before, sources, fields);
@@ -94,7 +94,7 @@ std::string advice_on_fields(const std::string& mark, const SourceTable& sources
 
 std::string note_on_channel_files(const SourceTable& sources) {
   for (const ChannelMark& mark : kChannelMarks) {
-    const std::vector<ChannelField> fields = torn_fields(sources, mark);
+    const std::vector<TornField> fields = torn_fields(sources, mark);
     if (fields.empty()) continue;
     return "files such as " + std::string(sources.name(fields[0][0])) + " and " +
            std::string(sources.name(fields[0][1])) +

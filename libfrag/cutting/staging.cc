@@ -8,6 +8,7 @@
 
 #include "libfrag/base/file.h"
 #include "libfrag/base/note.h"
+#include "libfrag/base/signature.h"
 #include "libfrag/base/text.h"
 #include "libfrag/dataset/folder.h"
 #include "libfrag/dataset/layout.h"

@@ -29,7 +29,7 @@ struct LabelledFile {
   std::optional<std::int64_t> page;  // from 0; nullopt: every page
   std::optional<Box> box;            // in pixels of the upright page; nullopt: the whole page
   std::filesystem::path labels;      // the mask or annotations file; empty for other rules
-  double micrometres_per_pixel = 0;  // of a page that does not say so itself; 0: not given
+  double micrometres_per_pixel = 0;  // from the table; 0: not given
   // The files of all channels, if `path` is one of them.
   std::vector<std::filesystem::path> channel_files{};
 };

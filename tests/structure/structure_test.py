@@ -43,7 +43,6 @@ LIBRARIES = {
     "libpng": r"png\.h$",
     "libtiff": r"tiffio\.h$",
     "oneDNN": r"dnnl\.hpp",
-    "libtiff": r"tiffio\.h$",
     "OpenJPEG": r"openjpeg\.h$",
     "libvips": r"vips/",
     "nlohmann-json": r"nlohmann/",

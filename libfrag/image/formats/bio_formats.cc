@@ -72,14 +72,14 @@ class ConverterTurn {
 
 // The exception that ended the converter, or else its last line.
 std::string complaint_of_converter(const std::string& output) {
-  constexpr std::size_t kLongest = 200;
+  constexpr std::size_t kLongestReason = 200;
   constexpr std::string_view kUncaught = "Exception in thread \"main\" ";
   std::string last;
   for (const std::string& line : split_text(output, '\n')) {
-    if (line.starts_with(kUncaught)) return one_line(line.substr(kUncaught.size()), kLongest);
+    if (line.starts_with(kUncaught)) return one_line(line.substr(kUncaught.size()), kLongestReason);
     if (!trimmed(line).empty() && !line.starts_with('\t')) last = line;
   }
-  return one_line(last, kLongest);
+  return one_line(last, kLongestReason);
 }
 
 std::vector<std::string> conversion_command(const fs::path& file) {
