@@ -7,13 +7,15 @@
 IMAGES has a subfolder of colour images per class. Needs the hub, frag and fragtrain in PATH, and a
 Python with libfrag, torch, and transformers or timm. OWNER limits the models, such as to timm.
 """
+
 import importlib
 import sys
 import tempfile
 
-import libfrag
 import numpy as np
 import torch
+
+import libfrag
 
 
 def by_transformers(name, pixels):

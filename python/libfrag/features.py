@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """What an encoder computes from fragments, as arrays and as HDF5 files."""
+
 from __future__ import annotations
 
 import json
@@ -11,6 +12,7 @@ from collections.abc import Sequence
 from typing import Any
 
 import numpy as np
+from numpy.typing import NDArray
 
 from . import _native, hdf5
 from .dataset import Path, _texts
@@ -38,7 +40,7 @@ class Features:
         self.width: int = self.encoder["width"]
         self.images: list[str] = self._kept.images()
 
-    def ids(self, image: str | None = None, *, split: str | None = None) -> np.ndarray:
+    def ids(self, image: str | None = None, *, split: str | None = None) -> NDArray[np.uint64]:
         """The fragments that have features, of all or one image or split: uint64, ascending."""
         if split is not None and split not in self._dataset.splits:
             splits = ", ".join(self._dataset.splits)
@@ -48,11 +50,11 @@ class Features:
             raise Error(f"the dataset has no image {image!r}; see `images`", "not_found")
         return np.concatenate([self._kept.ids(source, split or "") for source in sources])
 
-    def labels(self, ids: Sequence[int] | np.ndarray) -> list[str | None]:
+    def labels(self, ids: Sequence[int] | NDArray[np.uint64]) -> list[str | None]:
         """The name of each fragment's class."""
         return [self._dataset.class_of(int(one)) for one in ids]
 
-    def __getitem__(self, ids: int | Sequence[int] | np.ndarray) -> np.ndarray:
+    def __getitem__(self, ids: int | Sequence[int] | NDArray[np.uint64]) -> NDArray[np.float32]:
         wanted = np.asarray(ids)
         if wanted.size > 0 and (wanted.dtype.kind not in "iu" or wanted.min() < 0):
             raise TypeError("features are taken by fragment ids: whole numbers from 0")

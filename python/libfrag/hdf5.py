@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """Features as the HDF5 files that CLAM and TRIDENT read."""
+
 from __future__ import annotations
 
 import math

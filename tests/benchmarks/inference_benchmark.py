@@ -8,6 +8,7 @@ Needs frag and fragtrain in PATH, and a Python with torch 2, transformers and op
 run on the same cores, in turns. Ours includes decoding, rendering and keeping the features, less
 the time of a start without work; the others get a ready tensor, in batches of their better size.
 """
+
 import argparse
 import json
 import os

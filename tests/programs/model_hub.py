@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """A server with the routes of the Hugging Face hub, and faults on request."""
+
 import contextlib
 import hashlib
 import http.server

@@ -1,15 +1,16 @@
 # SPDX-License-Identifier: Apache-2.0
 """Slides of two magnifications give the same tissue at one pixel size, each from its own level."""
+
 import json
 import os
 import tempfile
 from pathlib import Path
 
 import cv2
-import libfrag
 import numpy as np
 import tifffile
 
+import libfrag
 from programs import program
 
 

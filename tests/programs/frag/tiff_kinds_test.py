@@ -3,6 +3,7 @@
 
 With the package imagecodecs, tifffile writes many more compressions.
 """
+
 import functools
 import itertools
 import json
@@ -18,14 +19,34 @@ import tifffile
 
 from programs import program
 
-COMPRESSIONS = [None, "zlib", "lzma", "packbits", "lzw", "zstd", "jpeg", "jpeg2000", "webp", "lerc",
-                "png", "jpegxl", "jpegxr"]
+COMPRESSIONS = [
+    None,
+    "zlib",
+    "lzma",
+    "packbits",
+    "lzw",
+    "zstd",
+    "jpeg",
+    "jpeg2000",
+    "webp",
+    "lerc",
+    "png",
+    "jpegxl",
+    "jpegxr",
+]
 TYPES = ["?", "u1", "u2", "u4", "u8", "i1", "i2", "i4", "i8", "f2", "f4", "f8", "c8"]
 # Samples per pixel, their meaning, and their layout.
-COLOURS = [(1, "minisblack", None), (3, "rgb", "contig"), (3, "rgb", "separate"),
-           (3, "minisblack", "contig"), (3, "minisblack", "separate")]
-NAMED = re.compile(r"complex numbers|\((PNG|JPEG XL|JPEG XR)\)|"
-                   r"lossless JPEG|compression of \d+ bits")
+COLOURS = [
+    (1, "minisblack", None),
+    (3, "rgb", "contig"),
+    (3, "rgb", "separate"),
+    (3, "minisblack", "contig"),
+    (3, "minisblack", "separate"),
+]
+NAMED = re.compile(
+    r"complex numbers|\((PNG|JPEG XL|JPEG XR)\)|"
+    r"lossless JPEG|compression of \d+ bits"
+)
 
 
 def waves_of(kind, samples):
@@ -42,16 +63,26 @@ def waves_of(kind, samples):
 
 def write_kinds(folder):
     for compression, kind, colours, tile, odd in itertools.product(
-            COMPRESSIONS, TYPES, COLOURS, (None, (32, 32)), (False, True)):
+        COMPRESSIONS, TYPES, COLOURS, (None, (32, 32)), (False, True)
+    ):
         samples, photometric, planes = colours
         pixels = waves_of(kind, samples)
         pixels = numpy.moveaxis(pixels, 2, 0) if planes == "separate" else pixels.squeeze()
         predictor = odd and compression in ("zlib", "lzw", "zstd", "lzma") and kind[0] in "uif"
         path = folder / f"{compression}-{kind}-{photometric}-{planes}-{bool(tile)}-{odd}.tif"
         try:
-            tifffile.imwrite(path, pixels, compression=compression, photometric=photometric,
-                             planarconfig=planes, tile=tile, rowsperstrip=16, bigtiff=odd,
-                             byteorder=">" if odd else "<", predictor=predictor)
+            tifffile.imwrite(
+                path,
+                pixels,
+                compression=compression,
+                photometric=photometric,
+                planarconfig=planes,
+                tile=tile,
+                rowsperstrip=16,
+                bigtiff=odd,
+                byteorder=">" if odd else "<",
+                predictor=predictor,
+            )
             assert tifffile.imread(path).shape == pixels.shape
         except Exception:  # tifffile lacks the codec, or the combination does not exist
             path.unlink(missing_ok=True)
@@ -84,12 +115,35 @@ def stretched(pixels, levels, white):
 def cut(folder, channel, contrast):
     """{file name: (its row in sources.jsonl, its pixels)} and all messages."""
     dataset = folder.parent / f"{channel}-{contrast}.frag"
-    options = ["--fit", "whole", "--split", "train", "--bits", 16, "--channels", channel,
-               "--contrast", contrast, "--skip-bad", "--json"]
+    options = [
+        "--fit",
+        "whole",
+        "--split",
+        "train",
+        "--bits",
+        16,
+        "--channels",
+        channel,
+        "--contrast",
+        contrast,
+        "--skip-bad",
+        "--json",
+    ]
     said = program("frag", "cut", folder, dataset, *options)
     rows = [json.loads(line) for line in (dataset / "sources.jsonl").read_text().splitlines()]
-    program("frag", "sample", dataset, "--split", "train", "--balance", "none", "--format", "raw",
-            "-o", folder.parent / "sample.tar")
+    program(
+        "frag",
+        "sample",
+        dataset,
+        "--split",
+        "train",
+        "--balance",
+        "none",
+        "--format",
+        "raw",
+        "-o",
+        folder.parent / "sample.tar",
+    )
     found = {}
     with tarfile.open(folder.parent / "sample.tar") as tar:
         files = {member.name: tar.extractfile(member).read() for member in tar}

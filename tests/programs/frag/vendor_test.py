@@ -1,9 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
 """`frag cut` on the formats of microscope makers.
 
-    vendor_test.py missing      without Bio-Formats, messages name the format and the way out
-    vendor_test.py installed    with the folder $FRAG_OTHERS that tests/install-others makes
+vendor_test.py missing      without Bio-Formats, messages name the format and the way out
+vendor_test.py installed    with the folder $FRAG_OTHERS that tests/install-others makes
 """
+
 import json
 import os
 import struct
@@ -83,8 +84,10 @@ def czi_keeps_channels_and_scale() -> None:
 
 def installed() -> None:
     if not JAR.exists():
-        print("SKIPPED: FRAG_OTHERS names no folder with Bio-Formats; see tests/install-others",
-              file=sys.stderr)
+        print(
+            "SKIPPED: FRAG_OTHERS names no folder with Bio-Formats; see tests/install-others",
+            file=sys.stderr,
+        )
         sys.exit(77)
     os.environ["FRAG_BIOFORMATS"] = str(JAR)
     assert not doctor()["advice"]

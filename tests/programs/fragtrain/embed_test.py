@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """fragtrain embed computes each feature once, however it is divided or ended; Python reads them."""
+
 import json
 import os
 import resource
@@ -11,10 +12,10 @@ import warnings
 from pathlib import Path
 
 import h5py
-import libfrag
 import numpy as np
 from PIL import Image
 
+import libfrag
 from programs import BIN, fragd, program
 
 CUT = ["--tile", 32, "--angles", "0,30", "--split", "50/25/25"]

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """Five channels of 16 bits pass through cutting, a mirror, Python and training."""
+
 import json
 import os
 import tempfile
@@ -8,10 +9,10 @@ import urllib.request
 from pathlib import Path
 
 import cv2
-import libfrag
 import numpy as np
 import tifffile
 
+import libfrag
 from programs import fragd, program
 
 EDGE, TILE = 96, 32
@@ -80,7 +81,8 @@ def main():
         check_pixels(images, "three.frag", [4, 0, 1])
         program("frag", "pack", "three.frag", "-o", "tars", "--format", "png")
         packed = libfrag.Dataset("tars", "train")[0][0]
-        assert (packed.dtype, packed[..., 0].max() <= 120 < packed[..., 1].max()) == (np.uint16, True)
+        assert packed.dtype == np.uint16
+        assert packed[..., 0].max() <= 120 < packed[..., 1].max()
         with fragd("five.frag") as (_, mirror):
             check_pixels(images, mirror, [0, 1, 2, 3, 4])
             check_formats(mirror)

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """--from OWNER/NAME downloads a model once, and survives or names every fault."""
+
 import json
 import os
 import resource

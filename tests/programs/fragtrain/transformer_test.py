@@ -3,6 +3,7 @@
 
 Needs the folder $FRAG_OTHERS that tests/install-others makes.
 """
+
 import json
 import os
 import re
