@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <array>
 #include <chrono>
+#include <cmath>
 #include <exception>
 #include <optional>
 #include <set>
@@ -32,6 +33,14 @@ std::uint64_t kept_bytes(const fs::path& path, std::uint64_t most) {
 }
 
 }  // namespace
+
+// A mirror that was busy or late has shown no speed. With 0, any crawling one would be preferred
+// for good; so it gets a guess, which halves with each fruitless request.
+std::optional<double> FileTransfer::Server::rate() const {
+  if (seconds == 0) return std::nullopt;
+  if (bytes == 0 && !health.is_unusable()) return std::ldexp(kUntriedInstead, -fruitless);
+  return static_cast<double>(bytes) / seconds;
+}
 
 FileTransfer::FileTransfer(const Mirrors& mirrors, std::function<bool()> cancelled)
     : mirrors_(mirrors), cancelled_(std::move(cancelled)), servers_(mirrors.size()) {}
@@ -171,6 +180,7 @@ void FileTransfer::pull(std::size_t number, const WantedBytes& wanted, std::uint
     --server.busy;
     server.bytes += done - before;
     server.seconds += seconds();
+    server.fruitless += done == before ? 1 : 0;
     bytes_ += done - before;
     if (done > before) server.health.delivered();
     if (paused) server.health.busy(*paused, {});

@@ -69,12 +69,10 @@ class FileTransfer {
     double seconds = 0;
     int busy = 0;                 // fetches in progress
     std::uint64_t failed_at = 0;  // bytes() at its last failure
+    int fruitless = 0;            // requests that brought no byte
 
     // Bytes per second; nullopt if the mirror is untried.
-    std::optional<double> rate() const {
-      if (seconds == 0) return std::nullopt;
-      return static_cast<double>(bytes) / seconds;
-    }
+    std::optional<double> rate() const;
   };
 
   bool over(const Cancelled& cancelled) const;
