@@ -95,6 +95,10 @@ if(FRAG_TRAINER)
   target_precompile_headers(frag_learning PRIVATE
     <ATen/Functions.h> <torch/nn/module.h> <torch/types.h>)
 
+  # Not a part of frag_learning, whose tests need the same roundings as Python's PyTorch.
+  add_library(frag_blas OBJECT network/kernels/blas.cc)
+  target_link_libraries(frag_blas PUBLIC ${FRAG_ONEDNN} PRIVATE frag_options)
+
   # Everything else: evaluations, runs, job files, the worker.
   add_library(frag_training STATIC
     evaluation/baseline.cc evaluation/evaluation.cc evaluation/prediction_file.cc
@@ -134,7 +138,7 @@ if(FRAG_TRAINER)
             commands/learn_main.cc commands/models.cc commands/predict.cc commands/probe.cc
             commands/report.cc commands/simulate.cc commands/submit.cc commands/sweep.cc
             commands/task.cc commands/up.cc commands/worker.cc
-    USES training boinc cli image
+    USES training blas boinc cli image
     LIBRARIES c10)  # for c10::Error in commands/learn_main.cc
   target_include_directories(fragtrain-learn SYSTEM PRIVATE ${TORCH_INCLUDE_DIRS})
 

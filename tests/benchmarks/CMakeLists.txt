@@ -43,9 +43,9 @@ target_link_libraries(aggregate_benchmark PRIVATE frag_options frag_rounds)
 # Compared with PyTorch's step by training_benchmark.py.
 if(FRAG_TRAINER)
   add_executable(training_benchmark training_benchmark.cc)
-  target_link_libraries(training_benchmark PRIVATE frag_options frag_training)
+  target_link_libraries(training_benchmark PRIVATE frag_options frag_blas frag_training)
   add_executable(task_benchmark task_benchmark.cc)
-  target_link_libraries(task_benchmark PRIVATE frag_options frag_training)
+  target_link_libraries(task_benchmark PRIVATE frag_options frag_blas frag_training)
 endif()
 
 # Compared with fragagg by intake_benchmark.py.

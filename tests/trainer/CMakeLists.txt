@@ -25,3 +25,4 @@ frag_test(trainer
   USES training test_support
   LIBRARIES opencv_dnn
   FULL network/inference_test.cc network/models_learn_test.cc export/onnx_test.cc)
+frag_test(blas SOURCES network/kernels/blas_test.cc USES base blas)
