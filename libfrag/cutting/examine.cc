@@ -183,6 +183,8 @@ class FileExaminer {
                        "the table has " + scale_text(entry.micrometres_per_pixel) + ", the file " +
                            scale_text(page.micrometres_per_pixel));
     }
+    if (page.data_bar < 0 && !entry.box && settings_.recipe.crop.bottom == 0)
+      remark(Remark::unstated_bar, 1);
     const std::int64_t bar = page.data_bar * page.levels[row.level].height / page.height;
     if (is_v3 && !entry.box && bar > settings_.recipe.crop.bottom) {
       remark_on_source(Remark::data_bar, count_of(static_cast<std::uint64_t>(bar), "row") +

@@ -41,16 +41,17 @@ struct ExaminedSource {
 
 // What users may want to know about a file that could be used.
 enum class Remark {
-  companions,   // pages that are thumbnails, masks, labels or overviews
-  other_pages,  // pages that the recipe's `page` passes over
-  dark,         // sources of 16 bits that are nearly black in 8 bits
-  doubtful,     // a JPEG file with extra bytes after its pixels
-  data_bar,     // sources whose data bar is left out
-  unscanned,    // sources with black areas that count as background
-  overruled,    // sources whose file states another pixel size than the table, which counts
-  overruling,   // the same in a dataset of an earlier decoder, in which the file's counts
-  converted,    // a file in a vendor format
-  coloured,     // a field with a channel whose file is in colour
+  companions,    // pages that are thumbnails, masks, labels or overviews
+  other_pages,   // pages that the recipe's `page` passes over
+  dark,          // sources of 16 bits that are nearly black in 8 bits
+  doubtful,      // a JPEG file with extra bytes after its pixels
+  data_bar,      // sources whose data bar is left out
+  unstated_bar,  // sources that may have one of unknown height
+  unscanned,     // sources with black areas that count as background
+  overruled,     // sources whose file states another pixel size than the table, which counts
+  overruling,    // the same in a dataset of an earlier decoder, in which the file's counts
+  converted,     // a file in a vendor format
+  coloured,      // a field with a channel whose file is in colour
 };
 
 struct Examination {

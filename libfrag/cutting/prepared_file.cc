@@ -10,6 +10,7 @@
 #include "libfrag/base/stop.h"
 #include "libfrag/base/text.h"
 #include "libfrag/dataset/mixed_scales.h"
+#include "libfrag/dataset/source_pixels.h"
 #include "libfrag/image/channel_stack.h"
 #include "libfrag/image/formats/bio_formats.h"
 #include "libfrag/image/formats/read.h"
@@ -79,6 +80,7 @@ class ChannelJoiner {
     const PreparedFile prepared = converted_if_needed(path);
     const ImageFile file = ImageFile::from_path(prepared.path, decoder_);
     for (std::uint32_t page = 0; page < file.pages(); ++page) {
+      require_white(file, page, recipe_);
       const PageInfo info = file.info(page, {0});
       ChannelStack& stack = stack_ ? *stack_ : begin(info, file.pages());
       require_fit(info, file.pages());

@@ -23,6 +23,10 @@ std::string sentence(Remark remark, std::uint64_t count) {
              " extra bytes after the JPEG data, which can be a sign of damage; look at the pixels";
     case Remark::data_bar:
       return "the microscope's data bar is left out of " + count_of(count, "image");
+    case Remark::unstated_bar:
+      return count_of(count, "image") + are +
+             "from a Zeiss SEM, which does not state the height of its data bar; if you see one, "
+             "add --crop bottom=ROWS";
     case Remark::unscanned:
       return "black areas of " + count_of(count, "image") +
              " count as not scanned, and so as background";

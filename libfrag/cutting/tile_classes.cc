@@ -12,13 +12,22 @@
 namespace frag {
 namespace {
 
-// Position of the pixels of `row` in level 0 of its page, to which masks and annotations refer.
-Placement placement_of(const ImageFile& file, const Source& row) {
+// Position of the pixels of `scaled` in the recipe's level of its page, to which masks refer even
+// if the pixels come from a coarser one.
+Placement placement_of(const LabelledFile& entry, const ImageFile& file, Recipe recipe,
+                       const Source& scaled) {
+  Source row = scaled;
+  if (row.level != recipe.level) {
+    recipe.micrometres_per_pixel = 0;
+    row.level = static_cast<std::uint32_t>(recipe.level);
+    row.box = entry.box;
+    lay_out_source(file, recipe, row);
+  }
   const PageInfo page = file.info(row.page, row.picked);
   const PageLevel& level = page.levels[row.level];
   Placement placement;
-  placement.width = row.width;
-  placement.height = row.height;
+  placement.width = scaled.width;
+  placement.height = scaled.height;
   placement.region = row.box.value_or(Box{0, 0, level.width, level.height});
   placement.original_width = level.width;
   placement.original_height = level.height;
@@ -93,7 +102,7 @@ void require_labels(const LabelledFile& entry, const ImageFile& file, const Reci
   if (recipe.labels.from == LabelsFrom::geojson) open_outlines(entry, file, recipe, row);
   if (recipe.labels.from != LabelsFrom::mask) return;
   const MaskFile mask = open_mask(entry, file, recipe, row);
-  mask_grid(placement_of(file, row), mask.width(), mask.height(), recipe.tile);
+  mask_grid(placement_of(entry, file, recipe, row), mask.width(), mask.height(), recipe.tile);
 }
 
 TileClasses::TileClasses(const LabelledFile& entry, const ImageFile& file, const Recipe& recipe,
@@ -106,7 +115,7 @@ TileClasses::TileClasses(const LabelledFile& entry, const ImageFile& file, const
         CellGrid::for_tile(Placement::whole(row.width, row.height), row.width, row.height, tile),
         file.decoder() >= Decoder::v3 && recipe.detail_rule().seeks_dark_foreground());
   if (!recipe.labels.within_sources()) return;
-  const Placement placement = placement_of(file, row);
+  const Placement placement = placement_of(entry, file, recipe, row);
   const PageInfo page = file.info(row.page, row.picked);
   if (recipe.labels.from == LabelsFrom::mask) {
     for (const auto& [name, colour] : recipe.labels.values) classes_.push_back(name);

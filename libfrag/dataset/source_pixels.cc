@@ -112,14 +112,18 @@ Image spread_over_8_bit(Image pixels) {
 
 }  // namespace
 
-void lay_out_source(const ImageFile& file, const Recipe& recipe, Source& row, StatedScale stated) {
-  row.picked = recipe.picked;
-  const PageInfo page = file.info(row.page, row.picked);
-  if (const char* kind = file.unbounded(row.page); kind && recipe.contrast == Contrast::none) {
+void require_white(const ImageFile& file, std::uint32_t page, const Recipe& recipe) {
+  if (const char* kind = file.unbounded(page); kind && recipe.contrast == Contrast::none) {
     throw Error(Errc::bad_input, std::string("samples of ") + kind +
                                      " have no fixed white; cut with --contrast stretch, or scale "
                                      "the values to 8 or 16 bits and save it again");
   }
+}
+
+void lay_out_source(const ImageFile& file, const Recipe& recipe, Source& row, StatedScale stated) {
+  row.picked = recipe.picked;
+  const PageInfo page = file.info(row.page, row.picked);
+  require_white(file, row.page, recipe);
   const PageLevel level = level_of(page, row.level);
   const Box all = {0, 0, level.width, level.height};
   const Box asked = row.box.value_or(all);

@@ -93,6 +93,10 @@ struct StatedScale {
   bool overrules = false;            // it also counts if the page gives its own
 };
 
+// Errc::bad_input if the samples of the page have no fixed white, and the recipe corrects no
+// contrast.
+void require_white(const ImageFile& file, std::uint32_t page, const Recipe& recipe);
+
 // Fills in the box, size, channels, bits and pixel size of `row` from its page, its box (if given)
 // and the recipe. Errc::bad_input with the reason if the page cannot become a source. From
 // decoder 3 on, it leaves out a data bar, and a source of level 0 that is scaled gets the nearest

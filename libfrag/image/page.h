@@ -45,7 +45,7 @@ struct PageInfo {
   // True if reading a region decodes only that region, false if it decodes the whole page.
   bool by_region = false;
   std::vector<PageLevel> levels;  // largest first; at least one
-  // Rows at the bottom of level 0 that show the microscope's data bar.
+  // Rows at the bottom of level 0 that show the microscope's data bar; -1: it may have one.
   std::int64_t data_bar = 0;
   // Where the scanned area of a slide begins, in pixels of level 0. QuPath counts from there.
   std::int64_t origin_x = 0;

@@ -75,10 +75,11 @@ MicroscopeNotes from_fei(std::string_view text, const PictureSize& size) {
 }
 
 MicroscopeNotes from_zeiss(std::string_view text, const PictureSize& size) {
-  if (const double own = length_after(text, "Image Pixel Size ="); own > 0) return {own};
-  if (const double field = length_after(text, "Width ="); field > 0) return {field / size.width};
+  if (const double own = length_after(text, "Image Pixel Size ="); own > 0) return {own, -1};
+  if (const double field = length_after(text, "Width ="); field > 0)
+    return {field / size.width, -1};
   // "Pixel Size" holds for an image that is 1,024 pixels wide.
-  return {length_after(text, "Pixel Size =") * 1024 / size.width};
+  return {length_after(text, "Pixel Size =") * 1024 / size.width, -1};
 }
 
 MicroscopeNotes from_tescan(std::string_view text, const PictureSize& size) {

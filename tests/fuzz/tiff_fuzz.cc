@@ -12,7 +12,7 @@ FRAG_FUZZ(bytes) {
   frag::TiffTags tags(bytes);
   for (std::uint32_t page = 0; page < kMost; ++page) {
     const std::vector<frag::TiffTag> directory = tags.next();
-    if (frag::read_microscope(tags, directory).data_bar < 0) __builtin_trap();
+    if (frag::read_microscope(tags, directory).data_bar < -1) __builtin_trap();
     for (const frag::TiffTag& tag : directory) {
       if (tags.value(tag).size() > bytes.size()) __builtin_trap();
     }

@@ -108,7 +108,8 @@ class Predict {
                        .whole_paths = arguments.places.size() > 1,
                        .trained = facts_of(network_.card()),
                        .pixel_size = arguments.pixel_size,
-                       .as_cut = arguments.as_cut};
+                       .as_cut = arguments.as_cut,
+                       .fields = &fields_};
     if (!arguments.channel_files.empty())
       rules.recipe.channel_files = channel_marks_of(arguments.channel_files);
     if (arguments.pixel_size > 0 && (!rules.trained.pixel_sizes || rules.trained.tile == 0)) {
@@ -147,6 +148,7 @@ class Predict {
   std::optional<AtomicFile> table_, fragments_;
   std::optional<FileNames> maps_, outlines_;
   RemarkList remarks_;
+  std::set<std::string> fields_;
   Json pictures_ = Json::array();
   std::vector<std::uint64_t> called_;  // images per class
   std::uint64_t unfamiliar_ = 0;       // images unlike the training images

@@ -29,6 +29,7 @@ Recipe recipe_for(const Recipe& own, const PictureRules& rules) {
   trained.page = own.page;
   trained.level = own.level;
   trained.crop = own.crop;
+  trained.channel_files = own.channel_files;
   if (!own.picked.empty() || !trained.picked.empty()) {
     trained.picked = own.picked;
     trained.channels = own.channels;
@@ -41,9 +42,18 @@ std::string changed_keys(const Recipe& from, const Recipe& to) {
   const Json before = fragment_recipe_json(from), after = fragment_recipe_json(to);
   std::vector<std::string> keys;
   for (const auto& item : after.items()) {
-    if (before[item.key()] != item.value()) keys.push_back(item.key() + " " + item.value().dump());
+    if (before.value(item.key(), Json()) != item.value())
+      keys.push_back(item.key() + " " + item.value().dump());
   }
   return join(keys, ", ");
+}
+
+Box box_at_level_0(const Source& row, const PageInfo& page) {
+  const PageLevel& level = page.levels[row.level];
+  const Box box = row.box.value_or(Box{0, 0, level.width, level.height});
+  const std::int64_t x = box.x * page.width / level.width, y = box.y * page.height / level.height;
+  return {x, y, (box.x + box.width) * page.width / level.width - x,
+          (box.y + box.height) * page.height / level.height - y};
 }
 
 class DatasetPictures : public PictureSource {
@@ -122,6 +132,10 @@ class DatasetPictures : public PictureSource {
     recipe.picked = row.picked;
     LabelledFile entry;
     entry.box = row.box;
+    if (row.level > catalog_.recipe().level) {  // chosen for its pixel size; another may suit now
+      recipe.level = 0;
+      entry.box = box_at_level_0(row, pixels.file().info(row.page, row.picked));
+    }
     const Footprint& footprint = pixels.footprint();
     entry.micrometres_per_pixel = footprint.micrometres_per_pixel / footprint.pixel_width;
     return cut_page(pixels.file(), std::move(entry), row.page, std::move(recipe), rules_);

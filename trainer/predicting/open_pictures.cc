@@ -68,6 +68,7 @@ class FilePictures : public PictureSource {
     attempt("", [&] {
       prepared = prepare_file(entry, rules_.recipe, rules_.decoder);
       file = ImageFile::from_path(prepared.path, rules_.decoder);
+      if (named.channel_files.empty()) require_all_channels(*file);
       pages = pages_of(*file);
     });
     for (const std::uint32_t page : pages) {
@@ -79,6 +80,15 @@ class FilePictures : public PictureSource {
   }
 
  private:
+  // The colours of one channel's file would pass for three dyes.
+  void require_all_channels(const ImageFile& file) const {
+    const std::vector<std::string>& marks = rules_.recipe.channel_files;
+    if (marks.empty() || !file.info(0, {0}).names.empty()) return;
+    throw Error(Errc::bad_input,
+                "the network takes one file per channel, marked " + join(marks, ", ") +
+                    "; give a folder with all of them, or their marks with --channel-files");
+  }
+
   std::vector<std::uint32_t> pages_of(const ImageFile& file) const {
     std::vector<std::uint32_t> pages(file.pages());
     std::iota(pages.begin(), pages.end(), 0U);
@@ -171,9 +181,12 @@ std::unique_ptr<PictureSource> open_pictures(const std::string& place, const Pic
   if (!rules.split.empty())
     throw Error(Errc::usage, place + " is not a dataset and has no splits; leave out --split");
   if (fs::is_directory(place)) return open_folder(place, rules);
-  return std::make_unique<FilePictures>(
-      std::vector<NamedPath>{with_other_channels(place, rules.recipe.channel_files)},
-      PictureSource::Ignored(), rules);
+  std::vector<NamedPath> files{with_other_channels(place, rules.recipe.channel_files)};
+  // A pattern such as *.tif names each field once per channel.
+  if (!files[0].channel_files.empty() && rules.fields != nullptr &&
+      !rules.fields->insert(files[0].path.string()).second)
+    files.clear();
+  return std::make_unique<FilePictures>(std::move(files), PictureSource::Ignored(), rules);
 }
 
 }  // namespace frag::trainer

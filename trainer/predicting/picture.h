@@ -10,6 +10,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -55,6 +56,9 @@ struct PictureRules {
   InputFacts trained = {};           // the network's input
   double pixel_size = 0;             // of the images in micrometres, whatever they state; 0: theirs
   bool as_cut = false;               // datasets keep their own fragments
+                        // If set, the first files of the fields that were named so far; each is
+                        // classified once.
+  std::set<std::string>* fields = nullptr;
 };
 
 class PictureSource {

@@ -38,6 +38,23 @@ def cut(micrometres):
     return [(row.get("level", 0), row["width"]) for row in rows]
 
 
+def check_masks():
+    """A mask counts pixels of level 0, of the slide or of its crop, whichever level is read."""
+    os.remove("slides/x20/x20.svs")
+    Path("recipe.toml").write_text(
+        '[labels]\nfrom = "mask"\nmask = "../{stem}.png"\nvalues = { a = 1, b = 2 }\n'
+    )
+    for size in ((1024, 1536), (512, 768)):
+        mask = np.full(size, 2, np.uint8)
+        mask[:, :128] = 1
+        cv2.imwrite("x40.png", mask)
+        words = ["--tile", 32, "--overlap", 0, "--angles", 0, "--split", "train", "--force"]
+        words += ["--micrometres-per-pixel", 1.008, "--crop", "right=768,bottom=512"]
+        program("frag", "cut", "slides", "d.frag", "--recipe", "recipe.toml", *words)
+        row = json.loads(Path("d.frag/sources.jsonl").read_text())
+        assert (row["level"], [kept[1] for kept in row["kept"]]) == (1, [4, 20])
+
+
 def main():
     noise = cv2.GaussianBlur(np.random.default_rng(1).normal(size=(1024, 1536, 3)), (0, 0), 24)
     tissue = np.clip(128 + 40 * noise / noise.std(), 0, 255).astype(np.uint8)
@@ -49,6 +66,7 @@ def main():
         assert cut(1) == [(0, 387), (1, 387)]
         assert cut(3) == [(1, 129), (1, 129)]
         assert cut(4) == [(1, 97), (2, 97)]
+        check_masks()
 
 
 main()

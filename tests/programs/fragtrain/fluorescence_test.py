@@ -72,6 +72,23 @@ def check_training(mirror):
     assert "--channels" in program("fragtrain", "eval", "run", "three.frag", status=2)
 
 
+def check_channel_files(images):
+    """One file per channel gives the same classes, and each field once."""
+    marks = [f"_w{channel}" for channel in range(5)]
+    for name in ("fine/0.ome.tif", "coarse/0.ome.tif"):
+        Path("plate", name).parent.mkdir(parents=True)
+        for channel, mark in enumerate(marks):
+            tifffile.imwrite(f"plate/{Path(name).parent}/A{mark}.tif", images[name][..., channel])
+    words = ["predict", "run", *sorted(Path("plate").glob("*/*")), "--json", "--channel-files"]
+    answer = json.loads(program("fragtrain", *words, ",".join(marks)))
+    assert [image["class"] for image in answer["images"]] == ["coarse", "fine"]
+    assert "--channel-files" in program("fragtrain", *words, "a1,a2,a3,a4,a5", status=3)
+    for mark in marks:
+        tifffile.imwrite(f"plate/fine/A{mark}.tif", np.ones((EDGE, EDGE), np.float32))
+    words = ["plate", "plate.frag", "--tile", TILE, "--channel-files", ",".join(marks), "--strict"]
+    assert "no fixed white" in program("frag", "cut", *words, "--split", "train", status=3)
+
+
 def main():
     with tempfile.TemporaryDirectory() as name:
         os.chdir(name)
@@ -87,6 +104,7 @@ def main():
             check_pixels(images, mirror, [0, 1, 2, 3, 4])
             check_formats(mirror)
             check_training(mirror)
+        check_channel_files(images)
 
 
 main()
