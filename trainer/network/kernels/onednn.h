@@ -4,6 +4,7 @@
 #pragma once
 
 #include <ATen/Functions.h>
+#include <ATen/TensorOperators.h>
 #include <c10/util/accumulate.h>
 
 #include <dnnl.hpp>
