@@ -62,7 +62,7 @@ if(FRAG_TRAINER)
     data/input_match.cc data/sample_reader.cc data/task_sample.cc data/texture.cc
     settings/augmentation.cc settings/class_weights.cc settings/model_card.cc
     settings/module_file.cc settings/schedule.cc settings/seen_sources.cc
-    settings/texture_distribution.cc settings/training_sources.cc)
+    settings/texture_distribution.cc settings/training_sources.cc settings/view_plan.cc)
   target_link_libraries(frag_batches PUBLIC frag_fetching frag_key_set frag_meeting frag_records
                                             frag_transformer_shape
                                      PRIVATE frag_options frag_image opencv_core)
@@ -101,6 +101,7 @@ if(FRAG_TRAINER)
 
   # Everything else: evaluations, runs, job files, the worker.
   add_library(frag_training STATIC
+    automatic/choices.cc
     evaluation/baseline.cc evaluation/evaluation.cc evaluation/prediction_file.cc
     evaluation/warnings.cc jobs/final_weights.cc jobs/job_check.cc jobs/job_defaults.cc
     jobs/job_file.cc jobs/job_keys.cc jobs/prepared_job.cc jobs/simulation/fleet.cc
@@ -124,7 +125,7 @@ if(FRAG_TRAINER)
     transfer/embedding/embed.cc transfer/embedding/encoder.cc transfer/embedding/selection.cc
     transfer/pretrained/checkpoint_names.cc transfer/pretrained/pretrained.cc
     transfer/pretrained/timm.cc
-    transfer/probing/probe.cc)
+    transfer/probing/probe.cc viewing/classifier.cc viewing/view_head.cc)
   target_link_libraries(frag_training PUBLIC frag_pages frag_cli frag_learning frag_torch_file
                                              frag_features frag_hub frag_watching
                                       PRIVATE frag_options frag_image)

@@ -44,6 +44,7 @@ Json to_json_for_others(const ModelCard& card) {
   if (card.norm_epsilon) json["norm_epsilon"] = *card.norm_epsilon;
   if (card.model == kTransformer) json["transformer"] = to_json(card.transformer);
   if (card.mixed_precision) json["precision"] = "mixed";
+  if (!card.views.empty()) json["views"] = to_json(card.views);
   if (card.pixel_sizes) json["pixel_sizes"] = to_json(*card.pixel_sizes);
   if (const auto& levels = card.levels) {
     json["levels"] = {{"low", levels->low},
@@ -107,6 +108,8 @@ ModelCard model_card_from_json(const Json& json, const std::string& what) {
     card.transformer = transformer_shape_from_json(json_get<Json>(json, "transformer", what),
                                                    what + ": key \"transformer\"");
   }
+  if (json.contains("views"))
+    card.views = view_plan_from_json(json["views"], what + ": key \"views\"");
   card.mixed_precision = json_get_or<std::string>(json, "precision", "", what) == "mixed";
   card.temperature = json_get_or<double>(json, "temperature", 1, what);
   if (json.contains("norm_epsilon")) {

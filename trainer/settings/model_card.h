@@ -20,6 +20,7 @@
 //   "norm_epsilon"  what batch norms add to the variance; absent: the model's own
 //   "transformer"   the options of the model "vit" (transformer_shape.h)
 //   "precision"     "mixed": it was fitted in bfloat16, and computes so on processors that have it
+//   "views"         it classifies an image from several views (view_plan.h)
 // If "model" is "torchscript", also "module_sha256": the digest of the module's file. "recipe"
 // holds the keys of docs/reference/recipes.md that say how fragments are cut and from what; older
 // files have none.
@@ -38,6 +39,7 @@
 #include "trainer/settings/texture_distribution.h"
 #include "trainer/settings/training_sources.h"
 #include "trainer/settings/transformer_shape.h"
+#include "trainer/settings/view_plan.h"
 
 namespace frag::trainer {
 
@@ -78,6 +80,7 @@ struct ModelCard {
   std::optional<Levels> levels = {};                 // absent if unknown
   TransformerShape transformer = {};                 // used only if `model` is kTransformer
   bool mixed_precision = false;
+  ViewPlan views = {};
 
   bool operator==(const ModelCard&) const = default;
 };

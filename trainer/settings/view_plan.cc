@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/settings/view_plan.h"
+
+#include "libfrag/base/error.h"
+#include "libfrag/base/text.h"
+#include "libfrag/image/render.h"
+
+namespace frag::trainer {
+namespace {
+
+constexpr std::size_t kMostScales = 8;
+constexpr std::int64_t kMostViewInput = 4096, kMostViews = 65536, kWidestAttention = 4096;
+
+std::int64_t view_number(const Json& json, const char* key, std::int64_t least, std::int64_t most,
+                         const std::string& what) {
+  const auto number = json_get<std::int64_t>(json, key, what);
+  if (number >= least && number <= most) return number;
+  throw Error(Errc::bad_input, what + ": key " + in_quotes(key) + " must be between " +
+                                   std::to_string(least) + " and " + std::to_string(most));
+}
+
+}  // namespace
+
+Json to_json(const ViewScale& scale) {
+  return {{"tile", scale.tile},
+          {"input", scale.input},
+          {"most", scale.most},
+          {"attention", scale.attention}};
+}
+
+Json to_json(const ViewPlan& plan) {
+  Json scales = Json::array();
+  for (const ViewScale& scale : plan.scales) scales.push_back(to_json(scale));
+  Json json{{"scales", scales}, {"least_edge", plan.least_edge}, {"most_edge", plan.most_edge}};
+  if (plan.per_group) json["group"] = plan.group;
+  return json;
+}
+
+ViewPlan view_plan_from_json(const Json& json, const std::string& what) {
+  const auto scales = json_get<Json>(json, "scales", what);
+  if (!scales.is_array() || scales.empty() || scales.size() > kMostScales) {
+    throw Error(Errc::bad_input,
+                what + ": key \"scales\" must list 1 to " + count_of(kMostScales, "scale"));
+  }
+  ViewPlan plan{.scales = {},
+                .least_edge = view_number(json, "least_edge", 1, kMaxEdge, what),
+                .most_edge = view_number(json, "most_edge", 1, kMaxEdge, what),
+                .per_group = json.contains("group"),
+                .group = json_get_or<std::string>(json, "group", "", what)};
+  for (const Json& scale : scales) {
+    plan.scales.push_back(
+        {.tile = view_number(scale, "tile", 0, kMaxTile, what),
+         .input = view_number(scale, "input", 1, kMostViewInput, what),
+         .most = view_number(scale, "most", 1, kMostViews, what),
+         .attention = view_number(scale, "attention", 0, kWidestAttention, what)});
+  }
+  return plan;
+}
+
+std::string describe(const ViewScale& scale) {
+  if (scale.tile == 0) return "the whole image";
+  return count_of(static_cast<std::uint64_t>(scale.most), "fragment") + " of " +
+         std::to_string(scale.tile) + " px";
+}
+
+}  // namespace frag::trainer

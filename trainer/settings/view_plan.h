@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The key "views" of a model card: the network classifies an image from several views of it
+// (docs/reference/auto.md). Values and pure functions.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "libfrag/base/json.h"
+
+namespace frag::trainer {
+
+// The views of one size.
+struct ViewScale {
+  std::int64_t tile = 0;   // edge in pixels of the image; 0: the whole image
+  std::int64_t input = 0;  // edge in pixels that a view is resized to
+  std::int64_t most = 1;   // views per image
+  // Width of the gated attention that weighs the views; 0: they count equally.
+  std::int64_t attention = 0;
+
+  bool operator==(const ViewScale&) const = default;
+};
+
+struct ViewPlan {
+  std::vector<ViewScale> scales;  // largest first; empty: the network classifies fragments
+  // The least and the largest shorter edge of the training images, in pixels.
+  std::int64_t least_edge = 0, most_edge = 0;
+  // The class belongs to all images of a group together. `group` is the recipe's key, if known.
+  bool per_group = false;
+  std::string group = {};
+
+  bool empty() const { return scales.empty(); }
+  bool operator==(const ViewPlan&) const = default;
+};
+
+Json to_json(const ViewScale& scale);
+Json to_json(const ViewPlan& plan);
+// Throws Errc::bad_input that begins with `what` and names the key.
+ViewPlan view_plan_from_json(const Json& json, const std::string& what);
+
+// "the whole image", "6 fragments of 128 px".
+std::string describe(const ViewScale& scale);
+
+}  // namespace frag::trainer

@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/viewing/classifier.h"
+
+#include <algorithm>
+#include <cmath>
+#include <utility>
+
+#include "libfrag/weights/optimiser_tensors.h"
+
+namespace frag::trainer {
+namespace {
+
+constexpr const char* kViewTensors = "views.";
+
+// Calls visit(tensor, numbers) for all tensors of the heads, which may be const.
+template <class Heads, class Visit>
+void for_each_tensor(const Network& network, Heads& heads, const Visit& visit) {
+  const ModelCard& card = network.card();
+  for (std::size_t i = 0; i < heads.size(); ++i) {
+    const std::string scale = kViewTensors + std::to_string(i) + ".";
+    const auto visit_layer = [&](const std::string& name, auto& layer, std::int64_t outputs) {
+      visit({.name = scale + name + ".weight", .shape = {outputs, network.feature_count()}},
+            layer.weight);
+      visit({.name = scale + name + ".bias", .shape = {outputs}}, layer.bias);
+    };
+    visit_layer("classes", heads[i].classes, std::ssize(card.classes));
+    const std::int64_t width = card.views.scales[i].attention;
+    if (width == 0) continue;
+    visit_layer("content", heads[i].attention.content, width);
+    visit_layer("gate", heads[i].attention.gate, width);
+    visit({.name = scale + "score", .shape = {width}}, heads[i].attention.score);
+  }
+}
+
+rounds::ModelWeights take_view_heads(rounds::ModelWeights& weights) {
+  rounds::ModelWeights network{.layout = {.tensors = {}, .card = weights.layout.card, .report = {}},
+                               .numbers = {}};
+  rounds::ModelWeights heads;
+  for (std::size_t i = 0; i < weights.numbers.size(); ++i) {
+    const rounds::TensorInfo& tensor = weights.layout.tensors[i];
+    rounds::ModelWeights& part = tensor.name.starts_with(kViewTensors) ? heads : network;
+    part.layout.tensors.push_back(tensor);
+    part.numbers.push_back(std::move(weights.numbers[i]));
+  }
+  weights = std::move(network);
+  return heads;
+}
+
+}  // namespace
+
+std::string Classifier::weights() const {
+  rounds::ModelWeights all = network.numbers();
+  for_each_tensor(network, heads,
+                  [&](const rounds::TensorInfo& tensor, const std::vector<float>& numbers) {
+                    all.layout.tensors.push_back(tensor);
+                    all.numbers.push_back({.floats = numbers, .integers = {}});
+                  });
+  return rounds::write_weights(all);
+}
+
+Classifier classifier_of(ModelCard card, rounds::ModelWeights weights, const std::string& what,
+                         const ModuleFile* module) {
+  std::vector<ViewHead> heads(card.views.scales.size());
+  if (heads.empty()) return {Network(std::move(card), weights, what, module)};
+  const rounds::ModelWeights stored = take_view_heads(weights);
+  Network network(std::move(card), weights, what, module);
+  for_each_tensor(network, heads, [&](const rounds::TensorInfo& tensor, std::vector<float>& to) {
+    const rounds::TensorInfo* found = stored.layout.find(tensor.name);
+    if (found != nullptr && found->shape == tensor.shape && found->dtype == tensor.dtype)
+      to = stored.of(*found).floats;
+    if (to.empty() || !std::ranges::all_of(to, [](float one) { return std::isfinite(one); })) {
+      throw Error(Errc::bad_input, what + ": the tensor " + tensor.name + " must hold " +
+                                       rounds::shape_text(tensor.shape) + " finite numbers");
+    }
+  });
+  return {std::move(network), std::move(heads)};
+}
+
+Classifier classifier_of(const rounds::WeightsFile& file, const std::string& what,
+                         const ModuleFile* module) {
+  rounds::ModelWeights weights = rounds::trained_network(rounds::read_weights(file));
+  ModelCard card = model_card_from_json(weights.layout.card, what);
+  return classifier_of(std::move(card), std::move(weights), what, module);
+}
+
+void drop_view_heads(rounds::ModelWeights& weights) {
+  take_view_heads(weights);
+}
+
+}  // namespace frag::trainer

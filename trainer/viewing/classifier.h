@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The content of any weights file: a network and, if its card has views, a head for each scale.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "libfrag/weights/model_weights.h"
+#include "trainer/network/network.h"
+#include "trainer/viewing/view_head.h"
+
+namespace frag::trainer {
+
+struct Classifier {
+  // With views, its own last layer is that of the first scale.
+  Network network;
+  std::vector<ViewHead> heads = {};  // in the order of the card's scales
+
+  const ModelCard& card() const { return network.card(); }
+  bool has_views() const { return !heads.empty(); }
+
+  // A complete safetensors file.
+  std::string weights() const;
+};
+
+// `card` is that of `weights`, or a copy with fewer records. Errors as Network's constructors.
+Classifier classifier_of(ModelCard card, rounds::ModelWeights weights, const std::string& what,
+                         const ModuleFile* module = nullptr);
+Classifier classifier_of(const rounds::WeightsFile& file, const std::string& what,
+                         const ModuleFile* module = nullptr);
+
+// Leaves only the tensors of the network.
+void drop_view_heads(rounds::ModelWeights& weights);
+
+}  // namespace frag::trainer
