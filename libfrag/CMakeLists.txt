@@ -207,7 +207,7 @@ frag_library(weights
   USES base)
 
 frag_library(features O1
-  SOURCES features/encoder_folder.cc features/feature_block.cc features/feature_store.cc
+  SOURCES features/encoder_folder.cc features/feature_block.cc features/feature_file.cc features/feature_store.cc
           features/upright_tiles.cc
   USES fetching weights)
 

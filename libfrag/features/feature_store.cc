@@ -7,8 +7,6 @@
 
 #include "libfrag/base/digest.h"
 #include "libfrag/base/error.h"
-#include "libfrag/base/file.h"
-#include "libfrag/base/note.h"
 #include "libfrag/image/render.h"
 
 namespace frag {
@@ -62,25 +60,8 @@ void FeatureStore::add(FragmentId id, std::span<const float> features) {
   changed_ = true;
 }
 
-// Not synced: that would take longer than small encoders do, and the digest shows what a power cut
-// leaves.
 void FeatureStore::flush() {
-  if (!std::exchange(changed_, false)) return;
-  make_folders(file().parent_path());
-  const FileLock only_writer = folder_.lock();
-  block_.merge(read_file_of_block(Damage::unsaid));
-  const std::filesystem::path unfinished = file().string() + kUnfinished;
-  std::error_code failure;
-  try {
-    FileWriter writer(unfinished);
-    writer.write(write_feature_block(block_, folder_.width(), folder_.digest() + name_));
-    writer.flush();
-  } catch (const Error&) {
-    std::filesystem::remove(unfinished, failure);
-    throw;
-  }
-  std::filesystem::rename(unfinished, file(), failure);
-  if (failure) throw Error(Errc::io, file().string() + ": " + failure.message());
+  if (std::exchange(changed_, false)) write_feature_file(folder_, name_, block_);
 }
 
 std::int64_t FeatureStore::move_to(FragmentId id) {
@@ -91,25 +72,12 @@ std::int64_t FeatureStore::move_to(FragmentId id) {
     const Json pixels{source.pixels, source.width, source.height, source.channels, source.bits};
     name_ = xxh3_128_hex(pixels.dump() + tiling_) + "-" + std::to_string(block);
     end_ = 0;  // if reading fails
-    block_ = read_file_of_block(damage_);
+    block_ = read_feature_file(folder_, name_, damage_);
     first_of_source_ = source.first_fragment;
     first_ = first_of_source_ + block * kBlock;
     end_ = std::min(first_ + kBlock, first_of_source_ + source.fragments);
   }
   return static_cast<std::int64_t>(id - first_of_source_);
-}
-
-std::filesystem::path FeatureStore::file() const {
-  return folder_.path() / name_.substr(0, 2) / (name_ + ".safetensors");
-}
-
-FeatureBlock FeatureStore::read_file_of_block(Damage damage) const {
-  if (!std::filesystem::exists(file())) return {};
-  auto block = parse_feature_block(read_file(file()), folder_.width(), folder_.digest() + name_);
-  if (block) return std::move(*block);
-  if (damage == Damage::noted)
-    print_note(file().string() + " is damaged, so its features count as missing");
-  return {};
 }
 
 }  // namespace frag

@@ -7,13 +7,11 @@
 // of processes may share the folder.
 #pragma once
 
-#include <filesystem>
 #include <span>
 #include <string>
 
 #include "libfrag/dataset/catalog.h"
-#include "libfrag/features/encoder_folder.h"
-#include "libfrag/features/feature_block.h"
+#include "libfrag/features/feature_file.h"
 
 namespace frag {
 
@@ -21,7 +19,7 @@ class FeatureStore {
  public:
   static constexpr std::uint64_t kBlock = 1024;  // ids per file
 
-  enum class Damage { noted, unsaid };
+  using Damage = FeatureDamage;
 
   // `catalog` must outlive it.
   FeatureStore(EncoderFolder folder, const Catalog& catalog, Damage damage = Damage::noted);
@@ -42,8 +40,6 @@ class FeatureStore {
  private:
   // Returns the fragment's number within its source.
   std::int64_t move_to(FragmentId id);
-  std::filesystem::path file() const;
-  FeatureBlock read_file_of_block(Damage damage) const;
 
   const EncoderFolder folder_;
   const Catalog& catalog_;
