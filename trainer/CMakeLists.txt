@@ -71,6 +71,7 @@ if(FRAG_TRAINER)
 
   # Only these files include LibTorch's headers, which are slow to compile.
   add_library(frag_learning STATIC
+    automatic/heads/attention.cc automatic/heads/bags.cc automatic/heads/ridge.cc automatic/heads/standardised.cc
     export/network_onnx.cc export/network_script.cc export/onnx/graph.cc export/onnx/module.cc
     export/onnx/operators.cc network/activation.cc network/compute.cc network/inference.cc
     network/kernels/attention.cc network/kernels/convolution.cc network/kernels/processor.cc
@@ -102,6 +103,7 @@ if(FRAG_TRAINER)
   # Everything else: evaluations, runs, job files, the worker.
   add_library(frag_training STATIC
     automatic/choices.cc
+    automatic/budget.cc automatic/heads/held_out.cc automatic/heads/selection.cc automatic/item_features.cc automatic/items.cc
     evaluation/baseline.cc evaluation/evaluation.cc evaluation/prediction_file.cc
     evaluation/warnings.cc jobs/final_weights.cc jobs/job_check.cc jobs/job_defaults.cc
     jobs/job_file.cc jobs/job_keys.cc jobs/prepared_job.cc jobs/simulation/fleet.cc
@@ -125,7 +127,9 @@ if(FRAG_TRAINER)
     transfer/embedding/embed.cc transfer/embedding/encoder.cc transfer/embedding/selection.cc
     transfer/pretrained/checkpoint_names.cc transfer/pretrained/pretrained.cc
     transfer/pretrained/timm.cc
-    transfer/probing/probe.cc viewing/classifier.cc viewing/view_head.cc)
+    transfer/probing/probe.cc 
+    viewing/classifier.cc viewing/view_encoder.cc viewing/view_head.cc viewing/views.cc
+    predicting/view_prediction.cc)
   target_link_libraries(frag_training PUBLIC frag_pages frag_cli frag_learning frag_torch_file
                                              frag_features frag_hub frag_watching
                                       PRIVATE frag_options frag_image)

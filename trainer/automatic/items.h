@@ -4,9 +4,12 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
+#include <span>
+#include <string>
 #include <vector>
 
-#include "frag/render.h"
+#include "libfrag/dataset/catalog.h"
 
 namespace frag::trainer {
 
@@ -22,8 +25,33 @@ struct Item {
 struct Items {
   Unit unit = Unit::image;
   std::vector<Item> all;
-  // Per item, from 0 without gaps; a group is in one fold. Empty if a class has too few groups.
+  // Per item, from 0 without gaps; a group is in one fold. May be empty: no item is held out.
   std::vector<std::uint32_t> folds;
 };
+
+const char* name_of(Unit unit);
+
+// `groups` has the group of each source of the catalogue; `sources` are those to take.
+struct ItemSources {
+  const Catalog& catalog;
+  std::span<const std::uint32_t> groups;
+  std::vector<std::uint32_t> sources;
+};
+
+// Those of one split; empty: of all. Throws Errc::not_found if there are none.
+std::vector<std::uint32_t> sources_in(const Catalog& catalog, const std::string& split);
+
+Items image_items(const ItemSources& from);
+// One for each group of the catalogue. Throws Errc::bad_input if it has several classes.
+Items group_items(const ItemSources& from);
+// At most `most` fragments, in ascending order: as evenly over the classes as they allow, and
+// within a class over the sources.
+Items fragment_items(const ItemSources& from, std::uint64_t most, std::uint64_t seed);
+
+// The number of groups of each class that occurs.
+std::map<std::uint32_t, std::size_t> groups_by_class(const Items& items);
+
+// At most `most` folds, which share each class as evenly as its groups allow.
+std::vector<std::uint32_t> folds_of(const Items& items, std::size_t most, std::uint64_t seed);
 
 }  // namespace frag::trainer

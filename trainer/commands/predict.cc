@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <cstdio>
 #include <filesystem>
+#include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <set>
@@ -10,6 +12,7 @@
 #include "libfrag/base/stop.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
+#include "libfrag/cutting/group_rule.h"
 #include "libfrag/image/encode.h"
 #include "trainer/commands/commands.h"
 #include "trainer/predicting/class_map.h"
@@ -18,6 +21,7 @@
 #include "trainer/predicting/prediction_table.h"
 #include "trainer/predicting/read_ahead.h"
 #include "trainer/predicting/remark_list.h"
+#include "trainer/predicting/view_prediction.h"
 #include "trainer/runs/run_folder.h"
 
 namespace frag::trainer {
@@ -48,6 +52,7 @@ struct PredictArguments {
   bool skip_bad = false;
   bool json = false;
   std::string channel_files;  // empty: as in training
+  std::string group;          // the same
 };
 
 // How the fragments for the network were cut, as far as its model card says.
@@ -99,8 +104,10 @@ class Predict {
   explicit Predict(const PredictArguments& arguments)
       : arguments_(arguments),
         module_(load_module(arguments.weights)),
-        network_(load_weights(arguments.weights), arguments.weights,
-                 module_ ? &*module_ : nullptr) {
+        classifier_(classifier_of(load_weights(arguments.weights), arguments.weights,
+                                  module_ ? &*module_ : nullptr)),
+        network_(classifier_.network) {
+    prepare_views();
     PictureRules rules{.recipe = recipe_of(network_.card(), remarks_),
                        .angles = arguments.angles,
                        .split = arguments.split,
@@ -135,15 +142,25 @@ class Predict {
   void run();
 
  private:
+  void prepare_views();
   void write_row(const std::string& line);
   void take(const Picture& picture, Progress& progress);
-  void draw(const Picture& picture, const PicturePrediction& prediction);
+  void take_fragments(const Picture& picture, const ViewPredictor::Done& count);
+  void take_views(const Picture& picture, const ViewPredictor::Done& count);
+  std::string group_of(const Picture& picture) const;
+  void record(const PicturePrediction& prediction);
+  void write_details(const Picture& picture, const PicturePrediction& prediction,
+                     const std::function<ActivationMaps()>& evidence);
   void write_overlaid(const std::string& stem, const Picture& picture, const Overlay& overlay);
   void finish();
 
   const PredictArguments& arguments_;
   std::optional<ModuleFile> module_;
-  Network network_;
+  Classifier classifier_;
+  Network& network_;
+  std::optional<ViewPredictor> viewer_;  // if the classifier has views
+  std::optional<GroupRule> group_rule_;  // if it classifies groups
+  std::map<std::string, Viewed> groups_;
   std::vector<std::unique_ptr<PictureSource>> sources_;
   std::optional<AtomicFile> table_, fragments_;
   std::optional<FileNames> maps_, outlines_;
@@ -155,6 +172,21 @@ class Predict {
   std::uint64_t done_ = 0;
   std::vector<std::pair<std::string, std::string>> left_out_;  // name and reason
 };
+
+void Predict::prepare_views() {
+  const ViewPlan& plan = network_.card().views;
+  if (!plan.per_group && !arguments_.group.empty()) {
+    throw Error(Errc::usage, "--group is for classifiers of `fragtrain auto --per group`; " +
+                                 arguments_.weights + " classifies each image");
+  }
+  if (plan.empty()) return;
+  if (arguments_.angles != "0" || arguments_.views != 1) {
+    throw Error(Errc::usage,
+                arguments_.weights + " chooses its own views; leave out --angles and --views");
+  }
+  viewer_.emplace(classifier_);
+  if (plan.per_group) group_rule_.emplace(arguments_.group.empty() ? plan.group : arguments_.group);
+}
 
 void Predict::run() {
   std::uint64_t all = 0;
@@ -170,6 +202,7 @@ void Predict::run() {
         },
         [&] { progress.add(1); });
   }
+  for (const auto& [name, viewed] : groups_) record(viewer_->predict(name, viewed));
   finish();
 }
 
@@ -186,45 +219,71 @@ void Predict::take(const Picture& picture, Progress& progress) {
   const auto count = [&](std::uint64_t some) {
     throw_if_stopped();
     fragments += some;
-    progress.say(picture.name + ": " + format_count(fragments) + " of " +
-                 count_of(picture.tiles.size(), "fragment"));
+    const std::string of = viewer_ ? "" : format_count(fragments) + " of ";
+    progress.say(picture.name + ": " + of +
+                 count_of(viewer_ ? fragments : picture.tiles.size(), "fragment"));
   };
-  PicturePrediction prediction;
   try {
-    prediction = classify(network_, picture, arguments_.views, count);
+    viewer_ ? take_views(picture, count) : take_fragments(picture, count);
   } catch (const NoNumbers&) {
     throw;
   } catch (const Error& error) {
     if (error.code() != Errc::bad_input) throw;
     left_out_.emplace_back(picture.name, error.what());  // a slide shows its damage only now
-    return;
   }
-  const ModelCard& card = network_.card();
-  write_row(picture_line(prediction, card));
-  if (arguments_.json) pictures_.push_back(to_json(prediction, card));
-  if (fragments_) fragments_->write(fragment_lines(picture, prediction, card));
-  if (maps_) draw(picture, prediction);
-  if (outlines_)
-    write_file_atomic(outlines_->next(picture.name) + ".geojson",
-                      geojson_of(picture, prediction, card,
-                                 arguments_.outline_form == kRegions ? OutlineForm::regions
-                                                                     : OutlineForm::tiles));
+}
+
+void Predict::take_fragments(const Picture& picture, const ViewPredictor::Done& count) {
+  const PicturePrediction prediction = classify(network_, picture, arguments_.views, count);
+  write_details(picture, prediction, [&] { return activation_in(network_, picture, prediction); });
   for (const PictureRemark& remark : prediction.remarks) remarks_.add(picture.name, remark);
+  record(prediction);
+}
+
+void Predict::take_views(const Picture& picture, const ViewPredictor::Done& count) {
+  const std::string group = group_rule_ ? group_of(picture) : "";
+  const Viewed viewed = viewer_->view(picture, count);
+  if (fragments_ || maps_ || outlines_) {
+    const ViewPredictor::Map map = viewer_->map(picture, viewed, count);
+    write_details(map.picture, map.prediction, [&] { return viewer_->evidence(map); });
+  }
+  for (const PictureRemark& remark : viewed.remarks) remarks_.add(picture.name, remark);
+  group_rule_ ? groups_[group].append(viewed) : record(viewer_->predict(picture.name, viewed));
+}
+
+std::string Predict::group_of(const Picture& picture) const {
+  if (picture.source && arguments_.group.empty()) return picture.group;
+  if (group_rule_->is_given()) return group_rule_->group_of(picture.name);
+  throw Error(Errc::usage,
+              arguments_.weights +
+                  " classifies groups of images; say how their names show the group, as in "
+                  "--group '(patient-\\d+)', or give a dataset");
+}
+
+void Predict::record(const PicturePrediction& prediction) {
+  write_row(picture_line(prediction, network_.card()));
+  if (arguments_.json) pictures_.push_back(to_json(prediction, network_.card()));
   ++called_[prediction.class_number];
   if (prediction.unfamiliarity().value_or(0) > 1) ++unfamiliar_;
   ++done_;
 }
 
-void Predict::draw(const Picture& picture, const PicturePrediction& prediction) {
+void Predict::write_details(const Picture& picture, const PicturePrediction& prediction,
+                            const std::function<ActivationMaps()>& evidence) {
   const ModelCard& card = network_.card();
+  if (fragments_) fragments_->write(fragment_lines(picture, prediction, card));
+  if (outlines_)
+    write_file_atomic(outlines_->next(picture.name) + ".geojson",
+                      geojson_of(picture, prediction, card,
+                                 arguments_.outline_form == kRegions ? OutlineForm::regions
+                                                                     : OutlineForm::tiles));
+  if (!maps_) return;
   const std::string stem = maps_->next(picture.name);
   if (picture.tiles.size() > 1)
     write_overlaid(stem + ".map", picture, overlay_of_classes(picture, prediction, card));
-  const ActivationMaps evidence = activation_in(network_, picture, prediction);
-  if (evidence.edge > 0) {
+  if (const ActivationMaps maps = evidence(); maps.edge > 0)
     write_overlaid(stem + ".evidence", picture,
-                   overlay_of_evidence(picture, prediction, card, evidence));
-  }
+                   overlay_of_evidence(picture, prediction, card, maps));
 }
 
 void Predict::write_overlaid(const std::string& stem, const Picture& picture,
@@ -264,7 +323,7 @@ void Predict::finish() {
                     {"notes", remarks_.lines(false)}};
     std::printf("%s\n", json_text(json, 2).c_str());
   } else if (!arguments_.output.empty()) {
-    std::string text = count_of(done_, "image") + ":";
+    std::string text = count_of(done_, group_rule_ ? "group" : "image") + ":";
     for (std::size_t c = 0; c < classes.size(); ++c)
       text += (c > 0 ? ", " : " ") + classes[c] + " " + format_count(called_[c]);
     std::printf("%s\n", text.c_str());
@@ -331,6 +390,11 @@ void add_predict(cli::Command& program) {
   command
       .option("--channel-files", arguments->channel_files,
               "Join one file per channel: what marks the path of each channel, as in _w1,_w2,_w3")
+      .default_text("as in training");
+  command
+      .option("--group", arguments->group,
+              "For a classifier of groups: expression that finds the group in an image's name")
+      .value_name("TEXT")
       .default_text("as in training");
   command.flag("--as-cut", arguments->as_cut,
                "Classify the fragments of datasets as they are, even if training cut differently");

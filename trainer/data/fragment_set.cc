@@ -80,16 +80,18 @@ void FragmentSet::add(const Image& fragment, std::uint32_t class_number, std::ui
   ids_.push_back(id);
 }
 
+void FragmentSet::add(const FragmentSet& other, std::size_t i) {
+  const auto moments = static_cast<std::size_t>(2 * shape_.channels);
+  pixels_.insert(pixels_.end(), other.pixels(i), other.pixels(i) + stride());
+  labels_.push_back(other.labels_[i]);
+  sources_.push_back(other.sources_[i]);
+  ids_.push_back(other.ids_[i]);
+  std::copy_n(&other.moments_[i * moments], moments, std::back_inserter(moments_));
+}
+
 FragmentSet FragmentSet::subset(std::span<const std::uint32_t> indices) const {
   FragmentSet some(shape_);
-  const auto moments = static_cast<std::size_t>(2 * shape_.channels);
-  for (const std::uint32_t i : indices) {
-    some.pixels_.insert(some.pixels_.end(), pixels(i), pixels(i) + stride());
-    some.labels_.push_back(labels_[i]);
-    some.sources_.push_back(sources_[i]);
-    some.ids_.push_back(ids_[i]);
-    std::copy_n(&moments_[i * moments], moments, std::back_inserter(some.moments_));
-  }
+  for (const std::uint32_t i : indices) some.add(*this, i);
   return some;
 }
 
@@ -212,6 +214,10 @@ void record_training(ModelCard& card, const Catalog& catalog, const SampleSpec& 
   const Sampler sampler(catalog);
   SourceUse use{.trained = sampler.sources_in_pool(catalog, pool)};
   if (validation) use.validated = sampler.sources_in_pool(catalog, *validation);
+  record_training(card, catalog, use);
+}
+
+void record_training(ModelCard& card, const Catalog& catalog, const SourceUse& use) {
   card.seen = {.trainings = {record_of(catalog, use)}};
   std::vector<std::string> pixels;
   for (std::uint32_t i = 0; i < use.trained.size(); ++i) {

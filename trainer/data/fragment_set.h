@@ -31,6 +31,9 @@ class FragmentSet {
   void add(const Image& fragment, std::uint32_t class_number, std::uint32_t source,
            FragmentId id = 0);
 
+  // Fragment i of another set of the same shape.
+  void add(const FragmentSet& other, std::size_t i);
+
   // The fragments with these indices.
   FragmentSet subset(std::span<const std::uint32_t> indices) const;
 
@@ -97,5 +100,6 @@ bool has_split(const Catalog& catalog, const std::string& split);
 // choose something about it.
 void record_training(ModelCard& card, const Catalog& catalog, const SampleSpec& pool,
                      const std::optional<SampleSpec>& validation);
+void record_training(ModelCard& card, const Catalog& catalog, const SourceUse& use);
 
 }  // namespace frag::trainer

@@ -58,6 +58,11 @@ Precision Network::pack(std::optional<Precision> precision) {
   return chosen;
 }
 
+std::vector<float> Network::view_features(const FragmentSet& set) {
+  return impl_->rows_of(set, 0, static_cast<std::size_t>(feature_count()), &models::Model::features,
+                        Impl::Filling::none);
+}
+
 void Network::Impl::unpack() {
   if (std::exchange(packed, false)) models::pack_layers(*model, std::nullopt);
 }
@@ -72,11 +77,13 @@ std::vector<float> Network::Impl::rows_of(const FragmentSet& set, std::uint8_t s
   for (auto i = group == nullptr ? 0 : static_cast<std::uint32_t>(group->rank()); i < set.size();
        i += ranks)
     order.push_back(i);
-  const std::size_t batch = packed ? packed_batch(card.input) : kLargestBatch;
+  const std::size_t batch = packed ? packed_batch(set.shape().edge) : kLargestBatch;
   std::vector<float> all(set.size() * width);
-  for (std::size_t from = 0; from < order.size(); from += batch) {
+  for (std::span<const std::uint32_t> rest = order; !rest.empty();) {
     throw_if_stopped();
-    const auto indices = std::span(order).subspan(from, std::min(batch, order.size() - from));
+    const std::size_t fitting = std::min(batch, rest.size());
+    const auto indices = rest.first(filling == Filling::none ? std::bit_floor(fitting) : fitting);
+    rest = rest.subspan(indices.size());
     std::vector<std::uint32_t> filled(indices.begin(), indices.end());
     if (packed)
       filled.resize(filling == Filling::whole_batches ? batch : std::bit_ceil(filled.size()));

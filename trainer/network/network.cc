@@ -17,6 +17,7 @@
 #include "trainer/network/models/initial.h"
 #include "trainer/network/models/layers.h"
 #include "trainer/network/models/script.h"
+#include "trainer/network/models/transformer_block.h"
 #include "trainer/network/named_tensors.h"
 #include "trainer/network/network_impl.h"
 
@@ -89,6 +90,14 @@ std::shared_ptr<models::Model> build(const ModelCard& card, const std::string& w
       parameter.set_data(parameter.contiguous(at::MemoryFormat::ChannelsLast));
   }
   return model;
+}
+
+ModelCard card_without_views(const rounds::ModelWeights& weights, const std::string& what) {
+  ModelCard card = model_card_from_json(weights.layout.card, what);
+  if (card.views.empty()) return card;
+  throw Error(Errc::usage, what +
+                               " classifies images from several views, which this command cannot "
+                               "do; use it with predict, eval, export or --from");
 }
 
 // Every tensor of the model with its name, parameters first; they share the model's storage.
@@ -199,8 +208,8 @@ const Normaliser& Network::normaliser() const {
   return impl_->normaliser;
 }
 
-at::Tensor Network::Impl::view_of(const float* pixels, std::size_t fragments) const {
-  const std::int64_t edge = card.input;
+at::Tensor Network::Impl::view_of(const float* pixels, std::size_t fragments,
+                                  std::int64_t edge) const {
   const std::int64_t channels = card.channels;
   return at::from_blob(const_cast<float*>(pixels),
                        {static_cast<std::int64_t>(fragments), channels, edge, edge},
@@ -210,17 +219,18 @@ at::Tensor Network::Impl::view_of(const float* pixels, std::size_t fragments) co
 }
 
 at::Tensor Network::Impl::tensor_of(const Batch& batch) const {
-  return view_of(batch.pixels.data(), batch.size());
+  return view_of(batch.pixels.data(), batch.size(), card.input);
 }
 
 at::Tensor Network::Impl::tensor_of(const FragmentSet& set, std::span<const std::uint32_t> indices,
                                     std::uint8_t symmetry) {
-  if (set.shape() != shape_of(card)) {
+  const InputShape& shape = set.shape();
+  if (shape.channels != card.channels || shape.bits != card.bits) {
     throw Error(Errc::internal, "the fragments do not have the shape of the network's input");
   }
   buffer.resize(indices.size() * set.values());
   normaliser.fill(set, indices, symmetry, buffer.data());
-  return view_of(buffer.data(), indices.size());
+  return view_of(buffer.data(), indices.size(), shape.edge);
 }
 
 Network::Impl::Impl(ModelCard card_in, const std::string& what, const ModuleFile* module)
@@ -248,7 +258,7 @@ Network::Network(ModelCard card, const rounds::ModelWeights& weights, const std:
 
 Network::Network(const rounds::ModelWeights& weights, const std::string& what,
                  const ModuleFile* module)
-    : Network(model_card_from_json(weights.layout.card, what), weights, what, module) {}
+    : Network(card_without_views(weights, what), weights, what, module) {}
 
 Network::Network(const rounds::WeightsFile& file, const std::string& what, const ModuleFile* module)
     : Network(rounds::trained_network(rounds::read_weights(file)), what, module) {}
@@ -293,6 +303,21 @@ std::vector<float> Network::features(const FragmentSet& set) {
                         Network::Impl::Filling::whole_batches);
 }
 
+std::int64_t Network::input_near(std::int64_t wanted) const {
+  constexpr std::int64_t kUsualStride = 32;
+  const models::Kind& kind = kind_of(card(), "model card");
+  if (kind.fixed_input || wanted == card().input) return card().input;
+  const bool has_patches = card().model == kTransformer;
+  const std::int64_t step = has_patches ? card().transformer.patch : kUsualStride;
+  return std::max((wanted + step / 2) / step * step, has_patches ? step : kind.smallest_input);
+}
+
+std::int64_t Network::operations(std::int64_t edge) const {
+  models::Shape shape = model_shape(card());
+  shape.input = edge;
+  return measure(kind_of(card(), "model card"), shape).operations;
+}
+
 void Network::set_head(std::span<const float> weight, std::span<const float> bias) {
   const c10::NoGradGuard no_grad;
   const auto replace = [](const at::Tensor& tensor, std::span<const float> numbers) {
@@ -306,17 +331,9 @@ void Network::set_head(std::span<const float> weight, std::span<const float> bia
 std::vector<float> resized_positions(std::vector<float> positions, std::int64_t from,
                                      std::int64_t to, PositionResizing resizing) {
   if (from == to) return positions;
-  const at::Tensor grid =
-      at::from_blob(positions.data(), static_cast<std::int64_t>(positions.size()))
-          .view({1, from, from, -1})
-          .permute({0, 3, 1, 2})
-          .contiguous();
-  const double more = resizing == PositionResizing::offset ? 0.1 : 0;
-  const double scale = (static_cast<double>(to) + more) / static_cast<double>(from);
-  const at::Tensor resized = resizing == PositionResizing::antialiased
-                                 ? at::_upsample_bicubic2d_aa(grid, {to, to}, false)
-                                 : at::upsample_bicubic2d(grid, {to, to}, false, scale, scale);
-  const at::Tensor rows = resized.permute({0, 2, 3, 1}).contiguous();
+  const at::Tensor rows = models::resize_positions(
+      at::from_blob(positions.data(), std::ssize(positions)).view({1, from * from, -1}), to,
+      resizing);
   return {rows.data_ptr<float>(), rows.data_ptr<float>() + rows.numel()};
 }
 
@@ -353,6 +370,11 @@ void Network::set_mixed_precision(bool mixed) {
 
 void Network::set_textures(std::optional<TextureDistribution> textures) {
   impl_->card.textures = std::move(textures);
+}
+
+void Network::set_views(ViewPlan views, std::optional<Levels> levels) {
+  impl_->card.views = std::move(views);
+  impl_->card.levels = levels;
 }
 
 std::vector<std::uint32_t> Network::predict(const FragmentSet& set) {

@@ -138,6 +138,13 @@ class Network {
   // The inputs of that layer for every fragment: [size, feature_count()] row by row. Throws
   // NoNumbers if some are not finite.
   std::vector<float> features(const FragmentSet& set);
+  // The same for a few views of an image, whose edge is any that input_near() gives. It computes no
+  // more than these, so their last bits depend on their number.
+  std::vector<float> view_features(const FragmentSet& set);
+  // The edge nearest to `wanted` that the layers before the head can take.
+  std::int64_t input_near(std::int64_t wanted) const;
+  // Their multiply-adds for one input of such an edge.
+  std::int64_t operations(std::int64_t edge) const;
   // Replaces that layer: `weight` is [classes, feature_count()] row by row, `bias` [classes].
   void set_head(std::span<const float> weight, std::span<const float> bias);
 
@@ -153,6 +160,7 @@ class Network {
   void set_temperature(double temperature);
   void set_mixed_precision(bool mixed);
   void set_textures(std::optional<TextureDistribution> textures);
+  void set_views(ViewPlan views, std::optional<Levels> levels);
 
   // The most probable class of every fragment; the lowest number among equals.
   std::vector<std::uint32_t> predict(const FragmentSet& set);

@@ -34,7 +34,8 @@ struct Network::Impl {
   using Step = at::Tensor (models::Model::*)(const at::Tensor&);
   // Packed layers are planned for each size of batch, so the last one is filled up. In whole
   // batches, a fragment's bits do not depend on the size of the set.
-  enum class Filling { power_of_two, whole_batches };
+  // With none, the rest is divided into powers of two.
+  enum class Filling { power_of_two, whole_batches, none };
   std::vector<float> rows_of(const FragmentSet& set, std::uint8_t symmetry, std::size_t width,
                              Step step, Filling filling = Filling::power_of_two);
 
@@ -42,7 +43,7 @@ struct Network::Impl {
   void unpack();
 
  private:
-  at::Tensor view_of(const float* pixels, std::size_t fragments) const;
+  at::Tensor view_of(const float* pixels, std::size_t fragments, std::int64_t edge) const;
 };
 
 }  // namespace frag::trainer

@@ -7,7 +7,6 @@
 #include <vector>
 
 #include "libfrag/base/text.h"
-#include "libfrag/dataset/folder.h"
 #include "trainer/predicting/page_cutter.h"
 
 namespace frag::trainer {
@@ -58,9 +57,10 @@ Box box_at_level_0(const Source& row, const PageInfo& page) {
 
 class DatasetPictures : public PictureSource {
  public:
-  DatasetPictures(const std::string& place, PictureRules rules)
-      : folder_(place),
-        catalog_(folder_.catalog()),
+  DatasetPictures(std::shared_ptr<const SourceStore> store, const std::string& place,
+                  PictureRules rules)
+      : store_(std::move(store)),
+        catalog_(store_->catalog()),
         prefix_(rules.whole_paths ? place : ""),
         rules_(std::move(rules)) {
     for (std::uint32_t i = 0; i < catalog_.sources().size(); ++i) {
@@ -88,6 +88,8 @@ class DatasetPictures : public PictureSource {
       return left_out(name, error.what());
     }
     picture->name = name;
+    picture->source = sources_[i];
+    picture->group = catalog_.sources().group(sources_[i]);
     if (catalog_.stripped()) picture->footprint.reset();
     picture->remarks.insert(picture->remarks.end(), remarks_.begin(), remarks_.end());
     visit(*picture);
@@ -111,7 +113,7 @@ class DatasetPictures : public PictureSource {
 
   Picture picture_of(std::uint32_t source) const {
     const Source row = catalog_.sources()[source];
-    const SourcePixels pixels = folder_.open_source(source);
+    const SourcePixels pixels = store_->open_source(source);
     const Footprint& footprint = pixels.footprint();
     const std::vector<Difference> differences =
         compare_input(rules_.trained, facts_of_image(recipe_, footprint.micrometres_per_pixel));
@@ -146,10 +148,9 @@ class DatasetPictures : public PictureSource {
     if (tiles.empty())
       throw Error(Errc::bad_input, "all its fragments at these angles are excluded");
     return {.name = {},
-            .pixels = read_source(folder_, source),
+            .pixels = read_source(*store_, source),
             .angles = catalog_.angles(),
             .tiling = catalog_.tiling(source),
-            .stride = catalog_.recipe().tiling().stride,
             .tiles = std::move(tiles),
             .footprint = footprint};
   }
@@ -180,7 +181,7 @@ class DatasetPictures : public PictureSource {
     return tiles;
   }
 
-  const DatasetFolder folder_;
+  const std::shared_ptr<const SourceStore> store_;
   const Catalog& catalog_;
   const std::filesystem::path prefix_;  // of names
   PictureRules rules_;
@@ -193,9 +194,10 @@ class DatasetPictures : public PictureSource {
 
 }  // namespace
 
-std::unique_ptr<PictureSource> open_dataset_pictures(const std::string& place,
+std::unique_ptr<PictureSource> open_dataset_pictures(std::shared_ptr<const SourceStore> store,
+                                                     const std::string& place,
                                                      const PictureRules& rules) {
-  return std::make_unique<DatasetPictures>(place, rules);
+  return std::make_unique<DatasetPictures>(std::move(store), place, rules);
 }
 
 }  // namespace frag::trainer

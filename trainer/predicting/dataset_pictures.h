@@ -10,8 +10,9 @@
 
 namespace frag::trainer {
 
-// As open_pictures() for a dataset folder.
-std::unique_ptr<PictureSource> open_dataset_pictures(const std::string& place,
+// As open_pictures() for a dataset; `place` names it in messages.
+std::unique_ptr<PictureSource> open_dataset_pictures(std::shared_ptr<const SourceStore> store,
+                                                     const std::string& place,
                                                      const PictureRules& rules);
 
 }  // namespace frag::trainer

@@ -12,6 +12,7 @@
 #include "libfrag/base/unicode.h"
 #include "libfrag/cutting/channel_files.h"
 #include "libfrag/cutting/prepared_file.h"
+#include "libfrag/dataset/folder.h"
 #include "libfrag/dataset/layout.h"
 #include "libfrag/image/formats/formats.h"
 #include "libfrag/labels/file_walk.h"
@@ -177,7 +178,8 @@ std::unique_ptr<PictureSource> open_folder(const fs::path& folder, const Picture
 std::unique_ptr<PictureSource> open_pictures(const std::string& place, const PictureRules& rules) {
   if (!fs::exists(place))
     throw Error(Errc::not_found, place + ": this image, folder or dataset does not exist");
-  if (fs::exists(fs::path(place) / kDatasetFile)) return open_dataset_pictures(place, rules);
+  if (fs::exists(fs::path(place) / kDatasetFile))
+    return open_dataset_pictures(std::make_shared<DatasetFolder>(place), place, rules);
   if (!rules.split.empty())
     throw Error(Errc::usage, place + " is not a dataset and has no splits; leave out --split");
   if (fs::is_directory(place)) return open_folder(place, rules);

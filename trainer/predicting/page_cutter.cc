@@ -121,7 +121,6 @@ class PageCutter {
                     .pixels = nullptr,
                     .angles = angles,
                     .tiling = Tiling(row.width, row.height, angles, recipe.tiling()),
-                    .stride = recipe.tiling().stride,
                     .tiles = {}};
     for (std::uint64_t number = 0; number < picture.tiling.tiles(); ++number) {
       if (source.kept.empty() || source.kept.front().bits[number]) picture.tiles.push_back(number);

@@ -35,11 +35,13 @@ struct Picture {
   std::shared_ptr<const DecodedSource> pixels;
   std::vector<Angle> angles;
   Tiling tiling;                     // for its width and height, at `angles`
-  std::int64_t stride = 0;           // pixels between neighbouring fragments
   std::vector<std::uint64_t> tiles;  // indices into `tiling`, ascending; at least one
   // Absent in stripped datasets, which no longer have the files.
   std::optional<Footprint> footprint{};
   std::vector<PictureRemark> remarks{};
+  // Only if it is a source of a dataset.
+  std::optional<std::uint32_t> source{};
+  std::string group{};
 };
 
 // The part of the image that is nearer to a tile's centre than to any other's. Without a neighbour
@@ -56,8 +58,8 @@ struct PictureRules {
   InputFacts trained = {};           // the network's input
   double pixel_size = 0;             // of the images in micrometres, whatever they state; 0: theirs
   bool as_cut = false;               // datasets keep their own fragments
-                        // If set, the first files of the fields that were named so far; each is
-                        // classified once.
+
+  // If set, the first files of the fields that were named so far; each is classified once.
   std::set<std::string>* fields = nullptr;
 };
 

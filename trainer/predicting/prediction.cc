@@ -32,24 +32,6 @@ std::int64_t channels_of(const DecodedSource& source) {
                       : source.by_region->region({0, 0, 1, 1}).channels();
 }
 
-// The text has no figures, so that images with the same difference can be counted.
-void compare_pixels(const ModelCard& card, const Picture& picture, const LevelCounter& counter,
-                    std::vector<PictureRemark>& remarks) {
-  const InputFacts given{
-      .channels = channels_of(*picture.pixels), .levels = counter.levels(), .all_classes = false};
-  for (const Difference& difference : compare_input(facts_of(card), given)) {
-    if (difference.aspect != Aspect::levels) {
-      remarks.push_back({difference.text, difference.severe});
-      continue;
-    }
-    const bool dark = given.levels->high < card.levels->high;
-    remarks.push_back({std::string("the levels are much ") + (dark ? "darker" : "brighter") +
-                           " than in training" + kLevelsAdvice,
-                       true});
-  }
-  remarks.insert(remarks.end(), picture.remarks.begin(), picture.remarks.end());
-}
-
 // Computes means and votes from the fragments' results.
 void sum_up(PicturePrediction& prediction, std::size_t classes) {
   const Probabilities rows(prediction.probabilities, classes);
@@ -73,6 +55,24 @@ std::optional<double> PicturePrediction::unfamiliarity() const {
   const auto middle = sorted.begin() + static_cast<std::ptrdiff_t>(sorted.size() / 2);
   std::nth_element(sorted.begin(), middle, sorted.end());
   return *middle;
+}
+
+// The text has no figures, so that images with the same difference can be counted.
+void compare_pixels(const ModelCard& card, const Picture& picture, const LevelCounter& counter,
+                    std::vector<PictureRemark>& remarks) {
+  const InputFacts given{
+      .channels = channels_of(*picture.pixels), .levels = counter.levels(), .all_classes = false};
+  for (const Difference& difference : compare_input(facts_of(card), given)) {
+    if (difference.aspect != Aspect::levels) {
+      remarks.push_back({difference.text, difference.severe});
+      continue;
+    }
+    const bool dark = given.levels->high < card.levels->high;
+    remarks.push_back({std::string("the levels are much ") + (dark ? "darker" : "brighter") +
+                           " than in training" + kLevelsAdvice,
+                       true});
+  }
+  remarks.insert(remarks.end(), picture.remarks.begin(), picture.remarks.end());
 }
 
 PicturePrediction classify(Network& network, const Picture& picture, int views,

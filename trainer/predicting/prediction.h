@@ -36,6 +36,10 @@ struct PicturePrediction {
 PicturePrediction classify(Network& network, const Picture& picture, int views,
                            const std::function<void(std::uint64_t fragments)>& done);
 
+// Adds the image's remarks, and how its channels and levels differ from those in training.
+void compare_pixels(const ModelCard& card, const Picture& picture, const LevelCounter& counter,
+                    std::vector<PictureRemark>& remarks);
+
 // The evidence for the image's class in the fragments of its first angle.
 ActivationMaps activation_in(Network& network, const Picture& picture,
                              const PicturePrediction& prediction);

@@ -21,11 +21,18 @@ std::int64_t view_number(const Json& json, const char* key, std::int64_t least, 
 
 }  // namespace
 
+std::size_t ViewPlan::shown() const {
+  std::size_t i = 0;
+  while (i + 1 < scales.size() && scales[i].attention == 0) ++i;
+  return i;
+}
+
 Json to_json(const ViewScale& scale) {
   return {{"tile", scale.tile},
           {"input", scale.input},
           {"most", scale.most},
-          {"attention", scale.attention}};
+          {"attention", scale.attention},
+          {"turned", scale.turned}};
 }
 
 Json to_json(const ViewPlan& plan) {
@@ -48,19 +55,20 @@ ViewPlan view_plan_from_json(const Json& json, const std::string& what) {
                 .per_group = json.contains("group"),
                 .group = json_get_or<std::string>(json, "group", "", what)};
   for (const Json& scale : scales) {
-    plan.scales.push_back(
-        {.tile = view_number(scale, "tile", 0, kMaxTile, what),
-         .input = view_number(scale, "input", 1, kMostViewInput, what),
-         .most = view_number(scale, "most", 1, kMostViews, what),
-         .attention = view_number(scale, "attention", 0, kWidestAttention, what)});
+    plan.scales.push_back({.tile = view_number(scale, "tile", 0, kMaxTile, what),
+                           .input = view_number(scale, "input", 1, kMostViewInput, what),
+                           .most = view_number(scale, "most", 1, kMostViews, what),
+                           .attention = view_number(scale, "attention", 0, kWidestAttention, what),
+                           .turned = json_get<bool>(scale, "turned", what)});
   }
   return plan;
 }
 
 std::string describe(const ViewScale& scale) {
   if (scale.tile == 0) return "the whole image";
-  return count_of(static_cast<std::uint64_t>(scale.most), "fragment") + " of " +
-         std::to_string(scale.tile) + " px";
+  return count_of(static_cast<std::uint64_t>(scale.most),
+                  scale.turned ? "rotated fragment" : "fragment") +
+         " of " + std::to_string(scale.tile) + " px";
 }
 
 }  // namespace frag::trainer

@@ -19,6 +19,7 @@ struct ViewScale {
   std::int64_t most = 1;   // views per image
   // Width of the gated attention that weighs the views; 0: they count equally.
   std::int64_t attention = 0;
+  bool turned = false;  // tile number k is rotated by k quarter turns
 
   bool operator==(const ViewScale&) const = default;
 };
@@ -32,6 +33,8 @@ struct ViewPlan {
   std::string group = {};
 
   bool empty() const { return scales.empty(); }
+  // The scale that maps show: the one with attention, or else the last one.
+  std::size_t shown() const;
   bool operator==(const ViewPlan&) const = default;
 };
 
@@ -40,7 +43,7 @@ Json to_json(const ViewPlan& plan);
 // Throws Errc::bad_input that begins with `what` and names the key.
 ViewPlan view_plan_from_json(const Json& json, const std::string& what);
 
-// "the whole image", "6 fragments of 128 px".
+// "the whole image", "6 rotated fragments of 128 px".
 std::string describe(const ViewScale& scale);
 
 }  // namespace frag::trainer

@@ -51,6 +51,7 @@ struct Kind {
   Defaults defaults;
   // Creates a network with initial weights from LibTorch's random generator: seed that first.
   std::function<std::shared_ptr<Model>(const Shape& shape)> build;
+  bool fixed_input = false;  // its weights depend on the size of the input
 };
 
 // All kinds, in the order of the list.

@@ -42,7 +42,8 @@ std::vector<Kind> small_kinds() {
            .summary = "2 hidden layers of 200 (federated learning's 2NN); fixed input size",
            .smallest_input = 1,
            .defaults = {.input = 28, .learning_rate = 0.02},
-           .build = build_mlp}};
+           .build = build_mlp,
+           .fixed_input = true}};
 }
 
 }  // namespace frag::models

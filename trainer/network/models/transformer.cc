@@ -4,6 +4,8 @@
 // options of DINOv2 and timm's names. Only patches have positions, as with timm's `no_embed_class`.
 #include <ATen/Functions.h>
 
+#include <cmath>
+
 #include "trainer/network/models/initial.h"
 #include "trainer/network/models/model.h"
 #include "trainer/network/models/script_writer.h"
@@ -69,7 +71,8 @@ class Transformer : public Model {
     const at::Tensor all = joins_mean() ? norm_->forward(blocks_.back()->forward(before_last_))
                                         : blocks_.back()->normalised(before_last_);
     unmapped_ = all.slice(1, 0, leading());
-    return all.slice(1, leading()).transpose(1, 2).reshape({x.size(0), -1, grid_, grid_});
+    const std::int64_t grid = x.size(2) / shape_.patch;
+    return all.slice(1, leading()).transpose(1, 2).reshape({x.size(0), -1, grid, grid});
   }
 
   // Continues the last call of maps().
@@ -116,7 +119,8 @@ class Transformer : public Model {
       return at::empty({images, leading() + grid_ * grid_, shape_.width}, x.options());
     std::vector<at::Tensor> parts{class_token_.expand({images, -1, -1})};
     if (registers_.defined()) parts.push_back(registers_.expand({images, -1, -1}));
-    parts.push_back(maps.flatten(2).transpose(1, 2) + positions_);
+    parts.push_back(maps.flatten(2).transpose(1, 2) +
+                    resize_positions(positions_, maps.size(2), shape_.resizing));
     return at::cat(parts, 1);
   }
 
@@ -131,6 +135,20 @@ class Transformer : public Model {
 };
 
 }  // namespace
+
+at::Tensor resize_positions(const at::Tensor& positions, std::int64_t to,
+                            trainer::PositionResizing resizing) {
+  using trainer::PositionResizing;
+  const std::int64_t from = std::llround(std::sqrt(positions.size(1)));
+  if (from == to) return positions;
+  const at::Tensor grid = positions.view({1, from, from, -1}).permute({0, 3, 1, 2}).contiguous();
+  const double more = resizing == PositionResizing::offset ? 0.1 : 0;
+  const double scale = (static_cast<double>(to) + more) / static_cast<double>(from);
+  const at::Tensor resized = resizing == PositionResizing::antialiased
+                                 ? at::_upsample_bicubic2d_aa(grid, {to, to}, false)
+                                 : at::upsample_bicubic2d(grid, {to, to}, false, scale, scale);
+  return resized.flatten(2).transpose(1, 2).contiguous();
+}
 
 std::vector<Kind> transformer_kinds() {
   return {{.name = trainer::kTransformer,

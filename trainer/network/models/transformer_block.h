@@ -40,4 +40,8 @@ class TransformerBlock : public Layer {
   std::shared_ptr<Packed> packed_;
 };
 
+// Learned positions, [1, grid * grid, width], for a grid of `to` * `to` patches.
+at::Tensor resize_positions(const at::Tensor& positions, std::int64_t to,
+                            trainer::PositionResizing resizing);
+
 }  // namespace frag::models

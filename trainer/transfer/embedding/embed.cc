@@ -28,21 +28,6 @@ FragmentSet render(Access& access, std::vector<FragmentId> ids, InputShape shape
   return set;
 }
 
-// The same for every split, angle and part, so that they scale pixels in the same way.
-ModelCard card_for(const Encoder& encoder, Access& access) {
-  const Catalog& catalog = access.catalog();
-  std::vector<FragmentId> ids;
-  Selection all(catalog, {});
-  for (std::uint64_t i = 0; const auto id = all.next(); ++i) {
-    if (i * kFragmentsForLevels % all.size() < kFragmentsForLevels) ids.push_back(*id);
-  }
-  if (ids.empty()) throw Error(Errc::bad_input, "the dataset contains no fragments");
-  ModelCard card =
-      make_card(encoder.model(), catalog, render(access, std::move(ids), encoder.shape()));
-  card.classes.resize(std::max<std::size_t>(2, card.classes.size()));  // the head is not used
-  return card;
-}
-
 // Computes, and writes often enough that a kill loses little.
 class Keeper {
  public:
@@ -73,6 +58,20 @@ class Keeper {
 };
 
 }  // namespace
+
+ModelCard card_for(const Encoder& encoder, Access& access) {
+  const Catalog& catalog = access.catalog();
+  std::vector<FragmentId> ids;
+  Selection all(catalog, {});
+  for (std::uint64_t i = 0; const auto id = all.next(); ++i) {
+    if (i * kFragmentsForLevels % all.size() < kFragmentsForLevels) ids.push_back(*id);
+  }
+  if (ids.empty()) throw Error(Errc::bad_input, "the dataset contains no fragments");
+  ModelCard card =
+      make_card(encoder.model(), catalog, render(access, std::move(ids), encoder.shape()));
+  card.classes.resize(std::max<std::size_t>(2, card.classes.size()));  // the head is not used
+  return card;
+}
 
 Embedded embed(const EncoderRequest& request, const SelectionRequest& selected, Access& access) {
   Selection selection(access.catalog(), selected);

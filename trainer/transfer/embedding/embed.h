@@ -21,6 +21,10 @@ struct Embedded {
   std::uint64_t computed = 0;   // of those; the others were kept already
 };
 
+// A card for Encoder::network(). It is the same for every split, angle and part, so that they scale
+// pixels in the same way.
+ModelCard card_for(const Encoder& encoder, Access& access);
+
 // Keeps its results every few seconds, and when it is stopped. Errors of Encoder, Selection,
 // Access::read and FeatureStore.
 Embedded embed(const EncoderRequest& request, const SelectionRequest& selected, Access& access);

@@ -3,11 +3,23 @@
 
 #include <utility>
 
+#include "trainer/settings/feature_facts.h"
+
 namespace frag::trainer {
+namespace {
+
+Pretrained read_encoder(const EncoderRequest& request) {
+  Pretrained pretrained = read_pretrained(request.from, request.pooling);
+  if (request.joins_mean && request.pooling.empty() && pretrained.transformer && !pretrained.card)
+    pretrained.transformer->pooling = TokenPooling::class_and_mean;
+  return pretrained;
+}
+
+}  // namespace
 
 Encoder::Encoder(EncoderRequest request, const Catalog& catalog)
     : request_(std::move(request)),
-      pretrained_(read_pretrained(request_.from, request_.pooling)),
+      pretrained_(read_encoder(request_)),
       model_(model_of(pretrained_, request_.model)),
       shape_(natural_shape(catalog, request_.input.value_or(input_of(pretrained_, model_)))) {}
 
@@ -21,18 +33,9 @@ Network Encoder::network(ModelCard card, std::uint64_t seed) const {
 
 EncoderFolder Encoder::folder(const Network& network) const {
   const ModelCard& card = network.card();
-  Json facts{{"weights", pretrained_.digest},
-             {"model", card.model},
-             {"input", card.input},
-             {"channels", card.channels},
-             {"bits", card.bits},
-             {"mean", card.mean},
-             {"std", card.deviation},
-             // A grey network's first layer depends on each of these.
-             {"std_of_weights", pretrained_.deviation},
-             {"precision", card.mixed_precision ? "mixed" : "full"}};
-  if (card.norm_epsilon) facts["norm_epsilon"] = *card.norm_epsilon;
-  if (card.model == kTransformer) facts["transformer"] = to_json(card.transformer);
+  Json facts = facts_of_features(card, card.mixed_precision);
+  facts["weights"] = pretrained_.digest;
+  facts["std_of_weights"] = pretrained_.deviation;  // a grey network's first layer depends on each
   const std::filesystem::path root = request_.features;
   return EncoderFolder::create(root.empty() ? usual_features_folder() : root, facts,
                                network.feature_count(), request_.from);

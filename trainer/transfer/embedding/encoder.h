@@ -19,6 +19,7 @@ struct EncoderRequest {
   std::string pooling = {};                // default: that of the weights
   Precision precision = Precision::automatic;
   std::string features = {};  // folder; default: usual_features_folder()
+  bool joins_mean = false;    // published transformers default to TokenPooling::class_and_mean
 };
 
 // Reads the weights, and settles the model and its input for a dataset.

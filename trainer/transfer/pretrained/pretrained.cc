@@ -22,6 +22,7 @@
 #include "trainer/transfer/pretrained/torch_file.h"
 #include "trainer/transfer/pretrained/transformer_weights.h"
 #include "trainer/transfer/refuse.h"
+#include "trainer/viewing/classifier.h"
 
 namespace frag::trainer {
 namespace {
@@ -138,6 +139,7 @@ void adopt_own(Pretrained& pretrained) {
   const ModelCard card = model_card_from_json(pretrained.weights.layout.card, "model card");
   pretrained.card = card;
   pretrained.weights = rounds::trained_network(std::move(pretrained.weights));
+  if (!card.views.empty()) drop_view_heads(pretrained.weights);
   pretrained.mean = card.mean;
   pretrained.deviation = card.deviation;
   pretrained.norm_epsilon = card.norm_epsilon;
@@ -176,7 +178,8 @@ void adopt_published(Pretrained& pretrained, const HubSettings& hub) {
 }  // namespace
 
 bool Pretrained::has_head_for(const std::vector<std::string>& classes) const {
-  return card && card->classes == classes && (!transformer || *transformer == card->transformer);
+  return card && card->views.empty() && card->classes == classes &&
+         (!transformer || *transformer == card->transformer);
 }
 
 SeenSources Pretrained::seen() const {

@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/automatic/heads/held_out.h"
+
+#include <algorithm>
+#include <cmath>
+
+namespace frag::trainer {
+
+HeldOut::HeldOut(const Labels& labels, const ItemRows& rows)
+    : classes_(labels.classes), weights_(labels.balancing_weights(rows)) {
+  for (const std::uint32_t row : rows) truth_.push_back(labels.of_items[row]);
+}
+
+std::vector<float> HeldOut::shifts(std::span<const float> scores) const {
+  std::vector<float> shifts(classes_);
+  std::vector<bool> occurs(classes_);
+  for (const std::uint32_t truth : truth_) occurs[truth] = true;
+  if (std::ranges::count(occurs, false) > 0) return shifts;  // its low scores would be right
+  for (std::size_t i = 0; i < scores.size(); ++i)
+    shifts[i % classes_] -= scores[i] * weights_[i / classes_] / static_cast<float>(truth_.size());
+  return shifts;
+}
+
+// Targets are smoothed as by Platt (1999), so that a few right answers give no certainty.
+HeldOut::Point HeldOut::at(std::span<const float> scores, double factor) const {
+  const auto count = static_cast<double>(truth_.size());
+  const double doubt = 1 / (count + 2);
+  Point point;
+  for (std::size_t i = 0; i < truth_.size(); ++i) {
+    const std::span<const float> row = scores.subspan(i * classes_, classes_);
+    const double largest = *std::ranges::max_element(row);
+    double sum = 0, expected = 0, target = (1 - doubt) * row[truth_[i]];
+    for (const double score : row) {
+      const double odds = std::exp(factor * (score - largest));
+      sum += odds;
+      expected += odds * score;
+      target += doubt * score / static_cast<double>(classes_);
+    }
+    point.loss += weights_[i] * (std::log(sum) + factor * (largest - target)) / count;
+    point.slope += weights_[i] * (expected / sum - target) / count;
+  }
+  return point;
+}
+
+// The loss is convex in the factor, so its slope changes sign once.
+HeldOut::Scaling HeldOut::scaling(std::span<const float> scores) const {
+  double low = 0.05, high = 500;
+  while (high / low > 1.01) {
+    const double middle = std::sqrt(low * high);
+    (at(scores, middle).slope > 0 ? high : low) = middle;
+  }
+  return {.factor = static_cast<float>(low), .loss = at(scores, low).loss};
+}
+
+}  // namespace frag::trainer

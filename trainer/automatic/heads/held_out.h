@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Scores of items from heads that have not seen them, and how to turn those into probabilities.
+// Pure functions. All classes count equally.
+#pragma once
+
+#include <span>
+#include <vector>
+
+#include "trainer/automatic/heads/bags.h"
+
+namespace frag::trainer {
+
+class HeldOut {
+ public:
+  // Scores below are [rows, classes], row by row. `rows` is not empty.
+  HeldOut(const Labels& labels, const ItemRows& rows);
+
+  // What to add to each class's score, so that none is favoured.
+  std::vector<float> shifts(std::span<const float> scores) const;
+
+  // The factor that makes logits of the scores, and the mean cross entropy of these.
+  struct Scaling {
+    float factor = 1;
+    double loss = 0;
+  };
+  Scaling scaling(std::span<const float> scores) const;
+
+ private:
+  // The loss and its derivative by the factor.
+  struct Point {
+    double loss = 0, slope = 0;
+  };
+  Point at(std::span<const float> scores, double factor) const;
+
+  std::size_t classes_;
+  std::vector<std::uint32_t> truth_;
+  std::vector<float> weights_;
+};
+
+}  // namespace frag::trainer

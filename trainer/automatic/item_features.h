@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Computes the features of all items.
+#pragma once
+
+#include <vector>
+
+#include "libfrag/dataset/source_store.h"
+#include "trainer/automatic/heads/bags.h"
+#include "trainer/automatic/items.h"
+#include "trainer/viewing/view_encoder.h"
+
+namespace frag::trainer {
+
+struct ItemFeatures {
+  std::vector<Bags> scales;
+  std::vector<FragmentSet> samples;  // per scale: views of some items of each class
+  std::vector<float> moments;        // as in Trial
+};
+
+// `network` is that of `encoder`. Items of Unit::fragment have one scale, which is themselves.
+// Shows progress. Errors as read_source() and ViewEncoder::encode().
+ItemFeatures embed_items(const SourceStore& store, const Items& items,
+                         const std::vector<ViewScale>& scales, const Network& network,
+                         ViewEncoder& encoder);
+
+}  // namespace frag::trainer

@@ -1,0 +1,134 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/automatic/items.h"
+
+#include <algorithm>
+#include <numeric>
+#include <set>
+
+#include "libfrag/base/error.h"
+#include "libfrag/base/random.h"
+#include "libfrag/base/text.h"
+#include "libfrag/split/assign.h"
+
+namespace frag::trainer {
+namespace {
+
+// Divides `total` as evenly as the limits allow.
+std::vector<std::uint64_t> even_shares(const std::vector<std::uint64_t>& limits,
+                                       std::uint64_t total) {
+  std::vector<std::size_t> order(limits.size());
+  std::iota(order.begin(), order.end(), 0);
+  std::ranges::stable_sort(order, {}, [&](std::size_t i) { return limits[i]; });
+  std::vector<std::uint64_t> shares(limits.size());
+  for (std::size_t left = order.size(); const std::size_t i : order) {
+    shares[i] = std::min(limits[i], total / left--);
+    total -= shares[i];
+  }
+  return shares;
+}
+
+void add_fragments(const ItemSources& from, const ClassRun& run, std::uint64_t count,
+                   SplitMix64& random, Items& items) {
+  const std::uint32_t source = from.catalog.source_of(run.first);
+  for (std::uint64_t i = 0; i < count; ++i) {
+    const std::uint64_t begin = i * run.count / count, end = (i + 1) * run.count / count;
+    const std::uint64_t k = begin + random.below(end - begin);
+    items.all.push_back({.sources = {source},
+                         .fragment = run.first + (run.bits ? run.bits->select(k) : k),
+                         .label = run.class_number,
+                         .group = from.groups[source]});
+  }
+}
+
+}  // namespace
+
+const char* name_of(Unit unit) {
+  if (unit == Unit::image) return "image";
+  return unit == Unit::group ? "group" : "fragment";
+}
+
+std::vector<std::uint32_t> sources_in(const Catalog& catalog, const std::string& split) {
+  std::vector<std::uint32_t> sources;
+  for (std::uint32_t i = 0; i < catalog.sources().size(); ++i) {
+    if (split.empty() || catalog.sources().split(i) == split) sources.push_back(i);
+  }
+  if (!sources.empty()) return sources;
+  throw Error(Errc::not_found, "the dataset has no split " + in_quotes(split) +
+                                   "; its splits are " + join(catalog.splits(), ", "));
+}
+
+Items image_items(const ItemSources& from) {
+  Items items;
+  for (const std::uint32_t source : from.sources) {
+    items.all.push_back({.sources = {source},
+                         .label = from.catalog.sources().class_number(source),
+                         .group = from.groups[source]});
+  }
+  return items;
+}
+
+Items group_items(const ItemSources& from) {
+  const SourceTable& table = from.catalog.sources();
+  Items items{.unit = Unit::group, .all = {}, .folds = {}};
+  std::map<std::string_view, std::size_t> places;
+  for (const std::uint32_t source : from.sources) {
+    const auto [place, is_new] = places.try_emplace(table.group(source), items.all.size());
+    const std::uint32_t label = table.class_number(source);
+    if (is_new) items.all.push_back({.sources = {}, .label = label, .group = from.groups[source]});
+    Item& item = items.all[place->second];
+    if (item.label != label) {
+      const std::vector<std::string>& classes = from.catalog.classes();
+      throw Error(Errc::bad_input, "the group " + in_quotes(place->first) + " has images of " +
+                                       classes[item.label] + " and of " + classes[label] +
+                                       "; give each group one class, or leave out --per group");
+    }
+    item.sources.push_back(source);
+  }
+  return items;
+}
+
+Items fragment_items(const ItemSources& from, std::uint64_t most, std::uint64_t seed) {
+  const std::size_t classes = from.catalog.classes().size();
+  std::vector<std::vector<ClassRun>> runs(classes);
+  std::vector<std::uint64_t> totals(classes);
+  for (const std::uint32_t source : from.sources) {
+    for (const ClassRun& run : from.catalog.runs(source)) {
+      if (run.count > 0) runs[run.class_number].push_back(run);
+      totals[run.class_number] += run.count;
+    }
+  }
+  Items items{.unit = Unit::fragment, .all = {}, .folds = {}};
+  SplitMix64 random(seed);
+  const std::vector<std::uint64_t> of_classes = even_shares(totals, most);
+  for (std::size_t c = 0; c < classes; ++c) {
+    std::vector<std::uint64_t> limits(runs[c].size());
+    std::ranges::transform(runs[c], limits.begin(), &ClassRun::count);
+    const std::vector<std::uint64_t> counts = even_shares(limits, of_classes[c]);
+    for (std::size_t i = 0; i < counts.size(); ++i)
+      add_fragments(from, runs[c][i], counts[i], random, items);
+  }
+  std::ranges::sort(items.all, {}, &Item::fragment);
+  return items;
+}
+
+std::map<std::uint32_t, std::size_t> groups_by_class(const Items& items) {
+  std::set<std::pair<std::uint32_t, std::uint32_t>> pairs;
+  for (const Item& item : items.all) pairs.emplace(item.label, item.group);
+  std::map<std::uint32_t, std::size_t> counts;
+  for (const auto& [label, group] : pairs) ++counts[label];
+  return counts;
+}
+
+std::vector<std::uint32_t> folds_of(const Items& items, std::size_t most, std::uint64_t seed) {
+  std::size_t largest = 0;
+  for (const auto& [label, groups] : groups_by_class(items)) largest = std::max(largest, groups);
+  const std::size_t count = std::min(most, largest);
+  if (count < 2) return std::vector<std::uint32_t>(items.all.size());
+  std::vector<SplitItem> described;
+  described.reserve(items.all.size());
+  for (const Item& item : items.all)
+    described.push_back({std::to_string(item.group), item.label, 1});
+  return choose_splits(described, make_folds(static_cast<std::int64_t>(count)), seed);
+}
+
+}  // namespace frag::trainer

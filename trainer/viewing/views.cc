@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/viewing/views.h"
+
+#include <algorithm>
+#include <array>
+#include <numeric>
+
+#include "libfrag/base/random.h"
+
+namespace frag::trainer {
+namespace {
+
+// The largest stride at which tiles leave out no more than a tenth of a tile.
+std::int64_t covering_stride(std::int64_t length, std::int64_t tile) {
+  const std::int64_t count = (10 * length + 9 * tile - 1) / (10 * tile);
+  return count < 2 ? tile : (length - tile) / (count - 1);
+}
+
+// The range of the ascending `centres` that lie in [from, from + length).
+std::pair<std::size_t, std::size_t> centres_in(const std::vector<std::int64_t>& centres,
+                                               std::int64_t from, std::int64_t length) {
+  const auto place = [&](std::int64_t at) {
+    return static_cast<std::size_t>(std::ranges::lower_bound(centres, at) - centres.begin());
+  };
+  return {place(from), place(from + length * kSubpixel)};
+}
+
+}  // namespace
+
+Tiling view_grid(std::int64_t width, std::int64_t height, std::int64_t tile) {
+  const std::array upright{Angle()};
+  if (tile == 0) return {width, height, upright, {.fit = Fit::whole}};
+  tile = std::min({tile, width, height});
+  const std::int64_t covering =
+      std::min(covering_stride(width, tile), covering_stride(height, tile));
+  const TilingSpec spec{.fit = Fit::largest,
+                        .tile = tile,
+                        .stride = std::max(covering, (tile + 1) / 2),
+                        .anchor = Anchor::spread};
+  return {width, height, upright, spec};
+}
+
+std::vector<std::uint64_t> tiles_within(const Tiling& grid, const Tiling& fragments,
+                                        std::span<const std::uint64_t> kept) {
+  std::vector<std::uint64_t> all(grid.tiles());
+  std::iota(all.begin(), all.end(), 0);
+  if (kept.empty() ||
+      kept.size() == fragments.grids()[fragments.locate(kept.front()).angle].tiles())
+    return all;
+  const AngleGrid& cells = grid.grids().front();
+  const TileFrame first = cells.frame(0, 0);
+  std::vector<std::int64_t> xs(cells.columns(0)), ys(cells.rows());
+  for (std::uint32_t i = 0; i < xs.size(); ++i)
+    xs[i] = cells.frame(0, i).x + first.width * kSubpixel / 2;
+  for (std::uint32_t i = 0; i < ys.size(); ++i)
+    ys[i] = cells.frame(i, 0).y + first.height * kSubpixel / 2;
+  std::vector<bool> within(all.size());
+  for (const std::uint64_t number : kept) {
+    const TileFrame frame = fragments.frame(fragments.locate(number));
+    const auto [left, right] = centres_in(xs, frame.x, frame.width);
+    const auto [top, bottom] = centres_in(ys, frame.y, frame.height);
+    for (std::size_t row = top; row < bottom; ++row) {
+      for (std::size_t column = left; column < right; ++column)
+        within[row * xs.size() + column] = true;
+    }
+  }
+  if (std::ranges::count(within, true) > 0)
+    std::erase_if(all, [&](std::uint64_t number) { return !within[number]; });
+  return all;
+}
+
+// One from each stretch of the list. Equal places in them could all lie in one column.
+std::vector<std::uint64_t> some_tiles(std::span<const std::uint64_t> tiles, std::int64_t most) {
+  const std::size_t count = std::min(tiles.size(), static_cast<std::size_t>(most));
+  SplitMix64 random(0);
+  std::vector<std::uint64_t> some(count);
+  for (std::size_t i = 0; i < count; ++i) {
+    const std::size_t from = i * tiles.size() / count, to = (i + 1) * tiles.size() / count;
+    some[i] = tiles[from + random.below(to - from)];
+  }
+  return some;
+}
+
+TileView view_of_tile(const Tiling& grid, std::uint64_t number, bool turned) {
+  TileFrame frame = grid.frame(grid.locate(number));
+  const auto turns = static_cast<std::int64_t>(turned ? number % 4 : 0);
+  for (std::int64_t turn = 0; turn < turns; ++turn)
+    frame = {frame.y, -frame.x - frame.width * kSubpixel, frame.height, frame.width};
+  return {make_angle(turns * 90'000), frame};
+}
+
+}  // namespace frag::trainer
