@@ -113,6 +113,9 @@ frag_library(recipe
   USES image split toml
   LIBRARIES PkgConfig::RE2)
 
+# The keys of a recipe as options of a command.
+frag_library(recipe_options O1 SOURCES recipe_options/recipe_options.cc USES cli recipe)
+
 frag_library(dataset
   SOURCES dataset/catalog.cc dataset/folder.cc dataset/fragment_bits.cc dataset/fragment_shape.cc
           dataset/made_for_version.cc dataset/mixed_scales.cc dataset/origin.cc dataset/renderer.cc

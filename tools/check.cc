@@ -16,9 +16,9 @@
 #include "libfrag/comparing/view_search.h"
 #include "libfrag/cutting/group_notes.h"
 #include "libfrag/dataset/folder.h"
+#include "libfrag/recipe_options/recipe_options.h"
 #include "libfrag/split/audit.h"
 #include "tools/commands.h"
-#include "tools/recipe_options.h"
 
 namespace frag {
 namespace {

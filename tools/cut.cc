@@ -10,8 +10,8 @@
 #include "libfrag/base/error.h"
 #include "libfrag/base/json.h"
 #include "libfrag/base/text.h"
+#include "libfrag/recipe_options/recipe_options.h"
 #include "tools/commands.h"
-#include "tools/recipe_options.h"
 
 namespace frag {
 namespace {

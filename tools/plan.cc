@@ -16,8 +16,8 @@
 #include "libfrag/base/error.h"
 #include "libfrag/base/json.h"
 #include "libfrag/base/text.h"
+#include "libfrag/recipe_options/recipe_options.h"
 #include "tools/commands.h"
-#include "tools/recipe_options.h"
 #include "tools/split_table.h"
 
 namespace frag {

@@ -9,8 +9,8 @@
 #include "libfrag/cutting/group_notes.h"
 #include "libfrag/cutting/splits.h"
 #include "libfrag/dataset/folder.h"
+#include "libfrag/recipe_options/recipe_options.h"
 #include "tools/commands.h"
-#include "tools/recipe_options.h"
 #include "tools/split_table.h"
 
 namespace frag {

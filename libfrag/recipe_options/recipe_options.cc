@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "tools/recipe_options.h"
+#include "libfrag/recipe_options/recipe_options.h"
 
 #include <algorithm>
 #include <iostream>
