@@ -110,6 +110,7 @@ frag_library(recipe
   SOURCES recipe/about.cc recipe/cell_grid.cc recipe/detail_map.cc recipe/label_rule.cc
           recipe/path_rule.cc recipe/recipe.cc recipe/recipe_keys.cc recipe/recipe_toml.cc
           recipe/unscanned.cc
+          recipe/asked_recipe.cc
   USES image split toml
   LIBRARIES PkgConfig::RE2)
 
@@ -173,6 +174,7 @@ frag_library(cutting O1
           cutting/prepared_file.cc cutting/remarks.cc cutting/resplit.cc cutting/resume.cc
           cutting/splits.cc cutting/staging.cc cutting/store_writer.cc cutting/synth_set.cc
           cutting/table_builder.cc cutting/tile_classes.cc
+          cutting/auto_tile.cc cutting/class_tile.cc cutting/survey.cc cutting/tile_notes.cc
   USES exporting labels split
   LIBRARIES TBB::tbb)
 

@@ -16,6 +16,7 @@
 #include "libfrag/base/error.h"
 #include "libfrag/base/json.h"
 #include "libfrag/base/text.h"
+#include "libfrag/cutting/auto_tile.h"
 #include "libfrag/recipe_options/recipe_options.h"
 #include "tools/commands.h"
 #include "tools/split_table.h"
@@ -62,7 +63,7 @@ Json cost_json(const std::optional<PlanCost>& cost) {
           {"exports", exports}};
 }
 
-Json plan_json(const Plan& plan) {
+Json plan_json(const Plan& plan, const Recipe& recipe) {
   Json classes = Json::object(), splits = Json::object(), angles = Json::object();
   for (const auto& [name, planned] : plan.classes) classes[name] = counts_json(planned);
   for (const auto& [name, planned] : plan.splits) splits[name] = counts_json(planned);
@@ -87,7 +88,8 @@ Json plan_json(const Plan& plan) {
           {"other_sizes", plan.other_sizes},
           {"cost", cost_json(plan.cost)},
           {"notes", plan.notes},
-          {"skipped", skipped}};
+          {"skipped", skipped},
+          {"tile", recipe.tile}};
 }
 
 void print_row(const std::string& name, const std::vector<std::string>& cells) {
@@ -216,18 +218,23 @@ void run(PlanOptions& options) {
     throw Error(Errc::usage,
                 "give either a folder of images, or --size WIDTHxHEIGHT and --sources N");
   }
-  const Recipe recipe = options.recipe.resolve();
+  const AskedRecipe asked(options.recipe.file, options.recipe.keys);
+  SettledRecipe settled;
+  const Recipe& recipe = settled.recipe;
   Plan plan;
   if (has_folder) {
+    settled = settle_recipe(asked, options.input);
     plan = plan_folder(options.input, recipe);
   } else {
     const auto [width, height] = parse_size(options.size);
+    settled = settle_recipe(asked, width, height);
     plan = plan_size(width, height, options.sources, recipe);
   }
+  settled.explain(plan.notes);
   print_skipped(plan.skipped);
   print_notes(plan.notes);
   if (options.json) {
-    std::cout << json_text(plan_json(plan)) << "\n";
+    std::cout << json_text(plan_json(plan, recipe)) << "\n";
   } else {
     print_plan(plan, recipe, has_folder);
   }

@@ -5,6 +5,7 @@
 #include "frag/cut.h"
 #include "frag/plan.h"
 #include "libfrag/checking/check.h"
+#include "libfrag/cutting/auto_tile.h"
 #include "libfrag/cutting/cut.h"
 #include "libfrag/cutting/plan.h"
 #include "libfrag/exporting/threads.h"
@@ -24,20 +25,28 @@ std::optional<std::vector<std::string>> asked_keys(const CutRequest& request) {
 
 CutResult cut(const CutRequest& request) {
   const ThreadLimit threads(0);
-  return cut(CutOptions{.images = request.images,
-                        .dataset = request.dataset,
-                        .recipe = make_recipe(request.recipe, request.keys),
-                        .asked_keys = asked_keys(request),
-                        .on_bad_image = request.on_bad_image,
-                        .on_existing = request.on_existing,
-                        .storage = request.storage,
-                        .anonymous = request.anonymous,
-                        .groups = request.groups});
+  const bool adds = request.on_existing == OnExisting::add;
+  const SettledRecipe settled = settle_recipe(AskedRecipe(request.recipe, request.keys),
+                                              request.images, adds ? request.dataset : "");
+  CutResult result = cut(CutOptions{.images = request.images,
+                                    .dataset = request.dataset,
+                                    .recipe = settled.recipe,
+                                    .asked_keys = asked_keys(request),
+                                    .on_bad_image = request.on_bad_image,
+                                    .on_existing = request.on_existing,
+                                    .storage = request.storage,
+                                    .anonymous = request.anonymous,
+                                    .groups = request.groups});
+  settled.explain(result.notes);
+  return result;
 }
 
 CutPlan plan(const CutRequest& request) {
   const ThreadLimit threads(0);
-  const Plan found = plan_folder(request.images, make_recipe(request.recipe, request.keys));
+  const SettledRecipe settled =
+      settle_recipe(AskedRecipe(request.recipe, request.keys), request.images);
+  Plan found = plan_folder(request.images, settled.recipe);
+  settled.explain(found.notes);
   CutPlan plan{.sources = found.sources,
                .fragments = found.fragments,
                .upper_bounds = found.upper_bounds,

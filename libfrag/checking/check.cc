@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <bit>
+#include <map>
 #include <set>
 #include <utility>
 
@@ -30,7 +31,7 @@ class Checker {
   }
 
   AuditReport run() {
-    read_all();
+    read_all(true);
     const ViewPairs found = find_same_views(sketches_);
     AuditReport report = audit_split(items_, folder_.catalog().splits(), alike_pairs(found));
     if (folder_.catalog().anonymous()) {  // names are hashes, in which digits mean nothing
@@ -46,6 +47,16 @@ class Checker {
     return report;
   }
 
+  std::vector<SourcePair> copies() {
+    read_all(false);
+    std::vector<SourcePair> pairs = find_equal_sources(folder_.catalog());
+    for (const ViewPair& pair : find_same_views(sketches_).pairs) {
+      if (pair.verdict == ViewVerdict::same)
+        pairs.emplace_back(sketched_[pair.first], sketched_[pair.second]);
+    }
+    return pairs;
+  }
+
  private:
   // Empty if the fragments have several classes.
   std::string class_of(const Source& source) const {
@@ -57,13 +68,13 @@ class Checker {
 
   // Sources with equal pixels are compared by their digests, so only the first one is sketched.
   // Metadata is read once per file, for the first source in it.
-  void read_all() {
+  void read_all(bool with_metadata) {
     std::set<std::string> files, pixels;
     std::vector<bool> first_in_file;
     std::vector<std::uint32_t> sketch_of_source;
     constexpr std::uint32_t kNone = ~0U;
     for (std::uint32_t i = 0; i < items_.size(); ++i) {
-      first_in_file.push_back(files.insert(items_[i].sha256).second);
+      first_in_file.push_back(with_metadata && files.insert(items_[i].sha256).second);
       const bool is_new = pixels.insert(items_[i].pixels).second;
       sketch_of_source.push_back(is_new ? static_cast<std::uint32_t>(sketched_.size()) : kNone);
       if (is_new) sketched_.push_back(i);
@@ -168,6 +179,20 @@ class Checker {
 
 AuditReport check(const DatasetFolder& folder, const CheckOptions& options) {
   return Checker(folder, options).run();
+}
+
+std::vector<SourcePair> find_copies(const DatasetFolder& folder) {
+  return Checker(folder, {}).copies();
+}
+
+std::vector<SourcePair> find_equal_sources(const Catalog& catalog) {
+  std::vector<SourcePair> pairs;
+  std::map<std::string, std::uint32_t> first_of;  // by pixels
+  for (std::uint32_t i = 0; i < catalog.sources().size(); ++i) {
+    const std::uint32_t first = first_of.emplace(catalog.sources()[i].pixels, i).first->second;
+    if (first != i) pairs.emplace_back(first, i);
+  }
+  return pairs;
 }
 
 }  // namespace frag

@@ -3,13 +3,22 @@
 // The leakage audit of a dataset: decodes every source once, in parallel, and compares all of them.
 #pragma once
 
+#include <vector>
+
 #include "libfrag/dataset/folder.h"
 #include "libfrag/split/audit.h"
+#include "libfrag/split/united_groups.h"
 
 namespace frag {
 
 // Finds what `folder` has in more than one split, and personal information that it would publish.
 // Options, memory and errors are those of frag/check.h.
 AuditReport check(const DatasetFolder& folder, const CheckOptions& options = {});
+
+// The pairs of sources that check() takes for certain copies, whatever their splits and groups. Of
+// sources with equal pixels, each is paired with the first. Reads no metadata; errors as check().
+std::vector<SourcePair> find_copies(const DatasetFolder& folder);
+// Only the pairs with equal pixels, for which nothing is decoded.
+std::vector<SourcePair> find_equal_sources(const Catalog& catalog);
 
 }  // namespace frag

@@ -192,8 +192,10 @@ ChannelFields find_channel_fields(const std::vector<std::string>& names,
   return found;
 }
 
-SourceScan scan_for_recipe(const fs::path& images, const Recipe& recipe, Decoder decoder) {
-  SourceScan scan = scan_sources(images, recipe.labels, {decoder, !recipe.group.empty()});
+SourceScan scan_for_recipe(const fs::path& images, const Recipe& recipe, Decoder decoder,
+                           bool other_columns) {
+  SourceScan scan =
+      scan_sources(images, recipe.labels, {decoder, !recipe.group.empty(), other_columns});
   if (recipe.channel_files.empty()) return scan;
   return FieldJoiner(images, std::move(scan)).run(recipe.channel_files);
 }

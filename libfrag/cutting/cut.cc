@@ -26,6 +26,7 @@
 #include "libfrag/cutting/splits.h"
 #include "libfrag/cutting/staging.h"
 #include "libfrag/cutting/table_builder.h"
+#include "libfrag/cutting/tile_notes.h"
 #include "libfrag/dataset/folder.h"
 #include "libfrag/dataset/layout.h"
 #include "libfrag/dataset/mixed_scales.h"
@@ -107,6 +108,7 @@ class Cutter {
     Staging staging(options_.dataset, target);
     try {
       read_all(staging);
+      note(note_on_small_images(result_.skipped));
       if (old != nullptr && result_.added == 0) return without_images(*old);
       finish(staging);
     } catch (const Error& error) {
@@ -214,8 +216,10 @@ class Cutter {
   }
 
   void require_good(const Examination& examined) const {
-    if (!examined.problems.empty() && options_.on_bad_image == OnBadImage::stop)
-      throw Error(Errc::bad_input, examined.name + ": " + examined.problems.front());
+    if (examined.problems.empty() || options_.on_bad_image != OnBadImage::stop) return;
+    const std::string& problem = examined.problems.front();
+    throw Error(Errc::bad_input, examined.name + ": " + problem +
+                                     (smaller_tile_fits(problem) ? "; see --tile auto" : ""));
   }
 
   // A file may vanish or change after it was examined.
@@ -263,16 +267,20 @@ class Cutter {
     label_notes_.add(examined);
     report_.add(examined);
     result_.added += examined.sources.size();
-    for (ExaminedSource& source : examined.sources) builder_.add(std::move(source));
+    for (ExaminedSource& source : examined.sources) {
+      ++sizes_[{source.row.width, source.row.height}];
+      builder_.add(std::move(source));
+    }
   }
 
   void finish(Staging& staging) {
     if (result_.added == 0) {
       report_.save(report_file_of(options_.dataset));
+      const std::string small = note_on_small_images(result_.skipped);
       throw Error(Errc::bad_input,
                   options_.images.string() + ": none of its " + std::to_string(jobs_.size()) +
                       " images can be used; the first is " + result_.skipped.front().name + ": " +
-                      result_.skipped.front().reason);
+                      result_.skipped.front().reason + (small.empty() ? "" : "; ") + small);
     }
     Tables tables;
     explain_groups(scan_, [&] { tables = build(); });
@@ -285,6 +293,7 @@ class Cutter {
     if (!stated) note(note_on_splits(catalog));
     for (const std::string& text : notes_on_groups(catalog)) note(text);
     note(note_on_scales(catalog));
+    note(note_on_empty_angles(sizes_, angles_, recipe_.tiling()));
     for (const std::string& text : remarks_.notes()) note(text);
     for (const std::string& text : label_notes_.notes()) note(text);
   }
@@ -320,6 +329,7 @@ class Cutter {
   CutReport report_;
   Remarks remarks_;
   LabelNotes label_notes_;
+  SizeCounts sizes_;  // of the added sources
   CutResult result_;
 };
 

@@ -7,30 +7,20 @@
 #include <array>
 #include <utility>
 
-#include "libfrag/base/digest.h"
 #include "libfrag/base/error.h"
-#include "libfrag/base/file.h"
-#include "libfrag/base/progress.h"
-#include "libfrag/base/stop.h"
-#include "libfrag/cutting/channel_files.h"
 #include "libfrag/cutting/coverage.h"
 #include "libfrag/cutting/group_notes.h"
 #include "libfrag/cutting/plan_cost.h"
-#include "libfrag/cutting/prepared_file.h"
 #include "libfrag/cutting/splits.h"
+#include "libfrag/cutting/survey.h"
 #include "libfrag/cutting/table_builder.h"
 #include "libfrag/cutting/tile_classes.h"
+#include "libfrag/cutting/tile_notes.h"
 #include "libfrag/dataset/mixed_scales.h"
-#include "libfrag/dataset/source_pixels.h"
-#include "libfrag/image/formats/read.h"
-#include "libfrag/labels/image_sets.h"
 #include "libfrag/labels/labels.h"
 
 namespace frag {
 namespace {
-
-// Placeholder for classes that only masks or annotations determine.
-constexpr const char* kUnknownClass = "any class";
 
 // Tile counts by size, cached because most sources share one size.
 class Counter {
@@ -50,77 +40,6 @@ class Counter {
   const std::vector<Angle> angles_;
   std::map<std::pair<std::int64_t, std::int64_t>, Tiling> known_;
 };
-
-// The sources of one image file according to its headers, without pixels.
-struct Headers {
-  std::vector<ExaminedSource> sources;
-  std::vector<std::string> problems;
-};
-
-// Assumes that every fragment is kept, since only pixels could tell. Digests are those of the
-// file's name; a plan never reads them.
-ExaminedSource plan_source(const LabelledFile& entry, const ImageFile& file, const Recipe& recipe,
-                           std::uint32_t page, const std::optional<ImageSetLabels>& set) {
-  ExaminedSource source;
-  source.class_name = entry.class_name;
-  source.group = entry.group;
-  source.split = entry.split;
-  if (recipe.labels.within_sources()) source.class_name = kUnknownClass;
-  if (set) {
-    source.class_name = set->class_name(page, recipe.labels);
-    if (!source.split) source.split = set->split();
-  }
-  Source& row = source.row;
-  const bool is_set = format_of(file.format()).is_set;
-  row.name = source_name(entry, file, page);
-  row.group = is_set ? row.name : entry.name;
-  row.page = page;
-  row.level = static_cast<std::uint32_t>(recipe.level);
-  row.box = entry.box;
-  lay_out_source(file, recipe, row, {entry.micrometres_per_pixel, true});
-  const SourcePixels fits(file, row, recipe);  // refuses what is too large for the recipe
-  require_labels(entry, file, recipe, row);
-  return source;
-}
-
-// `prepared` is kept for the other entries of the same file, because converting takes seconds.
-Headers read_headers(const LabelledFile& entry, const Recipe& recipe, PreparedFile& prepared) {
-  Headers headers;
-  if (!may_read(entry.path)) {
-    headers.problems.emplace_back("no permission to read it");
-    return headers;
-  }
-  try {
-    if (prepared.path.empty()) prepared = prepare_file(entry, recipe, kNewestDecoder);
-    SourceFile stored;
-    stored.name = entry.name;
-    stored.bytes = std::filesystem::file_size(prepared.path);
-    stored.sha256 = sha256_hex(entry.name);
-    const ImageFile file = ImageFile::from_path(prepared.path);
-    std::optional<ImageSetLabels> set;
-    if (recipe.labels.from == LabelsFrom::set) set.emplace(entry.path, file);
-    const auto one = entry.page ? entry.page : recipe.page;
-    const std::uint32_t first = one ? static_cast<std::uint32_t>(*one) : 0;
-    const std::uint32_t end = one ? first + 1 : file.pages();
-    for (std::uint32_t page = first; page < end; ++page) {
-      try {
-        ExaminedSource source = plan_source(entry, file, recipe, page, set);
-        source.row.file = stored;
-        source.row.pixels = stored.sha256.substr(0, 32);
-        headers.sources.push_back(std::move(source));
-      } catch (const Error& error) {
-        if (error.code() != Errc::bad_input) throw;
-        headers.problems.emplace_back(error.what());
-      }
-    }
-  } catch (const Error& error) {
-    if (error.code() != Errc::bad_input && error.code() != Errc::usage) throw;
-    headers.problems.emplace_back(error.what());
-  } catch (const std::filesystem::filesystem_error& error) {
-    throw Error(Errc::io, entry.path.string() + ": " + error.code().message());
-  }
-  return headers;
-}
 
 std::uint64_t bytes_of_fragment(const Source& row, const Recipe& recipe) {
   const bool whole = recipe.fit == Fit::whole;
@@ -202,6 +121,8 @@ class Planner {
   Plan finish() {
     for (const auto& [size, count] : sizes_)
       plan_.sizes.push_back({size.first, size.second, count, {}});
+    note(note_on_small_images(plan_.skipped));
+    note(note_on_empty_angles(sizes_, counter_.angles(), recipe_.tiling()));
     add_coverage(plan_, recipe_, counter_.angles());
     if (!sources_.empty()) count_by_split();
     return std::move(plan_);
@@ -259,7 +180,7 @@ class Planner {
   const Recipe& recipe_;
   Counter counter_;
   Plan plan_;
-  std::map<std::pair<std::int64_t, std::int64_t>, std::uint64_t> sizes_;
+  SizeCounts sizes_;
   std::vector<ExaminedSource> sources_;
   std::vector<const LabelledFile*> entries_;  // by source
   std::string last_file_;
@@ -278,27 +199,15 @@ Plan plan_size(std::int64_t width, std::int64_t height, std::uint64_t sources,
   if (!recipe.picked.empty()) row.channels = channels_of_picked(recipe.picked);
   row.bits = static_cast<int>(recipe.bits);
   Planner planner(recipe);
-  planner.note(planner.add(row, sources));
+  const std::string problem = planner.add(row, sources);
+  planner.note(problem + (smaller_tile_fits(problem) ? "; --tile auto chooses one" : ""));
   return planner.finish();
 }
 
 Plan plan_folder(const std::filesystem::path& images, const Recipe& recipe) {
   recipe.validate();
-  const SourceScan scan = scan_for_recipe(images, recipe);
-  std::vector<Headers> headers(scan.files.size());
-  {
-    Progress progress("plan", scan.files.size(), "images");
-    oneapi::tbb::parallel_for(std::size_t{0}, scan.files.size(), [&](std::size_t i) {
-      const std::string& name = scan.files[i].name;
-      if (i > 0 && scan.files[i - 1].name == name) return;
-      PreparedFile prepared;
-      for (; i < scan.files.size() && scan.files[i].name == name; ++i) {
-        throw_if_stopped();
-        headers[i] = read_headers(scan.files[i], recipe, prepared);
-        progress.add(1);
-      }
-    });
-  }
+  Survey survey = survey_images(images, recipe, "plan");
+  const SourceScan& scan = survey.scan;
   Planner planner(recipe);
   for (const std::string& text : scan.notes) planner.note(text);
   planner.note(note_on_shares(recipe.split));
@@ -306,7 +215,7 @@ Plan plan_folder(const std::filesystem::path& images, const Recipe& recipe) {
     if (left.reason != LeftOutFor::unlisted) planner.skip(left.name, left.text);
   }
   for (std::size_t i = 0; i < scan.files.size(); ++i)
-    planner.add(scan.files[i], std::move(headers[i]));
+    planner.add(scan.files[i], std::move(survey.headers[i]));
   return planner.finish();
 }
 

@@ -141,6 +141,15 @@ void TileClasses::add_rows(std::int64_t top, const Image& band) {
   if (detail_) detail_->add_rows(top, band);
 }
 
+std::map<std::string, bool> TileClasses::marked() const {
+  std::map<std::string, bool> found;
+  if (!labels_) return found;
+  const std::span<const std::uint8_t> cells = labels_->cells();
+  for (std::size_t i = 0; i < classes_.size(); ++i)
+    found[classes_[i]] = std::ranges::find(cells, i) != cells.end();
+  return found;
+}
+
 void TileClasses::decide(ExaminedSource& source) {
   if (!detail_ && !labels_) return;
   std::optional<DetailMap> detail;

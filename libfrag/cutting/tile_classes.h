@@ -7,6 +7,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <span>
 #include <string>
@@ -42,6 +43,8 @@ class TileClasses {
   void decide(ExaminedSource& source);
   // After decide(): whether black areas were taken for background.
   bool has_unscanned() const { return detail_ && detail_->found_unscanned(); }
+  // The classes that its mask or annotations may have, and whether each covers a cell of the map.
+  std::map<std::string, bool> marked() const;
 
  private:
   const Recipe& recipe_;

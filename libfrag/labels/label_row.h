@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "libfrag/geometry/box.h"
 
@@ -14,13 +15,14 @@ namespace frag {
 struct LabelRow {
   std::string path;  // relative, without "." and empty parts
   std::string class_name;
-  std::string group;                 // empty: not given
-  std::string split;                 // empty: not given
-  std::optional<std::int64_t> page;  // nullopt: every page of the file
-  std::optional<Box> box;            // nullopt: the whole page
-  double micrometres_per_pixel = 0;  // 0: not given
-  std::int64_t line = 0;             // line number in the table
-  bool says_no_group = false;        // the group's cell is not empty, but NA or similar
+  std::string group;                  // empty: not given
+  std::string split;                  // empty: not given
+  std::optional<std::int64_t> page;   // nullopt: every page of the file
+  std::optional<Box> box;             // nullopt: the whole page
+  double micrometres_per_pixel = 0;   // 0: not given
+  std::int64_t line = 0;              // line number in the table
+  bool says_no_group = false;         // the group's cell is not empty, but NA or similar
+  std::vector<std::string> others{};  // cells of LabelTable::other_columns; empty: no value
 };
 
 }  // namespace frag

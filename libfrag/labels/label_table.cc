@@ -37,6 +37,7 @@ class TableReader {
       : name_(name),
         files_(context.files),
         literal_(context.decoder < Decoder::v3),
+        keeps_others_(context.other_columns),
         search_{rule.columns, ColumnRole::class_name, !context.has_group_rule, literal_} {
     for (const std::string& file : files_) {
       if (!is_ascii(file)) file_of_form_.emplace(normal_form(file), file);
@@ -76,6 +77,10 @@ class TableReader {
     label.page = number(row, ColumnRole::page, 0, std::numeric_limits<std::uint32_t>::max());
     label.box = box_of(row);
     label.micrometres_per_pixel = scale_of(row);
+    for (const std::size_t i : others_) {
+      const std::string cell = name_in_cell(row.fields[i]);
+      label.others.push_back(is_missing_value(cell) ? "" : cell);
+    }
     rows.push_back(std::move(label));
   }
 
@@ -85,6 +90,7 @@ class TableReader {
   std::vector<std::string> notes() const { return notes_on_columns(header_, *columns_, filled_); }
 
   std::vector<LabelRow> rows;  // in the table's order, also those without a class
+  std::vector<std::string> other_titles;
 
  private:
   [[noreturn]] void fail(const std::string& why) const { refuse_line(name_, line_, why); }
@@ -97,6 +103,12 @@ class TableReader {
     for (const ColumnRole role : {ColumnRole::y, ColumnRole::w, ColumnRole::h}) {
       if (columns.index_of(role).has_value() != columns.index_of(ColumnRole::x).has_value())
         fail("a box needs all four columns x, y, w and h; --columns x=,y=,w=,h= uses none");
+    }
+    for (std::size_t i = 0; keeps_others_ && i < header_.size(); ++i) {
+      const std::string title = tidy_cell(header_[i]);
+      if (columns.is_used(i) || title.empty()) continue;
+      others_.push_back(i);
+      other_titles.push_back(title);
     }
   }
 
@@ -215,6 +227,8 @@ class TableReader {
   const std::span<const std::string> files_;
   std::map<std::string, std::string> file_of_form_;  // names that are not ASCII, by normal form
   const bool literal_;
+  const bool keeps_others_;
+  std::vector<std::size_t> others_;  // the columns to keep
   const ColumnSearch search_;
   std::map<std::string, std::string> listed_;  // labels.classes, by the cells that mean them
   std::vector<std::string> header_;
@@ -299,6 +313,7 @@ LabelTable parse_label_table(std::string_view bytes, const std::string& name, co
   notes = read_table(bytes, name, {rate, rule.sheet},
                      [&reader](const CsvRow& row) { reader.take(row); });
   table.rows = std::move(reader.rows);
+  table.other_columns = std::move(reader.other_titles);
   std::vector<std::string> on_groups = {reader.group_note()};
   const bool gives_groups = reader.has_groups() && !context.has_group_rule;
   if (context.decoder >= Decoder::v3) {

@@ -31,13 +31,15 @@ struct TableContext {
   bool has_group_rule = false;           // an expression gives groups, so none are guessed
   std::span<const std::string> files{};  // in the image folder, sorted
   std::function<bool(const std::string&)> is_image = [](const std::string&) { return true; };
+  bool other_columns = false;  // keep the columns that have a title and no role
 };
 
 struct LabelTable {
-  std::vector<LabelRow> rows;        // with a class, sorted by path, page and box
-  std::vector<LabelRow> unlabelled;  // without one, sorted likewise; a path may be empty
-  std::vector<std::string> notes;    // for people: what was guessed, left out or not used
-  std::string about_groups;          // those of the notes that say how groups were guessed
+  std::vector<LabelRow> rows;                // with a class, sorted by path, page and box
+  std::vector<LabelRow> unlabelled;          // without one, sorted likewise; a path may be empty
+  std::vector<std::string> notes;            // for people: what was guessed, left out or not used
+  std::string about_groups;                  // those of the notes that say how groups were guessed
+  std::vector<std::string> other_columns{};  // their titles, if the context asks for them
 };
 
 // The table in `bytes`, under the columns, sheet and classes of `rule`. If the rows of a file give

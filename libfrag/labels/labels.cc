@@ -62,6 +62,13 @@ bool is_below(const std::string& name, const std::vector<std::string>& names,
   return false;
 }
 
+// A dataset, also an unfinished one, stores a large image as a file with its own extension.
+bool is_in_store(const std::string& name, const std::vector<std::string>& names) {
+  const std::size_t at = name.rfind("/store/");
+  return at != std::string::npos && is_shard_file(name.substr(at + 1)) &&
+         is_below(name, names, {std::string("/") + kDatasetFile, std::string("/") + kJournalFile});
+}
+
 class Scanner {
  public:
   Scanner(const fs::path& images, const LabelRule& rule, const ScanOptions& options)
@@ -113,6 +120,8 @@ class Scanner {
     }
     if (is_below(name, names, {"/weights.safetensors"}))
       return {FileKind::side_file, "part of a trained network"};
+    if (is_in_store(name, names))
+      return {FileKind::side_file, "part of a whole slide or a dataset"};
     if (looks_like_image(name)) return {};
     if (is_below(name, names, {".mrxs", std::string("/") + kDatasetFile}))
       return {FileKind::side_file, "part of a whole slide or a dataset"};
@@ -151,11 +160,13 @@ class Scanner {
     const TableContext context{
         options_.decoder,
         options_.has_group_rule || rule_.expression.find("(?P<group>") != std::string::npos, names,
-        [&](const std::string& name) { return kind_of(name, names).is == FileKind::image; }};
+        [&](const std::string& name) { return kind_of(name, names).is == FileKind::image; },
+        options_.other_columns};
     LabelTable table =
         parse_label_table(read_file(path, kMaxTableBytes), path.string(), rule_, context);
     for (const std::string& note : table.notes) scan_.notes.push_back(rule_.file + ": " + note);
     if (!table.about_groups.empty()) scan_.about_groups = rule_.file + ": " + table.about_groups;
+    scan_.other_columns = table.other_columns;
     return table;
   }
 
@@ -258,6 +269,7 @@ class Scanner {
     file.box = row.box;
     file.labels = std::move(labels);
     file.micrometres_per_pixel = row.micrometres_per_pixel;
+    file.others = row.others;
     scan_.files.push_back(std::move(file));
   }
 

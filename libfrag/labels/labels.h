@@ -32,6 +32,7 @@ struct LabelledFile {
   double micrometres_per_pixel = 0;  // from the table; 0: not given
   // The files of all channels, if `path` is one of them.
   std::vector<std::filesystem::path> channel_files{};
+  std::vector<std::string> others{};  // its cells in SourceScan::other_columns; empty: no value
 };
 
 // Why an image that exists, or that a table lists, is not a source.
@@ -73,11 +74,13 @@ struct SourceScan {
   std::vector<std::string> notes;   // possible mistakes, described for people
   std::string
       about_groups;  // how a table's groups were guessed, for errors on groups; may be empty
+  std::vector<std::string> other_columns{};  // titles; see ScanOptions
 };
 
 struct ScanOptions {
   Decoder decoder = kNewestDecoder;  // of the dataset that gets the sources
   bool has_group_rule = false;       // the recipe has a group expression
+  bool other_columns = false;        // keep a table's columns that have a title and no role
 };
 
 // The sources in the folder `images` under `rule`, which must be valid. Hidden files and folders

@@ -12,6 +12,7 @@
 
 #include "libfrag/base/error.h"
 #include "libfrag/base/text.h"
+#include "libfrag/recipe/asked_recipe.h"
 #include "libfrag/recipe/recipe.h"
 
 namespace frag {
@@ -244,6 +245,13 @@ std::string angles_of(const Json& value) {
   return digits_of(value.get<double>());
 }
 
+// AskedRecipe replaces "auto" before it gets here.
+void set_tile(Recipe& recipe, const Json& value) {
+  if (value == kAutoTile)
+    must_be("a number here; frag plan IMAGES --tile auto prints the one that suits the images");
+  read(value, recipe.tile);
+}
+
 void set_angles(Recipe& recipe, const Json& value) {
   recipe.angles = angles_of(value);
   parse_angles(recipe.angles);
@@ -294,7 +302,8 @@ Json get_channels(const Recipe& recipe) {
 
 // `stride` must come after `tile` and `overlap`, because it is compared with them.
 constexpr RecipeKey kKeys[] = {
-    key<&Recipe::tile>("tile", "Edge of a fragment in pixels"),
+    {"tile", "Edge of a fragment in pixels, or auto for one that suits the images", set_tile,
+     [](const Recipe& recipe) { return Json(recipe.tile); }},
     key<&Recipe::overlap>("overlap",
                           "Overlap of neighbouring tiles, as a share (0.5) or in pixels (128px)"),
     {"stride", "Pixels from one tile to the next, instead of an overlap", set_stride, get_stride},
@@ -416,7 +425,10 @@ std::string complete_split(const std::string& text) {
 }
 
 Recipe make_recipe(const std::filesystem::path& path, std::span<const KeyText> keys) {
-  Recipe recipe = path.empty() ? Recipe{} : read_recipe(path);
+  return with_keys(path.empty() ? Recipe{} : read_recipe(path), keys);
+}
+
+Recipe with_keys(Recipe recipe, std::span<const KeyText> keys) {
   for (const auto& [name, text] : keys) {
     // An overlap replaces the stride of the recipe file, and a stride its overlap.
     if (name == "overlap") recipe.stride = 0;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Reads recipes in TOML; every error has file, line and column.
+// Reads and writes recipes in TOML; every error has file, line and column.
+#include "libfrag/recipe/recipe_toml.h"
+
 #include <re2/re2.h>
 
 #include <algorithm>
@@ -8,8 +10,6 @@
 #include "libfrag/base/error.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
-#include "libfrag/recipe/recipe.h"
-#include "libfrag/toml/toml.h"
 
 namespace frag {
 namespace {
@@ -85,15 +85,51 @@ TomlValue parse_with_hint(std::string_view toml, const std::string& name) {
   }
 }
 
+// JSON's strings, numbers and lists of them are valid TOML, too.
+std::string toml_text(const Json& value) {
+  if (!value.is_object()) return value.dump();
+  std::vector<std::string> entries;
+  for (const auto& [key, item] : value.items())
+    entries.push_back(Json(key).dump() + " = " + toml_text(item));
+  return "{ " + join(entries, ", ") + " }";
+}
+
+std::string toml_lines(const Json& table) {
+  std::string lines;
+  for (const auto& [key, value] : table.items()) {
+    if (!value.is_null()) lines += key + " = " + toml_text(value) + "\n";
+  }
+  return lines;
+}
+
 }  // namespace
 
+std::string to_toml(const Recipe& recipe) {
+  Json keys = to_json(recipe);
+  if (recipe.stride == 0) keys.erase("stride");  // so that it follows an edited tile
+  std::string tables;
+  for (const char* table : {"labels", kAbout}) {
+    if (!keys.contains(table)) continue;
+    tables += std::string("\n[") + table + "]\n" + toml_lines(keys[table]);
+    keys.erase(table);
+  }
+  return toml_lines(keys) + tables;
+}
+
+TomlValue read_recipe_toml(const std::filesystem::path& path) {
+  return parse_with_hint(read_file(path, 1 << 20), path.string());
+}
+
 Recipe read_recipe(const std::filesystem::path& path) {
-  return parse_recipe(read_file(path, 1 << 20), path.string());
+  return recipe_from_toml(read_recipe_toml(path), path.string());
 }
 
 Recipe parse_recipe(std::string_view toml, const std::string& name) {
+  return recipe_from_toml(parse_with_hint(toml, name), name);
+}
+
+Recipe recipe_from_toml(const TomlValue& file, const std::string& name) {
   Recipe recipe;
-  const TomlValue file = parse_with_hint(toml, name);
   refuse_unknown(file);
   for (const RecipeKey& key : recipe_keys()) {
     if (const TomlEntry* entry = file.find(key.name)) take(recipe, key, *entry);

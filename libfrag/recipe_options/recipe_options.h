@@ -18,9 +18,6 @@ struct RecipeOptions {
   // `command`.
   void add_to(cli::Command& command);
 
-  // The validated recipe. Errors as make_recipe().
-  Recipe resolve() const { return make_recipe(file, keys); }
-
   std::string file;           // path of the recipe file; empty: none
   std::vector<KeyText> keys;  // keys given on the command line
 };
