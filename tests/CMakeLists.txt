@@ -123,6 +123,9 @@ if(FRAG_TESTS)
             trainer/jobs/link/retry_policy_test.cc trainer/jobs/watching/job_table_test.cc
             trainer/jobs/watching/job_view_test.cc
     USES watching http_server test_support)
+  frag_test(preparing
+    SOURCES cutting/auto_tile_test.cc trainer/automatic/preparing_test.cc
+    USES api http_server mirror preparing test_support)
   frag_test(boinc
     SOURCES trainer/jobs/boinc/client_link_test.cc trainer/jobs/boinc/slot_test.cc
             trainer/jobs/bridge/bridge_test.cc trainer/jobs/bridge/prepare_test.cc

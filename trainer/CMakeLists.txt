@@ -55,6 +55,12 @@ frag_library(meeting O1
   SOURCES ranks/addresses.cc settings/host_list.cc settings/rank_place.cc
   USES base)
 
+# The data of `fragtrain auto`, without LibTorch.
+frag_library(preparing O1
+  SOURCES automatic/choices.cc automatic/preparing.cc automatic/preparing_groups.cc
+          automatic/preparing_images.cc
+  USES checking cutting fetching)
+
 if(FRAG_TRAINER)
   # Turns fragments into batches.
   add_library(frag_batches STATIC
@@ -102,7 +108,6 @@ if(FRAG_TRAINER)
 
   # Everything else: evaluations, runs, job files, the worker.
   add_library(frag_training STATIC
-    automatic/choices.cc
     automatic/budget.cc automatic/heads/held_out.cc automatic/heads/selection.cc automatic/item_features.cc automatic/items.cc
     evaluation/baseline.cc evaluation/evaluation.cc evaluation/prediction_file.cc
     evaluation/warnings.cc jobs/final_weights.cc jobs/job_check.cc jobs/job_defaults.cc
@@ -132,6 +137,7 @@ if(FRAG_TRAINER)
     predicting/view_prediction.cc)
   target_link_libraries(frag_training PUBLIC frag_pages frag_cli frag_learning frag_torch_file
                                              frag_features frag_hub frag_watching
+                                             frag_preparing
                                       PRIVATE frag_options frag_image)
   frag_precompile(frag_training O1)
 

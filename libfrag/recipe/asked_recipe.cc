@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "libfrag/base/text.h"
 #include "libfrag/recipe/recipe_toml.h"
 
 namespace frag {
@@ -36,15 +37,18 @@ bool AskedRecipe::has_auto_tile() const {
 }
 
 Recipe AskedRecipe::with_tile(std::int64_t tile) const {
+  std::vector<KeyText> keys = keys_;
+  std::int64_t of_file = tile;  // the final one, because the file's stride is compared with it
+  for (auto& [name, text] : keys) {
+    if (name != "tile") continue;
+    if (text == kAutoTile) text = std::to_string(tile);
+    of_file = parse_integer(text).value_or(tile);
+  }
   TomlValue file = file_;
   for (TomlEntry& entry : file.table) {
     if (!is_auto_tile(entry)) continue;
     entry.value.kind = TomlValue::Kind::number;
-    entry.value.scalar = tile;
-  }
-  std::vector<KeyText> keys = keys_;
-  for (auto& [name, text] : keys) {
-    if (name == "tile" && text == kAutoTile) text = std::to_string(tile);
+    entry.value.scalar = of_file;
   }
   return with_keys(recipe_from_toml(file, name_), keys);
 }

@@ -1,0 +1,186 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/automatic/preparing.h"
+
+#include <catch2/catch.hpp>
+#include <map>
+
+#include "frag/check.h"
+#include "libfrag/base/file.h"
+#include "libfrag/base/text.h"
+#include "tests/fetching/test_mirror.h"
+#include "tests/support/support.h"
+
+using namespace frag;
+using namespace frag::trainer;
+using Catch::Contains;
+using frag::test::TempDir;
+namespace fs = std::filesystem;
+
+namespace {
+
+PreparedData prepared(const DataRequest& request, const fs::path& model) {
+  Choices choices;
+  return prepare_data(request, model, choices);
+}
+
+std::string refusal(const DataRequest& request, const fs::path& model) {
+  return test::error_of([&] { prepared(request, model); }).what();
+}
+
+std::string id_of(const PreparedData& data) {
+  return data.folder->catalog().id();
+}
+
+}  // namespace
+
+TEST_CASE("copies among real images get one group, and the model's recipe repeats the dataset") {
+  REQUIRE_TEST_DATA(real);
+  const TempDir dir;
+  Choices choices;
+  const PreparedData data = prepare_data({{real / "pollen"}}, dir / "model", choices);
+  std::vector<std::string> topics;
+  for (const Choice& choice : choices.all()) topics.push_back(choice.topic);
+  CHECK(join(topics, " ") == "tile labels groups copies");
+  CHECK(data.skipped.empty());
+  CHECK(data.groups.size() == 240);
+  CHECK(data.group_names.size() < 240);
+  CHECK_FALSE(data.stated_groups);
+  const AuditReport audit = check(data.folder->path());
+  CHECK(audit.united.empty());
+  CHECK(audit.groups == data.group_names.size());
+  CHECK(cut({.images = real / "pollen",
+             .dataset = dir / "again",
+             .recipe = dir / "model" / kModelRecipe,
+             .groups = dir / "model" / kModelGroups})
+            .id == id_of(data));
+}
+
+TEST_CASE("an image in two classes is a warning and one group") {
+  const TempDir dir;
+  test::write_image_set(dir / "images", 2, 4, 64, 64);
+  fs::copy(dir / "images/class0/0.png", dir / "images/class1/copy.png");
+  DataRequest request{{dir / "images"}};
+  if (GENERATE(false, true)) request.keys = {{"split", "3 folds"}};
+  const PreparedData data = prepared(request, dir / "model");
+  CHECK(data.groups.front() == data.groups.back());
+  CHECK(check(data.folder->path()).clean());
+  REQUIRE(data.warnings.size() == 1);
+  CHECK_THAT(data.warnings[0], Contains("two classes") && Contains("class1/copy.png"));
+}
+
+TEST_CASE("splits that the labels state are kept, and copies across them are a warning") {
+  const TempDir dir;
+  test::write_image_set(dir / "images/train", 2, 2, 64, 64);
+  fs::copy(dir / "images/train", dir / "images/test", fs::copy_options::recursive);
+  const PreparedData data = prepared(
+      {{dir / "images"}, "", {{"labels", "(?P<split>[^/]+)/(?P<class>[^/]+)/"}}}, dir / "model");
+  CHECK(data.folder->catalog().splits().size() == 2);
+  CHECK(data.group_names.size() == 4);
+  CHECK_THAT(join(data.warnings, "\n"), Contains("different splits"));
+}
+
+TEST_CASE("another run gives the dataset of the images as they are now") {
+  const TempDir dir;
+  const fs::path images = dir / "images";
+  const fs::path model = GENERATE(false, true) ? images / "model" : dir / "model";
+  test::write_image_set(images, 2, 3, 64, 64);
+  const std::string first = id_of(prepared({{images}}, model));
+  CHECK(id_of(prepared({{images}}, model)) == first);
+  CHECK(cut({images, dir / "plain", model / kModelRecipe}).id == first);
+  fs::rename(images / "class0/0.png", images / "class1/moved.png");
+  fs::remove(images / "class1/1.png");
+  fs::rename(images / "class0", images / "a");
+  fs::rename(images / "class1", images / "b");
+  test::write_png(images / "c/alone.png", test::noise_image(64, 64, 1, 77));
+  const PreparedData data = prepared({{images}}, model);
+  CHECK(join(data.folder->catalog().classes(), " ") == "a b c");
+  CHECK(id_of(data) == id_of(prepared({{images}}, dir / "fresh")));
+}
+
+TEST_CASE("the stored images of an unfinished cut among the images are no class") {
+  const TempDir dir;
+  test::write_image_set(dir.path(), 2, 2, 64, 64);
+  test::write_text(dir / "model/dataset.frag.part/journal.jsonl", "");
+  test::write_png(dir / "model/dataset.frag.part/store/00000.png", test::noise_image(64, 64, 1, 5));
+  CHECK(prepared({{dir.path()}}, dir / "model").groups.size() == 4);
+}
+
+TEST_CASE("a dataset of other images is replaced only by force") {
+  const TempDir dir;
+  test::write_image_set(dir / "one", 2, 2, 64, 64);
+  test::write_png(dir / "two/x/1.png", test::noise_image(64, 64, 1, 501));
+  test::write_png(dir / "two/y/1.png", test::noise_image(64, 64, 1, 502));
+  prepared({{dir / "one"}}, dir / "model");
+  CHECK_THAT(refusal({{dir / "two"}}, dir / "model"), Contains("--force"));
+  CHECK(prepared({.places = {dir / "two"}, .force = true}, dir / "model").groups.size() == 2);
+}
+
+TEST_CASE("a table gives classes, groups and its other columns by source") {
+  const TempDir dir;
+  test::write_image_set(dir.path() / "images", 2, 2, 64, 64);
+  test::write_text(dir / "images/class0/bad.png", "x");
+  test::write_text(dir / "images/labels.csv",
+                   "site,path,class,patient\nB,class1/1.png,y,p2\nNA,class1/0.png,y,p2\n"
+                   "C,class0/bad.png,x,p1\nA,class0/0.png,x,p1\nA,class0/1.png,x,p3\n");
+  const PreparedData data =
+      prepared({{dir / "images"}, "", {{"labels", "labels.csv"}}}, dir / "model");
+  CHECK(data.stated_groups);
+  CHECK(data.groups == std::vector<std::uint32_t>{0, 1, 2, 2});
+  CHECK(join(data.group_names, " ") == "p1 p3 p2");
+  CHECK(data.skipped.size() == 1);
+  REQUIRE(data.columns.size() == 1);
+  CHECK(data.columns[0].name == "site");
+  CHECK(join(data.columns[0].values, ",") == "A,A,,B");
+}
+
+TEST_CASE("a slide is used in place and without its glass") {
+  REQUIRE_TEST_DATA(real);
+  const TempDir dir;
+  for (const auto& entry : fs::recursive_directory_iterator(real / "formats")) {
+    if (entry.path().extension() != ".svs") continue;
+    for (const char* name : {"images/a", "images/b"}) {
+      make_folders(dir / name);
+      fs::create_symlink(fs::absolute(entry.path()), dir / name / entry.path().filename());
+    }
+  }
+  const PreparedData data = prepared({{dir / "images"}}, dir / "model");
+  const Catalog& catalog = data.folder->catalog();
+  CHECK_FALSE(catalog.in_place().empty());
+  CHECK(catalog.kept() < catalog.fragments());
+}
+
+TEST_CASE("a dataset is only read, and that of a mirror is copied") {
+  const TempDir dir;
+  const fs::path dataset = test::small_dataset(dir);
+  const std::string id = DatasetFolder(dataset).catalog().id();
+  test::write_text(dir / "groups.csv", "source,group\nclass0/0.png,g\nclass0/1.png,g\n");
+  const PreparedData data =
+      prepared({.places = {dataset}, .groups = dir / "groups.csv"}, dir / "model");
+  CHECK(data.stated_groups);
+  CHECK(data.groups[0] == data.groups[1]);
+  CHECK(DatasetFolder(dataset).catalog().id() == id);
+  CHECK(read_recipe(dir / "model" / kModelRecipe) == data.folder->catalog().recipe());
+  CHECK_THAT(refusal({{dataset}, "", {{"min_detail", "3"}}}, dir / "m"), Contains("--min-detail"));
+  CHECK_THAT(refusal({{dataset}}, dataset / "model"), Contains("within the dataset"));
+  const test::TestMirror mirror(dataset);
+  CHECK(id_of(prepared({{mirror.url()}}, dir / "copy")) == id);
+  CHECK(fs::exists(dir / "copy" / kModelDataset));
+}
+
+TEST_CASE("input that cannot give a classifier is refused with the way out") {
+  const TempDir dir;
+  const fs::path model = dir / "model";
+  make_folders(dir / "empty");
+  CHECK_THAT(refusal({{dir / "empty"}}, model), Contains("into their own folder"));
+  test::write_image_set(dir / "one", 1, 2, 64, 64);
+  CHECK_THAT(refusal({{dir / "one/class0"}}, model), Contains("--labels"));
+  CHECK_THAT(refusal({{dir / "one"}}, model), Contains("two classes") && Contains("class0"));
+  CHECK_THAT(refusal({{dir / "one", dir / "empty"}}, model), Contains("one folder"));
+  test::write_text(dir / "tars/0.tar", "");
+  CHECK_THAT(refusal({{dir / "tars"}}, model), Contains("does not read tars"));
+  CHECK_THAT(refusal({{dir / "tars/0.tar"}}, model), Contains("does not read tars"));
+  CHECK_FALSE(fs::exists(model));
+  test::write_image_set(dir / "two", 2, 2, 64, 64);
+  for (const char* inside : {"two", "two/", "two/class1", "two/class1/"})
+    CHECK_THAT(refusal({{dir / "two"}}, dir / inside), Contains("contains images"));
+}

@@ -1,0 +1,165 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/automatic/preparing.h"
+
+#include <algorithm>
+#include <optional>
+
+#include "libfrag/base/error.h"
+#include "libfrag/base/file.h"
+#include "libfrag/base/progress.h"
+#include "libfrag/base/text.h"
+#include "libfrag/dataset/layout.h"
+#include "libfrag/dataset/mixed_scales.h"
+#include "libfrag/exporting/threads.h"
+#include "libfrag/fetching/mirror_copy.h"
+#include "libfrag/fetching/places.h"
+#include "libfrag/recipe/recipe_toml.h"
+#include "libfrag/shards/local_shards.h"
+#include "trainer/automatic/preparing_groups.h"
+#include "trainer/automatic/preparing_images.h"
+
+namespace frag::trainer {
+namespace {
+
+namespace fs = std::filesystem;
+
+enum class DataKind { images, dataset, mirrors };
+
+[[noreturn]] void refuse_tars(const std::string& place) {
+  throw Error(Errc::usage, place +
+                               ": auto needs whole images and does not read tars; give the folder "
+                               "of the unpacked images, or the dataset that the tars were packed "
+                               "from; fragtrain fit and probe take WebDataset tars");
+}
+
+DataKind kind_of_places(const std::vector<std::string>& places) {
+  if (!places.empty() && std::ranges::all_of(places, is_mirror)) return DataKind::mirrors;
+  for (const std::string& place : places) {
+    if (!is_mirror(place) && !fs::is_directory(place) && names_shards(place)) refuse_tars(place);
+  }
+  if (places.size() != 1) {
+    throw Error(Errc::usage,
+                "give one folder of images that has a subfolder for each class, one dataset "
+                "folder, or only mirrors (http://HOST:PORT)");
+  }
+  return fs::exists(fs::path(places.front()) / kDatasetFile) ? DataKind::dataset : DataKind::images;
+}
+
+void require_no_recipe(const DataRequest& request) {
+  if (request.recipe.empty() && request.keys.empty()) return;
+  std::string option = request.keys.empty() ? "recipe" : request.keys.front().first;
+  std::ranges::replace(option, '_', '-');
+  throw Error(Errc::usage, "--" + option +
+                               " says how to cut images, but this is a dataset that is already "
+                               "cut; leave the option out, or give the folder of images");
+}
+
+// A folder of images may hold an archive besides, so it counts as tars only if it has no image.
+bool cut_unless_tars(const DataRequest& request, const fs::path& model, Choices& choices,
+                     PreparedData& data) {
+  try {
+    return cut_for_model(request, model, choices, data);
+  } catch (const Error& error) {
+    const std::string& place = request.places.front();
+    const bool found_none = std::string(error.what()).starts_with(place + ": there are no ");
+    if (found_none && names_shards(place)) refuse_tars(place);
+    throw;
+  }
+}
+
+void copy_for_model(const DataRequest& request, const fs::path& model, PreparedData& data) {
+  const fs::path dataset = model / kModelDataset;
+  const auto mirrors = mirrors_for_copy(request.places, {}, dataset);
+  require_two_classes(mirrors->catalog().classes(), mirrors->catalog().recipe().labels);
+  make_folders(model);
+  std::optional<Progress> progress;
+  const MirrorCopy copy = copy_dataset(
+      *mirrors, dataset, request.force ? OtherDataset::move_aside : OtherDataset::refuse,
+      [&progress](std::uint64_t bytes) { progress.emplace("copy", bytes, "bytes"); },
+      [&progress](std::uint64_t bytes) {
+        if (progress) progress->add(bytes);
+      });
+  data.notes = copy.notes;
+  if (!copy.moved_to.empty())
+    data.notes.push_back("the dataset that was there is now " + copy.moved_to.string());
+  data.folder = std::make_unique<const DatasetFolder>(dataset);
+}
+
+void open_for_model(const fs::path& dataset, const fs::path& model, PreparedData& data) {
+  if (lies_within(model, dataset)) {
+    throw Error(Errc::usage, model.string() + " is within the dataset " + dataset.string() +
+                                 "; give the model a folder of its own with -o");
+  }
+  data.folder = std::make_unique<const DatasetFolder>(dataset);
+  require_two_classes(data.folder->catalog().classes(), data.folder->catalog().recipe().labels);
+  const fs::path own = model / kModelDataset;
+  if (fs::exists(own) && !fs::equivalent(own, dataset))
+    data.notes.push_back(own.string() + " is from an earlier run and is not used");
+  make_folders(model);
+}
+
+void describe_given(const Catalog& catalog, Choices& choices, PreparedData& data) {
+  const Recipe& recipe = catalog.recipe();
+  choices.add({"tile",
+               recipe.fit == Fit::whole ? "whole images" : std::to_string(recipe.tile) + " px",
+               "as in the dataset"});
+  if (const std::string note = note_on_scales(catalog); !note.empty()) data.notes.push_back(note);
+}
+
+std::string origin_of_labels(const LabelRule& rule) {
+  switch (rule.from) {
+    case LabelsFrom::folder:
+      return "from the names of the folders";
+    case LabelsFrom::path:
+      return "from the paths, by " + rule.expression;
+    case LabelsFrom::csv:
+      return "from " + rule.file;
+    case LabelsFrom::mask:
+      return "from the masks " + rule.mask;
+    case LabelsFrom::geojson:
+      return "from the outlines " + rule.annotations;
+    case LabelsFrom::set:
+      return "from the files of the image set";
+  }
+  return {};
+}
+
+Choice choice_of_labels(const Catalog& catalog) {
+  return {"labels",
+          format_count(catalog.classes().size()) + " classes in " +
+              count_of(catalog.sources().size(), "image"),
+          origin_of_labels(catalog.recipe().labels)};
+}
+
+void write_model_recipe(const fs::path& model, const Catalog& catalog, bool has_groups) {
+  std::string command = std::string("frag cut IMAGES NAME.frag --recipe ") + kModelRecipe;
+  if (!catalog.in_place().empty()) command += " --in-place";
+  if (has_groups) command += std::string(" --groups ") + kModelGroups;
+  write_file_atomic(model / kModelRecipe, "# " + command + "\n" + to_toml(catalog.recipe()));
+}
+
+}  // namespace
+
+PreparedData prepare_data(const DataRequest& request, const fs::path& model, Choices& choices) {
+  const ThreadLimit threads(0);
+  const DataKind kind = kind_of_places(request.places);
+  const bool is_own = kind == DataKind::images;
+  PreparedData data;
+  bool keeps_splits = true;
+  if (is_own) {
+    keeps_splits = cut_unless_tars(request, model, choices, data);
+  } else {
+    require_no_recipe(request);
+    if (kind == DataKind::mirrors) copy_for_model(request, model, data);
+    if (kind == DataKind::dataset) open_for_model(request.places.front(), model, data);
+    describe_given(data.folder->catalog(), choices, data);
+  }
+  choices.add(choice_of_labels(data.folder->catalog()));
+  find_groups(request.groups, keeps_splits, choices, data);
+  const fs::path table = model / kModelGroups;
+  if (is_own) store_groups(table, !request.groups.empty(), keeps_splits, data);
+  write_model_recipe(model, data.folder->catalog(), is_own && fs::exists(table));
+  return data;
+}
+
+}  // namespace frag::trainer

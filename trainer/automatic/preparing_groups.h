@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The part of prepare_data() that finds copies and unites their groups.
+#pragma once
+
+#include <filesystem>
+
+#include "trainer/automatic/preparing.h"
+
+namespace frag::trainer {
+
+// Fills the groups of `data` from those of its dataset, a table of groups (empty: none) and the
+// audit. Warns of copies in two classes, and in two splits if those stay. Changes no file.
+void find_groups(const std::filesystem::path& table, bool keeps_splits, Choices& choices,
+                 PreparedData& data);
+
+// Gives the dataset of `data` these groups, and opens it again. It is then the one that a cut with
+// the table `file` makes, which is written if `needs_table` or if groups changed, else removed.
+void store_groups(const std::filesystem::path& file, bool needs_table, bool keeps_splits,
+                  PreparedData& data);
+
+}  // namespace frag::trainer

@@ -1,0 +1,243 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/automatic/preparing_images.h"
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <string_view>
+#include <utility>
+
+#include "libfrag/base/digest.h"
+#include "libfrag/base/error.h"
+#include "libfrag/base/file.h"
+#include "libfrag/base/text.h"
+#include "libfrag/cutting/auto_tile.h"
+#include "libfrag/cutting/cut.h"
+#include "libfrag/cutting/existing.h"
+#include "libfrag/dataset/layout.h"
+#include "libfrag/image/formats/formats.h"
+
+namespace frag::trainer {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr const char* kImageAngles = "0:330:30";
+constexpr const char* kSlideAngles = "0:270:90";  // a slide has enough fragments without more
+constexpr const char* kGlassDetail = "4";         // bare glass deviates by up to 3 grey levels
+constexpr std::int64_t kSlidePixels = std::int64_t{1} << 26;
+
+struct SlideCount {
+  std::uint64_t slides = 0;
+  std::uint64_t files = 0;
+  bool needs_storing = false;  // some file is converted, so it cannot be used in place
+
+  bool are_usual() const { return slides > 0 && 2 * slides >= files; }
+};
+
+SlideCount count_slides(const Survey& survey) {
+  SlideCount count;
+  for (std::size_t i = 0; i < survey.headers.size(); ++i) {
+    const std::vector<ExaminedSource>& sources = survey.headers[i].sources;
+    if (sources.empty()) continue;
+    const LabelledFile& file = survey.scan.files[i];
+    const Source& row = sources.front().row;
+    ++count.files;
+    if (row.width * row.height >= kSlidePixels || named_like_slide(file.name)) ++count.slides;
+    count.needs_storing = count.needs_storing || needs_preparing(file);
+  }
+  return count;
+}
+
+// The user's recipe, with the defaults of `auto` for the keys that it does not state.
+AskedRecipe with_auto_defaults(const DataRequest& request, bool of_slides) {
+  const AskedRecipe own(request.recipe, request.keys);
+  std::vector<KeyText> keys;
+  const auto by_default = [&](const char* key, const char* value) {
+    if (!own.states(key)) keys.emplace_back(key, value);
+  };
+  by_default("tile", kAutoTile);
+  by_default("split", "train");
+  by_default("angles", of_slides ? kSlideAngles : kImageAngles);
+  // Masks and outlines say themselves what counts, and glass may be one of their classes.
+  if (of_slides && !own.states("min_foreground") && !own.provisional().labels.within_sources())
+    by_default("min_detail", kGlassDetail);
+  keys.insert(keys.end(), request.keys.begin(), request.keys.end());
+  return {request.recipe, std::move(keys)};
+}
+
+Survey survey_for_model(const fs::path& images, const Recipe& recipe) {
+  try {
+    return survey_images(images, recipe, "measure", true);
+  } catch (const Error& error) {
+    if (error.code() != Errc::bad_input || recipe.labels.from != LabelsFrom::folder) throw;
+    throw Error(error.code(),
+                error.what() + std::string("; if a table or the file names give the classes, say "
+                                           "so with --labels"));
+  }
+}
+
+// Scans pass over the folder of a trained network, so its images would be lost in the next run.
+void require_apart(const fs::path& images, const fs::path& model, const SourceScan& scan) {
+  if (!lies_within(model, images)) return;
+  const fs::path below = fs::weakly_canonical(model).lexically_relative(fs::canonical(images));
+  const std::string start = below == "." ? "" : (below / "").string();
+  for (const LabelledFile& file : scan.files) {
+    if (!file.name.starts_with(start)) continue;
+    throw Error(Errc::usage, model.string() + " contains images, for example " + file.name +
+                                 "; give the model a folder of its own with -o");
+  }
+}
+
+// Saves the cut if the headers already show a single class.
+void require_two_classes_in(const Survey& survey, const LabelRule& rule) {
+  if (rule.within_sources() || rule.from == LabelsFrom::set) return;
+  std::set<std::string> classes;
+  for (const LabelledFile& file : survey.scan.files) classes.insert(file.class_name);
+  std::vector<std::string> hints = survey.scan.notes;
+  std::erase(hints, "all images are of one class, " + in_quotes(*classes.begin()));
+  require_two_classes({classes.begin(), classes.end()}, rule, hints);
+}
+
+bool has_a_file_of(const fs::path& dataset, const std::vector<LabelledFile>& files) {
+  const DatasetFolder old(dataset);
+  std::set<std::uint64_t> sizes;
+  std::set<std::string> digests;
+  for (const Source& source : old.catalog().sources()) {
+    sizes.insert(source.file.bytes);
+    digests.insert(source.file.sha256);
+  }
+  return std::ranges::any_of(files, [&](const LabelledFile& file) {
+    std::error_code ignored;
+    if (!sizes.contains(fs::file_size(file.path, ignored)) || !may_read(file.path)) return false;
+    const FileReader reader(file.path);
+    return digests.contains(sha256_of(reader, 0, reader.size()));
+  });
+}
+
+// cut() replaces only a dataset that has one of the names; here all images may have moved.
+void remove_if_renamed(const fs::path& dataset, const SourceScan& scan, bool force) {
+  if (!fs::exists(dataset / kDatasetFile)) return;
+  try {
+    require_replaceable(dataset, scan.files);
+  } catch (const Error& error) {
+    if (error.code() != Errc::usage || !foreign_file_in(dataset).empty()) throw;
+    if (!force && !has_a_file_of(dataset, scan.files)) {
+      throw Error(Errc::usage, dataset.string() +
+                                   " is a dataset of other images; choose another folder with -o, "
+                                   "or replace it with --force");
+    }
+    fs::remove_all(dataset);
+  }
+}
+
+void tell_tile(const SettledRecipe& settled, Choices& choices, PreparedData& data) {
+  const Recipe& recipe = settled.recipe;
+  if (recipe.fit == Fit::whole) return choices.add({"tile", "whole images", "as you asked"});
+  const std::string tile = std::to_string(recipe.tile) + " px";
+  choices.add({"tile", tile + " at " + count_of(recipe.make_angles().size(), "angle"),
+               settled.reason.empty() ? "as you asked" : settled.reason});
+  if (!settled.is_forced) return;
+  data.warnings.push_back("the tile is only " + tile + ", because " + settled.reason +
+                          "; remove such small images, or give --tile");
+}
+
+void tell_slides(const SlideCount& count, const CutOptions& options, Choices& choices) {
+  if (count.slides == 0) return;
+  std::string chosen = options.storage == Storage::in_place ? "used in place" : "copied";
+  if (options.recipe.min_detail > 0)
+    chosen += ", without blank fragments (--min-detail " +
+              format_fixed(options.recipe.min_detail, 1) + ")";
+  choices.add({"slides", chosen,
+               format_count(count.slides) + " of " + count_of(count.files, "image") +
+                   (count.slides == 1 ? " is a slide" : " are slides") + " or very large"});
+}
+
+std::vector<Column> columns_by_source(const Survey& survey, const SourceTable& sources) {
+  std::vector<Column> columns;
+  for (const std::string& name : survey.scan.other_columns)
+    columns.push_back({name, std::vector<std::string>(sources.size())});
+  if (columns.empty()) return columns;
+  std::map<std::string_view, const LabelledFile*> entry_of;
+  for (std::size_t i = 0; i < survey.headers.size(); ++i) {
+    for (const ExaminedSource& source : survey.headers[i].sources)
+      entry_of[source.row.name] = &survey.scan.files[i];
+  }
+  for (std::size_t i = 0; i < sources.size(); ++i) {
+    const auto entry = entry_of.find(sources.name(i));
+    if (entry == entry_of.end()) continue;
+    for (std::size_t k = 0; k < columns.size(); ++k)
+      columns[k].values[i] = entry->second->others[k];
+  }
+  return columns;
+}
+
+bool states_splits(const Survey& survey) {
+  return std::ranges::any_of(survey.headers, [](const Headers& headers) {
+    return !headers.sources.empty() && headers.sources.front().split.has_value();
+  });
+}
+
+}  // namespace
+
+bool lies_within(const fs::path& path, const fs::path& folder) {
+  const auto full = [](const fs::path& one) {
+    return fs::weakly_canonical(fs::absolute(one)) / "";
+  };
+  return full(path).string().starts_with(full(folder).string());
+}
+
+void require_two_classes(const std::vector<std::string>& classes, const LabelRule& rule,
+                         const std::vector<std::string>& hints) {
+  if (classes.size() >= 2) return;
+  std::string text = "a classifier needs at least two classes, but there is only " +
+                     in_quotes(join(classes, "")) + "; ";
+  if (rule.within_sources()) {
+    text += "mark regions of another class too, such as the background, or give a smaller --tile";
+  } else if (rule.from == LabelsFrom::folder) {
+    text += "add a folder with images of another class, or name the classes with --labels";
+  } else {
+    text += "add images of another class, or check --labels";
+  }
+  for (const std::string& hint : hints) text += "\n  " + hint;
+  throw Error(Errc::bad_input, text);
+}
+
+bool cut_for_model(const DataRequest& request, const fs::path& model, Choices& choices,
+                   PreparedData& data) {
+  const fs::path images = request.places.front();
+  const Recipe provisional = with_auto_defaults(request, false).provisional();
+  const Survey survey = survey_for_model(images, provisional);
+  require_apart(images, fs::absolute(model), survey.scan);
+  require_two_classes_in(survey, provisional.labels);
+  const SlideCount slides = count_slides(survey);
+  const SettledRecipe settled =
+      settle_recipe(with_auto_defaults(request, slides.are_usual()), survey);
+  CutOptions options;
+  options.images = images;
+  options.dataset = model / kModelDataset;
+  options.recipe = settled.recipe;
+  options.on_existing = OnExisting::replace;
+  if (slides.slides > 0 && !slides.needs_storing) options.storage = Storage::in_place;
+  options.groups = request.groups;
+  remove_if_renamed(options.dataset, survey.scan, request.force);
+  tell_tile(settled, choices, data);
+  tell_slides(slides, options, choices);
+
+  make_folders(model);
+  CutResult result = cut(options);
+  data.folder = std::make_unique<const DatasetFolder>(options.dataset);
+  const Catalog& catalog = data.folder->catalog();
+  std::vector<std::string> hints;
+  if (!result.skipped.empty()) {
+    hints.push_back(count_of(result.skipped.size(), "image") + " left out, for example " +
+                    result.skipped.front().name + ": " + result.skipped.front().reason);
+  }
+  require_two_classes(catalog.classes(), options.recipe.labels, hints);
+  data.columns = columns_by_source(survey, catalog.sources());
+  data.skipped = std::move(result.skipped);
+  data.notes = std::move(result.notes);
+  return states_splits(survey);
+}
+
+}  // namespace frag::trainer
