@@ -35,7 +35,7 @@ SourceNames given_groups(const DatasetFolder& folder, const std::filesystem::pat
   return groups;
 }
 
-// The groups that sources have if nobody states any: the pages and boxes of a file.
+// The groups that sources have if the user states none: the pages and boxes of a file.
 SourceNames plain_groups(const Catalog& catalog) {
   SourceNames groups;
   for (std::size_t i = 0; i < catalog.sources().size(); ++i) {

@@ -5,7 +5,8 @@
 
 #include <filesystem>
 
-#include "trainer/automatic/preparing.h"
+#include "trainer/automatic/choices.h"
+#include "trainer/automatic/preparing_types.h"
 
 namespace frag::trainer {
 

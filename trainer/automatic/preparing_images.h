@@ -7,7 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "trainer/automatic/preparing.h"
+#include "trainer/automatic/choices.h"
+#include "trainer/automatic/preparing_types.h"
 
 namespace frag::trainer {
 

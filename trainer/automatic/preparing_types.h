@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// What prepare_data() takes and gives. Values.
+#pragma once
+
+#include <cstdint>
+#include <filesystem>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "frag/cut.h"
+#include "libfrag/dataset/folder.h"
+#include "trainer/evaluation/verdict/trial.h"
+
+namespace frag::trainer {
+
+// In the model's folder.
+inline constexpr const char* kModelDataset = "dataset.frag";
+inline constexpr const char* kModelRecipe = "recipe.toml";
+inline constexpr const char* kModelGroups = "dataset.frag.groups.csv";  // for frag cut --groups
+
+struct DataRequest {
+  std::vector<std::string> places;  // one folder of images, one dataset folder, or mirrors
+  // The next three are those of a CutRequest. Only `groups` may come with a dataset.
+  std::filesystem::path recipe{};
+  std::vector<std::pair<std::string, std::string>> keys{};
+  std::filesystem::path groups{};
+  bool force = false;  // replace a dataset of other images in the model's folder
+};
+
+struct PreparedData {
+  std::unique_ptr<const DatasetFolder> folder;
+  std::vector<std::uint32_t> groups;     // per source, from 0, copies united
+  std::vector<std::string> group_names;  // by number
+  bool stated_groups = false;            // the user's own groups join several sources
+  std::vector<Column> columns;           // values per source
+  std::vector<SkippedImage> skipped;
+  std::vector<std::string> warnings, notes;
+};
+
+}  // namespace frag::trainer
