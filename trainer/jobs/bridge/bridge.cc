@@ -110,11 +110,11 @@ std::string Bridge::deliver(const Unit& unit, const Finished& finished) {
     }
     const trainer::ResultAnswer answer = link.send_result(unit.task, read_file(finished.result));
     switch (answer.verdict) {
-      case trainer::Verdict::accepted:
+      case trainer::Reception::accepted:
         return "taken";
-      case trainer::Verdict::late:
+      case trainer::Reception::late:
         return "late (" + answer.reason + ")";
-      case trainer::Verdict::refused:
+      case trainer::Reception::refused:
         return "refused (" + answer.reason + ")";
     }
     return "";

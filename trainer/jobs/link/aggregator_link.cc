@@ -164,9 +164,9 @@ ResultAnswer AggregatorLink::send_result(const std::string& task, const std::str
     throw Error(Errc::unavailable, url_ + ": the aggregator kept a different part of the result: " +
                                        reason_of(answer));
   }
-  if (answer.status == 409) return {.verdict = Verdict::late, .reason = reason_of(answer)};
+  if (answer.status == 409) return {.verdict = Reception::late, .reason = reason_of(answer)};
   if (answer.status == 413 || answer.status == 422)
-    return {.verdict = Verdict::refused, .reason = reason_of(answer)};
+    return {.verdict = Reception::refused, .reason = reason_of(answer)};
   answer.expect_ok(url_ + ": sending a result");
   return {};
 }

@@ -28,14 +28,14 @@ struct Offered {
   Lease lease{};  // valid if state is task
 };
 
-enum class Verdict {
+enum class Reception {
   accepted,
   late,     // 409: the round has closed, or another result for the part counts
   refused,  // 413, 422: because of the result's content
 };
 
 struct ResultAnswer {
-  Verdict verdict = Verdict::accepted;
+  Reception verdict = Reception::accepted;
   std::string reason;  // the aggregator's reason if it was not accepted
 };
 

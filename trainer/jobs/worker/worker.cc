@@ -157,15 +157,15 @@ void Worker::report(const rounds::Lease& lease, const TaskResult& result,
   std::string line = "round " + std::to_string(lease.round) + ", part " +
                      std::to_string(lease.part) + ": " + format_task(result) + ", ";
   switch (answer.verdict) {
-    case Verdict::accepted:
+    case Reception::accepted:
       ++taken_;
       line += "taken";
       break;
-    case Verdict::late:
+    case Reception::late:
       ++late_;
       line += "late (" + answer.reason + ")";
       break;
-    case Verdict::refused:
+    case Reception::refused:
       line += "refused (" + answer.reason + ")";
       break;
   }

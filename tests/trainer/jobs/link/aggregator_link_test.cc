@@ -96,7 +96,7 @@ TEST_CASE("an interrupted upload of a result resumes, even if the kept size is f
   const auto send = [&] { return link.send_result("1-1-0-1", "0123456789"); };
   for (int attempt = 0; attempt < 3; ++attempt)
     CHECK(test::error_of(send).code() == Errc::unavailable);
-  CHECK(send().verdict == Verdict::accepted);
+  CHECK(send().verdict == Reception::accepted);
   CHECK(script.asked() == std::vector<std::string>{"PUT", "HEAD", "HEAD", "PUT bytes 4-9/10",
                                                    "HEAD", "PUT bytes 7-9/10"});
 }
@@ -104,7 +104,7 @@ TEST_CASE("an interrupted upload of a result resumes, even if the kept size is f
 TEST_CASE("a result that is too large is refused without ending the worker") {
   Script script({http::Response::problem(413, "longer than the base weights")});
   const ResultAnswer answer = AggregatorLink(script.url(), "").send_result("1-1-0-1", "0123456789");
-  CHECK(answer.verdict == Verdict::refused);
+  CHECK(answer.verdict == Reception::refused);
   CHECK(answer.reason == "longer than the base weights");
 }
 
