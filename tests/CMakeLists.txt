@@ -135,6 +135,7 @@ if(FRAG_TESTS)
             trainer/settings/rank_place_test.cc
     USES meeting)
   add_subdirectory(trainer/evaluation/measures)
+  add_subdirectory(trainer/evaluation/verdict)
   if(FRAG_TRAINER)
     add_subdirectory(trainer)
     add_subdirectory(probe)

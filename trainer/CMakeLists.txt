@@ -7,7 +7,20 @@ frag_library(measures
           evaluation/measures/calibration.cc evaluation/measures/class_intervals.cc
           evaluation/measures/probabilities.cc evaluation/measures/ranking.cc
           evaluation/measures/scores.cc evaluation/measures/spread.cc evaluation/measures/votes.cc
+          evaluation/measures/neighbours.cc
   USES records)
+
+# What held-out predictions mean: in words, and on pages.
+frag_library(verdict
+  SOURCES evaluation/verdict/association.cc evaluation/verdict/estimate.cc
+          evaluation/verdict/giveaways.cc evaluation/verdict/verdict.cc
+          evaluation/verdict/verdict_records.cc evaluation/verdict/verdict_text.cc
+          evaluation/verdict/wording.cc
+  USES measures cli)
+frag_library(verdict_pages O1
+  SOURCES automatic/report.cc runs/reporting/charts.cc runs/reporting/thumbnail.cc
+          runs/reporting/verdict_section.cc
+  USES verdict pages)
 
 # The client of an aggregator. It does not link LibTorch: its tests run servers, whose threads have
 # too small a stack for that.
@@ -125,7 +138,7 @@ if(FRAG_TRAINER)
     predicting/picture.cc predicting/prediction.cc predicting/prediction_table.cc
     predicting/read_ahead.cc predicting/remark_list.cc ranks/neighbours.cc runs/checkpoint.cc
     runs/cross_validation.cc runs/fit.cc runs/fit_config.cc runs/fit_report.cc runs/fit_task.cc
-    runs/fit_toml.cc runs/history.cc runs/reporting/charts.cc runs/reporting/measured_sections.cc
+    runs/fit_toml.cc runs/history.cc evaluation/trials.cc runs/reporting/measured_sections.cc
     runs/reporting/run_record.cc runs/reporting/run_report.cc runs/reporting/settings_section.cc
     runs/run_folder.cc runs/sweeping/sweep.cc runs/sweeping/sweep_bag.cc runs/sweeping/sweep_file.cc
     runs/sweeping/sweep_plan.cc runs/sweeping/sweep_record.cc runs/sweeping/sweep_table.cc
@@ -138,6 +151,7 @@ if(FRAG_TRAINER)
   target_link_libraries(frag_training PUBLIC frag_pages frag_cli frag_learning frag_torch_file
                                              frag_features frag_hub frag_watching
                                              frag_preparing
+                                             frag_verdict_pages
                                       PRIVATE frag_options frag_image)
   frag_precompile(frag_training O1)
 

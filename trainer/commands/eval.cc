@@ -47,6 +47,7 @@ void run(const EvalArguments& arguments) {
   }
   std::fputs(format_evaluation(evaluation, network.card()).c_str(), stdout);
   if (joules) std::printf("energy: %s J, by all programs\n", format_fixed(*joules, 0).c_str());
+  std::printf("\n%s", format_verdict(evaluation.verdict).c_str());
 }
 
 }  // namespace

@@ -11,6 +11,7 @@
 #include "trainer/data/texture.h"
 #include "trainer/evaluation/baseline.h"
 #include "trainer/evaluation/measures/assessment_report.h"
+#include "trainer/evaluation/trials.h"
 #include "trainer/evaluation/warnings.h"
 
 namespace frag::trainer {
@@ -71,17 +72,17 @@ void compare_with_card(const ModelCard& card, const Catalog& catalog, const Frag
   }
 }
 
-std::optional<ClassAssessment> assess_baseline(Access& access, const FragmentSet& test,
-                                               const std::vector<std::uint32_t>& numbers,
-                                               const MeasuredSet& set,
-                                               const EvaluationRequest& request) {
+// The baseline's class for each fragment; empty if it has nothing to learn from.
+std::vector<std::uint32_t> baseline_answers(Access& access, const FragmentSet& test,
+                                            const std::vector<std::uint32_t>& numbers,
+                                            const EvaluationRequest& request) {
   std::optional<SampleSpec> spec = training_pool(access.catalog(), request.split);
-  if (!spec) return std::nullopt;
+  if (!spec) return {};
   spec->seed = request.seed;
   spec->count = usual_count(access.catalog(), *spec, test.size());
   FragmentSet train = read_fragments(access, *spec, test.shape(), "baseline");
   train.renumber(numbers);
-  return assess_classes(set, predict_baseline(train, test), request.seed);
+  return predict_baseline(train, test);
 }
 
 }  // namespace
@@ -113,7 +114,9 @@ Evaluation evaluate(Network& network, Access& access, const EvaluationRequest& r
   evaluation.network =
       assess(evaluation.set, Probabilities(evaluation.probabilities, evaluation.set.classes),
              request.seed);
-  evaluation.baseline = assess_baseline(access, test, numbers, evaluation.set, request);
+  const std::vector<std::uint32_t> baseline = baseline_answers(access, test, numbers, request);
+  if (!baseline.empty())
+    evaluation.baseline = assess_classes(evaluation.set, baseline, request.seed);
   evaluation.seen = count_seen(evaluation.set, card, catalog);
   evaluation.warnings = evaluation_warnings(evaluation.set, card, evaluation.seen);
   if (evaluation.seen.only_files && evaluation.seen.not_trained > 0) {
@@ -124,6 +127,9 @@ Evaluation evaluate(Network& network, Access& access, const EvaluationRequest& r
   compare_with_card(card, catalog, test, evaluation);
   if (const std::string warning = unfamiliar_textures(test, card); !warning.empty())
     evaluation.warnings.push_back(warning);
+  evaluation.verdict = judge_fragments(
+      {evaluation.set, evaluation.ids, evaluation.probabilities, baseline}, card.classes, catalog);
+  warn_if_seen(evaluation.verdict, evaluation.seen);
   return evaluation;
 }
 
@@ -150,6 +156,7 @@ Json to_json(const Evaluation& evaluation, const ModelCard& card) {
                   {"not_trained", evaluation.seen.not_trained},
                   {"cannot_tell", evaluation.seen.cannot_tell},
                   {"validated", evaluation.seen.validated}};
+  json["verdict"] = to_json(evaluation.verdict);
   return json;
 }
 

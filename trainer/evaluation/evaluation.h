@@ -10,6 +10,7 @@
 
 #include "libfrag/fetching/access.h"
 #include "trainer/evaluation/measures/assessment.h"
+#include "trainer/evaluation/verdict/verdict.h"
 #include "trainer/evaluation/warnings.h"
 #include "trainer/network/network.h"
 
@@ -40,6 +41,7 @@ struct Evaluation {
   SeenCounts seen;
   std::vector<std::string> warnings;  // differences of the input, and as in warnings.h
   std::vector<std::string> notes;     // what is no reason for doubt
+  Verdict verdict;
 };
 
 // Draws the sample and measures. Classes are matched by name. Throws Errc::bad_input if the dataset
@@ -49,7 +51,7 @@ Evaluation evaluate(Network& network, Access& access, const EvaluationRequest& r
 // Writes the notes and the warnings to standard error.
 void print_remarks(const Evaluation& evaluation);
 
-// docs/reference/evaluation.md describes the keys and the lines.
+// docs/reference/evaluation.md describes the keys and the lines. The lines lack the verdict.
 Json to_json(const Evaluation& evaluation, const ModelCard& card);
 std::string format_evaluation(const Evaluation& evaluation, const ModelCard& card);
 

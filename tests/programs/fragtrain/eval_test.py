@@ -90,6 +90,15 @@ def check_table(folder):
     assert f"{answer['baseline']['accuracy']:.3f}" in line, line
     for words in ("intervals are over groups", "source accuracy", "calibration error"):
         assert words in table, table
+    verdict = answer["verdict"]
+    recalls = [one["recall"] for one in answer["by_source"]["classes"]]
+    assert verdict["unit"] == "image" and verdict["items"] == answer["sources"], verdict
+    assert np.isclose(verdict["balanced_accuracy"], np.mean(recalls)), verdict
+    baseline = answer["baseline"]["by_source"]["macro"]["recall"]
+    assert np.isclose(verdict["baseline"]["balanced_accuracy"], baseline), verdict
+    assert verdict["summary"][0] in table.split("\nVerdict\n")[1], table
+    seen = json.loads(evaluate(folder, "--json", "--split", "train"))["verdict"]
+    assert seen["warnings"][0]["kind"] == "seen", seen
 
 
 def keys_of(json_value):

@@ -6,6 +6,7 @@
 
 #include "libfrag/base/text.h"
 #include "libfrag/pages/html.h"
+#include "trainer/evaluation/verdict/wording.h"
 
 namespace frag::trainer {
 namespace {
@@ -38,6 +39,11 @@ std::string tick_text(double value) {
   return text;
 }
 
+std::string word(double x, double y, const char* anchor, const std::string& text) {
+  return "<text x=\"" + svg_number(x) + "\" y=\"" + svg_number(y) + "\" text-anchor=\"" + anchor +
+         "\">" + html_text(text) + "</text>";
+}
+
 // A plot's coordinates, axes and axis labels.
 class Plot {
  public:
@@ -66,17 +72,13 @@ class Plot {
   }
 
  private:
-  static std::string word(double x, double y, const char* anchor, const std::string& text) {
-    return "<text x=\"" + svg_number(x) + "\" y=\"" + svg_number(y) + "\" text-anchor=\"" + anchor +
-           "\">" + html_text(text) + "</text>";
-  }
-
   double from_, to_, most_;
 };
 
-std::string svg_of(const std::string& caption, const std::string& content) {
+std::string svg_of(const std::string& caption, const std::string& content,
+                   double height = kHeight) {
   return "<svg class=\"chart\" viewBox=\"0 0 " + format_fixed(kWidth, 0) + " " +
-         format_fixed(kHeight, 0) + "\" role=\"img\" aria-label=\"" + html_text(caption) + "\">" +
+         format_fixed(height, 0) + "\" role=\"img\" aria-label=\"" + html_text(caption) + "\">" +
          content + "</svg>";
 }
 
@@ -136,6 +138,24 @@ double largest_value(const std::vector<ChartLine>& lines) {
   return most;
 }
 
+constexpr double kBarLeft = 84, kBarRight = 372, kBarPitch = 28;
+
+double bar_x(double share) {
+  return kBarLeft + (kBarRight - kBarLeft) * share;
+}
+
+std::string draw_bar(const ChartBar& bar, std::size_t row) {
+  const double y = kBarPitch * (static_cast<double>(row) + 0.5);
+  std::string svg = word(kBarLeft - 8, y + 4, "end", bar.name) +
+                    word(kWidth - 2, y + 4, "end", percent_text(bar.share)) +
+                    "<path class=\"share" + (row == 0 ? " first" : "") + "\" d=\"M" +
+                    svg_number(kBarLeft) + " " + svg_number(y) + "H" +
+                    svg_number(bar_x(bar.share)) + "\"/>";
+  if (!bar.interval) return svg;
+  return svg + "<path class=\"whisker\" d=\"M" + svg_number(bar_x(bar.interval->low)) + " " +
+         svg_number(y - 4) + "v8m0 -4H" + svg_number(bar_x(bar.interval->high)) + "m0 -4v8\"/>";
+}
+
 }  // namespace
 
 std::string html_line_chart(const std::string& caption, const std::vector<double>& places,
@@ -180,6 +200,23 @@ std::string html_calibration_chart(const std::string& caption, const Calibration
          svg_of(caption, content + "</g>") + "</figure>\n";
 }
 
+std::string html_share_chart(const std::string& caption, const std::vector<ChartBar>& bars) {
+  const double bottom = kBarPitch * static_cast<double>(bars.size());
+  std::string content, spoken = caption;
+  for (int i = 0; i <= kTicks; ++i) {
+    const double share = static_cast<double>(i) / kTicks;
+    content += "<path class=\"grid\" d=\"M" + svg_number(bar_x(share)) + " 0V" +
+               svg_number(bottom) + "\"/>" +
+               word(bar_x(share), bottom + 14, "middle", percent_text(share));
+  }
+  for (std::size_t i = 0; i < bars.size(); ++i) {
+    content += draw_bar(bars[i], i);
+    spoken += " " + bars[i].name + ": " + percent_text(bars[i].share) + ".";
+  }
+  return "<figure>" + svg_of(spoken, content, bottom + 18) + "<figcaption>" + html_text(caption) +
+         "</figcaption></figure>\n";
+}
+
 const char* const kChartStyle = R"(
 :root { --second: #c05300; --third: #8a4a86; --fourth: #4f7a00; }
 @media (prefers-color-scheme: dark) {
@@ -200,6 +237,9 @@ const char* const kChartStyle = R"(
 .line3 path { stroke-dasharray: 9 3 2 3; }
 [class^="line"] path { stroke: var(--stroke); stroke-width: 2; fill: none; }
 [class^="line"] circle { fill: var(--stroke); }
+.share { stroke: var(--soft); stroke-opacity: .4; stroke-width: 16; }
+.share.first { stroke: var(--bar); stroke-opacity: .7; }
+.whisker { stroke: var(--ink); stroke-width: 1.5; fill: none; }
 .bins circle { fill-opacity: .75; }
 .dash { width: 1.6rem; height: .5rem; vertical-align: middle; }
 )";

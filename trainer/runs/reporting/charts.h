@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "trainer/evaluation/measures/bootstrap.h"
 #include "trainer/evaluation/measures/calibration.h"
 
 namespace frag::trainer {
@@ -38,5 +39,15 @@ std::string html_line_chart(const std::string& caption, const std::vector<double
 
 // Accuracy compared with confidence, bin by bin: a point on the diagonal means that both agree.
 std::string html_calibration_chart(const std::string& caption, const Calibration& calibration);
+
+// A share from 0 to 1, with a short name.
+struct ChartBar {
+  std::string name;
+  double share = 0;
+  std::optional<Interval> interval;
+};
+
+// Horizontal bars on a scale of percent; the first one stands out.
+std::string html_share_chart(const std::string& caption, const std::vector<ChartBar>& bars);
 
 }  // namespace frag::trainer

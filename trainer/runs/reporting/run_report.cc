@@ -6,26 +6,18 @@
 #include <numeric>
 
 #include "libfrag/base/text.h"
-#include "libfrag/image/resize.h"
 #include "libfrag/pages/html.h"
-#include "libfrag/pages/on_screen.h"
 #include "trainer/predicting/class_map.h"
 #include "trainer/runs/reporting/charts.h"
 #include "trainer/runs/reporting/run_sections.h"
+#include "trainer/runs/reporting/thumbnail.h"
+#include "trainer/runs/reporting/verdict_section.h"
 
 namespace frag::trainer {
 namespace {
 
 constexpr std::size_t kHardest = 24;
 constexpr std::int64_t kHardestEdge = 160;  // longest edge of an image, pixels
-
-Image for_people(const Image& fragment) {
-  const Image rgb = on_screen(fragment);
-  const std::int64_t edge = std::max(rgb.width(), rgb.height());
-  if (edge <= kHardestEdge) return rgb.clone();
-  return resize_area(rgb, std::max<std::int64_t>(1, rgb.width() * kHardestEdge / edge),
-                     std::max<std::int64_t>(1, rgb.height() * kHardestEdge / edge));
-}
 
 // Sampling is a function of its spec, so a second read gives the fragments in the same order.
 std::vector<HardFragment> read_hardest(Network& network, Access& access,
@@ -40,7 +32,7 @@ std::vector<HardFragment> read_hardest(Network& network, Access& access,
   access.read({.spec = evaluation.sample}, [&](const Fragment& fragment) {
     const auto wanted = pictures.find(place++);
     if (wanted == pictures.end()) return;
-    wanted->second = for_people(fragment.pixels);
+    wanted->second = thumbnail(fragment.pixels, kHardestEdge);
     set.add(fragment.pixels, fragment.class_number, fragment.source, fragment.id);
     classes.push_back(called[wanted->first]);
   });
@@ -119,6 +111,9 @@ std::string with_interval(double value, const std::optional<Interval>& interval)
 std::string write_run_report(const RunReport& report) {
   std::string body = curves_section(report.record);
   if (report.measured != nullptr) {
+    const Verdict& verdict = report.measured->evaluation.verdict;
+    body = "<h2>Verdict</h2>\n" + html_verdict_summary(verdict) + html_verdict_warnings(verdict) +
+           body;
     body += measures_section(report) + confusion_section(report) + hardest_section(report) +
             sources_section(report);
   } else {

@@ -1,0 +1,105 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/evaluation/verdict/verdict.h"
+
+#include <catch2/catch.hpp>
+
+#include "libfrag/base/text.h"
+#include "libfrag/records/text_table.h"
+#include "tests/support/support.h"
+#include "tests/trainer/evaluation/verdict/simulated.h"
+
+using namespace frag;
+using namespace frag::trainer;
+using Catch::Contains;
+
+TEST_CASE("a verdict names recalls, mistakes, and classes without items") {
+  Trial trial = test::trial_of({20, 10, 0});
+  std::vector<std::uint32_t> predicted = trial.truth;
+  predicted[20] = predicted[21] = 0;
+  trial.probabilities = one_hot(predicted, 3);
+  const Verdict verdict = judge(trial, trial.truth);
+  const Json json = to_json(verdict);
+  CHECK(json["balanced_accuracy"].get<double>() == Approx(0.9));
+  CHECK(json["chance"] == 0.5);
+  CHECK(json["baseline"]["balanced_accuracy"] == 1.0);
+  CHECK(json["classes"][1]["mistaken_for"].dump() == R"([{"class":"class0","items":2}])");
+  CHECK(json["classes"][2]["recall"].is_null());
+  CHECK(json["more_images"]["classes"].dump() == R"(["class1"])");
+  CHECK_THAT(format_verdict(verdict), Contains("accuracy of 90 % on new images") &&
+                                          Contains("80 %  class0 (2)") &&
+                                          Contains("do not count: class2"));
+}
+
+TEST_CASE("a result at chance says so and doubts no label") {
+  Trial trial = test::trial_of({20, 20});
+  trial.probabilities = test::answers_of(trial, 2);
+  const Verdict verdict = judge(trial);
+  CHECK(verdict.doubtful.empty());
+  CHECK(to_json(verdict)["no_better_than_chance"] == true);
+  CHECK_THAT(format_verdict(verdict), Contains("no better than chance"));
+}
+
+TEST_CASE("without answers or with few groups the accuracy is not estimated") {
+  Trial trial = test::trial_of({9, 2});
+  if (GENERATE(false, true)) trial.probabilities = test::answers_of(trial, 0);
+  const Verdict verdict = judge(trial);
+  CHECK(to_json(verdict)["balanced_accuracy"].is_null());
+  CHECK(to_json(verdict)["no_better_than_chance"] == false);
+  CHECK_THAT(format_verdict(verdict), Contains("cannot be estimated") &&
+                                          Contains("class1 (2 groups)") &&
+                                          Contains("at least 3 groups"));
+  CHECK_THAT(format_verdict(judge(test::trial_of({9, 0}))), Contains("at least two classes"));
+  CHECK_FALSE(judge(Trial{}).accuracy);
+}
+
+TEST_CASE("more images are likely to help if half of them do worse") {
+  Trial trial = test::trial_of({50, 50});
+  trial.probabilities = test::answers_of(trial, 10);
+  CHECK(judge(trial).more_images == MoreImages::not_measured);
+  trial.with_half = test::answers_of(trial, 5);
+  CHECK(judge(trial).more_images == MoreImages::likely);
+  trial.with_half = test::answers_of(trial, 9);
+  CHECK(judge(trial).more_images == MoreImages::unclear);
+  trial.with_half = trial.probabilities;
+  CHECK(judge(trial).more_images == MoreImages::unlikely);
+}
+
+TEST_CASE("most swapped labels are named, and at most a tenth of all") {
+  const std::uint64_t seed = GENERATE(range(1, 11));
+  Trial trial = test::trial_of(std::vector<std::size_t>(8, 30));
+  const test::Rows features = test::Clouds(8, 0.7, seed).draw(trial.truth);
+  for (std::size_t i = 0; i < 240; i += 20) trial.truth[i] = (trial.truth[i] + 1 + i % 7) % 8;
+  test::cross_validate(features, trial);
+  const Verdict verdict = judge(trial);
+  CHECK(verdict.doubtful.size() <= 24);
+  CHECK(std::ranges::count_if(verdict.doubtful,
+                              [](const DoubtfulLabel& one) { return one.item % 20 == 0; }) > 6);
+}
+
+TEST_CASE("the text stays short and narrow with many classes and odd names") {
+  Trial trial = test::trial_of(std::vector<std::size_t>(100, 10));
+  for (std::string& name : trial.classes) name += "\x1b[2J\n" + std::string(150, 'x');
+  for (std::string& name : trial.names) name += std::string(150, 'y');
+  trial.probabilities = test::answers_of(trial, 4);
+  const std::string text = format_verdict(judge(trial));
+  CHECK(text.find('\x1b') == std::string::npos);
+  CHECK(split_text(text, '\n').size() < 150);
+  for (const std::string& line : split_text(text, '\n')) CHECK(text_width(line) <= 80);
+}
+
+TEST_CASE("the table has a row per item, also without answers") {
+  Trial trial = test::trial_of({10, 10});
+  trial.names[0] = "a,b.png";
+  CHECK_THAT(held_out_csv(trial, judge(trial), {}), Contains("\n1.png,1,1,class0,,,,\n"));
+  trial.probabilities = test::answers_of(trial, 20);
+  const auto lines = split_text(held_out_csv(trial, judge(trial), {"first"}), '\n');
+  REQUIRE(lines.size() == 22);
+  CHECK(lines[0] == "name,group,fold,class,predicted,doubtful,p_class0,p_class1");
+  CHECK(lines[1] == "\"a,b.png\",first,0,class0,class1,1,0,1");
+}
+
+TEST_CASE("a trial whose parts differ in length is refused") {
+  Trial trial = test::trial_of({3, 3});
+  trial.groups.pop_back();
+  CHECK(test::error_of([&] { judge(trial); }).code() == Errc::internal);
+}

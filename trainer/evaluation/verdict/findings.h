@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// What a verdict consists of. Values.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "trainer/evaluation/verdict/estimate.h"
+
+namespace frag::trainer {
+
+// With fewer groups in a class, the accuracy is not estimated.
+inline constexpr std::size_t kGroupsForEstimate = 3;
+
+struct Mistake {
+  std::uint32_t predicted = 0;
+  std::size_t count = 0;
+};
+
+struct ClassVerdict {
+  std::string name;
+  std::size_t items = 0, groups = 0;
+  std::optional<double> recall{};   // absent without items or without an estimate
+  std::vector<Mistake> mistakes{};  // the most frequent first
+};
+
+// An item whose label looks wrong.
+struct DoubtfulLabel {
+  std::size_t item = 0;
+  std::string name;
+  std::uint32_t label = 0, predicted = 0;
+  float of_label = 0, of_predicted = 0;  // probabilities
+};
+
+struct VerdictWarning {
+  std::string kind;  // "chance", "colour", "pixel_size", "image_size", "column" or "seen"
+  std::string text;  // sentences
+  std::string column{};
+};
+
+// Whether more images will help.
+enum class MoreImages { not_measured, likely, unclear, unlikely };
+
+struct Verdict {
+  std::string unit = "image";
+  std::size_t items = 0, groups = 0;
+  std::vector<ClassVerdict> classes;  // as in the trial
+  bool cross_validated = false;
+  double chance = 0;
+  std::optional<Estimate> accuracy;  // absent if it cannot be estimated
+  std::optional<Estimate> baseline;  // from brightness and colour alone
+  bool no_better_than_chance = false;
+  MoreImages more_images = MoreImages::not_measured;
+  std::optional<double> accuracy_with_half;
+  std::vector<std::uint32_t> weakest;   // the classes that need more images most, in that order
+  std::vector<DoubtfulLabel> doubtful;  // the most doubtful first
+  std::vector<VerdictWarning> warnings;
+};
+
+}  // namespace frag::trainer

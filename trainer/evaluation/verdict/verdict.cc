@@ -1,0 +1,151 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/evaluation/verdict/verdict.h"
+
+#include <algorithm>
+#include <map>
+#include <numeric>
+#include <set>
+
+#include "trainer/evaluation/measures/members.h"
+#include "trainer/evaluation/measures/probabilities.h"
+#include "trainer/evaluation/verdict/giveaways.h"
+#include "trainer/evaluation/verdict/wording.h"
+
+namespace frag::trainer {
+namespace {
+
+constexpr std::size_t kMostWeakClasses = 5;
+constexpr double kNotableGain = 0.02;
+// A label is doubtful if another class has this probability, and this multiple of the label's.
+constexpr float kDoubtProbability = 0.5F, kDoubtRatio = 4;
+constexpr std::size_t kItemsPerDoubt = 10;
+
+void check_trial(const Trial& trial, std::size_t baseline) {
+  const std::size_t items = trial.truth.size(), classes = trial.classes.size();
+  const auto require = [](bool fits) {
+    if (!fits) throw Error(Errc::internal, "the parts of a trial do not fit its items and classes");
+  };
+  for (const std::size_t size : {trial.names.size(), trial.groups.size(), trial.folds.size(),
+                                 trial.pixel_sizes.size(), trial.widths.size(), baseline})
+    require(size == 0 || size == items);
+  for (const std::size_t size : {trial.probabilities.size(), trial.with_half.size()})
+    require(size == 0 || size == items * classes);
+  for (const Column& column : trial.columns)
+    require(column.values.empty() || column.values.size() == items);
+  for (const std::uint32_t label : trial.truth) require(label < classes);
+  require(trial.heights.size() == trial.widths.size());
+  require(trial.moments.empty() || (items > 0 && trial.moments.size() % items == 0));
+}
+
+std::vector<ClassVerdict> count_classes(const Trial& trial) {
+  std::vector<ClassVerdict> classes;
+  for (const std::string& name : trial.classes) classes.push_back({.name = name});
+  for (const auto& [number, items] : members_of(trial.truth)) {
+    std::set<std::uint32_t> groups;
+    for (const std::uint32_t i : items) groups.insert(trial.groups[i]);
+    classes[number].items = items.size();
+    classes[number].groups = groups.size();
+  }
+  return classes;
+}
+
+void add_recalls(const Trial& trial, const std::vector<std::uint32_t>& predicted,
+                 std::vector<ClassVerdict>& classes) {
+  for (const auto& [number, items] : members_of(trial.truth)) {
+    std::map<std::uint32_t, std::size_t> answers;
+    for (const std::uint32_t i : items) ++answers[predicted[i]];
+    ClassVerdict& one = classes[number];
+    one.recall = static_cast<double>(answers[number]) / static_cast<double>(items.size());
+    answers.erase(number);
+    for (const auto& [other, count] : answers) one.mistakes.push_back({other, count});
+    std::ranges::stable_sort(one.mistakes, std::greater{}, &Mistake::count);
+  }
+}
+
+std::vector<std::uint32_t> weakest_classes(const Verdict& verdict, double accuracy) {
+  std::vector<std::uint32_t> weakest = classes_by_recall(verdict);
+  std::erase_if(weakest, [&](std::uint32_t c) {
+    return verdict.classes[c].recall.value_or(1) > accuracy - kNotableGain;
+  });
+  weakest.resize(std::min(weakest.size(), kMostWeakClasses));
+  return weakest;
+}
+
+MoreImages outlook_of(Gain gain, double accuracy) {
+  if (accuracy > 1 - kNotableGain / 2) return MoreImages::unlikely;
+  if (gain.value >= kNotableGain && gain.value > gain.error) return MoreImages::likely;
+  return gain.value + gain.error < kNotableGain ? MoreImages::unlikely : MoreImages::unclear;
+}
+
+std::vector<DoubtfulLabel> doubtful_labels(const Trial& trial,
+                                           const std::vector<std::uint32_t>& predicted) {
+  const Probabilities rows(trial.probabilities, trial.classes.size());
+  std::vector<DoubtfulLabel> doubtful;
+  for (std::size_t i = 0; i < rows.size(); ++i) {
+    const float own = rows.row(i)[trial.truth[i]], best = rows.row(i)[predicted[i]];
+    if (best >= kDoubtProbability && best >= kDoubtRatio * own)
+      doubtful.push_back({i, item_name(trial, i), trial.truth[i], predicted[i], own, best});
+  }
+  std::ranges::stable_sort(
+      doubtful, {}, [](const DoubtfulLabel& one) { return one.of_label / one.of_predicted; });
+  doubtful.resize(
+      std::min(doubtful.size(), std::max<std::size_t>(1, rows.size() / kItemsPerDoubt)));
+  return doubtful;
+}
+
+void judge_predictions(const Trial& trial, Verdict& verdict) {
+  const std::size_t classes = trial.classes.size();
+  const std::vector<std::uint32_t> predicted =
+      most_probable(Probabilities(trial.probabilities, classes));
+  const Estimate accuracy = estimate_accuracy(trial, predicted, verdict.cross_validated);
+  verdict.accuracy = accuracy;
+  verdict.no_better_than_chance = accuracy.interval.low <= verdict.chance;
+  add_recalls(trial, predicted, verdict.classes);
+  if (!trial.with_half.empty()) {
+    const Gain gain =
+        paired_gain(trial, most_probable(Probabilities(trial.with_half, classes)), predicted);
+    verdict.accuracy_with_half = std::clamp(accuracy.value - gain.value, 0.0, 1.0);
+    verdict.more_images =
+        verdict.no_better_than_chance ? MoreImages::unclear : outlook_of(gain, accuracy.value);
+  }
+  if (verdict.no_better_than_chance) {
+    verdict.warnings.push_back(
+        {"chance",
+         "The result is no better than chance: guessing could have scored as well. Do "
+         "not rely on this model. Check the labels, and add images."});
+    return;
+  }
+  verdict.weakest = weakest_classes(verdict, accuracy.value);
+  verdict.doubtful = doubtful_labels(trial, predicted);
+}
+
+Verdict judge_grouped(const Trial& trial, std::span<const std::uint32_t> baseline) {
+  Verdict verdict;
+  verdict.unit = trial.unit;
+  verdict.items = trial.truth.size();
+  verdict.groups = members_of(trial.groups).size();
+  verdict.classes = count_classes(trial);
+  verdict.cross_validated = !trial.folds.empty();
+  const std::size_t present = members_of(trial.truth).size();
+  verdict.chance = 1 / static_cast<double>(std::max<std::size_t>(1, present));
+  if (present < 2) return verdict;
+  if (!trial.probabilities.empty() && scarce_classes(verdict).empty())
+    judge_predictions(trial, verdict);
+  verdict.baseline = baseline.empty() ? brightness_baseline(trial)
+                                      : estimate_accuracy(trial, baseline, verdict.cross_validated);
+  warn_of_giveaways(trial, verdict);
+  return verdict;
+}
+
+}  // namespace
+
+Verdict judge(const Trial& trial, std::span<const std::uint32_t> baseline) {
+  check_trial(trial, baseline.size());
+  if (!trial.groups.empty()) return judge_grouped(trial, baseline);
+  Trial grouped = trial;
+  grouped.groups.resize(trial.truth.size());
+  std::iota(grouped.groups.begin(), grouped.groups.end(), 0U);
+  return judge_grouped(grouped, baseline);
+}
+
+}  // namespace frag::trainer

@@ -1,0 +1,128 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// A verdict for programs: as JSON and as a table.
+#include "libfrag/records/csv_text.h"
+#include "trainer/evaluation/measures/probabilities.h"
+#include "trainer/evaluation/verdict/verdict.h"
+#include "trainer/evaluation/verdict/wording.h"
+
+namespace frag::trainer {
+namespace {
+
+Json or_null(const std::optional<double>& value) {
+  return value ? Json(*value) : Json(nullptr);
+}
+
+Json estimate_json(const std::optional<Estimate>& estimate) {
+  const Estimate one = estimate.value_or(Estimate{});
+  Json json = {{"balanced_accuracy", one.value},
+               {"interval", Json::array({one.interval.low, one.interval.high})},
+               {"effective_count", one.effective_count}};
+  if (!estimate) {
+    for (Json& value : json) value = nullptr;
+  }
+  return json;
+}
+
+Json class_names_json(const Verdict& verdict, const std::vector<std::uint32_t>& numbers) {
+  Json names = Json::array();
+  for (const std::uint32_t c : numbers) names.push_back(verdict.classes[c].name);
+  return names;
+}
+
+Json recalls_json(const Verdict& verdict) {
+  Json classes = Json::array();
+  for (const ClassVerdict& one : verdict.classes) {
+    Json mistakes = Json::array();
+    for (const Mistake& mistake : one.mistakes) {
+      mistakes.push_back(
+          {{"class", verdict.classes[mistake.predicted].name}, {"items", mistake.count}});
+    }
+    classes.push_back({{"name", one.name},
+                       {"items", one.items},
+                       {"groups", one.groups},
+                       {"recall", or_null(one.recall)},
+                       {"mistaken_for", mistakes}});
+  }
+  return classes;
+}
+
+Json outlook_json(const Verdict& verdict) {
+  Json helps = nullptr;
+  if (verdict.more_images == MoreImages::likely) helps = "likely";
+  if (verdict.more_images == MoreImages::unclear) helps = "unclear";
+  if (verdict.more_images == MoreImages::unlikely) helps = "unlikely";
+  return {{"help", helps},
+          {"accuracy_with_half", or_null(verdict.accuracy_with_half)},
+          {"classes", class_names_json(verdict, verdict.weakest)}};
+}
+
+Json doubts_json(const Verdict& verdict) {
+  Json doubts = Json::array();
+  for (const DoubtfulLabel& one : verdict.doubtful) {
+    doubts.push_back({{"name", one.name},
+                      {"class", verdict.classes[one.label].name},
+                      {"predicted", verdict.classes[one.predicted].name},
+                      {"p_class", one.of_label},
+                      {"p_predicted", one.of_predicted}});
+  }
+  return doubts;
+}
+
+std::string group_cell(const Trial& trial, std::size_t item,
+                       const std::vector<std::string>& names) {
+  if (trial.groups.empty()) return "";
+  const std::uint32_t group = trial.groups[item];
+  return group < names.size() ? names[group] : std::to_string(group);
+}
+
+}  // namespace
+
+Json to_json(const Verdict& verdict) {
+  Json json = {{"unit", verdict.unit},
+               {"items", verdict.items},
+               {"groups", verdict.groups},
+               {"cross_validated", verdict.cross_validated},
+               {"estimated", verdict.accuracy.has_value()}};
+  json.update(estimate_json(verdict.accuracy));
+  json["chance"] = verdict.chance;
+  json["no_better_than_chance"] = verdict.no_better_than_chance;
+  json["baseline"] = verdict.baseline ? estimate_json(verdict.baseline) : Json(nullptr);
+  json["classes"] = recalls_json(verdict);
+  json["too_few_groups"] = class_names_json(verdict, scarce_classes(verdict));
+  json["more_images"] = outlook_json(verdict);
+  json["doubtful"] = doubts_json(verdict);
+  json["warnings"] = Json::array();
+  for (const VerdictWarning& warning : verdict.warnings) {
+    json["warnings"].push_back({{"kind", warning.kind}, {"text", warning.text}});
+    if (warning.kind == "column") json["warnings"].back()["column"] = warning.column;
+  }
+  json["summary"] = accuracy_sentences(verdict);
+  return json;
+}
+
+std::string held_out_csv(const Trial& trial, const Verdict& verdict,
+                         const std::vector<std::string>& group_names) {
+  std::vector<std::string> header{"name", "group", "fold", "class", "predicted", "doubtful"};
+  for (const std::string& name : trial.classes) header.push_back("p_" + name);
+  std::vector<bool> doubtful(trial.truth.size());
+  for (const DoubtfulLabel& one : verdict.doubtful) doubtful[one.item] = true;
+  const Probabilities rows(trial.probabilities, trial.classes.size());
+  const std::vector<std::uint32_t> predicted = most_probable(rows);
+  std::string text = csv_line(header);
+  for (std::size_t i = 0; i < trial.truth.size(); ++i) {
+    std::vector<std::string> cells{item_name(trial, i), group_cell(trial, i, group_names),
+                                   trial.folds.empty() ? "" : std::to_string(trial.folds[i]),
+                                   trial.classes[trial.truth[i]]};
+    if (!predicted.empty()) {
+      cells.push_back(trial.classes[predicted[i]]);
+      cells.emplace_back(doubtful[i] ? "1" : "0");
+      for (const float value : rows.row(i)) cells.push_back(shortest_text(value));
+    }
+    cells.resize(header.size());
+    text += csv_line(cells);
+  }
+  return text;
+}
+
+}  // namespace frag::trainer

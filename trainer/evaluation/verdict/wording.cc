@@ -1,0 +1,155 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/evaluation/verdict/wording.h"
+
+#include <algorithm>
+
+#include "libfrag/base/text.h"
+#include "libfrag/base/unicode.h"
+#include "libfrag/records/text_table.h"
+
+namespace frag::trainer {
+namespace {
+
+constexpr std::size_t kListedClasses = 10, kListedMistakes = 2;
+
+template <class Test>
+std::vector<std::uint32_t> classes_that(const Verdict& verdict, Test test) {
+  std::vector<std::uint32_t> numbers;
+  for (std::uint32_t c = 0; c < verdict.classes.size(); ++c) {
+    if (test(verdict.classes[c])) numbers.push_back(c);
+  }
+  return numbers;
+}
+
+std::string class_list(const Verdict& verdict, const std::vector<std::uint32_t>& numbers,
+                       bool with_groups = false) {
+  std::vector<std::string> names;
+  for (std::size_t i = 0; i < std::min(numbers.size(), kListedClasses); ++i) {
+    const ClassVerdict& one = verdict.classes[numbers[i]];
+    names.push_back(short_name(one.name) +
+                    (with_groups ? " (" + count_of(one.groups, "group") + ")" : ""));
+  }
+  const std::size_t rest = numbers.size() - names.size();
+  return join(names, ", ") + (rest > 0 ? " and " + format_count(rest) + " more" : "");
+}
+
+std::vector<std::string> estimate_sentences(const Verdict& verdict, const Estimate& accuracy) {
+  const std::string items = count_of(verdict.items, verdict.unit);
+  const std::string groups =
+      verdict.groups < verdict.items ? " in " + count_of(verdict.groups, "group") : "";
+  return {"Expect a balanced accuracy of " + percent_text(accuracy.value) + " on new " +
+              verdict.unit + "s like these.",
+          "It is probably between " + percent_text(accuracy.interval.low) + " and " +
+              percent_text(accuracy.interval.high) + " (95 % interval over groups).",
+          "Guessing scores " + percent_text(verdict.chance) + "." +
+              (verdict.baseline ? " Brightness and colour alone score " +
+                                      percent_text(verdict.baseline->value) + "."
+                                : ""),
+          "Balanced means that every class counts equally.",
+          "This was measured on " + items + groups +
+              (verdict.cross_validated ? ", each held out once." : ".")};
+}
+
+std::vector<std::string> no_estimate_sentences(const Verdict& verdict) {
+  std::vector<std::string> sentences{"The accuracy cannot be estimated."};
+  const std::vector<std::uint32_t> scarce = scarce_classes(verdict);
+  if (!scarce.empty())
+    sentences.push_back("Too few groups were measured of: " + class_list(verdict, scarce, true) +
+                        ".");
+  if (verdict.chance == 1) {
+    sentences.push_back("It needs " + verdict.unit + "s of at least two classes.");
+  } else if (scarce.empty()) {
+    sentences.push_back("No " + verdict.unit + " was held out for a test.");
+  }
+  sentences.push_back("Each class needs at least " + count_of(kGroupsForEstimate, "group") +
+                      ": images of separate samples, slides or patients.");
+  return sentences;
+}
+
+}  // namespace
+
+std::string percent_text(double share) {
+  const double percent = 100 * share;
+  if (percent >= 99.5 && percent < 100) return format_fixed(std::min(percent, 99.9), 1) + " %";
+  return format_fixed(percent, percent > 0 && percent < 0.95 ? 1 : 0) + " %";
+}
+
+std::string short_name(const std::string& name, std::size_t width) {
+  return elided(one_line(name, name.size() + 1), width);
+}
+
+std::string item_name(const Trial& trial, std::size_t item) {
+  return trial.names.empty() ? trial.unit + " " + std::to_string(item + 1) : trial.names[item];
+}
+
+std::vector<std::uint32_t> classes_by_recall(const Verdict& verdict) {
+  std::vector<std::uint32_t> numbers =
+      classes_that(verdict, [](const ClassVerdict& one) { return one.recall.has_value(); });
+  std::ranges::stable_sort(numbers, {}, [&verdict](std::uint32_t c) {
+    return std::pair(verdict.classes[c].recall.value_or(0), verdict.classes[c].groups);
+  });
+  return numbers;
+}
+
+std::vector<std::uint32_t> scarce_classes(const Verdict& verdict) {
+  return classes_that(verdict, [](const ClassVerdict& one) {
+    return one.items > 0 && one.groups < kGroupsForEstimate;
+  });
+}
+
+std::vector<std::string> accuracy_sentences(const Verdict& verdict) {
+  std::vector<std::string> sentences = verdict.accuracy
+                                           ? estimate_sentences(verdict, *verdict.accuracy)
+                                           : no_estimate_sentences(verdict);
+  const std::vector<std::uint32_t> absent =
+      classes_that(verdict, [](const ClassVerdict& one) { return one.items == 0; });
+  if (!absent.empty()) {
+    sentences.push_back("Classes without " + verdict.unit +
+                        "s here do not count: " + class_list(verdict, absent) + ".");
+  }
+  return sentences;
+}
+
+std::vector<std::string> outlook_sentences(const Verdict& verdict) {
+  std::vector<std::string> sentences;
+  if (verdict.accuracy && verdict.accuracy_with_half) {
+    if (verdict.more_images == MoreImages::likely) {
+      sentences.emplace_back("More images are likely to help.");
+    } else if (verdict.more_images == MoreImages::unlikely) {
+      sentences.emplace_back("More images like these are unlikely to help much.");
+    } else {
+      sentences.emplace_back("It is unclear whether more images will help.");
+    }
+    sentences.push_back("Learning from half of the images scores " +
+                        percent_text(*verdict.accuracy_with_half) + ", and from all " +
+                        percent_text(verdict.accuracy->value) + ".");
+  }
+  if (!verdict.weakest.empty())
+    sentences.push_back("If you add images, begin with: " + class_list(verdict, verdict.weakest) +
+                        ".");
+  return sentences;
+}
+
+std::string doubt_sentence(const Verdict& verdict) {
+  if (!verdict.accuracy || verdict.no_better_than_chance) return "";
+  if (verdict.doubtful.empty()) return "No label looks wrong.";
+  return "Check the label of " + count_of(verdict.doubtful.size(), verdict.unit) +
+         ". It looks wrong, but the model can be wrong too.";
+}
+
+std::string mistakes_text(const Verdict& verdict, const ClassVerdict& one, std::size_t width) {
+  std::vector<std::string> parts;
+  std::size_t others = 0;
+  for (const Mistake& mistake : one.mistakes) {
+    if (parts.size() == kListedMistakes) {
+      others += mistake.count;
+    } else {
+      parts.push_back(short_name(verdict.classes[mistake.predicted].name, width) + " (" +
+                      format_count(mistake.count) + ")");
+    }
+  }
+  if (others > 0) parts.push_back("others (" + format_count(others) + ")");
+  return join(parts, ", ");
+}
+
+}  // namespace frag::trainer

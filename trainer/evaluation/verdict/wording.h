@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The sentences of a verdict, for terminals and pages. Pure functions that return plain text.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "trainer/evaluation/verdict/findings.h"
+
+namespace frag::trainer {
+
+// "85 %"; a decimal is added if rounding would give 0 or 100 wrongly.
+std::string percent_text(double share);
+// A user's text on one line, with at most `width` characters.
+std::string short_name(const std::string& name, std::size_t width = 40);
+// Its name, or its unit and number from 1.
+std::string item_name(const Trial& trial, std::size_t item);
+
+// The classes that have a recall, the lowest first; among equals, those with fewer groups.
+std::vector<std::uint32_t> classes_by_recall(const Verdict& verdict);
+// The classes that have items, but in fewer than kGroupsForEstimate groups.
+std::vector<std::uint32_t> scarce_classes(const Verdict& verdict);
+
+// What to expect, or why that is unknown. The first sentence is the headline.
+std::vector<std::string> accuracy_sentences(const Verdict& verdict);
+// Whether more images will help, and of which classes; may be empty.
+std::vector<std::string> outlook_sentences(const Verdict& verdict);
+// How many labels look wrong; empty if they were not judged.
+std::string doubt_sentence(const Verdict& verdict);
+// "oak (3), ash (1), others (2)", with names of at most `width` characters.
+std::string mistakes_text(const Verdict& verdict, const ClassVerdict& one, std::size_t width);
+
+}  // namespace frag::trainer
