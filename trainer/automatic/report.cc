@@ -30,15 +30,16 @@ thead th { white-space: nowrap; }
 .classes tbody th { min-width: 4rem; }
 .classes .bar { width: 5rem; margin-left: .5rem; }
 .classes .row { gap: .25rem; }
-.classes .row img { width: 4.5rem; height: 4.5rem; }
+.classes .row img { width: 6rem; height: auto; max-height: 6rem; }
 .cards { display: grid; gap: .8rem; grid-template-columns: repeat(auto-fill, minmax(6.2rem, 1fr)); }
-.cards.large { grid-template-columns: repeat(auto-fill, minmax(9rem, 1fr)); }
+.cards.large { grid-template-columns: repeat(auto-fill, minmax(11rem, 1fr)); }
 .cards figure { margin: 0; }
-.cards img { width: 100%; aspect-ratio: 1; object-fit: contain; background: var(--track); }
+.cards img { width: 100%; max-height: 12rem; object-fit: contain; }
 .cards figcaption { font-size: .8rem; line-height: 1.35; }
 .cards b { color: var(--ink); font-weight: 600; }
 .confusions { display: grid; gap: 0 2rem;
   grid-template-columns: repeat(auto-fill, minmax(min(28rem, 100%), 1fr)); }
+main .zoom input:checked + img { width: 100vw; height: 100vh; max-height: none; }
 .choices tbody th { white-space: nowrap; }
 @media (max-width: 40rem) {
   .classes .bar, .classes .zoom + .zoom { display: none; }

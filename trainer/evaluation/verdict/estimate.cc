@@ -12,7 +12,9 @@ namespace {
 constexpr double kNormalQuantile = 1.959964;
 // Folds share training items, so their errors are not independent (Bates, Hastie and Tibshirani
 // 2021). tests/trainer/evaluation/verdict/estimate_test.cc measures the coverage.
-constexpr double kFoldWidening = 1.4;
+constexpr double kFoldWidening = 1.45;
+// The last model learns from more items than any fold's, so it is more often better than worse.
+constexpr double kFoldShift = 0.2;
 // Until errors show otherwise, a group is right or wrong as a whole; this belief weighs as
 // much as this many groups.
 constexpr double kPriorGroups = 2;
@@ -46,6 +48,12 @@ double effective_count(const Trial& trial, const std::vector<double>& weights,
   return 1 / (alone + correlation * pairs);
 }
 
+Interval widened(Interval plain, double value) {
+  const double below = value - plain.low, above = plain.high - value;
+  return {std::max(0.0, value - (kFoldWidening - kFoldShift) * below),
+          std::min(1.0, value + kFoldWidening * above + kFoldShift * below)};
+}
+
 }  // namespace
 
 Interval wilson_interval(double share, double count) {
@@ -74,11 +82,7 @@ Estimate estimate_accuracy(const Trial& trial, std::span<const std::uint32_t> pr
   const double value = hits / (hits + misses);  // exactly 1 without misses
   const double count = effective_count(trial, weights, predicted, value);
   const Interval plain = wilson_interval(value, count);
-  const double widening = cross_validated ? kFoldWidening : 1;
-  return {.value = value,
-          .interval = {std::max(0.0, value - widening * (value - plain.low)),
-                       std::min(1.0, value + widening * (plain.high - value))},
-          .effective_count = count};
+  return {value, cross_validated ? widened(plain, value) : plain, count};
 }
 
 Gain paired_gain(const Trial& trial, std::span<const std::uint32_t> before,

@@ -17,7 +17,7 @@ namespace {
 constexpr std::size_t kMostWeakClasses = 5;
 constexpr double kNotableGain = 0.02;
 // A label is doubtful if another class has this probability, and this multiple of the label's.
-constexpr float kDoubtProbability = 0.5F, kDoubtRatio = 4;
+constexpr float kDoubtProbability = 0.4F, kDoubtRatio = 8;
 constexpr std::size_t kItemsPerDoubt = 10;
 
 void check_trial(const Trial& trial, std::size_t baseline) {

@@ -133,8 +133,10 @@ std::vector<std::string> outlook_sentences(const Verdict& verdict) {
 std::string doubt_sentence(const Verdict& verdict) {
   if (!verdict.accuracy || verdict.no_better_than_chance) return "";
   if (verdict.doubtful.empty()) return "No label looks wrong.";
-  return "Check the label of " + count_of(verdict.doubtful.size(), verdict.unit) +
-         ". It looks wrong, but the model can be wrong too.";
+  const std::size_t count = verdict.doubtful.size();
+  return count_of(count, "label") +
+         (count == 1 ? " looks wrong. Check it" : " look wrong. Check them") +
+         ": the model can be wrong too.";
 }
 
 std::string mistakes_text(const Verdict& verdict, const ClassVerdict& one, std::size_t width) {
