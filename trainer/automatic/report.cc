@@ -16,7 +16,7 @@
 namespace frag::trainer {
 namespace {
 
-constexpr std::size_t kExampleImages = 48, kExamplesPerClass = 4;
+constexpr std::size_t kExampleImages = 48, kExamplesPerClass = 3;
 constexpr std::size_t kShownConfusions = 6, kImagesPerConfusion = 4, kShownDoubts = 24;
 static_assert(kExampleImages + kShownConfusions * kImagesPerConfusion + kShownDoubts ==
               kMostReportImages);
@@ -29,8 +29,8 @@ thead th { white-space: nowrap; }
 .classes tbody th, .classes td { vertical-align: middle; }
 .classes tbody th { min-width: 4rem; }
 .classes .bar { width: 5rem; margin-left: .5rem; }
-.classes .row { gap: .25rem; }
-.classes .row img { width: 6rem; height: auto; max-height: 6rem; }
+.classes .row { gap: .25rem; flex-wrap: nowrap; }
+.classes .row img { width: 6rem; max-width: none; height: auto; max-height: 6rem; }
 .cards { display: grid; gap: .8rem; grid-template-columns: repeat(auto-fill, minmax(6.2rem, 1fr)); }
 .cards.large { grid-template-columns: repeat(auto-fill, minmax(11rem, 1fr)); }
 .cards figure { margin: 0; }
