@@ -62,11 +62,13 @@ std::vector<T> rows_at(const std::vector<T>& all, std::size_t width,
 
 bool colour_tells(const Estimate& baseline, const Verdict& verdict) {
   const double chance = verdict.chance, lead = baseline.value - chance;
-  if (lead < kColourDeviations * std::sqrt(chance * (1 - chance) / baseline.effective_count))
-    return false;
   const bool rival =
       verdict.accuracy && baseline.value >= verdict.accuracy->value - kSimilarAccuracy;
-  return lead >= (rival ? kRivalColour : kTellingColour) * (1 - chance);
+  const bool telling = lead >= kTellingColour * (1 - chance);
+  if (rival && telling) return baseline.interval.low > chance;
+  const double error = std::sqrt(chance * (1 - chance) / baseline.effective_count);
+  return lead >= kColourDeviations * error &&
+         (telling || (rival && lead >= kRivalColour * (1 - chance)));
 }
 
 // Few different sizes stay apart, many are put into equally full ranges. 0 is unknown.

@@ -71,3 +71,13 @@ TEST_CASE("noise is no warning, even if all items of a group share it") {
     CHECK(warned(trial).empty());
   }
 }
+
+TEST_CASE("colour that does as well as the model is a warning with few groups too") {
+  Trial trial = test::trial_of({50, 50});
+  trial.folds.clear();
+  for (std::uint32_t& group : trial.groups) group %= 5;
+  trial.probabilities = test::answers_of(trial, 0);
+  const Verdict verdict = judge(trial, trial.truth);
+  REQUIRE(verdict.warnings.size() == 1);
+  CHECK(verdict.warnings[0].kind == "colour");
+}
