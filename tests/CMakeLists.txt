@@ -148,6 +148,8 @@ if(FRAG_TESTS)
   if(FRAG_PYTHON_PACKAGE)
     frag_script_test("the Python package agrees with the programs" RELEASE_ONLY
       SCRIPT python/package_test.py)
+    frag_script_test("the Python package passes on what fragtrain answers" RELEASE_ONLY
+      SCRIPT python/fragtrain_test.py)
     frag_script_test("the Python loaders give every fragment once and resume" RELEASE_ONLY
       SCRIPT python/loader_test.py)
     frag_script_test("slides are cut at one pixel size" RELEASE_ONLY

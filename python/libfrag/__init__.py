@@ -8,6 +8,7 @@
     for images, labels in libfrag.Loader(train, batch_size=64):
         ...  # uint8 (64, 256, 256, 1) and int64 (64,)
 """
+from .automatic import Auto, Choice, auto
 from .dataset import Dataset
 from .errors import Error
 from .features import Features, embed
@@ -17,6 +18,7 @@ from .operations import (
 )
 
 __all__ = [
-    "Check", "Cut", "Dataset", "Error", "Features", "Leak", "Loader", "Plan", "Prediction",
-    "Warned", "check", "cut", "embed", "plan", "predict", "split", "undo_split",
+    "Auto", "Check", "Choice", "Cut", "Dataset", "Error", "Features", "Leak", "Loader", "Plan",
+    "Prediction", "Warned", "auto", "check", "cut", "embed", "plan", "predict", "split",
+    "undo_split",
 ]

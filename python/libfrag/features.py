@@ -6,18 +6,15 @@ from __future__ import annotations
 import json
 import os
 import pathlib
-import subprocess
-import sys
 from collections.abc import Sequence
 from typing import Any
 
 import numpy as np
 from numpy.typing import NDArray
 
-from . import _native, hdf5
+from . import _fragtrain, _native, hdf5
 from .dataset import Path, _texts
 from .errors import Error
-from .operations import _CODES
 
 
 class Features:
@@ -88,40 +85,6 @@ def embed(
     encoder: OWNER/NAME on the Hugging Face hub, a run, or published weights.
     options: those of `fragtrain embed`, such as angles="0", split="test" or input=168.
     """
-    command = ["fragtrain", "embed", "--json", f"--from={os.fspath(encoder)}"]
-    command += [f"--{key.replace('_', '-')}={_text(value)}" for key, value in options.items()]
-    if folder is not None:
-        command.append(f"--features={os.fspath(folder)}")
-    answer = json.loads(_run([*command, *_texts(places)]))
+    given = _fragtrain.options({"from": encoder, "features": folder, **options})
+    answer = _fragtrain.run("embed", [*given, *_texts(places)])
     return Features(places, answer["digest"], folder=answer["folder"])
-
-
-def _text(value: str | float | Sequence[float]) -> str:
-    return ",".join(map(str, value)) if isinstance(value, (list, tuple)) else str(value)
-
-
-def _run(command: list[str]) -> str:
-    """The output. Notes, such as that of a download, are passed on as they come."""
-    try:
-        process = subprocess.Popen(
-            command, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True, errors="replace"
-        )
-    except FileNotFoundError:
-        message = "embed() needs the program fragtrain; install it, or add its folder to PATH"
-        raise Error(message, "not_found") from None
-    said = []
-    with process:
-        try:
-            for line in process.stderr or ():
-                said.append(line)
-                sys.stderr.write(line)
-            output = process.communicate()[0]
-        except KeyboardInterrupt:
-            process.terminate()
-            raise
-    if process.returncode != 0:
-        reasons = [line for line in said if line.startswith("fragtrain: ")]
-        reason = reasons[-1] if reasons else f"fragtrain ended with status {process.returncode}"
-        code = _CODES.get(process.returncode, "internal")
-        raise Error(reason.strip().removeprefix("fragtrain: "), code)
-    return output

@@ -2,30 +2,19 @@
 """Functions that make, check and use datasets, as the programs `frag` and `fragtrain` do."""
 from __future__ import annotations
 
-import json
 import os
-import subprocess
 import warnings
 from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import Any
 
-from . import _native
+from . import _fragtrain, _native
 from .dataset import Path
-from .errors import Error
 
 
 def _keys(recipe: dict[str, Any]) -> list[tuple[str, str]]:
     """The keys of a recipe as texts, as on the command line."""
-
-    def text(value: Any) -> str:
-        if isinstance(value, bool):
-            return str(value).lower()
-        if isinstance(value, (list, tuple)):
-            return ",".join(map(text, value))
-        return str(value)
-
-    return [(key, text(value)) for key, value in recipe.items()]
+    return [(key, _fragtrain.text(value)) for key, value in recipe.items()]
 
 
 @dataclass(frozen=True)
@@ -173,17 +162,8 @@ def predict(
     pixel_size: of the images, in micrometres. Default: what each file states.
     """
     given = [images] if isinstance(images, (str, os.PathLike)) else images
-    command = ["fragtrain", "predict", "--json", run, *given]
-    if pixel_size is not None:
-        command += ["--pixel-size", str(pixel_size)]
-    try:
-        ended = subprocess.run(command, capture_output=True, text=True, check=False)
-    except FileNotFoundError:
-        message = "predict() needs the program fragtrain; install it, or add its folder to PATH"
-        raise Error(message, "not_found") from None
-    if not ended.stdout:
-        raise Error(ended.stderr.strip().removeprefix("fragtrain: "), _CODES[ended.returncode])
-    answer = json.loads(ended.stdout)
+    arguments = [run, *given, *_fragtrain.options({"pixel_size": pixel_size})]
+    answer = _fragtrain.run("predict", arguments, quiet=True, answers=("partial", "bad_input"))
     for remark in answer.get("notes", []) + answer.get("warnings", []):
         warnings.warn(remark.replace("--pixel-size", "pixel_size"), stacklevel=2)
     classified = [
@@ -195,10 +175,3 @@ def predict(
         for one in answer["left_out"]
     ]
     return classified + left_out
-
-
-_CODES = dict(
-    enumerate(
-        "usage bad_input not_found io unavailable refused partial finding".split(), start=2
-    )
-) | {1: "internal", 130: "interrupted"}

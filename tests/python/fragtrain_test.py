@@ -1,0 +1,82 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The package passes arguments to `fragtrain`, here a stand-in, and reads what it answers."""
+
+import contextlib
+import io
+import json
+import os
+import pathlib
+import sys
+import tempfile
+import unittest
+from unittest import mock
+
+import libfrag
+
+MADE = {
+    "model": "m",
+    "weights": "m/weights.safetensors",
+    "dataset": "m/dataset.frag",
+    "report": "m/report.html",
+    "classes": ["a", "b"],
+    "choices": [{"topic": "tile", "chosen": "64 px", "reason": "it fits"}],
+    "views": None,
+    "verdict": {"chance": 0.5},
+    "verdict_text": "more than a pipe holds " * 10_000,
+    "skipped": [{"name": "a/torn.png", "reason": "damaged"}],
+    "warnings": ["colour gives the class away"],
+    "notes": [],
+}
+
+
+class FragtrainTest(unittest.TestCase):
+    def setUp(self):
+        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.enterContext(mock.patch.dict(os.environ, PATH=str(self.folder)))
+        self.said = self.enterContext(contextlib.redirect_stderr(io.StringIO()))
+
+    def stand_in(self, output, messages, status):
+        program = self.folder / "fragtrain"
+        program.write_text(
+            f"#!{sys.executable}\nimport pathlib, sys\n"
+            f"pathlib.Path({str(self.folder / 'words')!r}).write_text(' '.join(sys.argv[1:]))\n"
+            f"sys.stdout.write({output!r})\nsys.stderr.write({messages!r})\nsys.exit({status})\n"
+        )
+        program.chmod(0o755)
+
+    def test_auto_lists_the_images_that_were_left_out(self):
+        self.stand_in(json.dumps(MADE), "fragtrain: 1 image was left out\n", 8)
+        with self.assertWarnsRegex(UserWarning, "colour"):
+            made = libfrag.auto(
+                "in", pathlib.Path("m"), minutes=2, force=True, only_split="train", angles=[0, 90]
+            )
+        self.assertEqual(
+            (self.folder / "words").read_text(),
+            "auto --json in --output=m --minutes=2 --only-split=train --angles=0,90 --force",
+        )
+        self.assertEqual(made.skipped, {"a/torn.png": "damaged"})
+        self.assertEqual(made.choices, [libfrag.Choice("tile", "64 px", "it fits")])
+        self.assertEqual(made.verdict, MADE["verdict"])
+        self.assertIn("left out", self.said.getvalue())
+
+    def test_an_error_has_the_last_message_and_its_code(self):
+        self.stand_in("", "fragtrain: note: first\nfragtrain: one class;\n  add another\n", 3)
+        with self.assertRaises(libfrag.Error) as caught:
+            libfrag.auto("in", "m")
+        self.assertEqual(str(caught.exception), "one class;\n  add another")
+        self.assertEqual(caught.exception.code, "bad_input")
+
+    def test_predict_answers_even_if_every_image_is_left_out(self):
+        answer = {"images": [], "left_out": [{"image": "torn.png", "reason": "damaged"}]}
+        self.stand_in(json.dumps(answer), "fragtrain: 1 image could not be classified\n", 3)
+        found = libfrag.predict("m", "torn.png")
+        self.assertEqual(found, [libfrag.Prediction("torn.png", None, {}, "damaged")])
+        self.assertEqual(self.said.getvalue(), "")
+
+    def test_a_missing_program_is_named(self):
+        with self.assertRaisesRegex(libfrag.Error, r"embed\(\) needs the program fragtrain"):
+            libfrag.embed("set", "encoder")
+
+
+if __name__ == "__main__":
+    unittest.main()
