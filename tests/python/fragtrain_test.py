@@ -31,9 +31,11 @@ MADE = {
 
 class FragtrainTest(unittest.TestCase):
     def setUp(self):
-        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
-        self.enterContext(mock.patch.dict(os.environ, PATH=str(self.folder)))
-        self.said = self.enterContext(contextlib.redirect_stderr(io.StringIO()))
+        stack = contextlib.ExitStack()
+        self.addCleanup(stack.close)
+        self.folder = pathlib.Path(stack.enter_context(tempfile.TemporaryDirectory()))
+        stack.enter_context(mock.patch.dict(os.environ, PATH=str(self.folder)))
+        self.said = stack.enter_context(contextlib.redirect_stderr(io.StringIO()))
 
     def stand_in(self, output, messages, status):
         program = self.folder / "fragtrain"
