@@ -103,6 +103,8 @@ if(FRAG_TRAINER)
     network/named_tensors.cc network/network.cc ranks/gradient_sums.cc ranks/group.cc
     training/joint_training.cc training/mixing.cc training/optimiser.cc training/training.cc
     training/tuning.cc transfer/probing/linear_head.cc)
+  target_sources(frag_learning PRIVATE
+    export/views/scale_module.cc export/views/views_onnx.cc export/views/views_script.cc)
   target_link_libraries(frag_learning PUBLIC frag_batches frag_measures frag_rounds
                                       PRIVATE frag_options ${TORCH_LIBRARIES} onnx_proto
                                               ${FRAG_ONEDNN} ${CMAKE_DL_LIBS})

@@ -2,13 +2,15 @@
 #include <cstdio>
 #include <memory>
 #include <optional>
+#include <utility>
 
 #include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
 #include "libfrag/weights/optimiser_tensors.h"
 #include "trainer/commands/commands.h"
-#include "trainer/network/network.h"
+#include "trainer/export/views/views_export.h"
 #include "trainer/runs/run_folder.h"
+#include "trainer/viewing/classifier.h"
 
 namespace frag::trainer {
 namespace {
@@ -20,31 +22,50 @@ struct ExportArguments {
   bool forget_sources = false;
 };
 
+std::string exported(const Classifier& classifier, const std::string& form) {
+  const bool views = classifier.has_views();
+  if (form == kTorchScript)
+    return views ? views_torchscript(classifier) : classifier.network.torchscript();
+  if (form == "onnx") return views ? views_onnx(classifier) : classifier.network.onnx();
+  return classifier.weights();
+}
+
+void print_view_inputs(const ViewPlan& plan) {
+  for (std::size_t i = 0; i < plan.scales.size(); ++i) {
+    const ViewScale& scale = plan.scales[i];
+    std::printf("%s: %s%s, resized to %lld px\n", name_of_scale("pixels", i).c_str(),
+                scale.tile == 0 ? "" : "up to ", describe(scale).c_str(),
+                static_cast<long long>(scale.input));
+  }
+}
+
 void run(const ExportArguments& arguments) {
   use_compute(1);
   const std::optional<ModuleFile> module = load_module(arguments.weights);
-  const auto weights =
-      rounds::trained_network(rounds::read_weights(load_weights(arguments.weights)));
+  auto weights = rounds::trained_network(rounds::read_weights(load_weights(arguments.weights)));
   ModelCard card = model_card_from_json(weights.layout.card, arguments.weights);
   if (arguments.forget_sources) {
     card.seen = {};
     card.sources = {};
   }
-  const Network network(card, weights, arguments.weights, module ? &*module : nullptr);
-  const std::string file = arguments.form == kTorchScript ? network.torchscript()
-                           : arguments.form == "onnx"     ? network.onnx()
-                                                          : network.weights();
+  const Classifier classifier =
+      classifier_of(card, std::move(weights), arguments.weights, module ? &*module : nullptr);
+  const std::string file = exported(classifier, arguments.form);
   write_file_atomic(arguments.output, file);
   // After /dev/stdout, the line would become part of the file.
   if (!std::filesystem::is_regular_file(std::filesystem::symlink_status(arguments.output))) return;
-  std::printf("%s: %s, %s, input %lldx%lld px, %s, %s\n", arguments.output.c_str(),
-              card.model.c_str(),
+  const std::string edge = std::to_string(card.input);
+  const std::string input = classifier.has_views()
+                                ? "views at " + count_of(card.views.scales.size(), "scale")
+                                : "input " + edge + "x" + edge + " px";
+  std::printf("%s: %s, %s, %s, %s, %s\n", arguments.output.c_str(), card.model.c_str(),
               card.channels == 1   ? "grey"
               : card.channels == 3 ? "colour"
                                    : "multichannel",
-              static_cast<long long>(card.input), static_cast<long long>(card.input),
-              join(card.classes, ", ").c_str(), format_bytes(file.size()).c_str());
-  if (arguments.form == "onnx") std::printf("resize fragments by %s\n", kResizing);
+              input.c_str(), join(card.classes, ", ").c_str(), format_bytes(file.size()).c_str());
+  if (arguments.form != "onnx") return;
+  print_view_inputs(card.views);
+  std::printf("resize fragments by %s\n", kResizing);
 }
 
 }  // namespace

@@ -2,6 +2,8 @@
 //
 // A Network as an ONNX file. Its input is pixels as they are, so that OpenCV's blobFromImage()
 // prepares them.
+#include "trainer/export/network_onnx.h"
+
 #include <ATen/Functions.h>
 
 #include "trainer/export/onnx/module.h"
@@ -10,24 +12,30 @@
 
 namespace frag::trainer {
 
-std::string Network::onnx() const {
-  const ModelCard& card = impl_->card;
+std::string add_normalising(onnx::Graph& graph, const std::string& pixels, const ModelCard& card) {
   const auto by_channel = [&](const std::vector<double>& numbers) {
     return at::tensor(numbers, at::kDouble).mul_(levels_per_unit(card.bits)).view({1, -1, 1, 1});
   };
-  const std::vector<std::int64_t> sizes = {card.channels, card.input, card.input};
-  onnx::Graph graph;
-  const std::string pixels = graph.input("pixels", sizes);
   const std::string centred = graph.add("Sub", {pixels, graph.constant(by_channel(card.mean))});
-  const std::string normal =
-      graph.add("Div", {centred, graph.constant(by_channel(card.deviation))});
-  std::string logits = onnx::convert(models::write_script(*impl_->model), normal, sizes, graph);
-  if (card.temperature != 1) logits = graph.add("Div", {logits, graph.constant(card.temperature)});
-  graph.output("logits", logits, static_cast<std::int64_t>(card.classes.size()));
+  return graph.add("Div", {centred, graph.constant(by_channel(card.deviation))});
+}
+
+std::string file_with_card(onnx::Graph& graph, const ModelCard& card) {
   const auto described = to_json_for_others(card);
   return graph.file({{"classes", described["classes"].dump()},
                      {"resizing", kResizing},
                      {"card", described.dump()}});
+}
+
+std::string Network::onnx() const {
+  const ModelCard& card = impl_->card;
+  const std::vector<std::int64_t> sizes = {card.channels, card.input, card.input};
+  onnx::Graph graph;
+  const std::string normal = add_normalising(graph, graph.input("pixels", sizes), card);
+  std::string logits = onnx::convert(models::write_script(*impl_->model), normal, sizes, graph);
+  if (card.temperature != 1) logits = graph.add("Div", {logits, graph.constant(card.temperature)});
+  graph.output("logits", logits, static_cast<std::int64_t>(card.classes.size()));
+  return file_with_card(graph, card);
 }
 
 }  // namespace frag::trainer

@@ -4,6 +4,8 @@
 #include <ATen/Functions.h>
 #include <onnx/onnx_pb.h>
 
+#include <algorithm>
+
 namespace frag::onnx {
 namespace {
 
@@ -11,21 +13,42 @@ constexpr int kFormat = 5;      // the first with the operators below
 constexpr int kOperators = 10;  // later ones have settings as inputs, which OpenCV 4.6 cannot read
 
 void describe(::onnx::ValueInfoProto& value, const std::string& name,
-              const std::vector<std::int64_t>& sizes) {
+              const std::vector<Size>& sizes) {
   value.set_name(name);
   auto& tensor = *value.mutable_type()->mutable_tensor_type();
   tensor.set_elem_type(::onnx::TensorProto::FLOAT);
-  tensor.mutable_shape()->add_dim()->set_dim_param("fragments");
-  for (const std::int64_t size : sizes) tensor.mutable_shape()->add_dim()->set_dim_value(size);
+  for (const Size& size : sizes) {
+    auto& dimension = *tensor.mutable_shape()->add_dim();
+    if (const auto* number = std::get_if<std::int64_t>(&size)) {
+      dimension.set_dim_value(*number);
+    } else {
+      dimension.set_dim_param(std::get<std::string>(size));
+    }
+  }
+}
+
+const ::onnx::TensorProto* earlier_equal(const ::onnx::GraphProto& graph,
+                                         const ::onnx::TensorProto& last) {
+  for (const ::onnx::TensorProto& other : graph.initializer()) {
+    if (&other != &last && other.data_type() == last.data_type() &&
+        std::ranges::equal(other.dims(), last.dims()) && other.raw_data() == last.raw_data()) {
+      return &other;
+    }
+  }
+  return nullptr;
 }
 
 }  // namespace
 
 struct Graph::Impl {
   ::onnx::ModelProto model;
+  EqualConstants constants = EqualConstants::repeated;
 };
 
-Graph::Graph() : impl_(std::make_unique<Impl>()) {}
+Graph::Graph(EqualConstants constants) : impl_(std::make_unique<Impl>()) {
+  impl_->constants = constants;
+}
+
 Graph::~Graph() = default;
 
 std::string Graph::new_name() {
@@ -33,8 +56,11 @@ std::string Graph::new_name() {
   return name += std::to_string(names_++);
 }
 
-std::string Graph::input(const std::string& name, const std::vector<std::int64_t>& sizes) {
-  describe(*impl_->model.mutable_graph()->add_input(), name, sizes);
+std::string Graph::input(const std::string& name, const std::vector<std::int64_t>& sizes,
+                         const std::string& rows) {
+  std::vector<Size> shape = {rows};
+  shape.insert(shape.end(), sizes.begin(), sizes.end());
+  describe(*impl_->model.mutable_graph()->add_input(), name, shape);
   return name;
 }
 
@@ -71,7 +97,11 @@ std::string Graph::constant(const at::Tensor& tensor) {
   constant.set_data_type(whole ? ::onnx::TensorProto::INT64 : ::onnx::TensorProto::FLOAT);
   for (const std::int64_t size : numbers.sizes()) constant.add_dims(size);
   constant.set_raw_data(numbers.data_ptr(), numbers.nbytes());
-  return constant.name();
+  if (impl_->constants == EqualConstants::repeated) return constant.name();
+  const ::onnx::TensorProto* earlier = earlier_equal(impl_->model.graph(), constant);
+  if (earlier == nullptr) return constant.name();
+  impl_->model.mutable_graph()->mutable_initializer()->RemoveLast();
+  return earlier->name();
 }
 
 std::string Graph::constant(double number) {
@@ -82,14 +112,15 @@ std::string Graph::constant(const std::vector<std::int64_t>& numbers) {
   return constant(at::tensor(numbers, at::kLong));
 }
 
-void Graph::output(const std::string& name, const std::string& value, std::int64_t size) {
+void Graph::output(const std::string& name, const std::string& value, const Size& size,
+                   const Size& rows) {
   ::onnx::GraphProto& graph = *impl_->model.mutable_graph();
   ::onnx::NodeProto& node = *graph.add_node();
   node.set_op_type("Identity");
   node.set_name(name);
   node.add_input(value);
   node.add_output(name);
-  describe(*graph.add_output(), name, {size});
+  describe(*graph.add_output(), name, {rows, size});
 }
 
 std::string Graph::file(const std::vector<std::pair<std::string, std::string>>& texts) {

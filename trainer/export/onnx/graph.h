@@ -20,14 +20,20 @@ struct Attribute {
   std::variant<std::int64_t, double, std::vector<std::int64_t>> value;
 };
 
+// Of a dimension: a number, or the name of one that may have any size.
+using Size = std::variant<std::int64_t, std::string>;
+
+enum class EqualConstants { repeated, shared };
+
 // Values are names. An empty name is an operator's optional input that is left out.
 class Graph {
  public:
-  Graph();
+  explicit Graph(EqualConstants constants = EqualConstants::repeated);
   ~Graph();
 
-  // A 32-bit float tensor whose first dimension may have any size; `sizes` are the others.
-  std::string input(const std::string& name, const std::vector<std::int64_t>& sizes);
+  // A 32-bit float tensor whose first dimension, `rows`, may have any size; `sizes` are the others.
+  std::string input(const std::string& name, const std::vector<std::int64_t>& sizes,
+                    const std::string& rows = "fragments");
 
   // The result of an operator.
   std::string add(const char* type, const std::vector<std::string>& inputs,
@@ -38,8 +44,9 @@ class Graph {
   std::string constant(double number);
   std::string constant(const std::vector<std::int64_t>& numbers);
 
-  // Gives `value`, of shape [n, size], a name for users.
-  void output(const std::string& name, const std::string& value, std::int64_t size);
+  // Gives `value`, of shape [rows, size], a name for users.
+  void output(const std::string& name, const std::string& value, const Size& size,
+              const Size& rows = "fragments");
 
   // Ends the graph and returns the file, with these texts by name for users.
   std::string file(const std::vector<std::pair<std::string, std::string>>& texts);

@@ -1,0 +1,107 @@
+# SPDX-License-Identifier: Apache-2.0
+"""`fragtrain export` writes a classifier with views, and its files compute what libfrag does.
+
+views_test.py VIEWS_PROBE
+
+Needs the folder $FRAG_OTHERS that tests/install-others makes.
+"""
+
+import json
+import os
+import re
+import subprocess
+import sys
+import tempfile
+from pathlib import Path
+
+OTHERS = Path(os.environ.get("FRAG_OTHERS", "/nowhere")) / "python"
+if not OTHERS.exists():
+    print("SKIPPED: FRAG_OTHERS names no folder with ONNX Runtime", file=sys.stderr)
+    sys.exit(77)
+sys.path.append(str(OTHERS))
+
+import cv2  # noqa: E402
+import numpy as np  # noqa: E402
+import onnxruntime  # noqa: E402
+import torch  # noqa: E402
+
+from programs import program  # noqa: E402
+
+EDGES = {"pixels": 48, "pixels_1": 32, "pixels_2": 16}
+
+
+def export(folder, form, *options):
+    weights, file = folder / "weights.safetensors", folder / f"model.{form}"
+    said = program("fragtrain", "export", weights, "--to", form, "-o", file, *options)
+    assert "views at 3 scales" in said, said
+    assert file.stat().st_size < 1.5 * weights.stat().st_size, "the encoder is stored once"
+    return file
+
+
+def assert_close(found, expected):
+    assert found.shape == (1, len(expected)), found.shape
+    assert np.allclose(found, [expected], atol=1e-4), (found, expected)
+
+
+def check_onnx(folder, views, said):
+    session = onnxruntime.InferenceSession(str(export(folder, "onnx", "--forget-sources")))
+    names = [output.name for output in session.get_outputs()]
+    assert names == ["logits", "attention_1", "attention_2"], names
+    outputs = session.run(None, dict(zip(EDGES, views, strict=True)))
+    for found, expected in zip(outputs, [said["logits"], *said["shares"][1:]], strict=True):
+        assert_close(found, expected)
+    single = {name: pixels[:1] for name, pixels in zip(EDGES, views, strict=True)}
+    assert_close(session.run(None, single)[1], [1])
+    card = json.loads(session.get_modelmeta().custom_metadata_map["card"])
+    assert len(card["views"]["scales"]) == 3
+    assert "sources" not in card
+
+
+def check_torchscript(folder, views, said):
+    module = torch.jit.load(str(export(folder, "torchscript")))
+    tensors = [torch.from_numpy(pixels).byte() for pixels in views]
+    assert_close(module(tensors), said["logits"])
+    for found, expected in zip(module.with_attention(tensors)[1], said["shares"], strict=True):
+        assert_close(found, expected)
+    assert module.classes == list("abcd")
+    assert len(json.loads(module.card)["views"]["scales"]) == 3
+    for wrong, message in ((tensors[:2], "per scale: 3"), ([x[:0] for x in tensors], "a view")):
+        problem = ""
+        try:
+            module(wrong)
+        except torch.jit.Error as error:
+            problem = str(error)
+        assert message in problem, problem
+
+
+def check_documented(folder):
+    page = Path(os.environ["FRAG_SOURCE_DIR"]) / "docs/how-to/keeping.md"
+    code = re.findall("```python\n(.*?)```", page.read_text(encoding="utf-8"), re.DOTALL)[2]
+    code = re.sub(r"model\.onnx|image\.png", lambda name: str(folder / name[0]), code)
+    random = np.random.default_rng(1)
+    for size, counts in (((100, 130), [1, 4, 9]), ((20, 20), [1, 1, 1])):
+        cv2.imwrite(str(folder / "image.png"), random.integers(0, 256, (*size, 3), np.uint8))
+        names: dict = {}
+        exec(code, names)
+        assert [len(pixels) for pixels in names["inputs"].values()] == counts
+        assert names["logits"].shape == (1, 4)
+
+
+def main():
+    for model in ("vit", "small"):
+        with tempfile.TemporaryDirectory() as name:
+            folder = Path(name)
+            subprocess.run([sys.argv[1], model, folder], check=True)
+            said = json.loads((folder / "said.json").read_text())
+            views = [
+                np.array(pixels, np.float32).reshape(-1, edge, edge, 3).transpose(0, 3, 1, 2)
+                for pixels, edge in zip(said["pixels"], EDGES.values(), strict=True)
+            ]
+            check_onnx(folder, views, said)
+            check_torchscript(folder, views, said)
+            check_documented(folder)
+            weights = (folder / "weights.safetensors").read_bytes()
+            assert export(folder, "safetensors").read_bytes() == weights
+
+
+main()
