@@ -150,6 +150,8 @@ if(FRAG_TRAINER)
     transfer/probing/probe.cc 
     viewing/classifier.cc viewing/view_encoder.cc viewing/view_head.cc viewing/views.cc
     predicting/view_prediction.cc)
+  target_sources(frag_training PRIVATE
+    automatic/from_scratch.cc automatic/scratch_fragments.cc automatic/scratch_plan.cc)
   target_link_libraries(frag_training PUBLIC frag_pages frag_cli frag_learning frag_torch_file
                                              frag_features frag_hub frag_watching
                                              frag_preparing

@@ -1,0 +1,167 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/automatic/from_scratch.h"
+
+#include <set>
+#include <span>
+#include <string_view>
+#include <utility>
+
+#include "libfrag/base/progress.h"
+#include "trainer/automatic/scratch_fragments.h"
+#include "trainer/automatic/scratch_plan.h"
+#include "trainer/evaluation/measures/calibration.h"
+#include "trainer/training/training.h"
+
+namespace frag::trainer {
+namespace {
+
+// Draws equally many fragments of each class from those of a set whose source has its flag set.
+class BalancedDraws {
+ public:
+  BalancedDraws(const FragmentSet& set, const std::vector<std::string>& classes,
+                const std::vector<bool>& sources)
+      : set_(set), sampler_(classes, {{SampleSpec().split, ranges(classes.size(), sources)}}) {}
+
+  FragmentSet draw(const ScratchPlan& plan, std::int64_t epoch) const {
+    const SampleList list = sampler_.draw({.count = plan.per_epoch,
+                                           .seed = plan.settings.seed,
+                                           .round = static_cast<std::uint64_t>(epoch),
+                                           .repeats = Repeats::allow});
+    std::vector<std::uint32_t> indices(list.size());
+    for (std::size_t i = 0; i < indices.size(); ++i)
+      indices[i] = static_cast<std::uint32_t>(list.at(i));
+    return set_.subset(indices);
+  }
+
+ private:
+  // The sampler's ids are indices into the set.
+  ClassRanges ranges(std::size_t classes, const std::vector<bool>& sources) const {
+    ClassRanges by_class(classes);
+    for (std::size_t i = 0; i < set_.size(); ++i) {
+      if (sources[set_.sources()[i]])
+        by_class[set_.labels()[i]].push_back({.first = i, .count = 1});
+    }
+    return by_class;
+  }
+
+  const FragmentSet& set_;
+  const Sampler sampler_;
+};
+
+// A record without reserved sources says that whole splits were trained on.
+std::vector<bool> unused_in_trained_splits(const Catalog& catalog,
+                                           const std::vector<bool>& trained) {
+  std::set<std::string_view> splits;
+  for (std::uint32_t i = 0; i < trained.size(); ++i) {
+    if (trained[i]) splits.insert(catalog.sources().split(i));
+  }
+  std::vector<bool> unused(trained.size());
+  for (std::uint32_t i = 0; i < trained.size(); ++i)
+    unused[i] = !trained[i] && splits.contains(catalog.sources().split(i));
+  return unused;
+}
+
+void record_scratch_sources(ModelCard& card, const Catalog& catalog,
+                            const std::vector<bool>& sources) {
+  const SourceUse use{.trained = sources, .reserved = unused_in_trained_splits(catalog, sources)};
+  card.seen = {.trainings = {record_of(catalog, use)}};
+  std::vector<std::string> pixels;
+  for (std::uint32_t i = 0; i < sources.size(); ++i) {
+    if (sources[i]) pixels.push_back(catalog.sources()[i].pixels);
+  }
+  card.sources = TrainingSources(pixels);
+}
+
+// Even the mean and the deviation of its input come from `sources` alone.
+Network train_on_sources(const Catalog& catalog, const FragmentSet& set,
+                         const std::vector<bool>& sources, const ScratchPlan& plan,
+                         Progress& progress) {
+  const BalancedDraws draws(set, catalog.classes(), sources);
+  ModelCard card = make_card(kScratchModel, catalog, draws.draw(plan, 0));
+  record_scratch_sources(card, catalog, sources);
+  Network network(std::move(card), plan.settings.seed);
+  Training training(network, plan.settings);
+  for (std::int64_t epoch = 0; epoch < plan.settings.epochs; ++epoch) {
+    training.epoch(draws.draw(plan, epoch), epoch, [&](std::int64_t fragments) {
+      progress.add(static_cast<std::uint64_t>(fragments));
+    });
+  }
+  return network;
+}
+
+std::vector<bool> sources_outside_fold(const Catalog& catalog, const Items& items,
+                                       std::uint32_t fold) {
+  std::vector<bool> sources = sources_of_items(catalog, items);
+  for (std::size_t i = 0; i < items.all.size(); ++i) {
+    if (items.folds[i] != fold) continue;
+    for (const std::uint32_t source : items.all[i].sources) sources[source] = false;
+  }
+  return sources;
+}
+
+void write_mean_row(std::span<const float> rows, std::span<float> mean) {
+  const std::size_t count = rows.size() / mean.size();
+  for (std::size_t column = 0; column < mean.size(); ++column) {
+    double sum = 0;
+    for (std::size_t row = 0; row < count; ++row) sum += rows[row * mean.size() + column];
+    mean[column] = static_cast<float>(sum / static_cast<double>(count));
+  }
+}
+
+// What the networks of the folds answer.
+struct ScratchAnswers {
+  std::vector<float> probabilities = {};  // [items, classes]
+  std::vector<float> logits = {};         // [fragments, classes]
+  std::vector<std::uint32_t> truth = {};  // [fragments]
+
+  void add(Network& network, std::size_t item, const FragmentSet& fragments) {
+    const std::size_t classes = network.card().classes.size();
+    const std::vector<float> rows = network.logits(fragments);
+    write_mean_row(softmax(rows, classes),
+                   std::span(probabilities).subspan(item * classes, classes));
+    logits.insert(logits.end(), rows.begin(), rows.end());
+    truth.insert(truth.end(), fragments.labels().begin(), fragments.labels().end());
+  }
+};
+
+std::vector<float> scratch_moments(const ScratchFragments& fragments) {
+  const auto width = static_cast<std::size_t>(2 * fragments.set.shape().channels);
+  std::vector<float> moments(fragments.of_items.size() * width);
+  for (std::size_t i = 0; i < fragments.of_items.size(); ++i) {
+    write_mean_row(fragments.set.subset(fragments.of_items[i]).moments(),
+                   std::span(moments).subspan(i * width, width));
+  }
+  return moments;
+}
+
+}  // namespace
+
+FromScratch learn_from_scratch(Access& access, const Items& items, double seconds,
+                               std::uint64_t seed, Choices& choices) {
+  const Catalog& catalog = access.catalog();
+  const std::size_t classes = catalog.classes().size();
+  const ScratchPlan plan = plan_scratch(catalog, items, seconds, seed);
+  choices.add(plan.choice);
+  const ScratchFragments fragments =
+      read_scratch_fragments(access, items, plan.shape, plan.per_source, seed);
+
+  const auto epochs = static_cast<std::uint64_t>(plan.settings.epochs);
+  Progress progress("training", (plan.folds + 1) * epochs * plan.per_epoch, "fragments");
+  const auto trained_on = [&](const std::vector<bool>& sources) {
+    return train_on_sources(catalog, fragments.set, sources, plan, progress);
+  };
+  ScratchAnswers answers{.probabilities = std::vector<float>(items.folds.size() * classes)};
+  for (std::uint32_t fold = 0; fold < plan.folds; ++fold) {
+    Network network = trained_on(sources_outside_fold(catalog, items, fold));
+    for (std::size_t i = 0; i < items.all.size(); ++i) {
+      if (items.folds[i] == fold)
+        answers.add(network, i, fragments.set.subset(fragments.of_items[i]));
+    }
+  }
+  Network network = trained_on(sources_of_items(catalog, items));
+  if (plan.folds > 0)
+    network.set_temperature(fitted_temperature(answers.logits, classes, answers.truth));
+  return {std::move(network), std::move(answers.probabilities), scratch_moments(fragments)};
+}
+
+}  // namespace frag::trainer

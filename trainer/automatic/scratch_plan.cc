@@ -1,0 +1,115 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/automatic/scratch_plan.h"
+
+#include <algorithm>
+#include <cmath>
+
+#include "libfrag/base/text.h"
+#include "trainer/automatic/scratch_fragments.h"
+#include "trainer/network/network.h"
+
+namespace frag::trainer {
+namespace {
+
+// Seconds of two cores.
+constexpr double kScratchSecondsPerSample = 3e-9;      // rendering and resizing a pixel's channel
+constexpr double kScratchSecondsPerOperation = 5e-11;  // training, per multiply-add of inference
+
+constexpr double kScratchReadingShare = 0.25;  // of the time
+constexpr double kScratchBytes = 256 << 20;    // of the fragments that are read
+constexpr std::int64_t kScratchBatch = 32, kScratchStepsPerEpoch = 25;
+constexpr std::int64_t kScratchEpoch = kScratchBatch * kScratchStepsPerEpoch;
+constexpr double kScratchFewestEpochs = 4;
+// Few images gain little from more fragments than these (docs/explanation/results.md).
+constexpr double kScratchFragments = 20'000, kScratchPassesPerSource = 10;
+
+// What the sources of the items are like.
+struct ScratchSources {
+  double count = 0;
+  double pixels = 0;      // of a fragment, on average
+  std::int64_t edge = 0;  // the longest of a fragment
+};
+
+ScratchSources measure_sources(const Catalog& catalog, const Items& items) {
+  const std::vector<bool> used = sources_of_items(catalog, items);
+  ScratchSources sources;
+  for (std::uint32_t i = 0; i < used.size(); ++i) {
+    if (!used[i] || catalog.sources().fragments(i) == 0) continue;
+    const Tiling& tiling = catalog.tiling(i);
+    const TileFrame frame = tiling.frame(tiling.locate(0));
+    sources.count += 1;
+    sources.pixels +=
+        (static_cast<double>(frame.width * frame.height) - sources.pixels) / sources.count;
+    sources.edge = std::max({sources.edge, frame.width, frame.height});
+  }
+  return sources;
+}
+
+double seconds_of_epoch(const Catalog& catalog, const InputShape& shape) {
+  const ModelSize size =
+      model_size(kScratchModel, shape.channels, std::ssize(catalog.classes()), shape.edge);
+  return kScratchSecondsPerOperation * static_cast<double>(size.operations * kScratchEpoch);
+}
+
+// Fragments are not enlarged. If time is short, half the edge gives four times the steps.
+InputShape scratch_shape(const Catalog& catalog, std::int64_t edge, double seconds_per_network) {
+  const ModelInfo& model = model_info(kScratchModel);
+  InputShape shape = natural_shape(catalog, std::clamp(edge, model.smallest_input, model.input));
+  const double fragments = seconds_per_network / seconds_of_epoch(catalog, shape) * kScratchEpoch;
+  if (fragments < kScratchFragments / 2) shape.edge = std::min(shape.edge, model.input / 2);
+  return shape;
+}
+
+// Without clipping, training on textures diverges.
+TrainSettings scratch_settings(std::int64_t epochs, std::uint64_t seed) {
+  return {{.epochs = epochs,
+           .batch = kScratchBatch,
+           .optimizer = OptimiserKind::nesterov,
+           .learning_rate = 0.05,
+           .schedule = Schedule::cosine,
+           .warmup = 0.05,
+           .clip = 1,
+           .augment = "turns"},
+          seed};
+}
+
+Choice scratch_choice(const ScratchPlan& plan, double fitting_epochs, double useful_epochs) {
+  const auto steps = static_cast<std::uint64_t>(plan.settings.epochs * kScratchStepsPerEpoch);
+  const char* reason = fitting_epochs < kScratchFewestEpochs
+                           ? "the fewest that learn something, though they exceed --minutes"
+                       : fitting_epochs < useful_epochs ? "as many as fit into --minutes"
+                                                        : "enough for this number of images";
+  return {.topic = "training",
+          .chosen = count_of(plan.folds + 1, "network") + " \"" + kScratchModel + "\" at " +
+                    std::to_string(plan.shape.edge) + " px, " + count_of(steps, "step") +
+                    " on turned and mirrored fragments",
+          .reason = reason};
+}
+
+}  // namespace
+
+ScratchPlan plan_scratch(const Catalog& catalog, const Items& items, double seconds,
+                         std::uint64_t seed) {
+  const ScratchSources sources = measure_sources(catalog, items);
+  ScratchPlan plan{.folds = items.folds.empty() ? 0 : std::ranges::max(items.folds) + 1,
+                   .per_epoch = kScratchEpoch};
+  const double per_network = seconds * (1 - kScratchReadingShare) / (plan.folds + 1);
+  plan.shape = scratch_shape(catalog, sources.edge, per_network);
+
+  const auto channels = static_cast<double>(plan.shape.channels);
+  const double bytes = std::pow(plan.shape.edge, 2) * channels * plan.shape.bits / 8;
+  const double rendering = kScratchSecondsPerSample * sources.pixels * channels;
+  const double read = std::min(
+      {kScratchFragments, kScratchBytes / bytes, seconds * kScratchReadingShare / rendering});
+  plan.per_source = static_cast<std::uint64_t>(std::max(1.0, read / std::max(1.0, sources.count)));
+
+  const double fitting = per_network / seconds_of_epoch(catalog, plan.shape);
+  const double useful =
+      std::max(kScratchFragments, kScratchPassesPerSource * sources.count) / kScratchEpoch;
+  const double epochs = std::clamp(fitting, kScratchFewestEpochs, useful);
+  plan.settings = scratch_settings(static_cast<std::int64_t>(epochs), seed);
+  plan.choice = scratch_choice(plan, fitting, useful);
+  return plan;
+}
+
+}  // namespace frag::trainer

@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// How much learn_from_scratch() reads and trains within its time. Pure: no clock is read.
+#pragma once
+
+#include <cstdint>
+
+#include "libfrag/dataset/fragment_shape.h"
+#include "trainer/automatic/choices.h"
+#include "trainer/automatic/items.h"
+#include "trainer/settings/train_settings.h"
+
+namespace frag::trainer {
+
+inline constexpr char kScratchModel[] = "small";
+
+struct ScratchPlan {
+  std::uint32_t folds = 0;
+  InputShape shape = {};
+  std::uint64_t per_source = 1;  // fragments that are read
+  std::uint64_t per_epoch = 1;   // fragments that are drawn from these
+  TrainSettings settings = {};   // of each network
+  Choice choice = {};            // all this in words
+};
+
+ScratchPlan plan_scratch(const Catalog& catalog, const Items& items, double seconds,
+                         std::uint64_t seed);
+
+}  // namespace frag::trainer
