@@ -107,10 +107,9 @@ frag_library(split
   USES base)
 
 frag_library(recipe
-  SOURCES recipe/about.cc recipe/cell_grid.cc recipe/detail_map.cc recipe/label_rule.cc
-          recipe/path_rule.cc recipe/recipe.cc recipe/recipe_keys.cc recipe/recipe_toml.cc
-          recipe/unscanned.cc
-          recipe/asked_recipe.cc
+  SOURCES recipe/about.cc recipe/asked_recipe.cc recipe/cell_grid.cc recipe/detail_map.cc
+          recipe/label_rule.cc recipe/path_rule.cc recipe/recipe.cc recipe/recipe_keys.cc
+          recipe/recipe_toml.cc recipe/unscanned.cc
   USES image split toml
   LIBRARIES PkgConfig::RE2)
 
@@ -166,15 +165,15 @@ frag_library(checking O1
   LIBRARIES TBB::tbb)
 
 frag_library(cutting O1
-  SOURCES cutting/anonymiser.cc cutting/channel_files.cc cutting/coverage.cc cutting/cut.cc
-          cutting/cut_report.cc cutting/early_split.cc cutting/examine.cc cutting/existing.cc
-          cutting/file_state.cc cutting/group_channels.cc cutting/group_notes.cc
-          cutting/group_rule.cc cutting/group_table.cc cutting/journal.cc cutting/kept_splits.cc
-          cutting/known_files.cc cutting/label_notes.cc cutting/plan.cc cutting/plan_cost.cc
-          cutting/prepared_file.cc cutting/remarks.cc cutting/resplit.cc cutting/resume.cc
-          cutting/splits.cc cutting/staging.cc cutting/store_writer.cc cutting/synth_set.cc
-          cutting/table_builder.cc cutting/tile_classes.cc
-          cutting/auto_tile.cc cutting/class_tile.cc cutting/survey.cc cutting/tile_notes.cc
+  SOURCES cutting/anonymiser.cc cutting/auto_tile.cc cutting/channel_files.cc cutting/class_tile.cc
+          cutting/coverage.cc cutting/cut.cc cutting/cut_report.cc cutting/early_split.cc
+          cutting/examine.cc cutting/existing.cc cutting/file_state.cc cutting/group_channels.cc
+          cutting/group_notes.cc cutting/group_rule.cc cutting/group_table.cc cutting/journal.cc
+          cutting/kept_splits.cc cutting/known_files.cc cutting/label_notes.cc cutting/plan.cc
+          cutting/plan_cost.cc cutting/prepared_file.cc cutting/remarks.cc cutting/resplit.cc
+          cutting/resume.cc cutting/splits.cc cutting/staging.cc cutting/store_writer.cc
+          cutting/survey.cc cutting/synth_set.cc cutting/table_builder.cc cutting/tile_classes.cc
+          cutting/tile_notes.cc
   USES exporting labels split
   LIBRARIES TBB::tbb)
 
@@ -212,8 +211,8 @@ frag_library(weights
   USES base)
 
 frag_library(features O1
-  SOURCES features/encoder_folder.cc features/feature_block.cc features/feature_file.cc features/feature_store.cc
-          features/upright_tiles.cc
+  SOURCES features/encoder_folder.cc features/feature_block.cc features/feature_file.cc
+          features/feature_store.cc features/upright_tiles.cc
   USES fetching weights)
 
 frag_library(rounds

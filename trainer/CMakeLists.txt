@@ -5,9 +5,9 @@ frag_library(measures
   SOURCES evaluation/measures/assessment.cc evaluation/measures/assessment_json.cc
           evaluation/measures/assessment_text.cc evaluation/measures/bootstrap.cc
           evaluation/measures/calibration.cc evaluation/measures/class_intervals.cc
-          evaluation/measures/probabilities.cc evaluation/measures/ranking.cc
-          evaluation/measures/scores.cc evaluation/measures/spread.cc evaluation/measures/votes.cc
-          evaluation/measures/neighbours.cc
+          evaluation/measures/neighbours.cc evaluation/measures/probabilities.cc
+          evaluation/measures/ranking.cc evaluation/measures/scores.cc evaluation/measures/spread.cc
+          evaluation/measures/votes.cc
   USES records)
 
 # What held-out predictions mean: in words, and on pages.
@@ -90,21 +90,20 @@ if(FRAG_TRAINER)
 
   # Only these files include LibTorch's headers, which are slow to compile.
   add_library(frag_learning STATIC
-    automatic/heads/attention.cc automatic/heads/bags.cc automatic/heads/ridge.cc automatic/heads/standardised.cc
-    export/network_onnx.cc export/network_script.cc export/onnx/graph.cc export/onnx/module.cc
-    export/onnx/operators.cc network/activation.cc network/compute.cc network/inference.cc
-    network/kernels/attention.cc network/kernels/convolution.cc network/kernels/processor.cc
-    network/models/alexnet.cc network/models/convnext.cc network/models/efficientnet.cc
-    network/models/inception.cc network/models/initial.cc network/models/joint_batch.cc
-    network/models/joint_script.cc network/models/layers.cc network/models/mobilenet.cc
-    network/models/registry.cc network/models/resnet.cc network/models/script.cc
-    network/models/script_writer.cc network/models/small.cc network/models/tcnn.cc
-    network/models/transformer.cc network/models/transformer_block.cc network/models/vgg.cc
-    network/named_tensors.cc network/network.cc ranks/gradient_sums.cc ranks/group.cc
-    training/joint_training.cc training/mixing.cc training/optimiser.cc training/training.cc
-    training/tuning.cc transfer/probing/linear_head.cc)
-  target_sources(frag_learning PRIVATE
-    export/views/scale_module.cc export/views/views_onnx.cc export/views/views_script.cc)
+    automatic/heads/attention.cc automatic/heads/bags.cc automatic/heads/ridge.cc
+    automatic/heads/standardised.cc export/network_onnx.cc export/network_script.cc
+    export/onnx/graph.cc export/onnx/module.cc export/onnx/operators.cc export/views/scale_module.cc
+    export/views/views_onnx.cc export/views/views_script.cc network/activation.cc network/compute.cc
+    network/inference.cc network/kernels/attention.cc network/kernels/convolution.cc
+    network/kernels/processor.cc network/models/alexnet.cc network/models/convnext.cc
+    network/models/efficientnet.cc network/models/inception.cc network/models/initial.cc
+    network/models/joint_batch.cc network/models/joint_script.cc network/models/layers.cc
+    network/models/mobilenet.cc network/models/registry.cc network/models/resnet.cc
+    network/models/script.cc network/models/script_writer.cc network/models/small.cc
+    network/models/tcnn.cc network/models/transformer.cc network/models/transformer_block.cc
+    network/models/vgg.cc network/named_tensors.cc network/network.cc ranks/gradient_sums.cc
+    ranks/group.cc training/joint_training.cc training/mixing.cc training/optimiser.cc
+    training/training.cc training/tuning.cc transfer/probing/linear_head.cc)
   target_link_libraries(frag_learning PUBLIC frag_batches frag_measures frag_rounds
                                       PRIVATE frag_options ${TORCH_LIBRARIES} onnx_proto
                                               ${FRAG_ONEDNN} ${CMAKE_DL_LIBS})
@@ -123,11 +122,10 @@ if(FRAG_TRAINER)
 
   # Everything else: evaluations, runs, job files, the worker.
   add_library(frag_training STATIC
-    automatic/budget.cc automatic/heads/held_out.cc automatic/heads/selection.cc automatic/item_features.cc automatic/items.cc
     evaluation/baseline.cc evaluation/evaluation.cc evaluation/prediction_file.cc
-    evaluation/warnings.cc jobs/final_weights.cc jobs/job_check.cc jobs/job_defaults.cc
-    jobs/job_file.cc jobs/job_keys.cc jobs/prepared_job.cc jobs/simulation/fleet.cc
-    jobs/simulation/recommendation.cc jobs/simulation/sample_sizes.cc
+    evaluation/trials.cc evaluation/warnings.cc jobs/final_weights.cc jobs/job_check.cc
+    jobs/job_defaults.cc jobs/job_file.cc jobs/job_keys.cc jobs/prepared_job.cc
+    jobs/simulation/fleet.cc jobs/simulation/recommendation.cc jobs/simulation/sample_sizes.cc
     jobs/simulation/simulated_training.cc jobs/simulation/trade_table.cc jobs/simulation/variant.cc
     jobs/simulation/virtual_rounds.cc jobs/worker/class_shares.cc jobs/worker/elastic_pull.cc
     jobs/worker/evaluator.cc jobs/worker/file_task.cc jobs/worker/helper.cc
@@ -138,36 +136,39 @@ if(FRAG_TRAINER)
     predicting/class_map.cc predicting/class_outlines.cc predicting/dataset_pictures.cc
     predicting/geojson.cc predicting/open_pictures.cc predicting/page_cutter.cc
     predicting/picture.cc predicting/prediction.cc predicting/prediction_table.cc
-    predicting/read_ahead.cc predicting/remark_list.cc ranks/neighbours.cc runs/checkpoint.cc
-    runs/cross_validation.cc runs/fit.cc runs/fit_config.cc runs/fit_report.cc runs/fit_task.cc
-    runs/fit_toml.cc runs/history.cc evaluation/trials.cc runs/reporting/measured_sections.cc
-    runs/reporting/run_record.cc runs/reporting/run_report.cc runs/reporting/settings_section.cc
-    runs/run_folder.cc runs/sweeping/sweep.cc runs/sweeping/sweep_bag.cc runs/sweeping/sweep_file.cc
+    predicting/read_ahead.cc predicting/remark_list.cc predicting/view_evaluation.cc
+    predicting/view_prediction.cc ranks/neighbours.cc runs/checkpoint.cc runs/cross_validation.cc
+    runs/fit.cc runs/fit_config.cc runs/fit_report.cc runs/fit_task.cc runs/fit_toml.cc
+    runs/history.cc runs/reporting/measured_sections.cc runs/reporting/run_record.cc
+    runs/reporting/run_report.cc runs/reporting/settings_section.cc runs/run_folder.cc
+    runs/sweeping/sweep.cc runs/sweeping/sweep_bag.cc runs/sweeping/sweep_file.cc
     runs/sweeping/sweep_plan.cc runs/sweeping/sweep_record.cc runs/sweeping/sweep_table.cc
     transfer/embedding/embed.cc transfer/embedding/encoder.cc transfer/embedding/selection.cc
     transfer/pretrained/checkpoint_names.cc transfer/pretrained/pretrained.cc
-    transfer/pretrained/timm.cc
-    transfer/probing/probe.cc 
-    viewing/classifier.cc viewing/view_encoder.cc viewing/view_head.cc viewing/views.cc
-    predicting/view_prediction.cc)
-  target_sources(frag_training PRIVATE
-    automatic/from_scratch.cc automatic/scratch_fragments.cc automatic/scratch_plan.cc)
+    transfer/pretrained/timm.cc transfer/probing/probe.cc viewing/classifier.cc
+    viewing/view_encoder.cc viewing/view_head.cc viewing/views.cc)
   target_link_libraries(frag_training PUBLIC frag_pages frag_cli frag_learning frag_torch_file
-                                             frag_features frag_hub frag_watching
-                                             frag_preparing
-                                             frag_verdict_pages
+                                             frag_features frag_hub frag_verdict_pages frag_watching
                                       PRIVATE frag_options frag_image)
   frag_precompile(frag_training O1)
+
+  frag_library(automatic O1
+    SOURCES automatic/automatic.cc automatic/budget.cc automatic/explaining.cc
+            automatic/from_scratch.cc automatic/heads/held_out.cc automatic/heads/selection.cc
+            automatic/item_features.cc automatic/items.cc automatic/model_folder.cc
+            automatic/scratch_fragments.cc automatic/scratch_plan.cc automatic/usual_encoder.cc
+            automatic/with_encoder.cc
+    USES training preparing recipe_options)
 
   # Commands that compute are a program of their own, because LibTorch is slow to load. fragtrain
   # starts it.
   frag_program(fragtrain-learn HELPER
-    SOURCES commands/aggregator_options.cc commands/boinc.cc commands/embed.cc
+    SOURCES commands/aggregator_options.cc commands/auto.cc commands/boinc.cc commands/embed.cc
             commands/encoder_options.cc commands/eval.cc commands/export.cc commands/fit.cc
             commands/learn_main.cc commands/models.cc commands/predict.cc commands/probe.cc
             commands/report.cc commands/simulate.cc commands/submit.cc commands/sweep.cc
             commands/task.cc commands/up.cc commands/worker.cc
-    USES training blas boinc cli image
+    USES automatic blas boinc cli image
     LIBRARIES c10)  # for c10::Error in commands/learn_main.cc
   target_include_directories(fragtrain-learn SYSTEM PRIVATE ${TORCH_INCLUDE_DIRS})
 

@@ -22,7 +22,8 @@ const char* value_name(const RecipeKey& key) {
 
 }  // namespace
 
-void RecipeOptions::add_to(cli::Command& command) {
+void RecipeOptions::add_to(cli::Command& command,
+                           const std::map<std::string, std::string>& defaults) {
   command.option("--recipe", file, "Recipe file (TOML); the options below override its keys")
       .value_name("FILE")
       .group("Recipe");
@@ -33,7 +34,7 @@ void RecipeOptions::add_to(cli::Command& command) {
         .on(
             "--" + name,
             [this, &key](const std::string& text) { keys.emplace_back(key.name, text); }, key.help)
-        .default_text(default_text(key))
+        .default_text(defaults.contains(key.name) ? defaults.at(key.name) : default_text(key))
         .value_name(value_name(key))
         .group("Recipe");
   }

@@ -12,7 +12,7 @@ namespace {
 // Of two cores with AVX-512, in 32 bits.
 constexpr double kOperationsPerSecond = 80e9;
 constexpr double kSecondsPerView = 0.003;  // to render it, and to fit heads to it
-constexpr double kSecondsPerImage = 0.01, kSecondsPerMegapixel = 0.03;
+constexpr double kSecondsPerImage = 0.01, kSecondsPerMegapixel = 0.04;
 constexpr double kSecondsToBegin = 5;
 
 // Shorter edges in pixels, from which on an image has enough detail for another scale.

@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "trainer/automatic/from_scratch.h"
 
-#include <set>
 #include <span>
-#include <string_view>
 #include <utility>
 
 #include "libfrag/base/progress.h"
@@ -48,37 +46,13 @@ class BalancedDraws {
   const Sampler sampler_;
 };
 
-// A record without reserved sources says that whole splits were trained on.
-std::vector<bool> unused_in_trained_splits(const Catalog& catalog,
-                                           const std::vector<bool>& trained) {
-  std::set<std::string_view> splits;
-  for (std::uint32_t i = 0; i < trained.size(); ++i) {
-    if (trained[i]) splits.insert(catalog.sources().split(i));
-  }
-  std::vector<bool> unused(trained.size());
-  for (std::uint32_t i = 0; i < trained.size(); ++i)
-    unused[i] = !trained[i] && splits.contains(catalog.sources().split(i));
-  return unused;
-}
-
-void record_scratch_sources(ModelCard& card, const Catalog& catalog,
-                            const std::vector<bool>& sources) {
-  const SourceUse use{.trained = sources, .reserved = unused_in_trained_splits(catalog, sources)};
-  card.seen = {.trainings = {record_of(catalog, use)}};
-  std::vector<std::string> pixels;
-  for (std::uint32_t i = 0; i < sources.size(); ++i) {
-    if (sources[i]) pixels.push_back(catalog.sources()[i].pixels);
-  }
-  card.sources = TrainingSources(pixels);
-}
-
 // Even the mean and the deviation of its input come from `sources` alone.
 Network train_on_sources(const Catalog& catalog, const FragmentSet& set,
                          const std::vector<bool>& sources, const ScratchPlan& plan,
                          Progress& progress) {
   const BalancedDraws draws(set, catalog.classes(), sources);
   ModelCard card = make_card(kScratchModel, catalog, draws.draw(plan, 0));
-  record_scratch_sources(card, catalog, sources);
+  record_training(card, catalog, sources);
   Network network(std::move(card), plan.settings.seed);
   Training training(network, plan.settings);
   for (std::int64_t epoch = 0; epoch < plan.settings.epochs; ++epoch) {

@@ -2,13 +2,15 @@
 #include "trainer/automatic/items.h"
 
 #include <algorithm>
+#include <map>
 #include <numeric>
 #include <set>
 
 #include "libfrag/base/error.h"
-#include "libfrag/base/random.h"
+#include "libfrag/base/scattered.h"
 #include "libfrag/base/text.h"
 #include "libfrag/split/assign.h"
+#include "trainer/evaluation/verdict/findings.h"
 
 namespace frag::trainer {
 namespace {
@@ -28,16 +30,22 @@ std::vector<std::uint64_t> even_shares(const std::vector<std::uint64_t>& limits,
 }
 
 void add_fragments(const ItemSources& from, const ClassRun& run, std::uint64_t count,
-                   SplitMix64& random, Items& items) {
+                   Items& items) {
   const std::uint32_t source = from.catalog.source_of(run.first);
-  for (std::uint64_t i = 0; i < count; ++i) {
-    const std::uint64_t begin = i * run.count / count, end = (i + 1) * run.count / count;
-    const std::uint64_t k = begin + random.below(end - begin);
+  for (const std::uint64_t k : scattered(run.count, count)) {
     items.all.push_back({.sources = {source},
                          .fragment = run.first + (run.bits ? run.bits->select(k) : k),
                          .label = run.class_number,
                          .group = from.groups[source]});
   }
+}
+
+std::map<std::uint32_t, std::size_t> groups_by_class(const Items& items) {
+  std::set<std::pair<std::uint32_t, std::uint32_t>> pairs;
+  for (const Item& item : items.all) pairs.emplace(item.label, item.group);
+  std::map<std::uint32_t, std::size_t> counts;
+  for (const auto& [label, group] : pairs) ++counts[label];
+  return counts;
 }
 
 }  // namespace
@@ -55,6 +63,14 @@ std::vector<std::uint32_t> sources_in(const Catalog& catalog, const std::string&
   if (!sources.empty()) return sources;
   throw Error(Errc::not_found, "the dataset has no split " + in_quotes(split) +
                                    "; its splits are " + join(catalog.splits(), ", "));
+}
+
+std::vector<ImageSize> sizes_of(const ItemSources& from) {
+  std::vector<ImageSize> sizes;
+  sizes.reserve(from.sources.size());
+  for (const std::uint32_t source : from.sources)
+    sizes.push_back({from.catalog.sources().width(source), from.catalog.sources().height(source)});
+  return sizes;
 }
 
 Items image_items(const ItemSources& from) {
@@ -87,7 +103,7 @@ Items group_items(const ItemSources& from) {
   return items;
 }
 
-Items fragment_items(const ItemSources& from, std::uint64_t most, std::uint64_t seed) {
+Items fragment_items(const ItemSources& from, std::uint64_t most) {
   const std::size_t classes = from.catalog.classes().size();
   std::vector<std::vector<ClassRun>> runs(classes);
   std::vector<std::uint64_t> totals(classes);
@@ -98,25 +114,21 @@ Items fragment_items(const ItemSources& from, std::uint64_t most, std::uint64_t 
     }
   }
   Items items{.unit = Unit::fragment, .all = {}, .folds = {}};
-  SplitMix64 random(seed);
   const std::vector<std::uint64_t> of_classes = even_shares(totals, most);
   for (std::size_t c = 0; c < classes; ++c) {
     std::vector<std::uint64_t> limits(runs[c].size());
     std::ranges::transform(runs[c], limits.begin(), &ClassRun::count);
     const std::vector<std::uint64_t> counts = even_shares(limits, of_classes[c]);
     for (std::size_t i = 0; i < counts.size(); ++i)
-      add_fragments(from, runs[c][i], counts[i], random, items);
+      add_fragments(from, runs[c][i], counts[i], items);
   }
   std::ranges::sort(items.all, {}, &Item::fragment);
   return items;
 }
 
-std::map<std::uint32_t, std::size_t> groups_by_class(const Items& items) {
-  std::set<std::pair<std::uint32_t, std::uint32_t>> pairs;
-  for (const Item& item : items.all) pairs.emplace(item.label, item.group);
-  std::map<std::uint32_t, std::size_t> counts;
-  for (const auto& [label, group] : pairs) ++counts[label];
-  return counts;
+bool can_be_measured(const Items& items) {
+  return std::ranges::all_of(groups_by_class(items),
+                             [](const auto& count) { return count.second >= kGroupsForEstimate; });
 }
 
 std::vector<std::uint32_t> folds_of(const Items& items, std::size_t most, std::uint64_t seed) {

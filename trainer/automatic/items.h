@@ -4,12 +4,12 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <span>
 #include <string>
 #include <vector>
 
 #include "libfrag/dataset/catalog.h"
+#include "trainer/automatic/budget.h"
 
 namespace frag::trainer {
 
@@ -41,15 +41,17 @@ struct ItemSources {
 // Those of one split; empty: of all. Throws Errc::not_found if there are none.
 std::vector<std::uint32_t> sources_in(const Catalog& catalog, const std::string& split);
 
+std::vector<ImageSize> sizes_of(const ItemSources& from);
+
 Items image_items(const ItemSources& from);
 // One for each group of the catalogue. Throws Errc::bad_input if it has several classes.
 Items group_items(const ItemSources& from);
 // At most `most` fragments, in ascending order: as evenly over the classes as they allow, and
 // within a class over the sources.
-Items fragment_items(const ItemSources& from, std::uint64_t most, std::uint64_t seed);
+Items fragment_items(const ItemSources& from, std::uint64_t most);
 
-// The number of groups of each class that occurs.
-std::map<std::uint32_t, std::size_t> groups_by_class(const Items& items);
+// Whether each class that occurs has enough groups to estimate the accuracy.
+bool can_be_measured(const Items& items);
 
 // At most `most` folds, which share each class as evenly as its groups allow.
 std::vector<std::uint32_t> folds_of(const Items& items, std::size_t most, std::uint64_t seed);

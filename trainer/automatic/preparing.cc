@@ -132,10 +132,10 @@ Choice choice_of_labels(const Catalog& catalog) {
 }
 
 void write_model_recipe(const fs::path& model, const Catalog& catalog, bool has_groups) {
-  std::string command = std::string("frag cut IMAGES NAME.frag --recipe ") + kModelRecipe;
+  std::string command = kRecipeTitle;
   if (!catalog.in_place().empty()) command += " --in-place";
   if (has_groups) command += std::string(" --groups ") + kModelGroups;
-  write_file_atomic(model / kModelRecipe, "# " + command + "\n" + to_toml(catalog.recipe()));
+  write_file_atomic(model / kModelRecipe, command + "\n" + to_toml(catalog.recipe()));
 }
 
 }  // namespace

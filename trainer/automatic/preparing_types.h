@@ -19,6 +19,7 @@ namespace frag::trainer {
 // In the model's folder.
 inline constexpr const char* kModelDataset = "dataset.frag";
 inline constexpr const char* kModelRecipe = "recipe.toml";
+inline constexpr const char* kRecipeTitle = "# frag cut IMAGES NAME.frag --recipe recipe.toml";
 inline constexpr const char* kModelGroups = "dataset.frag.groups.csv";  // for frag cut --groups
 
 struct DataRequest {

@@ -22,6 +22,7 @@ struct EvaluationRequest;
 struct FitConfig;
 class Group;
 
+void add_auto(cli::Command& program);
 void add_fit(cli::Command& program);
 void add_probe(cli::Command& program);
 void add_embed(cli::Command& program);
@@ -68,11 +69,13 @@ void add_dataset(cli::Command& command, std::vector<std::string>& places);
 // --split, --count and --seed of an evaluation.
 void add_request(cli::Command& command, EvaluationRequest& request);
 
-// --from, --model, --input, --pooling, --precision and --features.
-void add_encoder(cli::Command& command, EncoderRequest& request);
+// --from, --model, --input, --pooling, --precision and --features. --from is required unless
+// `usual` describes its default.
+void add_encoder(cli::Command& command, EncoderRequest& request, const std::string& usual = "");
 
 // --pooling, for read_pretrained().
-void add_pooling(cli::Command& command, std::string& pooling);
+void add_pooling(cli::Command& command, std::string& pooling,
+                 const std::string& usual = "that of the weights");
 
 // --precision, for Network::pack().
 void add_precision(cli::Command& command, std::optional<Precision>& precision);

@@ -30,29 +30,31 @@ void add_precision(cli::Command& command, std::optional<Precision>& precision) {
   }).default_text("auto if the weights were fitted in bfloat16, otherwise full");
 }
 
-void add_pooling(cli::Command& command, std::string& pooling) {
+void add_pooling(cli::Command& command, std::string& pooling, const std::string& usual) {
   command
       .option("--pooling", pooling,
               "Features of a transformer: its class token, or that and the mean of the patches")
       .value_name("NAME")
       .choices({std::begin(kPoolingNames), std::end(kPoolingNames)})
-      .default_text("that of the weights");
+      .default_text(usual);
 }
 
-void add_encoder(cli::Command& command, EncoderRequest& request) {
-  command
-      .option("--from", request.from,
+void add_encoder(cli::Command& command, EncoderRequest& request, const std::string& usual) {
+  cli::Option from =
+      command
+          .option(
+              "--from", request.from,
               "Weights to use: OWNER/NAME on the Hugging Face hub, an earlier run, or published "
               "ones (.safetensors, .pth, or a folder)")
-      .value_name("PLACE")
-      .required();
+          .value_name("PLACE");
+  usual.empty() ? from.required() : from.default_text(usual);
   command.option("--model", request.model, "Name of their model (see `fragtrain models`)")
       .value_name("MODEL")
       .default_text("the one that the weights name");
   command.option("--input", request.input, "Edge of the network's input in pixels")
       .range(1, 4096)
       .default_text("that of the weights, or the model's");
-  add_pooling(command, request.pooling);
+  add_pooling(command, request.pooling, request.joins_mean ? "class-mean" : "that of the weights");
   precision_option(command, [&request](Precision chosen) {
     request.precision = chosen;
   }).default_text("auto");

@@ -4,10 +4,13 @@
 #include <optional>
 
 #include "libfrag/base/energy.h"
+#include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
+#include "libfrag/fetching/places.h"
 #include "trainer/commands/commands.h"
 #include "trainer/evaluation/evaluation.h"
 #include "trainer/evaluation/prediction_file.h"
+#include "trainer/predicting/view_evaluation.h"
 #include "trainer/runs/run_folder.h"
 
 namespace frag::trainer {
@@ -24,11 +27,27 @@ struct EvalArguments {
   bool json = false;
 };
 
+void run_with_views(const EvalArguments& arguments, Classifier& classifier, Precision precision) {
+  if (!arguments.predictions.empty()) require_writable(arguments.predictions);
+  const auto [evaluation, table] =
+      evaluate_views(classifier, open_store(arguments.places), arguments.request,
+                     folder_for_views(classifier.network, precision, ""));
+  print_remarks(evaluation);
+  if (!arguments.predictions.empty()) write_file_atomic(arguments.predictions, table);
+  const std::string text = arguments.json
+                               ? json_text(to_json(evaluation, classifier.card()), 2) + "\n"
+                               : format_verdict(evaluation.verdict);
+  std::fputs(text.c_str(), stdout);
+}
+
 void run(const EvalArguments& arguments) {
   use_compute(arguments.threads, arguments.device);
   const std::optional<ModuleFile> module = load_module(arguments.weights);
-  Network network(load_weights(arguments.weights), arguments.weights, module ? &*module : nullptr);
-  network.pack(arguments.precision);
+  Classifier classifier = classifier_of(load_weights(arguments.weights), arguments.weights,
+                                        module ? &*module : nullptr);
+  Network& network = classifier.network;
+  const Precision precision = network.pack(arguments.precision);
+  if (classifier.has_views()) return run_with_views(arguments, classifier, precision);
   const auto access = open_access(arguments.places);
   std::optional<PredictionFile> predictions;
   if (!arguments.predictions.empty()) predictions.emplace(arguments.predictions);

@@ -17,6 +17,7 @@ struct LearningCommand {
 
 // In the order of `fragtrain --help`.
 inline constexpr LearningCommand kLearningCommands[] = {
+    {"auto", "Make a classifier from a folder of images, and say how good it is"},
     {"fit", "Train a model on this machine"},
     {"sweep", "Train a grid or random search of settings and rank the runs"},
     {"probe", "Fit the last layer of a pretrained network, for few images"},

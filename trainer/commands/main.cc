@@ -59,7 +59,7 @@ int main(int argc, char** argv) {
   frag::cli::Command program(
       "fragtrain",
       "Train classifiers on fragments, on one machine or in rounds with other workers.",
-      "fragtrain fit gels.frag --epochs 10 -o run && fragtrain eval run gels.frag");
+      "fragtrain auto images/ -o model && fragtrain predict model new-images/");
   for (const LearningCommand& command : kLearningCommands)
     program.command(command.name, command.summary, "");
   add_control(program);

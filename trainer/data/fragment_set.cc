@@ -6,6 +6,7 @@
 #include <cstdio>
 #include <limits>
 #include <map>
+#include <set>
 
 #include "libfrag/base/progress.h"
 #include "libfrag/base/stop.h"
@@ -209,21 +210,37 @@ std::uint64_t usual_count(const Catalog& catalog, const SampleSpec& pool, std::u
   return std::min(wanted, largest_count(catalog, pool));
 }
 
-void record_training(ModelCard& card, const Catalog& catalog, const SampleSpec& pool,
-                     const std::optional<SampleSpec>& validation) {
-  const Sampler sampler(catalog);
-  SourceUse use{.trained = sampler.sources_in_pool(catalog, pool)};
-  if (validation) use.validated = sampler.sources_in_pool(catalog, *validation);
-  record_training(card, catalog, use);
-}
+namespace {
 
-void record_training(ModelCard& card, const Catalog& catalog, const SourceUse& use) {
+void record_use(ModelCard& card, const Catalog& catalog, const SourceUse& use) {
   card.seen = {.trainings = {record_of(catalog, use)}};
   std::vector<std::string> pixels;
   for (std::uint32_t i = 0; i < use.trained.size(); ++i) {
     if (use.trained[i]) pixels.push_back(catalog.sources()[i].pixels);
   }
   card.sources = TrainingSources(pixels);
+}
+
+}  // namespace
+
+void record_training(ModelCard& card, const Catalog& catalog, const SampleSpec& pool,
+                     const std::optional<SampleSpec>& validation) {
+  const Sampler sampler(catalog);
+  SourceUse use{.trained = sampler.sources_in_pool(catalog, pool)};
+  if (validation) use.validated = sampler.sources_in_pool(catalog, *validation);
+  record_use(card, catalog, use);
+}
+
+// A record without reserved sources says that whole splits were trained on.
+void record_training(ModelCard& card, const Catalog& catalog, const std::vector<bool>& trained) {
+  std::set<std::string_view> splits;
+  for (std::uint32_t i = 0; i < trained.size(); ++i) {
+    if (trained[i]) splits.insert(catalog.sources().split(i));
+  }
+  SourceUse use{.trained = trained, .reserved = std::vector<bool>(trained.size())};
+  for (std::uint32_t i = 0; i < trained.size(); ++i)
+    use.reserved[i] = !trained[i] && splits.contains(catalog.sources().split(i));
+  record_use(card, catalog, use);
 }
 
 }  // namespace frag::trainer

@@ -100,6 +100,7 @@ bool has_split(const Catalog& catalog, const std::string& split);
 // choose something about it.
 void record_training(ModelCard& card, const Catalog& catalog, const SampleSpec& pool,
                      const std::optional<SampleSpec>& validation);
-void record_training(ModelCard& card, const Catalog& catalog, const SourceUse& use);
+// The same with a flag per source.
+void record_training(ModelCard& card, const Catalog& catalog, const std::vector<bool>& trained);
 
 }  // namespace frag::trainer

@@ -19,27 +19,6 @@ std::string first_of(std::vector<std::string> classes) {
          (all > classes.size() ? " and " + format_count(all - classes.size()) + " more" : "");
 }
 
-std::vector<std::string> seen_warnings(const SeenCounts& seen) {
-  const auto of_all = [&seen](std::uint64_t count) {
-    return format_count(count) + " of " + count_of(seen.all(), "measured source");
-  };
-  std::vector<std::string> warnings;
-  if (seen.trained > 0) {
-    warnings.push_back("the network was trained on " + of_all(seen.trained) +
-                       ", so this is not a test of new images");
-  }
-  if (seen.cannot_tell > 0) {
-    warnings.push_back("cannot tell whether the network was trained on " +
-                       of_all(seen.cannot_tell) + ": " + seen.doubt);
-  }
-  if (seen.validated > 0) {
-    warnings.push_back(of_all(seen.validated) +
-                       " validated the training and chose its epoch or calibration, so scores are "
-                       "too good; measure on another split");
-  }
-  return warnings;
-}
-
 std::string lacking_classes(const MeasuredSet& set, const std::vector<std::string>& classes) {
   const std::set present(set.truth.begin(), set.truth.end());
   std::vector<std::string> lacking;
@@ -70,6 +49,27 @@ std::string small_classes(const MeasuredSet& set, const std::vector<std::string>
 }
 
 }  // namespace
+
+std::vector<std::string> seen_warnings(const SeenCounts& seen) {
+  const auto of_all = [&seen](std::uint64_t count) {
+    return format_count(count) + " of " + count_of(seen.all(), "measured source");
+  };
+  std::vector<std::string> warnings;
+  if (seen.trained > 0) {
+    warnings.push_back("the network was trained on " + of_all(seen.trained) +
+                       ", so this is not a test of new images");
+  }
+  if (seen.cannot_tell > 0) {
+    warnings.push_back("cannot tell whether the network was trained on " +
+                       of_all(seen.cannot_tell) + ": " + seen.doubt);
+  }
+  if (seen.validated > 0) {
+    warnings.push_back(of_all(seen.validated) +
+                       " validated the training and chose its epoch or calibration, so scores are "
+                       "too good; measure on another split");
+  }
+  return warnings;
+}
 
 SeenCounts count_seen(const MeasuredSet& set, const ModelCard& card, const Catalog& catalog) {
   const SeenSources seen = seen_by(card);

@@ -30,4 +30,7 @@ SeenCounts count_seen(const MeasuredSet& set, const ModelCard& card, const Catal
 std::vector<std::string> evaluation_warnings(const MeasuredSet& set, const ModelCard& card,
                                              const SeenCounts& seen);
 
+// Those of them that are about seen sources.
+std::vector<std::string> seen_warnings(const SeenCounts& seen);
+
 }  // namespace frag::trainer

@@ -5,7 +5,7 @@
 #include <array>
 #include <numeric>
 
-#include "libfrag/base/random.h"
+#include "libfrag/base/scattered.h"
 
 namespace frag::trainer {
 namespace {
@@ -69,15 +69,9 @@ std::vector<std::uint64_t> tiles_within(const Tiling& grid, const Tiling& fragme
   return all;
 }
 
-// One from each stretch of the list. Equal places in them could all lie in one column.
 std::vector<std::uint64_t> some_tiles(std::span<const std::uint64_t> tiles, std::int64_t most) {
-  const std::size_t count = std::min(tiles.size(), static_cast<std::size_t>(most));
-  SplitMix64 random(0);
-  std::vector<std::uint64_t> some(count);
-  for (std::size_t i = 0; i < count; ++i) {
-    const std::size_t from = i * tiles.size() / count, to = (i + 1) * tiles.size() / count;
-    some[i] = tiles[from + random.below(to - from)];
-  }
+  std::vector<std::uint64_t> some = scattered(tiles.size(), static_cast<std::uint64_t>(most));
+  for (std::uint64_t& place : some) place = tiles[place];
   return some;
 }
 

@@ -14,7 +14,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "libfrag/base/random.h"
+#include "libfrag/base/scattered.h"
 #include "libfrag/base/stop.h"
 #include "trainer/automatic/heads/fitting.h"
 #include "trainer/automatic/heads/standardised.h"
@@ -32,17 +32,11 @@ constexpr int kAttentionSteps = 60;
 constexpr double kAttentionRate = 0.05, kAttentionDecay = 0.01;
 constexpr double kAbsent = -1e4;  // a logit that the softmax ignores
 
-// At most `most` entries along the first dimension, one from each stretch.
+// At most `most` entries along the first dimension.
 at::Tensor some_of(const at::Tensor& all, std::int64_t most) {
-  const std::int64_t count = all.size(0);
-  if (count <= most) return all;
-  SplitMix64 random(0);
-  std::vector<std::int64_t> places;
-  for (std::int64_t i = 0; i < most; ++i) {
-    const std::int64_t from = i * count / most, to = (i + 1) * count / most;
-    places.push_back(
-        from + static_cast<std::int64_t>(random.below(static_cast<std::uint64_t>(to - from))));
-  }
+  const auto some =
+      scattered(static_cast<std::uint64_t>(all.size(0)), static_cast<std::uint64_t>(most));
+  const std::vector<std::int64_t> places(some.begin(), some.end());
   return all.index_select(0, at::tensor(at::ArrayRef<std::int64_t>(places), at::kLong));
 }
 

@@ -1,0 +1,195 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/automatic/automatic.h"
+
+#include <cstdio>
+#include <set>
+#include <utility>
+
+#include "libfrag/base/file.h"
+#include "libfrag/base/text.h"
+#include "libfrag/dataset/renderer.h"
+#include "libfrag/recipe_options/recipe_options.h"
+#include "trainer/automatic/budget.h"
+#include "trainer/automatic/from_scratch.h"
+#include "trainer/automatic/model_folder.h"
+#include "trainer/automatic/preparing.h"
+#include "trainer/automatic/report.h"
+#include "trainer/automatic/usual_encoder.h"
+#include "trainer/automatic/with_encoder.h"
+#include "trainer/evaluation/trials.h"
+
+namespace frag::trainer {
+namespace {
+
+constexpr std::size_t kFoldsFromScratch = 3;  // each trains a network
+constexpr std::uint64_t kMostFragmentItems = 3000;
+
+class AutoRun {
+ public:
+  AutoRun(const AutoRequest& request, Choices& choices)
+      : request_(request),
+        choices_(choices),
+        data_(prepare_data(request.data, request.model, choices)),
+        catalog_(data_.folder->catalog()),
+        from_{catalog_, data_.groups, sources_in(catalog_, request.split)} {
+    print_skipped(data_.skipped);
+    print_notes(data_.notes);
+    for (std::string& warning : std::exchange(data_.warnings, {})) warn(std::move(warning));
+  }
+
+  Json run() {
+    const Unit unit = choose_unit();
+    check_classes_present();
+    const Learned learned = learn(unit);
+    const Trial trial = trial_of(learned);
+    const Verdict verdict = judge(trial);
+    const Json record = record_of(learned.classifier.card(), verdict);
+    const auto image_of = [&](std::size_t item) { return shown(learned.items, item); };
+    const std::string report =
+        auto_report(request_.model.string(), choices_, trial, verdict, data_.warnings, image_of);
+    write_file_atomic(request_.model / kModelRecord, json_text(record, 2) + "\n");
+    write_file_atomic(request_.model / kModelHeldOut,
+                      held_out_csv(trial, verdict, data_.group_names));
+    write_file_atomic(request_.model / kModelReport, report);
+    write_file_atomic(request_.model / kModelWeights, learned.classifier.weights());
+    return record;
+  }
+
+ private:
+  void warn(std::string warning) {
+    std::fprintf(stderr, "warning: %s\n", warning.c_str());
+    data_.warnings.push_back(std::move(warning));
+  }
+
+  Unit choose_unit() {
+    if (!request_.split.empty()) {
+      choices_.add({"split", request_.split, "as --only-split says"});
+    } else if (catalog_.splits().size() > 1) {
+      choices_.add({"split", join(catalog_.splits(), ", "),
+                    "it learns from all images; --only-split keeps the others for a test"});
+    }
+    const bool within = catalog_.recipe().labels.within_sources();
+    if (request_.per_group && (within || !data_.stated_groups)) {
+      throw Error(Errc::usage,
+                  within ? "masks and outlines give classes to fragments; leave out --per group"
+                         : "--per group needs groups of several images; name them with --group or "
+                           "with a column of the table of labels");
+    }
+    if (within) return Unit::fragment;
+    if (request_.per_group) {
+      choices_.add({"unit", "one class per group", "as --per says"});
+    } else if (data_.stated_groups) {
+      choices_.add({"unit", "one class per image",
+                    "if only some images of a group show its class, use --per group"});
+    }
+    return request_.per_group ? Unit::group : Unit::image;
+  }
+
+  void check_classes_present() {
+    std::set<std::string> absent(catalog_.classes().begin(), catalog_.classes().end());
+    for (const std::uint32_t source : from_.sources) {
+      for (const ClassRun& run : catalog_.runs(source)) {
+        if (run.count > 0) absent.erase(catalog_.classes()[run.class_number]);
+      }
+    }
+    if (absent.empty()) return;
+    const std::string problem = "there are no fragments of " +
+                                join({absent.begin(), absent.end()}, ", ") +
+                                (request_.split.empty() ? "" : " in the split " + request_.split);
+    if (absent.size() + 2 > catalog_.classes().size())
+      throw Error(Errc::bad_input, problem + "; a classifier needs images of two classes");
+    warn(problem + ", so the classifier cannot learn them");
+  }
+
+  Learned learn(Unit unit) {
+    const double seconds = 60 * request_.minutes;
+    std::string problem;
+    if (auto encoder = open_encoder(request_.encoder, catalog_, choices_, problem)) {
+      return learn_with_encoder(
+          std::move(encoder),
+          {*data_.folder, from_, unit, seconds, request_.seed, request_.encoder.features},
+          choices_);
+    }
+    if (unit == Unit::group) throw Error(Errc::usage, "--per group needs an encoder; " + problem);
+    warn(problem);
+    Items items =
+        unit == Unit::image ? image_items(from_) : fragment_items(from_, kMostFragmentItems);
+    if (can_be_measured(items)) items.folds = folds_of(items, kFoldsFromScratch, request_.seed);
+    const auto access = open_access({data_.folder->path().string()});
+    FromScratch trained = learn_from_scratch(
+        *access, items, seconds - seconds_to_prepare(sizes_of(from_)), request_.seed, choices_);
+    return {{std::move(trained.network)},
+            std::move(items),
+            std::move(trained.probabilities),
+            {},
+            std::move(trained.moments)};
+  }
+
+  Trial trial_of(const Learned& learned) const {
+    const std::vector<Item>& items = learned.items.all;
+    Trial trial;
+    trial.unit = name_of(learned.items.unit);
+    trial.classes = catalog_.classes();
+    trial.probabilities = learned.probabilities;
+    trial.with_half = learned.with_half;
+    trial.moments = learned.moments;
+    if (!trial.probabilities.empty()) trial.folds = learned.items.folds;
+    for (const Item& item : items) {
+      trial.sources.push_back(item.sources.front());
+      trial.truth.push_back(item.label);
+    }
+    describe_sources(trial, catalog_);
+    for (std::size_t i = 0; i < items.size(); ++i) {
+      trial.groups[i] = items[i].group;
+      if (learned.items.unit == Unit::group)
+        trial.names[i] = catalog_.sources().group(trial.sources[i]);
+      if (learned.items.unit == Unit::fragment)
+        trial.names[i] += ", id " + std::to_string(items[i].fragment);
+    }
+    for (const Column& column : data_.columns) {
+      trial.columns.push_back({column.name, {}});
+      for (const std::uint32_t source : trial.sources)
+        trial.columns.back().values.push_back(column.values[source]);
+    }
+    return trial;
+  }
+
+  Image shown(const Items& items, std::size_t item) const {
+    const Item& one = items.all[item];
+    if (items.unit != Unit::fragment) return data_.folder->picture_of(one.sources.front());
+    return FragmentRenderer(*data_.folder).render(one.fragment);
+  }
+
+  Json record_of(const ModelCard& card, const Verdict& verdict) const {
+    Json skipped = Json::array();
+    for (const SkippedImage& image : data_.skipped)
+      skipped.push_back({{"name", image.name}, {"reason", image.reason}});
+    return {{"model", request_.model.string()},
+            {"weights", (request_.model / kModelWeights).string()},
+            {"dataset", data_.folder->path().string()},
+            {"report", (request_.model / kModelReport).string()},
+            {"classes", card.classes},
+            {"choices", to_json(choices_)},
+            {"views", card.views.empty() ? Json(nullptr) : to_json(card.views)},
+            {"verdict", to_json(verdict)},
+            {"verdict_text", format_verdict(verdict)},
+            {"skipped", skipped},
+            {"warnings", data_.warnings},
+            {"notes", data_.notes}};
+  }
+
+  const AutoRequest& request_;
+  Choices& choices_;
+  PreparedData data_;
+  const Catalog& catalog_;
+  const ItemSources from_;
+};
+
+}  // namespace
+
+Json make_classifier(const AutoRequest& request, Choices& choices) {
+  check_model_folder(request.model, request.data.force);
+  return AutoRun(request, choices).run();
+}
+
+}  // namespace frag::trainer

@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// What `fragtrain auto` has learned, with or without an encoder. A value.
+#pragma once
+
+#include <vector>
+
+#include "trainer/automatic/items.h"
+#include "trainer/viewing/classifier.h"
+
+namespace frag::trainer {
+
+struct Learned {
+  Classifier classifier;  // fitted to all items
+  Items items;
+  // As in Trial.
+  std::vector<float> probabilities, with_half, moments;
+};
+
+}  // namespace frag::trainer

@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/automatic/usual_encoder.h"
+
+#include <utility>
+
+#include "libfrag/dataset/fragment_shape.h"
+
+namespace frag::trainer {
+namespace {
+
+constexpr const char* kUsualEncoder = "facebook/dinov2-small";
+constexpr const char* kUsualCommit = "ed25f3a31f01632728cabb09d1542f84ab7b0056";
+constexpr const char* kUsualDigest = "9cd59fdc76de6b014a6b7c7cdf7e45fa";  // as in Pretrained
+
+bool is_trouble_with_hub(const Error& error) {
+  return error.code() == Errc::unavailable || error.code() == Errc::not_found ||
+         error.code() == Errc::refused;
+}
+
+}  // namespace
+
+std::unique_ptr<Encoder> open_encoder(EncoderRequest request, const Catalog& catalog,
+                                      Choices& choices, std::string& problem) {
+  if (!request.from.empty()) {
+    auto encoder = std::make_unique<Encoder>(request, catalog);
+    choices.add({"encoder", request.from, "as --from says"});
+    return encoder;
+  }
+  if (natural_channels(catalog) > 3) {
+    choices.add({"encoder", "none", "DINOv2-S takes at most three channels"});
+    problem =
+        "without an encoder, a classifier needs many more images; to use one, name up to "
+        "three channels, as in --channels 0,1,4";
+    return nullptr;
+  }
+  request.from = std::string(kUsualEncoder) + "@" + kUsualCommit;
+  std::unique_ptr<Encoder> encoder;
+  try {
+    encoder = std::make_unique<Encoder>(std::move(request), catalog);
+  } catch (const Error& error) {
+    if (!is_trouble_with_hub(error)) throw;
+    choices.add({"encoder", "none", "the Hugging Face hub does not deliver DINOv2-S"});
+    problem = std::string(
+                  "without an encoder, a classifier needs many more images. To bring it, "
+                  "download config.json, preprocessor_config.json and model.safetensors "
+                  "from https://huggingface.co/") +
+              kUsualEncoder +
+              " into a folder, and add --from FOLDER --force. The cause: " + error.what();
+    return nullptr;
+  }
+  if (encoder->pretrained().digest != kUsualDigest) {
+    throw Error(Errc::bad_input,
+                std::string("the weights of ") + kUsualEncoder +
+                    " in the hub's cache have another digest than expected; remove "
+                    "them there, or name an encoder with --from");
+  }
+  choices.add({"encoder", "DINOv2-S", "it suits most kinds of images; --from names another"});
+  return encoder;
+}
+
+}  // namespace frag::trainer

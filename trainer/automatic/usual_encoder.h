@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The encoder of `fragtrain auto`.
+#pragma once
+
+#include <memory>
+#include <string>
+
+#include "trainer/automatic/choices.h"
+#include "trainer/transfer/embedding/encoder.h"
+
+namespace frag::trainer {
+
+// The encoder of `request`, or DINOv2-S if its `from` is empty. Null if that one cannot be had or
+// does not suit the images; `problem` then says why, and what to do. Errors as Encoder.
+std::unique_ptr<Encoder> open_encoder(EncoderRequest request, const Catalog& catalog,
+                                      Choices& choices, std::string& problem);
+
+}  // namespace frag::trainer

@@ -1,0 +1,160 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/automatic/with_encoder.h"
+
+#include <algorithm>
+#include <numeric>
+#include <set>
+#include <utility>
+
+#include "libfrag/base/progress.h"
+#include "libfrag/base/text.h"
+#include "trainer/automatic/budget.h"
+#include "trainer/automatic/explaining.h"
+#include "trainer/automatic/heads/selection.h"
+#include "trainer/automatic/item_features.h"
+#include "trainer/data/input_match.h"
+#include "trainer/data/texture.h"
+#include "trainer/transfer/embedding/embed.h"
+
+namespace frag::trainer {
+namespace {
+
+// More folds learn from more of the items, which matters only if these are few.
+constexpr std::size_t kFewItems = 300, kFoldsOfFew = 10, kFoldsOfMany = 5;
+constexpr std::size_t kViewsForAttention = 12;  // per item, on average
+
+Network network_for(const Encoder& encoder, const EncoderTask& task) {
+  const Catalog& catalog = task.from.catalog;
+  const auto access = open_access({task.dataset.path().string()}, "", kEmbeddingCacheBytes);
+  ModelCard card = card_for(encoder, *access);
+  std::vector<bool> trained(catalog.sources().size());
+  for (const std::uint32_t source : task.from.sources) trained[source] = true;
+  record_training(card, catalog, trained);
+  return encoder.network(std::move(card), task.seed);
+}
+
+// The scale with the most views, if they are many.
+std::optional<std::size_t> scale_to_attend(const std::vector<Bags>& scales, std::size_t items) {
+  const auto most = std::ranges::max_element(scales, {}, &Bags::all_views);
+  if (most->all_views() < kViewsForAttention * items) return std::nullopt;
+  return most - scales.begin();
+}
+
+// The expression that finds a group in a name; empty if groups have another origin.
+std::string group_expression(const Recipe& recipe) {
+  const bool in_labels = recipe.labels.expression.find("<group>") != std::string::npos;
+  return recipe.group.empty() && in_labels ? recipe.labels.expression : recipe.group;
+}
+
+class EncoderLearner {
+ public:
+  EncoderLearner(Network network, const EncoderTask& task, Choices& choices)
+      : network_(std::move(network)), task_(task), choices_(choices) {}
+
+  Learned run() && {
+    plan();
+    items_.folds =
+        folds_of(items_, items_.all.size() <= kFewItems ? kFoldsOfFew : kFoldsOfMany, task_.seed);
+    const Precision precision =
+        network_.card().mixed_precision ? Precision::mixed : Precision::full;
+    ViewEncoder encoder(network_, folder_for_views(network_, precision, task_.features));
+    ItemFeatures features = embed_items(task_.dataset, items_, budget_.scales, network_, encoder);
+    const LearningSet set = learning_set(std::move(features.scales));
+
+    ItemRows all(items_.all.size());
+    std::iota(all.begin(), all.end(), 0);
+    HeadChoice choice = choose_heads(set, all);
+    if (task_.unit != Unit::fragment) choices_.add(explain_scales(choice, budget_.scales));
+    choices_.add(explain_heads(choice, budget_.scales));
+    OuterFolds measured = can_be_measured(items_) ? measure(set) : OuterFolds();
+    Classifier classifier = finish(std::move(choice), features.samples);
+    return {std::move(classifier), std::move(items_), std::move(measured.probabilities),
+            std::move(measured.with_half), std::move(features.moments)};
+  }
+
+ private:
+  void plan() {
+    const EncoderCosts costs{
+        .input = network_.card().input,
+        .input_near = [this](std::int64_t wanted) { return network_.input_near(wanted); },
+        .operations = [this](std::int64_t edge) { return network_.operations(edge); }};
+    const std::vector<ImageSize> sizes = sizes_of(task_.from);
+    if (task_.unit != Unit::fragment) {
+      items_ = task_.unit == Unit::group ? group_items(task_.from) : image_items(task_.from);
+      budget_ = plan_views(sizes, costs, task_.seconds);
+      return choices_.add(explain_budget(budget_, task_.seconds));
+    }
+    items_ = fragment_items(task_.from,
+                            plan_fragments(costs, task_.seconds - seconds_to_prepare(sizes)));
+    budget_.scales = {{.tile = 0, .input = costs.input}};
+    choices_.add({"embed", count_of(items_.all.size(), "fragment"),
+                  "each has its own class; they are spread over classes and images"});
+  }
+
+  LearningSet learning_set(std::vector<Bags> scales) const {
+    LearningSet set{.scales = std::move(scales),
+                    .labels = {network_.card().classes.size(), {}},
+                    .groups = {},
+                    .folds = items_.folds,
+                    .usual_scales = budget_.usual_scales};
+    set.attended = scale_to_attend(set.scales, items_.all.size());
+    for (const Item& item : items_.all) {
+      set.labels.of_items.push_back(item.label);
+      set.groups.push_back(item.group);
+    }
+    return set;
+  }
+
+  OuterFolds measure(const LearningSet& set) {
+    const std::size_t folds = std::set(set.folds.begin(), set.folds.end()).size();
+    choices_.add({"measure", count_of(folds, "fold"),
+                  std::string("each ") + name_of(task_.unit) +
+                      " is tested once, by views and heads that were chosen without its group"});
+    Progress progress("measure", folds, "folds");
+    return measure_choice(set, [&] { progress.add(1); });
+  }
+
+  ViewPlan view_plan(const HeadChoice& choice) const {
+    ViewPlan plan{.scales = {}, .least_edge = kMaxEdge, .per_group = task_.unit == Unit::group};
+    if (plan.per_group) plan.group = group_expression(task_.from.catalog.recipe());
+    for (const ImageSize& size : sizes_of(task_.from)) {
+      plan.least_edge = std::min({plan.least_edge, size.width, size.height});
+      plan.most_edge = std::max(plan.most_edge, std::min(size.width, size.height));
+    }
+    for (std::size_t i = 0; i < choice.heads.size(); ++i) {
+      plan.scales.push_back(budget_.scales[choice.chosen.members[i].scale]);
+      plan.scales.back().attention = std::ssize(choice.heads[i].attention.score);
+    }
+    return plan;
+  }
+
+  // Predictions compare their first scale with the card's levels and textures.
+  Classifier finish(HeadChoice choice, const std::vector<FragmentSet>& samples) {
+    const FragmentSet& sample = samples[choice.chosen.members.front().scale];
+    LevelCounter levels;
+    levels.add(sample);
+    const bool has_views = task_.unit != Unit::fragment;
+    network_.set_views(has_views ? view_plan(choice) : ViewPlan(), levels.levels());
+    network_.set_textures(texture_distribution(sample));
+    network_.set_head(choice.heads.front().classes.weight, choice.heads.front().classes.bias);
+    if (!has_views) choice.heads.clear();
+    return {std::move(network_), std::move(choice.heads)};
+  }
+
+  Network network_;
+  const EncoderTask& task_;
+  Choices& choices_;
+  Items items_;
+  ViewBudget budget_;
+};
+
+}  // namespace
+
+Learned learn_with_encoder(std::unique_ptr<Encoder> encoder, const EncoderTask& task,
+                           Choices& choices) {
+  Network network = network_for(*encoder, task);
+  encoder.reset();  // frees a copy of the weights
+  return EncoderLearner(std::move(network), task, choices).run();
+}
+
+}  // namespace frag::trainer

@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// What `fragtrain auto` does with an encoder: it embeds views, chooses heads and measures them.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <string>
+
+#include "libfrag/dataset/folder.h"
+#include "trainer/automatic/choices.h"
+#include "trainer/automatic/learned.h"
+#include "trainer/transfer/embedding/encoder.h"
+
+namespace frag::trainer {
+
+struct EncoderTask {
+  const DatasetFolder& dataset;
+  ItemSources from;
+  Unit unit = Unit::image;
+  double seconds = 0;
+  std::uint64_t seed = 1;
+  std::string features;  // as in EncoderRequest
+};
+
+Learned learn_with_encoder(std::unique_ptr<Encoder> encoder, const EncoderTask& task,
+                           Choices& choices);
+
+}  // namespace frag::trainer

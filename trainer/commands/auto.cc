@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+#include <cstdio>
+#include <memory>
+
+#include "libfrag/base/text.h"
+#include "libfrag/cli/connection_options.h"
+#include "libfrag/recipe_options/recipe_options.h"
+#include "trainer/automatic/automatic.h"
+#include "trainer/commands/commands.h"
+
+namespace frag::trainer {
+namespace {
+
+struct AutoArguments {
+  AutoRequest request;
+  RecipeOptions recipe;
+  std::string per = "image";
+  int threads = 0;
+  std::string device = "auto";
+  bool skip_bad = false;
+  bool json = false;
+};
+
+// --seed is an option of the recipe, but here it also applies to a dataset that is already cut.
+AutoRequest auto_request(const AutoArguments& arguments) {
+  AutoRequest request = arguments.request;
+  request.per_group = arguments.per == "group";
+  request.data.recipe = arguments.recipe.file;
+  for (const KeyText& key : arguments.recipe.keys) {
+    if (key.first == "seed") {
+      request.seed = make_recipe({}, {&key, 1}).seed;
+    } else {
+      request.data.keys.push_back(key);
+    }
+  }
+  return request;
+}
+
+void run_auto(const AutoArguments& arguments) {
+  use_compute(arguments.threads, arguments.device);
+  Choices choices(arguments.json ? stderr : stdout);
+  const Json record = make_classifier(auto_request(arguments), choices);
+  const auto text = [&](const char* key) { return record[key].get<std::string>(); };
+  if (arguments.json) {
+    std::printf("%s\n", json_text(record, 2).c_str());
+  } else {
+    std::printf("\n%s\nreport   %s\nnext     fragtrain predict %s NEW_IMAGES\n",
+                text("verdict_text").c_str(), text("report").c_str(), text("model").c_str());
+  }
+  if (record["skipped"].empty() || arguments.skip_bad) return;
+  throw Error(Errc::partial, "the classifier is complete, but it lacks " +
+                                 count_of(record["skipped"].size(), "image") +
+                                 "; see the messages above");
+}
+
+}  // namespace
+
+void add_auto(cli::Command& program) {
+  cli::Command& command = add_learning_command(
+      program, "auto", "fragtrain auto images/ -o model && fragtrain predict model new-images/");
+  const auto arguments = std::make_shared<AutoArguments>();
+  AutoRequest& request = arguments->request;
+  command
+      .argument("images", request.data.places,
+                "Folder of images with a subfolder for each class (see --labels), a dataset, or "
+                "mirrors")
+      .required();
+  command
+      .option("-o,--output", request.model, "Folder for the classifier, its dataset and its report")
+      .value_name("MODEL")
+      .required();
+  command
+      .option("--minutes", request.minutes, "Time to plan for on two cores; few images take less")
+      .range(0.01, 100000.0);
+  command
+      .option("--per", arguments->per,
+              "What has a class: each image, or all images of a group (a patient) together")
+      .value_name("UNIT")
+      .choices({"image", "group"});
+  command.option("--only-split", request.split, "Learn from this split alone")
+      .value_name("SPLIT")
+      .default_text("all images");
+  command
+      .option("--groups", request.data.groups,
+              "Table of images that belong together, with the columns source and group")
+      .value_name("FILE");
+  command.flag("--force", request.data.force, "Replace the classifier in the folder");
+  command.flag("--skip-bad", arguments->skip_bad, "Exit with 0 although images were left out");
+  command.flag("--json", arguments->json, "Print JSON");
+  add_encoder(command, request.encoder, "DINOv2-S, 84 MiB from the Hugging Face hub");
+  add_compute(command, arguments->threads, arguments->device);
+  arguments->recipe.add_to(command, {{"tile", "auto"}, {"split", "train"}, {"angles", "0:330:30"}});
+  cli::add_connection_options(command);
+  set_action(command, [arguments] { run_auto(*arguments); });
+}
+
+}  // namespace frag::trainer
