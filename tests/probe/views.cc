@@ -69,7 +69,7 @@ ModelCard card_of(const std::string& model) {
                           .pooling = TokenPooling::class_and_mean,
                           .resizing = PositionResizing::offset},
           .views = {.scales = {{.tile = 0, .input = 48},
-                               {.tile = 64, .input = 32, .most = 6, .attention = 5},
+                               {.tile = 64, .input = 32, .most = 6, .attention = 5, .turned = true},
                                {.tile = 32, .input = 16, .most = 9, .attention = 3}},
                     .least_edge = 100,
                     .most_edge = 200}};

@@ -79,12 +79,15 @@ def check_documented(folder):
     code = re.findall("```python\n(.*?)```", page.read_text(encoding="utf-8"), re.DOTALL)[2]
     code = re.sub(r"model\.onnx|image\.png", lambda name: str(folder / name[0]), code)
     random = np.random.default_rng(1)
-    for size, counts in (((100, 130), [1, 4, 9]), ((20, 20), [1, 1, 1])):
+    for size, counts in (((100, 130), [1, 6, 9]), ((20, 20), [1, 1, 1]), ((201, 333), [1, 6, 9])):
         cv2.imwrite(str(folder / "image.png"), random.integers(0, 256, (*size, 3), np.uint8))
         names: dict = {}
         exec(code, names)
         assert [len(pixels) for pixels in names["inputs"].values()] == counts
-        assert names["logits"].shape == (1, 4)
+        weights, image = folder / "weights.safetensors", folder / "image.png"
+        answer = json.loads(program("fragtrain", "predict", weights, image, "--json"))
+        odds = np.exp(names["logits"])
+        assert_close(odds / odds.sum(), list(answer["images"][0]["probabilities"].values()))
 
 
 def main():

@@ -69,6 +69,7 @@ if(FRAG_TRAINER)
     SCRIPT ${CMAKE_SOURCE_DIR}/tools/write_reference.py
     ARGS --check --programs ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
   frag_document_test(README.md RELEASE_ONLY README.md)
+  frag_document_test(classifier.md FULL docs/tutorials/classifier.md)
   frag_document_test("the pages on models, evaluation and keeping" FULL
     docs/reference/models.md docs/reference/evaluation.md docs/how-to/keeping.md
     docs/explanation/results.md)
@@ -103,6 +104,10 @@ if(FRAG_TRAINER)
   if(FRAG_PYTHON_PACKAGE)
     frag_script_test("fragtrain embed computes each feature once" FULL
       SCRIPT fragtrain/embed_test.py)
+    frag_script_test("fragtrain auto makes a classifier that other commands take" FULL
+      SCRIPT fragtrain/auto_test.py)
+    frag_script_test("fragtrain auto learns pollen with DINOv2-S" FULL
+      SCRIPT fragtrain/auto_hub_test.py)
     frag_script_test("five channels are cut, served and learned" FULL
       SCRIPT fragtrain/fluorescence_test.py)
   endif()

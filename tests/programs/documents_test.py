@@ -21,6 +21,7 @@ import tempfile
 
 SOURCE = os.environ["FRAG_SOURCE_DIR"]
 ENVIRONMENT = dict(os.environ, PATH=os.environ["FRAG_BIN_DIR"] + ":" + os.environ["PATH"])
+ENVIRONMENT["HF_HUB_OFFLINE"] = "1"
 
 
 def read(document):

@@ -26,4 +26,7 @@ frag_test(trainer
   LIBRARIES opencv_dnn
   FULL network/inference_test.cc network/models_learn_test.cc export/onnx_test.cc)
 frag_test(blas SOURCES network/kernels/blas_test.cc USES base blas)
-frag_test(automatic SOURCES automatic/from_scratch_test.cc USES automatic test_support)
+frag_test(automatic
+  SOURCES automatic/budget_test.cc automatic/from_scratch_test.cc automatic/heads/selection_test.cc
+          automatic/items_test.cc viewing/views_test.cc
+  USES automatic test_support)

@@ -22,6 +22,8 @@ namespace {
 // More folds learn from more of the items, which matters only if these are few.
 constexpr std::size_t kFewItems = 300, kFoldsOfFew = 10, kFoldsOfMany = 5;
 constexpr std::size_t kViewsForAttention = 12;  // per item, on average
+// The limit of textures is for the median of several fragments. One view exceeds it by chance.
+constexpr double kLimitOfOneView = 1.5;
 
 Network network_for(const Encoder& encoder, const EncoderTask& task) {
   const Catalog& catalog = task.from.catalog;
@@ -135,7 +137,10 @@ class EncoderLearner {
     levels.add(sample);
     const bool has_views = task_.unit != Unit::fragment;
     network_.set_views(has_views ? view_plan(choice) : ViewPlan(), levels.levels());
-    network_.set_textures(texture_distribution(sample));
+    std::optional<TextureDistribution> textures = texture_distribution(sample);
+    if (textures && has_views && choice.chosen.members.front().scale == 0)
+      textures->limit *= kLimitOfOneView;
+    network_.set_textures(std::move(textures));
     network_.set_head(choice.heads.front().classes.weight, choice.heads.front().classes.bias);
     if (!has_views) choice.heads.clear();
     return {std::move(network_), std::move(choice.heads)};

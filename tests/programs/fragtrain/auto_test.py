@@ -1,0 +1,184 @@
+# SPDX-License-Identifier: Apache-2.0
+"""fragtrain auto makes a classifier of any labels, and the other commands continue from it."""
+
+import csv
+import json
+import os
+import shutil
+import signal
+import subprocess
+import tempfile
+import time
+from pathlib import Path
+
+import numpy as np
+from PIL import Image
+
+from programs import BIN, fragd, program
+
+ENCODER = ["--from", "run", "--threads", "1"]
+
+
+def auto(images, model, *words):
+    return json.loads(program("fragtrain", "auto", images, "-o", model, "--json", *ENCODER, *words))
+
+
+def refusal(images, *words, status=2):
+    return program("fragtrain", "auto", images, "-o", "refused", *ENCODER, *words, status=status)
+
+
+def table(path):
+    with Path(path).open(encoding="utf-8") as file:
+        return list(csv.DictReader(file))
+
+
+def stripes(upright, seed, size=(128, 96)):
+    random = np.random.default_rng(seed)
+    y, x = np.mgrid[: size[1], : size[0]]
+    wave = np.sin((x if upright else y) * random.uniform(0.3, 0.5) + random.uniform(0, 6))
+    return np.uint8(128 + 60 * wave + random.normal(0, 20, wave.shape).clip(-60, 60))
+
+
+def save(pixels, path):
+    Path(path).parent.mkdir(parents=True, exist_ok=True)
+    Image.fromarray(pixels).save(path)
+
+
+def draw(folder, count, seed):
+    for i in range(count):
+        save(stripes(True, seed + i), f"{folder}/down/{i}.png")
+        save(stripes(False, seed + 100 + i), f"{folder}/across/{i}.png")
+
+
+def check_images():
+    shutil.copy("images/down/0.png", "images/down/copy.png")
+    save(stripes(True, 77, (30, 20)), "images/down/small.png")
+    made = auto("images", "model")
+    assert made == json.loads(Path("model/auto.json").read_text())
+    assert made["verdict"]["balanced_accuracy"] > 0.9, made["verdict_text"]
+    rows = {row["name"]: row for row in table("model/held-out.csv")}
+    assert len(rows) == 18
+    assert rows["down/copy.png"]["fold"] == rows["down/0.png"]["fold"]
+    assert "--force" in program("fragtrain", "auto", "images", "-o", "model", status=2)
+    weights = Path("model/weights.safetensors").read_bytes()
+    auto("images", "model", "--force")
+    assert Path("model/weights.safetensors").read_bytes() == weights, "kept features change nothing"
+
+
+def check_other_commands():
+    words = ["-o", "new.csv", "--map", "maps", "--geojson", "outlines", "--fragments", "tiles.csv"]
+    program("fragtrain", "predict", "model", "new", *words)
+    predicted = {row["image"]: row for row in table("new.csv")}
+    assert all(name.startswith(row["class"]) for name, row in predicted.items()), predicted
+    assert len(list(Path("maps").glob("*.evidence.png"))) == len(predicted) == 8
+    assert json.loads(Path("outlines/down_0.png.geojson").read_text())["features"]
+
+    program("frag", "cut", "new", "new.frag", "--tile", 32, "--split", "test")
+    with fragd("new.frag") as (_, url):
+        said = program("fragtrain", "eval", "model", url, "--predictions", "eval.csv")
+    assert "balanced accuracy of 100 %" in said, said
+    for row in table("eval.csv"):
+        assert abs(float(row["p_down"]) - float(predicted[row["name"]]["p_down"])) < 1e-4
+    own = ["eval", "model", "model/dataset.frag", "--split", "train"]
+    assert "Training has used 18" in program("fragtrain", *own)
+
+    save(stripes(True, 5, (400, 300)), "large.png")
+    warnings = json.loads(program("fragtrain", "predict", "model", "large.png", "--json"))["warnings"]
+    assert any("larger than those in training" in one for one in warnings), warnings
+    assert "own views" in program("fragtrain", "predict", "model", "new", "--views", 8, status=2)
+    program("fragtrain", "fit", "first.frag", "--from", "model", "--epochs", 1, "-o", "tuned")
+    program("fragtrain", "export", "model", "--to", "onnx", "-o", "model.onnx")
+
+
+def check_datasets():
+    before = Path("first.frag/dataset.json").read_bytes()
+    local = auto("first.frag", "local", "--only-split", "train")
+    assert Path("first.frag/dataset.json").read_bytes() == before
+    seen = json.loads(program("fragtrain", "eval", "local", "first.frag", "--json"))["seen"]
+    assert seen["trained"] == 0 < seen["not_trained"]
+    with fragd("first.frag") as (_, url):
+        assert auto(url, "remote", "--only-split", "train")["verdict"] == local["verdict"]
+
+
+def check_groups():
+    """Only one image of an ill patient shows it."""
+    for patient in range(16):
+        for i in range(4):
+            pixels = stripes(patient % 2 == 1 and i == 2, 1000 + 4 * patient + i)
+            save(pixels, f"patients/{'ill' if patient % 2 else 'well'}/p{patient}-{i}.png")
+    made = auto("patients", "by-patient", "--per", "group", "--group", r"(p\d+)-")
+    assert made["verdict"]["items"] == 16
+    assert made["verdict"]["balanced_accuracy"] > 0.85, made["verdict_text"]
+    program("fragtrain", "predict", "by-patient", "patients", "-o", "patients.csv")
+    classes = {row["image"]: row["class"] for row in table("patients.csv")}
+    assert classes == {f"p{i}": "ill" if i % 2 else "well" for i in range(16)}, classes
+    assert "needs groups" in refusal("images", "--per", "group", "--force")
+
+
+def check_masks():
+    for i in range(4):
+        save(np.hstack([stripes(True, 2000 + i), stripes(False, 2100 + i)]), f"slides/{i}.png")
+        save(np.uint8([[255, 80]]).repeat(96, 0).repeat(128, 1), f"slides/masks/{i}.png")
+    Path("masks.toml").write_text(
+        'angles = "0"\n[labels]\nfrom = "mask"\nmask = "masks/{stem}.png"\n'
+        "values = { down = 255, across = 80 }\nmin_share = 1\n"
+    )
+    made = auto("slides", "by-mask", "--recipe", "masks.toml")
+    assert (made["verdict"]["unit"], made["verdict"]["groups"], made["views"]) == ("fragment", 4, None)
+    assert made["verdict"]["balanced_accuracy"] > 0.9, made["verdict_text"]
+    program("fragtrain", "predict", "by-mask", "slides/0.png", "--fragments", "tiles.csv")
+    for row in table("tiles.csv"):
+        if abs(float(row["x"]) - 128) > 30:
+            assert row["class"] == ("down" if float(row["x"]) < 128 else "across"), row
+
+
+def check_little():
+    Path("empty").mkdir()
+    assert "empty" in refusal("empty", "--force", status=3)
+    save(stripes(True, 1), "few/down/0.png")
+    assert "two classes" in refusal("few", "--force", status=3)
+    save(stripes(False, 2), "few/across/0.png")
+    made = auto("few", "little")
+    assert "cannot be estimated" in made["verdict_text"], made["verdict_text"]
+    assert "down/0.png,down," in program("fragtrain", "predict", "little", "few")
+
+
+def check_interruption():
+    draw("many", 100, 3000)
+    command = [f"{BIN}/fragtrain", "auto", "many", "-o", "stopped", *ENCODER, "--features", "kept"]
+    with subprocess.Popen(command, stdout=subprocess.DEVNULL) as process:
+        while process.poll() is None and not list(Path("kept").glob("*/*/*.safetensors")):
+            time.sleep(0.001)
+        process.send_signal(signal.SIGINT)
+    assert process.returncode in (130, -signal.SIGINT)
+    kept = {file: file.stat().st_ino for file in Path("kept").glob("*/*/*")}
+    auto("many", "stopped", "--features", "kept")
+    assert kept == {file: file.stat().st_ino for file in kept}, "none is computed again"
+    auto("many", "whole", "--features", "other")
+    assert table("stopped/held-out.csv") == table("whole/held-out.csv")
+
+
+def check_without_hub():
+    os.environ.update(HF_HUB_OFFLINE="1", HF_HOME=str(Path("no-cache").resolve()))
+    words = ["auto", "images", "-o", "small", "--minutes", 0.1, "--threads", 1, "--json"]
+    made = json.loads(program("fragtrain", *words))
+    assert any("--from FOLDER" in warning for warning in made["warnings"]), made["warnings"]
+    assert made["verdict"]["items"] == 18
+    assert json.loads(program("fragtrain", "predict", "small", "new", "--json"))["model"] == "small"
+
+
+with tempfile.TemporaryDirectory() as work:
+    os.chdir(work)
+    os.environ["XDG_CACHE_HOME"] = work
+    draw("images", 8, 0)
+    draw("new", 4, 500)
+    program("frag", "cut", "images", "first.frag", "--tile", 64, "--angles", 0, "--split", "75/25")
+    program("fragtrain", "fit", "first.frag", "--epochs", 3, "--threads", 1, "-o", "run")
+    check_images()
+    check_other_commands()
+    check_datasets()
+    check_groups()
+    check_masks()
+    check_little()
+    check_interruption()
+    check_without_hub()

@@ -1,0 +1,128 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The images on which auto.py measures: draws from real sets, and mosaics of real textures."""
+
+import random
+import tarfile
+from dataclasses import dataclass
+from pathlib import Path
+
+from PIL import Image
+
+
+def shuffled(files, seed):
+    files = sorted(files)
+    random.Random(seed).shuffle(files)
+    return files
+
+
+@dataclass
+class Pools:
+    """By class, the files to train on and to test on. Without `test`, it is the rest of `train`."""
+
+    train: dict
+    test: dict | None
+    per_class: int
+
+    def draw(self, seed):
+        mixed = {name: shuffled(files, seed) for name, files in self.train.items()}
+        train = {name: files[: self.per_class] for name, files in mixed.items()}
+        rest = {name: files[self.per_class :] for name, files in mixed.items()}
+        return train, self.test or rest
+
+
+class Sets:
+    """The sets in `data`. Converted and unpacked files go to `work`."""
+
+    def __init__(self, data, work):
+        self.data, self.work = data, work
+
+    def by_class(self, folder, pattern="*"):
+        root = self.data / folder
+        archive = self.data / f"{Path(folder).parts[0]}.tar.xz"
+        if archive.exists():
+            root = self.work / folder
+            if not root.exists():
+                with tarfile.open(archive) as tar:
+                    tar.extractall(self.work)
+        return {one.name: sorted(one.glob(pattern)) for one in sorted(root.glob("*/"))}
+
+    def some(self, folder, count, pattern="*"):
+        all_files = self.by_class(folder, pattern).items()
+        return {name: shuffled(files, 1)[:count] for name, files in all_files if files}
+
+    def grey(self, classes):
+        def converted(file):
+            path = self.work / "grey" / f"{file.parent.name}-{file.stem}.png"
+            if not path.exists():
+                path.parent.mkdir(exist_ok=True)
+                Image.open(file).convert("L").save(path, compress_level=1)
+            return path
+
+        return {name: [converted(file) for file in files] for name, files in classes.items()}
+
+    def photographs(self, name, test):
+        return Pools(self.some(f"{name}/train", 30), self.some(f"{name}/{test}", 15), 6)
+
+    def tasks(self):
+        near = self.some("kth-tips-gray", 27, "*scale_[1-3]_*")
+        return {
+            "textures": Pools(near, self.some("kth-tips-gray", 20, "*scale_[5-9]_*"), 6),
+            "smears": Pools(self.grey(self.some("blood-smears", 30)), None, 3),
+            "seeds": Pools(self.some("plant-seeds", 30), None, 2),
+            "pollen": Pools(self.some("pollen", 30), None, 10),
+            "cifar": self.photographs("cifar-10", "test"),
+            "objects": self.photographs("tiny-imagenet-20", "val"),
+        }
+
+    def halves(self, folder, tested, per_class):
+        classes = self.some(folder, 100).items()
+        train = {name: files[tested:] for name, files in classes}
+        return Pools(train, {name: files[:tested] for name, files in classes}, per_class)
+
+    def with_fixed_tests(self):
+        cifar = Pools(self.some("cifar-10/train", 30), self.some("cifar-10/test", 50), 10)
+        return {
+            "pollen": self.halves("pollen", 12, 10),
+            "KTH-TIPS": self.halves("kth-tips-gray", 50, 10),
+            "CIFAR-10": cifar,
+        }
+
+
+def link(classes, folder):
+    """A folder with a subfolder of links for each class."""
+    for name, files in classes.items():
+        (folder / name).mkdir(parents=True)
+        for file in files:
+            (folder / name / file.name).symlink_to(file.resolve())
+    return folder
+
+
+CELL, CELLS, PATCH = 70, 8, 97
+GROUND = ["aluminium_foil", "brown_bread", "cotton", "linen", "orange_peel", "styrofoam"]
+
+
+def mosaics(textures, folder, per_class, seed):
+        """Mosaics of textures with one more patch anywhere, which is 3 % of the area.
+
+    In the class `with`, it is corduroy. Returns the centres of those by the name of their image.
+    """
+    chance, centres = random.Random(seed), {}
+
+    def cut(name, edge):
+        while min((image := Image.open(chance.choice(textures[name]))).size) <= edge:
+            pass
+        x, y = chance.randrange(image.width - edge), chance.randrange(image.height - edge)
+        return image.crop((x, y, x + edge, y + edge))
+
+    for number in range(2 * per_class):
+        name = f"{'with' if number % 2 else 'without'}/{number}.png"
+        mosaic = Image.new("L", (CELLS * CELL, CELLS * CELL))
+        for k in range(CELLS * CELLS):
+            mosaic.paste(cut(chance.choice(GROUND), CELL), (k % CELLS * CELL, k // CELLS * CELL))
+        x, y = (chance.randrange(CELLS * CELL - PATCH) for _ in range(2))
+        mosaic.paste(cut("corduroy" if number % 2 else chance.choice(GROUND), PATCH), (x, y))
+        if number % 2:
+            centres[name] = x + PATCH / 2, y + PATCH / 2
+(folder / name).parent.mkdir(parents=True, exist_ok=True)
+        mosaic.save(folder / name, compress_level=1)
+    return centres

@@ -1,0 +1,143 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/automatic/heads/selection.h"
+
+#include <algorithm>
+#include <array>
+#include <catch2/catch.hpp>
+#include <numeric>
+
+#include "libfrag/base/random.h"
+#include "trainer/automatic/heads/fitting.h"
+#include "trainer/evaluation/measures/probabilities.h"
+#include "trainer/evaluation/measures/scores.h"
+
+using namespace frag;
+using namespace frag::trainer;
+
+namespace {
+
+constexpr std::size_t kFeatures = 40;
+
+// Noise of the deviation 1; in `marked` of an item's views, the feature of its class is higher.
+struct Signal {
+  std::size_t views = 1, marked = 1;
+  float strength = 0;
+};
+
+LearningSet noisy_set(const std::vector<std::uint32_t>& counts,
+                      const std::vector<Signal>& signals) {
+  LearningSet set{.scales = std::vector(signals.size(), Bags(kFeatures)),
+                  .labels = {counts.size(), {}},
+                  .groups = {},
+                  .folds = {},
+                  .usual_scales = std::min<std::size_t>(2, signals.size())};
+  SplitMix64 random(1);
+  for (std::uint32_t label = 0; label < counts.size(); ++label) {
+    for (std::uint32_t i = 0; i < counts[label]; ++i) {
+      set.groups.push_back(static_cast<std::uint32_t>(set.groups.size()));
+      set.folds.push_back(i % 5);
+      set.labels.of_items.push_back(label);
+      for (std::size_t s = 0; s < signals.size(); ++s) {
+        std::vector<float> views(signals[s].views * kFeatures);
+        for (float& one : views) one = static_cast<float>((random.uniform() - 0.5) * 3.46 + 7);
+        for (std::size_t k = 0; k < signals[s].marked; ++k)
+          views[(i + k) % signals[s].views * kFeatures + label] += signals[s].strength;
+        set.scales[s].add(views);
+      }
+    }
+  }
+  return set;
+}
+
+ItemRows all_of(const LearningSet& set) {
+  ItemRows rows(set.folds.size());
+  std::iota(rows.begin(), rows.end(), 0);
+  return rows;
+}
+
+Measures measured(const LearningSet& set, const std::vector<float>& probabilities) {
+  const std::size_t classes = set.labels.classes;
+  return measure(set.labels.of_items, most_probable(Probabilities(probabilities, classes)),
+                 classes);
+}
+
+OuterFolds outer_folds(const LearningSet& set) {
+  return measure_choice(set, [] {});
+}
+
+}  // namespace
+
+TEST_CASE("ridge regression solves its equations, with fewer or more items than features") {
+  const std::uint32_t count = GENERATE(6U, 60U);
+  const LearningSet set = noisy_set({count, count}, {{.strength = 2}});
+  const Bags& bags = set.scales[0];
+  const ViewHead head = fit_ridge(bags, set.labels, all_of(set), std::array{0.5})[0];
+  // At the minimum, the gradient of the squared errors cancels that of the penalty.
+  for (std::size_t feature = 0; feature < kFeatures; feature += 13) {
+    double mean = 0, variance = 0, gradient = 0;
+    for (const std::uint32_t row : all_of(set)) mean += bags.mean(row)[feature] / (2.0 * count);
+    for (const std::uint32_t row : all_of(set)) {
+      const double centred = bags.mean(row)[feature] - mean;
+      variance += centred * centred / (2.0 * count);
+      const double target = set.labels.of_items[row] == 0 ? 1 : 0;
+      gradient += centred * (target - apply_head(head, bags.mean(row)).logits[0]);
+    }
+    CHECK(gradient ==
+          Approx(0.5 * kFeatures * variance * head.classes.weight[feature]).margin(1e-3));
+  }
+}
+
+TEST_CASE("a scale that shows the class is added, and a weak one does not count much") {
+  const LearningSet set = noisy_set({30, 30, 30}, {{}, {}, {.strength = 4}});
+  const HeadChoice choice = choose_heads(set, all_of(set));
+  CHECK(choice.chosen.members.back().scale == 2);
+  CHECK(*choice.chosen.loss < *choice.usual.loss / 2);
+  CHECK(measured(set, outer_folds(set).probabilities).accuracy > 0.9);
+}
+
+TEST_CASE("attention is chosen if one view of many decides, and it finds that view") {
+  LearningSet set = noisy_set({30, 30}, {{}, {}, {.views = 40, .strength = 7}});
+  set.attended = 2;
+  const HeadChoice choice = choose_heads(set, all_of(set));
+  REQUIRE_FALSE(choice.chosen.members.back().penalty);
+  std::size_t found = 0;
+  for (const std::uint32_t row : all_of(set)) {
+    const auto shares = view_shares(apply_head(choice.heads.back(), set.scales[2].views(row)));
+    if (std::ranges::max_element(shares) - shares.begin() == row % 30) ++found;
+  }
+  CHECK(found >= 54);
+  CHECK(measured(set, outer_folds(set).probabilities).accuracy > 0.95);
+}
+
+TEST_CASE("the labels of a fold do not change its predictions") {
+  LearningSet set = noisy_set({15, 15}, {{.strength = 1}, {.strength = 2}, {12, 1, 5}});
+  set.attended = 2;
+  const OuterFolds before = outer_folds(set);
+  for (const std::uint32_t row : all_of(set)) {
+    if (set.folds[row] == 0) set.labels.of_items[row] ^= 1U;
+  }
+  const OuterFolds after = outer_folds(set);
+  CHECK(after.probabilities != before.probabilities);
+  for (const std::size_t row : all_of(set)) {
+    if (set.folds[row] != 0) continue;
+    CHECK(after.probabilities[2 * row] == before.probabilities[2 * row]);
+    CHECK(after.with_half[2 * row] == before.with_half[2 * row]);
+  }
+}
+
+TEST_CASE("a rare class is recognised about as often as a common one") {
+  const LearningSet set = noisy_set({190, 10}, {{.strength = 2.5}});
+  const Measures measures = measured(set, outer_folds(set).probabilities);
+  CHECK(measures.classes[0].recall > 0.8);
+  CHECK(measures.classes[1].recall >= 0.7);
+}
+
+TEST_CASE("a class with one item is learned, and one with none is never predicted") {
+  const auto counts = GENERATE(std::vector{1U, 0U, 1U}, std::vector{1U, 0U, 9U, 9U});
+  const LearningSet set = noisy_set(counts, {{.strength = 6}});
+  const ViewHead head = choose_heads(set, all_of(set)).heads.at(0);
+  for (const std::uint32_t row : all_of(set)) {
+    const std::vector<float> logits = apply_head(head, set.scales[0].mean(row)).logits;
+    CHECK(std::ranges::max_element(logits) - logits.begin() == set.labels.of_items[row]);
+  }
+}
