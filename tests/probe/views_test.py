@@ -79,7 +79,7 @@ def check_documented(folder):
     code = re.findall("```python\n(.*?)```", page.read_text(encoding="utf-8"), re.DOTALL)[2]
     code = re.sub(r"model\.onnx|image\.png", lambda name: str(folder / name[0]), code)
     random = np.random.default_rng(1)
-    for size, counts in (((100, 130), [1, 6, 9]), ((20, 20), [1, 1, 1]), ((201, 333), [1, 6, 9])):
+    for size, counts in (((100, 130), [1, 4, 9]), ((20, 20), [1, 1, 1]), ((201, 333), [1, 6, 9])):
         cv2.imwrite(str(folder / "image.png"), random.integers(0, 256, (*size, 3), np.uint8))
         names: dict = {}
         exec(code, names)

@@ -106,12 +106,16 @@ def times(sets, work, options):
         used = seconds_of("fragtrain", "predict", model, task / "test")
         theirs = seconds_of(sys.executable, options.script, task)
         ratio = (made + used) / theirs
-        print(f"{name}: auto {made:.1f} s, predict {used:.1f} s, script {theirs:.1f} s: {ratio:.2f}")
+        print(
+            f"{name}: auto {made:.1f} s, predict {used:.1f} s, script {theirs:.1f} s: {ratio:.2f}"
+        )
 
 
 def wilson_width(share, count):
     z = 1.96
-    return 2 * z * math.sqrt(share * (1 - share) / count + (z / count / 2) ** 2) / (1 + z * z / count)
+    return (
+        2 * z * math.sqrt(share * (1 - share) / count + (z / count / 2) ** 2) / (1 + z * z / count)
+    )
 
 
 def estimates(sets, work, _):
@@ -157,7 +161,9 @@ def swaps(sets, work, _):
         verdict = auto(link(classes, work / str(seed)), work / f"{seed}.model")["verdict"]
         named = {Path(one["name"]).name for one in verdict["doubtful"]}
         found = len(named & {file.name for _, file in swapped})
-        print(f"names {found} of {len(swapped)} swapped, and {len(named)} of {len(labelled)} in all")
+        print(
+            f"names {found} of {len(swapped)} swapped, and {len(named)} of {len(labelled)} in all"
+        )
 
 
 def copies(sets, work, _):
@@ -170,7 +176,8 @@ def copies(sets, work, _):
     with (work / "groups.csv").open() as table:
         for row in csv.DictReader(table):
             groups.setdefault(row["group"], set()).add(folds[row["source"]])
-    print(f"{sum(len(some) > 1 for some in groups.values())} of {len(groups)} sets of copies span folds")
+    divided = sum(len(some) > 1 for some in groups.values())
+    print(f"{divided} of {len(groups)} sets of copies span folds")
 
 
 def attended_place(image, evidence):
@@ -212,7 +219,9 @@ def large(_, work, __):
     print(*(one for one in answer["choices"] if one["topic"] in {"embed", "views", "copies"}))
 
 
-PARTS = {part.__name__: part for part in (tasks, estimates, shuffles, swaps, copies, regions, large)}
+PARTS = {
+    part.__name__: part for part in (tasks, estimates, shuffles, swaps, copies, regions, large)
+}
 PARTS["time"] = times
 
 

@@ -102,7 +102,7 @@ GROUND = ["aluminium_foil", "brown_bread", "cotton", "linen", "orange_peel", "st
 
 
 def mosaics(textures, folder, per_class, seed):
-        """Mosaics of textures with one more patch anywhere, which is 3 % of the area.
+    """Mosaics of textures with one more patch anywhere, which is 3 % of the area.
 
     In the class `with`, it is corduroy. Returns the centres of those by the name of their image.
     """
@@ -123,6 +123,6 @@ def mosaics(textures, folder, per_class, seed):
         mosaic.paste(cut("corduroy" if number % 2 else chance.choice(GROUND), PATCH), (x, y))
         if number % 2:
             centres[name] = x + PATCH / 2, y + PATCH / 2
-(folder / name).parent.mkdir(parents=True, exist_ok=True)
+        (folder / name).parent.mkdir(parents=True, exist_ok=True)
         mosaic.save(folder / name, compress_level=1)
     return centres

@@ -6,11 +6,10 @@
 #include <utility>
 
 #include "libfrag/weights/optimiser_tensors.h"
+#include "trainer/network/view_tensors.h"
 
 namespace frag::trainer {
 namespace {
-
-constexpr const char* kViewTensors = "views.";
 
 // Calls visit(tensor, numbers) for all tensors of the heads, which may be const.
 template <class Heads, class Visit>
@@ -30,20 +29,6 @@ void for_each_tensor(const Network& network, Heads& heads, const Visit& visit) {
     visit_layer("gate", heads[i].attention.gate, width);
     visit({.name = scale + "score", .shape = {width}}, heads[i].attention.score);
   }
-}
-
-rounds::ModelWeights take_view_heads(rounds::ModelWeights& weights) {
-  rounds::ModelWeights network{.layout = {.tensors = {}, .card = weights.layout.card, .report = {}},
-                               .numbers = {}};
-  rounds::ModelWeights heads;
-  for (std::size_t i = 0; i < weights.numbers.size(); ++i) {
-    const rounds::TensorInfo& tensor = weights.layout.tensors[i];
-    rounds::ModelWeights& part = tensor.name.starts_with(kViewTensors) ? heads : network;
-    part.layout.tensors.push_back(tensor);
-    part.numbers.push_back(std::move(weights.numbers[i]));
-  }
-  weights = std::move(network);
-  return heads;
 }
 
 }  // namespace
@@ -81,10 +66,6 @@ Classifier classifier_of(const rounds::WeightsFile& file, const std::string& wha
   rounds::ModelWeights weights = rounds::trained_network(rounds::read_weights(file));
   ModelCard card = model_card_from_json(weights.layout.card, what);
   return classifier_of(std::move(card), std::move(weights), what, module);
-}
-
-void drop_view_heads(rounds::ModelWeights& weights) {
-  take_view_heads(weights);
 }
 
 }  // namespace frag::trainer

@@ -30,7 +30,4 @@ Classifier classifier_of(ModelCard card, rounds::ModelWeights weights, const std
 Classifier classifier_of(const rounds::WeightsFile& file, const std::string& what,
                          const ModuleFile* module = nullptr);
 
-// Leaves only the tensors of the network.
-void drop_view_heads(rounds::ModelWeights& weights);
-
 }  // namespace frag::trainer

@@ -83,7 +83,9 @@ def check_other_commands():
     assert "Training has used 18" in program("fragtrain", *own)
 
     save(stripes(True, 5, (400, 300)), "large.png")
-    warnings = json.loads(program("fragtrain", "predict", "model", "large.png", "--json"))["warnings"]
+    warnings = json.loads(program("fragtrain", "predict", "model", "large.png", "--json"))[
+        "warnings"
+    ]
     assert any("larger than those in training" in one for one in warnings), warnings
     assert "own views" in program("fragtrain", "predict", "model", "new", "--views", 8, status=2)
     program("fragtrain", "fit", "first.frag", "--from", "model", "--epochs", 1, "-o", "tuned")
@@ -124,7 +126,11 @@ def check_masks():
         "values = { down = 255, across = 80 }\nmin_share = 1\n"
     )
     made = auto("slides", "by-mask", "--recipe", "masks.toml")
-    assert (made["verdict"]["unit"], made["verdict"]["groups"], made["views"]) == ("fragment", 4, None)
+    assert (made["verdict"]["unit"], made["verdict"]["groups"], made["views"]) == (
+        "fragment",
+        4,
+        None,
+    )
     assert made["verdict"]["balanced_accuracy"] > 0.9, made["verdict_text"]
     program("fragtrain", "predict", "by-mask", "slides/0.png", "--fragments", "tiles.csv")
     for row in table("tiles.csv"):

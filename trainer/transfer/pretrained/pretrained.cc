@@ -13,6 +13,7 @@
 #include "libfrag/base/unicode.h"
 #include "libfrag/weights/optimiser_tensors.h"
 #include "trainer/data/input_match.h"
+#include "trainer/network/view_tensors.h"
 #include "trainer/settings/module_file.h"
 #include "trainer/transfer/hub/hub.h"
 #include "trainer/transfer/hub/hub_folder.h"
@@ -22,7 +23,6 @@
 #include "trainer/transfer/pretrained/torch_file.h"
 #include "trainer/transfer/pretrained/transformer_weights.h"
 #include "trainer/transfer/refuse.h"
-#include "trainer/viewing/classifier.h"
 
 namespace frag::trainer {
 namespace {
@@ -139,7 +139,7 @@ void adopt_own(Pretrained& pretrained) {
   const ModelCard card = model_card_from_json(pretrained.weights.layout.card, "model card");
   pretrained.card = card;
   pretrained.weights = rounds::trained_network(std::move(pretrained.weights));
-  if (!card.views.empty()) drop_view_heads(pretrained.weights);
+  if (!card.views.empty()) take_view_heads(pretrained.weights);
   pretrained.mean = card.mean;
   pretrained.deviation = card.deviation;
   pretrained.norm_epsilon = card.norm_epsilon;

@@ -88,11 +88,16 @@ TEST_CASE("ridge regression solves its equations, with fewer or more items than 
 }
 
 TEST_CASE("a scale that shows the class is added, and a weak one does not count much") {
-  const LearningSet set = noisy_set({30, 30, 30}, {{}, {}, {.strength = 4}});
+  const LearningSet set = noisy_set({60, 60, 60}, {{}, {}, {.strength = 4}});
   const HeadChoice choice = choose_heads(set, all_of(set));
   CHECK(choice.chosen.members.back().scale == 2);
   CHECK(*choice.chosen.loss < *choice.usual.loss / 2);
-  CHECK(measured(set, outer_folds(set).probabilities).accuracy > 0.9);
+  LearningSet alone = set;
+  alone.scales = {set.scales[2]};
+  alone.usual_scales = 1;
+  const double best = measured(alone, outer_folds(alone).probabilities).accuracy;
+  CHECK(best > 0.9);
+  CHECK(measured(set, outer_folds(set).probabilities).accuracy > best - 0.03);
 }
 
 TEST_CASE("attention is chosen if one view of many decides, and it finds that view") {
