@@ -70,7 +70,7 @@ frag_library(tiff O1
 # Highway compiles this file once per instruction set.
 set_source_files_properties(image/kernel/render_kernel.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 frag_library(image
-  SOURCES image/blur.cc image/channel_stack.cc image/contrast.cc image/convert.cc
+  SOURCES image/bicubic.cc image/blur.cc image/channel_stack.cc image/contrast.cc image/convert.cc
           image/deflate_literals.cc image/draw.cc image/encode.cc image/formats/bio_formats.cc
           image/formats/bmp.cc image/formats/extra_sample.cc image/formats/formats.cc
           image/formats/jpeg_decode.cc image/formats/openers.cc image/formats/raw_sets.cc

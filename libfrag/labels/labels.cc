@@ -157,6 +157,13 @@ class Scanner {
 
   LabelTable read_label_table(const std::vector<std::string>& names) {
     const fs::path path = images_ / rule_.file;
+    if (!fs::exists(path) && fs::is_regular_file(rule_.file)) {
+      throw Error(
+          Errc::not_found,
+          path.string() +
+              ": no such file; the table's path counts from the folder of images, so write " +
+              fs::relative(rule_.file, images_).string());
+    }
     const TableContext context{
         options_.decoder,
         options_.has_group_rule || rule_.expression.find("(?P<group>") != std::string::npos, names,

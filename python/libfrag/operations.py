@@ -152,7 +152,11 @@ class Prediction:
 
 
 def predict(
-    run: Path, images: Path | Iterable[Path], *, pixel_size: float | None = None
+    run: Path,
+    images: Path | Iterable[Path],
+    *,
+    pixel_size: float | None = None,
+    group: str | None = None,
 ) -> list[Prediction]:
     """Classifies images with a run or weights file of `fragtrain`, which must be installed.
 
@@ -160,9 +164,10 @@ def predict(
     which files were ignored is said with warnings.warn().
 
     pixel_size: of the images, in micrometres. Default: what each file states.
+    group: for a classifier of groups, the expression that finds them. Default: as in training.
     """
     given = [images] if isinstance(images, (str, os.PathLike)) else images
-    arguments = [run, *given, *_fragtrain.options({"pixel_size": pixel_size})]
+    arguments = [run, *given, *_fragtrain.options({"pixel_size": pixel_size, "group": group})]
     answer = _fragtrain.run("predict", arguments, quiet=True, answers=("partial", "bad_input"))
     for remark in answer.get("notes", []) + answer.get("warnings", []):
         warnings.warn(remark.replace("--pixel-size", "pixel_size"), stacklevel=2)

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "trainer/automatic/automatic.h"
 
+#include <algorithm>
 #include <cstdio>
 #include <set>
 #include <utility>
 
 #include "libfrag/base/file.h"
+#include "libfrag/base/note.h"
 #include "libfrag/base/text.h"
 #include "libfrag/dataset/renderer.h"
 #include "libfrag/recipe_options/recipe_options.h"
@@ -24,14 +26,24 @@ namespace {
 constexpr std::size_t kFoldsFromScratch = 3;  // each trains a network
 constexpr std::uint64_t kMostFragmentItems = 3000;
 
+DataRequest data_request(const AutoRequest& request) {
+  DataRequest data = request.data;
+  data.keeps_groups = request.per_group;
+  data.before_writing = [model = request.model] { begin_model(model); };
+  return data;
+}
+
 class AutoRun {
  public:
+  // A wrong --from is found before the images are cut.
   AutoRun(const AutoRequest& request, Choices& choices)
       : request_(request),
         choices_(choices),
-        data_(prepare_data(request.data, request.model, choices)),
+        named_(request.encoder.from.empty() ? std::nullopt
+                                            : std::optional(read_encoder(request.encoder))),
+        data_(prepare_data(data_request(request), request.model, choices)),
         catalog_(data_.folder->catalog()),
-        from_{catalog_, data_.groups, sources_in(catalog_, request.split)} {
+        from_{catalog_, data_.groups, sources_in(catalog_, request.split), data_.own_groups} {
     print_skipped(data_.skipped);
     print_notes(data_.notes);
     for (std::string& warning : std::exchange(data_.warnings, {})) warn(std::move(warning));
@@ -40,18 +52,21 @@ class AutoRun {
   Json run() {
     const Unit unit = choose_unit();
     check_classes_present();
+    const SeenCounts seen = seen_by_encoder();
     const Learned learned = learn(unit);
     const Trial trial = trial_of(learned);
-    const Verdict verdict = judge(trial);
+    Verdict verdict = judge(trial);
+    warn_if_seen(verdict, seen);
     const Json record = record_of(learned.classifier.card(), verdict);
     const auto image_of = [&](std::size_t item) { return shown(learned.items, item); };
     const std::string report =
-        auto_report(request_.model.string(), choices_, trial, verdict, data_.warnings, image_of);
+        auto_report(request_.model.string(), choices_, trial, verdict, remarks(), image_of);
     write_file_atomic(request_.model / kModelRecord, json_text(record, 2) + "\n");
     write_file_atomic(request_.model / kModelHeldOut,
                       held_out_csv(trial, verdict, data_.group_names));
     write_file_atomic(request_.model / kModelReport, report);
     write_file_atomic(request_.model / kModelWeights, learned.classifier.weights());
+    end_model(request_.model);
     return record;
   }
 
@@ -59,6 +74,27 @@ class AutoRun {
   void warn(std::string warning) {
     std::fprintf(stderr, "warning: %s\n", warning.c_str());
     data_.warnings.push_back(std::move(warning));
+  }
+
+  // What it has learned of these images is in every fold.
+  SeenCounts seen_by_encoder() const {
+    if (!named_ || named_->seen().trainings.empty()) return {};
+    ModelCard card;
+    card.seen = named_->seen();
+    return count_seen({0, {}, from_.sources, {}}, card, catalog_);
+  }
+
+  std::vector<std::string> remarks() const {
+    constexpr std::size_t kNamedImages = 10;
+    std::vector<std::string> all = data_.warnings;
+    const std::vector<SkippedImage>& skipped = data_.skipped;
+    for (std::size_t i = 0; i < std::min(skipped.size(), kNamedImages); ++i)
+      all.push_back("Left out " + skipped[i].name + ": " + skipped[i].reason);
+    if (skipped.size() > kNamedImages)
+      all.push_back("Left out " + format_count(skipped.size() - kNamedImages) +
+                    " more; auto.json lists all");
+    for (const std::string& note : data_.notes) all.push_back("Note: " + note);
+    return all;
   }
 
   Unit choose_unit() {
@@ -104,7 +140,8 @@ class AutoRun {
   Learned learn(Unit unit) {
     const double seconds = 60 * request_.minutes;
     std::string problem;
-    if (auto encoder = open_encoder(request_.encoder, catalog_, choices_, problem)) {
+    if (auto encoder = open_encoder(request_.encoder, std::exchange(named_, {}), catalog_, choices_,
+                                    problem)) {
       return learn_with_encoder(
           std::move(encoder),
           {*data_.folder, from_, unit, seconds, request_.seed, request_.encoder.features},
@@ -141,10 +178,9 @@ class AutoRun {
     describe_sources(trial, catalog_);
     for (std::size_t i = 0; i < items.size(); ++i) {
       trial.groups[i] = items[i].group;
-      if (learned.items.unit == Unit::group)
-        trial.names[i] = catalog_.sources().group(trial.sources[i]);
+      if (learned.items.unit == Unit::group) trial.names[i] = data_.own_groups[trial.sources[i]];
       if (learned.items.unit == Unit::fragment)
-        trial.names[i] += ", id " + std::to_string(items[i].fragment);
+        trial.names[i] += place_text(catalog_, items[i].fragment);
     }
     for (const Column& column : data_.columns) {
       trial.columns.push_back({column.name, {}});
@@ -180,6 +216,7 @@ class AutoRun {
 
   const AutoRequest& request_;
   Choices& choices_;
+  std::optional<Pretrained> named_;
   PreparedData data_;
   const Catalog& catalog_;
   const ItemSources from_;
@@ -188,8 +225,15 @@ class AutoRun {
 }  // namespace
 
 Json make_classifier(const AutoRequest& request, Choices& choices) {
-  check_model_folder(request.model, request.data.force);
-  return AutoRun(request, choices).run();
+  check_model_folder(request.model, request.data);
+  try {
+    return AutoRun(request, choices).run();
+  } catch (const Error&) {
+    const std::filesystem::path previous = request.model / kModelPrevious;
+    if (std::filesystem::exists(previous / kModelWeights))
+      print_note("the earlier classifier is in " + previous.string());
+    throw;
+  }
 }
 
 }  // namespace frag::trainer

@@ -60,12 +60,12 @@ std::vector<Wish> wishes_for(const ImageSize& size, const EncoderCosts& encoder)
   return wishes;
 }
 
+}  // namespace
+
 double seconds_of(const ViewScale& scale, const EncoderCosts& encoder) {
   const auto operations = static_cast<double>(encoder.operations(scale.input));
   return static_cast<double>(scale.most) * (operations / kOperationsPerSecond + kSecondsPerView);
 }
-
-}  // namespace
 
 double seconds_to_prepare(const std::vector<ImageSize>& images) {
   double seconds = kSecondsToBegin;

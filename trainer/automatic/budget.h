@@ -31,6 +31,9 @@ struct ViewBudget {
   double enough_seconds = 0;      // with all views that are worth their time
 };
 
+// What the views of one image take.
+double seconds_of(const ViewScale& scale, const EncoderCosts& encoder);
+
 // What cutting, auditing and decoding take, whatever the views. Slides do not count: most of their
 // time goes to reading them once, which no choice shortens.
 double seconds_to_prepare(const std::vector<ImageSize>& images);

@@ -27,7 +27,7 @@ Choice explain_budget(const ViewBudget& budget, double seconds) {
   std::vector<std::string> parts(budget.scales.size());
   std::ranges::transform(budget.scales, parts.begin(), describe);
   std::string reason = "about " + format_seconds(std::round(budget.seconds)) + " on two cores";
-  if (budget.seconds > seconds) reason += ", the least for so many images";
+  if (budget.seconds > seconds) reason += ", the least for this many images";
   if (budget.enough_seconds > budget.seconds + 1) {
     reason += "; --minutes " + format_fixed(std::ceil(budget.enough_seconds / 60), 0) +
               " allows all useful views";

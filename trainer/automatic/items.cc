@@ -88,7 +88,7 @@ Items group_items(const ItemSources& from) {
   Items items{.unit = Unit::group, .all = {}, .folds = {}};
   std::map<std::string_view, std::size_t> places;
   for (const std::uint32_t source : from.sources) {
-    const auto [place, is_new] = places.try_emplace(table.group(source), items.all.size());
+    const auto [place, is_new] = places.try_emplace(from.own_groups[source], items.all.size());
     const std::uint32_t label = table.class_number(source);
     if (is_new) items.all.push_back({.sources = {}, .label = label, .group = from.groups[source]});
     Item& item = items.all[place->second];

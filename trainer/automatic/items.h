@@ -36,6 +36,7 @@ struct ItemSources {
   const Catalog& catalog;
   std::span<const std::uint32_t> groups;
   std::vector<std::uint32_t> sources;
+  std::span<const std::string> own_groups{};  // of each source, before copies were united
 };
 
 // Those of one split; empty: of all. Throws Errc::not_found if there are none.
@@ -44,7 +45,7 @@ std::vector<std::uint32_t> sources_in(const Catalog& catalog, const std::string&
 std::vector<ImageSize> sizes_of(const ItemSources& from);
 
 Items image_items(const ItemSources& from);
-// One for each group of the catalogue. Throws Errc::bad_input if it has several classes.
+// One for each of the own groups. Throws Errc::bad_input if it has several classes.
 Items group_items(const ItemSources& from);
 // At most `most` fragments, in ascending order: as evenly over the classes as they allow, and
 // within a class over the sources.

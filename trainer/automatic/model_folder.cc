@@ -1,36 +1,65 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "trainer/automatic/model_folder.h"
 
+#include <array>
 #include <string>
+#include <vector>
 
 #include "libfrag/base/error.h"
 #include "libfrag/base/file.h"
-#include "trainer/automatic/preparing_types.h"
 #include "trainer/runs/run_folder.h"
 
 namespace frag::trainer {
+namespace {
 
-void check_model_folder(const std::filesystem::path& model, bool force) {
-  namespace fs = std::filesystem;
+namespace fs = std::filesystem;
+
+constexpr std::array kModelResults{kModelWeights, kModelRecord, kModelHeldOut, kModelReport};
+
+bool is_from_auto(const fs::path& model) {
+  const fs::path recipe = model / kModelRecipe;
+  return fs::is_regular_file(recipe) && read_file(recipe).starts_with(kRecipeTitle);
+}
+
+}  // namespace
+
+void check_model_folder(const fs::path& model, const DataRequest& request) {
   const auto refuse = [&](const std::string& problem) {
     throw Error(Errc::usage, model.string() + " " + problem);
   };
   if (!fs::exists(model)) return;
   if (!fs::is_directory(model)) refuse("is a file; give -o a new folder");
   if (fs::exists(model / kRunFile)) refuse("holds a training run; give -o a new folder");
-  if (fs::exists(model / kModelRecord)) {
-    if (fs::exists(model / kModelWeights) && !force)
+  if (is_from_auto(model)) {
+    if (fs::exists(model / kModelWeights) && !request.force)
       refuse("holds a classifier; give -o a new folder, or add --force to replace it");
     return;
   }
-  // An interrupted run has left its recipe, which begins with a comment of ours.
-  const fs::path recipe = model / kModelRecipe;
-  const bool has_own_recipe =
-      fs::is_regular_file(recipe) && read_file(recipe).starts_with(kRecipeTitle);
-  for (const std::string name : {kModelWeights, kModelHeldOut, kModelReport, kModelRecipe}) {
-    if (fs::exists(model / name) && (name != kModelRecipe || !has_own_recipe))
-      refuse("has a file " + name + " that auto would replace; give -o a new folder");
+  std::vector<std::string> names{kModelRecipe, kModelPrevious};
+  names.insert(names.end(), kModelResults.begin(), kModelResults.end());
+  std::error_code absent;
+  if (!fs::equivalent(model / kModelDataset, request.places.at(0), absent))
+    names.insert(names.end(), {kModelDataset, kModelGroups});
+  for (const std::string& name : names) {
+    if (fs::exists(model / name))
+      refuse("has a " + name + " that auto would replace; give -o a new folder");
   }
+}
+
+void begin_model(const fs::path& model) {
+  if (!is_from_auto(model))
+    write_file_atomic(model / kModelRecipe, std::string(kRecipeTitle) + "\n");
+  if (!fs::exists(model / kModelWeights)) return;
+  make_folders(model / kModelPrevious);
+  for (const char* name : kModelResults) {
+    if (fs::exists(model / name)) rename_durable(model / name, model / kModelPrevious / name);
+  }
+}
+
+void end_model(const fs::path& model) {
+  std::error_code stays;  // such as a folder with other files in it
+  for (const char* name : kModelResults) fs::remove(model / kModelPrevious / name, stays);
+  fs::remove(model / kModelPrevious, stays);
 }
 
 }  // namespace frag::trainer

@@ -5,6 +5,8 @@
 
 #include <filesystem>
 
+#include "trainer/automatic/preparing_types.h"
+
 namespace frag::trainer {
 
 inline constexpr const char* kModelWeights = "weights.safetensors";  // written last
@@ -12,8 +14,16 @@ inline constexpr const char* kModelRecord = "auto.json";
 inline constexpr const char* kModelHeldOut = "held-out.csv";
 inline constexpr const char* kModelReport = "report.html";
 
+// Holds the results of the last run until those of the next one are complete.
+inline constexpr const char* kModelPrevious = "previous";
+
 // Throws Errc::usage if `model` is a file, holds a training run or files of the same names from
-// elsewhere, or holds a finished classifier that `force` does not allow to replace.
-void check_model_folder(const std::filesystem::path& model, bool force);
+// elsewhere, or holds a finished classifier that the request does not allow to replace.
+void check_model_folder(const std::filesystem::path& model, const DataRequest& request);
+
+// Marks the folder as ours, and moves earlier results aside: they would not fit the new dataset.
+void begin_model(const std::filesystem::path& model);
+// Removes those.
+void end_model(const std::filesystem::path& model);
 
 }  // namespace frag::trainer

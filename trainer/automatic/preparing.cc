@@ -72,6 +72,7 @@ void copy_for_model(const DataRequest& request, const fs::path& model, PreparedD
   const auto mirrors = mirrors_for_copy(request.places, {}, dataset);
   require_two_classes(mirrors->catalog().classes(), mirrors->catalog().recipe().labels);
   make_folders(model);
+  request.before_writing();
   std::optional<Progress> progress;
   const MirrorCopy copy = copy_dataset(
       *mirrors, dataset, request.force ? OtherDataset::move_aside : OtherDataset::refuse,
@@ -103,6 +104,11 @@ void describe_given(const Catalog& catalog, Choices& choices, PreparedData& data
   choices.add({"tile",
                recipe.fit == Fit::whole ? "whole images" : std::to_string(recipe.tile) + " px",
                "as in the dataset"});
+  if (recipe.labels.from == LabelsFrom::csv) {
+    data.notes.emplace_back(
+        "a dataset lacks the other columns of its table, such as a site or scanner; to check "
+        "whether they predict the class, give the images with --labels");
+  }
   if (const std::string note = note_on_scales(catalog); !note.empty()) data.notes.push_back(note);
 }
 
@@ -151,14 +157,18 @@ PreparedData prepare_data(const DataRequest& request, const fs::path& model, Cho
   } else {
     require_no_recipe(request);
     if (kind == DataKind::mirrors) copy_for_model(request, model, data);
-    if (kind == DataKind::dataset) open_for_model(request.places.front(), model, data);
+    if (kind == DataKind::dataset) {
+      open_for_model(request.places.front(), model, data);
+      request.before_writing();
+    }
     describe_given(data.folder->catalog(), choices, data);
   }
   choices.add(choice_of_labels(data.folder->catalog()));
   find_groups(request.groups, keeps_splits, choices, data);
   const fs::path table = model / kModelGroups;
-  if (is_own) store_groups(table, !request.groups.empty(), keeps_splits, data);
-  write_model_recipe(model, data.folder->catalog(), is_own && fs::exists(table));
+  if (is_own) store_groups(table, request, keeps_splits, data);
+  const bool has_groups = lies_within(data.folder->path(), model) && fs::exists(table);
+  write_model_recipe(model, data.folder->catalog(), has_groups);
   return data;
 }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "trainer/automatic/preparing_groups.h"
 
+#include <algorithm>
 #include <map>
 #include <set>
 #include <string>
@@ -64,6 +65,15 @@ std::string origin_of_groups(const Recipe& recipe, bool has_table) {
   return "from the labels or the dataset";
 }
 
+std::string advice_on_groups(const Catalog& catalog) {
+  bool nested = catalog.recipe().labels.from == LabelsFrom::folder;
+  for (std::size_t i = 0; nested && i < catalog.sources().size(); ++i)
+    nested = std::ranges::count(catalog.sources().name(i), '/') > 1;
+  return std::string("each image counts as independent; ") +
+         (nested ? "if each subfolder is one specimen or patient, give --group '([^/]+/[^/]+)/'"
+                 : "if several show one specimen or patient, give --group or --groups");
+}
+
 void warn_of_classes(const Catalog& catalog, const std::vector<SourcePair>& copies,
                      std::vector<std::string>& warnings) {
   if (catalog.recipe().labels.within_sources()) return;
@@ -102,7 +112,7 @@ Choice choice_of_copies(const SourceTable& sources, const std::vector<SourcePair
       sources.size() > kMostAudited
           ? "with over " + format_count(kMostAudited) +
                 " images, only equal pixels count; frag check also finds changed copies"
-          : "the audit compared all images, also turned, mirrored and resized";
+          : "the audit finds them also if mirrored, resized or rotated by 90 degrees";
   if (copies.empty()) return {"copies", "none", compared};
   std::set<std::uint32_t> involved;
   for (const auto& [one, other] : copies) involved.insert({one, other});
@@ -113,13 +123,12 @@ Choice choice_of_copies(const SourceTable& sources, const std::vector<SourcePair
               std::string(sources.name(copies.front().second)) + "; " + compared};
 }
 
-std::string table_of_groups(const SourceTable& sources, const PreparedData& data) {
-  std::vector<std::uint32_t> members(data.group_names.size());
-  for (const std::uint32_t group : data.groups) ++members[group];
+std::string table_of_groups(const SourceTable& sources, const SourceNames& groups) {
+  std::map<std::string, std::uint32_t> members;
+  for (const std::string& group : groups) ++members[group];
   std::string csv = "source,group\n";
   for (std::size_t i = 0; i < sources.size(); ++i) {
-    if (members[data.groups[i]] < 2) continue;
-    csv += csv_cell(sources.name(i)) + "," + csv_cell(data.group_names[data.groups[i]]) + "\n";
+    if (members[groups[i]] > 1) csv += csv_cell(sources.name(i)) + "," + csv_cell(groups[i]) + "\n";
   }
   return csv;
 }
@@ -130,7 +139,7 @@ void find_groups(const std::filesystem::path& table, bool keeps_splits, Choices&
                  PreparedData& data) {
   const Catalog& catalog = data.folder->catalog();
   const SourceTable& sources = catalog.sources();
-  const SourceNames given = given_groups(*data.folder, table);
+  const SourceNames& given = data.own_groups = given_groups(*data.folder, table);
   const std::vector<SourcePair> copies =
       sources.size() > kMostAudited ? find_equal_sources(catalog) : find_copies(*data.folder);
   std::map<std::string, std::uint32_t> number_of;
@@ -141,28 +150,27 @@ void find_groups(const std::filesystem::path& table, bool keeps_splits, Choices&
   }
   data.stated_groups = joins_others(given, unite_groups(plain_groups(catalog), copies));
   choices.add({"groups", count_of(count_distinct(given), "group"),
-               data.stated_groups
-                   ? origin_of_groups(catalog.recipe(), !table.empty())
-                   : "each image counts as independent; if several show one specimen or patient, "
-                     "give --group or --groups"});
+               data.stated_groups ? origin_of_groups(catalog.recipe(), !table.empty())
+                                  : advice_on_groups(catalog)});
   choices.add(choice_of_copies(sources, copies, number_of.size()));
   warn_of_classes(catalog, copies, data.warnings);
   if (keeps_splits) warn_of_splits(sources, copies, data.warnings);
 }
 
 // resplit() would overrule stated splits, and give an id that no cut gives.
-void store_groups(const std::filesystem::path& file, bool needs_table, bool keeps_splits,
+void store_groups(const std::filesystem::path& file, const DataRequest& request, bool keeps_splits,
                   PreparedData& data) {
   Tables tables = data.folder->read_tables();
+  SourceNames groups = data.own_groups;
   bool changed = false;
-  for (std::size_t i = 0; i < tables.sources.size(); ++i) {
-    const std::string& group = data.group_names[data.groups[i]];
-    if (normal_form(tables.sources.group(i)) == group) continue;
-    tables.sources.set_group(i, group);
+  for (std::size_t i = 0; i < groups.size(); ++i) {
+    if (!request.keeps_groups) groups[i] = data.group_names[data.groups[i]];
+    if (normal_form(tables.sources.group(i)) == groups[i]) continue;
+    tables.sources.set_group(i, groups[i]);
     changed = true;
   }
-  if (changed || needs_table) {
-    write_file_atomic(file, table_of_groups(tables.sources, data));
+  if (changed || !request.groups.empty()) {
+    write_file_atomic(file, table_of_groups(tables.sources, groups));
   } else {
     std::filesystem::remove(file);
   }

@@ -16,8 +16,9 @@ void find_groups(const std::filesystem::path& table, bool keeps_splits, Choices&
                  PreparedData& data);
 
 // Gives the dataset of `data` these groups, and opens it again. It is then the one that a cut with
-// the table `file` makes, which is written if `needs_table` or if groups changed, else removed.
-void store_groups(const std::filesystem::path& file, bool needs_table, bool keeps_splits,
+// the table `file` makes, which is written if the request has a table or if groups changed, else
+// removed.
+void store_groups(const std::filesystem::path& file, const DataRequest& request, bool keeps_splits,
                   PreparedData& data);
 
 }  // namespace frag::trainer

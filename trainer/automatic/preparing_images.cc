@@ -58,6 +58,7 @@ AskedRecipe with_auto_defaults(const DataRequest& request, bool of_slides) {
   };
   by_default("tile", kAutoTile);
   by_default("split", "train");
+  if (request.seed) keys.emplace_back("seed", std::to_string(*request.seed));
   by_default("angles", of_slides ? kSlideAngles : kImageAngles);
   // Masks and outlines say themselves what counts, and glass may be one of their classes.
   if (of_slides && !own.states("min_foreground") && !own.provisional().labels.within_sources())
@@ -116,8 +117,8 @@ bool has_a_file_of(const fs::path& dataset, const std::vector<LabelledFile>& fil
 }
 
 // cut() replaces only a dataset that has one of the names; here all images may have moved.
-void remove_if_renamed(const fs::path& dataset, const SourceScan& scan, bool force) {
-  if (!fs::exists(dataset / kDatasetFile)) return;
+bool holds_renamed(const fs::path& dataset, const SourceScan& scan, bool force) {
+  if (!fs::exists(dataset / kDatasetFile)) return false;
   try {
     require_replaceable(dataset, scan.files);
   } catch (const Error& error) {
@@ -127,15 +128,17 @@ void remove_if_renamed(const fs::path& dataset, const SourceScan& scan, bool for
                                    " is a dataset of other images; choose another folder with -o, "
                                    "or replace it with --force");
     }
-    fs::remove_all(dataset);
+    return true;
   }
+  return false;
 }
 
 void tell_tile(const SettledRecipe& settled, Choices& choices, PreparedData& data) {
   const Recipe& recipe = settled.recipe;
   if (recipe.fit == Fit::whole) return choices.add({"tile", "whole images", "as you asked"});
   const std::string tile = std::to_string(recipe.tile) + " px";
-  choices.add({"tile", tile + " at " + count_of(recipe.make_angles().size(), "angle"),
+  choices.add({"tile",
+               tile + " at " + count_of(recipe.make_angles().size(), "angle") + " in the dataset",
                settled.reason.empty() ? "as you asked" : settled.reason});
   if (!settled.is_forced) return;
   data.warnings.push_back("the tile is only " + tile + ", because " + settled.reason +
@@ -170,6 +173,15 @@ std::vector<Column> columns_by_source(const Survey& survey, const SourceTable& s
       columns[k].values[i] = entry->second->others[k];
   }
   return columns;
+}
+
+void warn_of_unlisted(const SourceScan& scan, std::vector<std::string>& warnings) {
+  const auto first = std::ranges::find(scan.left_out, LeftOutFor::unlisted, &LeftOut::reason);
+  if (first == scan.left_out.end()) return;
+  const auto count = std::ranges::count(scan.left_out, LeftOutFor::unlisted, &LeftOut::reason);
+  warnings.push_back("the table gives no class to " +
+                     count_of(static_cast<std::uint64_t>(count), "image") + ", for example " +
+                     first->name + "; the classifier does not learn from those");
 }
 
 bool states_splits(const Survey& survey) {
@@ -220,11 +232,13 @@ bool cut_for_model(const DataRequest& request, const fs::path& model, Choices& c
   options.on_existing = OnExisting::replace;
   if (slides.slides > 0 && !slides.needs_storing) options.storage = Storage::in_place;
   options.groups = request.groups;
-  remove_if_renamed(options.dataset, survey.scan, request.force);
+  const bool is_renamed = holds_renamed(options.dataset, survey.scan, request.force);
   tell_tile(settled, choices, data);
   tell_slides(slides, options, choices);
 
   make_folders(model);
+  request.before_writing();
+  if (is_renamed) fs::remove_all(options.dataset);
   CutResult result = cut(options);
   data.folder = std::make_unique<const DatasetFolder>(options.dataset);
   const Catalog& catalog = data.folder->catalog();
@@ -237,6 +251,7 @@ bool cut_for_model(const DataRequest& request, const fs::path& model, Choices& c
   data.columns = columns_by_source(survey, catalog.sources());
   data.skipped = std::move(result.skipped);
   data.notes = std::move(result.notes);
+  warn_of_unlisted(survey.scan, data.warnings);
   return states_splits(survey);
 }
 

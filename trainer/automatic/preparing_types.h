@@ -5,7 +5,9 @@
 
 #include <cstdint>
 #include <filesystem>
+#include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -28,7 +30,10 @@ struct DataRequest {
   std::filesystem::path recipe{};
   std::vector<std::pair<std::string, std::string>> keys{};
   std::filesystem::path groups{};
-  bool force = false;  // replace a dataset of other images in the model's folder
+  bool force = false;                   // replace a dataset of other images in the model's folder
+  std::optional<std::uint64_t> seed{};  // of the split, if it cuts
+  bool keeps_groups = false;            // the dataset does not get the united groups of copies
+  std::function<void()> before_writing = [] {};  // called once, when the images are accepted
 };
 
 struct PreparedData {
@@ -39,6 +44,7 @@ struct PreparedData {
   std::vector<Column> columns;           // values per source
   std::vector<SkippedImage> skipped;
   std::vector<std::string> warnings, notes;
+  std::vector<std::string> own_groups;  // per source, before copies are united
 };
 
 }  // namespace frag::trainer

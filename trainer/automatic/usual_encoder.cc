@@ -19,10 +19,11 @@ bool is_trouble_with_hub(const Error& error) {
 
 }  // namespace
 
-std::unique_ptr<Encoder> open_encoder(EncoderRequest request, const Catalog& catalog,
-                                      Choices& choices, std::string& problem) {
-  if (!request.from.empty()) {
-    auto encoder = std::make_unique<Encoder>(request, catalog);
+std::unique_ptr<Encoder> open_encoder(EncoderRequest request, std::optional<Pretrained> named,
+                                      const Catalog& catalog, Choices& choices,
+                                      std::string& problem) {
+  if (named) {
+    auto encoder = std::make_unique<Encoder>(request, std::move(*named), catalog);
     choices.add({"encoder", request.from, "as --from says"});
     return encoder;
   }
@@ -36,7 +37,7 @@ std::unique_ptr<Encoder> open_encoder(EncoderRequest request, const Catalog& cat
   request.from = std::string(kUsualEncoder) + "@" + kUsualCommit;
   std::unique_ptr<Encoder> encoder;
   try {
-    encoder = std::make_unique<Encoder>(std::move(request), catalog);
+    encoder = std::make_unique<Encoder>(request, catalog);
   } catch (const Error& error) {
     if (!is_trouble_with_hub(error)) throw;
     choices.add({"encoder", "none", "the Hugging Face hub does not deliver DINOv2-S"});

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "trainer/automatic/choices.h"
@@ -11,9 +12,10 @@
 
 namespace frag::trainer {
 
-// The encoder of `request`, or DINOv2-S if its `from` is empty. Null if that one cannot be had or
+// The encoder with the weights `named`, or else DINOv2-S. Null if that one cannot be had or
 // does not suit the images; `problem` then says why, and what to do. Errors as Encoder.
-std::unique_ptr<Encoder> open_encoder(EncoderRequest request, const Catalog& catalog,
-                                      Choices& choices, std::string& problem);
+std::unique_ptr<Encoder> open_encoder(EncoderRequest request, std::optional<Pretrained> named,
+                                      const Catalog& catalog, Choices& choices,
+                                      std::string& problem);
 
 }  // namespace frag::trainer

@@ -2,6 +2,7 @@
 #include "trainer/automatic/with_encoder.h"
 
 #include <algorithm>
+#include <cmath>
 #include <numeric>
 #include <set>
 #include <utility>
@@ -21,7 +22,8 @@ namespace {
 
 // More folds learn from more of the items, which matters only if these are few.
 constexpr std::size_t kFewItems = 300, kFoldsOfFew = 10, kFoldsOfMany = 5;
-constexpr std::size_t kViewsForAttention = 12;  // per item, on average
+constexpr std::size_t kViewsForAttention = 12;    // per item, on average
+constexpr std::size_t kClassesForAttention = 20;  // its time grows with their number
 // The limit of textures is for the median of several fragments. One view exceeds it by chance.
 constexpr double kLimitOfOneView = 1.5;
 
@@ -89,8 +91,11 @@ class EncoderLearner {
     items_ = fragment_items(task_.from,
                             plan_fragments(costs, task_.seconds - seconds_to_prepare(sizes)));
     budget_.scales = {{.tile = 0, .input = costs.input}};
+    const double expected = seconds_to_prepare(sizes) + static_cast<double>(items_.all.size()) *
+                                                            seconds_of(budget_.scales[0], costs);
     choices_.add({"embed", count_of(items_.all.size(), "fragment"),
-                  "each has its own class; they are spread over classes and images"});
+                  "spread over classes and images; about " + format_seconds(std::round(expected)) +
+                      " on two cores"});
   }
 
   LearningSet learning_set(std::vector<Bags> scales) const {
@@ -99,7 +104,8 @@ class EncoderLearner {
                     .groups = {},
                     .folds = items_.folds,
                     .usual_scales = budget_.usual_scales};
-    set.attended = scale_to_attend(set.scales, items_.all.size());
+    if (set.labels.classes <= kClassesForAttention)
+      set.attended = scale_to_attend(set.scales, items_.all.size());
     for (const Item& item : items_.all) {
       set.labels.of_items.push_back(item.label);
       set.groups.push_back(item.group);

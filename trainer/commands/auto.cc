@@ -28,7 +28,7 @@ AutoRequest auto_request(const AutoArguments& arguments) {
   request.data.recipe = arguments.recipe.file;
   for (const KeyText& key : arguments.recipe.keys) {
     if (key.first == "seed") {
-      request.seed = make_recipe({}, {&key, 1}).seed;
+      request.data.seed = request.seed = make_recipe({}, {&key, 1}).seed;
     } else {
       request.data.keys.push_back(key);
     }

@@ -65,7 +65,7 @@ void run(const ExportArguments& arguments) {
               input.c_str(), join(card.classes, ", ").c_str(), format_bytes(file.size()).c_str());
   if (arguments.form != "onnx") return;
   print_view_inputs(card.views);
-  std::printf("resize fragments by %s\n", kResizing);
+  std::printf("resize fragments by %s\n", resizing_of(card));
 }
 
 }  // namespace

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+#include <algorithm>
 #include <cstdio>
 #include <filesystem>
 #include <functional>
@@ -116,7 +117,8 @@ class Predict {
                        .trained = facts_of(network_.card()),
                        .pixel_size = arguments.pixel_size,
                        .as_cut = arguments.as_cut,
-                       .fields = &fields_};
+                       .fields = &fields_,
+                       .for_views = classifier_.has_views()};
     if (!arguments.channel_files.empty())
       rules.recipe.channel_files = channel_marks_of(arguments.channel_files);
     if (arguments.pixel_size > 0 && (!rules.trained.pixel_sizes || rules.trained.tile == 0)) {
@@ -251,13 +253,27 @@ void Predict::take_views(const Picture& picture, const ViewPredictor::Done& coun
   group_rule_ ? groups_[group].append(viewed) : record(viewer_->predict(picture.name, viewed));
 }
 
+// The expression is for names below a folder. Only if it finds nothing there does the folder count.
 std::string Predict::group_of(const Picture& picture) const {
-  if (picture.source && arguments_.group.empty()) return picture.group;
-  if (group_rule_->is_given()) return group_rule_->group_of(picture.name);
-  throw Error(Errc::usage,
-              arguments_.weights +
-                  " classifies groups of images; say how their names show the group, as in "
-                  "--group '(patient-\\d+)', or give a dataset");
+  const std::vector<std::string>& places = arguments_.places;
+  const auto place = std::ranges::find_if(places, [&](const std::string& one) {
+    return places.size() == 1 || picture.name.starts_with((fs::path(one) / "").string());
+  });
+  const bool in_folder = place != places.end() && fs::is_directory(*place);
+  const fs::path folder = in_folder ? *place : "";
+  const fs::path prefix = places.size() > 1 ? folder / "" : "";
+  if (picture.source && arguments_.group.empty()) return prefix.string() + picture.group;
+  if (!group_rule_->is_given()) {
+    throw Error(Errc::usage, arguments_.weights +
+                                 " classifies groups of images; give each group a subfolder and "
+                                 "add --group '([^/]+)/', or another expression that finds it");
+  }
+  const std::string name = picture.name.substr(prefix.string().size());
+  try {
+    return prefix.string() + group_rule_->group_of(name);
+  } catch (const Error&) {
+    return group_rule_->group_of(folder / name);
+  }
 }
 
 void Predict::record(const PicturePrediction& prediction) {

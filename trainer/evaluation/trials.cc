@@ -4,6 +4,7 @@
 #include <map>
 
 #include "libfrag/base/text.h"
+#include "libfrag/exporting/fragment_table.h"
 #include "trainer/evaluation/measures/members.h"
 
 namespace frag::trainer {
@@ -16,7 +17,7 @@ Verdict judge_each_fragment(const FragmentAnswers& answers, Trial trial, const C
   trial.probabilities.assign(answers.probabilities.begin(), answers.probabilities.end());
   describe_sources(trial, catalog);
   for (std::size_t i = 0; i < trial.names.size(); ++i)
-    trial.names[i] += ", id " + std::to_string(answers.ids[i]);
+    trial.names[i] += place_text(catalog, answers.ids[i]);
   return judge(trial, answers.baseline);
 }
 
@@ -40,6 +41,13 @@ Verdict judge_each_source(const FragmentAnswers& answers, Trial trial, const Cat
 }
 
 }  // namespace
+
+std::string place_text(const Catalog& catalog, FragmentId id) {
+  if (catalog.packing() != nullptr) return ", id " + std::to_string(id);
+  const SourcePoint centre = place_of(catalog, catalog.locate(id)).centre;
+  return " at x " + std::to_string(centre.x / kPositionUnit) + ", y " +
+         std::to_string(centre.y / kPositionUnit) + ", id " + std::to_string(id);
+}
 
 std::vector<std::string> describe_sources(Trial& trial, const Catalog& catalog) {
   const SourceTable& table = catalog.sources();
@@ -82,6 +90,7 @@ void warn_if_seen(Verdict& verdict, const SeenCounts& seen) {
                   : "Training may have used " + format_count(seen.cannot_tell)) +
       " of the " + count_of(seen.all(), "measured image") +
       ". The accuracy on new images may be lower.";
+  verdict.on_seen_items = surely > 0;
   verdict.warnings.insert(verdict.warnings.begin(), {"seen", text});
 }
 

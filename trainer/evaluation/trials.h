@@ -15,6 +15,9 @@
 
 namespace frag::trainer {
 
+// Follows the name of a fragment's source: its centre in pixels, and its id.
+std::string place_text(const Catalog& catalog, FragmentId id);
+
 // Replaces the trial's names, groups, widths, heights and pixel sizes by those of its `sources`.
 // Groups are numbered by first appearance; returns their names.
 std::vector<std::string> describe_sources(Trial& trial, const Catalog& catalog);

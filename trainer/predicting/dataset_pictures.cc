@@ -71,6 +71,8 @@ class DatasetPictures : public PictureSource {
       throw Error(Errc::usage, place + " has no split \"" + rules_.split + "\"; its splits are " +
                                    join(catalog_.splits(), ", "));
     }
+    if (rules_.for_views && std::ranges::count(catalog_.angles(), 0, &Angle::millidegrees) == 0)
+      rules_.angles = format_degrees(catalog_.angles().front().millidegrees);
     for (const std::int32_t degrees : parse_angles(rules_.angles))
       angles_.push_back(angle_of(degrees));
     choose_recipe();
@@ -102,13 +104,14 @@ class DatasetPictures : public PictureSource {
     const bool is_fixed = catalog_.stripped() && own.picked.size() > 1;
     rules_.as_cut = rules_.as_cut || is_fixed || !rules_.trained.recipe;
     recipe_ = rules_.as_cut ? own : recipe_for(own, rules_);
-    if (const std::string keys = changed_keys(own, recipe_); !keys.empty()) {
+    const std::string keys = changed_keys(own, recipe_);
+    if (!keys.empty() && !rules_.for_views) {
       remarks_.push_back({"the source is cut as in training (" + keys +
                           "); --as-cut keeps the fragments of its dataset"});
     }
     // The table does not tell a fragment without a class from one that is background.
     const bool unclear = catalog_.recipe().labels.within_sources() && own.leaves_out();
-    cuts_again_ = !is_fixed && (!remarks_.empty() || unclear || rules_.pixel_size > 0);
+    cuts_again_ = !is_fixed && (!keys.empty() || unclear || rules_.pixel_size > 0);
   }
 
   Picture picture_of(std::uint32_t source) const {
@@ -121,6 +124,7 @@ class DatasetPictures : public PictureSource {
         cuts_again_ || (!rules_.as_cut && differs_in(differences, Aspect::pixel_size));
     Picture picture = again ? cut_again(row, pixels) : as_cut(source, footprint);
     for (const Difference& difference : differences) {
+      if (rules_.for_views && difference.aspect == Aspect::tile) continue;
       if (!again || difference.aspect != Aspect::pixel_size)
         picture.remarks.push_back({difference.text, difference.severe});
     }

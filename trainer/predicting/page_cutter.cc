@@ -100,6 +100,7 @@ class PageCutter {
     recipe.fit = Fit::whole;
     recipe.angles = "0";
     recipe.min_detail = recipe.min_foreground = 0;
+    if (rules_.for_views) return picture_of(recipe);
     return remarked(
         picture_of(recipe),
         "the image is smaller than a tile of " + tile +

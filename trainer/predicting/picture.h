@@ -61,6 +61,7 @@ struct PictureRules {
 
   // If set, the first files of the fields that were named so far; each is classified once.
   std::set<std::string>* fields = nullptr;
+  bool for_views = false;  // fragments only say what is left out, so their size does not matter
 };
 
 class PictureSource {

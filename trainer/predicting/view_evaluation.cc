@@ -129,7 +129,8 @@ ViewEvaluation evaluate_views(Classifier& classifier, std::shared_ptr<const Sour
   const PictureRules rules{.recipe = card.recipe.value_or(Recipe()),
                            .split = request.split,
                            .decoder = card.decoder,
-                           .trained = facts_of(card)};
+                           .trained = facts_of(card),
+                           .for_views = true};
   std::vector<std::unique_ptr<PictureSource>> sources;
   sources.push_back(open_dataset_pictures(std::move(store), "the dataset", rules));
   ViewTrial trial(classifier, catalog, std::move(folder));

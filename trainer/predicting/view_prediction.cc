@@ -37,7 +37,10 @@ Picture at_scale(const Picture& picture, const ViewScale& scale) {
   Picture scaled = picture;
   scaled.angles = {Angle()};
   scaled.tiling = view_grid(picture.tiling.width(), picture.tiling.height(), scale.tile);
-  scaled.tiles = tiles_within(scaled.tiling, picture.tiling, picture.tiles);
+  const bool upright =
+      picture.angles[picture.tiling.locate(picture.tiles.front()).angle] == Angle();
+  scaled.tiles = tiles_within(scaled.tiling, picture.tiling,
+                              std::span(picture.tiles).first(upright ? picture.tiles.size() : 0));
   return scaled;
 }
 

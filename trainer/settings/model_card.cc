@@ -51,7 +51,7 @@ Json to_json_for_others(const ModelCard& card) {
                       {"high", levels->high},
                       {"dimmest", levels->dimmest},
                       {"coloured", levels->coloured}};
-    json["resizing"] = kResizing;
+    json["resizing"] = resizing_of(card);
   }
   return json;
 }

@@ -91,6 +91,10 @@ constexpr double levels_per_unit(int bits) {
   return bits == 16 ? 257.0 : 1.0;
 }
 
+inline const char* resizing_of(const ModelCard& card) {
+  return card.views.empty() ? kResizing : kViewResizing;
+}
+
 Json to_json(const ModelCard& card);
 
 // The same without "seen", which may be long and which only this program reads.

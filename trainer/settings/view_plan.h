@@ -12,6 +12,10 @@
 
 namespace frag::trainer {
 
+// As in libfrag/image/bicubic.h. With bilinear views, DINOv2-S lost 0.08 on images of 32 px.
+inline constexpr const char* kViewResizing =
+    "area means (cv2.INTER_AREA) along edges that shrink, then Pillow's BICUBIC along the others";
+
 // The views of one size.
 struct ViewScale {
   std::int64_t tile = 0;   // edge in pixels of the image; 0: the whole image

@@ -9,6 +9,7 @@
 #include "libfrag/base/note.h"
 #include "libfrag/base/text.h"
 #include "libfrag/features/feature_file.h"
+#include "libfrag/image/bicubic.h"
 #include "trainer/settings/feature_facts.h"
 #include "trainer/viewing/views.h"
 
@@ -44,7 +45,8 @@ FragmentSet render_views(const ViewEncoder::Request& request, InputShape shape) 
   shape.edge = request.scale.input;
   FragmentSet views(shape);
   for (const std::uint64_t tile : request.tiles)
-    views.add(render_view(request, tile), request.label, request.source);
+    views.add(resize_bicubic(render_view(request, tile), shape.edge, shape.edge), request.label,
+              request.source);
   return views;
 }
 

@@ -63,6 +63,32 @@ def check_images():
     weights = Path("model/weights.safetensors").read_bytes()
     auto("images", "model", "--force")
     assert Path("model/weights.safetensors").read_bytes() == weights, "kept features change nothing"
+    assert made["verdict"]["warnings"][0]["kind"] == "seen", "the encoder has learned from them"
+    assert "but not on new images" in made["verdict_text"]
+
+
+def check_folder():
+    weights = Path("model/weights.safetensors").read_bytes()
+    again = ["auto", "images", "-o", "model", "--force"]
+    program("fragtrain", *again, "--from", "typo.safetensors", status=4)
+    assert Path("model/weights.safetensors").read_bytes() == weights
+    assert "previous" in program("fragtrain", *again, *ENCODER, "--only-split", "val", status=4)
+    assert Path("model/previous/weights.safetensors").read_bytes() == weights
+    auto("images", "model")
+    assert not Path("model/previous").exists()
+    shutil.copytree("first.frag", "mine/dataset.frag")
+    assert "would replace" in program("fragtrain", "auto", "images", "-o", "mine", status=2)
+
+
+def check_table():
+    """Each class has its own scanner, and two images have no class."""
+    kinds = {"down": "Zeiss", "across": "Leica"}
+    lines = [f"{kind}/{i}.png,{kind},{kinds[kind]}" for kind in kinds for i in range(3)]
+    Path("labels.csv").write_text("\n".join(["path,class,scanner", *lines]))
+    assert "../labels.csv" in refusal("new", "--labels", "labels.csv", status=4)
+    made = auto("new", "by-scanner", "--labels", "../labels.csv")
+    assert "scanner" in [warning.get("column") for warning in made["verdict"]["warnings"]]
+    assert "no class to 2 images" in Path("by-scanner/report.html").read_text()
 
 
 def check_other_commands():
@@ -73,7 +99,7 @@ def check_other_commands():
     assert len(list(Path("maps").glob("*.evidence.png"))) == len(predicted) == 8
     assert json.loads(Path("outlines/down_0.png.geojson").read_text())["features"]
 
-    program("frag", "cut", "new", "new.frag", "--tile", 32, "--split", "test")
+    program("frag", "cut", "new", "new.frag", "--tile", 32, "--angles", 30, "--split", "test")
     with fragd("new.frag") as (_, url):
         said = program("fragtrain", "eval", "model", url, "--predictions", "eval.csv")
     assert "balanced accuracy of 100 %" in said, said
@@ -108,12 +134,24 @@ def check_groups():
         for i in range(4):
             pixels = stripes(patient % 2 == 1 and i == 2, 1000 + 4 * patient + i)
             save(pixels, f"patients/{'ill' if patient % 2 else 'well'}/p{patient}-{i}.png")
+    for patient in 0, 2:
+        save(stripes(False, 1), f"patients/well/p{patient}-copy.png")
     made = auto("patients", "by-patient", "--per", "group", "--group", r"(p\d+)-")
     assert made["verdict"]["items"] == 16
     assert made["verdict"]["balanced_accuracy"] > 0.85, made["verdict_text"]
     program("fragtrain", "predict", "by-patient", "patients", "-o", "patients.csv")
     classes = {row["image"]: row["class"] for row in table("patients.csv")}
     assert classes == {f"p{i}": "ill" if i % 2 else "well" for i in range(16)}, classes
+    rows = {row["name"]: row for row in table("by-patient/held-out.csv")}
+    assert rows["p0"]["fold"] == rows["p2"]["fold"], "a copy joins folds, but not patients"
+    both = program("fragtrain", "predict", "by-patient", "patients/ill", "patients/well")
+    assert len(both.splitlines()) == 1 + 16, both
+    program("frag", "cut", "patients", "patients.frag", "--tile", 64, "--angles", 30)
+    names = [str(file.relative_to("patients")) for file in Path("patients").glob("*/*")]
+    lines = [f"{name},{Path(name).name.split('-')[0]}" for name in names]
+    Path("groups.csv").write_text("\n".join(["source,group", *lines]))
+    by_table = auto("patients.frag", "by-table", "--per", "group", "--groups", "groups.csv")
+    assert by_table["verdict"]["items"] == 16
     assert "needs groups" in refusal("images", "--per", "group", "--force")
 
 
@@ -181,6 +219,8 @@ with tempfile.TemporaryDirectory() as work:
     program("frag", "cut", "images", "first.frag", "--tile", 64, "--angles", 0, "--split", "75/25")
     program("fragtrain", "fit", "first.frag", "--epochs", 3, "--threads", 1, "-o", "run")
     check_images()
+    check_folder()
+    check_table()
     check_other_commands()
     check_datasets()
     check_groups()

@@ -58,6 +58,7 @@ struct Verdict {
   std::vector<std::uint32_t> weakest;   // the classes that need more images most, in that order
   std::vector<DoubtfulLabel> doubtful;  // the most doubtful first
   std::vector<VerdictWarning> warnings;
+  bool on_seen_items = false;  // training has used some, so the accuracy promises nothing
 };
 
 }  // namespace frag::trainer

@@ -114,8 +114,22 @@ bool repeats_class(const Column& column, const Trial& trial) {
   return 10 * equal >= 9 * known;
 }
 
+// Whether each value occurs in one class, and in at least three of its groups. With a handful of
+// groups no test rules out chance, but the model cannot tell such a column from the class either.
+bool divides_classes(const Column& column, const Trial& trial) {
+  std::map<std::string_view, std::set<std::uint32_t>> classes, groups;  // by value
+  for (std::size_t i = 0; i < column.values.size(); ++i) {
+    classes[column.values[i]].insert(trial.truth[i]);
+    groups[column.values[i]].insert(trial.groups[i]);
+  }
+  return !classes.contains("") && std::ranges::all_of(classes, [&](const auto& of_value) {
+    return of_value.second.size() == 1 && groups[of_value.first].size() >= kGroupsForEstimate;
+  });
+}
+
 bool column_tells(const Column& column, const Trial& trial) {
   if (repeats_class(column, trial)) return false;
+  if (divides_classes(column, trial)) return true;
   std::map<std::string_view, std::uint32_t> numbers{{"", kUnknownValue}};
   std::vector<std::uint32_t> values;
   for (const std::string& value : column.values)

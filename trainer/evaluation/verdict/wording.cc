@@ -11,6 +11,7 @@ namespace frag::trainer {
 namespace {
 
 constexpr std::size_t kListedClasses = 10, kListedMistakes = 2;
+constexpr double kWideInterval = 0.2;
 
 template <class Test>
 std::vector<std::uint32_t> classes_that(const Verdict& verdict, Test test) {
@@ -37,8 +38,10 @@ std::vector<std::string> estimate_sentences(const Verdict& verdict, const Estima
   const std::string items = count_of(verdict.items, verdict.unit);
   const std::string groups =
       verdict.groups < verdict.items ? " in " + count_of(verdict.groups, "group") : "";
-  return {"Expect a balanced accuracy of " + percent_text(accuracy.value) + " on new " +
-              verdict.unit + "s like these.",
+  const std::string value = percent_text(accuracy.value), units = verdict.unit + "s";
+  return {verdict.on_seen_items
+              ? "The balanced accuracy is " + value + ", but not on new " + units + "."
+              : "Expect a balanced accuracy of " + value + " on new " + units + " like these.",
           "It is probably between " + percent_text(accuracy.interval.low) + " and " +
               percent_text(accuracy.interval.high) + " (95 % interval over groups).",
           "Guessing scores " + percent_text(verdict.chance) + "." +
@@ -54,7 +57,7 @@ std::vector<std::string> no_estimate_sentences(const Verdict& verdict) {
   std::vector<std::string> sentences{"The accuracy cannot be estimated."};
   const std::vector<std::uint32_t> scarce = scarce_classes(verdict);
   if (!scarce.empty())
-    sentences.push_back("Too few groups were measured of: " + class_list(verdict, scarce, true) +
+    sentences.push_back("These classes have too few groups: " + class_list(verdict, scarce, true) +
                         ".");
   if (verdict.chance == 1) {
     sentences.push_back("It needs " + verdict.unit + "s of at least two classes.");
@@ -63,6 +66,8 @@ std::vector<std::string> no_estimate_sentences(const Verdict& verdict) {
   }
   sentences.push_back("Each class needs at least " + count_of(kGroupsForEstimate, "group") +
                       ": images of separate samples, slides or patients.");
+  if (!scarce.empty() && scarce.size() + 2 <= verdict.classes.size())
+    sentences.emplace_back("To measure the other classes, leave these out.");
   return sentences;
 }
 
@@ -124,7 +129,11 @@ std::vector<std::string> outlook_sentences(const Verdict& verdict) {
                         percent_text(*verdict.accuracy_with_half) + ", and from all " +
                         percent_text(verdict.accuracy->value) + ".");
   }
-  if (!verdict.weakest.empty())
+  const bool enough = verdict.more_images == MoreImages::unlikely;
+  if (enough && verdict.accuracy &&
+      verdict.accuracy->interval.high - verdict.accuracy->interval.low > kWideInterval)
+    sentences.emplace_back("But more groups would make the estimate more certain.");
+  if (!verdict.weakest.empty() && !enough)
     sentences.push_back("If you add images, begin with: " + class_list(verdict, verdict.weakest) +
                         ".");
   return sentences;

@@ -29,7 +29,9 @@ def forward(self, views: List[Tensor]) -> Tensor:
   return self.with_attention(views)[0]
 )";
 
-std::string script_of_scales(std::size_t scales) {
+// Views must come at their size: the module of a scale would enlarge them bilinearly.
+std::string script_of_scales(const ViewPlan& plan) {
+  const std::size_t scales = plan.scales.size();
   const std::string count = std::to_string(scales);
   std::string code =
       "def with_attention(self, views: List[Tensor]) -> Tuple[Tensor, List[Tensor]]:\n"
@@ -38,6 +40,10 @@ std::string script_of_scales(std::size_t scales) {
   code += "  for some in views:\n    assert some.size(0) > 0, \"every scale needs a view\"\n";
   std::vector<std::string> logits, shares;
   for (std::size_t i = 0; i < scales; ++i) {
+    const std::string edge = std::to_string(plan.scales[i].input),
+                      some = "views[" + std::to_string(i) + "]";
+    code += "  assert " + some + ".size(2) == " + edge + " and " + some + ".size(3) == " + edge +
+            ", \"resize " + some + " to " + edge + " px\"\n";
     logits.push_back(name_of_scale("logits", i));
     shares.push_back(name_of_scale("shares", i));
     code += "  " + logits[i] + ", " + shares[i] + " = self.pool(self." + name_of_scale("scale", i) +
@@ -75,7 +81,7 @@ std::string views_torchscript(const Classifier& classifier) {
   all.register_attribute("bits", c10::IntType::get(), std::int64_t{card.bits});
   all.register_attribute("temperature", c10::FloatType::get(), card.temperature);
   all.register_attribute("card", c10::StringType::get(), to_json_for_others(card).dump());
-  all.define(kPoolingScript + script_of_scales(classifier.heads.size()) + kViewsForwardScript);
+  all.define(kPoolingScript + script_of_scales(card.views) + kViewsForwardScript);
   all.eval();
   std::ostringstream file;
   all.save(file);

@@ -6,7 +6,6 @@
 #include "trainer/settings/feature_facts.h"
 
 namespace frag::trainer {
-namespace {
 
 Pretrained read_encoder(const EncoderRequest& request) {
   Pretrained pretrained = read_pretrained(request.from, request.pooling);
@@ -15,11 +14,12 @@ Pretrained read_encoder(const EncoderRequest& request) {
   return pretrained;
 }
 
-}  // namespace
+Encoder::Encoder(const EncoderRequest& request, const Catalog& catalog)
+    : Encoder(request, read_encoder(request), catalog) {}
 
-Encoder::Encoder(EncoderRequest request, const Catalog& catalog)
+Encoder::Encoder(EncoderRequest request, Pretrained pretrained, const Catalog& catalog)
     : request_(std::move(request)),
-      pretrained_(read_encoder(request_)),
+      pretrained_(std::move(pretrained)),
       model_(model_of(pretrained_, request_.model)),
       shape_(natural_shape(catalog, request_.input.value_or(input_of(pretrained_, model_)))) {}
 

@@ -22,11 +22,15 @@ struct EncoderRequest {
   bool joins_mean = false;    // published transformers default to TokenPooling::class_and_mean
 };
 
+// Errors as read_pretrained.
+Pretrained read_encoder(const EncoderRequest& request);
+
 // Reads the weights, and settles the model and its input for a dataset.
 class Encoder {
  public:
   // Errors as read_pretrained and model_of.
-  Encoder(EncoderRequest request, const Catalog& catalog);
+  Encoder(const EncoderRequest& request, const Catalog& catalog);
+  Encoder(EncoderRequest request, Pretrained pretrained, const Catalog& catalog);
 
   const Pretrained& pretrained() const { return pretrained_; }
   const std::string& model() const { return model_; }

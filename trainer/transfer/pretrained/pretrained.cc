@@ -183,7 +183,11 @@ bool Pretrained::has_head_for(const std::vector<std::string>& classes) const {
 }
 
 SeenSources Pretrained::seen() const {
-  if (card) return seen_by(*card);
+  if (card) {
+    SeenSources all = seen_by(*card);
+    if (!card->views.empty()) all.trainings.pop_back();  // it fitted only heads, which are dropped
+    return all;
+  }
   if (!hub_name.empty()) return {.published = {hub_name}};
   const std::string file = printable(fs::path(name).filename().string());
   return {.published = {architecture.empty() ? file : printable(architecture)}};
