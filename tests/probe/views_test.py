@@ -66,7 +66,11 @@ def check_torchscript(folder, views, said):
     assert module.classes == list("abcd")
     assert len(json.loads(module.card)["views"]["scales"]) == 3
     smaller = [x[..., 1:] for x in tensors]
-    for wrong, message in ((smaller, "to 48 px"), (tensors[:2], "per scale: 3"), ([x[:0] for x in tensors], "a view")):
+    for wrong, message in (
+        (smaller, "to 48 px"),
+        (tensors[:2], "per scale: 3"),
+        ([x[:0] for x in tensors], "a view"),
+    ):
         problem = ""
         try:
             module(wrong)

@@ -12,9 +12,7 @@ namespace {
 constexpr double kNormalQuantile = 1.959964;
 // Folds share training items, so their errors are not independent (Bates, Hastie and Tibshirani
 // 2021). tests/trainer/evaluation/verdict/estimate_test.cc measures the coverage.
-constexpr double kFoldWidening = 1.45;
-// The last model learns from more items than any fold's, so it is more often better than worse.
-constexpr double kFoldShift = 0.2;
+constexpr double kFoldWidening = 1.3;
 // Until errors show otherwise, a group is right or wrong as a whole; this belief weighs as
 // much as this many groups.
 constexpr double kPriorGroups = 2;
@@ -49,9 +47,8 @@ double effective_count(const Trial& trial, const std::vector<double>& weights,
 }
 
 Interval widened(Interval plain, double value) {
-  const double below = value - plain.low, above = plain.high - value;
-  return {std::max(0.0, value - (kFoldWidening - kFoldShift) * below),
-          std::min(1.0, value + kFoldWidening * above + kFoldShift * below)};
+  return {std::max(0.0, value - kFoldWidening * (value - plain.low)),
+          std::min(1.0, value + kFoldWidening * (plain.high - value))};
 }
 
 }  // namespace
