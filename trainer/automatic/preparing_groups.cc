@@ -112,7 +112,7 @@ Choice choice_of_copies(const SourceTable& sources, const std::vector<SourcePair
       sources.size() > kMostAudited
           ? "with over " + format_count(kMostAudited) +
                 " images, only equal pixels count; frag check also finds changed copies"
-          : "the audit finds them also if mirrored, resized or rotated by 90 degrees";
+          : "the audit also looks for mirrored and resized ones, and quarter turns";
   if (copies.empty()) return {"copies", "none", compared};
   std::set<std::uint32_t> involved;
   for (const auto& [one, other] : copies) involved.insert({one, other});
