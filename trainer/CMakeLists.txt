@@ -135,13 +135,13 @@ if(FRAG_TRAINER)
     jobs/worker/task_plan.cc jobs/worker/unsent_change.cc jobs/worker/worker.cc
     predicting/class_map.cc predicting/class_outlines.cc predicting/dataset_pictures.cc
     predicting/geojson.cc predicting/open_pictures.cc predicting/page_cutter.cc
-    predicting/picture.cc predicting/prediction.cc predicting/prediction_table.cc
-    predicting/read_ahead.cc predicting/remark_list.cc predicting/view_evaluation.cc
-    predicting/view_prediction.cc ranks/neighbours.cc runs/checkpoint.cc runs/cross_validation.cc
-    runs/fit.cc runs/fit_config.cc runs/fit_report.cc runs/fit_task.cc runs/fit_toml.cc
-    runs/history.cc runs/reporting/measured_sections.cc runs/reporting/run_record.cc
-    runs/reporting/run_report.cc runs/reporting/settings_section.cc runs/run_folder.cc
-    runs/sweeping/sweep.cc runs/sweeping/sweep_bag.cc runs/sweeping/sweep_file.cc
+    predicting/picture.cc predicting/picture_files.cc predicting/prediction.cc
+    predicting/prediction_table.cc predicting/read_ahead.cc predicting/remark_list.cc
+    predicting/view_evaluation.cc predicting/view_prediction.cc ranks/neighbours.cc
+    runs/checkpoint.cc runs/cross_validation.cc runs/fit.cc runs/fit_config.cc runs/fit_report.cc
+    runs/fit_task.cc runs/fit_toml.cc runs/history.cc runs/reporting/measured_sections.cc
+    runs/reporting/run_record.cc runs/reporting/run_report.cc runs/reporting/settings_section.cc
+    runs/run_folder.cc runs/sweeping/sweep.cc runs/sweeping/sweep_bag.cc runs/sweeping/sweep_file.cc
     runs/sweeping/sweep_plan.cc runs/sweeping/sweep_record.cc runs/sweeping/sweep_table.cc
     transfer/embedding/embed.cc transfer/embedding/encoder.cc transfer/embedding/selection.cc
     transfer/pretrained/checkpoint_names.cc transfer/pretrained/pretrained.cc

@@ -12,13 +12,10 @@
 #include "libfrag/base/progress.h"
 #include "libfrag/base/stop.h"
 #include "libfrag/base/text.h"
-#include "libfrag/base/unicode.h"
 #include "libfrag/cutting/group_rule.h"
-#include "libfrag/image/encode.h"
 #include "trainer/commands/commands.h"
-#include "trainer/predicting/class_map.h"
-#include "trainer/predicting/geojson.h"
 #include "trainer/predicting/open_pictures.h"
+#include "trainer/predicting/picture_files.h"
 #include "trainer/predicting/prediction_table.h"
 #include "trainer/predicting/read_ahead.h"
 #include "trainer/predicting/remark_list.h"
@@ -75,31 +72,6 @@ Recipe recipe_of(const ModelCard& card, RemarkList& remarks) {
   return card.recipe.value_or(recipe);
 }
 
-// Unique names of files about images, without an extension; folders become part of the name.
-class FileNames {
- public:
-  explicit FileNames(fs::path folder) : folder_(std::move(folder)) { make_folders(folder_); }
-
-  std::string next(const std::string& picture) {
-    std::string stem;
-    for (const fs::path& part : fs::path(picture)) {
-      if (part == "/" || part == "." || part == "..") continue;
-      stem += (stem.empty() ? "" : "_") + part.string();
-    }
-    if (stem.size() > kLongestStem) stem.erase(0, stem.size() - kLongestStem);
-    while (!is_utf8(stem)) stem.erase(0, 1);  // the rest of a character
-    std::string name = stem;
-    for (int i = 2; !taken_.insert(name).second; ++i) name = stem + "-" + std::to_string(i);
-    return folder_ / name;
-  }
-
- private:
-  static constexpr std::size_t kLongestStem = 220;  // file systems allow 255 bytes
-
-  fs::path folder_;
-  std::set<std::string> taken_;
-};
-
 class Predict {
  public:
   explicit Predict(const PredictArguments& arguments)
@@ -135,8 +107,12 @@ class Predict {
                     "--output and --fragments are both " + arguments.output + "; name two files");
       fragments_.emplace(arguments.fragments);
     }
-    if (!arguments.maps.empty()) maps_.emplace(arguments.maps);
-    if (!arguments.outlines.empty()) outlines_.emplace(arguments.outlines);
+    if (!arguments.maps.empty() || !arguments.outlines.empty()) {
+      const bool joins = arguments.outline_form == kRegions;
+      files_.emplace(PictureFiles::Wanted{arguments.maps, arguments.outlines,
+                                          arguments.map_form == kOmeTiff,
+                                          joins ? OutlineForm::regions : OutlineForm::tiles});
+    }
     network_.pack(arguments.precision);
     called_.resize(network_.card().classes.size());
   }
@@ -153,7 +129,6 @@ class Predict {
   void record(const PicturePrediction& prediction);
   void write_details(const Picture& picture, const PicturePrediction& prediction,
                      const std::function<ActivationMaps()>& evidence);
-  void write_overlaid(const std::string& stem, const Picture& picture, const Overlay& overlay);
   void finish();
 
   const PredictArguments& arguments_;
@@ -165,7 +140,7 @@ class Predict {
   std::map<std::string, Viewed> groups_;
   std::vector<std::unique_ptr<PictureSource>> sources_;
   std::optional<AtomicFile> table_, fragments_;
-  std::optional<FileNames> maps_, outlines_;
+  std::optional<PictureFiles> files_;
   RemarkList remarks_;
   std::set<std::string> fields_;
   Json pictures_ = Json::array();
@@ -245,7 +220,7 @@ void Predict::take_fragments(const Picture& picture, const ViewPredictor::Done& 
 void Predict::take_views(const Picture& picture, const ViewPredictor::Done& count) {
   const std::string group = group_rule_ ? group_of(picture) : "";
   const Viewed viewed = viewer_->view(picture, count);
-  if (fragments_ || maps_ || outlines_) {
+  if (fragments_ || files_) {
     const ViewPredictor::Map map = viewer_->map(picture, viewed, count);
     write_details(map.picture, map.prediction, [&] { return viewer_->evidence(map); });
   }
@@ -288,27 +263,7 @@ void Predict::write_details(const Picture& picture, const PicturePrediction& pre
                             const std::function<ActivationMaps()>& evidence) {
   const ModelCard& card = network_.card();
   if (fragments_) fragments_->write(fragment_lines(picture, prediction, card));
-  if (outlines_)
-    write_file_atomic(outlines_->next(picture.name) + ".geojson",
-                      geojson_of(picture, prediction, card,
-                                 arguments_.outline_form == kRegions ? OutlineForm::regions
-                                                                     : OutlineForm::tiles));
-  if (!maps_) return;
-  const std::string stem = maps_->next(picture.name);
-  if (picture.tiles.size() > 1)
-    write_overlaid(stem + ".map", picture, overlay_of_classes(picture, prediction, card));
-  if (const ActivationMaps maps = evidence(); maps.edge > 0)
-    write_overlaid(stem + ".evidence", picture,
-                   overlay_of_evidence(picture, prediction, card, maps));
-}
-
-void Predict::write_overlaid(const std::string& stem, const Picture& picture,
-                             const Overlay& overlay) {
-  if (arguments_.map_form == kOmeTiff) {
-    write_map(stem + ".ome.tif", picture, overlay);
-  } else {
-    write_file_atomic(stem + ".png", encode_png(draw_map(picture, overlay)));
-  }
+  if (files_) files_->write(picture, prediction, card, evidence);
 }
 
 // Prints the result, then the images that could not be classified.
