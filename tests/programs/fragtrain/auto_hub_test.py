@@ -11,7 +11,8 @@ from pathlib import Path
 import libfrag
 from programs import BIN, program
 
-POLLEN = Path(os.environ.get("FRAG_TEST_DATA", "/nowhere")) / "pollen"
+SHARED = Path(os.environ["FRAG_SOURCE_DIR"]).parent / "shared" / "data"
+POLLEN = Path(os.environ.get("FRAG_TEST_DATA", SHARED)).resolve() / "pollen"
 KINDS = ["A1", "A5", "Ch2"]
 
 
