@@ -1,72 +1,85 @@
 # SPDX-License-Identifier: Apache-2.0
 #
-# Finds all third-party libraries. docs/explanation/architecture.md lists which module may use
-# which.
-find_package(PkgConfig REQUIRED)
+# Finds all third-party libraries, and names the Debian packages of those that are missing.
+# docs/explanation/architecture.md lists which module may use which.
+set(FRAG_MISSING "")
+
+# frag_package(DEBIAN_PACKAGE NAME [ARGUMENTS of find_package...])
+macro(frag_package debian name)
+  find_package(${name} QUIET ${ARGN})
+  if(NOT ${name}_FOUND)
+    list(APPEND FRAG_MISSING ${debian})
+  endif()
+endmacro()
+
+# frag_module(DEBIAN_PACKAGE NAME MODULE): a module of pkg-config, as the target PkgConfig::NAME.
+macro(frag_module debian name module)
+  if(PkgConfig_FOUND)
+    pkg_check_modules(${name} QUIET IMPORTED_TARGET ${module})
+    if(NOT ${name}_FOUND)
+      list(APPEND FRAG_MISSING ${debian})
+    endif()
+  endif()
+endmacro()
+
+# frag_plain_library(DEBIAN_PACKAGE NAME HEADER): a library without a usable package file, as the
+# target frag_NAME.
+macro(frag_plain_library debian name header)
+  find_path(FRAG_INCLUDE_DIR_${name} ${header})
+  find_library(FRAG_LIBRARY_${name} ${name})
+  if(NOT FRAG_INCLUDE_DIR_${name} OR NOT FRAG_LIBRARY_${name})
+    list(APPEND FRAG_MISSING ${debian})
+  endif()
+  add_library(frag_${name} INTERFACE)
+  target_include_directories(frag_${name} SYSTEM INTERFACE ${FRAG_INCLUDE_DIR_${name}})
+  target_link_libraries(frag_${name} INTERFACE ${FRAG_LIBRARY_${name}})
+endmacro()
+
 find_package(Threads REQUIRED)
-find_package(OpenSSL REQUIRED)
-find_package(nlohmann_json REQUIRED)
-find_package(tomlplusplus REQUIRED)
-find_package(simdjson REQUIRED)
-find_package(pugixml REQUIRED)
-find_package(CLI11 REQUIRED)
-find_package(TBB REQUIRED)
-find_package(hwy CONFIG REQUIRED)
-find_package(OpenCV REQUIRED COMPONENTS core imgproc features2d flann)
-find_package(SQLite3 REQUIRED)
-find_package(CURL REQUIRED)
-pkg_check_modules(GLIB REQUIRED IMPORTED_TARGET glib-2.0)
-pkg_check_modules(UTF8PROC REQUIRED IMPORTED_TARGET libutf8proc)
-pkg_check_modules(XXHASH REQUIRED IMPORTED_TARGET libxxhash)
-pkg_check_modules(RE2 REQUIRED IMPORTED_TARGET re2)
-pkg_check_modules(VIPS REQUIRED IMPORTED_TARGET vips-cpp)
-pkg_check_modules(TURBOJPEG REQUIRED IMPORTED_TARGET libturbojpeg)
-pkg_check_modules(LIBTIFF REQUIRED IMPORTED_TARGET libtiff-4>=4.5)
-pkg_check_modules(OPENJPEG REQUIRED IMPORTED_TARGET libopenjp2)
-pkg_check_modules(LIBDEFLATE REQUIRED IMPORTED_TARGET libdeflate)
-pkg_check_modules(LIBARCHIVE REQUIRED IMPORTED_TARGET libarchive)
-pkg_check_modules(LIBPNG REQUIRED IMPORTED_TARGET libpng)
+frag_package(pkg-config PkgConfig)
+frag_package(libssl-dev OpenSSL)
+frag_package(nlohmann-json3-dev nlohmann_json)
+frag_package(libtomlplusplus-dev tomlplusplus)
+frag_package(libsimdjson-dev simdjson)
+frag_package(libpugixml-dev pugixml)
+frag_package(libcli11-dev CLI11)
+frag_package(libtbb-dev TBB)
+frag_package(libhwy-dev hwy CONFIG)
+frag_package(libopencv-dev OpenCV COMPONENTS core imgproc features2d flann)
+frag_package(libsqlite3-dev SQLite3)
+frag_package(libcurl4-openssl-dev CURL)
+frag_module(libglib2.0-dev GLIB glib-2.0)
+frag_module(libutf8proc-dev UTF8PROC libutf8proc)
+frag_module(libxxhash-dev XXHASH libxxhash)
+frag_module(libre2-dev RE2 re2)
+frag_module(libvips-dev VIPS vips-cpp)
+frag_module(libturbojpeg0-dev TURBOJPEG libturbojpeg)
+frag_module(libtiff-dev LIBTIFF libtiff-4>=4.5)
+frag_module(libopenjp2-7-dev OPENJPEG libopenjp2)
+frag_module(libdeflate-dev LIBDEFLATE libdeflate)
+frag_module(libarchive-dev LIBARCHIVE libarchive)
+frag_module(libpng-dev LIBPNG libpng)
+frag_plain_library(libcivetweb-dev civetweb civetweb.h)
+frag_plain_library(libcsv-dev csv csv.h)
 
-# Debian's CivetWeb has no usable package file.
-find_path(CIVETWEB_INCLUDE_DIR civetweb.h REQUIRED)
-find_library(CIVETWEB_LIBRARY civetweb REQUIRED)
-add_library(frag_civetweb INTERFACE)
-target_include_directories(frag_civetweb SYSTEM INTERFACE ${CIVETWEB_INCLUDE_DIR})
-target_link_libraries(frag_civetweb INTERFACE ${CIVETWEB_LIBRARY})
-
-# libcsv comes without a package file of any kind.
-find_path(LIBCSV_INCLUDE_DIR csv.h REQUIRED)
-find_library(LIBCSV_LIBRARY csv REQUIRED)
-add_library(frag_csv INTERFACE)
-target_include_directories(frag_csv SYSTEM INTERFACE ${LIBCSV_INCLUDE_DIR})
-target_link_libraries(frag_csv INTERFACE ${LIBCSV_LIBRARY})
-
-set(FRAG_TORCH "" CACHE PATH "Folder of the Python package torch, to use its LibTorch 2.x")
-# Gloo connects the processes of a distributed training. The Python package lacks its headers.
-find_path(FRAG_GLOO gloo/context.h)
-if(FRAG_TORCH)
-  set(FRAG_GLOO OFF)
+if(FRAG_PYTHON_PACKAGE)
+  frag_package(python3-dev Python3 COMPONENTS Interpreter Development.Module)
+  if(Python3_FOUND)
+    frag_package(pybind11-dev pybind11)
+  endif()
 endif()
-if(FRAG_TRAINER AND FRAG_TORCH)
-  # The package's own CMake files need CUDA's compiler, which its libraries do not.
-  add_library(c10 SHARED IMPORTED)
-  set_target_properties(c10 PROPERTIES IMPORTED_LOCATION ${FRAG_TORCH}/lib/libc10.so)
-  add_library(frag_torch INTERFACE)
-  target_include_directories(frag_torch SYSTEM INTERFACE
-    ${FRAG_TORCH}/include ${FRAG_TORCH}/include/torch/csrc/api/include)
-  # Nothing calls libtorch.so, but it brings the code for GPUs.
-  target_link_libraries(frag_torch INTERFACE c10 ${FRAG_TORCH}/lib/libtorch_cpu.so
-    "-Wl,--no-as-needed,${FRAG_TORCH}/lib/libtorch.so,--as-needed")
-  get_target_property(TORCH_INCLUDE_DIRS frag_torch INTERFACE_INCLUDE_DIRECTORIES)
-  set(TORCH_LIBRARIES frag_torch)
-elseif(FRAG_TRAINER)
-  find_package(Torch REQUIRED)
-  # LibTorch 1.13 uses vector<IValue> before it defines IValue. In C++20, clang rejects that.
-  target_compile_options(torch INTERFACE $<$<CXX_COMPILER_ID:Clang>:-includeATen/core/ivalue.h>)
-endif()
+
 if(FRAG_TRAINER)
-  # Its own CMake file would also ask for OpenCL and OpenMP.
-  find_library(FRAG_ONEDNN dnnl REQUIRED)
-  find_package(Protobuf REQUIRED)
-  find_package(ONNX CONFIG REQUIRED)
+  # oneDNN's own CMake file would also ask for OpenCL and OpenMP.
+  frag_plain_library(libdnnl-dev dnnl dnnl.hpp)
+  frag_package(libprotobuf-dev Protobuf)
+  frag_package(libonnx-dev ONNX CONFIG)
+  include(FragTorch)
+endif()
+
+if(FRAG_MISSING)
+  list(JOIN FRAG_MISSING " " names)
+  message(FATAL_ERROR "The build lacks libraries. On Debian 12 or 13, install them as root:\n"
+                      "  apt install ${names}\n"
+                      "Without root or on another system, use a wheel: docs/how-to/installing.md")
 endif()

@@ -1,9 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 #
 # The Python package libfrag: Python files, and the native module.
-find_package(Python3 REQUIRED COMPONENTS Interpreter Development.Module)
-find_package(pybind11 REQUIRED)
-
 set(FRAG_PYTHON_FOLDER lib/python3/dist-packages CACHE STRING
     "Folder of Python packages below the installation prefix")
 set(package ${CMAKE_BINARY_DIR}/python/libfrag)

@@ -1,0 +1,51 @@
+# SPDX-License-Identifier: Apache-2.0
+#
+# Finds LibTorch: Debian's, or with FRAG_TORCH that of the Python package torch. Sets
+# TORCH_LIBRARIES and TORCH_INCLUDE_DIRS. If FRAG_GLOO is true, the target frag_gloo has what
+# connects the processes of a distributed training.
+set(FRAG_TORCH "" CACHE PATH "Folder of the Python package torch, to use its LibTorch 2.x")
+add_library(frag_gloo INTERFACE)
+
+if(NOT FRAG_TORCH)
+  frag_package(libtorch-dev Torch)
+  if(Torch_FOUND)
+    # LibTorch 1.13 uses vector<IValue> before it defines IValue. In C++20, clang rejects that.
+    target_compile_options(torch INTERFACE $<$<CXX_COMPILER_ID:Clang>:-includeATen/core/ivalue.h>)
+  endif()
+  find_path(FRAG_GLOO gloo/context.h)
+  target_link_libraries(frag_gloo INTERFACE gloo)
+  return()
+endif()
+
+if(NOT EXISTS ${FRAG_TORCH}/lib/libtorch_cpu.so)
+  message(FATAL_ERROR "FRAG_TORCH=${FRAG_TORCH} has no LibTorch. This prints the folder:\n"
+                      "  python -c 'import torch; print(torch.__path__[0])'")
+endif()
+# The package's own CMake files need CUDA's compiler, which its libraries do not.
+add_library(c10 SHARED IMPORTED)
+set_target_properties(c10 PROPERTIES IMPORTED_LOCATION ${FRAG_TORCH}/lib/libc10.so)
+add_library(frag_torch INTERFACE)
+set(TORCH_LIBRARIES frag_torch)
+# Its headers, without those of oneDNN and Protocol Buffers: we link the system's libraries.
+set(headers ${CMAKE_BINARY_DIR}/torch)
+file(GLOB names RELATIVE ${FRAG_TORCH}/include ${FRAG_TORCH}/include/*)
+list(FILTER names EXCLUDE REGEX "^(dnnl|oneapi|google)")
+file(REMOVE_RECURSE ${headers})
+file(MAKE_DIRECTORY ${headers})
+foreach(name IN LISTS names)
+  file(CREATE_LINK ${FRAG_TORCH}/include/${name} ${headers}/${name} SYMBOLIC)
+endforeach()
+set(TORCH_INCLUDE_DIRS ${headers} ${headers}/torch/csrc/api/include)
+target_include_directories(frag_torch SYSTEM INTERFACE ${TORCH_INCLUDE_DIRS})
+# Nothing calls libtorch.so, but it brings the code for GPUs. oneDNN must find the package's OpenMP
+# loaded, or the system's would serve LibTorch too.
+file(GLOB openmp ${FRAG_TORCH}/lib/libgomp.so.1)
+target_link_libraries(frag_torch INTERFACE c10 ${FRAG_TORCH}/lib/libtorch_cpu.so
+  -Wl,--push-state,--no-as-needed ${FRAG_TORCH}/lib/libtorch.so ${openmp} -Wl,--pop-state)
+
+# The package contains Gloo, but not its headers.
+set(FRAG_GLOO ON)
+foreach(header algorithm common/error context rendezvous/store transport/device)
+  file(CONFIGURE OUTPUT gloo/gloo/${header}.h CONTENT "#include \"cmake/gloo_names.h\"\n")
+endforeach()
+target_include_directories(frag_gloo SYSTEM INTERFACE ${CMAKE_BINARY_DIR}/gloo)

@@ -1,0 +1,33 @@
+# SPDX-License-Identifier: Apache-2.0
+#
+# Only these files include LibTorch's headers, which are slow to compile.
+add_library(frag_learning STATIC
+  automatic/heads/attention.cc automatic/heads/bags.cc automatic/heads/ridge.cc
+  automatic/heads/standardised.cc export/network_onnx.cc export/network_script.cc
+  export/onnx/graph.cc export/onnx/module.cc export/onnx/operators.cc export/views/scale_module.cc
+  export/views/views_onnx.cc export/views/views_script.cc network/activation.cc network/compute.cc
+  network/inference.cc network/kernels/attention.cc network/kernels/convolution.cc
+  network/kernels/processor.cc network/models/alexnet.cc network/models/convnext.cc
+  network/models/efficientnet.cc network/models/inception.cc network/models/initial.cc
+  network/models/joint_batch.cc network/models/joint_script.cc network/models/layers.cc
+  network/models/mobilenet.cc network/models/registry.cc network/models/resnet.cc
+  network/models/script.cc network/models/script_writer.cc network/models/small.cc
+  network/models/tcnn.cc network/models/transformer.cc network/models/transformer_block.cc
+  network/models/vgg.cc network/named_tensors.cc network/network.cc ranks/gradient_sums.cc
+  ranks/group.cc training/joint_training.cc training/mixing.cc training/optimiser.cc
+  training/training.cc training/tuning.cc transfer/probing/linear_head.cc)
+target_link_libraries(frag_learning PUBLIC frag_batches frag_measures frag_rounds
+                                    PRIVATE frag_options ${TORCH_LIBRARIES} onnx_proto
+                                            frag_dnnl ${CMAKE_DL_LIBS})
+target_compile_options(frag_learning PRIVATE $<$<CONFIG:Release>:-O1>)  # LibTorch computes
+if(FRAG_GLOO)
+  target_sources(frag_learning PRIVATE ranks/group_gloo.cc ranks/rank_watch.cc)
+  target_compile_definitions(frag_learning PRIVATE FRAG_GLOO USE_C10D_GLOO)
+  target_link_libraries(frag_learning PRIVATE frag_gloo)
+endif()
+target_precompile_headers(frag_learning PRIVATE
+  <ATen/Functions.h> <torch/nn/module.h> <torch/types.h>)
+
+# Not a part of frag_learning, whose tests need the same roundings as Python's PyTorch.
+add_library(frag_blas OBJECT network/kernels/blas.cc)
+target_link_libraries(frag_blas PUBLIC frag_dnnl PRIVATE frag_options)
