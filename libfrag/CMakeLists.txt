@@ -4,8 +4,8 @@
 frag_library(base
   SOURCES base/child_process.cc base/csv_cell.cc base/digest.cc base/energy.cc base/environment.cc
           base/error.cc base/fields.cc base/file.cc base/file_lock.cc base/json.cc base/note.cc
-          base/permutation.cc base/processors.cc base/progress.cc base/signature.cc base/stop.cc
-          base/temporary_folder.cc base/text.cc base/unicode.cc
+          base/permutation.cc base/processors.cc base/programs.cc base/progress.cc base/signature.cc
+          base/stop.cc base/temporary_folder.cc base/text.cc base/unicode.cc
   LIBRARIES OpenSSL::Crypto PkgConfig::UTF8PROC PkgConfig::XXHASH)
 target_link_libraries(frag_base PUBLIC nlohmann_json::nlohmann_json)
 if(FRAG_SANITIZE MATCHES "undefined")
@@ -46,7 +46,7 @@ frag_library(http_server O1
   USES http
   LIBRARIES frag_civetweb)
 set(FRAG_CHART_JS /usr/share/javascript/chart.js/Chart.min.js
-    CACHE STRING "Path of Chart.js at run time")
+    CACHE STRING "Path of Chart.js at run time; a relative one starts at the programs' folder")
 target_compile_definitions(frag_http_server PRIVATE FRAG_CHART_JS="${FRAG_CHART_JS}")
 
 frag_library(http_client O1

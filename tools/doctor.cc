@@ -16,6 +16,7 @@
 
 #include "libfrag/base/json.h"
 #include "libfrag/base/processors.h"
+#include "libfrag/base/programs.h"
 #include "libfrag/base/stop.h"
 #include "libfrag/base/text.h"
 #include "libfrag/cli/help.h"
@@ -109,10 +110,13 @@ Finding port_of(const std::string& server, int port) {
 // Asks fragtrain, because LibTorch takes most of a second to load.
 Finding training() {
   throw_if_stopped();
-  std::error_code unknown;
-  const auto here = std::filesystem::read_symlink("/proc/self/exe", unknown).parent_path();
-  const std::string beside = (here / "fragtrain").string();
-  const std::string program = ::access(beside.c_str(), X_OK) == 0 ? beside : "fragtrain";
+  std::string program;
+  try {
+    program = installed_program("fragtrain");
+  } catch (const Error&) {
+    return {"training", "fragtrain is not installed",
+            "to train networks, " + how_to_install("fragtrain")};
+  }
   std::unique_ptr<FILE, int (*)(FILE*)> answer(
       ::popen(("'" + program + "' doctor 2>/dev/null").c_str(), "r"), ::pclose);
   pollfd ready{answer ? ::fileno(answer.get()) : -1, POLLIN, 0};
@@ -125,8 +129,7 @@ Finding training() {
   const bool answered = answer && std::fgets(line.data(), line.size(), answer.get()) != nullptr;
   throw_if_stopped();  // the same Ctrl-C may have ended fragtrain
   if (answered) return {"training", std::string(trimmed(line.data())), ""};
-  return {"training", "fragtrain is not installed",
-          "to train networks, install the package fragtrain"};
+  return {"training", "fragtrain does not start", "run `fragtrain doctor` to see why"};
 }
 
 void run(bool json) {

@@ -7,6 +7,7 @@
 #include <memory>
 
 #include "libfrag/base/error.h"
+#include "libfrag/base/programs.h"
 #include "tools/commands.h"
 
 namespace frag {
@@ -20,8 +21,7 @@ struct WorkbenchArguments {
 
 // Replaces this process.
 void run(const WorkbenchArguments& arguments) {
-  const std::filesystem::path here = std::filesystem::read_symlink("/proc/self/exe").parent_path();
-  const std::string program = (here / FRAG_WORKBENCH_PATH).lexically_normal();
+  const std::string program = (own_folder() / FRAG_WORKBENCH_PATH).lexically_normal();
   const std::string port = std::to_string(arguments.port);
   ::execl(program.c_str(), "frag", "--port", port.c_str(), "--", arguments.folder.c_str(),
           arguments.no_browser ? "no-browser" : nullptr, nullptr);

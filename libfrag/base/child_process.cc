@@ -84,12 +84,6 @@ int status_of(pid_t child) {
 
 }  // namespace
 
-std::string installed_program(const std::string& name) {
-  const std::filesystem::path here = std::filesystem::read_symlink("/proc/self/exe").parent_path();
-  if (std::filesystem::exists(here / name)) return here / name;
-  return (here / "../../bin" / name).lexically_normal();  // from the helpers' folder
-}
-
 std::string run_child(const std::vector<std::string>& command, const std::filesystem::path& folder,
                       std::string_view input) {
   const MemoryFile in(input), out("");

@@ -13,9 +13,6 @@
 
 namespace frag {
 
-// The path of another of libfrag's programs, which are installed together.
-std::string installed_program(const std::string& name);
-
 // Runs `command` in `folder` with `input` as its standard input, waits for its end, and returns
 // what it printed on both streams. Throws Errc::io, with that text, if it cannot be started or does
 // not end with status 0. Any thread.

@@ -16,7 +16,7 @@ constexpr EnvironmentVariables kVariables[] = {
     {"FRAG_LIMIT_RATE", "Most bytes per second to receive, as --limit-rate but without a unit"},
     {"FRAG_BIOFORMATS",
      "Path of bioformats_package.jar, which converts vendor formats (default: use bfconvert)"},
-    {"PATH", "Folders in which bfconvert and java are looked for"},
+    {"PATH", "Folders in which bfconvert, java and libfrag's other programs are looked for"},
     {"SSL_CERT_FILE CURL_CA_BUNDLE", "Certificates of the authorities to trust, as --ca-file"},
     {"http_proxy https_proxy no_proxy", "Proxies of clients, as libcurl reads them"},
     {"XDG_CACHE_HOME", "Holds the caches of sources and features, in libfrag/ (default: ~/.cache)"},

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "server/workbench/runs.h"
 
+#include "libfrag/base/programs.h"
 #include "libfrag/base/unicode.h"
 #include "libfrag/http/message.h"
 

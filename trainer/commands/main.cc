@@ -13,6 +13,7 @@
 #include <string_view>
 
 #include "libfrag/base/error.h"
+#include "libfrag/base/programs.h"
 #include "libfrag/cli/program.h"
 #include "trainer/commands/commands.h"
 #include "trainer/commands/learning_commands.h"
@@ -22,8 +23,7 @@ namespace {
 
 // The path of fragtrain-learn, relative to this program both in the build and when installed.
 std::filesystem::path learning_program() {
-  std::error_code unknown;  // without /proc, the path is relative to the working directory
-  return std::filesystem::read_symlink("/proc/self/exe", unknown).parent_path() / FRAG_LEARN_PATH;
+  return own_folder() / FRAG_LEARN_PATH;
 }
 
 // OpenMP's threads spin while they wait. With other work on the machine, that made training up to

@@ -12,6 +12,7 @@
 #include "libfrag/base/child_process.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/processors.h"
+#include "libfrag/base/programs.h"
 #include "libfrag/base/stop.h"
 #include "libfrag/base/temporary_folder.h"
 #include "libfrag/base/text.h"

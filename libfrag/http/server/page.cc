@@ -5,6 +5,7 @@
 #include <iterator>
 
 #include "libfrag/base/digest.h"
+#include "libfrag/base/programs.h"
 #include "libfrag/base/text.h"
 #include "libfrag/http/ranges.h"
 
@@ -36,7 +37,7 @@ const char* type_of(std::string_view name) {
 }  // namespace
 
 std::string system_chart_js() {
-  return FRAG_CHART_JS;
+  return own_folder() / FRAG_CHART_JS;  // which may be absolute
 }
 
 Page::Page(const std::vector<WebFile>& files, const std::string& chart) {
