@@ -25,12 +25,14 @@ frag_library(verdict_pages O1
 # The client of an aggregator. It does not link LibTorch: its tests run servers, whose threads have
 # too small a stack for that.
 frag_library(link O1
-  SOURCES jobs/link/aggregator_link.cc jobs/link/heartbeat.cc jobs/link/retry_policy.cc
+  SOURCES jobs/link/aggregator_link.cc jobs/link/heartbeat.cc jobs/link/job_start.cc
+          jobs/link/retry_policy.cc
   USES rounds http_client)
 
 # Shows a running job on a terminal.
 frag_library(watching O1
-  SOURCES jobs/watching/job_table.cc jobs/watching/job_view.cc jobs/watching/job_watch.cc
+  SOURCES jobs/watching/job_news.cc jobs/watching/job_table.cc jobs/watching/job_view.cc
+          jobs/watching/job_watch.cc
   USES link records)
 
 # A work unit of BOINC, on a volunteer's machine and at the project.
@@ -74,44 +76,51 @@ frag_library(preparing O1
           automatic/preparing_images.cc
   USES checking cutting fetching)
 
-if(FRAG_TRAINER)
-  # Turns fragments into batches.
-  add_library(frag_batches STATIC
-    data/batch.cc data/batch_feed.cc data/fragment_loader.cc data/fragment_set.cc
-    data/input_match.cc data/sample_reader.cc data/task_sample.cc data/texture.cc
-    settings/augmentation.cc settings/class_weights.cc settings/model_card.cc
-    settings/module_file.cc settings/schedule.cc settings/seen_sources.cc
-    settings/texture_distribution.cc settings/training_sources.cc settings/view_plan.cc)
-  target_link_libraries(frag_batches PUBLIC frag_fetching frag_key_set frag_meeting frag_records
-                                            frag_transformer_shape
-                                     PRIVATE frag_options frag_image opencv_core)
-  target_include_directories(frag_batches PUBLIC ${CMAKE_SOURCE_DIR})
-  frag_precompile(frag_batches)
+# Turns fragments into batches.
+frag_library(batches
+  SOURCES data/batch.cc data/batch_feed.cc data/data_card.cc data/fragment_loader.cc
+          data/fragment_set.cc data/input_match.cc data/sample_reader.cc data/task_sample.cc
+          data/texture.cc settings/augmentation.cc settings/class_weights.cc settings/model_card.cc
+          settings/module_file.cc settings/schedule.cc settings/seen_sources.cc
+          settings/texture_distribution.cc settings/training_sources.cc settings/view_plan.cc
+  USES fetching key_set meeting records transformer_shape
+  LIBRARIES opencv_core)
 
+# A job's settings and a worker, apart from the network. The Python package links them too.
+frag_library(working O1
+  SOURCES jobs/job_check.cc jobs/job_data.cc jobs/job_defaults.cc jobs/job_keys.cc
+          jobs/job_settings.cc jobs/worker/elastic_pull.cc jobs/worker/evaluator.cc
+          jobs/worker/lease_checks.cc jobs/worker/local_task.cc jobs/worker/membership.cc
+          jobs/worker/optimiser_numbers.cc jobs/worker/task_key.cc jobs/worker/task_memory.cc
+          jobs/worker/task_plan.cc jobs/worker/unsent_change.cc jobs/worker/worker.cc
+  USES batches cli link)
+frag_library(own O1
+  SOURCES jobs/own/own_batches.cc jobs/own/own_job.cc jobs/own/own_learner.cc
+          jobs/own/own_tensors.cc
+  USES watching working)
+
+if(FRAG_TRAINER)
   include(learning.cmake)
 
   # Everything else: evaluations, runs, job files, the worker.
   add_library(frag_training STATIC
     evaluation/baseline.cc evaluation/evaluation.cc evaluation/prediction_file.cc
-    evaluation/trials.cc evaluation/warnings.cc jobs/final_weights.cc jobs/job_check.cc
-    jobs/job_defaults.cc jobs/job_file.cc jobs/job_keys.cc jobs/prepared_job.cc
-    jobs/simulation/fleet.cc jobs/simulation/recommendation.cc jobs/simulation/sample_sizes.cc
-    jobs/simulation/simulated_training.cc jobs/simulation/trade_table.cc jobs/simulation/variant.cc
-    jobs/simulation/virtual_rounds.cc jobs/worker/class_shares.cc jobs/worker/elastic_pull.cc
-    jobs/worker/evaluator.cc jobs/worker/file_task.cc jobs/worker/helper.cc
-    jobs/worker/kept_optimiser.cc jobs/worker/lease_checks.cc jobs/worker/local_task.cc
-    jobs/worker/local_training.cc jobs/worker/membership.cc jobs/worker/shared_feed.cc
-    jobs/worker/task_checkpoint.cc jobs/worker/task_key.cc jobs/worker/task_memory.cc
-    jobs/worker/task_plan.cc jobs/worker/unsent_change.cc jobs/worker/worker.cc
-    predicting/class_map.cc predicting/class_outlines.cc predicting/dataset_pictures.cc
-    predicting/geojson.cc predicting/open_pictures.cc predicting/page_cutter.cc
-    predicting/picture.cc predicting/picture_files.cc predicting/prediction.cc
-    predicting/prediction_table.cc predicting/read_ahead.cc predicting/remark_list.cc
-    predicting/view_evaluation.cc predicting/view_prediction.cc ranks/neighbours.cc
-    runs/checkpoint.cc runs/cross_validation.cc runs/fit.cc runs/fit_config.cc runs/fit_report.cc
-    runs/fit_task.cc runs/fit_toml.cc runs/history.cc runs/reporting/measured_sections.cc
-    runs/reporting/run_record.cc runs/reporting/run_report.cc runs/reporting/settings_section.cc
-    runs/run_folder.cc runs/sweeping/sweep.cc runs/sweeping/sweep_bag.cc runs/sweeping/sweep_file.cc
+    evaluation/trials.cc evaluation/warnings.cc jobs/final_weights.cc jobs/job_file.cc
+    jobs/prepared_job.cc jobs/simulation/fleet.cc jobs/simulation/recommendation.cc
+    jobs/simulation/sample_sizes.cc jobs/simulation/simulated_training.cc
+    jobs/simulation/trade_table.cc jobs/simulation/variant.cc jobs/simulation/virtual_rounds.cc
+    jobs/worker/class_shares.cc jobs/worker/file_task.cc jobs/worker/helper.cc
+    jobs/worker/kept_optimiser.cc jobs/worker/local_training.cc jobs/worker/network_learner.cc
+    jobs/worker/shared_feed.cc jobs/worker/task_checkpoint.cc predicting/class_map.cc
+    predicting/class_outlines.cc predicting/dataset_pictures.cc predicting/geojson.cc
+    predicting/open_pictures.cc predicting/page_cutter.cc predicting/picture.cc
+    predicting/picture_files.cc predicting/prediction.cc predicting/prediction_table.cc
+    predicting/read_ahead.cc predicting/remark_list.cc predicting/view_evaluation.cc
+    predicting/view_prediction.cc ranks/neighbours.cc runs/checkpoint.cc runs/cross_validation.cc
+    runs/fit.cc runs/fit_config.cc runs/fit_report.cc runs/fit_task.cc runs/fit_toml.cc
+    runs/history.cc runs/reporting/measured_sections.cc runs/reporting/run_record.cc
+    runs/reporting/run_report.cc runs/reporting/settings_section.cc runs/run_folder.cc
+    runs/sweeping/sweep.cc runs/sweeping/sweep_bag.cc runs/sweeping/sweep_file.cc
     runs/sweeping/sweep_plan.cc runs/sweeping/sweep_record.cc runs/sweeping/sweep_table.cc
     transfer/embedding/embed.cc transfer/embedding/encoder.cc transfer/embedding/selection.cc
     transfer/pretrained/checkpoint_names.cc transfer/pretrained/pretrained.cc
@@ -119,6 +128,7 @@ if(FRAG_TRAINER)
     viewing/view_encoder.cc viewing/view_head.cc viewing/views.cc)
   target_link_libraries(frag_training PUBLIC frag_pages frag_cli frag_learning frag_torch_file
                                              frag_features frag_hub frag_verdict_pages frag_watching
+                                             frag_working
                                       PRIVATE frag_options frag_image)
   frag_precompile(frag_training O1)
 

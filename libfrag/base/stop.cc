@@ -5,6 +5,7 @@
 #include <sys/eventfd.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <atomic>
 #include <cerrno>
 #include <csignal>
@@ -54,7 +55,10 @@ bool stop_requested() {
 bool wait_for_stop(std::chrono::milliseconds limit) {
   // The event is never read, so that every later call returns at once too.
   pollfd event{g_event, POLLIN, 0};
-  if (!stop_requested()) ::poll(&event, 1, static_cast<int>(limit.count()));
+  // Without the handlers there is no event, and request_stop() must still end the wait soon.
+  const auto slice = g_event < 0 ? std::chrono::milliseconds(50) : limit;
+  for (auto left = limit; left.count() > 0 && !stop_requested(); left -= slice)
+    ::poll(&event, 1, static_cast<int>(std::min(left, slice).count()));
   return stop_requested();
 }
 

@@ -1,10 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <algorithm>
-#include <array>
 #include <cstdio>
 #include <memory>
-#include <string_view>
-#include <utility>
 
 #include "libfrag/base/stop.h"
 #include "libfrag/base/text.h"
@@ -15,8 +12,10 @@
 #include "trainer/jobs/final_weights.h"
 #include "trainer/jobs/job_keys.h"
 #include "trainer/jobs/link/aggregator_link.h"
+#include "trainer/jobs/link/job_start.h"
 #include "trainer/jobs/link/retry_policy.h"
 #include "trainer/jobs/prepared_job.h"
+#include "trainer/jobs/watching/job_news.h"
 #include "trainer/jobs/watching/job_table.h"
 
 namespace frag::trainer {
@@ -43,25 +42,10 @@ struct SubmitArguments {
   Submission submission;
 };
 
-// What keeps rounds from closing, for people who wait.
-void print_problems(const rounds::JobStatus& status, std::int64_t& told) {
-  static constexpr std::array<std::string_view, 4> kProblems{"refused", "extended", "below quorum",
-                                                             "paused"};
-  for (const rounds::EventStatus& event : status.events) {
-    const bool is_problem = std::ranges::find(kProblems, event.kind) != kProblems.end();
-    if (event.number <= told) continue;
-    told = event.number;
-    if (is_problem)
-      std::printf("round %lld: %s: %s\n", static_cast<long long>(event.round), event.kind.c_str(),
-                  event.text.c_str());
-  }
-}
-
 // Prints each closed round and each problem; returns the status of the finished job.
 rounds::JobStatus follow(AggregatorLink& link, std::int64_t job, const Submission& submission) {
   RetryPolicy retry(link.url());
-  std::int64_t printed = 0, told = 0;
-  std::string trouble;
+  JobNews news;
   bool first = true;
   rounds::JobStatus status;
   while (true) {
@@ -72,14 +56,7 @@ rounds::JobStatus follow(AggregatorLink& link, std::int64_t job, const Submissio
                   link.url().c_str());
     }
     first = false;
-    for (const rounds::RoundStatus& round : status.history) {
-      if (round.round <= printed || round.state != "closed") continue;
-      std::printf("%s\n", format_round_line(round).c_str());
-      printed = round.round;
-    }
-    print_problems(status, told);
-    if (std::exchange(trouble, status.trouble) != status.trouble && !status.trouble.empty())
-      std::printf("cannot continue: %s\n", status.trouble.c_str());
+    for (const std::string& line : news.lines(status)) std::printf("%s\n", line.c_str());
     std::fflush(stdout);
     if (status.state == "finished") break;
     if (wait_for_stop(kFollowPeriod)) throw_if_stopped();
@@ -87,22 +64,6 @@ rounds::JobStatus follow(AggregatorLink& link, std::int64_t job, const Submissio
   if (!submission.finish) return status;
   submission.finish(status);
   return retry.persist([&] { return link.status(job); });
-}
-
-// A job without weights blocks later jobs, so the error says how to end it.
-void send_first_weights(AggregatorLink& link, std::int64_t job, const std::string& file) {
-  try {
-    RetryPolicy(link.url()).persist([&] {
-      link.send_first_weights(job, file);
-      return true;
-    });
-  } catch (const Error& error) {
-    const std::string number = std::to_string(job);
-    throw Error(error.code(),
-                std::string(error.what()) + "; job " + number +
-                    " still waits for its weights: end it with `fragtrain job stop --aggregator " +
-                    link.url() + " --job " + number + "`");
-  }
 }
 
 // A script must see that the job did not do what was asked for.
@@ -128,8 +89,7 @@ void submit_job(const JobFile& file, AggregatorLink& link, const Submission& sub
   }
   if (!submission.weights.empty()) check_final_weights(submission.weights, file.module);
   const PreparedJob prepared = prepare_job(file);
-  const std::int64_t job = link.submit(prepared.job);
-  send_first_weights(link, job, prepared.weights);
+  const std::int64_t job = start_job(link, prepared.job, prepared.weights);
   std::printf("job %lld \"%s\": %s, dataset %s, %s, quorum %lld of %lld nodes\n",
               static_cast<long long>(job), file.job.name.c_str(), file.job.model.c_str(),
               prepared.job.dataset.substr(0, 12).c_str(),

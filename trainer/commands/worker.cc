@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-#include <unistd.h>
-
-#include <array>
 #include <memory>
 
 #include "trainer/commands/commands.h"
 #include "trainer/jobs/worker/helper.h"
-#include "trainer/jobs/worker/task_memory.h"
+#include "trainer/jobs/worker/lease_checks.h"
+#include "trainer/jobs/worker/network_learner.h"
 #include "trainer/jobs/worker/worker.h"
 #include "trainer/ranks/group.h"
 
@@ -23,13 +21,6 @@ struct WorkerArguments {
   bool distributed = false;
 };
 
-// HOST-PID, which is unique among the workers of one machine.
-std::string default_name() {
-  std::array<char, 256> host{};
-  if (::gethostname(host.data(), host.size() - 1) != 0) host[0] = '\0';
-  return std::string(host[0] == '\0' ? "worker" : host.data()) + "-" + std::to_string(::getpid());
-}
-
 void run(WorkerArguments arguments) {
   use_compute(arguments.threads, arguments.device);
   const std::unique_ptr<Group> group = join_group(arguments.distributed, command_as_typed());
@@ -37,14 +28,10 @@ void run(WorkerArguments arguments) {
   WorkerOptions& worker = arguments.worker;
   worker.mirrors = arguments.sources.mirrors;
   worker.data = arguments.sources.data;
-  worker.modules = arguments.sources.modules;
   worker.keep = arguments.keep;
-  if (!worker.name.empty() && worker.keep.empty()) {
-    worker.keep = usual_memory_folder(worker.aggregator, worker.name);
-  }
-  if (worker.name.empty()) worker.name = default_name();
-  if (arguments.evaluate) return run_evaluator(worker);
-  run_worker(worker);
+  NetworkLearner learner(read_modules(arguments.sources.modules));
+  if (arguments.evaluate) return run_evaluator(with_defaults(worker), learner);
+  run_worker(with_defaults(worker), learner);
   if (group) dismiss_helpers(*group);
 }
 

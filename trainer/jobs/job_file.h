@@ -4,34 +4,26 @@
 // manifests/job.toml is an example.
 #pragma once
 
-#include <cstdint>
 #include <filesystem>
 #include <optional>
 #include <string>
 #include <string_view>
-#include <vector>
 
-#include "libfrag/rounds/messages.h"
+#include "trainer/jobs/job_settings.h"
 #include "trainer/settings/module_file.h"
 #include "trainer/transfer/pretrained/pretrained.h"
 
 namespace frag::trainer {
 
-struct JobFile {
-  rounds::JobSpec job;                // job.dataset is empty if the first mirror decides it
-  std::optional<std::int64_t> input;  // edge of the network's input, pixels; default: the model's
-  std::optional<ModuleFile> module;   // job.module_sha256 is its digest
+struct JobFile : JobSettings {
+  std::optional<ModuleFile> module;      // job.module_sha256 is its digest
   std::optional<Pretrained> pretrained;  // of `from`: the first weights; default: random ones
-  std::optional<double> dirichlet;  // how unevenly nodes draw from the classes; not in job.sample
-  bool usual_schedule = true;       // prepare_job() chooses the schedule by the job's length
 };
 
-// Defaults for missing keys: those of job_defaults.h, else JobSpec's; in [local] the settings of
-// the model and the optimizer; in [evaluation] the groups or the fold that [sample] holds out; for
-// `name` the name in messages; for `model` "small". Throws Errc::bad_input with file and line for
-// invalid TOML, an unknown key and a value of the wrong type or out of range; Errc::usage for an
-// unknown model; Errc::not_found if a module's file is missing. If `mirror` is not empty, it
-// replaces the file's mirrors.
+// Defaults as in JobTable; in [local] the settings of the model and the optimizer; for `model`
+// "small". Throws Errc::bad_input with file and line for invalid TOML, an unknown key and a value
+// of the wrong type or out of range; Errc::usage for an unknown model; Errc::not_found if a
+// module's file is missing. If `mirror` is not empty, it replaces the file's mirrors.
 JobFile parse_job_file(std::string_view toml, const std::string& name,
                        const std::string& mirror = "");
 

@@ -10,7 +10,7 @@
 
 #include "libfrag/base/text.h"
 #include "libfrag/weights/optimiser_tensors.h"
-#include "trainer/data/input_match.h"
+#include "trainer/data/data_card.h"
 #include "trainer/data/texture.h"
 #include "trainer/evaluation/measures/probabilities.h"
 #include "trainer/network/compute_impl.h"
@@ -41,6 +41,11 @@ void check_patches(std::int64_t input, std::int64_t patch) {
 }
 
 const models::Kind& kind_of(const ModelCard& card, const std::string& what) {
+  if (card.model == kOwnModel) {
+    throw Error(Errc::bad_input, what +
+                                     ": its model was submitted from Python, and only that code "
+                                     "knows its layers; load the weights into it there");
+  }
   const models::Kind* kind = models::find_kind(card.model);
   if (kind == nullptr)
     throw Error(Errc::bad_input, what + ": unknown model \"" + card.model + "\"");
@@ -175,27 +180,12 @@ ModelCard make_card(const ModuleFile& module, const Catalog& catalog, const Frag
 }
 
 ModelCard make_card(const std::string& model, const Catalog& catalog, const FragmentSet& sample) {
-  PixelStatistics statistics = pixel_statistics(sample);
+  ModelCard card = card_of_data(model, catalog, sample);
   if (model_info(model).subtracts_mean_only) {
-    for (double& deviation : statistics.deviation)
-      deviation = sample.shape().bits == 16 ? deviation / kUsualDeviation : 1.0;
+    for (double& deviation : card.deviation)
+      deviation = card.bits == 16 ? deviation / kUsualDeviation : 1.0;
   }
-  const InputFacts facts = facts_of(catalog, sample);
-  const std::optional<Cutting> cutting = cutting_of(catalog);
-  return {.model = model,
-          .classes = catalog.classes(),
-          .channels = sample.shape().channels,
-          .input = sample.shape().edge,
-          .bits = sample.shape().bits,
-          .mean = std::move(statistics.mean),
-          .deviation = std::move(statistics.deviation),
-          .dataset = origin_of(catalog),
-          .fragment = facts.tile.value_or(0),
-          .recipe = facts.recipe,
-          .decoder = cutting ? cutting->decoder : catalog.decoder(),
-          .textures = texture_distribution(sample),
-          .pixel_sizes = facts.pixel_sizes,
-          .levels = facts.levels};
+  return card;
 }
 
 std::set<std::string> head_tensors(const ModelCard& card) {

@@ -47,6 +47,9 @@ namespace frag::trainer {
 inline constexpr char kResizing[] =
     "area means (cv2.INTER_AREA) if no edge grows, otherwise bilinear (cv2.INTER_LINEAR)";
 
+// The model of jobs from Python's libfrag.submit(). Only the user's code knows its layers.
+inline constexpr char kOwnModel[] = "python";
+
 // The range of levels in fragments, in the unit of ModelCard.
 struct Levels {
   double low = 0, high = 0;  // 0.5 % of the samples are darker, and brighter

@@ -8,9 +8,8 @@
 #include "libfrag/rounds/aggregate.h"
 #include "libfrag/rounds/result_check.h"
 #include "libfrag/rounds/rules/catalog.h"
-#include "trainer/jobs/worker/evaluator.h"
 #include "trainer/jobs/worker/lease_checks.h"
-#include "trainer/jobs/worker/local_task.h"
+#include "trainer/jobs/worker/network_learner.h"
 
 namespace frag::trainer {
 namespace {

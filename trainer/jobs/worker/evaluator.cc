@@ -1,13 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "trainer/jobs/worker/evaluator.h"
-
 #include <optional>
 
 #include "libfrag/base/text.h"
-#include "libfrag/weights/optimiser_tensors.h"
 #include "trainer/data/sample_reader.h"
-#include "trainer/evaluation/measures/probabilities.h"
-#include "trainer/evaluation/measures/scores.h"
 #include "trainer/jobs/link/heartbeat.h"
 #include "trainer/jobs/worker/lease_checks.h"
 #include "trainer/jobs/worker/membership.h"
@@ -18,10 +13,10 @@ namespace {
 
 class Evaluator {
  public:
-  explicit Evaluator(const WorkerOptions& options)
-      : modules_(read_modules(options.modules)),
+  Evaluator(const WorkerOptions& options, Learner& learner)
+      : learner_(learner),
         reader_({.mirrors = options.mirrors, .data = options.data, .who = options.name}),
-        membership_(options.aggregator, options.token, options.name) {}
+        membership_(options.aggregator, options.token, options.name, options.say) {}
 
   void run();
 
@@ -31,7 +26,7 @@ class Evaluator {
   const FragmentSet& draw(const rounds::EvaluationLease& lease, const ModelCard& card,
                           const Heartbeat& heartbeat);
 
-  const std::vector<ModuleFile> modules_;
+  Learner& learner_;
   SampleReader reader_;
   Membership membership_;
 
@@ -51,11 +46,11 @@ void Evaluator::run() {
 }
 
 void Evaluator::measure(const rounds::EvaluationLease& lease) {
-  const ModuleFile* module = module_of_job(lease.job, lease.module_sha256, modules_);
+  const ModuleFile* module = learner_.admit(lease.job, lease.model, lease.module_sha256);
   const Heartbeat heartbeat(beating(lease));
   const rounds::ModelWeights& weights = membership_.weights(lease.weights, lease.weights_digest);
   const FragmentSet& set = draw(lease, card_of_lease(lease, weights.layout), heartbeat);
-  const rounds::Measurement measurement = measure_version(lease, weights, set, module);
+  const rounds::Measurement measurement = learner_.measure(lease, weights, set, module);
   const bool wanted =
       membership_.persist([&] { return membership_.link().send_measurement(measurement); });
   ++measured_;
@@ -97,30 +92,8 @@ const FragmentSet& Evaluator::draw(const rounds::EvaluationLease& lease, const M
 
 }  // namespace
 
-rounds::Measurement measure_version(const rounds::EvaluationLease& lease,
-                                    const rounds::ModelWeights& weights, const FragmentSet& set,
-                                    const ModuleFile* module) {
-  Network network(card_of_lease(lease, weights.layout), rounds::trained_network(weights),
-                  "weights version " + std::to_string(lease.weights), module);
-  rounds::Measurement measured{.round = lease.round,
-                               .weights = lease.weights,
-                               .fragments = static_cast<std::int64_t>(set.size()),
-                               .accuracy = 0,
-                               .loss = kLargestCrossEntropy};
-  try {
-    const std::vector<float> numbers = network.probabilities(set);
-    const Probabilities probabilities(numbers, network.card().classes.size());
-    measured.accuracy = accuracy_of(set.labels(), most_probable(probabilities));
-    measured.loss = cross_entropy(probabilities, set.labels());
-  } catch (const NoNumbers&) {
-    // Report the worst result: the job must learn that its training diverged, and the aggregator
-    // must not offer the version again.
-  }
-  return measured;
-}
-
-void run_evaluator(const WorkerOptions& options) {
-  Evaluator(options).run();
+void run_evaluator(const WorkerOptions& options, Learner& learner) {
+  Evaluator(options, learner).run();
 }
 
 }  // namespace frag::trainer

@@ -5,6 +5,7 @@
 
 #include "libfrag/base/file.h"
 #include "trainer/jobs/worker/lease_checks.h"
+#include "trainer/jobs/worker/network_learner.h"
 #include "trainer/jobs/worker/version_in_memory.h"
 
 namespace frag::trainer {
@@ -48,8 +49,8 @@ DoneTask do_file_task(const FileTask& task, const AfterStep& after_step) {
   const TaskPlan plan = plan_task(read_lease(task.lease));
   const rounds::Lease& lease = plan.lease;
   expect_memory(plan, task.keep);
-  const std::vector<ModuleFile> modules = read_modules(task.modules);
-  const ModuleFile* module = module_of_job(lease.job, lease.module_sha256, modules);
+  NetworkLearner learner(read_modules(task.modules));
+  const ModuleFile* module = learner.admit(lease.job, lease.model, lease.module_sha256);
   VersionInMemory version;
   const auto& start = version.get(lease.weights, [&] { return read_file(task.weights); });
   const ModelCard card = card_of_lease(lease, start.layout);

@@ -11,21 +11,11 @@ namespace {
 
 using rounds::kOptimiserPrefix;
 
-bool is_average(const std::string& name) {
-  return name.starts_with(rounds::kAveragePrefix);
-}
-
 // The name in a job's files of a tensor of Optimiser::state().
 std::string kept_name(const std::string& name) {
   constexpr std::string_view kAverage = "average.";
   return name.starts_with(kAverage) ? rounds::kAveragePrefix + name.substr(kAverage.size())
                                     : kOptimiserPrefix + name;
-}
-
-// Only counts of steps are integers; a float holds them exactly up to 16 million.
-std::vector<float> as_floats(const rounds::TensorNumbers& numbers) {
-  if (numbers.integers.empty()) return numbers.floats;
-  return {numbers.integers.begin(), numbers.integers.end()};
 }
 
 // Calls use(tensor, its numbers, its kept name).
@@ -39,20 +29,6 @@ void each_tensor(Weights& weights, const Use& use) {
 
 }  // namespace
 
-KeptNumbers take_optimiser(KeptNumbers& kept) {
-  KeptNumbers taken;
-  for (auto next = kept.begin(); next != kept.end();) {
-    const auto one = next++;
-    if (one->first.starts_with(kOptimiserPrefix)) taken.insert(kept.extract(one));
-  }
-  return taken;
-}
-
-KeptNumbers own_part(KeptNumbers memory) {
-  std::erase_if(memory, [](const auto& one) { return is_average(one.first); });
-  return memory;
-}
-
 KeptNumbers optimiser_of(const Training& training) {
   KeptNumbers kept;
   const rounds::ModelWeights memory = training.optimiser_numbers();
@@ -60,19 +36,6 @@ KeptNumbers optimiser_of(const Training& training) {
     if (!is_average(name)) kept[name] = as_floats(numbers);
   });
   return kept;
-}
-
-KeptNumbers optimiser_in(const rounds::ModelWeights& weights) {
-  KeptNumbers kept;
-  for (std::size_t i = 0; i < weights.numbers.size(); ++i) {
-    const std::string& name = weights.layout.tensors[i].name;
-    if (rounds::is_of_optimiser(name)) kept[name] = as_floats(weights.numbers[i]);
-  }
-  return kept;
-}
-
-bool sends_optimiser(const TrainSpec& local) {
-  return local.state == OptimizerState::mean || local.ema > 0;
 }
 
 rounds::ModelWeights with_optimiser(rounds::ModelWeights weights, const Training& training,

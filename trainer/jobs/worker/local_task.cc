@@ -8,11 +8,8 @@
 #include "libfrag/base/energy.h"
 #include "libfrag/base/text.h"
 #include "libfrag/rounds/result_writer.h"
-#include "trainer/jobs/worker/class_shares.h"
 #include "trainer/jobs/worker/elastic_pull.h"
-#include "trainer/jobs/worker/helper.h"
-#include "trainer/jobs/worker/kept_optimiser.h"
-#include "trainer/jobs/worker/shared_feed.h"
+#include "trainer/jobs/worker/optimiser_numbers.h"
 #include "trainer/jobs/worker/unsent_change.h"
 
 namespace frag::trainer {
@@ -58,35 +55,17 @@ std::string write(const rounds::ModelWeights& change, const rounds::TensorLayout
                              : write_sparse_result(change, base, largest, report);
 }
 
-Trained train_on_sample(Network& network, const TaskInput& input, const KeptNumbers& optimiser,
-                        const AfterStep& after_step) {
-  const TaskSample& sample = input.sample;
-  const std::uint64_t size = sample.list.size();
-  const std::int64_t earlier = std::max<std::int64_t>(0, input.plan.lease.draws() - 1);
-  LoaderPlan reading =
-      plan_of_task(sample, settings_of_task(input.plan, size), network.input(), earlier);
-  reading.threads = spare_threads();
-  FragmentLoader loader(*sample.access, network.normaliser(), reading);
-  std::optional<SharedFeed> shared;
-  if (Group* group = Group::current()) {
-    share_task(*group, input.plan, network, size);
-    shared.emplace(*group, &loader);
-  }
-  BatchFeed& feed = shared ? static_cast<BatchFeed&>(*shared) : loader;
-  Trained trained =
-      train_locally(network, input.plan, feed, size, optimiser,
-                    TaskCheckpoint(input.checkpoint, sample.access->catalog().id()), after_step);
-  trained.report.fragments = distinct_fragments(reading);
-  if (!input.timed) trained.report.seconds = 0;
-  trained.report.start = input.start_digest;
-  if (!sample.unchecked)
-    trained.report.dataset = sample.own ? rounds::kOwnDataset : input.plan.lease.dataset;
-  return trained;
+void complete(rounds::ResultReport& report, const TaskInput& input) {
+  if (!input.timed) report.seconds = 0;
+  report.start = input.start_digest;
+  if (!input.sample.unchecked)
+    report.dataset = input.sample.own ? rounds::kOwnDataset : input.plan.lease.dataset;
 }
 
 }  // namespace
 
-TaskResult do_task(const TaskInput& input, TaskMemory& memory, const AfterStep& after_step) {
+TaskResult do_task(Learner& learner, const TaskInput& input, TaskMemory& memory,
+                   const AfterStep& after_step) {
   const TaskPlan& plan = input.plan;
   const rounds::ModelWeights& start = input.start;
   const bool sparse = plan.lease.compression.wire == rounds::Wire::dgc;
@@ -99,15 +78,13 @@ TaskResult do_task(const TaskInput& input, TaskMemory& memory, const AfterStep& 
   std::optional<ElasticPull> pull;
   if (plan.pull.elastic) pull.emplace(plan.pull, start, std::exchange(kept, {}));
 
-  Network network(input.card, pull ? pull->start() : start,
-                  "weights version " + std::to_string(plan.lease.weights), input.module);
   EnergyMeter energy;
-  Trained trained = train_on_sample(network, input, optimiser, after_step);
+  Trained trained = learner.train(input, pull ? pull->start() : start, optimiser, after_step);
+  complete(trained.report, input);
   rounds::ModelWeights change = pull ? pull->change(std::move(trained.weights))
                                      : rounds::change_from(start, std::move(trained.weights));
   // An elastic change is a distance from the centre, not what was learned.
-  if (plan.lease.local.logit_adjustment > 0 && !pull)
-    weigh_classes(change, start, input.card, input.sample.class_counts());
+  if (!pull) learner.weigh(change, input);
 
   PartlySent part;
   if (sparse) part = send_largest(change, start.layout, std::move(kept), plan);
@@ -136,9 +113,12 @@ TaskResult diverged_result(const TaskInput& input) {
 }
 
 std::string format_task(const TaskResult& result) {
-  return format_count(static_cast<std::uint64_t>(result.report.fragments)) + " fragments, loss " +
-         format_fixed(result.report.loss, 3) + ", accuracy " +
-         format_fixed(result.report.accuracy, 3) + ", " +
+  const rounds::ResultReport& report = result.report;
+  // A user's own training may leave both at 0.
+  const bool has_accuracy = report.accuracy != 0, has_loss = has_accuracy || report.loss != 0;
+  return format_count(static_cast<std::uint64_t>(report.fragments)) + " fragments, " +
+         (has_loss ? "loss " + format_fixed(report.loss, 3) + ", " : "") +
+         (has_accuracy ? "accuracy " + format_fixed(report.accuracy, 3) + ", " : "") +
          format_fixed(result.images_per_second, 0) + " images/s" +
          (result.joules ? ", " + format_fixed(*result.joules, 0) + " J" : "");
 }

@@ -5,29 +5,14 @@
 // same to the bit.
 #pragma once
 
-#include <filesystem>
 #include <optional>
 #include <string>
 
 #include "libfrag/rounds/messages.h"
-#include "libfrag/weights/model_weights.h"
-#include "trainer/jobs/worker/local_training.h"
+#include "trainer/jobs/worker/learner.h"
 #include "trainer/jobs/worker/task_memory.h"
-#include "trainer/jobs/worker/task_plan.h"
 
 namespace frag::trainer {
-
-// The input of a task. Everything that it refers to must outlive it.
-struct TaskInput {
-  const TaskPlan& plan;
-  const rounds::ModelWeights& start;      // the version that the plan names
-  const ModelCard& card;                  // of `start`
-  const TaskSample& sample;               // that the plan names
-  const ModuleFile* module = nullptr;     // as in Network
-  std::filesystem::path checkpoint = {};  // as in TaskCheckpoint
-  std::string start_digest = {};          // of the file of `start`
-  bool timed = true;  // else the report has no seconds, so the file's size does not depend on them
-};
 
 struct TaskResult {
   std::string file;  // safetensors with the report in its metadata, compressed as the lease says
@@ -42,7 +27,8 @@ struct TaskResult {
 // `memory` holds the state for the job's next task before this returns. Throws Errc::io before the
 // training if that state cannot be stored; Errc::bad_input for weights that do not fit the lease;
 // LossNotFinite if the training diverges or values to be kept are not finite.
-TaskResult do_task(const TaskInput& input, TaskMemory& memory, const AfterStep& after_step = {});
+TaskResult do_task(Learner& learner, const TaskInput& input, TaskMemory& memory,
+                   const AfterStep& after_step = {});
 
 // What to send if do_task() threw LossNotFinite: a result that the aggregator refuses, so that the
 // job learns of it.

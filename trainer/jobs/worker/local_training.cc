@@ -70,18 +70,6 @@ double seconds_of(const History& history) {
 
 }  // namespace
 
-TrainSettings settings_of_task(const TaskPlan& plan, std::uint64_t fragments) {
-  const TaskLength length = length_of_task(plan.training, fragments);
-  TrainSettings settings = plan.training;
-  settings.epochs = length.epochs;
-  if (settings.batches == BatchOrder::even)
-    settings.first_epoch = (plan.lease.draws() - 1) * settings.epochs;
-  // The last epoch may be incomplete, but the schedule must end with the last step.
-  settings.schedule_length *= static_cast<double>(length.epochs * length.steps_per_epoch) /
-                              static_cast<double>(length.steps);
-  return settings;
-}
-
 Trained train_locally(Network& network, const TaskPlan& plan, BatchFeed& feed,
                       std::uint64_t fragments, const KeptNumbers& optimiser,
                       TaskCheckpoint checkpoint, const AfterStep& after_step) {
@@ -92,7 +80,7 @@ Trained train_locally(Network& network, const TaskPlan& plan, BatchFeed& feed,
   Training training(network, settings);
   resume_optimiser(training, optimiser);
   if (group != nullptr) share_memory(*group, training);
-  training.continue_averages(std::max<std::int64_t>(0, plan.lease.draws() - 1) * steps);
+  training.continue_averages(earlier_tasks(plan) * steps);
   TaskProgress progress{.all = steps};
   LateFailure failure(group);
   const auto after_batch = [&](std::int64_t) {

@@ -3,6 +3,7 @@
 #include "trainer/jobs/worker/lease_checks.h"
 
 #include <cstdio>
+#include <utility>
 
 namespace frag::trainer {
 namespace {
@@ -12,8 +13,12 @@ constexpr int kGone = 410;
 }  // namespace
 
 Membership::Membership(const std::string& url, const std::string& join_token,
-                       const std::string& name)
-    : name_(name), join_token_(join_token), link_(url, join_token), retry_(link_.url()) {
+                       const std::string& name, std::function<void(const std::string&)> say_line)
+    : name_(name),
+      join_token_(join_token),
+      say_(std::move(say_line)),
+      link_(url, join_token),
+      retry_(link_.url()) {
   token_ = persist([this] { return link_.join(name_); });
   say("joined " + link_.url());
 }
@@ -57,6 +62,7 @@ void Membership::give_up_lease(const std::string& path) {
 }
 
 void Membership::say(const std::string& line) const {
+  if (say_) return say_(name_ + ": " + line);
   std::printf("%s: %s\n", name_.c_str(), line.c_str());
 }
 

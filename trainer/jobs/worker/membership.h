@@ -22,8 +22,9 @@ namespace frag::trainer {
 class Membership {
  public:
   // Joins. Throws Errc::unavailable if the aggregator does not answer for ten minutes. `join_token`
-  // may be empty.
-  Membership(const std::string& url, const std::string& join_token, const std::string& name);
+  // may be empty. `say_line` takes each line; without one, they go to standard output.
+  Membership(const std::string& url, const std::string& join_token, const std::string& name,
+             std::function<void(const std::string&)> say_line);
 
   // A link that uses the worker's own token; the tokens are for further links.
   AggregatorLink& link() { return link_; }
@@ -64,6 +65,7 @@ class Membership {
 
   const std::string name_;
   const std::string join_token_;
+  const std::function<void(const std::string&)> say_;
   AggregatorLink link_;
   RetryPolicy retry_;
   std::string token_;

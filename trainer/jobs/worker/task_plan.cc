@@ -61,6 +61,22 @@ TaskPlan plan_task(const rounds::Lease& lease) {
                                    "only a part of it; use \"fp32\" or \"fp16\"");
 }
 
+std::int64_t earlier_tasks(const TaskPlan& plan) {
+  return std::max<std::int64_t>(0, plan.lease.draws() - 1);
+}
+
+TrainSettings settings_of_task(const TaskPlan& plan, std::uint64_t fragments) {
+  const TaskLength length = length_of_task(plan.training, fragments);
+  TrainSettings settings = plan.training;
+  settings.epochs = length.epochs;
+  if (settings.batches == BatchOrder::even)
+    settings.first_epoch = (plan.lease.draws() - 1) * settings.epochs;
+  // The last epoch may be incomplete, but the schedule must end with the last step.
+  settings.schedule_length *= static_cast<double>(length.epochs * length.steps_per_epoch) /
+                              static_cast<double>(length.steps);
+  return settings;
+}
+
 bool owes_between_tasks(const rounds::RuleSpec& rule, const TrainSpec& local,
                         const rounds::Compression& compression) {
   return owes(rounds::local_pull(rule, local), compression);

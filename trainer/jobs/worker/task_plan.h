@@ -28,6 +28,13 @@ struct TaskPlan {
 // Throws Errc::bad_input if a setting is unknown or out of range, or contradicts another.
 TaskPlan plan_task(const rounds::Lease& lease);
 
+// How many tasks its partition had before.
+std::int64_t earlier_tasks(const TaskPlan& plan);
+
+// The settings of a task whose sample has this many fragments. It continues the epochs and the
+// schedule of the partition's earlier tasks.
+TrainSettings settings_of_task(const TaskPlan& plan, std::uint64_t fragments);
+
 // Whether a worker still owes the job what the previous task kept, so that losing it loses work:
 // unsent changes, or its own weights. An optimizer can start from zero.
 bool owes_between_tasks(const rounds::RuleSpec& rule, const TrainSpec& local,

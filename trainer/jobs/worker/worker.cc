@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "trainer/jobs/worker/worker.h"
 
+#include <unistd.h>
+
+#include <array>
 #include <chrono>
 
 #include "libfrag/base/stop.h"
@@ -10,6 +13,7 @@
 #include "trainer/jobs/worker/lease_checks.h"
 #include "trainer/jobs/worker/local_task.h"
 #include "trainer/jobs/worker/membership.h"
+#include "trainer/training/training.h"
 
 namespace frag::trainer {
 namespace {
@@ -62,12 +66,12 @@ ReadFragments patient(ReadFragments read, const Heartbeat& heartbeat) {
 
 class Worker {
  public:
-  explicit Worker(const WorkerOptions& options)
-      : modules_(read_modules(options.modules)),
+  Worker(const WorkerOptions& options, Learner& learner)
+      : learner_(learner),
         memory_(options.keep),
         throttle_(options.throttle),
         reader_({.mirrors = options.mirrors, .data = options.data, .who = options.name}),
-        membership_(options.aggregator, options.token, options.name) {}
+        membership_(options.aggregator, options.token, options.name, options.say) {}
 
   void run();
 
@@ -77,7 +81,7 @@ class Worker {
   TaskResult train(const TaskInput& input, const AfterStep& after_step);
   void report(const rounds::Lease& lease, const TaskResult& result, const ResultAnswer& answer);
 
-  const std::vector<ModuleFile> modules_;
+  Learner& learner_;
   TaskMemory memory_;
   Throttle throttle_;
   SampleReader reader_;
@@ -97,7 +101,7 @@ void Worker::run() {
 }
 
 void Worker::do_lease(const rounds::Lease& lease) {
-  const ModuleFile* module = module_of_job(lease.job, lease.module_sha256, modules_);
+  const ModuleFile* module = learner_.admit(lease.job, lease.model, lease.module_sha256);
   const TaskPlan plan = plan_task(lease);
   const Heartbeat heartbeat(beating(plan));
   const rounds::ModelWeights& start = membership_.weights(lease.weights, lease.weights_digest);
@@ -124,7 +128,7 @@ void Worker::do_lease(const rounds::Lease& lease) {
 
 TaskResult Worker::train(const TaskInput& input, const AfterStep& after_step) {
   try {
-    return do_task(input, memory_, after_step);
+    return do_task(learner_, input, memory_, after_step);
   } catch (const LossNotFinite& error) {
     membership_.say(std::string("training diverged: ") + error.what());
     return diverged_result(input);
@@ -172,10 +176,26 @@ void Worker::report(const rounds::Lease& lease, const TaskResult& result,
   membership_.say(line);
 }
 
+// HOST-PID, which is unique among the workers of one machine.
+std::string default_name() {
+  std::array<char, 256> host{};
+  if (::gethostname(host.data(), host.size() - 1) != 0) host[0] = '\0';
+  return std::string(host[0] == '\0' ? "worker" : host.data()) + "-" + std::to_string(::getpid());
+}
+
 }  // namespace
 
-void run_worker(const WorkerOptions& options) {
-  Worker(options).run();
+WorkerOptions with_defaults(WorkerOptions options) {
+  if (options.name.empty()) {
+    options.name = default_name();
+  } else if (options.keep.empty()) {
+    options.keep = usual_memory_folder(options.aggregator, options.name);
+  }
+  return options;
+}
+
+void run_worker(const WorkerOptions& options, Learner& learner) {
+  Worker(options, learner).run();
 }
 
 }  // namespace frag::trainer

@@ -1,34 +1,39 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // The worker: joins an aggregator and does leases until the job has ended. Adds the requests to
-// local_task.h and evaluator.h.
+// local_task.h.
 #pragma once
 
 #include <filesystem>
+#include <functional>
 #include <string>
 #include <vector>
+
+#include "trainer/jobs/worker/learner.h"
 
 namespace frag::trainer {
 
 struct WorkerOptions {
   std::string aggregator;            // base URL
   std::vector<std::string> mirrors;  // tried before the job's own
-  std::string data;  // the worker's own dataset, used instead of mirrors; empty: none
-  std::vector<std::string> modules;  // TorchScript files that the worker may run
-  std::filesystem::path keep;        // folder of TaskMemory; empty: in memory
-  std::string name;                  // as the aggregator lists it
-  std::string token;                 // to join with; may be empty on loopback
-  double throttle = 1.0;             // share of the time spent training, in (0, 1]
+  std::string data;            // the worker's own dataset, used instead of mirrors; empty: none
+  std::filesystem::path keep;  // folder of TaskMemory; empty: in memory
+  std::string name;            // as the aggregator lists it
+  std::string token;           // to join with; may be empty on loopback
+  double throttle = 1.0;       // share of the time spent training, in (0, 1]
+  std::function<void(const std::string&)> say{};  // takes each line; default: standard output
 };
 
+// Without a name, a worker gets one and keeps its state in memory; otherwise in a folder.
+WorkerOptions with_defaults(WorkerOptions options);
+
 // Returns once the job has ended. Throws Errc::unavailable if the aggregator or all mirrors do not
-// answer for ten minutes; Errc::refused if a token is not accepted or the job's module is not in
-// options.modules; Errc::not_found if one of those files is missing; Errc::interrupted on SIGINT
-// and SIGTERM.
-void run_worker(const WorkerOptions& options);
+// answer for ten minutes; Errc::refused if a token is not accepted;
+// Errc::interrupted on SIGINT and SIGTERM; and what the learner throws.
+void run_worker(const WorkerOptions& options, Learner& learner);
 
 // Evaluates versions instead of training; ignores `keep` and `throttle`. Returns and throws as
 // run_worker.
-void run_evaluator(const WorkerOptions& options);
+void run_evaluator(const WorkerOptions& options, Learner& learner);
 
 }  // namespace frag::trainer

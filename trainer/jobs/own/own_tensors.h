@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Checks the tensors of a user's model. Pure functions.
+#pragma once
+
+#include <string>
+
+#include "libfrag/weights/model_weights.h"
+
+namespace frag::trainer {
+
+// Throws Errc::refused, which names the tensors that differ in name, shape or type of numbers.
+// `whose` names the owner of `own`.
+void check_same_tensors(const rounds::TensorLayout& job, const rounds::TensorLayout& own,
+                        const std::string& whose);
+
+// `own` in the order and with the kinds and the card of `job`. Errors as check_same_tensors().
+rounds::ModelWeights in_layout(const rounds::TensorLayout& job, rounds::ModelWeights own,
+                               const std::string& whose);
+
+// The name of the first tensor with NaN or infinity; empty if there is none.
+std::string first_not_finite(const rounds::ModelWeights& weights);
+
+}  // namespace frag::trainer

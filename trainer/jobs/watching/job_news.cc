@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/jobs/watching/job_news.h"
+
+#include <algorithm>
+#include <array>
+#include <string_view>
+#include <utility>
+
+#include "trainer/jobs/watching/job_table.h"
+
+namespace frag::trainer {
+
+std::vector<std::string> JobNews::lines(const rounds::JobStatus& status) {
+  static constexpr std::array<std::string_view, 4> kProblems{"refused", "extended", "below quorum",
+                                                             "paused"};
+  std::vector<std::string> news;
+  for (const rounds::RoundStatus& round : status.history) {
+    if (round.round <= round_ || round.state != "closed") continue;
+    news.push_back(format_round_line(round));
+    round_ = round.round;
+  }
+  for (const rounds::EventStatus& event : status.events) {
+    if (event.number <= event_) continue;
+    event_ = event.number;
+    if (std::ranges::find(kProblems, event.kind) != kProblems.end())
+      news.push_back("round " + std::to_string(event.round) + ": " + event.kind + ": " +
+                     event.text);
+  }
+  if (std::exchange(trouble_, status.trouble) != status.trouble && !status.trouble.empty())
+    news.push_back("cannot continue: " + status.trouble);
+  return news;
+}
+
+}  // namespace frag::trainer

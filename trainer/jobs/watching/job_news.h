@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// What has happened in a job since the last look, for people that wait for its end.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "libfrag/rounds/messages.h"
+
+namespace frag::trainer {
+
+class JobNews {
+ public:
+  // A line for each round that has closed, and for each problem that keeps rounds from closing.
+  std::vector<std::string> lines(const rounds::JobStatus& status);
+
+ private:
+  // The newest of each that was told.
+  std::int64_t round_ = 0;
+  std::int64_t event_ = 0;
+  std::string trouble_;
+};
+
+}  // namespace frag::trainer
