@@ -6,10 +6,11 @@ set(FRAG_PYTHON_FOLDER lib/python3/dist-packages CACHE STRING
 set(package ${CMAKE_BINARY_DIR}/python/libfrag)
 
 pybind11_add_module(frag_python MODULE NO_EXTRAS
-  src/arrays.cc src/dataset.cc src/features.cc src/module.cc src/operations.cc)
+  src/arrays.cc src/calls.cc src/dataset.cc src/features.cc src/job.cc src/module.cc
+  src/operations.cc src/tensors.cc src/worker.cc)
 set_target_properties(frag_python PROPERTIES
   OUTPUT_NAME _native LIBRARY_OUTPUT_DIRECTORY ${package})
-target_link_libraries(frag_python PRIVATE frag_options frag_api frag_features)
+target_link_libraries(frag_python PRIVATE frag_options frag_api frag_features frag_own)
 # The module only passes calls on.
 target_compile_options(frag_python PRIVATE $<$<CONFIG:Release>:-O1>)
 # Other modules in the process may contain other versions of the same libraries.
@@ -24,7 +25,4 @@ add_custom_command(OUTPUT ${package}/stamp
 add_custom_target(frag_python_files ALL DEPENDS ${package}/stamp)
 
 install(FILES ${files} DESTINATION ${FRAG_PYTHON_FOLDER}/libfrag COMPONENT python)
-if(SKBUILD)  # pip installs the program too
-  install(PROGRAMS $<TARGET_FILE:frag> DESTINATION ${SKBUILD_SCRIPTS_DIR} COMPONENT python)
-endif()
 install(TARGETS frag_python LIBRARY DESTINATION ${FRAG_PYTHON_FOLDER}/libfrag COMPONENT python)

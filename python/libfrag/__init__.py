@@ -12,13 +12,15 @@ from .automatic import Auto, Choice, auto
 from .dataset import Dataset
 from .errors import Error
 from .features import Features, embed
+from .job import Job, Round, submit
 from .loader import Loader
 from .operations import (
     Check, Cut, Leak, Plan, Prediction, Warned, check, cut, plan, predict, split, undo_split,
 )
+from .worker import TaskLoader, Worker
 
 __all__ = [
-    "Auto", "Check", "Choice", "Cut", "Dataset", "Error", "Features", "Leak", "Loader", "Plan",
-    "Prediction", "Warned", "auto", "check", "cut", "embed", "plan", "predict", "split",
-    "undo_split",
+    "Auto", "Check", "Choice", "Cut", "Dataset", "Error", "Features", "Job", "Leak", "Loader",
+    "Plan", "Prediction", "Round", "TaskLoader", "Warned", "Worker", "auto", "check", "cut",
+    "embed", "plan", "predict", "split", "submit", "undo_split",
 ]

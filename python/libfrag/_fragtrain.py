@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import importlib.util
 import json
 import os
 import subprocess
@@ -11,6 +12,7 @@ import tempfile
 from collections.abc import Collection, Mapping, Sequence
 from typing import IO, Any
 
+from . import _native
 from .dataset import Path
 from .errors import Error
 
@@ -59,14 +61,20 @@ def run(
 
 
 def _start(command: str, arguments: Sequence[Path], output: IO[bytes]) -> subprocess.Popen[str]:
-    words = ["fragtrain", command, "--json", *map(text, arguments)]
+    words = [*_program(), command, "--json", *map(text, arguments)]
     try:
         return subprocess.Popen(
             words, stdout=output, stderr=subprocess.PIPE, text=True, errors="replace"
         )
     except FileNotFoundError:
-        message = f"{command}() needs the program fragtrain; install it, or add its folder to PATH"
-        raise Error(message, "not_found") from None
+        advice = _native.how_to_install("fragtrain")
+        raise Error(f"{command}() needs the program fragtrain; {advice}", "not_found") from None
+
+
+def _program() -> list[str]:
+    """That of this environment, which need not be on PATH, as in a notebook."""
+    wheel = importlib.util.find_spec("libfrag_train")
+    return [sys.executable, wheel.origin, "fragtrain"] if wheel and wheel.origin else ["fragtrain"]
 
 
 def _wait(process: subprocess.Popen[str], quiet: bool) -> tuple[int, list[str]]:

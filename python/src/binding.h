@@ -25,8 +25,10 @@ namespace py = pybind11;
 // Adds classes and functions to the module.
 void add_dataset(py::module_& module);
 void add_features(py::module_& module);
+void add_job(py::module_& module);
 void add_memory(py::module_& module);
 void add_operations(py::module_& module);
+void add_worker(py::module_& module);
 
 // Numbers that numpy uses without a copy, by Python's buffer protocol. pybind11's own arrays are
 // not used: with Debian's pybind11, numpy 2 reads wrong numbers from them.

@@ -3,6 +3,7 @@
 // The native module. Its functions take all arguments by position: the Python files of the package
 // have names, defaults and documentation.
 #include "frag/error.h"
+#include "libfrag/base/programs.h"
 #include "python/src/binding.h"
 
 namespace frag::python {
@@ -26,6 +27,9 @@ PYBIND11_MODULE(_native, module) {
   add_dataset(module);
   add_features(module);
   add_operations(module);
+  add_job(module);
+  add_worker(module);
+  module.def("how_to_install", how_to_install);
 }
 
 }  // namespace frag::python

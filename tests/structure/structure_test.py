@@ -118,7 +118,8 @@ def check_module_order(path, number, included, modules):
     start = f"{path}:{number}: {here}/ includes {included}"
     if there not in modules[here].folders and modules[there].rank > modules[here].rank:
         return [f"{start}, whose module comes later in the table of modules"]
-    if program_of(there) and program_of(here) != program_of(there):
+    shared = program_of(here) == "python" and there.startswith(("trainer/jobs", "trainer/data"))
+    if program_of(there) and program_of(here) != program_of(there) and not shared:
         return [f"{start}, which belongs to another program"]
     return []
 

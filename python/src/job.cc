@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// libfrag.submit() and libfrag.Job. Jobs, statuses and cards travel as JSON texts.
+#include <pybind11/stl.h>
+
+#include <optional>
+#include <utility>
+
+#include "libfrag/base/file.h"
+#include "libfrag/weights/optimiser_tensors.h"
+#include "python/src/tensors.h"
+#include "trainer/jobs/link/job_start.h"
+#include "trainer/jobs/link/retry_policy.h"
+#include "trainer/jobs/own/own_job.h"
+#include "trainer/jobs/watching/job_news.h"
+
+namespace frag::python {
+namespace {
+
+// Belongs to one thread at a time.
+class JobLink {
+ public:
+  JobLink(const std::string& aggregator, const std::string& token) : link_(aggregator, token) {}
+
+  std::int64_t start(const trainer::OwnJob& job) {
+    return interruptible(
+        [&] { return trainer::start_job(link_, job.job, rounds::write_weights(job.weights)); });
+  }
+
+  std::string status(std::optional<std::int64_t> job) {
+    status_ = persist([&] { return link_.status(job); });
+    return rounds::to_json(status_).dump();
+  }
+
+  // What the last status adds to the lines of earlier calls.
+  std::vector<std::string> news() { return news_.lines(status_); }
+
+  // The network of a version: its tensors, and its card.
+  py::tuple weights(std::int64_t version) {
+    const rounds::ModelWeights weights = network(version);
+    return py::make_tuple(tensors_of(weights), weights.layout.card.dump());
+  }
+
+  void save(std::int64_t version, const std::string& path) {
+    write_file_atomic(path, rounds::write_weights(network(version)));
+  }
+
+  void stop(std::int64_t job) {
+    interruptible([&] { return link_.control(job, "stop", ""); });
+  }
+
+ private:
+  template <class Ask>
+  std::invoke_result_t<Ask> persist(const Ask& ask) {
+    return interruptible([&] { return trainer::RetryPolicy(link_.url()).persist(ask); });
+  }
+
+  rounds::ModelWeights network(std::int64_t version) {
+    return persist([&] {
+      return rounds::trained_network(
+          rounds::read_weights(rounds::parse_weights(link_.weights(version))));
+    });
+  }
+
+  trainer::AggregatorLink link_;
+  rounds::JobStatus status_;
+  trainer::JobNews news_;
+};
+
+trainer::OwnJob prepare(const std::string& keys, const py::list& tensors, std::int64_t channels,
+                        std::vector<double> mean, std::vector<double> deviation) {
+  rounds::ModelWeights weights = weights_of(tensors);
+  const trainer::OwnInput input{channels, std::move(mean), std::move(deviation)};
+  return interruptible([&] {
+    return trainer::prepare_own_job(parse_json(keys, "submit()"), input, std::move(weights));
+  });
+}
+
+}  // namespace
+
+void add_job(py::module_& module) {
+  using trainer::OwnJob;
+  py::class_<OwnJob>(module, "NewJob")
+      .def(py::init(&prepare))
+      .def_readonly("notes", &OwnJob::notes)
+      .def("card", [](const OwnJob& job) { return job.weights.layout.card.dump(); });
+  py::class_<JobLink>(module, "JobLink")
+      .def(py::init<const std::string&, const std::string&>())
+      .def("start", &JobLink::start)
+      .def("status", &JobLink::status)
+      .def("news", &JobLink::news)
+      .def("weights", &JobLink::weights)
+      .def("save", &JobLink::save)
+      .def("stop", &JobLink::stop);
+}
+
+}  // namespace frag::python
