@@ -5,6 +5,11 @@
 # connects the processes of a distributed training.
 set(FRAG_TORCH "" CACHE PATH "Folder of the Python package torch, to use its LibTorch 2.x")
 add_library(frag_gloo INTERFACE)
+if(SKBUILD)  # pip has installed the package for this build
+  execute_process(OUTPUT_VARIABLE FRAG_TORCH COMMAND_ERROR_IS_FATAL ANY COMMAND ${Python_EXECUTABLE}
+    -c "from importlib import metadata
+print(metadata.distribution('torch').locate_file('torch'), end='')")
+endif()
 
 if(NOT FRAG_TORCH)
   frag_package(libtorch-dev Torch)

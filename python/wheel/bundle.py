@@ -25,6 +25,9 @@ SYSTEM = {
     "ld-linux-x86-64.so.2", "libc.so.6", "libdl.so.2", "libgcc_s.so.1", "libm.so.6",
     "libpthread.so.0", "libresolv.so.2", "librt.so.1", "libstdc++.so.6",
 }
+# These come from the package torch. A second OpenMP would double the threads.
+OF_TORCH = ("libc10.so", "libgomp.so.1", "libtorch.so", "libtorch_cpu.so")
+CHART_JS = "/usr/share/javascript/chart.js/Chart.min.js"
 
 
 def bundle_more():
@@ -39,6 +42,15 @@ def bundle_more():
     WheelPolicies.__init__ = init
 
 
+def add_chart_js(texts):
+    """Adds the script that draws the charts of the servers' pages, if the wheel has those."""
+    programs = pathlib.Path("libfrag_programs")
+    if programs.exists():
+        (programs / "share").mkdir(exist_ok=True)
+        shutil.copy(CHART_JS, programs / "share" / "chart.js")
+        shutil.copy("/usr/share/doc/libjs-chart.js/copyright", texts / "libjs-chart.js.txt")
+
+
 def add_licenses(wheel):
     """Adds the texts to the wheel, and returns {library: licence}."""
     with open(pathlib.Path(__file__).with_name("licenses.csv"), encoding="utf-8") as file:
@@ -46,7 +58,8 @@ def add_licenses(wheel):
     found = {}
     with InWheel(wheel, wheel):
         (texts,) = pathlib.Path().glob("*.dist-info/licenses")
-        for library in sorted(pathlib.Path("libfrag.libs").iterdir()):
+        add_chart_js(texts)
+        for library in sorted(pathlib.Path().glob("*.libs/*")):
             name = re.sub("-[0-9a-f]{8}", "", library.name).partition(".so")[0]
             if name not in known:
                 sys.exit(f"bundle.py: licenses.csv lacks {name}")
@@ -65,7 +78,8 @@ def main():
     folder, *wheels = map(pathlib.Path, sys.argv[1:])
     bundle_more()
     for wheel in wheels:
-        sys.argv = ["auditwheel", "repair", "--strip", "-w", str(folder), str(wheel)]
+        sys.argv = ["auditwheel", "repair", "--strip", "--plat", "manylinux_2_34_x86_64"]
+        sys.argv += [f"--exclude={name}" for name in OF_TORCH] + ["-w", str(folder), str(wheel)]
         if auditwheel.main.main():
             sys.exit(1)
     for wheel in folder.glob("*.whl"):

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "trainer/jobs/worker/evaluator.h"
+#include "trainer/jobs/worker/network_learner.h"
 
 #include <catch2/catch.hpp>
 

@@ -9,7 +9,7 @@
 #include "libfrag/rounds/result_writer.h"
 #include "tests/trainer/learning_sets.h"
 #include "tests/trainer/striped_dataset.h"
-#include "trainer/jobs/worker/local_task.h"
+#include "trainer/jobs/worker/network_learner.h"
 
 namespace frag::trainer {
 
