@@ -141,6 +141,10 @@ if(FRAG_TESTS)
     add_subdirectory(probe)
     if(FRAG_PYTHON_PACKAGE)
       add_subdirectory(routes)
+      frag_script_test("a model of one's own trains in rounds" RELEASE_ONLY
+        SCRIPT python/worker_test.py)
+      frag_script_test("a model of timm trains as in a plain loop, and survives a kill" FULL
+        SCRIPT python/timm_job_test.py)
     endif()
   endif()
   add_subdirectory(compatibility)

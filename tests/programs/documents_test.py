@@ -4,11 +4,12 @@
     documents_test.py docs/tutorials/guide.md ...
 
 For each document: all ```sh blocks run in order in one shell, and all ```toml blocks are valid
-recipes. Four pages have further checks: the recipe keys, the dataset format, and the examples in
-Python.
+recipes. A ```python block that begins with "# NAME.py" is that file. Some pages have further
+checks: the recipe keys, the dataset format, and the examples in Python.
 """
 import contextlib
 import hashlib
+import importlib.util
 import json
 import os
 import random
@@ -20,7 +21,8 @@ import sys
 import tempfile
 
 SOURCE = os.environ["FRAG_SOURCE_DIR"]
-ENVIRONMENT = dict(os.environ, PATH=os.environ["FRAG_BIN_DIR"] + ":" + os.environ["PATH"])
+FOLDERS = (os.environ["FRAG_BIN_DIR"], os.path.dirname(sys.executable), os.environ["PATH"])
+ENVIRONMENT = dict(os.environ, PATH=":".join(FOLDERS))
 ENVIRONMENT["HF_HUB_OFFLINE"] = "1"
 
 
@@ -47,7 +49,9 @@ def free_port():
 
 def run_commands(document, folder):
     """Runs the document's commands and returns their output."""
-    script = "set -eu\n" + "\n".join(blocks(document, "sh"))
+    named = [block for block in blocks(document, "python") if re.match(r"# \w+\.py\n", block)]
+    files = [f"cat > {block.split()[1]} <<'END'\n{block}END" for block in named]
+    script = "\n".join(["set -eu", *files, *blocks(document, "sh")])
     for port in ("8080", "8090"):
         script = script.replace(port, str(free_port()))
     # The output goes to a file: servers that outlive the shell would keep a pipe open.
@@ -143,12 +147,29 @@ def check_dataset(dataset):
     assert next_id == about["fragments"], dataset
 
 
+def need_timm():
+    """From this Python's own packages, or from the folder that tests/install-others makes."""
+    others = os.path.join(os.environ.get("FRAG_OTHERS", "/nowhere"), "python")
+    if importlib.util.find_spec("timm"):
+        return
+    if not os.path.exists(others):
+        print("SKIPPED: FRAG_OTHERS names no folder with timm; see tests/install-others")
+        sys.exit(77)
+    ENVIRONMENT["PYTHONPATH"] += ":" + others
+
+
 def main():
     for document in sys.argv[1:]:
         print(document, flush=True)
         with tempfile.TemporaryDirectory() as folder:
             check_recipes(document, folder)
+            if document == "docs/tutorials/own-model.md":
+                need_timm()
             output = run_commands(document, folder)
+            if document == "docs/tutorials/own-model.md":
+                assert len(read(document).splitlines()) <= 40
+                assert "round 4: 2 nodes, 2 taken" in output, output
+                assert os.path.getsize(os.path.join(folder, "resnet18.safetensors")) > 4e7
             if document in ("docs/how-to/python.md", "docs/how-to/encoders.md"):
                 run_python(document, folder)
             if document == "README.md":

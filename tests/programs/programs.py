@@ -39,6 +39,7 @@ def server(*command, said, stream, stdin=None):
         except subprocess.TimeoutExpired:
             process.kill()
             process.wait()
+        getattr(process, stream).close()
 
 
 @contextlib.contextmanager

@@ -1,0 +1,80 @@
+# SPDX-License-Identifier: Apache-2.0
+"""timm's ResNet-18 in jobs of Python workers. Without timm, it needs the folder $FRAG_OTHERS."""
+
+import contextlib
+import importlib.util
+import os
+import subprocess
+import sys
+import time
+import unittest
+
+sys.path.append(os.path.join(os.environ.get("FRAG_OTHERS", "/nowhere"), "python"))
+if not importlib.util.find_spec("timm"):
+    print("SKIPPED: FRAG_OTHERS names no folder with timm; see tests/install-others")
+    sys.exit(77)
+
+import timm
+import torch
+from own_jobs import JobTest, largest_difference, training_of
+
+import libfrag
+from programs import program
+
+
+def resnet():
+    torch.manual_seed(1)
+    return timm.create_model("resnet18", in_chans=1, num_classes=3)
+
+
+def work(url, name):
+    """The worker `victim` hangs in its second task."""
+    model = resnet()
+    train = training_of(model)
+
+    def train_or_hang(weights, loader):
+        if name == "victim" and loader.round > 1:
+            print("hanging", flush=True)
+            time.sleep(600)
+        return train(weights, loader)
+
+    libfrag.Worker(url, model, name=name, quiet=True).run(train_or_hang)
+
+
+class TimmJobs(JobTest):
+    def test_one_worker_equals_a_plain_loop(self):
+        model = resnet()
+        local = {"batch": 24, "augment": "none"}
+        job = self.submit(model, rounds=3, input=64, sample={"count": 48}, local=local)
+        self.worker(model).run(training_of(model))
+        plain = self.plain_loop(job, resnet(), rounds=3, count=48, batch=24)
+        difference = largest_difference(job.result(quiet=True), plain)
+        print(f"largest difference: {difference:.1e}")
+        self.assertLess(difference, 1e-5)
+        self.assertGreater(largest_difference(resnet().state_dict(), plain), 0.1)
+
+    def test_the_job_ends_although_one_of_three_workers_is_killed(self):
+        job = self.submit(resnet().state_dict(), nodes=3, quorum=1.0, rounds=3, lease_s=5, keep=0)
+        with contextlib.ExitStack() as stack:
+
+            def start(name):
+                command = [sys.executable, __file__, self.url, name]
+                process = stack.enter_context(subprocess.Popen(command, stdout=subprocess.PIPE))
+                stack.callback(process.kill)
+                return process
+
+            victim, *others = map(start, ("victim", "one", "two"))
+            self.assertEqual(victim.stdout.readline(), b"hanging\n")
+            victim.kill()
+            self.assertEqual([one.results for one in job.rounds()], [3, 3, 3])
+            self.assertEqual([one.wait() for one in others], [0, 0])
+        self.assertGreater(sum(one["reissued"] for one in job.status()["history"]), 0)
+        self.servers.close()
+        print(program("fragagg", "replay", "--state", self.state))
+
+
+if __name__ == "__main__":
+    if len(sys.argv) == 3 and "://" in sys.argv[1]:
+        work(*sys.argv[1:])
+    else:
+        unittest.main()
