@@ -3,19 +3,18 @@
 # Only these files include LibTorch's headers, which are slow to compile.
 add_library(frag_learning STATIC
   automatic/heads/attention.cc automatic/heads/bags.cc automatic/heads/ridge.cc
-  automatic/heads/standardised.cc export/network_onnx.cc export/network_script.cc
-  export/onnx/graph.cc export/onnx/module.cc export/onnx/operators.cc export/views/scale_module.cc
-  export/views/views_onnx.cc export/views/views_script.cc network/activation.cc network/compute.cc
-  network/inference.cc network/kernels/attention.cc network/kernels/convolution.cc
-  network/kernels/processor.cc network/models/alexnet.cc network/models/convnext.cc
-  network/models/efficientnet.cc network/models/inception.cc network/models/initial.cc
-  network/models/joint_batch.cc network/models/joint_script.cc network/models/layers.cc
+  automatic/heads/standardised.cc export/network_onnx.cc export/onnx/graph.cc export/onnx/layers.cc
+  export/onnx/operators.cc export/views/scale_network.cc export/views/views_onnx.cc
+  network/activation.cc network/compute.cc network/inference.cc network/kernels/attention.cc
+  network/kernels/convolution.cc network/kernels/processor.cc network/models/alexnet.cc
+  network/models/convnext.cc network/models/efficientnet.cc network/models/inception.cc
+  network/models/initial.cc network/models/joint_batch.cc network/models/layers.cc
   network/models/mobilenet.cc network/models/registry.cc network/models/resnet.cc
-  network/models/script.cc network/models/script_writer.cc network/models/small.cc
-  network/models/tcnn.cc network/models/transformer.cc network/models/transformer_block.cc
-  network/models/vgg.cc network/named_tensors.cc network/network.cc ranks/gradient_sums.cc
-  ranks/group.cc training/joint_training.cc training/mixing.cc training/optimiser.cc
-  training/training.cc training/tuning.cc transfer/probing/linear_head.cc)
+  network/models/small.cc network/models/tcnn.cc network/models/transformer.cc
+  network/models/transformer_block.cc network/models/vgg.cc network/named_tensors.cc
+  network/network.cc ranks/gradient_sums.cc ranks/group.cc training/joint_training.cc
+  training/mixing.cc training/optimiser.cc training/training.cc training/tuning.cc
+  transfer/probing/linear_head.cc)
 target_link_libraries(frag_learning PUBLIC frag_batches frag_measures frag_rounds
                                     PRIVATE frag_options ${TORCH_LIBRARIES} onnx_proto
                                             frag_dnnl ${CMAKE_DL_LIBS})
@@ -25,6 +24,27 @@ if(FRAG_GLOO)
   target_compile_definitions(frag_learning PRIVATE FRAG_GLOO USE_C10D_GLOO)
   target_link_libraries(frag_learning PRIVATE frag_gloo)
 endif()
+
+list(TRANSFORM TORCH_INCLUDE_DIRS APPEND /torch/csrc/jit/serialization/import.h
+     OUTPUT_VARIABLE script_headers)
+set(has_torchscript OFF)
+foreach(header IN LISTS script_headers)
+  if(EXISTS ${header})
+    set(has_torchscript ON)
+  endif()
+endforeach()
+option(FRAG_TORCHSCRIPT "Run and export TorchScript modules" ${has_torchscript})
+if(FRAG_TORCHSCRIPT AND NOT has_torchscript)
+  message(FATAL_ERROR "This LibTorch has no TorchScript. Configure with -DFRAG_TORCHSCRIPT=OFF.")
+elseif(FRAG_TORCHSCRIPT)
+  # No other file may use torch::jit; tests/probe/script_files_test.py reads this list.
+  target_sources(frag_learning PRIVATE
+    export/network_script.cc export/onnx/module.cc export/views/views_script.cc
+    network/models/joint_script.cc network/models/script.cc network/models/script_writer.cc)
+else()
+  target_sources(frag_learning PRIVATE export/views/without_torchscript.cc)
+endif()
+
 target_precompile_headers(frag_learning PRIVATE
   <ATen/Functions.h> <torch/nn/module.h> <torch/types.h>)
 

@@ -37,3 +37,9 @@ add_executable(views_probe views.cc)
 target_link_libraries(views_probe PRIVATE frag_options frag_training)
 frag_script_test("exported classifiers with views give equal logits in Python" RELEASE_ONLY
   SCRIPT views_test.py ARGS $<TARGET_FILE:views_probe>)
+
+# These two keep FRAG_TORCHSCRIPT=OFF working without a second build.
+frag_script_test("only optional files use TorchScript" RELEASE_ONLY SCRIPT script_files_test.py)
+add_library(without_torchscript OBJECT
+  ${CMAKE_SOURCE_DIR}/trainer/export/views/without_torchscript.cc)
+target_link_libraries(without_torchscript PRIVATE frag_options frag_training ${TORCH_LIBRARIES})

@@ -21,6 +21,10 @@
 #include "trainer/settings/model_card.h"
 #include "trainer/settings/module_file.h"
 
+namespace frag::onnx {
+class Graph;
+}
+
 namespace frag::trainer {
 
 // A line of `fragtrain models`, and the model's default settings.
@@ -113,13 +117,16 @@ class Network {
 
   // A self-contained TorchScript file that classifies fragments (docs/how-to/keeping.md): [n,
   // channels, h, w] levels of any type -> [n, classes] logits; it resizes and normalises its input.
-  // Attributes: `classes`, `input_size`, `channels`, `bits` and `card`.
+  // Attributes: `classes`, `input_size`, `channels`, `bits` and `card`. Throws Errc::usage if built
+  // without FRAG_TORCHSCRIPT.
   std::string torchscript() const;
 
   // The same as an ONNX file (docs/how-to/keeping.md): `pixels`, 32-bit levels of shape [n,
   // channels, input, input] -> `logits`, [n, classes]. Metadata: `classes`, `card`, `resizing`.
   // Throws Errc::bad_input if a TorchScript module does what ONNX cannot express.
   std::string onnx() const;
+  // Adds the steps from such pixels to the logits, without the temperature, and returns their name.
+  std::string add_logits(onnx::Graph& graph, const std::string& pixels) const;
 
   // Makes the next calls faster, until weights are loaded or trained: norms are folded into
   // convolutions, which oneDNN computes with their activations. Needs memory for up to two more

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "trainer/export/onnx/module.h"
 
-#include <ATen/Functions.h>
 #include <c10/core/GradMode.h>
 #include <torch/csrc/jit/ir/constants.h>
 #include <torch/csrc/jit/ir/ir.h>
@@ -11,6 +10,7 @@
 #include <unordered_map>
 
 #include "trainer/export/onnx/operators.h"
+#include "trainer/network/models/script_writer.h"
 
 namespace frag::onnx {
 namespace {
@@ -54,10 +54,7 @@ class Conversion {
       const Value& item = get(input);
       items.push_back(item.example);
       value.counts_fragments = value.counts_fragments || item.counts_fragments;
-      if (item.example.isTensor()) {
-        value.names.push_back(item.names.empty() ? graph_.constant(item.example.toTensor())
-                                                 : item.names.front());
-      }
+      if (item.example.isTensor()) value.names.push_back(name_of(item, graph_));
     }
     value.example = items;
     return value;
@@ -105,20 +102,18 @@ class Conversion {
 
 }  // namespace
 
-std::string convert(const jit::Module& module, const std::string& input,
-                    const std::vector<std::int64_t>& sizes, Graph& graph) {
+std::string convert_module(const models::Layer& module, const std::string& input,
+                           const std::vector<std::int64_t>& sizes, Graph& graph) {
   const c10::NoGradGuard no_grad;
-  jit::Module evaluating = module.deepcopy();
+  jit::Module evaluating = models::write_script(module);
   evaluating.eval();
   const jit::Module frozen = jit::freeze_module(evaluating);
   const std::shared_ptr<jit::Graph> code = frozen.get_method("forward").graph();
   jit::RemoveTensorMutation(code);
 
-  std::vector<std::int64_t> shape = {kExampleFragments};
-  shape.insert(shape.end(), sizes.begin(), sizes.end());
   Conversion conversion(graph);
   conversion.set(code->inputs().at(0), {});  // the module, of which nothing is left
-  conversion.set(code->inputs().at(1), {at::zeros(shape), {input}});
+  conversion.set(code->inputs().at(1), example_input(input, sizes));
   conversion.run(*code->block());
   return conversion.get(code->outputs().at(0)).names.at(0);
 }

@@ -342,7 +342,9 @@ const std::map<std::string_view, Converter>& converters() {
        }},
       {"view", reshape},
       {"reshape", reshape},
+      {"reshape_as", reshape},
       {"flatten", reshape},
+      {"unflatten", reshape},
       {"squeeze", reshape},
       {"unsqueeze", reshape},
       {"permute",
@@ -362,6 +364,15 @@ const std::map<std::string_view, Converter>& converters() {
 }
 
 }  // namespace
+
+Value example_input(const std::string& name, std::vector<std::int64_t> sizes) {
+  sizes.insert(sizes.begin(), kExampleFragments);
+  return {at::zeros(sizes), {name}};
+}
+
+std::string name_of(const Value& tensor, Graph& graph) {
+  return tensor.names.empty() ? graph.constant(tensor.example.toTensor()) : tensor.names.front();
+}
 
 void refuse(const std::string& why) {
   throw Error(Errc::bad_input,

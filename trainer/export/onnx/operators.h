@@ -23,6 +23,12 @@ struct Value {
 
 inline constexpr std::int64_t kExampleFragments = 3;
 
+// Zeros of shape [kExampleFragments, sizes...] for the tensor `name` of the graph.
+Value example_input(const std::string& name, std::vector<std::int64_t> sizes);
+
+// The name of a tensor in the graph. A weight is added to it.
+std::string name_of(const Value& tensor, Graph& graph);
+
 // Says why the network cannot be written. Throws Error (bad_input).
 [[noreturn]] void refuse(const std::string& why);
 

@@ -6,8 +6,7 @@
 #include <utility>
 
 #include "trainer/export/network_onnx.h"
-#include "trainer/export/onnx/module.h"
-#include "trainer/export/views/scale_module.h"
+#include "trainer/export/views/scale_network.h"
 #include "trainer/export/views/views_export.h"
 
 namespace frag::trainer {
@@ -25,7 +24,7 @@ std::string add_columns(onnx::Graph& graph, const std::string& rows, std::int64_
   return graph.add("Slice", {rows, one(first), one(first + count), one(1)});
 }
 
-// `rows` as scale_module() gives them.
+// `rows` as scale_network() gives them.
 PooledScale add_pooling(onnx::Graph& graph, const std::string& rows, const ViewHead& head) {
   const std::int64_t classes = std::ssize(head.classes.bias);
   const std::int64_t width = std::ssize(head.attention.score);
@@ -45,9 +44,7 @@ PooledScale add_scale(onnx::Graph& graph, const Classifier& classifier, std::siz
   const std::vector<std::int64_t> sizes = {card.channels, edge, edge};
   const std::string pixels =
       graph.input(name_of_scale("pixels", scale), sizes, name_of_scale("views", scale));
-  const torch::jit::Module network = scale_module(classifier, scale).attr("network").toModule();
-  const std::string rows =
-      onnx::convert(network, add_normalising(graph, pixels, card), sizes, graph);
+  const std::string rows = scale_network(classifier, scale).add_logits(graph, pixels);
   return add_pooling(graph, rows, classifier.heads[scale]);
 }
 

@@ -4,11 +4,12 @@
 #include <ATen/Functions.h>
 #include <ATen/core/List.h>
 #include <ATen/core/jit_type.h>
+#include <torch/csrc/jit/serialization/import.h>
 
 #include <sstream>
 
 #include "libfrag/base/text.h"
-#include "trainer/export/views/scale_module.h"
+#include "trainer/export/views/scale_network.h"
 #include "trainer/export/views/views_export.h"
 
 namespace frag::trainer {
@@ -69,7 +70,8 @@ std::string views_torchscript(const Classifier& classifier) {
   const ModelCard& card = classifier.card();
   torch::jit::Module all("__torch__.frag.ViewClassifier");
   for (std::size_t i = 0; i < classifier.heads.size(); ++i) {
-    const torch::jit::Module scale = scale_module(classifier, i);
+    std::istringstream saved(scale_network(classifier, i).torchscript());
+    const torch::jit::Module scale = torch::jit::load(saved);
     if (i > 0) share_equal_tensors(all.attr("scale").toModule(), scale);
     all.register_module(name_of_scale("scale", i), scale);
     all.register_buffer(name_of_scale("score", i), at::tensor(classifier.heads[i].attention.score));

@@ -6,7 +6,7 @@
 #include "trainer/network/models/initial.h"
 #include "trainer/network/models/joint_batch.h"
 #include "trainer/network/models/model.h"
-#include "trainer/network/models/script_writer.h"
+#include "trainer/network/models/script_body.h"
 
 namespace frag::models {
 namespace {
@@ -40,16 +40,14 @@ class PlaceNorm : public Layer {
   }
 
   std::string script(ScriptBody& body, const std::string& x) const override {
-    const std::string places = body.add("torch.permute(" + x + ", [0, 2, 3, 1])");
-    const std::string normed =
-        body.add("torch.layer_norm(" + places + ", " + script_list({weight_.size(0)}) +
-                 ", None, None, " + script_number(kEpsilon) + ")");
-    const std::string maps = body.add("torch.permute(" + normed + ", [0, 3, 1, 2])");
-    const auto by_map = [&](const std::string& tensor) {
-      return "torch.reshape(" + tensor + ", [-1, 1, 1])";
+    const auto by_map = [&](const char* name, const at::Tensor& tensor) {
+      return body.add("reshape", {body.tensor(name, tensor), Integers{-1, 1, 1}});
     };
-    return body.add("torch.add(torch.mul(" + maps + ", " + by_map(body.tensor("weight", weight_)) +
-                    "), " + by_map(body.tensor("bias", bias_)) + ")");
+    std::string y = body.add("permute", {x, Integers{0, 2, 3, 1}});
+    y = body.add("layer_norm", {y, Integers{weight_.size(0)}, kNoTensor, kNoTensor, kEpsilon});
+    y = body.add("permute", {y, Integers{0, 3, 1, 2}});
+    y = body.add("mul.Tensor", {y, by_map("weight", weight_)});
+    return body.add("add.Tensor", {y, by_map("bias", bias_)});
   }
 
  private:
@@ -71,9 +69,9 @@ class PlaceLinear : public Weighted {
   // A convolution of one place, which other programs read more often than products in four
   // dimensions.
   std::string script(ScriptBody& body, const std::string& x) const override {
-    return body.add("torch.conv2d(" + x + ", torch.reshape(" + body.tensor("weight", weight) +
-                    ", " + script_list({weight.size(0), weight.size(1), 1, 1}) + "), " +
-                    body.tensor("bias", bias) + ")");
+    const Integers shape = {weight.size(0), weight.size(1), 1, 1};
+    const std::string kernel = body.add("reshape", {body.tensor("weight", weight), shape});
+    return body.add("conv2d", {x, kernel, body.tensor("bias", bias)});
   }
 
   std::optional<kernels::Convolution> as_convolution() const override {
@@ -119,8 +117,8 @@ class ScaledBlock : public Layer {
 
   std::string script(ScriptBody& body, const std::string& x) const override {
     const std::string change = body.call("block", *block_, x);
-    return body.add("torch.add(" + x + ", torch.mul(" + body.tensor("layer_scale", scale_) + ", " +
-                    change + "))");
+    const std::string scaled = body.add("mul.Tensor", {body.tensor("layer_scale", scale_), change});
+    return body.add("add.Tensor", {x, scaled});
   }
 
  private:

@@ -8,7 +8,7 @@
 
 #include "trainer/network/models/initial.h"
 #include "trainer/network/models/model.h"
-#include "trainer/network/models/script_writer.h"
+#include "trainer/network/models/script_body.h"
 
 namespace frag::models {
 namespace {
@@ -48,15 +48,14 @@ class Mixed : public Layer {
       return layer.name.empty() ? layer.layer->script(body, y)
                                 : body.call(layer.name, *layer.layer, y);
     };
-    std::string maps;
-    const auto join = [&maps](const std::string& y) { maps += (maps.empty() ? "" : ", ") + y; };
+    Variables maps;
     for (const Branch& branch : branches_) {
       std::string y = x;
       for (const Named& step : branch.steps) y = pass(step, y);
-      for (const Named& end : branch.ends) join(pass(end, y));
-      if (branch.ends.empty()) join(y);
+      for (const Named& end : branch.ends) maps.push_back(pass(end, y));
+      if (branch.ends.empty()) maps.push_back(y);
     }
-    return body.add("torch.cat([" + maps + "], 1)");
+    return body.add("cat", {maps, 1});
   }
 
  private:

@@ -23,7 +23,7 @@ class Layer : public torch::nn::Module {
  public:
   virtual at::Tensor forward(const at::Tensor& x) = 0;
 
-  // Adds TorchScript statements to `body` (script_writer.h) that compute what forward() does in
+  // For exports: adds the steps to `body` (script_body.h) that compute what forward() does in
   // evaluation mode from the value `x`, and returns the name of the result.
   virtual std::string script(ScriptBody& body, const std::string& x) const = 0;
 

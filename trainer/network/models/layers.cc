@@ -10,7 +10,7 @@
 #include <utility>
 
 #include "trainer/network/models/joint_batch.h"
-#include "trainer/network/models/script_writer.h"
+#include "trainer/network/models/script_body.h"
 
 namespace frag::models {
 namespace {
@@ -54,10 +54,9 @@ class Convolution : public Weighted {
 
   std::string script(ScriptBody& body, const std::string& x) const override {
     const auto& [kernel, stride, padding, groups, with_bias] = options_;
-    return body.add("torch.conv2d(" + x + ", " + body.tensor("weight", weight) + ", " +
-                    body.tensor("bias", bias) + ", " + script_list({stride, stride}) + ", " +
-                    script_list({padding.rows, padding.columns}) + ", [1, 1], " +
-                    std::to_string(groups) + ")");
+    return body.add("conv2d", {x, body.tensor("weight", weight), body.tensor("bias", bias),
+                               Integers{stride, stride}, Integers{padding.rows, padding.columns},
+                               Integers{1, 1}, groups});
   }
 
   std::optional<kernels::Convolution> as_convolution() const override {
@@ -87,8 +86,7 @@ class Linear : public Weighted {
   }
 
   std::string script(ScriptBody& body, const std::string& x) const override {
-    return body.add("torch.linear(" + x + ", " + body.tensor("weight", weight) + ", " +
-                    body.tensor("bias", bias) + ")");
+    return body.add("linear", {x, body.tensor("weight", weight), body.tensor("bias", bias)});
   }
 };
 
@@ -119,11 +117,10 @@ class BatchNorm : public Layer {
   }
 
   std::string script(ScriptBody& body, const std::string& x) const override {
-    return body.add("torch.batch_norm(" + x + ", " + body.tensor("weight", weight_) + ", " +
-                    body.tensor("bias", bias_) + ", " + body.tensor("running_mean", mean_) + ", " +
-                    body.tensor("running_var", variance_) + ", False, " +
-                    script_number(options_.momentum) + ", " + script_number(options_.epsilon) +
-                    ", True)");
+    return body.add("batch_norm",
+                    {x, body.tensor("weight", weight_), body.tensor("bias", bias_),
+                     body.tensor("running_mean", mean_), body.tensor("running_var", variance_),
+                     false, options_.momentum, options_.epsilon, true});
   }
 
   bool join(kernels::Convolution& before) const override {
@@ -152,7 +149,7 @@ class Mapping : public Layer {
       : function_(function), name_(name), activation_(activation) {}
   at::Tensor forward(const at::Tensor& x) override { return x.is_meta() ? x : function_(x); }
   std::string script(ScriptBody& body, const std::string& x) const override {
-    return body.add(std::string("torch.") + name_ + "(" + x + ")");
+    return body.add(name_, {x});
   }
   bool join(kernels::Convolution& before) const override {
     if (before.activation != kernels::Activation::none) return false;
@@ -199,11 +196,9 @@ class Pool : public Layer {
   void pack(std::optional<at::ScalarType> type) override { packed_ = type.has_value(); }
 
   std::string script(ScriptBody& body, const std::string& x) const override {
-    const std::string places = x + ", " + script_list({kernel_, kernel_}) + ", " +
-                               script_list({stride_, stride_}) + ", " +
-                               script_list({padding_, padding_});
-    return body.add(pooling_ == Pooling::largest ? "torch.max_pool2d(" + places + ")"
-                                                 : "torch.avg_pool2d(" + places + ")");
+    return body.add(
+        pooling_ == Pooling::largest ? "max_pool2d" : "avg_pool2d",
+        {x, Integers{kernel_, kernel_}, Integers{stride_, stride_}, Integers{padding_, padding_}});
   }
 
  private:
@@ -223,7 +218,7 @@ class AdaptivePool : public Layer {
                        : at::adaptive_avg_pool2d(in_32_bits(x), {edge_, edge_});
   }
   std::string script(ScriptBody& body, const std::string& x) const override {
-    return body.add("torch.adaptive_avg_pool2d(" + x + ", " + script_list({edge_, edge_}) + ")");
+    return body.add("adaptive_avg_pool2d", {x, Integers{edge_, edge_}});
   }
 
  private:
@@ -238,7 +233,7 @@ class MapMeans : public Layer {
                        : in_32_bits(x).mean({2, 3});
   }
   std::string script(ScriptBody& body, const std::string& x) const override {
-    return body.add("torch.mean(" + x + ", [2, 3])");
+    return body.add("mean.dim", {x, Integers{2, 3}});
   }
 };
 
@@ -247,7 +242,7 @@ class Flatten : public Layer {
   bool ends_maps() const override { return true; }
   at::Tensor forward(const at::Tensor& x) override { return x.flatten(1); }
   std::string script(ScriptBody& body, const std::string& x) const override {
-    return body.add("torch.flatten(" + x + ", 1)");
+    return body.add("flatten.using_ints", {x, 1});
   }
 };
 
@@ -264,16 +259,13 @@ class ResponseNorm : public Layer {
   // whose rows are maps.
   std::string script(ScriptBody& body, const std::string& x) const override {
     const std::int64_t size = options_.size();
-    const std::string squares =
-        body.add("torch.unsqueeze(torch.flatten(torch.mul(" + x + ", " + x + "), 2), 1)");
-    const std::string padded = body.add("torch.constant_pad_nd(" + squares + ", " +
-                                        script_list({0, 0, size / 2, (size - 1) / 2}) + ", 0)");
-    const std::string means =
-        body.add("torch.reshape(torch.avg_pool2d(" + padded + ", " + script_list({size, 1}) +
-                 ", [1, 1]), torch.size(" + x + "))");
-    return body.add("torch.div(" + x + ", torch.pow(torch.add(torch.mul(" + means + ", " +
-                    script_number(options_.alpha()) + "), " + script_number(options_.k()) + "), " +
-                    script_number(options_.beta()) + "))");
+    std::string y = body.add("flatten.using_ints", {body.add("mul.Tensor", {x, x}), 2});
+    y = body.add("unsqueeze", {y, 1});
+    y = body.add("constant_pad_nd", {y, Integers{0, 0, size / 2, (size - 1) / 2}, 0});
+    y = body.add("avg_pool2d", {y, Integers{size, 1}, Integers{1, 1}});
+    y = body.add("mul.Scalar", {body.add("reshape_as", {y, x}), options_.alpha()});
+    y = body.add("pow.Tensor_Scalar", {body.add("add.Scalar", {y, options_.k()}), options_.beta()});
+    return body.add("div.Tensor", {x, y});
   }
 
  private:
@@ -312,7 +304,7 @@ class Residual : public Chain {
 
   std::string script(ScriptBody& body, const std::string& x) const override {
     const std::string beside = shortcut_ ? body.call("downsample", *shortcut_, x) : x;
-    const std::string sum = body.add("torch.add(" + Chain::script(body, x) + ", " + beside + ")");
+    const std::string sum = body.add("add.Tensor", {Chain::script(body, x), beside});
     return after_ ? after_->script(body, sum) : sum;
   }
 

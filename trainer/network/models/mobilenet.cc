@@ -7,7 +7,7 @@
 
 #include "trainer/network/models/initial.h"
 #include "trainer/network/models/model.h"
-#include "trainer/network/models/script_writer.h"
+#include "trainer/network/models/script_body.h"
 
 namespace frag::models {
 namespace {
@@ -62,7 +62,7 @@ class SqueezeExcite : public Chain {
                                  {"scale_activation", hard_sigmoid()}}) {}
   at::Tensor forward(const at::Tensor& x) override { return Chain::forward(x) * x; }
   std::string script(ScriptBody& body, const std::string& x) const override {
-    return body.add("torch.mul(" + Chain::script(body, x) + ", " + x + ")");
+    return body.add("mul.Tensor", {Chain::script(body, x), x});
   }
 };
 

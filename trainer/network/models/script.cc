@@ -54,7 +54,8 @@ class Script : public Model {
     torch::jit::Module evaluating = script_.deepcopy();
     evaluating.eval();
     evaluating.to(at::kCPU);
-    return body.call("module", evaluating, body.add("torch.contiguous(" + x + ")"));
+    return dynamic_cast<ScriptWriter&>(body).call_module("module", evaluating,
+                                                         body.add("contiguous", {x}));
   }
 
   void train(bool on) override {

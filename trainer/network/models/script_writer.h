@@ -1,55 +1,45 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Writes a network as TorchScript: each layer writes what it computes as an expression of that
-// language, and write_script() builds self-contained modules from it.
+// Writes a network as self-contained TorchScript modules, one for each layer.
 //
-// The result only evaluates: dropout does nothing, batch norm uses its running statistics, and
-// train() changes neither. Tensors keep their names; those not needed for evaluation are left out.
-// A ScriptBody belongs to one thread.
+// The result only evaluates; train() changes nothing. Tensors keep their names; those not needed
+// for evaluation are left out.
 #pragma once
 
-#include <ATen/core/Tensor.h>
 #include <torch/csrc/jit/api/module.h>
 
+#include <memory>
 #include <string>
-#include <utility>
 #include <vector>
 
-#include "trainer/network/models/layer.h"
+#include "trainer/network/models/script_body.h"
 
 namespace frag::models {
 
-// The statements of one module's forward(). Values are names of its variables.
-class ScriptBody {
+// Writes the module of one layer.
+class ScriptWriter : public ScriptBody {
  public:
-  // Returns a variable that holds `expression`.
-  std::string add(const std::string& expression);
+  // The modules of a saved file must share one compilation unit.
+  explicit ScriptWriter(const std::shared_ptr<torch::jit::CompilationUnit>& unit);
 
-  // The module's own tensor, by name; "None" if it is not defined.
-  std::string tensor(const std::string& name, const at::Tensor& value);
+  // Call it once.
+  torch::jit::Module write(const Layer& layer);
 
-  // The result of the child of that name for `x`.
-  std::string call(const std::string& name, const Layer& child, const std::string& x);
-  std::string call(const std::string& name, const torch::jit::Module& child, const std::string& x);
+  std::string add(const std::string& function,
+                  const std::vector<ScriptArgument>& arguments) override;
+  std::string tensor(const std::string& name, const at::Tensor& value) override;
+  std::string call(const std::string& name, const Layer& child, const std::string& x) override;
+  std::string call_module(const std::string& name, const torch::jit::Module& child,
+                          const std::string& x);
 
  private:
-  friend torch::jit::Module write_script(const Layer& layer);
-  friend class ScriptTree;
+  std::string assign(const std::string& expression);
 
-  std::string call(const std::string& name, const std::string& x);
-
+  std::shared_ptr<torch::jit::CompilationUnit> unit_;
+  torch::jit::Module module_;
   std::string statements_;
   int variables_ = 0;
-  std::vector<std::pair<std::string, at::Tensor>> tensors_;
-  std::vector<std::pair<std::string, const Layer*>> layers_;
-  std::vector<std::pair<std::string, torch::jit::Module>> modules_;
 };
-
-// A number that TorchScript reads back bit for bit, with a point or an exponent.
-std::string script_number(double value);
-
-// "[1, 2]"
-std::string script_list(const std::vector<std::int64_t>& numbers);
 
 // A module with forward(self, x: Tensor) -> Tensor that computes what `layer` does in evaluation
 // mode. Its tensors are copies.

@@ -8,7 +8,7 @@
 
 #include "trainer/network/models/initial.h"
 #include "trainer/network/models/model.h"
-#include "trainer/network/models/script_writer.h"
+#include "trainer/network/models/script_body.h"
 #include "trainer/network/models/transformer_block.h"
 
 namespace frag::models {
@@ -85,21 +85,20 @@ class Transformer : public Model {
 
   // Zeros hold the places of the leading tokens, so that nothing depends on the number of images.
   std::string script(ScriptBody& body, const std::string& x) const override {
-    const std::string patches = body.add("torch.transpose(torch.flatten(" +
-                                         body.call("patch_embed", *patches_, x) + ", 2), 1, 2)");
-    std::string learned = body.tensor("cls_token", class_token_) + ", ";
-    if (registers_.defined()) learned += body.tensor("reg_token", registers_) + ", ";
-    learned += body.tensor("pos_embed", positions_);
-    const std::string all =
-        body.add("torch.add(torch.constant_pad_nd(" + patches + ", " +
-                 script_list({0, 0, leading(), 0}) + ", 0), torch.cat([" + learned + "], 1))");
-    const std::string last = body.call("norm", *norm_, body.call("blocks", *body_, all));
-    std::string pooled = body.add("torch.flatten(torch.slice(" + last + ", 1, 0, 1), 1)");
+    std::string y = body.add("flatten.using_ints", {body.call("patch_embed", *patches_, x), 2});
+    y = body.add("transpose.int", {y, 1, 2});
+    y = body.add("constant_pad_nd", {y, Integers{0, 0, leading(), 0}, 0});
+    Variables learned = {body.tensor("cls_token", class_token_)};
+    if (registers_.defined()) learned.push_back(body.tensor("reg_token", registers_));
+    learned.push_back(body.tensor("pos_embed", positions_));
+    y = body.add("add.Tensor", {y, body.add("cat", {learned, 1})});
+    const std::string last = body.call("norm", *norm_, body.call("blocks", *body_, y));
+    y = body.add("flatten.using_ints", {body.add("slice.Tensor", {last, 1, 0, 1}), 1});
     if (joins_mean()) {
-      pooled = body.add("torch.cat([" + pooled + ", torch.mean(torch.slice(" + last + ", 1, " +
-                        std::to_string(leading()) + "), [1])], 1)");
+      const std::string patches = body.add("slice.Tensor", {last, 1, leading()});
+      y = body.add("cat", {Variables{y, body.add("mean.dim", {patches, Integers{1}})}, 1});
     }
-    return body.call("head", *head_, pooled);
+    return body.call("head", *head_, y);
   }
 
  private:

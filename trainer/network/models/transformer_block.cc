@@ -7,7 +7,7 @@
 #include <cmath>
 #include <utility>
 
-#include "trainer/network/models/script_writer.h"
+#include "trainer/network/models/script_body.h"
 
 namespace frag::models {
 namespace {
@@ -26,9 +26,8 @@ class TokenNorm : public Layer {
   }
 
   std::string script(ScriptBody& body, const std::string& x) const override {
-    return body.add("torch.layer_norm(" + x + ", " + script_list({weight_.size(0)}) + ", " +
-                    body.tensor("weight", weight_) + ", " + body.tensor("bias", bias_) + ", " +
-                    script_number(epsilon_) + ")");
+    return body.add("layer_norm", {x, Integers{weight_.size(0)}, body.tensor("weight", weight_),
+                                   body.tensor("bias", bias_), epsilon_});
   }
 
  private:
@@ -39,8 +38,7 @@ class TokenNorm : public Layer {
 // Part `index` of the last dimension, which has parts of `width`.
 std::string script_part(ScriptBody& body, const std::string& x, std::int64_t index,
                         std::int64_t width) {
-  return body.add("torch.slice(" + x + ", 2, " + std::to_string(index * width) + ", " +
-                  std::to_string((index + 1) * width) + ")");
+  return body.add("slice.Tensor", {x, 2, index * width, (index + 1) * width});
 }
 
 // As kernels::attention(), with gradients.
@@ -60,18 +58,19 @@ class HeadAttention : public Layer {
   }
 
   std::string script(ScriptBody& body, const std::string& x) const override {
-    const auto by_head = [&](std::int64_t part, const std::string& order) {
-      return body.add("torch.permute(torch.reshape(" + script_part(body, x, part, width_) + ", [" +
-                      x + ".size(0), -1, " + std::to_string(heads_) + ", " +
-                      std::to_string(width_ / heads_) + "]), " + order + ")");
+    const auto by_head = [&](std::int64_t part, const Integers& order) {
+      const std::string all = script_part(body, x, part, width_);
+      const std::string heads =
+          body.add("unflatten.int", {all, 2, Integers{heads_, width_ / heads_}});
+      return body.add("permute", {heads, order});
     };
-    const std::string queries = by_head(0, "[0, 2, 1, 3]");
-    const std::string keys = by_head(1, "[0, 2, 3, 1]");
-    const std::string values = by_head(2, "[0, 2, 1, 3]");
-    const std::string shares = body.add("torch.softmax(torch.matmul(torch.mul(" + queries + ", " +
-                                        script_number(factor()) + "), " + keys + "), 3)");
-    return body.add("torch.flatten(torch.permute(torch.matmul(" + shares + ", " + values +
-                    "), [0, 2, 1, 3]), 2)");
+    const std::string queries = by_head(0, {0, 2, 1, 3});
+    const std::string keys = by_head(1, {0, 2, 3, 1});
+    const std::string values = by_head(2, {0, 2, 1, 3});
+    const std::string scores =
+        body.add("matmul", {body.add("mul.Scalar", {queries, factor()}), keys});
+    const std::string mixed = body.add("matmul", {body.add("softmax.int", {scores, 3}), values});
+    return body.add("flatten.using_ints", {body.add("permute", {mixed, Integers{0, 2, 1, 3}}), 2});
   }
 
   std::int64_t operations() const override { return operations_; }
@@ -97,7 +96,8 @@ class SwiGlu : public Layer {
 
   std::string script(ScriptBody& body, const std::string& x) const override {
     const std::string gate = script_part(body, x, 0, width_);
-    return body.add("torch.mul(torch.silu(" + gate + "), " + script_part(body, x, 1, width_) + ")");
+    const std::string gated = script_part(body, x, 1, width_);
+    return body.add("mul.Tensor", {body.add("silu", {gate}), gated});
   }
 
  private:
@@ -152,7 +152,7 @@ class TransformerBlock::Scale : public Layer {
 
   std::string script(ScriptBody& body, const std::string& x) const override {
     if (!gamma_.defined()) return x;
-    return body.add("torch.mul(" + x + ", " + body.tensor("gamma", gamma_) + ")");
+    return body.add("mul.Tensor", {x, body.tensor("gamma", gamma_)});
   }
 
   // The end of a branch: its last layer, these factors and the sum.
@@ -203,9 +203,9 @@ at::Tensor TransformerBlock::finish(const at::Tensor& x, const at::Tensor& norma
 
 std::string TransformerBlock::script(ScriptBody& body, const std::string& x) const {
   const std::string mixed = body.call("attn", *attention_, body.call("norm1", *norm1_, x));
-  const std::string y = body.add("torch.add(" + x + ", " + body.call("ls1", *scale1_, mixed) + ")");
+  const std::string y = body.add("add.Tensor", {x, body.call("ls1", *scale1_, mixed)});
   const std::string change = body.call("mlp", *mlp_, body.call("norm2", *norm2_, y));
-  return body.add("torch.add(" + y + ", " + body.call("ls2", *scale2_, change) + ")");
+  return body.add("add.Tensor", {y, body.call("ls2", *scale2_, change)});
 }
 
 void TransformerBlock::pack(std::optional<at::ScalarType> type) {

@@ -1,10 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "trainer/export/views/scale_module.h"
-
-#include <torch/csrc/jit/serialization/import.h>
+#include "trainer/export/views/scale_network.h"
 
 #include <set>
-#include <sstream>
 #include <utility>
 
 namespace frag::trainer {
@@ -41,17 +38,15 @@ rounds::ModelWeights weights_of_scale(const Network& network, std::int64_t input
 
 }  // namespace
 
-torch::jit::Module scale_module(const Classifier& classifier, std::size_t scale) {
+Network scale_network(const Classifier& classifier, std::size_t scale) {
   const LinearHead last = stacked_layers(classifier.heads[scale]);
   ModelCard card = classifier.card();
   card.input = card.views.scales[scale].input;
   card.classes.resize(last.bias.size());
   card.temperature = 1;
   card.views = {};
-  const Network network(card, weights_of_scale(classifier.network, card.input, last),
-                        "scale " + std::to_string(scale) + " of the views");
-  std::istringstream file(network.torchscript());
-  return torch::jit::load(file);
+  return Network(card, weights_of_scale(classifier.network, card.input, last),
+                 "scale " + std::to_string(scale) + " of the views");
 }
 
 }  // namespace frag::trainer
