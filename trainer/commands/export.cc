@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
+#include <torch/version.h>
+
 #include <cstdio>
 #include <memory>
 #include <optional>
 #include <utility>
 
 #include "libfrag/base/file.h"
+#include "libfrag/base/note.h"
 #include "libfrag/base/text.h"
 #include "libfrag/weights/optimiser_tensors.h"
 #include "trainer/commands/commands.h"
@@ -30,6 +33,14 @@ std::string exported(const Classifier& classifier, const std::string& form) {
   return classifier.weights();
 }
 
+void note_missing_loader() {
+  if (std::pair(TORCH_VERSION_MAJOR, TORCH_VERSION_MINOR) < std::pair(2, 16)) return;
+  print_note("PyTorch " + std::to_string(TORCH_VERSION_MAJOR) + "." +
+             std::to_string(TORCH_VERSION_MINOR) +
+             " has no torch.jit.load, so it cannot load this file in Python; use --to onnx or --to "
+             "safetensors for it");
+}
+
 void print_view_inputs(const ViewPlan& plan) {
   for (std::size_t i = 0; i < plan.scales.size(); ++i) {
     const ViewScale& scale = plan.scales[i];
@@ -52,6 +63,7 @@ void run(const ExportArguments& arguments) {
       classifier_of(card, std::move(weights), arguments.weights, module ? &*module : nullptr);
   const std::string file = exported(classifier, arguments.form);
   write_file_atomic(arguments.output, file);
+  if (arguments.form == kTorchScript) note_missing_loader();
   // After /dev/stdout, the line would become part of the file.
   if (!std::filesystem::is_regular_file(std::filesystem::symlink_status(arguments.output))) return;
   const std::string edge = std::to_string(card.input);
