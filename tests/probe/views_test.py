@@ -81,7 +81,7 @@ def check_torchscript(folder, views, said):
 
 def check_documented(folder):
     page = Path(os.environ["FRAG_SOURCE_DIR"]) / "docs/how-to/keeping.md"
-    code = re.findall("```python\n(.*?)```", page.read_text(encoding="utf-8"), re.DOTALL)[2]
+    code = re.findall("```python\n(.*?)```", page.read_text(encoding="utf-8"), re.DOTALL)[-1]
     code = re.sub(r"model\.onnx|image\.png", lambda name: str(folder / name[0]), code)
     random = np.random.default_rng(1)
     for size, counts in (((100, 130), [1, 4, 9]), ((20, 20), [1, 1, 1]), ((201, 333), [1, 6, 9])):

@@ -2,14 +2,15 @@
 """`fragtrain export` writes a run as TorchScript, ONNX and safetensors.
 
 The Python code in docs/how-to/keeping.md uses the TorchScript file for every kind of image, OpenCV
-reads the ONNX, and plain code the safetensors. A run of a TorchScript module is wrapped. Refused
-exports leave no file.
+reads the ONNX, and plain code and timm the safetensors. A run of a TorchScript module is wrapped.
+Refused exports leave no file.
 """
 import contextlib
 import io
 import json
 import os
 import re
+import sys
 import tempfile
 from pathlib import Path
 
@@ -29,6 +30,13 @@ KINDS = ["cells", "fibres", "network"]
 def fit(folder, output, *arguments):
     words = [folder / "gels.frag", "-o", folder / output, "--epochs", 1, "--count", 60]
     program("fragtrain", "fit", *words, "--threads", 1, *arguments)
+
+
+def documented(file):
+    """The code in the documentation that reads this file."""
+    page = Path(os.environ["FRAG_SOURCE_DIR"]) / "docs/how-to/keeping.md"
+    blocks = re.findall("```python\n(.*?)```", page.read_text(encoding="utf-8"), re.DOTALL)
+    return next(code for code in blocks if file in code)
 
 
 def logits_by_hand(tensors, card, pixels):
@@ -67,8 +75,7 @@ def check_both_forms(folder):
     program("fragtrain", "export", folder / "run", "--to", "onnx", "-o", folder / "gels.onnx")
     fragment = folder / "fragment.png"
     cv2.imwrite(str(fragment), pixels[0, 0].numpy())
-    page = Path(os.environ["FRAG_SOURCE_DIR"]) / "docs/how-to/keeping.md"
-    code = re.findall("```python\n(.*?)```", page.read_text(encoding="utf-8"), re.DOTALL)[1]
+    code = documented("gels.onnx")
     code, names = code.replace("gels.onnx", str(folder / "gels.onnx")), {}
     exec(code.replace("fragment.png", str(fragment)), names)
     assert numpy.allclose(names["logits"], logits[:1], atol=1e-4)
@@ -77,6 +84,26 @@ def check_both_forms(folder):
     words = ["--to", "torchscript", "-o", folder / "again.pt"]
     program("fragtrain", "export", folder / "gels.safetensors", *words)
     assert torch.equal(torch.jit.load(str(folder / "again.pt"))(pixels), logits)
+
+
+def check_timm(folder):
+    """The documented code for safetensors says the same as `fragtrain predict`."""
+    others = Path(os.environ.get("FRAG_OTHERS", "/nowhere")) / "python"
+    if not others.exists():
+        print("TIMM WAS NOT TESTED; see tests/install-others", file=sys.stderr)
+        return
+    sys.path.append(str(others))
+    fit(folder, "resnet", "--model", "resnet18", "--input", 64, "--learning-rate", 0.001)
+    words = ["--to", "safetensors", "-o", folder / "resnet.safetensors"]
+    program("fragtrain", "export", folder / "resnet", *words)
+    image = folder / "tile.png"
+    cv2.imwrite(str(image), cv2.imread(str(min(folder.glob("images/*/*.png"))))[:64, :64, 0])
+    code = documented("resnet.safetensors").replace("resnet.safetensors", str(words[-1]))
+    names = {}
+    exec(code.replace("fragment.png", str(image)), names)
+    said = json.loads(program("fragtrain", "predict", folder / "resnet", image, "--json"))
+    expected = list(said["images"][0]["probabilities"].values())
+    assert numpy.allclose(names["logits"].softmax(1)[0].tolist(), expected, atol=1e-4), expected
 
 
 def write_image(path, index, channels, bits):
@@ -90,8 +117,7 @@ def write_image(path, index, channels, bits):
 
 def check_documented(folder, channels, bits, extension):
     """The code in the documentation says the same as `fragtrain predict`."""
-    page = Path(os.environ["FRAG_SOURCE_DIR"]) / "docs/how-to/keeping.md"
-    code = re.findall("```python\n(.*?)```", page.read_text(encoding="utf-8"), re.DOTALL)[0]
+    code = documented("gels.pt")
     for index in range(8):
         name = ("fine", "coarse")[index % 2]
         write_image(folder / f"images/{name}/{index}.{extension}", index, channels, bits)
@@ -214,6 +240,7 @@ def main():
         words = [folder / "images", folder / "gels.frag", "--tile", 64, "--split", "67/33"]
         program("frag", "cut", *words)
         check_both_forms(folder)
+        check_timm(folder)
         check_module(folder)
         check_module_beyond_onnx(folder)
         check_refusals(folder)
