@@ -83,7 +83,7 @@ void work(trainer::WorkerOptions options, const py::list& model, const py::funct
     return call_for(task, calls, code);
   });
   const auto run = evaluates ? trainer::run_evaluator : trainer::run_worker;
-  calls.serve([&] { run(trainer::with_defaults(options), learner); });
+  calls.serve([&] { run(options, learner); });
 }
 
 }  // namespace
@@ -93,8 +93,8 @@ void add_worker(py::module_& module) {
   py::class_<Options>(module, "WorkerOptions")
       .def(py::init([](std::string aggregator, std::vector<std::string> mirrors, std::string data,
                        const std::string& keep, std::string name, std::string token) {
-        return Options{std::move(aggregator), std::move(mirrors), std::move(data), keep,
-                       std::move(name),       std::move(token)};
+        return trainer::with_defaults({std::move(aggregator), std::move(mirrors), std::move(data),
+                                       keep, std::move(name), std::move(token)});
       }));
   py::class_<LentBatches, std::shared_ptr<LentBatches>>(module, "Batches")
       .def("begin", &LentBatches::begin)

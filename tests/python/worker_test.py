@@ -118,7 +118,6 @@ class Training(JobTest):
 
     def test_an_evaluator_measures_versions(self):
         job = self.submit(small(), evaluation={"sample": {"split": "test", "count": 45}})
-        self.work()
         model = small().eval()
 
         def measure(weights, loader):
@@ -128,7 +127,12 @@ class Training(JobTest):
             loss = nn.functional.cross_entropy(logits, labels)
             return {"loss": loss, "accuracy": (logits.argmax(1) == labels).float().mean()}
 
-        self.worker(model).evaluate(measure)
+        with ThreadPoolExecutor() as pool:
+            evaluator = pool.submit(self.worker(model).evaluate, measure)
+            while not job.status()["workers"] and not evaluator.done():
+                time.sleep(0.05)
+            self.work()
+            evaluator.result()
         test = libfrag.Dataset(self.dataset, "test", count=45, seed=1)
         batches = [(job.normalize(x), torch.from_numpy(y)) for x, y in libfrag.Loader(test)]
         measured = job.status()["measurements"][-1]
@@ -150,7 +154,7 @@ class Training(JobTest):
                 return weights
 
         with ThreadPoolExecutor() as pool:
-            late = pool.submit(self.worker(small(), name="slow", keep=self.folder / "k").run, slow)
+            late = pool.submit(self.worker(small()).run, slow)
             began.wait()
             self.work()
             late.result()
@@ -203,7 +207,7 @@ class Refusals(JobTest):
         self.assertEqual(largest_difference(job.result(quiet=True), small().state_dict()), 0)
 
     def test_weights_that_are_not_finite_never_count(self):
-        job = self.submit(small())
+        job = self.submit(small(), lease_s=2)
         tasks = []
 
         def train(weights, loader):

@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include <array>
+#include <atomic>
 #include <chrono>
 
 #include "libfrag/base/stop.h"
@@ -176,11 +177,14 @@ void Worker::report(const rounds::Lease& lease, const TaskResult& result,
   membership_.say(line);
 }
 
-// HOST-PID, which is unique among the workers of one machine.
+// HOST-PID, which is unique among the workers of one machine; further ones in a process count on.
 std::string default_name() {
+  static std::atomic<int> workers = 0;
+  const int number = ++workers;
   std::array<char, 256> host{};
   if (::gethostname(host.data(), host.size() - 1) != 0) host[0] = '\0';
-  return std::string(host[0] == '\0' ? "worker" : host.data()) + "-" + std::to_string(::getpid());
+  return std::string(host[0] == '\0' ? "worker" : host.data()) + "-" + std::to_string(::getpid()) +
+         (number > 1 ? "-" + std::to_string(number) : "");
 }
 
 }  // namespace
