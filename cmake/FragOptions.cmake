@@ -26,10 +26,14 @@ add_library(frag_options INTERFACE)
 target_compile_options(frag_options INTERFACE
   -pthread -ffp-contract=off
   -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Wno-sign-conversion)
-if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 13)
-  # g++ 12 reports false overlaps and overflows in std::string's operator+ (GCC bug 105651).
+if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
+  # g++ reports false overlaps and overflows in the standard library, as in GCC bug 105651.
   target_compile_options(frag_options INTERFACE
     -Wno-restrict -Wno-stringop-overflow -Wno-array-bounds)
+  if(CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 13)
+    # It suspects every function that takes a temporary, such as a key, and returns a reference.
+    target_compile_options(frag_options INTERFACE -Wno-dangling-reference)
+  endif()
 endif()
 target_include_directories(frag_options INTERFACE
   ${CMAKE_SOURCE_DIR} ${CMAKE_SOURCE_DIR}/libfrag/include)

@@ -13,7 +13,15 @@
 # RELEASE_ONLY leaves a test out of sanitizer builds, where it would only cost time: documents and
 # help, comparisons with other programs, and everything that loads LibTorch. FULL leaves it to
 # ./check --full, because it takes long.
-find_package(Catch2 2 REQUIRED)
+find_package(Catch2 REQUIRED)
+# A file without test cases fails.
+if(Catch2_VERSION VERSION_LESS 3)
+  set(FRAG_CATCH_WARNING NoTests)
+else()
+  set(FRAG_CATCH_WARNING UnmatchedTestSpec)
+  target_include_directories(Catch2::Catch2WithMain INTERFACE
+    ${CMAKE_SOURCE_DIR}/tests/support/catch2_3)
+endif()
 # The Python that has Debian's numpy and OpenCV.
 find_program(FRAG_PYTHON python3 PATHS /usr/bin NO_DEFAULT_PATH REQUIRED)
 
@@ -42,7 +50,8 @@ function(frag_test name)
     cmake_path(GET source STEM file)
     if(file MATCHES "^(.*)_test$")
       set(test "${name}: ${CMAKE_MATCH_1}")
-      add_test(NAME ${test} COMMAND ${name}_test --filenames-as-tags --warn NoTests "[#${file}]")
+      add_test(NAME ${test}
+        COMMAND ${name}_test --filenames-as-tags --warn ${FRAG_CATCH_WARNING} "[#${file}]")
       set_tests_properties(${test} PROPERTIES
         TIMEOUT 600 ENVIRONMENT "${FRAG_TEST_ENVIRONMENT}" LABELS ${name}
         SKIP_REGULAR_EXPRESSION "SKIPPED:.*All tests passed")

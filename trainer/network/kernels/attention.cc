@@ -17,10 +17,8 @@ class Product {
       : arguments_{{DNNL_ARG_SRC, memory_of(left, layout_of(left))},
                    {DNNL_ARG_WEIGHTS, memory_of(right, layout_of(right))},
                    {DNNL_ARG_DST, memory_of(to, layout_of(to))}} {
-    dnnl::primitive_attr attributes;
-    if (factor != 1) attributes.set_output_scales(0, {factor});
-    primitive_ =
-        dnnl::matmul({{layout_of(left), layout_of(right), layout_of(to)}, attributes, engine()});
+    primitive_ = choose_code<dnnl::matmul>(scaled_by(factor), layout_of(left), layout_of(right),
+                                           layout_of(to));
   }
 
   void operator()() const { execute(primitive_, arguments_); }
@@ -43,8 +41,7 @@ at::Tensor attend(const at::Tensor& x, std::int64_t heads) {
   const Product compare(queries, keys, scores, 1 / std::sqrt(static_cast<float>(width)));
   const Product mix(shares, values, mixed, 1);
   const dnnl::memory rows = memory_of(scores, layout_of(scores));
-  const dnnl::softmax_forward softmax(
-      {{dnnl::prop_kind::forward_inference, rows.get_desc(), 2}, engine()});
+  const dnnl::softmax_forward softmax = softmax_along(rows.get_desc(), 2);
   for (std::int64_t i = 0; i < images; ++i) {
     parts.copy_(all[i]);
     compare();

@@ -26,16 +26,17 @@ dnnl::primitive_attr steps_after(const Convolution& convolution) {
     case Activation::none:
       break;
     case Activation::relu:
-      steps.append_eltwise(1, dnnl::algorithm::eltwise_relu, 0, 0);
+      append_function(steps, dnnl::algorithm::eltwise_relu);
       break;
     case Activation::relu6:
-      steps.append_eltwise(1, dnnl::algorithm::eltwise_clip, 0, 6);
+      append_function(steps, dnnl::algorithm::eltwise_clip, 0, 6);
       break;
     case Activation::gelu:
-      steps.append_eltwise(1, dnnl::algorithm::eltwise_gelu_erf, 0, 0);
+      append_function(steps, dnnl::algorithm::eltwise_gelu_erf);
       break;
     case Activation::hard_swish:
-      steps.append_eltwise(1, dnnl::algorithm::eltwise_hardswish, 0, 0);
+      // oneDNN 2 has this slope and offset built in.
+      append_function(steps, dnnl::algorithm::eltwise_hardswish, 1.0F / 6, 0.5F);
       break;
   }
   dnnl::primitive_attr attributes;
@@ -89,24 +90,19 @@ struct PackedConvolution::Impl {
     const Sizes padding(convolution.padding.begin(), convolution.padding.end());
     const Sizes out{in[0], kernel[0], places_in(in[2], kernel[2], stride, padding[0]),
                     places_in(in[3], kernel[3], stride, padding[1])};
-    const dnnl::convolution_forward::primitive_desc layouts(
-        {dnnl::prop_kind::forward_inference,
-         dnnl::algorithm::convolution_direct,
-         layout_of_maps(in, products),
-         {grouped_sizes(), data_type(products), dnnl::memory::format_tag::any},
-         layout_of(convolution.bias),
-         layout_of_maps(out, result),
-         {stride, stride},
-         padding,
-         padding},
-        steps_after(convolution), engine());
+    const dnnl::memory::desc weights(grouped_sizes(), data_type(products),
+                                     dnnl::memory::format_tag::any);
+    const auto layouts = choose_code<dnnl::convolution_forward>(
+        steps_after(convolution), kInference, dnnl::algorithm::convolution_direct,
+        layout_of_maps(in, products), weights, layout_of(convolution.bias),
+        layout_of_maps(out, result), Sizes{stride, stride}, padding, padding);
     return {layouts, dnnl::convolution_forward(layouts), weights_in(layouts.weights_desc()),
             products, result};
   }
 
   at::Tensor run(const Plan& plan, const at::Tensor& x, const at::Tensor& added) const {
     const at::Tensor in = x.to(plan.products).contiguous(kChannelsLast);
-    const Sizes sizes = plan.layouts.dst_desc().dims();
+    const Sizes sizes = sizes_of(plan.layouts.dst_desc());
     at::Tensor out = added.defined() ? added.to(plan.result).contiguous(kChannelsLast)
                                      : at::empty(sizes, plan.result, kChannelsLast);
     TORCH_CHECK(out.sizes().equals(sizes) && added.defined() == convolution.adds);
@@ -124,7 +120,7 @@ struct PackedConvolution::Impl {
     const at::Tensor x = trial_numbers(in);
     const auto tried = [&](const Plan& plan) {
       return run(plan, x,
-                 convolution.adds ? at::zeros(plan.layouts.dst_desc().dims()) : at::Tensor());
+                 convolution.adds ? at::zeros(sizes_of(plan.layouts.dst_desc())) : at::Tensor());
     };
     return agree(tried(rounded), tried(exact)) ? rounded : exact;
   }
@@ -152,15 +148,7 @@ at::Tensor max_pool(const at::Tensor& x, std::int64_t kernel, std::int64_t strid
                              x.options(), kChannelsLast);
   const auto from = layout_of_maps(in.sizes().vec(), x.scalar_type());
   const auto to = layout_of_maps(out.sizes().vec(), x.scalar_type());
-  const dnnl::pooling_forward pool({{dnnl::prop_kind::forward_inference,
-                                     dnnl::algorithm::pooling_max,
-                                     from,
-                                     to,
-                                     {stride, stride},
-                                     {kernel, kernel},
-                                     {padding, padding},
-                                     {padding, padding}},
-                                    engine()});
+  const auto pool = max_pooling(from, to, {stride, stride}, {kernel, kernel}, {padding, padding});
   execute(pool, {{DNNL_ARG_SRC, memory_of(in, from)}, {DNNL_ARG_DST, memory_of(out, to)}});
   return out;
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Runs oneDNN's primitives on LibTorch's tensors. Private to this folder.
+// Runs oneDNN's primitives on LibTorch's tensors, and hides the differences between oneDNN 2 and
+// 3. Private to this folder.
 #pragma once
 
 #include <ATen/Functions.h>
@@ -41,6 +42,75 @@ inline void execute(const dnnl::primitive& primitive,
   dnnl::stream stream(engine());
   primitive.execute(stream, arguments);
   stream.wait();
+}
+
+constexpr auto kInference = dnnl::prop_kind::forward_inference;
+
+// The layouts and the code that oneDNN chooses for the arguments of an operation.
+template <typename Primitive, typename... Arguments>
+auto choose_code(const dnnl::primitive_attr& attributes, const Arguments&... arguments) {
+  using Choice = typename Primitive::primitive_desc;
+#if DNNL_VERSION_MAJOR < 3
+  return Choice(typename Primitive::desc(arguments...), attributes, engine());
+#else
+  return Choice(engine(), arguments..., attributes);
+#endif
+}
+
+inline dnnl::memory::dims sizes_of(const dnnl::memory::desc& layout) {
+#if DNNL_VERSION_MAJOR < 3
+  return layout.dims();
+#else
+  return layout.get_dims();
+#endif
+}
+
+inline void append_function(dnnl::post_ops& steps, dnnl::algorithm function, float alpha = 0,
+                            float beta = 0) {
+#if DNNL_VERSION_MAJOR < 3
+  steps.append_eltwise(1, function, alpha, beta);
+#else
+  steps.append_eltwise(function, alpha, beta);
+#endif
+}
+
+// Multiplies the result of a primitive.
+inline dnnl::primitive_attr scaled_by(float factor) {
+  dnnl::primitive_attr attributes;
+  if (factor == 1) return attributes;
+#if DNNL_VERSION_MAJOR < 3
+  attributes.set_output_scales(0, {factor});
+#else
+  dnnl::post_ops steps;
+  append_function(steps, dnnl::algorithm::eltwise_linear, factor);
+  attributes.set_post_ops(steps);
+#endif
+  return attributes;
+}
+
+inline dnnl::softmax_forward softmax_along(const dnnl::memory::desc& layout, int axis) {
+#if DNNL_VERSION_MAJOR < 3
+  return choose_code<dnnl::softmax_forward>({}, kInference, layout, axis);
+#else
+  return choose_code<dnnl::softmax_forward>({}, kInference, dnnl::algorithm::softmax_accurate,
+                                            layout, layout, axis);
+#endif
+}
+
+inline dnnl::pooling_forward max_pooling(const dnnl::memory::desc& from,
+                                         const dnnl::memory::desc& to,
+                                         const dnnl::memory::dims& strides,
+                                         const dnnl::memory::dims& kernel,
+                                         const dnnl::memory::dims& padding) {
+  constexpr auto kMaximum = dnnl::algorithm::pooling_max;
+#if DNNL_VERSION_MAJOR < 3
+  return choose_code<dnnl::pooling_forward>({}, kInference, kMaximum, from, to, strides, kernel,
+                                            padding, padding);
+#else
+  const dnnl::memory::dims dilation(kernel.size(), 0);
+  return choose_code<dnnl::pooling_forward>({}, kInference, kMaximum, from, to, strides, kernel,
+                                            dilation, padding, padding);
+#endif
 }
 
 // Some kernels for bfloat16 are wrong for some sizes, such as 2.6's convolution of five places. So
