@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 #
-# Runs in a bare Debian 12 with our packages in /packages: see packages_test.sh.
+# Runs in a bare Debian with our packages in /packages: see packages_test.sh.
 set -euo pipefail
 export DEBIAN_FRONTEND=noninteractive
 say() { echo "$(date +%T) $*"; }
