@@ -37,7 +37,7 @@ std::string sparse_mismatch(ByName& given, const SparseForm& form, const TensorL
   if (positions.shape.size() != 1)
     return tensor_named(positions.name) + " has shape " + shape_text(positions.shape) + ", not [k]";
   std::vector<std::int64_t> wanted = positions.shape;
-  if (form.per_tensor) wanted = {std::ranges::count_if(base.tensors, travels_sparsely)};
+  if (form.per_tensor) wanted.assign(1, std::ranges::count_if(base.tensors, travels_sparsely));
   if (values.shape != wanted)
     return tensor_named(values.name) + " has shape " + shape_text(values.shape) + ", not " +
            shape_text(wanted);
