@@ -6,6 +6,7 @@
 #include <CLI/CLI.hpp>
 #include <algorithm>
 #include <map>
+#include <string_view>
 
 #include "libfrag/base/text.h"
 #include "libfrag/cli/explain.h"
@@ -16,6 +17,16 @@ namespace {
 
 using Kind = OptionSpec::Kind;
 using Words = std::vector<std::string>;
+
+// CLI11 2.4 refuses an argument with the name of an option, such as DATASET and --dataset. So
+// arguments have this ending there, which users do not see.
+constexpr std::string_view kArgumentEnding = ".argument";
+
+std::string without_endings(std::string message) {
+  for (std::size_t at = 0; (at = message.find(kArgumentEnding)) != std::string::npos;)
+    message.erase(at, kArgumentEnding.size());
+  return message;
+}
 
 // `fit.toml:3: "epochs"`
 std::string in_file(const Setting& setting) {
@@ -70,7 +81,8 @@ class Parser {
 
   CLI::Option* make(CommandSpec& command, OptionSpec& spec, CLI::App& app) {
     spec.given = false;
-    const std::string names = join(spec.names, ",");
+    std::string names = join(spec.names, ",");
+    if (spec.kind == Kind::argument) names += kArgumentEnding;
     if (spec.kind == Kind::flag) {
       return app.add_flag_function(names, [this, &command, &spec](std::int64_t count) {
         if (count > 0) take(command, spec, {""});
@@ -152,7 +164,7 @@ class Parser {
     if ((extras || missing) && last.needs_command())
       throw Error(Errc::usage, with_help(about_command(last, left), last));
     if (extras) throw Error(Errc::usage, with_help(about_extras(chain, left), last));
-    std::string what = error.what();
+    std::string what = without_endings(error.what());
     if (missing) throw MissingError(with_help(what, last));
     if (dynamic_cast<const CLI::ArgumentMismatch*>(&error) != nullptr)
       what = what.substr(0, what.find(':')) + " needs a value";
