@@ -78,6 +78,9 @@ if(FRAG_TRAINER)
   frag_plain_library(libdnnl-dev dnnl dnnl.hpp)
   frag_package(libprotobuf-dev Protobuf)
   frag_package(libonnx-dev ONNX CONFIG)
+  if(TARGET ONNX::onnx_proto AND NOT TARGET onnx_proto)  # its name in Debian 13
+    add_library(onnx_proto ALIAS ONNX::onnx_proto)
+  endif()
   include(FragTorch)
 endif()
 
