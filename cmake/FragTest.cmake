@@ -19,8 +19,7 @@ if(Catch2_VERSION VERSION_LESS 3)
   set(FRAG_CATCH_WARNING NoTests)
 else()
   set(FRAG_CATCH_WARNING UnmatchedTestSpec)
-  target_include_directories(Catch2::Catch2WithMain INTERFACE
-    ${CMAKE_SOURCE_DIR}/tests/support/catch2_3)
+  include_directories(SYSTEM ${CMAKE_SOURCE_DIR}/tests/support/catch2_3)
 endif()
 # The Python that has Debian's numpy and OpenCV.
 find_program(FRAG_PYTHON python3 PATHS /usr/bin NO_DEFAULT_PATH REQUIRED)
