@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Installs a wheel in a new virtual environment, and follows docs/how-to/python.md there.
 
-usage: wheel_test.py WHEEL    (./package --wheel makes it; needs PyPI)
+usage: wheel_test.py WHEEL    (that of libfrag, which ./package --wheel makes; needs PyPI)
 """
 import csv
 import io

@@ -23,7 +23,7 @@ import tempfile
 SOURCE = os.environ["FRAG_SOURCE_DIR"]
 FOLDERS = (os.environ["FRAG_BIN_DIR"], os.path.dirname(sys.executable), os.environ["PATH"])
 ENVIRONMENT = dict(os.environ, PATH=":".join(FOLDERS))
-ENVIRONMENT["HF_HUB_OFFLINE"] = "1"
+ENVIRONMENT.setdefault("HF_HUB_OFFLINE", "1")
 
 
 def read(document):

@@ -1,0 +1,72 @@
+# SPDX-License-Identifier: Apache-2.0
+"""What the two distributions do differently from Debian's packages. pip_test.sh runs it.
+
+The environment that has both is in $FRAG_BIN_DIR, and not on PATH. At the end, it lacks the
+trainer.
+"""
+
+import os
+import subprocess
+import sys
+import tempfile
+import unittest
+import urllib.request
+from pathlib import Path
+
+sys.path.append(str(Path(__file__).parents[1] / "programs"))
+
+from safetensors_file import read_safetensors
+
+import libfrag
+from programs import BIN, fragd, program
+
+FIT = "--input 32 --epochs 1 --count 64 --threads 1".split()
+
+
+class Commands(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        folder = tempfile.TemporaryDirectory()
+        cls.addClassCleanup(folder.cleanup)
+        os.chdir(folder.name)
+        program("frag", "synth", "images", "--size", "256x192", "--per-class", 3)
+        libfrag.cut("images", "gels.frag", tile=32, angles="0")
+        program("fragtrain", "fit", "gels.frag", *FIT, "-o", "run")
+
+    def test_two_ranks_give_the_weights_of_one(self):
+        group = {"MASTER_ADDR": "127.0.0.1", "MASTER_PORT": "29517", "WORLD_SIZE": "2"}
+        command = [f"{BIN}/fragtrain", "fit", "gels.frag", *FIT, "--distributed", "-o", "two"]
+        ranks = [subprocess.Popen(command, env=os.environ | group | {"RANK": n}) for n in "01"]
+        self.assertEqual([rank.wait() for rank in ranks], [0, 0])
+        one, two = (read_safetensors(Path(run, "weights.safetensors"))[0] for run in ("run", "two"))
+        self.assertLess(max(abs(one[name] - two[name]).max() for name in one), 1e-3)
+
+    def test_python_finds_the_trainer(self):
+        self.assertEqual(len(libfrag.predict("run", "images")), 9)
+
+    def test_exports_need_nothing_else(self):
+        for form in ("onnx", "safetensors"):
+            program("fragtrain", "export", "run", "--to", form, "-o", form)
+            self.assertGreater(os.path.getsize(form), 10_000)
+
+    def test_pages_have_their_charts(self):
+        with (
+            fragd("gels.frag") as (_, url),
+            urllib.request.urlopen(f"{url}/web/chart.js") as script,
+        ):
+            self.assertGreater(len(script.read()), 100_000)
+
+    def test_without_the_trainer_messages_say_how_to_add_it(self):  # sorts last
+        subprocess.run(
+            [sys.executable, "-m", "pip", "uninstall", "-qy", "libfrag-train"], check=True
+        )
+        with self.assertRaisesRegex(libfrag.Error, "#subdirectory=trainer"):
+            libfrag.predict("run", "images")
+        doctor = subprocess.run(
+            [f"{BIN}/frag", "doctor"], capture_output=True, text=True, check=False
+        )
+        self.assertIn("#subdirectory=trainer", doctor.stdout)
+
+
+if __name__ == "__main__":
+    unittest.main()
