@@ -34,7 +34,7 @@ std::string csv_row(const RoundStatus& round, std::int64_t needed) {
                    round.weights < 0 ? "" : std::to_string(round.weights),
                    std::to_string(round.received), std::to_string(round.sent),
                    format_fixed(round.staleness, 3), reported ? format_fixed(round.loss, 6) : "",
-                   round.accuracy != 0 ? format_fixed(round.accuracy, 6) : ""});
+                   reported ? format_fixed(round.accuracy, 6) : ""});
 }
 
 }  // namespace
@@ -68,8 +68,10 @@ std::vector<trainer::ScalarEvent> worker_events(const JobStatus& status) {
                                {{"seconds", round.seconds},
                                 {"taken", static_cast<double>(round.taken)},
                                 {"staleness", round.staleness}}};
-    if (was_reported(round)) event.values.push_back({"loss", round.loss});
-    if (round.accuracy != 0) event.values.push_back({"accuracy", round.accuracy});
+    if (was_reported(round)) {
+      event.values.push_back({"loss", round.loss});
+      event.values.push_back({"accuracy", round.accuracy});
+    }
     events.push_back(std::move(event));
   }
   return events;

@@ -143,7 +143,7 @@ function draw_learning(status) {
     if (measured.length) {
       datasets.push(line("measured", points(measured, key), COLOURS.measured, false));
     }
-    if (reported.some((round) => round[key] !== 0)) {
+    if (reported.length) {
       datasets.push(line("workers' means", points(reported, key), COLOURS.workers, true));
     }
     const last = measured.at(-1);

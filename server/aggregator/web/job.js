@@ -119,7 +119,7 @@ function show_rounds(status) {
     ...rare.map((key) => number(round[key])),
     seconds_text(round.seconds), bytes_text(round.received), bytes_text(round.sent),
     was_reported(round) ? round.loss.toFixed(4) : "",
-    round.accuracy !== 0 ? round.accuracy.toFixed(3) : "",
+    was_reported(round) ? round.accuracy.toFixed(3) : "",
   ]);
   const caption = all ? "Newest first"
     : `The newest ${TABLE_ROWS}; the CSV has all ${number(rounds_so_far(status))}`;

@@ -38,7 +38,7 @@ std::vector<std::string> round_cells(const RoundStatus& round, const RoundColumn
   if (columns.received) cells.push_back(format_bytes(round.received));
   if (columns.reports) {
     cells.push_back(has_report(round) ? format_fixed(round.loss, 4) : "");
-    cells.push_back(round.accuracy != 0 ? format_fixed(round.accuracy, 3) : "");
+    cells.push_back(has_report(round) ? format_fixed(round.accuracy, 3) : "");
   }
   return cells;
 }
