@@ -54,13 +54,17 @@ class Job:
         return status
 
     def rounds(self) -> Iterator[Round]:
-        """Waits for each round to close, until the job has ended."""
+        """Waits for each round to close, until the job has ended.
+
+        Of the rounds that have closed before, it gives the newest 500.
+        """
         newest = 0
         for status in self._statuses():
             for one in status["history"]:
                 if one["state"] == "closed" and one["round"] > newest:
                     newest = one["round"]
-                    figures = (one.get(name) or None for name in ("loss", "accuracy"))
+                    loss, accuracy = one.get("loss", 0), one.get("accuracy", 0)
+                    figures = (loss, accuracy) if loss or accuracy else (None, None)
                     yield Round(newest, one["taken"], one["seconds"], *figures)
 
     def result(self, quiet: bool = False) -> Weights:

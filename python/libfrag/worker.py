@@ -3,8 +3,10 @@
 
 from __future__ import annotations
 
+import atexit
 import math
 import os
+import threading
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Any
 
@@ -114,13 +116,13 @@ class Worker:
         def answer(weights: Weights, loader: TaskLoader) -> _Answer:
             result = train(weights, loader)
             pair = isinstance(result, tuple) and len(result) == 2
-            state, figures = result if pair else (result, {})
+            state, figures = result if pair else (result, None)
             if not isinstance(state, Mapping):
                 kind = type(state).__name__
                 raise Error(
                     f"the function must return the model's state_dict(), not {kind}", "usage"
                 )
-            return tensors_of(state), *_figures(figures, needed=False)
+            return tensors_of(state), *(_figures(figures) if pair else (0.0, 0.0))
 
         self._work(answer, evaluates=False)
 
@@ -130,7 +132,7 @@ class Worker:
         It returns {"loss": mean cross-entropy, "accuracy": share} over all of the loader, whose
         fragments are not augmented.
         """
-        self._work(lambda *task: ([], *_figures(measure(*task), needed=True)), evaluates=True)
+        self._work(lambda *task: ([], *_figures(measure(*task))), evaluates=True)
 
     def _work(self, answer: Callable[[Weights, TaskLoader], _Answer], evaluates: bool) -> None:
         def call(tensors: Tensors, *loader: Any) -> _Answer:
@@ -140,7 +142,27 @@ class Worker:
             if not self._quiet:
                 print(line.decode(errors="replace"), flush=True)
 
-        _native.work(self._options, tensors_of(self._model), call, say, evaluates)
+        _working.add(threading.current_thread())
+        try:
+            _native.work(self._options, tensors_of(self._model), call, say, evaluates)
+        except Error:
+            if not _exiting.is_set():
+                raise
+        finally:
+            _working.discard(threading.current_thread())
+
+
+_working: set[threading.Thread] = set()
+_exiting = threading.Event()
+
+
+@atexit.register
+def _end_daemons() -> None:
+    """A daemon thread that is still in the native module would abort the interpreter."""
+    _exiting.set()
+    for thread in list(_working):
+        _native.request_stop()
+        thread.join(timeout=30)
 
 
 def places(given: Path | Sequence[Path]) -> list[str]:
@@ -151,16 +173,12 @@ def token_or_usual(token: str | None) -> str:
     return os.environ.get("FRAG_TOKEN", "") if token is None else token
 
 
-def _figures(given: object, needed: bool) -> tuple[float, float]:
-    """Loss and accuracy; 0 stands for one that is not reported."""
-    names = {"loss", "accuracy"}
-    if not isinstance(given, Mapping) or set(given) - names or (needed and set(given) != names):
+def _figures(given: object) -> tuple[float, float]:
+    if not isinstance(given, Mapping) or set(given) != {"loss", "accuracy"}:
         raise Error(f'figures must be {{"loss": ..., "accuracy": ...}}, not {given!r}', "usage")
-    loss, accuracy = (_number(given.get(name, 0)) for name in ("loss", "accuracy"))
+    loss, accuracy = _number(given["loss"]), _number(given["accuracy"])
     if math.isfinite(loss) and not 0 <= accuracy <= 1:
         raise Error(f"accuracy {accuracy} is not a share from 0 to 1", "usage")
-    if needed and loss < 0:
-        raise Error(f"loss {loss} is negative; return the mean cross-entropy", "usage")
     return loss, accuracy
 
 

@@ -3,6 +3,7 @@
 // libfrag.submit() and libfrag.Job. Jobs, statuses and cards travel as JSON texts.
 #include <pybind11/stl.h>
 
+#include <mutex>
 #include <optional>
 #include <utility>
 
@@ -17,23 +18,27 @@
 namespace frag::python {
 namespace {
 
-// Belongs to one thread at a time.
+// Threads take turns.
 class JobLink {
  public:
   JobLink(const std::string& aggregator, const std::string& token) : link_(aggregator, token) {}
 
   std::int64_t start(const trainer::OwnJob& job) {
-    return interruptible(
+    return in_turn(
         [&] { return trainer::start_job(link_, job.job, rounds::write_weights(job.weights)); });
   }
 
   std::string status(std::optional<std::int64_t> job) {
-    status_ = persist([&] { return link_.status(job); });
-    return rounds::to_json(status_).dump();
+    return persist([&] {
+      status_ = link_.status(job);
+      return rounds::to_json(status_).dump();
+    });
   }
 
   // What the last status adds to the lines of earlier calls.
-  std::vector<std::string> news() { return news_.lines(status_); }
+  std::vector<std::string> news() {
+    return in_turn([this] { return news_.lines(status_); });
+  }
 
   // The network of a version: its tensors, and its card.
   py::tuple weights(std::int64_t version) {
@@ -46,13 +51,21 @@ class JobLink {
   }
 
   void stop(std::int64_t job) {
-    interruptible([&] { return link_.control(job, "stop", ""); });
+    in_turn([&] { return link_.control(job, "stop", ""); });
   }
 
  private:
+  template <class Work>
+  std::invoke_result_t<Work> in_turn(const Work& work) {
+    return interruptible([&] {
+      const std::lock_guard lock(mutex_);
+      return work();
+    });
+  }
+
   template <class Ask>
   std::invoke_result_t<Ask> persist(const Ask& ask) {
-    return interruptible([&] { return trainer::RetryPolicy(link_.url()).persist(ask); });
+    return in_turn([&] { return trainer::RetryPolicy(link_.url()).persist(ask); });
   }
 
   rounds::ModelWeights network(std::int64_t version) {
@@ -62,6 +75,7 @@ class JobLink {
     });
   }
 
+  std::mutex mutex_;  // guards all below
   trainer::AggregatorLink link_;
   rounds::JobStatus status_;
   trainer::JobNews news_;

@@ -100,6 +100,7 @@ void add_worker(py::module_& module) {
       .def("begin", &LentBatches::begin)
       .def("next", &LentBatches::next);
   module.def("work", work);
+  module.def("request_stop", request_stop);
 }
 
 }  // namespace frag::python

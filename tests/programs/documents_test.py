@@ -169,7 +169,7 @@ def main():
             if document == "docs/tutorials/own-model.md":
                 assert len(read(document).splitlines()) <= 40
                 assert "round 4: 2 nodes, 2 taken" in output, output
-                assert os.path.getsize(os.path.join(folder, "resnet18.safetensors")) > 4e7
+                assert os.path.getsize(os.path.join(folder, "resnet18.pt")) > 4e7
             if document in ("docs/how-to/python.md", "docs/how-to/encoders.md"):
                 run_python(document, folder)
             if document == "README.md":

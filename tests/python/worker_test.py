@@ -5,6 +5,8 @@ import contextlib
 import io
 import os
 import signal
+import subprocess
+import sys
 import threading
 import time
 import unittest
@@ -45,7 +47,7 @@ class Training(JobTest):
         self.assertIn("round 3: 1 node, 1 taken", said.getvalue())
         rounds = list(libfrag.Job(self.url).rounds())
         self.assertEqual(
-            [(one.number, one.accuracy) for one in rounds], [(n, None) for n in (1, 2, 3)]
+            [(one.number, one.accuracy) for one in rounds], [(n, 0.5) for n in (1, 2, 3)]
         )
         self.assertTrue(all(0.1 < one.loss < 5 for one in rounds))
         job.save(self.folder / "final.safetensors")
@@ -115,6 +117,32 @@ class Training(JobTest):
         self.worker(small(channels=3)).run(train)
         with self.assertRaisesRegex(libfrag.Error, "task has ended"):
             list(loaders[0])
+
+    def test_a_warm_up_is_no_reason_to_refuse_results(self):
+        job = self.submit(small(), rounds=2)
+        model = small()
+
+        def train(weights, loader):
+            return training_of(model, rate=1e-6 if loader.round == 1 else 0.1)(weights, loader)
+
+        self.worker(model).run(train)
+        self.assertEqual([one["refused"] for one in job.status()["history"]], [0, 0])
+
+    def test_threads_can_share_a_job(self):
+        job = self.submit(small())
+        with ThreadPoolExecutor(4) as pool:
+            states = set(pool.map(lambda _: job.status()["state"], range(200)))
+        self.assertEqual(states, {"open"})
+
+    def test_a_program_can_end_while_its_daemon_waits_for_a_task(self):
+        code = f"""
+import threading, time, torch, libfrag
+worker = libfrag.Worker("{self.url}", torch.nn.Linear(1, 1))
+threading.Thread(target=worker.run, args=[print], daemon=True).start()
+time.sleep(0.5)
+"""
+        done = subprocess.run([sys.executable, "-c", code], capture_output=True, check=False)
+        self.assertEqual((done.returncode, done.stderr), (0, b""))
 
     def test_an_evaluator_measures_versions(self):
         job = self.submit(small(), evaluation={"sample": {"split": "test", "count": 45}})
@@ -194,8 +222,10 @@ class Refusals(JobTest):
 
         self.refused("must return", "usage", run, returning(lambda weights: None))
         self.refused("took no batch", "usage", run, lambda weights, loader: weights)
-        self.refused("not a share", "usage", run, returning(lambda w: (w, {"accuracy": 90})))
-        self.refused("figures must be", "usage", run, returning(lambda w: (w, {"acc": 0.9})))
+        self.refused(
+            "not a share", "usage", run, returning(lambda w: (w, {"loss": 1, "accuracy": 90}))
+        )
+        self.refused("figures must be", "usage", run, returning(lambda w: (w, {"loss": 0.9})))
         self.refused(
             '"0.bias" is missing', "refused", run, returning(lambda w: w.pop("0.bias") is None or w)
         )
@@ -226,12 +256,14 @@ class Refusals(JobTest):
             ("did you mean rounds", "bad_input", {"round": 3}),
             ('"nodes"', "bad_input", {"nodes": "many"}),
             ("adds a term", "refused", {"rule": {"name": "fedprox"}}),
+            ("prescribes", "refused", {"rule": {"name": "eamsgd"}}),
             ("divide", "usage", {"mean": [120], "std": [40]}),
             ("one number per channel", "bad_input", {"mean": [0.5] * 3, "std": [0.2] * 3}),
             ("cannot become 5", "usage", {"channels": 5}),
         ):
             self.refused(pattern, code, self.submit, small(), **keys)
         self.refused('"w" is not finite', "bad_input", self.submit, {"w": torch.tensor(torch.nan)})
+        self.refused("rename", "bad_input", self.submit, {"optimizer.weight": torch.zeros(1)})
         self.refused("not a named tensor", "bad_input", self.submit, {"epoch": 3})
         self.refused("no job", "not_found", libfrag.Job, self.url)
 

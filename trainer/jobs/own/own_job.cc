@@ -6,6 +6,7 @@
 
 #include "libfrag/base/text.h"
 #include "libfrag/rounds/rules/catalog.h"
+#include "libfrag/weights/optimiser_tensors.h"
 #include "trainer/data/data_card.h"
 #include "trainer/data/input_match.h"
 #include "trainer/jobs/job_data.h"
@@ -54,9 +55,24 @@ JobSettings own_settings(const Json& keys) {
   refuse_keys_of_networks(table);
   table.json["model"] = kOwnModel;
   table.json["local"].update({{"momentum", 0}, {"state", "fresh"}, {"logit_adjustment", 0}});
+  // The first changes say little about later ones if the training warms up or thaws layers.
+  if (!table.json.contains("norm_factor")) table.json["norm_factor"] = 0;
   JobSettings settings = table.settings();
   check_rule_for_own_training(settings.job.rule, settings.job.local);
   return settings;
+}
+
+void check_first_weights(const rounds::ModelWeights& weights) {
+  if (const std::string name = first_not_finite(weights); !name.empty()) {
+    throw Error(Errc::bad_input, std::string(kSubmit) + ": " + rounds::tensor_named(name) +
+                                     " is not finite, so it cannot be averaged; leave it out");
+  }
+  for (const rounds::TensorInfo& tensor : weights.layout.tensors) {
+    if (!rounds::is_of_optimiser(tensor.name)) continue;
+    throw Error(Errc::bad_input,
+                std::string(kSubmit) + ": " + rounds::tensor_named(tensor.name) +
+                    " has a name that jobs keep for optimizers; rename its module");
+  }
 }
 
 InputShape own_shape(const JobSettings& settings, const OwnInput& input, const Catalog& catalog) {
@@ -91,6 +107,11 @@ ModelCard own_card(const JobData& data, InputShape shape, const OwnInput& input)
 }  // namespace
 
 void check_rule_for_own_training(const rounds::RuleSpec& rule, const TrainSpec& local) {
+  if (rule.name == "eamsgd") {
+    throw Error(Errc::refused,
+                "rule \"eamsgd\" prescribes the optimizer; use \"aeasgd\", and Nesterov's momentum "
+                "in your training");
+  }
   if (rounds::local_pull(rule, local).proximal == 0) return;
   throw Error(Errc::refused, "rule \"" + rule.name +
                                  "\" adds a term to the loss, which your own training would lack; "
@@ -98,10 +119,7 @@ void check_rule_for_own_training(const rounds::RuleSpec& rule, const TrainSpec& 
 }
 
 OwnJob prepare_own_job(const Json& keys, const OwnInput& input, rounds::ModelWeights weights) {
-  if (const std::string name = first_not_finite(weights); !name.empty()) {
-    throw Error(Errc::bad_input, std::string(kSubmit) + ": " + rounds::tensor_named(name) +
-                                     " is not finite, so it cannot be averaged; leave it out");
-  }
+  check_first_weights(weights);
   const JobSettings settings = own_settings(keys);
   const JobData data(settings);
   const Catalog& catalog = data.access->catalog();

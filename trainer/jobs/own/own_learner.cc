@@ -18,6 +18,12 @@ namespace {
 
 void check_lease_for_own_training(const rounds::Lease& lease) {
   check_rule_for_own_training(lease.rule, lease.local);
+  if (lease.local.freeze != 0) {
+    throw Error(
+        Errc::refused,
+        "job " + std::to_string(lease.job) +
+            " freezes layers, which your own training would change; submit it without freeze");
+  }
   if (!sends_optimiser(lease.local)) return;
   throw Error(Errc::refused, "job " + std::to_string(lease.job) +
                                  " averages the memory of fragtrain's optimizer, which your own "
@@ -75,6 +81,8 @@ rounds::Measurement OwnLearner::measure(const rounds::EvaluationLease& lease,
   const ModelCard card = card_of_lease(lease, weights.layout);
   const auto batches = batches_of_set(set, card);
   const OwnAnswer answer = call({rounds::trained_network(weights), card, *batches, lease.round});
+  if (answer.loss < 0)
+    throw Error(Errc::usage, "the measured loss is negative; return the mean cross-entropy");
   const bool finite = std::isfinite(answer.loss);
   return {.round = lease.round,
           .weights = lease.weights,

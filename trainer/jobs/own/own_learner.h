@@ -21,7 +21,7 @@ struct OwnTask {
 
 struct OwnAnswer {
   rounds::ModelWeights weights;  // in any order, with any kinds; none after an evaluation
-  double loss = 0;               // 0: not reported
+  double loss = 0;               // both 0: not reported
   double accuracy = 0;
 };
 

@@ -114,12 +114,11 @@ TaskResult diverged_result(const TaskInput& input) {
 
 std::string format_task(const TaskResult& result) {
   const rounds::ResultReport& report = result.report;
-  // A user's own training may leave both at 0.
-  const bool has_accuracy = report.accuracy != 0, has_loss = has_accuracy || report.loss != 0;
+  const bool reported = report.loss != 0 || report.accuracy != 0;  // a user's own code need not
+  const std::string figures = "loss " + format_fixed(report.loss, 3) + ", accuracy " +
+                              format_fixed(report.accuracy, 3) + ", ";
   return format_count(static_cast<std::uint64_t>(report.fragments)) + " fragments, " +
-         (has_loss ? "loss " + format_fixed(report.loss, 3) + ", " : "") +
-         (has_accuracy ? "accuracy " + format_fixed(report.accuracy, 3) + ", " : "") +
-         format_fixed(result.images_per_second, 0) + " images/s" +
+         (reported ? figures : "") + format_fixed(result.images_per_second, 0) + " images/s" +
          (result.joules ? ", " + format_fixed(*result.joules, 0) + " J" : "");
 }
 
