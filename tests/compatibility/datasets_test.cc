@@ -43,7 +43,7 @@ TEST_CASE("a dataset of 0.1.0 keeps its id, its counts and the split of every so
     INFO(name);
     const DatasetFolder dataset(fixture(name));
     const Catalog& catalog = dataset.catalog();
-    CHECK(catalog.id() == wanted["id"]);
+    CHECK(wanted["id"] == catalog.id());
     CHECK(catalog.fragments() == wanted["fragments"]);
     CHECK(catalog.kept() == wanted["kept"]);
     CHECK(Json(catalog.classes()) == wanted["classes"]);
@@ -94,7 +94,7 @@ TEST_CASE("the fragments of a dataset of 0.1.0 have the same pixels, in the same
     for (const Json& sample : wanted["samples"]) {
       INFO(name << " " << sample["spec"].dump());
       const SampleSpec spec = sample_spec_from_json(sample["spec"]);
-      CHECK(sha256_of_tar(dataset, sampler.draw(spec), spec) == sample["raw_tar_sha256"]);
+      CHECK(sample["raw_tar_sha256"] == sha256_of_tar(dataset, sampler.draw(spec), spec));
     }
   }
 }
