@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+#include <torch/version.h>
 #include <unistd.h>
 #include <torch/csrc/distributed/c10d/ProcessGroupGloo.hpp>
 #include <torch/csrc/distributed/c10d/TCPStore.hpp>
@@ -42,6 +43,15 @@ Store open_store(const RankPlace& place, bool serves) {
   options.isServer = serves;
   options.waitWorkers = false;
   options.timeout = kMeeting;
+#if TORCH_VERSION_MAJOR >= 2
+  // The store needs libuv by default. Debian 13's LibTorch lacks it, and only this error tells.
+  try {
+    return c10::make_intrusive<c10d::TCPStore>(place.address, options);
+  } catch (const c10::Error& error) {
+    if (error.msg().find("without libuv") == std::string::npos) throw;
+    options.useLibUV = false;
+  }
+#endif
   return c10::make_intrusive<c10d::TCPStore>(place.address, options);
 }
 

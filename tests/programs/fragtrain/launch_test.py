@@ -70,13 +70,24 @@ def train_alone() -> None:
     program("fragtrain", *FIT, "--threads", 1, "-o", "alone")
 
 
+def meeting_of(torchrun: str) -> list[str]:
+    """Options for the meeting of torchrun itself. Debian 13's has no libuv for its TCP store."""
+    with socket.create_server(("127.0.0.1", 0)) as free:
+        at_port = [f"--master_port={free.getsockname()[1]}"]
+    command = [torchrun, *at_port, "--monitor_interval=0.1", "--no_python", "true"]
+    trial = subprocess.run(command, check=False, capture_output=True, text=True, timeout=300)
+    if "without libuv" not in trial.stderr:
+        return at_port
+    os.environ["TORCH_DISABLE_SHARE_RDZV_TCP_STORE"] = "1"
+    in_file = ["--rdzv_backend=c10d", "--rdzv_conf=store_type=file", "--rdzv_endpoint=meeting"]
+    return [*in_file, "--local_addr=127.0.0.1"]
+
+
 def check_torchrun(torchrun: str) -> None:
     if not shutil.which(torchrun):
         skip(f"{torchrun} is not installed")
     train_alone()
-    with socket.create_server(("127.0.0.1", 0)) as free:
-        port = free.getsockname()[1]
-    options = ["--nproc_per_node=2", f"--master_port={port}", "--max_restarts=1"]
+    options = ["--nproc_per_node=2", *meeting_of(torchrun), "--max_restarts=1"]
     options += ["--monitor_interval=0.1", "--no_python"]
     # Under Python 3.11, the torchrun of PyTorch 1.13 fails on its own defaults for these.
     options += ["--redirects=1", "--tee=1", "--log_dir=logs"]
