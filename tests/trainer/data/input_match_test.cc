@@ -115,7 +115,7 @@ TEST_CASE("first weights see images of 12 bits as they saw those of 8") {
   const std::vector<float> wanted = first.logits(plain);
   CHECK(network_from(pretrained, card_with_levels(plain), 2).logits(plain) == wanted);
   CHECK_THAT(network_from(pretrained, card_with_levels(deep), 2).logits(deep),
-             Catch::Approx(wanted).margin(0.01F));
+             Catch::Matchers::Approx(wanted).margin(0.01F));
 }
 
 TEST_CASE("weights that 0.2.0 trained on tars do not know their tile") {
