@@ -50,9 +50,19 @@ void refuse_keys_of_networks(const JobTable& table) {
   }
 }
 
+void refuse_rule_with_optimiser(const Json& rule) {
+  if (rule == "eamsgd") {
+    throw Error(Errc::refused,
+                "rule \"eamsgd\" prescribes the optimizer; use \"aeasgd\", and Nesterov's momentum "
+                "in your training");
+  }
+}
+
 JobSettings own_settings(const Json& keys) {
   JobTable table(as_toml(keys), kSubmit);
   refuse_keys_of_networks(table);
+  if (table.json.contains("rule"))
+    refuse_rule_with_optimiser(table.json["rule"].value("name", Json()));
   table.json["model"] = kOwnModel;
   table.json["local"].update({{"momentum", 0}, {"state", "fresh"}, {"logit_adjustment", 0}});
   // The first changes say little about later ones if the training warms up or thaws layers.
@@ -107,11 +117,7 @@ ModelCard own_card(const JobData& data, InputShape shape, const OwnInput& input)
 }  // namespace
 
 void check_rule_for_own_training(const rounds::RuleSpec& rule, const TrainSpec& local) {
-  if (rule.name == "eamsgd") {
-    throw Error(Errc::refused,
-                "rule \"eamsgd\" prescribes the optimizer; use \"aeasgd\", and Nesterov's momentum "
-                "in your training");
-  }
+  refuse_rule_with_optimiser(rule.name);
   if (rounds::local_pull(rule, local).proximal == 0) return;
   throw Error(Errc::refused, "rule \"" + rule.name +
                                  "\" adds a term to the loss, which your own training would lack; "
