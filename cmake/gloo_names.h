@@ -10,7 +10,10 @@
 
 namespace gloo {
 
-class Context;
+class Context {
+ public:
+  void setTimeout(std::chrono::milliseconds);  // NOLINT(readability-identifier-naming)
+};
 
 namespace transport {
 class Device;
