@@ -5,12 +5,14 @@ set -euo pipefail
 export DEBIAN_FRONTEND=noninteractive
 say() { echo "$(date +%T) $*"; }
 fail() { echo "packages: $*" >&2; exit 1; }
-# Files of the system, without those that belong to apt and dpkg.
+# Files of the system, without those that belong to apt and dpkg, and those that systemd leaves.
 files() { find / -xdev \( -path /proc -o -path /sys -o -path /dev -o -path /packages -o -path /tmp \
   -o -path /home -o -path /run -o -path '/var/*/apt' -o -path /var/lib/dpkg -o -path /var/log \
-  -o -path /var/cache \) -prune -o ! -type d -print | sort; }
+  -o -path /var/cache \) -prune -o ! -type d -print | sort |
+  grep -vxE '/etc/(default/locale|hosts|machine-id|mtab|vconsole.conf)'; }
 
-apt-get install -qq --no-install-recommends man-db >/dev/null
+# Once a dependency has brought the last three, apt never removes them.
+apt-get install -qq --no-install-recommends man-db passwd adduser mount tzdata >/dev/null
 useradd --create-home user
 files >/tmp/before
 say "install"
@@ -105,8 +107,9 @@ assert taken == [4] * 20, status
 END
 
 say "remove"
+# By default, apt keeps those of our dependencies that another package suggests or recommends.
 apt-get purge -qq --auto-remove {libfrag-tools,python3-libfrag,fragd,fragagg,fragtrain} \
-  >/dev/null 2>&1
+  -oAPT::AutoRemove::{Suggests,Recommends}Important=false >/dev/null 2>&1
 files >/tmp/after
 diff /tmp/before /tmp/after || fail "these files are left"
 say "done"
