@@ -52,6 +52,8 @@ def run_commands(document, folder):
     named = [block for block in blocks(document, "python") if re.match(r"# \w+\.py\n", block)]
     files = [f"cat > {block.split()[1]} <<'END'\n{block}END" for block in named]
     script = "\n".join(["set -eu", *files, *blocks(document, "sh")])
+    if ENVIRONMENT["HF_HUB_OFFLINE"] == "1":  # without an encoder, auto trains as long as it may
+        script = re.sub(r"(?m)^fragtrain auto (?!.*--minutes)", r"\g<0>--minutes 1 ", script)
     for port in ("8080", "8090"):
         script = script.replace(port, str(free_port()))
     # The output goes to a file: servers that outlive the shell would keep a pipe open.
