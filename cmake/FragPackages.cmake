@@ -74,8 +74,6 @@ if(FRAG_PYTHON_PACKAGE)
 endif()
 
 if(FRAG_TRAINER)
-  # oneDNN's own CMake file would also ask for OpenCL and OpenMP.
-  frag_plain_library(libdnnl-dev dnnl dnnl.hpp)
   frag_package(libprotobuf-dev Protobuf)
   frag_package(libonnx-dev ONNX CONFIG)
   if(TARGET ONNX::onnx_proto AND NOT TARGET onnx_proto)  # its name in Debian 13

@@ -17,6 +17,8 @@ if(NOT FRAG_TORCH)
     # LibTorch 1.13 uses vector<IValue> before it defines IValue. In C++20, clang rejects that.
     target_compile_options(torch INTERFACE $<$<CXX_COMPILER_ID:Clang>:-includeATen/core/ivalue.h>)
   endif()
+  # oneDNN's own CMake file would also ask for OpenCL and OpenMP.
+  frag_plain_library(libdnnl-dev dnnl dnnl.hpp)
   find_path(FRAG_GLOO gloo/context.h)
   target_link_libraries(frag_gloo INTERFACE gloo)
   return()
@@ -31,10 +33,10 @@ add_library(c10 SHARED IMPORTED)
 set_target_properties(c10 PROPERTIES IMPORTED_LOCATION ${FRAG_TORCH}/lib/libc10.so)
 add_library(frag_torch INTERFACE)
 set(TORCH_LIBRARIES frag_torch)
-# Its headers, without those of oneDNN and Protocol Buffers: we link the system's libraries.
+# Its headers, without those of Protocol Buffers: we link the system's library.
 set(headers ${CMAKE_BINARY_DIR}/torch)
 file(GLOB names RELATIVE ${FRAG_TORCH}/include ${FRAG_TORCH}/include/*)
-list(FILTER names EXCLUDE REGEX "^(dnnl|oneapi|google)")
+list(FILTER names EXCLUDE REGEX "^google$")
 file(REMOVE_RECURSE ${headers})
 file(MAKE_DIRECTORY ${headers})
 foreach(name IN LISTS names)
@@ -42,11 +44,9 @@ foreach(name IN LISTS names)
 endforeach()
 set(TORCH_INCLUDE_DIRS ${headers} ${headers}/torch/csrc/api/include)
 target_include_directories(frag_torch SYSTEM INTERFACE ${TORCH_INCLUDE_DIRS})
-# Nothing calls libtorch.so, but it brings the code for GPUs. oneDNN must find the package's OpenMP
-# loaded, or the system's would serve LibTorch too.
-file(GLOB openmp ${FRAG_TORCH}/lib/libgomp.so.1)
+# Nothing calls libtorch.so, but it brings the code for GPUs.
 target_link_libraries(frag_torch INTERFACE c10 ${FRAG_TORCH}/lib/libtorch_cpu.so
-  -Wl,--push-state,--no-as-needed ${FRAG_TORCH}/lib/libtorch.so ${openmp} -Wl,--pop-state)
+  -Wl,--push-state,--no-as-needed ${FRAG_TORCH}/lib/libtorch.so -Wl,--pop-state)
 
 # The package contains Gloo, but not its headers.
 set(FRAG_GLOO ON)

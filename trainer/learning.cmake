@@ -1,20 +1,31 @@
 # SPDX-License-Identifier: Apache-2.0
 #
-# Only these files include LibTorch's headers, which are slow to compile.
+# The library frag_learning. Only its files include LibTorch's headers, which are slow to compile.
+if(FRAG_TORCH)
+  set(kernels network/kernels/by_libtorch.cc)
+  add_library(frag_dnnl INTERFACE)
+  add_library(frag_blas INTERFACE)
+else()
+  set(kernels
+    network/kernels/attention.cc network/kernels/convolution.cc network/kernels/processor.cc)
+  # Not a part of frag_learning, whose tests need the same roundings as Python's PyTorch.
+  add_library(frag_blas OBJECT network/kernels/blas.cc)
+  target_link_libraries(frag_blas PUBLIC frag_dnnl PRIVATE frag_options)
+endif()
+
 add_library(frag_learning STATIC
   automatic/heads/attention.cc automatic/heads/bags.cc automatic/heads/ridge.cc
   automatic/heads/standardised.cc export/network_onnx.cc export/onnx/graph.cc export/onnx/layers.cc
   export/onnx/operators.cc export/views/scale_network.cc export/views/views_onnx.cc
-  network/activation.cc network/compute.cc network/inference.cc network/kernels/attention.cc
-  network/kernels/convolution.cc network/kernels/processor.cc network/models/alexnet.cc
-  network/models/convnext.cc network/models/efficientnet.cc network/models/inception.cc
-  network/models/initial.cc network/models/joint_batch.cc network/models/layers.cc
-  network/models/mobilenet.cc network/models/registry.cc network/models/resnet.cc
-  network/models/small.cc network/models/tcnn.cc network/models/transformer.cc
-  network/models/transformer_block.cc network/models/vgg.cc network/named_tensors.cc
-  network/network.cc ranks/gradient_sums.cc ranks/group.cc training/joint_training.cc
-  training/mixing.cc training/optimiser.cc training/training.cc training/tuning.cc
-  transfer/probing/linear_head.cc)
+  network/activation.cc network/compute.cc network/inference.cc ${kernels}
+  network/models/alexnet.cc network/models/convnext.cc network/models/efficientnet.cc
+  network/models/inception.cc network/models/initial.cc network/models/joint_batch.cc
+  network/models/layers.cc network/models/mobilenet.cc network/models/registry.cc
+  network/models/resnet.cc network/models/small.cc network/models/tcnn.cc
+  network/models/transformer.cc network/models/transformer_block.cc network/models/vgg.cc
+  network/named_tensors.cc network/network.cc ranks/gradient_sums.cc ranks/group.cc
+  training/joint_training.cc training/mixing.cc training/optimiser.cc training/training.cc
+  training/tuning.cc transfer/probing/linear_head.cc)
 target_link_libraries(frag_learning PUBLIC frag_batches frag_measures frag_rounds
                                     PRIVATE frag_options ${TORCH_LIBRARIES} onnx_proto
                                             frag_dnnl ${CMAKE_DL_LIBS})
@@ -47,7 +58,3 @@ endif()
 
 target_precompile_headers(frag_learning PRIVATE
   <ATen/Functions.h> <torch/nn/module.h> <torch/types.h>)
-
-# Not a part of frag_learning, whose tests need the same roundings as Python's PyTorch.
-add_library(frag_blas OBJECT network/kernels/blas.cc)
-target_link_libraries(frag_blas PUBLIC frag_dnnl PRIVATE frag_options)

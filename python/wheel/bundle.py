@@ -25,8 +25,7 @@ SYSTEM = {
     "ld-linux-x86-64.so.2", "libc.so.6", "libdl.so.2", "libgcc_s.so.1", "libm.so.6",
     "libpthread.so.0", "libresolv.so.2", "librt.so.1", "libstdc++.so.6",
 }
-# These come from the package torch. A second OpenMP would double the threads.
-OF_TORCH = ("libc10.so", "libgomp.so.1", "libtorch.so", "libtorch_cpu.so")
+OF_TORCH = ("libc10.so", "libtorch.so", "libtorch_cpu.so")
 CHART_JS = "/usr/share/javascript/chart.js/Chart.min.js"
 
 

@@ -25,7 +25,9 @@ frag_test(trainer
   USES training test_support
   LIBRARIES opencv_dnn
   FULL network/inference_test.cc network/models_learn_test.cc export/onnx_test.cc)
-frag_test(blas SOURCES network/kernels/blas_test.cc USES base blas)
+if(NOT FRAG_TORCH)
+  frag_test(blas SOURCES network/kernels/blas_test.cc USES base blas)
+endif()
 frag_test(automatic
   SOURCES automatic/budget_test.cc automatic/from_scratch_test.cc automatic/heads/selection_test.cc
           automatic/items_test.cc viewing/views_test.cc

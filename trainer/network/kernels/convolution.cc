@@ -46,11 +46,6 @@ dnnl::primitive_attr steps_after(const Convolution& convolution) {
 
 }  // namespace
 
-void Convolution::scale(const at::Tensor& factors) {
-  weight = weight * factors.view({-1, 1, 1, 1});
-  bias = bias * factors;
-}
-
 struct PackedConvolution::Impl {
   // For one size of the input.
   struct Plan {

@@ -30,7 +30,10 @@ struct Convolution {
   // Whether nothing follows the bias yet.
   bool is_linear() const { return !adds && activation == Activation::none; }
   // Multiplies each output by its factor. Only if is_linear().
-  void scale(const at::Tensor& factors);
+  void scale(const at::Tensor& factors) {
+    weight = weight.mul(factors.view({-1, 1, 1, 1}));
+    bias = bias.mul(factors);
+  }
 };
 
 // Brings its weights once into the order in which the processor reads them.
