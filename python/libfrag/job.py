@@ -46,6 +46,7 @@ class Job:
     ) -> None:
         self._link = _native.JobLink(aggregator, token_or_usual(token))
         self._card: dict[str, Any] | None = None
+        self._evaluates = False
         self.number: int = json.loads(self._link.status(number))["job"]
 
     def status(self) -> dict[str, Any]:
@@ -72,16 +73,23 @@ class Job:
 
         Raises libfrag.Error with the code "partial" if the job was stopped.
         """
+        measured = 0
         for looks, status in enumerate(self._statuses()):
             news = self._link.news()
             if looks == 0 and status["state"] != "finished" and not status["workers"]:
                 news.append("no workers yet; start one with libfrag.Worker")
+            for one in status["measurements"][measured:]:
+                figures = f"accuracy {one['accuracy']:.3f}, loss {one['loss']:.3f}"
+                news.append(f"measured after round {one['round']}: {figures}")
+            measured = len(status["measurements"])
             if news and not quiet:
                 print(*news, sep="\n", flush=True)
         if status.get("stopped"):
             reason = f" ({status['reason']})" if status.get("reason") else ""
             message = f"job {self.number} was stopped{reason}; weights() has its last version"
             raise Error(message, "partial")
+        if self._evaluates and not measured:
+            warnings.warn("no version was measured; start Worker.evaluate() too", stacklevel=2)
         return self.weights()
 
     def weights(self) -> Weights:
@@ -168,8 +176,12 @@ def submit(
     new = _native.NewJob(text, tensors_of(model), channels or 0, _levels(mean), _levels(std))
     for note in new.notes:
         warnings.warn(note, stacklevel=2)
-    job = Job(aggregator, link.start(new), token=token)
-    job._card = json.loads(new.card())
+    try:
+        job = Job(aggregator, link.start(new), token=token)
+    except Error as error:
+        advice = str(error).replace("`fragtrain job stop`", f"libfrag.Job({aggregator!r}).stop()")
+        raise Error(advice, error.code) from None
+    job._card, job._evaluates = json.loads(new.card()), keys.get("evaluation") is not None
     return job
 
 

@@ -35,7 +35,7 @@ case ${1:-} in
       tar -C "$work/source" -x
     # The root trusts and finds the hosts that this machine does.
     # shellcheck disable=SC2016
-    mmdebstrap --quiet --variant=apt --include=ca-certificates,curl,python3-venv \
+    mmdebstrap --quiet --variant=apt --include=ca-certificates,curl,passwd,python3-venv \
       --customize-hook="cp -r '$work/source' \"\$1/opt\"" \
       --customize-hook='cp --parents /etc/hosts /etc/ssl/certs/ca-certificates.crt "$1"' \
       --customize-hook='chroot "$1" useradd --create-home user' \
