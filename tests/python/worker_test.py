@@ -277,14 +277,15 @@ class Refusals(JobTest):
             os.kill(os.getpid(), signal.SIGINT)
             time.sleep(1)
 
-        with self.assertRaises(KeyboardInterrupt):
-            threading.Timer(0.5, interrupt).start()
-            self.worker(small()).run(self.fail)
         job = self.submit(small(), lease_s=3000)
         with self.assertRaises(KeyboardInterrupt):
             self.worker(small()).run(interrupt)
         self.worker(small()).run(unchanged)
         self.assertEqual(job.status()["state"], "finished")
+        # Last, because the request that it leaves behind could still be given a lease.
+        with self.assertRaises(KeyboardInterrupt):
+            threading.Timer(0.5, interrupt).start()
+            self.worker(small()).run(self.fail)
 
 
 if __name__ == "__main__":
