@@ -7,12 +7,12 @@ from collections import OrderedDict
 from collections.abc import Mapping
 from typing import Any
 
-import numpy as np
+from numpy.typing import NDArray
 
 from .errors import Error
 
 Weights = dict[str, Any]  # of torch.Tensor; the package does not need torch until it gets one
-Tensors = list[tuple[str, np.ndarray, bool]]  # name, numbers, whether it is a buffer
+Tensors = list[tuple[str, NDArray[Any], bool]]  # name, numbers, whether it is a buffer
 
 _STATISTICS = ("running_mean", "running_var")
 
@@ -45,7 +45,7 @@ def _buffers_of(model: Any) -> set[str]:
     return {name for name, tensor in state.items() if not isinstance(tensor, torch.nn.Parameter)}
 
 
-def _array(name: str, tensor: Any) -> np.ndarray:
+def _array(name: str, tensor: Any) -> NDArray[Any]:
     import torch
 
     if not isinstance(tensor, torch.Tensor) or not isinstance(name, str):
@@ -54,5 +54,5 @@ def _array(name: str, tensor: Any) -> np.ndarray:
     if tensor.is_complex() or tensor.is_quantized or tensor.is_sparse or tensor.is_meta:
         raise Error(f"tensor {name!r} is not a dense one of real numbers", "bad_input")
     kind = torch.float32 if tensor.is_floating_point() else torch.int64
-    numbers: np.ndarray = tensor.detach().to("cpu", kind).contiguous().numpy()
+    numbers: NDArray[Any] = tensor.detach().to("cpu", kind).contiguous().numpy()
     return numbers

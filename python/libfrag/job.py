@@ -12,6 +12,7 @@ from dataclasses import dataclass
 from typing import Any
 
 import numpy as np
+from numpy.typing import NDArray
 
 from . import _native
 from ._tensors import Weights, tensors_of, weights_of
@@ -113,7 +114,7 @@ class Job:
             self._card = json.loads(self._link.weights(self._version())[1])
         return self._card
 
-    def normalize(self, images: np.ndarray) -> Any:
+    def normalize(self, images: NDArray[Any]) -> Any:
         """A batch of libfrag.Loader as the tensor that a worker's loader gives for it."""
         import torch
 
