@@ -10,10 +10,11 @@ namespace {
 template <class Number>
 py::object copy_as_array(const std::vector<Number>& numbers, std::vector<py::ssize_t> shape) {
   const auto bytes = std::as_bytes(std::span(numbers));
-  Memory memory{.bytes = std::make_unique_for_overwrite<std::uint8_t[]>(bytes.size()),
-                .item = sizeof(Number),
-                .format = py::format_descriptor<Number>::format(),
-                .shape = std::move(shape)};
+  Memory memory;
+  memory.bytes = std::make_unique_for_overwrite<std::uint8_t[]>(bytes.size());
+  memory.item = sizeof(Number);
+  memory.format = py::format_descriptor<Number>::format();
+  memory.shape = std::move(shape);
   std::ranges::copy(bytes, reinterpret_cast<std::byte*>(memory.bytes.get()));
   return array_of(std::move(memory));
 }
