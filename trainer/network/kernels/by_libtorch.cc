@@ -4,7 +4,9 @@
 // hides its functions but exports some of its templates, so a second oneDNN cannot share a process
 // with it.
 #include <ATen/Functions.h>
+#include <torch/version.h>
 
+#include <cmath>
 #include <utility>
 
 #include "trainer/network/kernels/kernels.h"
@@ -67,7 +69,12 @@ at::Tensor max_pool(const at::Tensor& x, std::int64_t kernel, std::int64_t strid
 at::Tensor attention(const at::Tensor& x, std::int64_t heads) {
   const std::int64_t images = x.size(0), tokens = x.size(1);
   const at::Tensor all = x.view({images, tokens, 3, heads, -1}).permute({2, 0, 3, 1, 4});
+#if TORCH_VERSION_MAJOR >= 2
   const at::Tensor mixed = at::scaled_dot_product_attention(all[0], all[1], all[2]);
+#else
+  const at::Tensor scores = all[0].matmul(all[1].transpose(2, 3)).div_(std::sqrt(all.size(4)));
+  const at::Tensor mixed = scores.softmax(3).matmul(all[2]);
+#endif
   return mixed.transpose(1, 2).reshape({images, tokens, -1});
 }
 
