@@ -68,12 +68,19 @@ class JobTest(unittest.TestCase):
     def worker(self, model, **options):
         return libfrag.Worker(self.url, model, quiet=True, **options)
 
-    def plain_loop(self, job, model, rounds, count, batch):
-        """The training of one worker without augmentation, from the dataset's folder."""
+    def plain_loop(self, job, model, rounds, count, batch, as_changes=False):
+        """The training of one worker without augmentation, from the dataset's folder.
+
+        as_changes: after each round, round the parameters as a job does, which sends start - end.
+        """
         size, channels = job.card["input"], job.card["channels"]
         data = libfrag.Dataset(self.dataset, "train", count=count, size=size, channels=channels)
         optimizer = torch.optim.SGD(model.parameters(), lr=0.01, momentum=0.9)
         for _ in range(rounds):
+            starts = [one.detach().clone() for one in model.parameters()]
             for images, labels in libfrag.Loader(data, batch):
                 step(model, optimizer, job.normalize(images), torch.from_numpy(labels))
+            if as_changes:
+                for start, end in zip(starts, model.parameters(), strict=True):
+                    end.data.copy_(start - (start - end.data))
         return model.state_dict()

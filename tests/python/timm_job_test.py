@@ -47,10 +47,13 @@ class TimmJobs(JobTest):
         local = {"batch": 24, "augment": "none"}
         job = self.submit(model, rounds=3, input=64, sample={"count": 48}, local=local)
         self.worker(model).run(training_of(model))
-        plain = self.plain_loop(job, resnet(), rounds=3, count=48, batch=24)
-        difference = largest_difference(job.result(quiet=True), plain)
-        print(f"largest difference: {difference:.1e}")
-        self.assertLess(difference, 1e-5)
+        result = job.result(quiet=True)
+        loop = {"rounds": 3, "count": 48, "batch": 24}
+        rounded = self.plain_loop(job, resnet(), **loop, as_changes=True)
+        self.assertEqual(largest_difference(result, rounded), 0)
+        # Training magnifies those last bits, by an amount that depends on the release of PyTorch.
+        plain = self.plain_loop(job, resnet(), **loop)
+        print(f"difference without that rounding: {largest_difference(result, plain):.1e}")
         self.assertGreater(largest_difference(resnet().state_dict(), plain), 0.1)
 
     def test_the_job_ends_although_one_of_three_workers_is_killed(self):
