@@ -2,6 +2,7 @@
 """Uses the routes and settings of fragd and of the workbench, and the commands that fetch."""
 
 import json
+import time
 from pathlib import Path
 from urllib.parse import quote
 
@@ -41,8 +42,16 @@ def with_underscores(keys):
     return {key.replace("-", "_"): value for key, value in keys.items()}
 
 
+def wait_until_ready(mirror):
+    """A mirror listens while it still decodes its sources, and /readyz says 503 until then."""
+    until = time.monotonic() + 120
+    while mirror.send("GET", "/readyz")[0].status == 503 and time.monotonic() < until:
+        time.sleep(0.05)
+
+
 def routes(seen):
     with seen.server("fragd DATASET=gels.frag --port 0") as mirror:
+        wait_until_ready(mirror)
         for route in ROUTES:
             mirror.ask(f"GET {route}")
         mirror.ask("HEAD /v1/fragments/{id=0}.raw")
