@@ -22,6 +22,14 @@ frag_library(verdict_pages O1
           runs/reporting/verdict_section.cc
   USES verdict pages)
 
+# Our own loops for training, without LibTorch.
+set(per_instruction_set
+    network/vectors/norm_loops.cc network/vectors/pooling.cc network/vectors/winograd_loops.cc)
+set_source_files_properties(${per_instruction_set} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+frag_library(vectors
+  SOURCES ${per_instruction_set} network/vectors/norm.cc network/vectors/winograd.cc
+  LIBRARIES hwy::hwy)
+
 # The client of an aggregator. It does not link LibTorch: its tests run servers, whose threads have
 # too small a stack for that.
 frag_library(link O1
