@@ -18,6 +18,7 @@ add_library(frag_learning STATIC
   automatic/heads/standardised.cc export/network_onnx.cc export/onnx/graph.cc export/onnx/layers.cc
   export/onnx/operators.cc export/views/scale_network.cc export/views/views_onnx.cc
   network/activation.cc network/compute.cc network/inference.cc ${kernels}
+  network/kernels/learning.cc network/models/batch_norm.cc
   network/models/alexnet.cc network/models/convnext.cc network/models/efficientnet.cc
   network/models/inception.cc network/models/initial.cc network/models/joint_batch.cc
   network/models/layers.cc network/models/mobilenet.cc network/models/registry.cc
@@ -27,7 +28,7 @@ add_library(frag_learning STATIC
   training/joint_training.cc training/mixing.cc training/optimiser.cc training/training.cc
   training/tuning.cc transfer/probing/linear_head.cc)
 target_link_libraries(frag_learning PUBLIC frag_batches frag_measures frag_rounds
-                                    PRIVATE frag_options ${TORCH_LIBRARIES} onnx_proto
+                                    PRIVATE frag_options frag_vectors ${TORCH_LIBRARIES} onnx_proto
                                             frag_dnnl ${CMAKE_DL_LIBS})
 target_compile_options(frag_learning PRIVATE $<$<CONFIG:Release>:-O1>)  # LibTorch computes
 if(FRAG_GLOO)

@@ -195,6 +195,13 @@ std::string mean(const Call& call) {
                   {{"axes", call.numbers(1)}, {"keepdims", std::int64_t{call.is_true(2)}}});
 }
 
+// OpenCV takes the maximum of whole maps only as a pool.
+std::string maximum(const Call& call) {
+  if (call.at(0).toTensor().dim() != 4 || call.numbers(1) != Numbers{2, 3} || call.is_true(2))
+    refuse("it takes a maximum that is not that of each map");
+  return call.add("Flatten", {call.add("GlobalMaxPool", {call[0]})});
+}
+
 // LibTorch's pairs begin with the last dimension. ONNX has all first ends before all others.
 std::string pad(const Call& call) {
   const Numbers pairs = call.numbers(1);
@@ -315,6 +322,7 @@ const std::map<std::string_view, Converter>& converters() {
       {"avg_pool2d", mean_pool},
       {"adaptive_avg_pool2d", adaptive_mean_pool},
       {"mean", mean},
+      {"amax", maximum},
       {"relu", same_arguments("Relu", 1)},
       {"relu6", relu6},
       {"hardtanh", clamp},

@@ -9,6 +9,7 @@
 #include <torch/nn/module.h>
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -18,6 +19,9 @@
 namespace frag::models {
 
 class ScriptBody;
+
+// Steps that the layer before them may compute in the same pass.
+enum class Follower { none, halving, relu, gelu };  // halving: the largest of each 2x2
 
 class Layer : public torch::nn::Module {
  public:
@@ -41,6 +45,10 @@ class Layer : public torch::nn::Module {
   virtual std::optional<kernels::Convolution> as_convolution() const { return std::nullopt; }
   // Appends what the layer computes to the convolution before it. False if it cannot.
   virtual bool join(kernels::Convolution& /*before*/) const { return false; }
+
+  virtual Follower as_follower() const { return Follower::none; }
+  // In training: forward() and then `next`. Undefined, and nothing is done, if it cannot.
+  virtual at::Tensor forward_with(const at::Tensor& /*x*/, Follower /*next*/) { return {}; }
 };
 
 // A linear layer that gives logits. Its tensors are the network's own.
@@ -55,6 +63,13 @@ struct Head {
 struct Stage {
   std::string name;                     // of its first layer: "layer1"
   std::vector<std::string> parameters;  // full names
+};
+
+// How the optimizer muon treats a network.
+struct MuonRates {
+  bool fixed_norms = false;  // norms follow all filters, so that their size does not matter
+  // Factors of the learning rate for the head and the other vectors, and of the weight decay.
+  double head = 1, vectors = 1, decay = 1;
 };
 
 // A whole network. forward: [N, channels, S, S] normalised pixels -> [N, classes] logits; S is at
@@ -79,6 +94,11 @@ class Model : public Layer {
   // network has no maps, or hides them.
   virtual at::Tensor maps(const at::Tensor&) { return {}; }
   virtual at::Tensor logits_of(const at::Tensor&) { return {}; }
+
+  // Before a new network trains: fits the layers that follow from the data, if it has any.
+  // `next_batch` gives inputs, and then an undefined tensor.
+  virtual void fit_to(const std::function<at::Tensor()>& /*next_batch*/) {}
+  virtual MuonRates muon_rates(std::int64_t /*batch*/) const { return {}; }
 };
 
 // Szegedy et al. 2015; only InceptionV3 uses it.

@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "trainer/network/models/layers.h"
 
-#include <ATen/Context.h>
 #include <ATen/Functions.h>
 #include <c10/core/GradMode.h>
-#include <c10/util/accumulate.h>
 #include <torch/nn/functional/normalization.h>
 
 #include <utility>
 
+#include "trainer/network/kernels/learning.h"
 #include "trainer/network/models/joint_batch.h"
 #include "trainer/network/models/script_body.h"
 
@@ -44,6 +43,7 @@ class Convolution : public Weighted {
   at::Tensor forward(const at::Tensor& x) override {
     const auto& [kernel, stride, padding, groups, with_bias] = options_;
     if (!x.is_meta()) {
+      if (at::Tensor y = forward_with(x, Follower::none); y.defined()) return y;
       return at::conv2d(x, weight, bias, stride, {padding.rows, padding.columns}, 1, groups);
     }
     const std::int64_t rows = places(x.size(2), kernel.rows, stride, padding.rows);
@@ -59,6 +59,14 @@ class Convolution : public Weighted {
                                Integers{1, 1}, groups});
   }
 
+  at::Tensor forward_with(const at::Tensor& x, Follower next) override {
+    const auto& [kernel, stride, padding, groups, with_bias] = options_;
+    const bool usual = kernel.rows == 3 && kernel.columns == 3 && stride == 1 &&
+                       padding.rows == 1 && padding.columns == 1 && groups == 1;
+    const bool pools = next == Follower::halving;
+    if (!usual || !is_training() || (next != Follower::none && !pools)) return {};
+    return kernels::convolved(x, weight, bias, pools);
+  }
   std::optional<kernels::Convolution> as_convolution() const override {
     return {{.weight = weight,
              .bias = bias.defined() ? bias : at::zeros(weight.size(0)),
@@ -90,56 +98,6 @@ class Linear : public Weighted {
   }
 };
 
-class BatchNorm : public Layer {
- public:
-  BatchNorm(std::int64_t channels, const NormOptions& options)
-      : options_(options),
-        weight_(register_parameter("weight", at::ones(channels, weight_options()))),
-        bias_(register_parameter("bias", at::zeros(channels, weight_options()))),
-        mean_(register_buffer("running_mean", at::zeros(channels, weight_options()))),
-        variance_(register_buffer("running_var", at::ones(channels, weight_options()))),
-        batches_(register_buffer("num_batches_tracked", at::zeros({}, at::kLong))) {}
-
-  void set_epsilon(double epsilon) { options_.epsilon = epsilon; }
-
-  at::Tensor forward(const at::Tensor& x) override {
-    if (x.is_meta()) return x;
-    // One number per channel has no variance. All ranks must agree on that, whatever their share.
-    const std::int64_t rows = joint_batch() != nullptr ? joint_batch()->fragments : x.size(0);
-    const bool by_batch = is_training() && rows * c10::multiply_integers(x.sizes().slice(2)) > 1;
-    if (by_batch) batches_.add_(1);
-    if (by_batch && joint_batch() != nullptr) {
-      return joint_batch_norm(*joint_batch(), x, {weight_, bias_, mean_, variance_},
-                              options_.momentum, options_.epsilon);
-    }
-    return at::batch_norm(x, weight_, bias_, mean_, variance_, by_batch, options_.momentum,
-                          options_.epsilon, at::globalContext().userEnabledCuDNN());
-  }
-
-  std::string script(ScriptBody& body, const std::string& x) const override {
-    return body.add("batch_norm",
-                    {x, body.tensor("weight", weight_), body.tensor("bias", bias_),
-                     body.tensor("running_mean", mean_), body.tensor("running_var", variance_),
-                     false, options_.momentum, options_.epsilon, true});
-  }
-
-  bool join(kernels::Convolution& before) const override {
-    if (!before.is_linear()) return false;
-    before.bias = before.bias - mean_;
-    before.scale(weight_ / (variance_ + options_.epsilon).sqrt());
-    before.bias = before.bias + bias_;
-    return true;
-  }
-
- private:
-  NormOptions options_;
-  at::Tensor weight_;
-  at::Tensor bias_;
-  at::Tensor mean_;
-  at::Tensor variance_;
-  at::Tensor batches_;
-};
-
 // An elementwise function without parameters; `name` is LibTorch's.
 class Mapping : public Layer {
  public:
@@ -155,6 +113,10 @@ class Mapping : public Layer {
     if (before.activation != kernels::Activation::none) return false;
     before.activation = activation_;
     return activation_ != kernels::Activation::none;
+  }
+  Follower as_follower() const override {
+    if (activation_ == kernels::Activation::relu) return Follower::relu;
+    return activation_ == kernels::Activation::gelu ? Follower::gelu : Follower::none;
   }
 
  private:
@@ -194,6 +156,10 @@ class Pool : public Layer {
   }
 
   void pack(std::optional<at::ScalarType> type) override { packed_ = type.has_value(); }
+  Follower as_follower() const override {
+    const bool halves = pooling_ == Pooling::largest && kernel_ == 2 && stride_ == 2;
+    return halves && padding_ == 0 ? Follower::halving : Follower::none;
+  }
 
   std::string script(ScriptBody& body, const std::string& x) const override {
     return body.add(
@@ -234,6 +200,18 @@ class MapMeans : public Layer {
   }
   std::string script(ScriptBody& body, const std::string& x) const override {
     return body.add("mean.dim", {x, Integers{2, 3}});
+  }
+};
+
+class MapMaxima : public Layer {
+ public:
+  bool ends_maps() const override { return true; }
+  at::Tensor forward(const at::Tensor& x) override {
+    return x.is_meta() ? at::empty({x.size(0), x.size(1)}, x.options())
+                       : at::max_pool2d(in_32_bits(x), x.sizes().slice(2)).flatten(1);
+  }
+  std::string script(ScriptBody& body, const std::string& x) const override {
+    return body.add("amax", {x, Integers{2, 3}});
   }
 };
 
@@ -339,16 +317,6 @@ std::shared_ptr<Weighted> linear(std::int64_t in, std::int64_t out) {
   return std::make_shared<Linear>(in, out);
 }
 
-LayerPtr batch_norm(std::int64_t channels, const NormOptions& options) {
-  return std::make_shared<BatchNorm>(channels, options);
-}
-
-void set_norm_epsilon(Layer& network, double epsilon) {
-  for (const auto& module : network.modules()) {
-    if (auto* norm = dynamic_cast<BatchNorm*>(module.get())) norm->set_epsilon(epsilon);
-  }
-}
-
 void pack_layers(Layer& network, std::optional<at::ScalarType> type) {
   const c10::NoGradGuard no_grad;
   for (const auto& module : network.modules()) {
@@ -407,6 +375,10 @@ LayerPtr map_means() {
   return std::make_shared<MapMeans>();
 }
 
+LayerPtr map_maxima() {
+  return std::make_shared<MapMaxima>();
+}
+
 LayerPtr flatten() {
   return std::make_shared<Flatten>();
 }
@@ -432,7 +404,15 @@ Chain::Chain(const std::vector<Named>& layers) : layers_(layers) {
 at::Tensor Chain::run(at::Tensor x, std::size_t first, std::size_t end) {
   const std::vector<Step>& steps = is_packed() ? packed_ : plain_;
   for (std::size_t i = first; i < end; ++i) {
-    if (steps[i]) x = steps[i](x);
+    const Follower next = i + 1 < end ? layers_[i + 1].layer->as_follower() : Follower::none;
+    const bool pairs = next != Follower::none && !is_packed();
+    if (at::Tensor y = pairs ? layers_[i].layer->forward_with(x, next) : at::Tensor();
+        y.defined()) {
+      x = std::move(y);
+      ++i;
+    } else if (steps[i]) {
+      x = steps[i](x);
+    }
   }
   return x;
 }

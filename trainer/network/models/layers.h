@@ -81,6 +81,7 @@ struct ConvOptions {
 struct NormOptions {
   double epsilon = 1e-5;
   double momentum = 0.1;  // weight of the new batch in the running statistics
+  bool scales = true;     // false: it has a bias, but no weight
 };
 
 std::shared_ptr<Weighted> conv(std::int64_t in, std::int64_t out, const ConvOptions& options);
@@ -107,6 +108,7 @@ LayerPtr max_pool(std::int64_t kernel, std::int64_t stride, std::int64_t padding
 LayerPtr average_pool(std::int64_t kernel, std::int64_t stride, std::int64_t padding = 0);
 LayerPtr adaptive_average_pool(std::int64_t edge);  // [N, C, H, W] -> [N, C, edge, edge]
 LayerPtr map_means();                               // [N, C, H, W] -> [N, C]
+LayerPtr map_maxima();                              // the same
 LayerPtr flatten();                                 // [N, ...] -> [N, the product]
 // Krizhevsky et al. 2012, across maps: x / (1 + alpha * mean of squares over `size` maps) ^ beta.
 LayerPtr response_norm(std::int64_t size, double alpha, double beta);
