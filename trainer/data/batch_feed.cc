@@ -54,15 +54,13 @@ const Batch* SetFeed::next() {
 
 void SetFeed::add(std::size_t position) {
   const std::uint32_t index = order_[position];
-  const auto [edge, channels, bits] = set_.shape();
-  Image pixels(edge, edge, channels, bits);
-  const std::int64_t row = edge * pixels.pixel_bytes();
-  for (std::int64_t y = 0; y < edge; ++y)
-    std::copy_n(set_.pixels(index) + y * row, row, pixels.row(y));
+  Image pixels = set_.image(index);
   const std::uint64_t seed = augmentation_seed(settings_.seed, epoch_, position);
   change_pixels(pixels, augment_, seed);
-  normaliser_.add(pixels, drawn_symmetry(augment_, seed), set_.labels()[index], set_.ids()[index],
-                  batch_);
+  const std::uint8_t symmetry = augment_.alternate
+                                    ? alternating_symmetry(settings_.seed, index, epoch_)
+                                    : drawn_symmetry(augment_, seed);
+  normaliser_.add(pixels, symmetry, set_.labels()[index], set_.ids()[index], batch_);
 }
 
 }  // namespace frag::trainer

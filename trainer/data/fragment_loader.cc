@@ -61,9 +61,8 @@ class FragmentLoader::EpochReader {
     next_ = request.skip;
     pass_on();  // if there are more ranks than fragments in a batch
     const auto add = [this](const Fragment& fragment) {
-      const std::uint8_t symmetry = drawn_symmetry(plan_.augment, seed_of(fragment));
-      loader_.normaliser_.add(fragment.pixels, symmetry, fragment.class_number, fragment.id,
-                              batch_);
+      loader_.normaliser_.add(fragment.pixels, symmetry_of(fragment), fragment.class_number,
+                              fragment.id, batch_);
       batch_.rows.push_back(static_cast<std::int64_t>(place_of(fragment.number) % batch_size_));
       advance(fragment);
     };
@@ -133,6 +132,14 @@ class FragmentLoader::EpochReader {
 
   std::uint64_t seed_of(const Fragment& fragment) const {
     return augmentation_seed(plan_.seed, pass_.number, place_of(fragment.number));
+  }
+
+  // The sample's seed is the same on all nodes, between which a fragment may move.
+  std::uint8_t symmetry_of(const Fragment& fragment) const {
+    if (!plan_.augment.alternate) return drawn_symmetry(plan_.augment, seed_of(fragment));
+    const std::uint64_t visits =
+        pass_.visits ? pass_.visits(place_of(fragment.number)) : pass_.number;
+    return alternating_symmetry(pass_.spec.seed, fragment.id, visits);
   }
 
   void note(const Fragment& fragment, const std::string& why) {

@@ -37,6 +37,9 @@ struct Pass {
   std::uint64_t end = UINT64_MAX;      // the epoch ends after this many, at the end of a batch
   bool again = false;                  // as in ReadRequest
   std::int64_t number = 0;             // of the epoch, for augmentation
+  // For alternating mirroring: how often the fragment at a place has trained before. Default:
+  // `number`.
+  std::function<std::uint64_t(std::uint64_t place)> visits{};
 };
 
 // As Access::read.

@@ -60,6 +60,13 @@ std::size_t FragmentSet::values() const {
   return static_cast<std::size_t>(shape_.edge * shape_.edge * shape_.channels);
 }
 
+Image FragmentSet::image(std::size_t i) const {
+  Image copy(shape_.edge, shape_.edge, shape_.channels, shape_.bits);
+  const std::int64_t row = shape_.edge * copy.pixel_bytes();
+  for (std::int64_t y = 0; y < shape_.edge; ++y) std::copy_n(pixels(i) + y * row, row, copy.row(y));
+  return copy;
+}
+
 void FragmentSet::add(const Image& fragment, std::uint32_t class_number, std::uint32_t source,
                       FragmentId id) {
   const Image image = in_samples(fragment, shape_);

@@ -47,6 +47,8 @@ class FragmentSet {
   std::size_t values() const;
   // Fragment i's pixels, [edge, edge, channels] interleaved; 16-bit ones in native byte order.
   const std::uint8_t* pixels(std::size_t i) const { return pixels_.data() + i * stride(); }
+  // A copy of them.
+  Image image(std::size_t i) const;
   // Bytes of one fragment.
   std::size_t stride() const { return values() * static_cast<std::size_t>(shape_.bits) / 8; }
   // Per fragment: class numbers, and indices into the catalog's sources.

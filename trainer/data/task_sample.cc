@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "libfrag/base/random.h"
 #include "libfrag/sampling/rank_share.h"
 
 namespace frag::trainer {
@@ -20,6 +21,7 @@ Pass pass_of_task(const TaskSample& sample, const TrainSettings& settings, std::
             .end = std::min(size, static_cast<std::uint64_t>(steps * settings.batch)),
             .again = length.epochs > 1,
             .number = settings.first_epoch + epoch};
+  pass.visits = [passes = earlier * length.epochs + epoch](std::uint64_t) { return passes; };
   if (epoch > 0 || settings.batches == BatchOrder::shuffled) {
     const std::vector<std::uint32_t> order =
         order_of_epoch(classes_in(sample.access->catalog(), sample.list), settings, epoch);
@@ -27,6 +29,13 @@ Pass pass_of_task(const TaskSample& sample, const TrainSettings& settings, std::
   } else if (settings.onward && pass.end < size) {
     const std::uint64_t first = static_cast<std::uint64_t>(earlier) * pass.end;
     for (std::uint64_t i = 0; i < pass.end; ++i) pass.order.push_back((first + i) % size);
+    pass.visits = [first, size](std::uint64_t place) { return (first + place) / size; };
+  }
+  // A moving window may return after an even number of rounds, which would never mirror.
+  if (sample.spec.policy == SamplePolicy::hybrid && sample.spec.count && sample.spec.keep < 1000) {
+    pass.visits = [seed = mix64(pass.visits(0))](std::uint64_t place) {
+      return mix64(seed + place);
+    };
   }
   return pass;
 }

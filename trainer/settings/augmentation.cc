@@ -18,7 +18,7 @@ namespace frag::trainer {
 namespace {
 
 // Each effect draws from a stream of its own, so adding one does not change the others.
-enum class Purpose : std::uint64_t { symmetry = 1, blur, light, noise, colour, erase };
+enum class Purpose : std::uint64_t { symmetry = 1, blur, light, noise, colour, erase, shift };
 
 SplitMix64 stream_for(std::uint64_t seed, Purpose purpose) {
   return SplitMix64(mix64(seed + static_cast<std::uint64_t>(purpose)));
@@ -29,25 +29,28 @@ struct Strength {
   double Augmentation::*value;
   double usual, most;
 };
-constexpr std::array<Strength, 5> kStrengths{{{"light", &Augmentation::light, 0.2, 1},
+constexpr std::array<Strength, 6> kStrengths{{{"light", &Augmentation::light, 0.2, 1},
                                               {"blur", &Augmentation::blur, 1, 100},
                                               {"noise", &Augmentation::noise, 0.05, 1},
                                               {"colour", &Augmentation::colour, 0.2, 1},
-                                              {"erase", &Augmentation::erase, 0.25, 1}}};
+                                              {"erase", &Augmentation::erase, 0.25, 1},
+                                              {"shift", &Augmentation::shift, 2, 100}}};
 
 struct Switch {
   const char* word;
   bool Augmentation::*value;
 };
-constexpr std::array<Switch, 3> kSwitches{{{"mirror", &Augmentation::mirror},
+constexpr std::array<Switch, 4> kSwitches{{{"mirror", &Augmentation::mirror},
                                            {"turns", &Augmentation::turns},
-                                           {"rotate", &Augmentation::rotate}}};
+                                           {"rotate", &Augmentation::rotate},
+                                           {"alternate", &Augmentation::alternate}}};
 
 [[noreturn]] void refuse(std::string_view text, const std::string& why) {
-  throw Error(Errc::usage,
-              "--augment " + std::string(text) + ": " + why +
-                  "; use none, or a comma-separated list of mirror, turns, rotate, light, blur, "
-                  "noise, colour and erase, optionally with a strength, as in light:0.3");
+  throw Error(
+      Errc::usage,
+      "--augment " + std::string(text) + ": " + why +
+          "; use none, or a comma-separated list of mirror, alternate, turns, rotate, shift, "
+          "light, blur, noise, colour and erase, optionally with a strength, as in light:0.3");
 }
 
 double strength_of(const Strength& strength, const std::string& number, std::string_view text) {
@@ -211,6 +214,20 @@ void erase_rectangle(Image& pixels, double probability, double grey, SplitMix64 
   }
 }
 
+// The pixel that stands for `place`, which may lie beyond the edge.
+std::int64_t reflected(std::int64_t place, std::int64_t size) {
+  const std::int64_t period = std::max<std::int64_t>(1, 2 * (size - 1));
+  const std::int64_t within = std::abs(place) % period;
+  return within < size ? within : period - within;
+}
+
+void shift_randomly(Image& pixels, double most, SplitMix64 stream) {
+  const auto reach = static_cast<std::int64_t>(most);
+  const auto draw = [&] { return static_cast<std::int64_t>(stream.below(2 * reach + 1)) - reach; };
+  const std::int64_t right = draw(), down = draw();
+  pixels = shifted(pixels, right, down);
+}
+
 // `own_seed` decides the levels, `seed` the rest.
 void change_together(Image& pixels, const Augmentation& augmentation, std::uint64_t seed,
                      std::uint64_t own_seed) {
@@ -236,6 +253,10 @@ Augmentation parse_augmentation(std::string_view text) {
   for (const std::string& word : split_text(text, ',')) {
     add_word(augmentation, std::string(trimmed(word)), text);
   }
+  if (augmentation.shift != std::floor(augmentation.shift))
+    refuse(text, "shift takes a whole number of pixels");
+  if (augmentation.alternate && (augmentation.mirror || augmentation.turns))
+    refuse(text, "mirror and turns draw their mirroring, so they do not go with alternate");
   return augmentation;
 }
 
@@ -264,8 +285,32 @@ std::uint8_t drawn_symmetry(const Augmentation& augmentation, std::uint64_t seed
   return augmentation.mirror && stream.below(2) == 1 ? kMirrorX : std::uint8_t{0};
 }
 
+std::uint8_t alternating_symmetry(std::uint64_t seed, std::uint64_t fragment,
+                                  std::uint64_t visits) {
+  return (mix64(mix64(seed + 1) + fragment) + visits) % 2 == 1 ? kMirrorX : std::uint8_t{0};
+}
+
+Image shifted(const Image& pixels, std::int64_t right, std::int64_t down) {
+  const std::int64_t width = pixels.width(), bytes = pixels.pixel_bytes();
+  Image moved(width, pixels.height(), pixels.channels(), pixels.bits());
+  const std::int64_t begin = std::clamp<std::int64_t>(right, 0, width);
+  const std::int64_t end = std::clamp<std::int64_t>(width + right, 0, width);
+  for (std::int64_t y = 0; y < pixels.height(); ++y) {
+    const std::uint8_t* from = pixels.row(reflected(y - down, pixels.height()));
+    for (std::int64_t x = 0; x < width;) {
+      const std::int64_t count = x == begin && begin < end ? end - begin : 1;
+      std::copy_n(from + reflected(x - right, width) * bytes, count * bytes,
+                  moved.row(y) + x * bytes);
+      x += count;
+    }
+  }
+  return moved;
+}
+
 void change_pixels(Image& pixels, const Augmentation& augmentation, std::uint64_t seed) {
   if (!augmentation.changes_pixels()) return;
+  if (augmentation.shift > 0)
+    shift_randomly(pixels, augmentation.shift, stream_for(seed, Purpose::shift));
   if (pixels.channels() == 1 || pixels.bits() == 8)
     return change_together(pixels, augmentation, seed, seed);
   // One dye may be a thousand times darker than another, so each has its own range.

@@ -32,16 +32,20 @@ struct Augmentation {
   // The probability of a grey rectangle over 2 to 33 % of the fragment (Zhong et al., "Random
   // erasing data augmentation", 2020).
   double erase = 0;
+  double shift = 0;  // a whole number: the most pixels that a fragment moves in each direction
+  // Mirrors a fragment every second time that it trains, so that it is seen in both ways sooner
+  // (Jordan 2024).
+  bool alternate = false;
 
   bool changes_pixels() const {
-    return light > 0 || blur > 0 || noise > 0 || colour > 0 || erase > 0;
+    return light > 0 || blur > 0 || noise > 0 || colour > 0 || erase > 0 || shift > 0;
   }
   bool operator==(const Augmentation&) const = default;
 };
 
 // Parses comma-separated words, with an optional strength after a colon: "turns",
 // "mirror,light:0.3,noise", "none". Default strengths: light 0.2, blur 1, noise 0.05, colour 0.2,
-// erase 0.25. Throws Errc::usage that lists the words.
+// erase 0.25, shift 2. Throws Errc::usage that lists the words.
 Augmentation parse_augmentation(std::string_view text);
 
 // The inverse of parse_augmentation, with every strength stated; "none" if nothing is on.
@@ -53,7 +57,14 @@ std::uint64_t augmentation_seed(std::uint64_t seed, std::int64_t epoch, std::uin
 // A random symmetry; 0 if neither `mirror` nor `turns` is on.
 std::uint8_t drawn_symmetry(const Augmentation& augmentation, std::uint64_t seed);
 
-// Applies colour, blur, light and noise, as a stain and then a camera would; erases last.
+// For `alternate`: the symmetry of a fragment that has trained `visits` times.
+std::uint8_t alternating_symmetry(std::uint64_t seed, std::uint64_t fragment, std::uint64_t visits);
+
+// Moved to the right and down. The gap is filled with the mirror image of what borders on it.
+Image shifted(const Image& pixels, std::int64_t right, std::int64_t down);
+
+// Shifts, then applies colour, blur, light and noise, as a stain and then a camera would; erases
+// last.
 void change_pixels(Image& pixels, const Augmentation& augmentation, std::uint64_t seed);
 
 }  // namespace frag::trainer
