@@ -97,19 +97,19 @@ double dgc_share(const Compression& compression, std::int64_t round) {
   return std::max(compression.ratio, kWarmUpShares[static_cast<std::size_t>(step)]);
 }
 
-void accumulate(DgcMemory& memory, std::span<const float> change, double momentum) {
+void accumulate(DgcMemory& memory, std::span<const float> change, double momentum, double decay) {
   if (memory.momentum.size() != change.size() || memory.rest.size() != change.size()) {
     throw Error(Errc::internal, "the compression's memory and the change differ in length");
   }
-  const auto share = static_cast<float>(momentum);
+  const auto share = static_cast<float>(momentum), kept = static_cast<float>(decay);
   for (std::size_t i = 0; i < change.size(); ++i) {
     memory.momentum[i] = share * memory.momentum[i] + change[i];
-    memory.rest[i] += memory.momentum[i];
+    memory.rest[i] = kept * memory.rest[i] + memory.momentum[i];
   }
 }
 
 SparseChange largest_entries(std::span<const float> rest, std::span<const std::uint64_t> sizes,
-                             double share, std::uint64_t seed) {
+                             double share, std::uint64_t seed, std::int64_t least) {
   if (rest.size() > std::numeric_limits<std::int32_t>::max()) {
     throw Error(Errc::internal, "the change has more entries than a 32-bit index can address");
   }
@@ -119,8 +119,11 @@ SparseChange largest_entries(std::span<const float> rest, std::span<const std::u
     if (size > rest.size() - start)
       throw Error(Errc::internal, "the tensors are longer than the change");
     if (size == 0) continue;
+    const bool few = std::cmp_less(wanted_of(size, share), least);
+    const double own =
+        few ? std::min(1.0, static_cast<double>(least) / static_cast<double>(size)) : share;
     for (const std::uint64_t i :
-         largest_of_tensor(rest.subspan(start, size), share, mix64(seed + start))) {
+         largest_of_tensor(rest.subspan(start, size), own, mix64(seed + start))) {
       change.indices.push_back(static_cast<std::int32_t>(start + i));
       change.values.push_back(rest[start + i]);
     }
@@ -155,8 +158,9 @@ void mask(DgcMemory& memory, const SparseChange& sent) {
 DgcStep dgc_step(DgcMemory memory, std::span<const float> change,
                  std::span<const std::uint64_t> sizes, const Compression& compression,
                  std::int64_t round, std::uint64_t seed) {
-  accumulate(memory, change, compression.momentum);
-  SparseChange sent = largest_entries(memory.rest, sizes, dgc_share(compression, round), seed);
+  accumulate(memory, change, compression.momentum, compression.decay);
+  SparseChange sent =
+      largest_entries(memory.rest, sizes, dgc_share(compression, round), seed, compression.least);
   if (compression.ternary) make_ternary(sent, sizes);
   DgcStep step{.sent = std::move(sent), .taken = memory, .refused = {}};
   step.refused = std::move(memory);

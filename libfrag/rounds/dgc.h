@@ -34,17 +34,19 @@ struct SparseChange {
 // but never less than the job's ratio.
 double dgc_share(const Compression& compression, std::int64_t round);
 
-// Momentum correction: u = momentum u + change; v += u. Errc::internal if the lengths differ.
-void accumulate(DgcMemory& memory, std::span<const float> change, double momentum);
+// Momentum correction: u = momentum u + change; v = decay v + u. Errc::internal if the lengths
+// differ.
+void accumulate(DgcMemory& memory, std::span<const float> change, double momentum,
+                double decay = 1);
 
 // Selects the entries with the largest |v| from each tensor of `rest`, never a zero: about
-// round(share * size) of them, at least one. `sizes` are the element counts of the tensors in
+// round(share * size) of them, at least `least`. `sizes` are the element counts of the tensors in
 // order. The threshold is estimated from a sample of 1 % (at least 1,024 entries) drawn with
 // `seed`. If it selects more than 1.3 times or less than 0.8 times the wanted number, the exact
 // threshold is used instead, which selects exactly that number. Errc::internal if the sizes do not
 // add up or there are more entries than a 32-bit index can address.
 SparseChange largest_entries(std::span<const float> rest, std::span<const std::uint64_t> sizes,
-                             double share, std::uint64_t seed);
+                             double share, std::uint64_t seed, std::int64_t least = 1);
 
 // Gives the entries of each tensor their mean magnitude; they keep their signs. `sizes` as above.
 void make_ternary(SparseChange& change, std::span<const std::uint64_t> sizes);

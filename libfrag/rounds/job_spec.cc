@@ -12,6 +12,7 @@ namespace frag::rounds {
 namespace {
 
 constexpr std::int64_t kCountLimit = 1'000'000;
+constexpr std::int64_t kMostLeast = 4096;
 
 // The names in JSON, in the order of the enums.
 constexpr const char* kBelowQuorumWords[] = {"extend", "close", "pause"};
@@ -245,19 +246,23 @@ Json to_json(const Compression& compression) {
     json["momentum"] = compression.momentum;
     json["warmup"] = compression.warmup;
     if (compression.ternary) json["ternary"] = true;
+    if (compression.decay != 1) json["decay"] = compression.decay;
+    if (compression.least != 1) json["least"] = compression.least;
   }
   return json;
 }
 
 Compression compression_from_json(const Json& json, const std::string& what) {
   const Fields fields(json, what);
-  fields.refuse_others({"wire", "ratio", "momentum", "warmup", "ternary"});
+  fields.refuse_others({"wire", "ratio", "momentum", "warmup", "ternary", "decay", "least"});
   Compression compression;
   if (fields.has("wire")) compression.wire = fields.word<Wire>("wire", kWireWords);
   if (fields.has("ratio")) compression.ratio = fields.number("ratio", 1e-6, 1);
   if (fields.has("momentum")) compression.momentum = fields.number("momentum", 0, 1);
   if (fields.has("warmup")) compression.warmup = fields.integer("warmup", 0, kCountLimit);
   if (fields.has("ternary")) compression.ternary = fields.truth("ternary");
+  if (fields.has("decay")) compression.decay = fields.number("decay", 0, 1);
+  if (fields.has("least")) compression.least = fields.integer("least", 1, kMostLeast);
   return compression;
 }
 

@@ -49,6 +49,10 @@ struct Compression {
   // Send only the sign of each entry, and the mean magnitude of each tensor's entries (Sattler et
   // al. 2019, sparse ternary compression).
   bool ternary = false;
+  // What was not sent is multiplied by this before each task's change is added: an old change no
+  // longer fits weights that have moved far since.
+  double decay = 1;
+  std::int64_t least = 1;  // entries of each tensor, whatever the fraction
 
   bool operator==(const Compression&) const = default;
 };
