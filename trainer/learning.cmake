@@ -19,6 +19,7 @@ add_library(frag_learning STATIC
   export/onnx/operators.cc export/views/scale_network.cc export/views/views_onnx.cc
   network/activation.cc network/compute.cc network/inference.cc ${kernels}
   network/kernels/learning.cc network/models/batch_norm.cc
+  training/muon.cc
   network/models/alexnet.cc network/models/convnext.cc network/models/efficientnet.cc
   network/models/inception.cc network/models/initial.cc network/models/joint_batch.cc
   network/models/layers.cc network/models/mobilenet.cc network/models/registry.cc

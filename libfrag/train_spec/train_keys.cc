@@ -143,7 +143,8 @@ std::vector<TrainKey> table() {
       {.name = "optimizer",
        .value = word(&S::optimizer, {std::begin(kOptimiserNames), std::end(kOptimiserNames)}),
        .help = "Rule that updates the weights",
-       .value_name = "NAME"},
+       .value_name = "NAME",
+       .usual = "sgd; for the model fast, muon"},
       {.name = "learning_rate",
        .value = number(&S::learning_rate, 0, 1e6),
        .help = "Learning rate",
@@ -152,20 +153,21 @@ std::vector<TrainKey> table() {
        .alias = "lr"},
       {.name = "momentum",
        .value = number(&S::momentum, 0, 1),
-       .help = "Momentum of sgd and nesterov",
+       .help = "Momentum of sgd, nesterov and muon",
        .usual = "the model's",
        .applies = takes_momentum},
       {.name = "weight_decay",
        .value = number(&S::weight_decay, 0, 1e6),
-       .help = "Weight decay; decoupled for adamw",
+       .help = "Weight decay; decoupled for adamw and muon",
        .usual = "the model's; 0.01 for adamw"},
       {.name = "schedule",
-       .value = word(&S::schedule, {"constant", "cosine", "step"}),
+       .value = word(&S::schedule, {"constant", "cosine", "step", "linear"}),
        .help = "How the learning rate changes over the epochs",
        .value_name = "NAME",
+       .usual = "cosine; for the model fast, linear",
        .job_help = "How the learning rate changes over the rounds",
        .job_usual = "cosine from 2,000 steps per worker, unless warmup or [stop] is set or the "
-                    "rule is asynchronous; otherwise constant"},
+                    "rule is asynchronous; otherwise constant. For the model fast, linear"},
       {.name = "warmup",
        .value = {.read = read_warmup, .write = written(&S::warmup)},
        .help = "Length of the warm-up from a tenth of the learning rate: a share of all steps, "
@@ -190,7 +192,8 @@ std::vector<TrainKey> table() {
        .help = "Clip the gradient norm to this value; 0: off"},
       {.name = "label_smoothing",
        .value = number(&S::label_smoothing, 0, 0.999),
-       .help = "Share of each target that is spread evenly over all classes"},
+       .help = "Share of each target that is spread evenly over all classes",
+       .usual = "0; for the model fast, 0.2"},
       {.name = "ema",
        .value = number(&S::ema, 0, 0.999999),
        .help = "Keep a moving average of the weights, with this decay per step; 0.999 is usual",
@@ -217,8 +220,9 @@ std::vector<TrainKey> table() {
            "partition), or one number per class in the order of frag info: [1, 2, 0.5]"},
       {.name = "augment",
        .value = text(&S::augment),
-       .help = "Random changes to each fragment: none, or a comma-separated list of mirror, turns "
-               "(quarter turns and mirroring), rotate (any angle), light, blur, "
+       .help = "Random changes to each fragment: none, or a comma-separated list of mirror, "
+               "alternate (mirror every second time), turns (quarter turns and mirroring), rotate "
+               "(any angle), shift (by up to 2 px), light, blur, "
                "noise, colour (of the stain) and erase (a rectangle); light:0.3 sets a strength",
        .value_name = "LIST"},
       {.name = "freeze",

@@ -19,15 +19,18 @@ enum class OptimiserKind {
              // gradient
   adamw,     // Loshchilov and Hutter 2019: as adam, but weights shrink by rate * weight decay
   adagrad,   // Duchi et al. 2011; epsilon 1e-10
+  muon,      // Jordan et al. 2024: the step of each matrix is made orthogonal; vectors as nesterov
 };
 
 // The names as users write them, in the order of the enum.
-inline constexpr const char* kOptimiserNames[] = {"sgd", "nesterov", "adam", "adamw", "adagrad"};
+inline constexpr const char* kOptimiserNames[] = {"sgd",   "nesterov", "adam",
+                                                  "adamw", "adagrad",  "muon"};
 
 enum class Schedule {
   constant,
   cosine,  // falls from the learning rate to 0 over the whole training
   step,    // multiplied by step_factor every step_every epochs of a run, or rounds of a job
+  linear,  // as cosine, along a straight line
 };
 
 enum class ClassWeighting {
@@ -94,7 +97,8 @@ struct TrainSpec {
   // Whether the learning rate changes during the training.
   bool scheduled() const { return schedule != Schedule::constant || warmup > 0; }
   bool has_momentum() const {
-    return optimizer == OptimiserKind::sgd || optimizer == OptimiserKind::nesterov;
+    return optimizer == OptimiserKind::sgd || optimizer == OptimiserKind::nesterov ||
+           optimizer == OptimiserKind::muon;
   }
 };
 

@@ -16,9 +16,15 @@ constexpr double kSentShare = 0.025;     // a job of 40 rounds learns more than 
 constexpr double kAveragedShare = 0.25;  // of 18 to 40 rounds, a tenth to a third helps
 constexpr double kJobRise = 0.05;        // as in `fragtrain fit`
 
-// One node has nothing to average, and dgc has a momentum of its own.
+// With muon, for dgc.
+constexpr double kUnsentDecay = 0.9;
+constexpr std::int64_t kLeastEntries = 1500;  // so that the head and the first filters keep up
+
+// One node has nothing to average, dgc has a momentum of its own, and muon takes long steps anyway.
 std::string usual_rule_of(const rounds::JobSpec& job) {
-  return job.nodes == 1 || job.compression.wire == rounds::Wire::dgc ? "mean" : "fedavgm";
+  const bool plain = job.nodes == 1 || job.compression.wire == rounds::Wire::dgc ||
+                     job.local.optimizer == OptimiserKind::muon;
+  return plain ? "mean" : "fedavgm";
 }
 
 // The most that all workers together may move towards the centre (Zhang et al. 2015).
@@ -107,6 +113,10 @@ void set_new_defaults(rounds::JobSpec& job, const Json& given) {
     if (!compression.contains("momentum")) job.compression.momentum = 0;
     if (!compression.contains("warmup")) job.compression.warmup = 0;
     if (!compression.contains("ternary")) job.compression.ternary = true;
+    if (job.local.optimizer == OptimiserKind::muon) {
+      if (!compression.contains("decay")) job.compression.decay = kUnsentDecay;
+      if (!compression.contains("least")) job.compression.least = kLeastEntries;
+    }
   }
   const Json rule = given.value("rule", Json::object());
   const bool paper = rule.contains("settings");
@@ -128,7 +138,8 @@ std::vector<std::string> learning_warnings(const rounds::JobSpec& job) {
                        (elastic ? "rho" : "rate") + "\" of [rule], or divide it by that number");
   }
   const double step = job.local.learning_rate / (1 - std::min(job.local.momentum, 0.999));
-  if (has_momentum(job.local) && step > kLongestStep) {
+  const bool normalised = job.local.optimizer == OptimiserKind::muon;
+  if (has_momentum(job.local) && !normalised && step > kLongestStep) {
     warnings.push_back("a learning_rate of " + Json(job.local.learning_rate).dump() +
                        " with a momentum of " + Json(job.local.momentum).dump() +
                        " often diverges; try " +

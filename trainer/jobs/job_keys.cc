@@ -49,7 +49,7 @@ constexpr JobKey kJobKeys[] = {
     {"", "keep_weights", "Newest versions to keep, besides the best and the first; 0: all"},
 
     {"rule", "name", "How results become the next weights; each rule has further keys",
-     "fedavgm; with one node or dgc, mean"},
+     "fedavgm; with one node, dgc or muon, mean"},
     {"rule", "settings", "paper: take the defaults of the rule's publication",
      "those for this number of nodes"},
 
@@ -81,6 +81,11 @@ constexpr JobKey kJobKeys[] = {
     {"compression", "warmup",
      "For dgc: rounds until the share has fallen to ratio; with asynchronous rules, tasks", "0"},
 
+    {"compression", "decay", "For dgc: share of the unsent changes that is kept in each task",
+     "1; with muon 0.9"},
+    {"compression", "least",
+     "For dgc: entries to send of each tensor whatever the ratio, up to 4,096",
+     "1; with muon 1,500"},
     {"evaluation", "every",
      "Rounds from one evaluation by fragtrain worker --evaluate to the next. A job without this "
      "table is not evaluated",

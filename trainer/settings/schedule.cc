@@ -18,6 +18,8 @@ double learning_rate_share(const TrainSettings& settings, double epochs_done) {
       if (progress < settings.warmup) return rise;
       return 0.5 * (1.0 + std::cos(std::numbers::pi * (progress - settings.warmup) /
                                    (1.0 - settings.warmup)));
+    case Schedule::linear:
+      return progress < settings.warmup ? rise : (1.0 - progress) / (1.0 - settings.warmup);
     case Schedule::step: {
       // A round must not seem to begin before its first step because of rounding.
       const double done = settings.rounds > 0

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "trainer/training/optimiser.h"
+#include "trainer/training/muon.h"
 
 #include <ATen/Functions.h>
 #include <c10/core/GradMode.h>
@@ -14,6 +15,7 @@ constexpr double kMeanDecay = 0.9;
 constexpr double kSquareDecay = 0.999;
 constexpr double kAdamEpsilon = 1e-8;
 constexpr double kAdagradEpsilon = 1e-10;
+constexpr double kMuonVectorMomentum = 0.85;
 
 // Zeros with `tensor`'s memory layout: equal numbers in another order may round differently.
 at::Tensor zeros_beside(const at::Tensor& tensor) {
@@ -39,10 +41,13 @@ Optimiser::Optimiser(const models::Model& model, const TrainSettings& settings,
     : kind_(settings.optimizer),
       momentum_(settings.momentum),
       weight_decay_(settings.weight_decay),
-      ema_(settings.ema) {
+      ema_(settings.ema),
+      muon_(model.muon_rates(settings.batch)) {
   const c10::NoGradGuard no_grad;
   const bool adam = kind_ == OptimiserKind::adam || kind_ == OptimiserKind::adamw;
   const bool plain = kind_ == OptimiserKind::sgd || kind_ == OptimiserKind::nesterov;
+  const bool muon = kind_ == OptimiserKind::muon;
+  const std::set<std::string> head = models::head_parameters(model);
   for (const auto& item : model.named_parameters()) {
     const auto rate = rates.find(item.key());
     Slot slot{.name = item.key(),
@@ -50,9 +55,10 @@ Optimiser::Optimiser(const models::Model& model, const TrainSettings& settings,
               .rate = rate == rates.end() ? 1.0 : rate->second,
               .first = {},
               .second = {},
-              .average = {}};
+              .average = {},
+              .in_head = head.contains(item.key())};
     if (ema_ > 0) slot.average = slot.parameter.detach().clone();
-    if (adam || (plain && momentum_ > 0)) slot.first = zeros_beside(slot.parameter);
+    if (adam || muon || (plain && momentum_ > 0)) slot.first = zeros_beside(slot.parameter);
     if (adam || kind_ == OptimiserKind::adagrad) slot.second = zeros_beside(slot.parameter);
     slots_.push_back(std::move(slot));
   }
@@ -93,7 +99,7 @@ void Optimiser::move(Slot& slot, double learning_rate) const {
   at::Tensor gradient = slot.parameter.grad();
   if (kind_ == OptimiserKind::adamw) {
     slot.parameter.mul_(1.0 - learning_rate * weight_decay_);
-  } else if (weight_decay_ > 0) {
+  } else if (weight_decay_ > 0 && kind_ != OptimiserKind::muon) {
     gradient.add_(slot.parameter, weight_decay_);
   }
   switch (kind_) {
@@ -108,6 +114,22 @@ void Optimiser::move(Slot& slot, double learning_rate) const {
       slot.second.addcmul_(gradient, gradient, 1.0);
       slot.parameter.addcdiv_(gradient, slot.second.sqrt().add_(kAdagradEpsilon), -learning_rate);
       return;
+    case OptimiserKind::muon:
+      return move_by_muon(slot, gradient, learning_rate);
+  }
+}
+
+void Optimiser::move_by_muon(Slot& slot, at::Tensor& gradient, double learning_rate) const {
+  const bool orthogonal = is_matrix(slot.parameter) && !slot.in_head;
+  const double momentum = orthogonal ? momentum_ : kMuonVectorMomentum;
+  at::add_out(slot.first, gradient, slot.first, momentum);
+  gradient.add_(slot.first, momentum);
+  if (weight_decay_ > 0 && !(orthogonal && muon_.fixed_norms))
+    slot.parameter.mul_(std::exp(-learning_rate * weight_decay_ * muon_.decay));
+  if (orthogonal) {
+    move_orthogonally(slot.parameter, gradient, learning_rate, muon_.fixed_norms);
+  } else {
+    slot.parameter.add_(gradient, -learning_rate * (slot.in_head ? muon_.head : muon_.vectors));
   }
 }
 

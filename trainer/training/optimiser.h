@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Optimizers: five rules that turn gradients into a step, each with its own memory of earlier
+// Optimizers: six rules that turn gradients into a step, each with its own memory of earlier
 // steps. We implement them because this memory goes into a checkpoint and must come back bit for
 // bit, while LibTorch stores it under different keys in each version.
 //
-// The rules match PyTorch's torch.optim up to rounding; a test compares them. One thread at a time.
+// The rules match PyTorch's torch.optim up to rounding, and muon its definition; a test compares
+// them. One thread at a time.
 #pragma once
 
 #include <cstdint>
@@ -20,7 +21,7 @@ namespace frag::trainer {
 
 class Optimiser {
  public:
-  // Uses optimizer, momentum, weight_decay and ema from the settings. Shares the model's
+  // Uses optimizer, batch, momentum, weight_decay and ema from the settings. Shares the model's
   // parameters. `rates` holds the share of the learning rate that a parameter takes, if it is
   // not 1.
   Optimiser(const models::Model& model, const TrainSettings& settings,
@@ -38,7 +39,7 @@ class Optimiser {
   // Exchanges the parameters with their moving averages, if there are any.
   void swap_averages();
 
-  // The memory as tensors: "momentum.NAME" (sgd, nesterov), "mean.NAME" and
+  // The memory as tensors: "momentum.NAME" (sgd, nesterov, muon), "mean.NAME" and
   // "square.NAME" (adam, adamw), "square.NAME" (adagrad), "average.NAME" (ema), and "steps", the
   // number of steps per parameter.
   rounds::ModelWeights state() const;
@@ -56,16 +57,19 @@ class Optimiser {
     at::Tensor average;
     std::int64_t steps = 0;
     std::int64_t uncounted = 0;  // steps of the average, less `steps`
+    bool in_head = false;
   };
 
   std::vector<NamedTensor> tensors(const at::Tensor& steps) const;
   void move(Slot& slot, double learning_rate) const;
   void move_by_momentum(Slot& slot, const at::Tensor& gradient, double learning_rate) const;
+  void move_by_muon(Slot& slot, at::Tensor& gradient, double learning_rate) const;
 
   OptimiserKind kind_;
   double momentum_;
   double weight_decay_;
   double ema_;
+  models::MuonRates muon_;
   std::vector<Slot> slots_;
 };
 
