@@ -31,9 +31,10 @@ void each_tensor(Weights& weights, const Use& use) {
 
 KeptNumbers optimiser_of(const Training& training) {
   KeptNumbers kept;
-  const rounds::ModelWeights memory = training.optimiser_numbers();
-  each_tensor(memory, [&](const auto&, const auto& numbers, const std::string& name) {
-    if (!is_average(name)) kept[name] = as_floats(numbers);
+  rounds::ModelWeights memory = training.optimiser_numbers();
+  each_tensor(memory, [&](const auto&, auto& numbers, const std::string& name) {
+    if (is_average(name)) return;
+    kept[name] = numbers.integers.empty() ? std::move(numbers.floats) : as_floats(numbers);
   });
   return kept;
 }

@@ -94,7 +94,7 @@ TaskResult do_task(Learner& learner, const TaskInput& input, TaskMemory& memory,
     if (plan.lease.local.state == OptimizerState::worker) {
       optimiser = own_part(std::move(optimiser));
       next.before.insert(optimiser.begin(), optimiser.end());
-      next.refused.insert(optimiser.begin(), optimiser.end());
+      next.refused.merge(optimiser);
       next.taken.merge(trained.optimiser);
     }
     keep_if_possible(memory, key, plan, std::move(next));

@@ -23,7 +23,9 @@ const ModuleFile* NetworkLearner::admit(std::int64_t job, const std::string& mod
 
 Trained NetworkLearner::train(const TaskInput& input, const rounds::ModelWeights& weights,
                               const KeptNumbers& optimiser, const AfterStep& after_step) {
-  Network network(input.card, weights,
+  ModelCard card = input.card;
+  card.seen = {};  // a result does not carry them, and they take long to write
+  Network network(std::move(card), weights,
                   "weights version " + std::to_string(input.plan.lease.weights), input.module);
   const TaskSample& sample = input.sample;
   const std::uint64_t size = sample.list.size();
