@@ -18,8 +18,8 @@ add_library(frag_learning STATIC
   automatic/heads/standardised.cc export/network_onnx.cc export/onnx/graph.cc export/onnx/layers.cc
   export/onnx/operators.cc export/views/scale_network.cc export/views/views_onnx.cc
   network/activation.cc network/compute.cc network/inference.cc ${kernels}
-  network/kernels/learning.cc network/models/batch_norm.cc
-  training/muon.cc
+  network/kernels/learning.cc network/models/batch_norm.cc network/models/fast.cc
+  network/models/whitening.cc training/muon.cc
   network/models/alexnet.cc network/models/convnext.cc network/models/efficientnet.cc
   network/models/inception.cc network/models/initial.cc network/models/joint_batch.cc
   network/models/layers.cc network/models/mobilenet.cc network/models/registry.cc

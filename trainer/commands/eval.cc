@@ -75,9 +75,9 @@ void add_views(cli::Command& command, int& views) {
   command
       .on(
           "--views", [&views](const std::string& text) { views = std::stoi(text); },
-          "Average over views of each fragment: 2 with its mirror image, 8 with all quarter turns "
-          "of both")
-      .choices({"1", "2", "8"})
+          "Average over views of each fragment: 2 with its mirror image, 6 with two shifts of "
+          "both by a pixel, 8 with all quarter turns of both")
+      .choices({"1", "2", "6", "8"})
       .default_text("1");
 }
 

@@ -32,7 +32,8 @@ Json describe(const ModelInfo& info, const ModelSize& size, const ModelsArgument
           {"batch", info.batch},
           {"learning_rate", info.learning_rate},
           {"momentum", info.momentum},
-          {"weight_decay", info.weight_decay}};
+          {"weight_decay", info.weight_decay},
+          {"optimizer", info.settings.value("optimizer", "sgd")}};
 }
 
 void run(const ModelsArguments& arguments) {

@@ -39,7 +39,9 @@ Network first_network(const JobFile& file, const JobData& data) {
   if (file.module) card.seen.published = {published_name(*file.module)};
   const std::uint64_t seed = file.job.sample.seed;
   if (file.pretrained) return begin_with(*file.pretrained, std::move(card), seed, fragments);
-  return {std::move(card), seed, file.module ? &*file.module : nullptr};
+  Network network(std::move(card), seed, file.module ? &*file.module : nullptr);
+  network.fit_to(fragments);
+  return network;
 }
 
 // Also refuses settings that do not suit the network, which every worker would do.

@@ -105,6 +105,13 @@ ModelCard card_without_views(const rounds::ModelWeights& weights, const std::str
                                "do; use it with predict, eval, export or --from");
 }
 
+FragmentSet moved_diagonally(const FragmentSet& set, std::int64_t pixels) {
+  FragmentSet moved(set.shape());
+  for (std::size_t i = 0; i < set.size(); ++i)
+    moved.add(shifted(set.image(i), pixels, pixels), set.labels()[i], set.sources()[i]);
+  return moved;
+}
+
 // Every tensor of the model with its name, parameters first; they share the model's storage.
 std::vector<NamedTensor> tensors_of(const models::Model& model) {
   std::vector<NamedTensor> all;
@@ -134,7 +141,8 @@ const std::vector<ModelInfo>& list_models() {
                       .batch = kind.defaults.batch,
                       .learning_rate = kind.defaults.learning_rate,
                       .momentum = kind.defaults.momentum,
-                      .weight_decay = kind.defaults.weight_decay});
+                      .weight_decay = kind.defaults.weight_decay,
+                      .settings = kind.defaults.settings});
     }
     return list;
   }();
@@ -265,6 +273,17 @@ std::int64_t Network::parameters() const {
   return models::parameter_count(*impl_->model);
 }
 
+void Network::fit_to(const FragmentSet& sample) {
+  constexpr std::size_t kBatch = 16;
+  impl_->unpack();
+  std::uint32_t next = 0;
+  impl_->model->fit_to([&] {
+    std::vector<std::uint32_t> indices;
+    while (next < sample.size() && indices.size() < kBatch) indices.push_back(next++);
+    return indices.empty() ? at::Tensor() : impl_->tensor_of(sample, indices);
+  });
+}
+
 void Network::load(const rounds::ModelWeights& weights, const std::string& what) {
   impl_->unpack();
   load_tensors(tensors_of(*impl_->model), weights, what);
@@ -336,15 +355,19 @@ std::vector<float> softmax(std::vector<float> logits, std::size_t classes, doubl
 }
 
 std::vector<float> Network::probabilities(const FragmentSet& set, int views) {
-  const auto of_view = [&](int symmetry) {
-    return softmax(logits(set, static_cast<std::uint8_t>(symmetry)), impl_->card.classes.size(),
-                   impl_->card.temperature);
+  constexpr int kShiftedViews = 6;
+  std::vector<float> mean(set.size() * card().classes.size());
+  const auto add = [&](const FragmentSet& fragments, int symmetries) {
+    for (int symmetry = 0; symmetry < symmetries; ++symmetry) {
+      const std::vector<float> rows =
+          softmax(logits(fragments, static_cast<std::uint8_t>(symmetry)), card().classes.size(),
+                  card().temperature);
+      for (std::size_t i = 0; i < mean.size(); ++i) mean[i] += rows[i];
+    }
   };
-  std::vector<float> mean = of_view(0);
-  if (views == 1) return mean;
-  for (int view = 1; view < views; ++view) {
-    const std::vector<float> rows = of_view(view);
-    for (std::size_t i = 0; i < mean.size(); ++i) mean[i] += rows[i];
+  add(set, views == kShiftedViews ? 2 : views);
+  if (views == kShiftedViews) {
+    for (const std::int64_t step : {-1, 1}) add(moved_diagonally(set, step), 2);
   }
   for (float& probability : mean) probability /= static_cast<float>(views);
   return mean;

@@ -39,6 +39,7 @@ struct ModelInfo {
   double learning_rate = 0;
   double momentum = 0;
   double weight_decay = 0;
+  Json settings = Json::object();  // further keys of train_keys(); the rates are for its optimizer
 };
 
 const std::vector<ModelInfo>& list_models();
@@ -108,6 +109,9 @@ class Network {
   // Normalises pixels for this network.
   const Normaliser& normaliser() const;
 
+  // Completes random weights: fits the layers that follow from the data, if the model has any.
+  // `sample` is not empty, and holds training fragments only.
+  void fit_to(const FragmentSet& sample);
   // Replaces the weights; errors as above.
   void load(const rounds::ModelWeights& weights, const std::string& what);
 
@@ -156,7 +160,8 @@ class Network {
   void set_head(std::span<const float> weight, std::span<const float> bias);
 
   // The softmax of logits() / temperature; each row sums to 1. With several views, the mean over
-  // the fragment and its mirror image (2), or all its quarter turns and mirror images (8).
+  // the fragment and its mirror image (2), these also moved by a pixel up and down a diagonal (6),
+  // or all its quarter turns and mirror images (8).
   std::vector<float> probabilities(const FragmentSet& set, int views = 1);
 
   // For every fragment, the evidence for one class (Selvaraju et al., "Grad-CAM", 2017); `classes`

@@ -18,16 +18,22 @@ constexpr std::string_view kAlwaysInRuns[] = {
     "epochs", "batch",           "optimizer",     "learning_rate", "weight_decay", "schedule",
     "warmup", "label_smoothing", "class_weights", "augment",       "precision",    "clip"};
 
-double usual_rate(OptimiserKind kind, const ModelInfo& model) {
-  switch (kind) {
-    case OptimiserKind::adam:
-    case OptimiserKind::adamw:
-      return std::min(0.001, model.learning_rate / 10);
-    case OptimiserKind::adagrad:
-      return std::min(0.01, model.learning_rate);
-    default:
-      return model.learning_rate;
-  }
+struct UsualRates {
+  double learning_rate, momentum, weight_decay;
+};
+
+// A model's own rates are either for muon or for the others.
+UsualRates usual_rates(OptimiserKind kind, const ModelInfo& model) {
+  constexpr UsualRates kForAnyModel{0.02, 0.9, 0};
+  const bool for_muon = model.settings.value("optimizer", "") == "muon";
+  UsualRates rates = for_muon == (kind == OptimiserKind::muon)
+                         ? UsualRates{model.learning_rate, model.momentum, model.weight_decay}
+                         : kForAnyModel;
+  if (kind == OptimiserKind::adam || kind == OptimiserKind::adamw)
+    rates.learning_rate = std::min(0.001, rates.learning_rate / 10);
+  if (kind == OptimiserKind::adagrad) rates.learning_rate = std::min(0.01, rates.learning_rate);
+  if (kind == OptimiserKind::adamw) rates.weight_decay = kDecoupledDecay;
+  return rates;
 }
 
 // An unknown name is reported when the settings are read.
@@ -78,13 +84,14 @@ TrainSpec usual_in_runs() {
 }
 
 Json with_defaults_of_model(Json given, const ModelInfo& model, bool learned) {
+  for (const auto& [key, value] : model.settings.items()) fill(given, key.c_str(), value);
   const TrainSpec chosen{.optimizer = optimiser_in(given)};
+  const UsualRates usual = usual_rates(chosen.optimizer, model);
   const double share = model.name == kTransformer ? kLearnedShare * kLearnedShare : kLearnedShare;
   fill(given, "batch", model.batch);
-  fill(given, "learning_rate", usual_rate(chosen.optimizer, model) * (learned ? share : 1));
-  fill(given, "momentum", chosen.has_momentum() ? model.momentum : 0.0);
-  fill(given, "weight_decay",
-       chosen.optimizer == OptimiserKind::adamw ? kDecoupledDecay : model.weight_decay);
+  fill(given, "learning_rate", usual.learning_rate * (learned ? share : 1));
+  fill(given, "momentum", chosen.has_momentum() ? usual.momentum : 0.0);
+  fill(given, "weight_decay", usual.weight_decay);
   if (learned) fill(given, "keep_statistics", true);
   return given;
 }
@@ -107,7 +114,7 @@ TrainSettings train_settings(const FitConfig& config, const ModelInfo& model,
   settings.seed = config.seed;
   for (const TrainKey& key : train_keys()) read_option(key, chosen, settings);
   if (config.training.contains("momentum") && !settings.has_momentum()) {
-    throw Error(Errc::usage, "--momentum applies only to sgd and nesterov, not to " +
+    throw Error(Errc::usage, "--momentum applies only to sgd, nesterov and muon, not to " +
                                  chosen["optimizer"].get<std::string>());
   }
   if (settings.optimizer == OptimiserKind::nesterov && settings.momentum <= 0) {

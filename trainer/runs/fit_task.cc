@@ -147,7 +147,9 @@ Network FitTask::new_network() const {
   card.mixed_precision = settings_.precision == Precision::mixed;
   if (module_) card.seen.published = {published_name(*module_)};
   if (pretrained_) return begin_with(*pretrained_, std::move(card), config_.seed, sample);
-  return {std::move(card), config_.seed, module_pointer()};
+  Network network(std::move(card), config_.seed, module_pointer());
+  network.fit_to(sample);
+  return network;
 }
 
 }  // namespace frag::trainer

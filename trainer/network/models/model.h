@@ -40,6 +40,7 @@ struct Defaults {
   double learning_rate = 0.01;
   double momentum = 0.9;
   double weight_decay = 0.0;
+  Json settings = Json::object();  // further keys of train_keys(); the rates are for its optimizer
 };
 
 struct Kind {
@@ -76,6 +77,7 @@ struct Size {
 Size measure(const Kind& kind, const Shape& shape);
 
 std::vector<Kind> small_kinds();         // small.cc
+std::vector<Kind> fast_kinds();          // fast.cc
 std::vector<Kind> tcnn_kinds();          // tcnn.cc
 std::vector<Kind> alexnet_kinds();       // alexnet.cc
 std::vector<Kind> vgg_kinds();           // vgg.cc

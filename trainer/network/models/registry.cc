@@ -12,7 +12,7 @@ const std::vector<Kind>& kinds() {
     std::vector<Kind> list;
     for (const auto family :
          {small_kinds, tcnn_kinds, alexnet_kinds, vgg_kinds, resnet_kinds, inception_kinds,
-          mobilenet_kinds, efficientnet_kinds, convnext_kinds, transformer_kinds}) {
+          mobilenet_kinds, efficientnet_kinds, convnext_kinds, transformer_kinds, fast_kinds}) {
       for (Kind& kind : family()) list.push_back(std::move(kind));
     }
     return list;
