@@ -133,6 +133,9 @@ def check_ranges(address, size):
 
 def check_slow_senders(address):
     """While 100 clients have sent one byte each, other clients get an answer."""
+    until = time.monotonic() + 120
+    while get(address, "/readyz").startswith(b"HTTP/1.1 503") and time.monotonic() < until:
+        time.sleep(0.05)  # it still decodes its sources
     slow = []
     for _ in range(100):
         peer = connect(address)
