@@ -30,6 +30,10 @@ vectors::Threads threads_of_libtorch() {
           }};
 }
 
+bool is_by_pixel(const at::Tensor& maps) {
+  return maps.is_cpu() && maps.dim() == 4 && maps.suggest_memory_format() == kByPixel;
+}
+
 template <class Number = float>
 Number* numbers_or_null(const at::Tensor& tensor) {
   return tensor.defined() ? tensor.data_ptr<Number>() : nullptr;
@@ -131,7 +135,7 @@ at::Tensor convolved(const at::Tensor& x, const at::Tensor& weight, const at::Te
                      bool pools) {
   constexpr std::int64_t kStep = vectors::kChannelStep;
   const bool mixed = !c10::impl::tls_is_dispatch_key_excluded(c10::DispatchKey::AutocastCPU);
-  if (mixed || !x.is_cpu() || x.scalar_type() != at::kFloat || weight.size(0) % kStep != 0)
+  if (mixed || !is_by_pixel(x) || x.scalar_type() != at::kFloat || weight.size(0) % kStep != 0)
     return {};
   TORCH_CHECK(x.size(1) == weight.size(1), "the maps do not fit the filters");
   vectors::ConvolutionShape shape = shape_for(x, weight, pools);
@@ -145,7 +149,9 @@ at::Tensor convolved(const at::Tensor& x, const at::Tensor& weight, const at::Te
 
 Normalised normalised(const at::Tensor& x, const at::Tensor& weight, const at::Tensor& bias,
                       double epsilon, vectors::AfterNorm after) {
-  if (!x.is_cpu() || x.dim() != 4 || x.size(1) % vectors::kChannelStep != 0) return {};
+  const bool known = x.scalar_type() == at::kFloat || x.scalar_type() == at::kBFloat16;
+  if (!known || !is_by_pixel(x) || x.size(1) % vectors::kChannelStep != 0) return {};
+  TORCH_CHECK(x.size(1) == bias.numel(), "the maps do not fit the norm");
   const at::Tensor mean = at::empty({x.size(1)}), variance = at::empty({x.size(1)});
   return {ActivatedNorm::apply(x.contiguous(kByPixel), weight, bias, mean, variance, epsilon,
                                static_cast<std::int64_t>(after)),

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Steps of a training, with gradients, by our own loops (trainer/network/vectors/). Each returns an
-// undefined tensor if it cannot take its arguments, or if LibTorch is faster.
+// undefined tensor if it cannot take its arguments, or if LibTorch is faster. Maps must be on the
+// processor and in channels-last order.
 #pragma once
 
 #include <ATen/core/Tensor.h>

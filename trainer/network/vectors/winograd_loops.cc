@@ -56,7 +56,7 @@ template <Transform Which, std::size_t Edge>
 void transform_tile(const float* const* from, float* const* to, std::int64_t channels) {
   static constexpr auto kMatrix = matrix_of<Which, Edge>();
   constexpr std::size_t kOut = kMatrix.size(), kIn = kMatrix[0].size();
-  // The processor does not foresee so many streams.
+  // The processor does not foresee this many streams.
   constexpr std::int64_t kAhead = 2 * kLine;
   for (std::int64_t channel = 0; channel < channels; channel += kLanes) {
     Vector half[kOut][kIn];
