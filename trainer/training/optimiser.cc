@@ -42,7 +42,8 @@ Optimiser::Optimiser(const models::Model& model, const TrainSettings& settings,
       momentum_(settings.momentum),
       weight_decay_(settings.weight_decay),
       ema_(settings.ema),
-      muon_(model.muon_rates(settings.batch)) {
+      muon_(model.muon_rates(settings.batch)),
+      keeps_statistics_(settings.keep_statistics) {
   const c10::NoGradGuard no_grad;
   const bool adam = kind_ == OptimiserKind::adam || kind_ == OptimiserKind::adamw;
   const bool plain = kind_ == OptimiserKind::sgd || kind_ == OptimiserKind::nesterov;
@@ -68,12 +69,16 @@ void Optimiser::clear_gradients() {
   for (Slot& slot : slots_) slot.parameter.mutable_grad().reset();
 }
 
-void Optimiser::step(double learning_rate) {
+void Optimiser::step(double learning_rate, double share_of_batch) {
   const c10::NoGradGuard no_grad;
   for (Slot& slot : slots_) {
     if (!slot.parameter.grad().defined()) continue;
     ++slot.steps;
-    move(slot, learning_rate * slot.rate);
+    if (kind_ == OptimiserKind::muon) {
+      move_by_muon(slot, learning_rate * slot.rate, share_of_batch);
+    } else {
+      move(slot, learning_rate * slot.rate);
+    }
     if (ema_ == 0) continue;
     // As in TensorFlow, so that a short training does not remember its random start.
     const auto steps = static_cast<double>(slot.steps + slot.uncounted);
@@ -99,7 +104,7 @@ void Optimiser::move(Slot& slot, double learning_rate) const {
   at::Tensor gradient = slot.parameter.grad();
   if (kind_ == OptimiserKind::adamw) {
     slot.parameter.mul_(1.0 - learning_rate * weight_decay_);
-  } else if (weight_decay_ > 0 && kind_ != OptimiserKind::muon) {
+  } else if (weight_decay_ > 0) {
     gradient.add_(slot.parameter, weight_decay_);
   }
   switch (kind_) {
@@ -115,19 +120,23 @@ void Optimiser::move(Slot& slot, double learning_rate) const {
       slot.parameter.addcdiv_(gradient, slot.second.sqrt().add_(kAdagradEpsilon), -learning_rate);
       return;
     case OptimiserKind::muon:
-      return move_by_muon(slot, gradient, learning_rate);
+      return;  // see step()
   }
 }
 
-void Optimiser::move_by_muon(Slot& slot, at::Tensor& gradient, double learning_rate) const {
+void Optimiser::move_by_muon(Slot& slot, double learning_rate, double share_of_batch) const {
+  at::Tensor gradient = slot.parameter.grad();
+  if (share_of_batch != 1) gradient.mul_(share_of_batch);
   const bool orthogonal = is_matrix(slot.parameter) && !slot.in_head;
   const double momentum = orthogonal ? momentum_ : kMuonVectorMomentum;
   at::add_out(slot.first, gradient, slot.first, momentum);
   gradient.add_(slot.first, momentum);
   if (weight_decay_ > 0 && !(orthogonal && muon_.fixed_norms))
-    slot.parameter.mul_(std::exp(-learning_rate * weight_decay_ * muon_.decay));
+    slot.parameter.mul_(std::exp(-learning_rate * weight_decay_ * muon_.decay * share_of_batch));
   if (orthogonal) {
-    move_orthogonally(slot.parameter, gradient, learning_rate, muon_.fixed_norms);
+    // Kept statistics would not follow filters that are scaled.
+    move_orthogonally(slot.parameter, gradient, learning_rate,
+                      muon_.fixed_norms && !keeps_statistics_);
   } else {
     slot.parameter.add_(gradient, -learning_rate * (slot.in_head ? muon_.head : muon_.vectors));
   }

@@ -30,8 +30,9 @@ class Optimiser {
   // Call before every backward pass.
   void clear_gradients();
 
-  // Updates every parameter that has a gradient. May change the gradients.
-  void step(double learning_rate);
+  // Updates every parameter that has a gradient. May change the gradients. For muon, a batch counts
+  // by the share that it has of a full one: its step would otherwise be as long, and mostly noise.
+  void step(double learning_rate, double share_of_batch = 1);
 
   // The moving averages have already followed this many steps, whatever the memory has counted.
   void continue_averages(std::int64_t steps);
@@ -63,13 +64,14 @@ class Optimiser {
   std::vector<NamedTensor> tensors(const at::Tensor& steps) const;
   void move(Slot& slot, double learning_rate) const;
   void move_by_momentum(Slot& slot, const at::Tensor& gradient, double learning_rate) const;
-  void move_by_muon(Slot& slot, at::Tensor& gradient, double learning_rate) const;
+  void move_by_muon(Slot& slot, double learning_rate, double share_of_batch) const;
 
   OptimiserKind kind_;
   double momentum_;
   double weight_decay_;
   double ema_;
   models::MuonRates muon_;
+  bool keeps_statistics_;
   std::vector<Slot> slots_;
 };
 

@@ -16,6 +16,7 @@
 #include "libfrag/base/stop.h"
 #include "libfrag/train_spec/train_keys.h"
 #include "trainer/network/compute_impl.h"
+#include "trainer/network/models/layers.h"
 #include "trainer/network/network_impl.h"
 #include "trainer/settings/class_weights.h"
 #include "trainer/settings/schedule.h"
@@ -131,7 +132,9 @@ struct Training::Impl {
     return network.model->forward(pixels).to(at::kFloat);
   }
 
-  Step step(const Mixture& input, const at::Tensor& targets, double learning_rate) {
+  // `fragments`: those of all ranks.
+  Step step(const Mixture& input, const at::Tensor& targets, double learning_rate,
+            std::int64_t fragments) {
     network.unpack();
     optimiser.clear_gradients();
     const at::Tensor logits = forward(input.pixels);
@@ -150,16 +153,18 @@ struct Training::Impl {
     if (settings.clip > 0) {
       torch::nn::utils::clip_grad_norm_(network.model->parameters(), settings.clip);
     }
-    optimiser.step(learning_rate);
+    optimiser.step(learning_rate,
+                   static_cast<double>(fragments) / static_cast<double>(settings.batch));
     return done;
   }
 
   // A rank without fragments must still join every sum. Some of LibTorch's layers fail on empty
   // tensors, so it computes one row that does not count.
-  Step step_without_fragments(double learning_rate) {
+  Step step_without_fragments(double learning_rate, std::int64_t fragments) {
     const ModelCard& card = network.card;
     const at::Tensor pixels = at::zeros({1, card.channels, card.input, card.input}, network.device);
-    return step({.pixels = pixels}, at::tensor(kIgnoredLabel).to(network.device), learning_rate);
+    return step({.pixels = pixels}, at::tensor(kIgnoredLabel).to(network.device), learning_rate,
+                fragments);
   }
 
   // For the step that begins after `done` of the epoch's positions.
@@ -197,9 +202,13 @@ struct Training::Impl {
       const std::int64_t epoch = settings.first_epoch + position.epoch;
       const std::uint64_t seed = dropout_seed(settings.seed, epoch, position.step);
       at::manual_seed(seed);
-      const Step done = batch.size() == 0 ? step_without_fragments(rate)
-                                          : step(mixed(network.tensor_of(batch), settings, seed),
-                                                 tensor_of_labels(batch, network.device), rate);
+      const auto usual = std::min(settings.batch, static_cast<std::int64_t>(positions));
+      models::set_share_of_batch(*network.model,
+                                 static_cast<double>(count) / static_cast<double>(usual));
+      const Step done = batch.size() == 0
+                            ? step_without_fragments(rate, count)
+                            : step(mixed(network.tensor_of(batch), settings, seed),
+                                   tensor_of_labels(batch, network.device), rate, count);
       if (!std::isfinite(done.loss)) refuse_loss(batch, position);
       position.fragments += count;
       position.loss += done.loss * static_cast<double>(count);

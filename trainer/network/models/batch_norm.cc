@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// batch_norm() and set_norm_epsilon() of layers.h.
+// The batch norm of layers.h.
 #include <ATen/Context.h>
 #include <ATen/Functions.h>
 #include <ATen/TensorOperators.h>
@@ -26,6 +26,7 @@ class BatchNorm : public Layer {
         batches_(register_buffer("num_batches_tracked", at::zeros({}, at::kLong))) {}
 
   void set_epsilon(double epsilon) { options_.epsilon = epsilon; }
+  void set_share(double share) { momentum_ = options_.momentum * (options_.by_size ? share : 1); }
 
   at::Tensor forward(const at::Tensor& x) override {
     if (x.is_meta()) return x;
@@ -33,10 +34,10 @@ class BatchNorm : public Layer {
     const bool by_batch = uses_batch(x);
     if (by_batch) batches_.add_(1);
     if (by_batch && joint_batch() != nullptr) {
-      return joint_batch_norm(*joint_batch(), x, {scale(), bias_, mean_, variance_},
-                              options_.momentum, options_.epsilon);
+      return joint_batch_norm(*joint_batch(), x, {scale(), bias_, mean_, variance_}, momentum_,
+                              options_.epsilon);
     }
-    return at::batch_norm(x, scale(), bias_, mean_, variance_, by_batch, options_.momentum,
+    return at::batch_norm(x, scale(), bias_, mean_, variance_, by_batch, momentum_,
                           options_.epsilon, at::globalContext().userEnabledCuDNN());
   }
   at::Tensor forward_with(const at::Tensor& x, Follower next) override {
@@ -50,8 +51,8 @@ class BatchNorm : public Layer {
     if (!y.defined()) return {};
     const double count = static_cast<double>(x.numel()) / static_cast<double>(x.size(1));
     batches_.add_(1);
-    mean_.lerp_(mean, options_.momentum);
-    variance_.lerp_(variance * (count / (count - 1)), options_.momentum);
+    mean_.lerp_(mean, momentum_);
+    variance_.lerp_(variance * (count / (count - 1)), momentum_);
     return y;
   }
   std::string script(ScriptBody& body, const std::string& x) const override {
@@ -78,7 +79,8 @@ class BatchNorm : public Layer {
   }
 
   NormOptions options_;
-  at::Tensor weight_;  // undefined if it does not scale
+  double momentum_ = options_.momentum;  // of the next batch
+  at::Tensor weight_;                    // undefined if it does not scale
   at::Tensor bias_;
   at::Tensor mean_;
   at::Tensor variance_;
@@ -94,6 +96,12 @@ LayerPtr batch_norm(std::int64_t channels, const NormOptions& options) {
 void set_norm_epsilon(Layer& network, double epsilon) {
   for (const auto& module : network.modules()) {
     if (auto* norm = dynamic_cast<BatchNorm*>(module.get())) norm->set_epsilon(epsilon);
+  }
+}
+
+void set_share_of_batch(Layer& network, double share) {
+  for (const auto& module : network.modules()) {
+    if (auto* norm = dynamic_cast<BatchNorm*>(module.get())) norm->set_share(share);
   }
 }
 

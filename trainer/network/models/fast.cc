@@ -25,7 +25,7 @@ void begin_as_identity(Weighted& layer) {
 LayerPtr fast_block(std::int64_t in, std::int64_t out) {
   const ConvOptions same{.padding = 1, .bias = false};
   // The weights move far in each step, so the statistics must follow quickly.
-  const NormOptions quick{.momentum = 0.4, .scales = false};
+  const NormOptions quick{.momentum = 0.4, .scales = false, .by_size = true};
   return chain({{"conv1", conv(in, out, same)},
                 max_pool(2, 2),
                 {"norm1", batch_norm(out, quick)},

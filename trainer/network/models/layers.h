@@ -82,6 +82,7 @@ struct NormOptions {
   double epsilon = 1e-5;
   double momentum = 0.1;  // weight of the new batch in the running statistics
   bool scales = true;     // false: it has a bias, but no weight
+  bool by_size = false;   // a batch that is smaller than usual has that much less momentum
 };
 
 std::shared_ptr<Weighted> conv(std::int64_t in, std::int64_t out, const ConvOptions& options);
@@ -93,6 +94,8 @@ LayerPtr batch_norm(std::int64_t channels, const NormOptions& options = {});
 // Sets the epsilon of all batch norms in `network`.
 void set_norm_epsilon(Layer& network, double epsilon);
 
+// Tells the batch norms in `network` what share the next batch has of a usual one.
+void set_share_of_batch(Layer& network, double share);
 // Calls pack() of every layer in `network`.
 void pack_layers(Layer& network, std::optional<at::ScalarType> type);
 
