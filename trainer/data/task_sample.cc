@@ -21,7 +21,9 @@ Pass pass_of_task(const TaskSample& sample, const TrainSettings& settings, std::
             .end = std::min(size, static_cast<std::uint64_t>(steps * settings.batch)),
             .again = length.epochs > 1,
             .number = settings.first_epoch + epoch};
-  pass.visits = [passes = earlier * length.epochs + epoch](std::uint64_t) { return passes; };
+  // An incomplete last epoch does not count, or most fragments could keep their parity.
+  const std::int64_t whole = std::max<std::int64_t>(1, length.steps / length.steps_per_epoch);
+  pass.visits = [passes = earlier * whole + epoch](std::uint64_t) { return passes; };
   if (epoch > 0 || settings.batches == BatchOrder::shuffled) {
     const std::vector<std::uint32_t> order =
         order_of_epoch(classes_in(sample.access->catalog(), sample.list), settings, epoch);
