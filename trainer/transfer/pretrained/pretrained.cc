@@ -393,6 +393,12 @@ Network network_from(const Pretrained& pretrained, ModelCard card, std::uint64_t
                     (theirs <= 3 ? kChooseChannels : "cut the images with the same --channels") +
                     ", or train without --from");
   }
+  if (card.model == "fast" && std::ssize(pretrained.mean) != card.channels) {
+    throw Error(Errc::usage,
+                pretrained.name + " takes " + count_of(pretrained.mean.size(), "channel") +
+                    ", and the model fast cannot change between grey and colour; cut the images "
+                    "with the same --channels, or train without --from");
+  }
   const double gain = compare_with_weights(pretrained, card);
   card.mean = for_channels(pretrained.mean, card.channels);
   card.deviation = for_channels(pretrained.deviation, card.channels);
