@@ -46,14 +46,16 @@ class BalancedDraws {
   const Sampler sampler_;
 };
 
-// Even the mean and the deviation of its input come from `sources` alone.
+// Even the normalisation and the whitening of its input come from `sources` alone.
 Network train_on_sources(const Catalog& catalog, const FragmentSet& set,
                          const std::vector<bool>& sources, const ScratchPlan& plan,
                          Progress& progress) {
   const BalancedDraws draws(set, catalog.classes(), sources);
-  ModelCard card = make_card(kScratchModel, catalog, draws.draw(plan, 0));
+  const FragmentSet sample = draws.draw(plan, 0);
+  ModelCard card = make_card(kScratchModel, catalog, sample);
   record_training(card, catalog, sources);
   Network network(std::move(card), plan.settings.seed);
+  network.fit_to(sample);
   Training training(network, plan.settings);
   for (std::int64_t epoch = 0; epoch < plan.settings.epochs; ++epoch) {
     training.epoch(draws.draw(plan, epoch), epoch, [&](std::int64_t fragments) {
@@ -84,17 +86,25 @@ void write_mean_row(std::span<const float> rows, std::span<float> mean) {
 
 // What the networks of the folds answer.
 struct ScratchAnswers {
-  std::vector<float> probabilities = {};  // [items, classes]
-  std::vector<float> logits = {};         // [fragments, classes]
-  std::vector<std::uint32_t> truth = {};  // [fragments]
+  std::vector<std::vector<float>> of_items = {};  // logits: [fragments of the item, classes]
+  std::vector<float> logits = {};                 // all of them
+  std::vector<std::uint32_t> truth = {};          // [fragments]
 
   void add(Network& network, std::size_t item, const FragmentSet& fragments) {
-    const std::size_t classes = network.card().classes.size();
-    const std::vector<float> rows = network.logits(fragments);
-    write_mean_row(softmax(rows, classes),
-                   std::span(probabilities).subspan(item * classes, classes));
+    const std::vector<float>& rows = of_items[item] = network.logits(fragments);
     logits.insert(logits.end(), rows.begin(), rows.end());
     truth.insert(truth.end(), fragments.labels().begin(), fragments.labels().end());
+  }
+
+  // [items, classes]. Smoothed labels make a network unsure, which its temperature undoes.
+  std::vector<float> probabilities(const ModelCard& card) const {
+    const std::size_t classes = card.classes.size();
+    std::vector<float> means(of_items.size() * classes);
+    for (std::size_t i = 0; i < of_items.size(); ++i) {
+      write_mean_row(softmax(of_items[i], classes, card.temperature),
+                     std::span(means).subspan(i * classes, classes));
+    }
+    return means;
   }
 };
 
@@ -124,7 +134,7 @@ FromScratch learn_from_scratch(Access& access, const Items& items, double second
   const auto trained_on = [&](const std::vector<bool>& sources) {
     return train_on_sources(catalog, fragments.set, sources, plan, progress);
   };
-  ScratchAnswers answers{.probabilities = std::vector<float>(items.folds.size() * classes)};
+  ScratchAnswers answers{.of_items = std::vector<std::vector<float>>(items.folds.size())};
   for (std::uint32_t fold = 0; fold < plan.folds; ++fold) {
     Network network = trained_on(sources_outside_fold(catalog, items, fold));
     for (std::size_t i = 0; i < items.all.size(); ++i) {
@@ -135,7 +145,8 @@ FromScratch learn_from_scratch(Access& access, const Items& items, double second
   Network network = trained_on(sources_of_items(catalog, items));
   if (plan.folds > 0)
     network.set_temperature(fitted_temperature(answers.logits, classes, answers.truth));
-  return {std::move(network), std::move(answers.probabilities), scratch_moments(fragments)};
+  std::vector<float> probabilities = answers.probabilities(network.card());
+  return {std::move(network), std::move(probabilities), scratch_moments(fragments)};
 }
 
 }  // namespace frag::trainer

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What `fragtrain auto` does without an encoder: it trains the model `small` from random weights.
+// What `fragtrain auto` does without an encoder: it trains the model `fast` from random weights.
 #pragma once
 
 #include <cstdint>

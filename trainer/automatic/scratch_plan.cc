@@ -7,19 +7,21 @@
 #include "libfrag/base/text.h"
 #include "trainer/automatic/scratch_fragments.h"
 #include "trainer/network/network.h"
+#include "trainer/runs/fit_config.h"
 
 namespace frag::trainer {
 namespace {
 
 // Seconds of two cores.
-constexpr double kScratchSecondsPerSample = 3e-9;      // rendering and resizing a pixel's channel
-constexpr double kScratchSecondsPerOperation = 5e-11;  // training, per multiply-add of inference
+constexpr double kScratchSecondsPerSample = 3e-9;        // rendering and resizing a pixel's channel
+constexpr double kScratchSecondsPerOperation = 1.2e-11;  // training, per multiply-add of inference
+constexpr double kScratchSecondsPerStep = 0.04;          // of the optimizer, whatever the batch
 
 constexpr double kScratchReadingShare = 0.25;  // of the time
 constexpr double kScratchBytes = 256 << 20;    // of the fragments that are read
-constexpr std::int64_t kScratchBatch = 32, kScratchStepsPerEpoch = 25;
+constexpr std::int64_t kScratchBatch = 50, kScratchStepsPerEpoch = 16;
 constexpr std::int64_t kScratchEpoch = kScratchBatch * kScratchStepsPerEpoch;
-constexpr double kScratchFewestEpochs = 4;
+constexpr double kScratchFewestEpochs = 2;
 // Few images gain little from more fragments than these (docs/explanation/results.md).
 constexpr double kScratchFragments = 20'000, kScratchPassesPerSource = 10;
 
@@ -48,29 +50,20 @@ ScratchSources measure_sources(const Catalog& catalog, const Items& items) {
 double seconds_of_epoch(const Catalog& catalog, const InputShape& shape) {
   const ModelSize size =
       model_size(kScratchModel, shape.channels, std::ssize(catalog.classes()), shape.edge);
-  return kScratchSecondsPerOperation * static_cast<double>(size.operations * kScratchEpoch);
+  return kScratchSecondsPerOperation * static_cast<double>(size.operations * kScratchEpoch) +
+         kScratchSecondsPerStep * kScratchStepsPerEpoch;
 }
 
-// Fragments are not enlarged. If time is short, half the edge gives four times the steps.
-InputShape scratch_shape(const Catalog& catalog, std::int64_t edge, double seconds_per_network) {
+// Fragments are not enlarged.
+InputShape scratch_shape(const Catalog& catalog, std::int64_t edge) {
   const ModelInfo& model = model_info(kScratchModel);
-  InputShape shape = natural_shape(catalog, std::clamp(edge, model.smallest_input, model.input));
-  const double fragments = seconds_per_network / seconds_of_epoch(catalog, shape) * kScratchEpoch;
-  if (fragments < kScratchFragments / 2) shape.edge = std::min(shape.edge, model.input / 2);
-  return shape;
+  return natural_shape(catalog, std::clamp(edge, model.smallest_input, model.input));
 }
 
-// Without clipping, training on textures diverges.
-TrainSettings scratch_settings(std::int64_t epochs, std::uint64_t seed) {
-  return {{.epochs = epochs,
-           .batch = kScratchBatch,
-           .optimizer = OptimiserKind::nesterov,
-           .learning_rate = 0.05,
-           .schedule = Schedule::cosine,
-           .warmup = 0.05,
-           .clip = 1,
-           .augment = "turns"},
-          seed};
+// Those of `fragtrain fit` for this model.
+TrainSettings scratch_settings(const Catalog& catalog, std::int64_t epochs, std::uint64_t seed) {
+  const FitConfig config{.seed = seed, .training = {{"epochs", epochs}, {"batch", kScratchBatch}}};
+  return train_settings(config, model_info(kScratchModel), catalog.classes());
 }
 
 Choice scratch_choice(const ScratchPlan& plan, double fitting_epochs, double useful_epochs) {
@@ -94,7 +87,7 @@ ScratchPlan plan_scratch(const Catalog& catalog, const Items& items, double seco
   ScratchPlan plan{.folds = items.folds.empty() ? 0 : std::ranges::max(items.folds) + 1,
                    .per_epoch = kScratchEpoch};
   const double per_network = seconds * (1 - kScratchReadingShare) / (plan.folds + 1);
-  plan.shape = scratch_shape(catalog, sources.edge, per_network);
+  plan.shape = scratch_shape(catalog, sources.edge);
 
   const auto channels = static_cast<double>(plan.shape.channels);
   const double bytes = std::pow(plan.shape.edge, 2) * channels * plan.shape.bits / 8;
@@ -107,7 +100,7 @@ ScratchPlan plan_scratch(const Catalog& catalog, const Items& items, double seco
   const double useful =
       std::max(kScratchFragments, kScratchPassesPerSource * sources.count) / kScratchEpoch;
   const double epochs = std::clamp(fitting, kScratchFewestEpochs, useful);
-  plan.settings = scratch_settings(static_cast<std::int64_t>(epochs), seed);
+  plan.settings = scratch_settings(catalog, static_cast<std::int64_t>(epochs), seed);
   plan.choice = scratch_choice(plan, fitting, useful);
   return plan;
 }

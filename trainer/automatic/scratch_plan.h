@@ -12,7 +12,7 @@
 
 namespace frag::trainer {
 
-inline constexpr char kScratchModel[] = "small";
+inline constexpr char kScratchModel[] = "fast";
 
 struct ScratchPlan {
   std::uint32_t folds = 0;

@@ -208,7 +208,7 @@ def check_without_hub():
     made = json.loads(program("fragtrain", *words))
     assert any("--from FOLDER" in warning for warning in made["warnings"]), made["warnings"]
     assert made["verdict"]["items"] == 18
-    assert json.loads(program("fragtrain", "predict", "small", "new", "--json"))["model"] == "small"
+    assert json.loads(program("fragtrain", "predict", "small", "new", "--json"))["model"] == "fast"
 
 
 with tempfile.TemporaryDirectory() as work:
