@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """Runs the commands of measurements, in a folder that keeps what they made."""
+import contextlib
 import hashlib
 import json
 import os
@@ -44,7 +45,7 @@ class Bench:
     def __init__(self, folder, environment, short=False):
         self.folder, self.environment, self.short = Path(folder), environment, short
         self.folder.mkdir(parents=True, exist_ok=True)
-        if not (self.folder / "manifests").is_symlink():
+        with contextlib.suppress(FileExistsError):
             (self.folder / "manifests").symlink_to(ROOT / "manifests")
         self.locks = {}
 

@@ -22,13 +22,16 @@ import time
 from pathlib import Path
 
 sys.dont_write_bytecode = True  # keeps __pycache__ out of the sources
+import equal_time
 import few_images
 import one_machine
 import page
+import published
 import rounds
 from bench import Bench, folder_of_programs, surroundings
 
-TABLES = {**one_machine.TABLES, **few_images.TABLES, **rounds.TABLES}
+TABLES = {**published.TABLES, **one_machine.TABLES, **few_images.TABLES, **rounds.TABLES}
+TABLES |= equal_time.TABLES
 
 
 def processor(cpuinfo, cores):
@@ -80,6 +83,8 @@ def main():
             if given.write:
                 measured[name] = text
                 page.write(table, columns, list(rows), measured, machine)
+        if given.write and table in published.TABLES and not given.row:
+            published.CHART.write_text(published.chart(bench), encoding="utf-8")
 
 
 if __name__ == "__main__":

@@ -224,7 +224,6 @@ def unpacked(name):
 CIFAR, TINY = unpacked("cifar-10"), unpacked("tiny-imagenet-20")
 EVERY = (0, 1, 0.5, 0.1)
 MEAN = {"rule": {"name": "mean"}}
-VGG = {"model": "vgg16_small", "input": 32, "rounds": 15, "count": 200, "tested": 2000}
 MOBILE = {"model": "mobilenet_v3_small", "input": 64, "rounds": 20, "count": 300, "tested": 1000}
 
 # The published study of trainers: accuracy and time after one pass over 60,000 images.
@@ -262,19 +261,6 @@ def study():
         for name in TRAINERS:
             rows[f"{model}, {name}"] = trainer(model, name)
     return rows
-
-
-def cifar(name, nodes=6, rounds=10, **settings):
-    """24,000 fragments, in tasks of 400."""
-
-    def row(bench):
-        local = {"batch": 32, "optimizer": "nesterov", "learning_rate": 0.0125, "augment": "mirror"}
-        given = {"model": "resnet18_small", "input": 32, "nodes": nodes, "rounds": rounds}
-        given |= {"local": local, "sample": {"count": 400, "seed": 1}, "tested": 2000, **settings}
-        job = simulated(bench, "cifar-" + name, CIFAR(bench), **given)
-        return [share(job["accuracy"]), *cost_of(job)]
-
-    return row
 
 
 SEEDED = ["job", "accuracy", "seeds", "to one machine, equal steps", "fragments", "steps"]
@@ -334,19 +320,8 @@ TABLES = {
             "small": uneven("default", fashion, seeds=MORE_SEEDS),
             "small, 50 nodes, mean": uneven("mean50", fashion, EVERY, 60, nodes=50, **MEAN),
             "small, 50 nodes": uneven("default50", fashion, EVERY, 60, nodes=50),
-            "VGG-16 on CIFAR-10, mean": uneven("vgg-mean", CIFAR, **VGG, **MEAN),
-            "VGG-16 on CIFAR-10": uneven("vgg", CIFAR, **VGG),
             "MobileNetV3 on Tiny ImageNet, mean": uneven("mobile-mean", TINY, **MOBILE, **MEAN),
             "MobileNetV3 on Tiny ImageNet": uneven("mobile", TINY, **MOBILE),
-        },
-    ),
-    "cifar": (
-        COSTS,
-        {
-            "one machine": cifar("one", nodes=1, rounds=60),
-            "6 nodes": cifar("nodes"),
-            "6 nodes, async": cifar("async", rounds=60, rule={"name": "async"}),
-            "6 nodes, dgc": cifar("dgc", compression={"wire": "dgc"}),
         },
     ),
     "trainers": (["job", *(f"batches of {batch:,}" for batch in BATCHES)], study()),
