@@ -33,6 +33,10 @@ if(FRAG_TESTS)
     USES image test_support
     LIBRARIES hwy::hwy opencv_core opencv_imgcodecs opencv_imgproc PkgConfig::VIPS
               PkgConfig::LIBDEFLATE)
+  frag_test(vectors
+    SOURCES trainer/network/vectors/norm_test.cc trainer/network/vectors/winograd_test.cc
+    USES vectors base
+    LIBRARIES hwy::hwy)
   frag_test(comparing
     SOURCES comparing/copies.cc comparing/outline_index_test.cc comparing/placement_test.cc
             comparing/products_test.cc comparing/rotation_search_test.cc

@@ -5,7 +5,7 @@
 //   probe network shapes MODEL CHANNELS CLASSES
 //     Prints the shape of every parameter and buffer as JSON, without allocating them.
 //
-//   probe network run MODEL CHANNELS CLASSES EDGE BATCH FILE
+//   probe network run MODEL CHANNELS CLASSES EDGE BATCH FILE [channels-last]
 //     Draws weights and an input from a fixed seed and runs one training step without dropout. The
 //     labels cycle through 0, 1, 2, ... Writes a safetensors file with
 //       input
@@ -13,6 +13,7 @@
 //                                                  and after the step
 //       eval, train, auxiliary                     logits in evaluation and in training
 //       dropout                                    logits in training with dropout
+//     In channels-last order, as in a Network, the step uses our own loops, and two threads.
 #include <ATen/Functions.h>
 #include <ATen/Parallel.h>
 
@@ -90,11 +91,13 @@ void turn_off_dropout(Model& model) {
   }
 }
 
-void run(const Kind& kind, const Shape& shape, std::int64_t batch, const std::string& path) {
-  at::set_num_threads(1);
+void run(const Kind& kind, const Shape& shape, std::int64_t batch, const std::string& path,
+         bool channels_last) {
+  at::set_num_threads(channels_last ? 2 : 1);
   at::manual_seed(11);
   const auto model = kind.build(shape);
-  const at::Tensor input = at::randn({batch, shape.channels, shape.input, shape.input});
+  at::Tensor input = at::randn({batch, shape.channels, shape.input, shape.input});
+  if (channels_last) input = input.contiguous(at::MemoryFormat::ChannelsLast);
   Record record;
   record.add("input", input);
   record.add_buffers("weights/", *model);
@@ -131,6 +134,6 @@ void probe::network(const Words& words) {
     print_shapes(kind, shape);
   } else {
     shape.input = std::stoll(words.at(4));
-    run(kind, shape, std::stoll(words.at(5)), words.at(6));
+    run(kind, shape, std::stoll(words.at(5)), words.at(6), words.size() > 7);
   }
 }

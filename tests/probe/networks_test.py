@@ -19,10 +19,12 @@ from pathlib import Path
 
 # Read when the library is loaded: threads that spin while waiting slow down other programs.
 os.environ["OMP_WAIT_POLICY"] = "passive"
+sys.dont_write_bytecode = True
 
 import numpy as np
 import torch
 import torchvision
+from fast_network import Fast
 from torch import nn
 
 CLASSES = 7
@@ -221,6 +223,8 @@ def reference(name, channels, classes, edge):
         return Tcnn(int(name[4:]), channels, classes)
     if name == "small":
         return Small(channels, classes)
+    if name == "fast":
+        return Fast(channels, classes)
     if name == "efficientnet_lite0":
         return Lite0(channels, classes)
     if name == "mlp":
@@ -279,9 +283,16 @@ def largest_difference(mine, theirs, floor=0.0):
     return float(np.abs(mine - theirs).max()) / max(float(np.abs(theirs).max()), floor)
 
 
-def check_run(probe, name, channels, edge, batch, folder):
+def mean_difference(mine, theirs, floor=0.0):
+    """The length of the difference, relative to that of `theirs`, but at least `floor`."""
+    theirs = theirs.detach().numpy()
+    return float(np.linalg.norm(mine - theirs)) / max(float(np.linalg.norm(theirs)), floor, 1e-30)
+
+
+def check_run(probe, name, channels, edge, batch, folder, own_loops):
     path = Path(folder) / "run.safetensors"
     command = [probe, "network", "run", name, channels, CLASSES, edge, batch, path]
+    command += ["channels-last"] if own_loops else []
     subprocess.run(list(map(str, command)), check=True)
     ours = read_safetensors(path)
     model = reference(name, channels, CLASSES, edge)
@@ -297,9 +308,11 @@ def check_run(probe, name, channels, edge, batch, folder):
     worst = {}
 
     def compare(what, key, theirs, floor=0.0):
-        difference = largest_difference(ours[key], theirs, floor)
+        # Other rounding may tip a maximum or a ReLU, whose gradient then goes another way.
+        may_tip = own_loops and what == "gradients"
+        difference = (mean_difference if may_tip else largest_difference)(ours[key], theirs, floor)
         worst[what] = max(worst.get(what, 0.0), difference)
-        assert difference <= TOLERANCE, (name, key, difference)
+        assert difference <= (0.03 if may_tip else TOLERANCE), (name, key, difference)
 
     model.eval()
     with torch.no_grad():
@@ -333,6 +346,15 @@ def check_run(probe, name, channels, edge, batch, folder):
 # and shapes are compared.
 FAMILIES = {
     "small": ([("small", 1, 32, 5), ("small", 3, 21, 4), ("mlp", 1, 28, 5), ("mlp", 3, 9, 4)], []),
+    "own-loops": (
+        [
+            ("fast", 3, 32, 9),
+            ("fast", 1, 21, 33),
+            ("small", 3, 43, 8),
+            ("resnet18_small", 3, 24, 8),
+        ],
+        [],
+    ),
     "tcnn": ([("tcnn1", 1, 67, 3), ("tcnn2", 3, 67, 3), ("tcnn3", 3, 99, 3)], []),
     "alexnet": ([("alexnet", 3, 95, 3)], []),
     "vgg11": ([("vgg11", 3, 64, 2)], []),
@@ -370,7 +392,7 @@ def main():
     runs, shapes = FAMILIES[family]
     with tempfile.TemporaryDirectory() as folder:
         for name, channels, edge, batch in runs:
-            check_run(probe, name, channels, edge, batch, folder)
+            check_run(probe, name, channels, edge, batch, folder, family == "own-loops")
     for name in shapes:
         check_shapes(probe, name)
 

@@ -9,8 +9,10 @@ import subprocess
 import sys
 
 os.environ["OMP_WAIT_POLICY"] = "passive"
+sys.dont_write_bytecode = True
 
 import torch
+from fast_network import Muon
 
 PROBE = sys.argv[1]
 STEPS = 5
@@ -32,6 +34,7 @@ def theirs(kind, rate, momentum, decay, steps):
         "adam": (torch.optim.Adam, {}),
         "adamw": (torch.optim.AdamW, {}),
         "adagrad": (torch.optim.Adagrad, {}),
+        "muon": (Muon, {"momentum": momentum}),
     }[kind]
     optimiser = make([w, b], lr=rate, weight_decay=decay, **options)
     for step in range(1, steps + 1):
@@ -51,6 +54,8 @@ def main():
         ("adamw", 0.01, 0, 0.1),
         ("adagrad", 0.1, 0, 0),
         ("adagrad", 0.1, 0, 0.01),
+        ("muon", 0.1, 0, 0),
+        ("muon", 0.1, 0.6, 0.1),
     ]
     for case in cases:
         mine = ours(*case)
@@ -59,7 +64,7 @@ def main():
                 mine[steps - 1],
                 theirs(*case, steps),
                 rtol=1e-6,
-                atol=1e-7,
+                atol=1e-5 if case[0] == "muon" else 1e-7,  # its steps magnify rounding
                 msg=lambda message: f"{case}, step {steps}: {message}",
             )
     # Calculated by hand. w[0] is 0.1 and its first gradient sin 1. SGD with weight decay 0.01:

@@ -125,6 +125,8 @@ if(FRAG_TRAINER)
     SCRIPT fragtrain/watch_test.py)
   frag_script_test("fragtrain task needs no connection to the aggregator" RELEASE_ONLY
     SCRIPT fragtrain/task_test.py)
+  frag_script_test("the model fast trains in runs, on ranks and in jobs" FULL
+    SCRIPT fragtrain/fast_test.py ARGS $<IF:$<BOOL:${FRAG_GLOO}>,ON,OFF>)
   frag_script_test("several processes train one network" FULL
     SCRIPT fragtrain/distributed_test.py)
   if(FRAG_GLOO)

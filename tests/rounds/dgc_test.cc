@@ -132,3 +132,32 @@ TEST_CASE("dgc: among equal entries, the first ones are sent, and zeros never") 
   const std::vector<float> nothing(5000);
   CHECK(largest_entries(nothing, std::vector<std::uint64_t>{5000}, 0.01, 1).indices.empty());
 }
+
+TEST_CASE("dgc: what was not sent decays before the next change is added") {
+  const Compression compression{
+      .wire = Wire::dgc, .ratio = 0.5, .momentum = 0, .warmup = 0, .decay = 0.5};
+  const DgcStep step = dgc_step({.momentum = {0, 0}, .rest = {2, 8}}, std::vector<float>{1, 1},
+                                std::vector<std::uint64_t>{2}, compression, 1, 0);
+  CHECK(step.sent.values == std::vector<float>{5});
+  CHECK(step.taken.rest == std::vector<float>{2, 0});
+  CHECK(step.refused.rest == std::vector<float>{2, 5});
+}
+
+TEST_CASE("dgc: small tensors send the least number of entries, or all that they have") {
+  const std::vector<std::uint64_t> sizes{10, 100, 1000};
+  const SparseChange sent = largest_entries(drawn(1110, 1), sizes, 0.05, 0, 20);
+  const auto below = [&](int end) {
+    return std::ranges::count_if(sent.indices, [end](int index) { return index < end; });
+  };
+  CHECK(below(10) == 10);
+  CHECK(below(110) == 10 + 20);
+  CHECK(below(1110) == 10 + 20 + 50);
+}
+
+TEST_CASE("dgc: a job that neither decays nor has a least number is written as before") {
+  Compression compression{.wire = Wire::dgc};
+  CHECK(to_json(compression).dump() == R"({"wire":"dgc","ratio":0.001,"momentum":0.5,"warmup":4})");
+  compression.decay = 0.9;
+  compression.least = 7;
+  CHECK(compression_from_json(to_json(compression), "job") == compression);
+}

@@ -4,6 +4,7 @@
 frag_test(trainer
   SOURCES data/batch_test.cc data/fragment_loader_test.cc data/fragment_set_test.cc
           data/input_match_test.cc data/sample_reader_test.cc data/texture_test.cc
+          data/task_sample_test.cc network/fast_test.cc
           evaluation/baseline_test.cc evaluation/evaluation_test.cc export/onnx_test.cc
           jobs/job_check_test.cc jobs/job_file_test.cc jobs/prepared_job_test.cc
           jobs/simulation/one_node_test.cc jobs/simulation/recommendation_test.cc

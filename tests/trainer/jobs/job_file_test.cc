@@ -68,9 +68,21 @@ TEST_CASE("the example in manifests/ can be read") {
   CHECK(file.job.stop.target == 0.98);
 }
 
+TEST_CASE("with muon, jobs take the plain mean, and what dgc did not send decays") {
+  const auto job_of = [](const std::string& text) {
+    return parse_job_file("nodes = 6\n" + text, "j", "http://m:1").job;
+  };
+  const std::string fast = "model = 'fast'\n", dgc = "[compression]\nwire = 'dgc'\n";
+  CHECK(job_of(fast).rule.name == "mean");
+  CHECK(job_of(fast + dgc).compression.decay == 0.9);
+  CHECK(job_of(fast + dgc + "decay = 1").compression.decay == 1);
+  CHECK(job_of(dgc).compression.decay == 1);
+  CHECK(job_of(dgc).compression.least == 1);
+}
+
 TEST_CASE("the table of keys has every key of a job") {
   rounds::JobSpec job = read_job_file(test::source_file("manifests/job.toml")).job;
-  job.compression = {.wire = rounds::Wire::dgc, .ternary = true};
+  job.compression = {.wire = rounds::Wire::dgc, .ternary = true, .decay = 0.5, .least = 2};
   std::set<std::string> listed;
   for (const cli::FileKey& key : job_keys()) listed.insert(key.table + "." + key.name);
   const Json json = rounds::to_json(job);

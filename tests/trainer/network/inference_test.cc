@@ -50,7 +50,7 @@ float relative_distance(const std::vector<float>& found, const std::vector<float
 TEST_CASE("packed networks of every family compute the same logits") {
   const std::string model =
       GENERATE("small", "mlp", "tcnn2", "vgg11_small", "resnet18", "resnet50", "inception_v3",
-               "mobilenet_v3_small", "efficientnet_lite0", "convnext_tiny", "vit");
+               "mobilenet_v3_small", "efficientnet_lite0", "convnext_tiny", "vit", "fast");
   INFO(model);
   const FragmentSet set =
       test::striped_set(3, 1, std::max<std::int64_t>(model_info(model).smallest_input, 40));
@@ -116,7 +116,7 @@ TEST_CASE("weights that are not finite are refused, although activations may hid
 TEST_CASE("every family trains in mixed precision") {
   const std::string model =
       GENERATE("mlp", "tcnn2", "vgg11_small", "resnet18", "inception_v3", "mobilenet_v3_small",
-               "efficientnet_lite0", "convnext_tiny", "vit");
+               "efficientnet_lite0", "convnext_tiny", "vit", "fast");
   INFO(model);
   const FragmentSet set =
       test::striped_set(2, 1, std::max<std::int64_t>(model_info(model).smallest_input, 40));

@@ -77,6 +77,10 @@ TEST_CASE("operation counts of a small network equal those worked out by hand") 
         9 * 32 * 64 * 64 + 9 * 32 * 64 * 32 * 32 + 9 * 64 * 128 * 16 * 16 + 128 * 3);
 }
 
+TEST_CASE("the model fast has the published 118 million operations") {
+  CHECK(model_size("fast", 3, 10).operations / 1'000'000 == 118);
+}
+
 TEST_CASE("grey images change only the first convolution") {
   CHECK(parameter_count("resnet18", 3, 1000) - parameter_count("resnet18", 1, 1000) == 2 * 49 * 64);
   CHECK(parameter_count("resnet18", 3, 1000) - parameter_count("resnet18", 3, 4) == 996 * 513);
@@ -123,8 +127,9 @@ TEST_CASE("a last batch of one fragment leaves the running statistics finite") {
 }
 
 TEST_CASE("a model's logits are its head applied to its features") {
-  const std::string model = GENERATE(as<std::string>{}, "small", "mlp", "vgg11_small", "resnet18",
-                                     "mobilenet_v3_small", "efficientnet_lite0", "convnext_tiny");
+  const std::string model =
+      GENERATE(as<std::string>{}, "small", "mlp", "vgg11_small", "resnet18", "mobilenet_v3_small",
+               "efficientnet_lite0", "convnext_tiny", "fast");
   INFO(model);
   const FragmentSet set = striped_set(model == "small" ? 70 : 2);  // more than a batch
   Network network(striped_card(set, model), 1);

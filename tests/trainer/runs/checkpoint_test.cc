@@ -82,8 +82,9 @@ Checkpoint first_state() {
 TEST_CASE("every optimizer resumes after any step to the same bits") {
   const FragmentSet set = striped_set(20);
   const test::TempDir folder;
-  for (const OptimiserKind kind : {OptimiserKind::sgd, OptimiserKind::nesterov, OptimiserKind::adam,
-                                   OptimiserKind::adamw, OptimiserKind::adagrad}) {
+  for (const OptimiserKind kind :
+       {OptimiserKind::sgd, OptimiserKind::nesterov, OptimiserKind::adam, OptimiserKind::adamw,
+        OptimiserKind::adagrad, OptimiserKind::muon}) {
     const TrainSettings settings{{.epochs = 2,
                                   .batch = 8,
                                   .optimizer = kind,

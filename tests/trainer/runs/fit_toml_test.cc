@@ -88,6 +88,18 @@ TEST_CASE("each optimizer has its own default learning rate and weight decay") {
       0.5);
 }
 
+TEST_CASE("the rates of the model fast are for muon, and those of other models are not") {
+  const TrainSettings own = settings_with({}, "fast");
+  CHECK(own.optimizer == OptimiserKind::muon);
+  CHECK(own.schedule == Schedule::linear);
+  CHECK(own.learning_rate == 0.24);
+  CHECK(own.warmup == 0);
+  const TrainSettings plain = settings_with({.training = {{"optimizer", "sgd"}}}, "fast");
+  CHECK(plain.learning_rate == 0.02);
+  CHECK(plain.weight_decay == 0);
+  CHECK(settings_with({.training = {{"optimizer", "muon"}}}, "tcnn3").learning_rate == 0.02);
+}
+
 TEST_CASE("a warm-up is a share of all steps, or epochs") {
   CHECK(settings_with({.training = {{"epochs", 8}, {"warmup", "2"}}}).warmup == 0.25);
   CHECK(settings_with({.training = {{"warmup", "12.5%"}}}).warmup == 0.125);

@@ -44,8 +44,9 @@ double deviation_of(const Image& image) {
 }  // namespace
 
 TEST_CASE("an augmentation survives its text form") {
-  for (const char* text : {"none", "turns", "mirror,rotate", "light:0.2",
-                           "turns,rotate,light:0.3,blur:1.5,noise:0.01", "colour:0.1,erase:0.5"}) {
+  for (const char* text :
+       {"none", "turns", "mirror,rotate", "light:0.2", "turns,rotate,light:0.3,blur:1.5,noise:0.01",
+        "colour:0.1,erase:0.5", "alternate,shift:3"}) {
     CHECK(to_text(parse_augmentation(text)) == text);
   }
   CHECK(to_text(parse_augmentation(" noise , turns,blur")) == "turns,blur:1,noise:0.05");
@@ -56,6 +57,8 @@ TEST_CASE("unknown augmentations are refused by name") {
        {std::pair{"flips", "\"flips\" is not an augmentation"},
         {"light:0", "light:0: the strength must be above 0 and at most 1"},
         {"blur:x", "blur:x: the strength must be"},
+        {"shift:1.5", "a whole number of pixels"},
+        {"alternate,turns", "do not go with alternate"},
         {"turns,none", "\"none\" is not an augmentation"},
         {"", "\"\" is not an augmentation"}}) {
     const Error error = error_of([text = text] { parse_augmentation(text); });
@@ -155,4 +158,23 @@ TEST_CASE("a blur keeps flat areas and smooths others") {
   const Image noise = noise_image(64, 64, 1, 3);
   CHECK(gaussian_blur(noise, 0).packed() == noise.packed());
   CHECK(deviation_of(gaussian_blur(noise, 1.5)) < deviation_of(noise) / 3);
+}
+
+TEST_CASE("a shift fills the gap with the mirror image of its border") {
+  const Image image = Image::from_packed("abcdefghijkl", 4, 3, 1);
+  CHECK(shifted(image, 0, 0).packed() == "abcdefghijkl");
+  CHECK(shifted(image, 2, 0).packed() == "cbabgfefkjij");
+  CHECK(shifted(image, -1, 1).packed() == "fghgbcdcfghg");
+  CHECK(shifted(image, 7, -4).packed() == "babcfefgjijk");
+  CHECK(shifted(Image::from_packed("abcdefghijkl", 2, 1, 3, 16), 1, 1).packed() == "ghijklabcdef");
+}
+
+TEST_CASE("random shifts reach every place within their strength, and no other") {
+  const Image image = noise_image(8, 8, 3, 1);
+  std::set<std::string> wanted, found;
+  for (int place = 0; place < 25; ++place)
+    wanted.insert(shifted(image, place % 5 - 2, place / 5 - 2).packed());
+  for (std::uint64_t seed = 0; seed < 300; ++seed)
+    found.insert(changed(image, {.shift = 2}, seed).packed());
+  CHECK(found == wanted);
 }

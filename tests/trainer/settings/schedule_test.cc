@@ -31,6 +31,14 @@ TEST_CASE("a cosine falls to 0 from the end of the warm-up") {
   CHECK(learning_rate_share(settings, 10) == Approx(0).margin(1e-12));
 }
 
+TEST_CASE("a line falls to 0 from the end of the warm-up") {
+  const TrainSettings settings{{.epochs = 10, .schedule = Schedule::linear, .warmup = 0.2}};
+  CHECK(learning_rate_share(settings, 1) == Approx(0.55));
+  CHECK(learning_rate_share(settings, 2) == 1.0);
+  CHECK(learning_rate_share(settings, 4) == Approx(0.75));
+  CHECK(learning_rate_share(settings, 10) == 0);
+}
+
 TEST_CASE("steps multiply the rate after whole numbers of epochs") {
   const TrainSettings settings{
       {.epochs = 10, .schedule = Schedule::step, .step_every = 3, .step_factor = 0.1}};

@@ -96,7 +96,8 @@ TEST_CASE_METHOD(OneNode, "one node in rounds ends with the weights of `fragtrai
        {R"({"schedule": "cosine"})", R"({"warmup": "30%"})", R"({"schedule": "step"})",
         R"({"schedule": "step", "step_every": 3, "step_factor": 0.5})",
         R"({"label_smoothing": 0.3})", R"({"ema": 0.99})", R"({"mixup": 1})", R"({"cutmix": 1})",
-        R"({"class_weights": "1,3,0.5"})", R"({"layer_decay": 0.5})"}) {
+        R"({"class_weights": "1,3,0.5"})", R"({"layer_decay": 0.5})", R"({"optimizer": "muon"})",
+        R"({"schedule": "linear"})", R"({"augment": "alternate,shift"})"}) {
     INFO(changed);
     Json settings = plain;
     settings.update(Json::parse(changed));
@@ -120,7 +121,20 @@ TEST_CASE_METHOD(OneNode, "a moving average spans the rounds, wherever the optim
       {"schedule", "constant"}, {"optimizer", "sgd"}, {"momentum", 0}, {"ema", 0.99}};
   Json of_job = settings;
   of_job["state"] = state;
+  Json last = settings;
+  last["ema"] = 0;
+  const std::vector<float> average = fitted(settings);
+  // The last bit of a sent change may tip a maximum, so the two need not be equal.
+  CHECK(distance(trained(of_job), average) < 0.05 * distance(fitted(last), average));
+}
+
+TEST_CASE_METHOD(OneNode, "the memory of muon may travel with the weights") {
+  const Json settings{{"schedule", "linear"}, {"optimizer", "muon"}};
+  Json of_job = settings;
+  of_job["state"] = "mean";
   CHECK(distance(trained(of_job), fitted(settings)) < 1e-5);
+  of_job["state"] = "fresh";
+  CHECK(distance(trained(of_job), fitted(settings)) > 1e-3);
 }
 
 TEST_CASE("one node in rounds gets the batches of `fragtrain fit`") {

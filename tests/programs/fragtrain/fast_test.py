@@ -1,0 +1,129 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The model fast with muon, by the programs: in a run, on ranks, and in the example jobs."""
+
+import contextlib
+import json
+import os
+import signal
+import socket
+import subprocess
+import sys
+import tempfile
+import time
+from pathlib import Path
+
+import numpy as np
+
+sys.dont_write_bytecode = True
+SOURCE = Path(os.environ["FRAG_SOURCE_DIR"])
+sys.path[:0] = [str(SOURCE / "tests/programs"), str(SOURCE / "tests/results")]
+
+import published  # noqa: E402
+from bench import Bench, surroundings  # noqa: E402
+
+from programs import BIN, fragd, program, server  # noqa: E402
+
+FIT = "fit gels.frag --model fast --input 16 --count 48 --batch 16 --threads 1 --precision full"
+FIT += " --augment alternate,shift"
+
+
+def fragtrain(line):
+    return program("fragtrain", *line.split())
+
+
+def started(line, **variables):
+    command = [f"{BIN}/fragtrain", *line.split()]
+    return subprocess.Popen(command, env=os.environ | variables, stdout=subprocess.DEVNULL)
+
+
+def distance(one, other):
+    """Between the filters in two files of weights, relative to their length."""
+
+    def filters(path):
+        data = Path(path).read_bytes()
+        length = 8 + int.from_bytes(data[:8], "little")
+        begin, end = json.loads(data[8:length])["block2.conv1.weight"]["data_offsets"]
+        return np.frombuffer(data[length + begin : length + end], "<f4")
+
+    return np.linalg.norm(filters(one) - filters(other)) / np.linalg.norm(filters(other))
+
+
+def check_resume():
+    fragtrain(f"{FIT} --epochs 4 -o whole")
+    run = started(f"{FIT} --epochs 4 --checkpoint-every 1 -o stopped")
+    while run.poll() is None and not Path("stopped/checkpoint.safetensors").exists():
+        time.sleep(0.01)
+    run.send_signal(signal.SIGKILL)
+    run.wait()
+    fragtrain(f"{FIT} --epochs 4 -o stopped --resume")
+    weights = [Path(name, "weights.safetensors").read_bytes() for name in ("whole", "stopped")]
+    assert weights[0] == weights[1]
+
+
+def check_ranks():
+    """One step only, because further ones magnify rounding."""
+    one_step = FIT.replace("--count 48", "--count 16") + " --epochs 1"
+    fragtrain(f"{one_step} -o alone")
+    with socket.create_server(("127.0.0.1", 0)) as free:
+        meeting = {"MASTER_ADDR": "127.0.0.1", "MASTER_PORT": str(free.getsockname()[1])}
+    line = f"{one_step} -o joint --distributed"
+    ranks = [started(line, RANK=rank, WORLD_SIZE="2", **meeting) for rank in "01"]
+    assert [rank.wait() for rank in ranks] == [0, 0]
+    apart = distance("joint/weights.safetensors", "alone/weights.safetensors")
+    print("two ranks differ from one by", apart)
+    assert apart < 1e-3
+
+
+def job_text(top, tables=""):
+    local = "batch = 16\naugment = 'alternate,shift'"
+    return f"model = 'fast'\ninput = 16\n{top}\n[local]\n{local}\n[sample]\n{tables}\n"
+
+
+def check_one_node():
+    Path("one.toml").write_text(job_text("nodes = 1\nrounds = 4", "count = 48\nseed = 1"))
+    fragtrain("simulate one.toml --data gels.frag --threads 1 --weights one.safetensors")
+    apart = distance("one.safetensors", "whole/weights.safetensors")
+    print("one node differs from fit by", apart)
+    assert apart < 1e-3
+
+
+def check_replay():
+    with contextlib.ExitStack() as stack:
+        _, mirror = stack.enter_context(fragd("gels.frag"))
+        command = (f"{BIN}/fragagg", "--state", "state", "--port", "0")
+        _, url = stack.enter_context(server(*command, said=r"listening on (\S+)", stream="stdout"))
+        top = f"mirrors = ['{mirror}']\nnodes = 2\nrounds = 3\nquorum = 1.0\nkeep = 0"
+        Path("two.toml").write_text(job_text(top, "count = 32\n[compression]\nwire = 'dgc'"))
+        for _ in range(2):
+            worker = stack.enter_context(started(f"worker --aggregator {url} --threads 1"))
+            stack.callback(worker.terminate)
+        fragtrain(f"submit two.toml --aggregator {url} --wait")
+    said = program("fragagg", "replay", "--state", "state")
+    assert "3 rounds" in said, said
+
+
+def check_examples():
+    """The rows of the results page, with tiny copies of the jobs and other images."""
+    for split, seed in (("train", 1), ("test", 2)):
+        folder = f"data/cifar-10-png/{split}"
+        program("frag", "synth", folder, "--size", "128x128", "--per-class", 32, "--seed", seed)
+    environment = surroundings() | {"FRAG_TEST_DATA": os.path.abspath("data")}
+    bench = Bench("bench", environment, short=True)
+    columns, rows = published.TABLES["cifar"]
+    for name, row in rows.items():
+        assert len(row(bench)) == len(columns) - 1, name
+    files = {path.name for path in (SOURCE / "manifests/cifar-10").iterdir()}
+    assert files == {path.name for path in bench.folder.glob("*.toml")}
+    assert "<svg" in published.chart(bench)
+
+
+with tempfile.TemporaryDirectory() as work:
+    os.chdir(work)
+    program("frag", "synth", "images", "--size", "160x128", "--per-class", 4)
+    program("frag", "cut", "images", "gels.frag", "--tile", 32, "--angles", 0, "--split", "train")
+    check_resume()
+    check_one_node()
+    check_replay()
+    if sys.argv[1] == "ON":
+        check_ranks()
+    check_examples()
