@@ -21,10 +21,12 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "aggregator"))
 from fragagg_process import Fragagg, call, request
 from programs import BIN, fragd, program
 
-# Rounding grows from step to step. Batch norm on small batches multiplies it, so these networks
-# learn slowly here. The last batches leave some ranks with one fragment, or none.
+# Rounding may tip a maximum, and then grows from step to step. Batch norm on small batches
+# multiplies it. So these networks learn slowly here.
+# The last batches leave some ranks with one fragment, or none.
 NETWORKS = {
-    "small": ["--input", "32", "--count", "289", "--batch", "32", "--epochs", "5"],
+    "small": ["--input", "32", "--count", "289", "--batch", "32", "--epochs", "5",
+              "--lr", "0.004"],
     "mobilenet_v3_small": ["--input", "32", "--count", "64", "--batch", "16", "--epochs", "3",
                            "--lr", "0.0001"],
     "resnet18_small": ["--input", "8", "--count", "5", "--batch", "4", "--epochs", "1",
@@ -32,7 +34,6 @@ NETWORKS = {
     "./module.pt": ["--input", "16", "--count", "60", "--batch", "12", "--epochs", "2"],
 }
 BOUND = 1e-4
-# With most seeds, the weights differ by 1e-7. With about one in three, rounding grows to 3e-4.
 JOB = """mirrors = ["http://127.0.0.1:1"]
 input = 32
 nodes = 1
@@ -40,6 +41,7 @@ rounds = 2
 [local]
 batch = 10
 epochs = 2
+learning_rate = 0.002
 augment = "turns,rotate"
 [sample]
 count = 64
