@@ -29,6 +29,9 @@ set_source_files_properties(${per_instruction_set} PROPERTIES SKIP_UNITY_BUILD_I
 frag_library(vectors
   SOURCES ${per_instruction_set} network/vectors/norm.cc network/vectors/winograd.cc
   LIBRARIES hwy::hwy)
+if(FRAG_SANITIZE)
+  target_compile_definitions(frag_vectors PRIVATE FRAG_SANITIZED)
+endif()
 
 # The client of an aggregator. It does not link LibTorch: its tests run servers, whose threads have
 # too small a stack for that.

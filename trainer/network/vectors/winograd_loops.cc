@@ -8,6 +8,13 @@
 
 #include "trainer/network/vectors/toom_cook.h"
 
+// With the checks of sanitizers, unrolled loops would take many minutes to compile.
+#ifdef FRAG_SANITIZED
+#define FRAG_UNROLLED
+#else
+#define FRAG_UNROLLED _Pragma("GCC unroll 32")
+#endif
+
 // Vectors are elements of arrays here, which is not possible for vectors without a fixed size.
 #define HWY_DISABLED_TARGETS \
   (HWY_AVX3_DL | HWY_SSSE3 | HWY_SSE4 | HWY_SVE | HWY_SVE2 | HWY_SVE_256 | HWY_SVE2_128 | HWY_RVV)
@@ -42,7 +49,7 @@ HWY_INLINE Vector weighted_sum(const std::array<double, Size>& factors,
                                const Vector (&terms)[Size]) {
   Vector sum = hn::Zero(Tag());
   bool begun = false;
-#pragma GCC unroll 16
+  FRAG_UNROLLED
   for (std::size_t i = 0; i < Size; ++i) {
     if (factors[i] == 0) continue;
     const Vector factor = hn::Set(Tag(), static_cast<float>(factors[i]));
@@ -63,19 +70,19 @@ void transform_tile(const float* const* from, float* const* to, std::int64_t cha
 #pragma GCC unroll 1
     for (std::size_t column = 0; column < kIn; ++column) {
       Vector terms[kIn];
-#pragma GCC unroll 16
+      FRAG_UNROLLED
       for (std::size_t row = 0; row < kIn; ++row) {
         const float* place = from[row * kIn + column] + channel;
         terms[row] = hn::LoadU(Tag(), place);
         __builtin_prefetch(place + kAhead);
       }
-#pragma GCC unroll 16
+      FRAG_UNROLLED
       for (std::size_t row = 0; row < kOut; ++row)
         half[row][column] = weighted_sum(kMatrix[row], terms);
     }
 #pragma GCC unroll 1
     for (std::size_t row = 0; row < kOut; ++row) {
-#pragma GCC unroll 16
+      FRAG_UNROLLED
       for (std::size_t column = 0; column < kOut; ++column) {
         float* place = to[row * kOut + column] + channel;
         Vector sum = weighted_sum(kMatrix[column], half[row]);
@@ -152,28 +159,28 @@ template <int Rows, int Vectors>
 void multiply_block(const Product& of, Ahead ahead) {
   const std::int64_t a_row = of.a_row, a_column = of.a_column, b_row = of.b_row;
   Vector sums[Rows][Vectors];
-#pragma GCC unroll 32
+  FRAG_UNROLLED
   for (int i = 0; i < Rows * Vectors; ++i) sums[i / Vectors][i % Vectors] = hn::Zero(Tag());
   const float *a = of.a, *b = of.b;
   for (std::int64_t left = of.depth; left > 0; --left, a += a_column, b += b_row) {
     __builtin_prefetch(ahead.first, 0, 2);
     ahead.first += ahead.step;
     Vector across[Vectors];
-#pragma GCC unroll 4
+    FRAG_UNROLLED
     for (int v = 0; v < Vectors; ++v) across[v] = hn::LoadU(Tag(), b + v * kLanes);
-#pragma GCC unroll 8
+    FRAG_UNROLLED
     for (int r = 0; r < Rows; ++r) {
       const Vector factor = hn::Set(Tag(), a[r * a_row]);
-#pragma GCC unroll 4
+      FRAG_UNROLLED
       for (int v = 0; v < Vectors; ++v) sums[r][v] = hn::MulAdd(factor, across[v], sums[r][v]);
     }
   }
   const std::int64_t c_row = of.c_row;
   const bool adds = of.adds;
   float* c = of.c;
-#pragma GCC unroll 8
+  FRAG_UNROLLED
   for (int r = 0; r < Rows; ++r, c += c_row) {
-#pragma GCC unroll 4
+    FRAG_UNROLLED
     for (int v = 0; v < Vectors; ++v) {
       float* place = c + v * kLanes;
       hn::StoreU(adds ? hn::Add(sums[r][v], hn::LoadU(Tag(), place)) : sums[r][v], Tag(), place);
