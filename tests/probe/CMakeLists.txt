@@ -33,7 +33,7 @@ frag_script_test("exported large networks give equal logits in Python" FULL
   ARGS $<TARGET_FILE:probe> tcnn3:1:64:1 resnet18_small:1:32:3 mobilenet_v3_small:3:32:600
        efficientnet_lite0:3:32:3 convnext_tiny:3:32:3 alexnet:1:63:1 vgg11_small:3:32:1
        resnet18:3:64:3 resnet50:1:64:3 inception_v3:1:75:3 inception_v3_aux:3:299:1
-       fast:3:32:3 fast:1:19:3)
+       fast:3:32:3 fast:1:19:60)
 
 add_executable(views_probe views.cc)
 target_link_libraries(views_probe PRIVATE frag_options frag_training)
