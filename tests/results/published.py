@@ -14,7 +14,7 @@ Job = dict[str, Any]
 
 CHART = ROOT / "docs/pictures/cifar-10.svg"
 VIEWS = 6
-# One core of the processor that measured the table, on a line of 100 Mbit/s.
+# Assumed for virtual time: images per second, and a line of 100 Mbit/s.
 NODE = "--rate 600 --bandwidth 12500000"
 SPLITS = "'(?P<split>[^/]+)/(?P<class>[^/]+)/'"
 
