@@ -63,6 +63,8 @@ frag_module(libopenjp2-7-dev OPENJPEG libopenjp2)
 frag_module(libdeflate-dev LIBDEFLATE libdeflate)
 frag_module(libarchive-dev LIBARCHIVE libarchive)
 frag_module(libpng-dev LIBPNG libpng)
+frag_module(libsodium-dev SODIUM libsodium)
+frag_module(libgfshare-dev GFSHARE libgfshare)
 frag_plain_library(libcivetweb-dev civetweb civetweb.h)
 frag_plain_library(libcsv-dev csv csv.h)
 

@@ -233,3 +233,9 @@ frag_library(rounds
           rounds/rules/norm_clip.cc rounds/rules/sorted_columns.cc rounds/rules/trimmed_mean.cc
           rounds/rules/weighted_sums.cc rounds/seen_mark.cc rounds/state.cc rounds/status_tag.cc
   USES sample_spec train_spec weights)
+
+frag_library(sums
+  SOURCES sums/board.cc sums/ciphers.cc sums/invitation.cc sums/ledger.cc sums/messages.cc
+          sums/participant.cc sums/status.cc sums/sum.cc sums/total.cc
+  USES base
+  LIBRARIES PkgConfig::SODIUM PkgConfig::GFSHARE)

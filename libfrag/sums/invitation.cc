@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "libfrag/sums/invitation.h"
+
+#include "libfrag/base/fields.h"
+#include "libfrag/base/file.h"
+#include "libfrag/sums/messages.h"
+
+namespace frag::sums {
+
+Json to_json(const Invitation& invitation) {
+  return {{"invitation", 1},
+          {"name", invitation.name},
+          {"address", invitation.address},
+          {"certificate", invitation.certificate},
+          {"token", invitation.token}};
+}
+
+Invitation invitation_from_json(const Json& json, const std::string& what) {
+  if (!json.is_object() || !json.contains("invitation")) {
+    throw Error(Errc::bad_input,
+                what + " is not an invitation; give the file that fragagg centre has written");
+  }
+  const Fields fields(json, what);
+  if (fields.count("invitation") != 1) fields.fail("invitation", "is from a later release");
+  Invitation invitation{.name = fields.text("name"),
+                        .address = fields.text("address"),
+                        .certificate = fields.filled_text("certificate"),
+                        .token = fields.text("token")};
+  if (!is_site_name(invitation.name)) fields.fail("name", "is not the name of a site");
+  if (!is_site_name(invitation.token)) fields.fail("token", "is not a token");
+  if (!invitation.address.starts_with("https://"))
+    fields.fail("address", "must begin with https://");
+  return invitation;
+}
+
+Invitation read_invitation(const std::filesystem::path& file) {
+  constexpr std::uint64_t kMostBytes = 1 << 16;
+  return invitation_from_json(parse_if_json(read_file(file, kMostBytes)), file.string());
+}
+
+}  // namespace frag::sums

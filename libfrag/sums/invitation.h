@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The file with which a site, or the lead, reaches its aggregator. It is as secret as a password.
+#pragma once
+
+#include <filesystem>
+#include <string>
+
+#include "libfrag/base/json.h"
+
+namespace frag::sums {
+
+// The name in the invitation of the lead; no site has it.
+inline constexpr const char* kLead = "lead";
+
+struct Invitation {
+  std::string name;
+  std::string address;      // https://HOST:PORT
+  std::string certificate;  // in PEM; the only one to trust there
+  std::string token;
+
+  bool operator==(const Invitation&) const = default;
+};
+
+Json to_json(const Invitation& invitation);
+// Errc::bad_input begins with `what`.
+Invitation invitation_from_json(const Json& json, const std::string& what);
+// Errors as read_file(), and Errc::bad_input.
+Invitation read_invitation(const std::filesystem::path& file);
+
+}  // namespace frag::sums

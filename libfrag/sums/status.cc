@@ -1,0 +1,120 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "libfrag/sums/status.h"
+
+#include <algorithm>
+#include <cmath>
+
+#include "libfrag/base/text.h"
+
+namespace frag::sums {
+namespace {
+
+constexpr std::size_t kMissedInARow = 3;
+
+// A site's fate in each sum that has a total.
+class Attendance {
+ public:
+  Attendance(const JobRecord& record, const std::string& site) {
+    for (const Sum& sum : record.sums) {
+      if (sum.stage != Stage::done) continue;
+      titles_.push_back(sum.question.title);
+      fates_.push_back(fate_of(sum, record.job.terms, site));
+    }
+  }
+
+  std::size_t sums() const { return fates_.size(); }
+  std::size_t counted() const {
+    return static_cast<std::size_t>(std::ranges::count(fates_, "counted"));
+  }
+
+  // "late: round 2 to round 4; absent: test"
+  std::string missed() const {
+    std::vector<std::string> runs;
+    for (std::size_t first = 0, end = 0; first < sums(); first = end) {
+      while (end < sums() && fates_[end] == fates_[first]) ++end;
+      if (fates_[first] == "counted") continue;
+      runs.push_back(fates_[first] + ": " + titles_[first] +
+                     (end - first > 1 ? " to " + titles_[end - 1] : ""));
+    }
+    return join(runs, "; ");
+  }
+
+  bool is_left_out() const {
+    const auto last = std::find(fates_.rbegin(), fates_.rend(), "counted");
+    return (sums() > 0 && 2 * counted() <= sums()) ||
+           static_cast<std::size_t>(last - fates_.rbegin()) >= kMissedInARow;
+  }
+
+ private:
+  std::vector<std::string> titles_, fates_;
+};
+
+Json site_status(const JobRecord& record, const std::string& site, double now) {
+  const Attendance attendance(record, site);
+  std::string identity, declines;
+  std::uint64_t bytes = 0;
+  for (const Sum& sum : record.sums) {
+    if (const auto keys = sum.of(Stage::keys).find(site); keys != sum.of(Stage::keys).end()) {
+      identity = keys->second.at("identity");
+      declines.clear();
+    }
+    if (const auto part = sum.of(Stage::parts).find(site); part != sum.of(Stage::parts).end()) {
+      bytes += part->second.at("bytes").get<std::uint64_t>();
+      declines.clear();
+    }
+    if (sum.declined.contains(site)) declines = sum.declined.at(site);
+  }
+  const auto heard = record.heard.find(site);
+  return {{"name", site},
+          {"counted", attendance.counted()},
+          {"missed", attendance.missed()},
+          {"declines", declines},
+          {"bytes", bytes},
+          {"heard", heard == record.heard.end() ? Json() : Json(std::floor(now - heard->second))},
+          {"fingerprint", identity.empty() ? "" : fingerprint_of(key_from_hex(identity))}};
+}
+
+}  // namespace
+
+Json status_of(const Sum& sum, const Terms& terms, Notes notes) {
+  Json json{{"id", sum.id},
+            {"title", sum.question.title},
+            {"stage", name_of(sum.stage)},
+            {"reason", sum.reason},
+            {"total", sum.total},
+            {"seconds", sum.is_over() ? Json(sum.ended - sum.opened) : Json()},
+            {"sites", Json::object()},
+            {"declined", sum.declined}};
+  for (const std::string& site : terms.sites) json["sites"][site] = fate_of(sum, terms, site);
+  if (notes == Notes::hidden) return json;
+  json["notes"] = Json::object();
+  for (const auto& [site, part] : sum.of(Stage::parts)) json["notes"][site] = part.at("note");
+  return json;
+}
+
+Json status_of(const JobRecord& record, double now, Notes notes) {
+  const Terms& terms = record.job.terms;
+  Json sites = Json::array(), sums = Json::array(), warnings = Json::array();
+  for (const Sum& sum : record.sums) sums.push_back(status_of(sum, terms, notes));
+  for (const std::string& site : terms.sites) {
+    sites.push_back(site_status(record, site, now));
+    const Attendance attendance(record, site);
+    if (!attendance.is_left_out()) continue;
+    warnings.push_back("the quorum leaves out " + site + ": it counts in " +
+                       format_count(attendance.counted()) + " of " +
+                       count_of(attendance.sums(), "sum") +
+                       ", and no other site stands in for it; if it is slow, raise wait_s");
+  }
+  const auto done = std::ranges::count(record.sums, Stage::done, &Sum::stage);
+  return {{"job", record.number},
+          {"name", record.job.name},
+          {"state", record.outcome ? "finished" : "open"},
+          {"secure", terms.secure},
+          {"quorum", terms.quorum},
+          {"done", done},
+          {"sites", std::move(sites)},
+          {"sums", std::move(sums)},
+          {"warnings", std::move(warnings)}};
+}
+
+}  // namespace frag::sums
