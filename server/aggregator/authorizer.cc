@@ -122,7 +122,20 @@ void Authorizer::require(const Request& request, Roles roles) {
 }
 
 bool Authorizer::may_read(const Request& request) {
-  return open() || find(request.bearer_token()).has_value();
+  if (open()) return true;
+  const auto token = find(request.bearer_token());
+  return token && (token->roles & kAnyRole) != 0;
+}
+
+std::string Authorizer::name_of(const Request& request) {
+  const auto token = find(request.bearer_token());
+  if (!token || token->name.empty()) throw HttpError(401, "this needs the token of an invitation");
+  return token->name;
+}
+
+bool Authorizer::knows(const std::string& name, Roles roles) {
+  const auto token = named(name);
+  return token && (token->roles & roles) != 0;
 }
 
 std::string Authorizer::shown_digest(const Request& request) {

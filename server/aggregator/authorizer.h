@@ -43,6 +43,12 @@ class Authorizer {
   // True if require(request, kAnyRole) would not throw.
   bool may_read(const http::Request& request);
 
+  // The name of the request's token. HttpError 401 if it has none, even if no token is required.
+  std::string name_of(const http::Request& request);
+
+  // True if a valid token has this name and one of `roles`.
+  bool knows(const std::string& name, Roles roles);
+
   // Digest of the request's token; empty if it has no valid token or no token is required.
   std::string shown_digest(const http::Request& request);
   // True if `digest` belongs to a valid token.

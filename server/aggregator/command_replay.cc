@@ -2,6 +2,7 @@
 #include "server/aggregator/command_replay.h"
 
 #include <cstdio>
+#include <filesystem>
 #include <memory>
 #include <optional>
 #include <string>
@@ -9,6 +10,7 @@
 #include "libfrag/base/error.h"
 #include "libfrag/base/text.h"
 #include "server/aggregator/replay.h"
+#include "server/aggregator/sites/replay_sums.h"
 #include "server/listen.h"
 
 namespace frag::aggregator {
@@ -16,6 +18,8 @@ namespace {
 
 void run(const std::string& state, std::optional<std::int64_t> job) {
   raise_file_limit();
+  const auto print = [](const std::string& line) { std::printf("%s\n", line.c_str()); };
+  if (!job && replay_sums(state, print) && std::filesystem::is_empty(state + "/weights")) return;
   const Replay done = replay(state, job, [](const ReplayedRound& round) {
     std::printf("round %lld: %lld results, weights %lld: %s\n", static_cast<long long>(round.round),
                 static_cast<long long>(round.results), static_cast<long long>(round.version),

@@ -155,6 +155,7 @@ void Service::add_routes() {
   router_.add("GET", "/healthz", [this](Request&) { return health(); });
   watch_.add_routes(router_,
                     [this](const Request& request) { authorizer_.require(request, kAnyRole); });
+  sites_.add_routes(router_);
   router_.add("POST", "/v1/jobs", to(&Service::submit));
   router_.add("PUT", "/v1/jobs/{job}/weights", to(&Service::put_weights));
   router_.add("GET", "/v1/jobs/{job}", to(&Service::job_status));

@@ -5,9 +5,12 @@
 
 #include <chrono>
 #include <cstdio>
+#include <memory>
+#include <optional>
 #include <string>
 
 #include "libfrag/base/error.h"
+#include "libfrag/base/file_lock.h"
 #include "libfrag/base/stop.h"
 #include "libfrag/cli/program.h"
 #include "libfrag/http/server/server.h"
@@ -15,6 +18,8 @@
 #include "server/aggregator/command_token.h"
 #include "server/aggregator/options.h"
 #include "server/aggregator/service.h"
+#include "server/aggregator/sites/centre.h"
+#include "server/aggregator/sites/tls_front.h"
 #include "server/aggregator/token_file.h"
 #include "server/listen.h"
 
@@ -24,6 +29,7 @@ namespace {
 constexpr const char* kExamples =
     "fragagg --state rounds --port 8090\n"
     "  fragagg --config fragagg.toml --port 0       read the options from a file\n"
+    "  fragagg centre --help                        serve sites that keep their images\n"
     "  fragagg token add bench-3 --state rounds     create a token for a worker\n"
     "  fragagg replay --state rounds                check the weights of the newest job\n"
     "  fragtrain submit JOB.toml --aggregator http://127.0.0.1:8090\n"
@@ -61,7 +67,8 @@ ServiceOptions service_options(const Options& options) {
   return service;
 }
 
-void serve(const Options& options) {
+// With `outside`, nginx gives it that address.
+void serve(const Options& options, const std::optional<PublicAddress>& outside = {}) {
   require_tokens(options);
   raise_file_limit();
   Service service(service_options(options));
@@ -69,11 +76,67 @@ void serve(const Options& options) {
   listen.done = [&service](const http::Exchange& exchange) { service.counts().add(exchange); };
   const http::Server server(listen,
                             [&](http::Request& request) { return service.handle(request); });
-  std::printf("fragagg: listening on %s\n", server.url().c_str());
-  std::fflush(stdout);
-  while (!wait_for_stop(std::chrono::hours(1))) {
+  std::optional<TlsFront> front;
+  try {
+    if (outside) front.emplace(tls_folder_in(options.state), *outside, server.port());
+    std::printf("fragagg: listening on %s\n", server.url().c_str());
+    if (outside) std::printf("fragagg: sites connect to https://%s\n", outside->text().c_str());
+    std::fflush(stdout);
+    while (!wait_for_stop(std::chrono::seconds(1))) {
+      if (front) front->require_running();
+    }
+  } catch (const Error&) {
+    service.stop();
+    throw;
   }
   service.stop();  // ends long polls, so that the server does not wait for them
+}
+
+struct CentreArguments {
+  Options options{
+      .state = {}, .listen = {.trust_proxy = {"127.0.0.1"}}, .token = {}, .token_file = {}};
+  std::string address;
+  std::vector<std::string> sites;
+};
+
+void run_centre(const CentreArguments& arguments) {
+  const std::filesystem::path state = arguments.options.state;
+  const PublicAddress address = parse_public_address(arguments.address);
+  find_nginx();
+  const bool was_prepared = std::filesystem::exists(tls_folder_in(state));
+  for (const std::string& line : prepare_centre(state, address, arguments.sites))
+    std::printf("%s\n", line.c_str());
+  if (was_prepared && !FileLock::try_lock(state / "lock", {.mode = 0644})) {
+    std::printf("fragagg already runs on %s, and accepts new invitations\n", state.c_str());
+    return;
+  }
+  serve(arguments.options, address);
+}
+
+void add_centre_command(cli::Command& program) {
+  cli::Command& command = program.command(
+      "centre", "Invite sites that keep their images, and serve them over TLS",
+      "fragagg centre north south east --state centre --address centre.example.org:8443\n"
+      "  fragtrain lead study.toml centre/lead.json -o model\n"
+      "  fragagg token revoke east --state centre\n"
+      "\n"
+      "Send centre/invitations/NAME.json to each site, as you would a password.\n"
+      "Run the same command to resume, or with a further name to invite that site.");
+  const auto arguments = std::make_shared<CentreArguments>();
+  command.argument("sites", arguments->sites, "Names of the sites to invite");
+  command.option("--state", arguments->options.state, "Directory for invitations, jobs and sums")
+      .value_name("DIR")
+      .required();
+  command
+      .option("--address", arguments->address,
+              "Name and port under which sites reach this machine; nginx listens there")
+      .value_name("HOST:PORT")
+      .required();
+  command
+      .option("--port", arguments->options.listen.port,
+              "Port on 127.0.0.1 for the page, without TLS; 0: any free one")
+      .range(0, 65535);
+  command.action([arguments] { run_centre(*arguments); });
 }
 
 int run(int argc, char** argv) {
@@ -84,6 +147,7 @@ int run(int argc, char** argv) {
   ::umask(0077);  // tokens, images' classes and weights are not for other users
   Options options;
   add_options(program, options);
+  add_centre_command(program);
   add_token_command(program);
   add_replay_command(program);
   program.action([&options] {

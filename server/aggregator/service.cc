@@ -38,6 +38,10 @@ rounds::Clock steady_wall_clock() {
   };
 }
 
+sums::Clock in_seconds(rounds::Clock clock) {
+  return [millis = std::move(clock)] { return static_cast<double>(millis()) / 1000; };
+}
+
 // The number of the newest job; 0 before the first.
 std::int64_t newest_of(const rounds::Coordinator& coordinator) {
   try {
@@ -61,6 +65,7 @@ Service::Service(const ServiceOptions& options)
       rate_(options.rate),
       disk_(directory_.weights(0).parent_path(), options.min_free, options.free_bytes),
       slots_(directory_, disk_, options.uploads),
+      sites_(directory_.sites(), in_seconds(steady_wall_clock()), authorizer_, slots_),
       store_(directory_.database()),
       coordinator_(store_, steady_wall_clock()),
       watch_(job_source(), options.state) {
@@ -77,6 +82,7 @@ Service::~Service() {
 }
 
 void Service::stop() {
+  sites_.stop();
   const std::lock_guard lock(mutex_);
   stopping_ = true;
   openings_.notify_all();

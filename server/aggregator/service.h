@@ -28,6 +28,7 @@
 #include "server/aggregator/disk_reserve.h"
 #include "server/aggregator/job_files.h"
 #include "server/aggregator/rate_limit.h"
+#include "server/aggregator/sites/site_service.h"
 #include "server/aggregator/sqlite_store.h"
 #include "server/aggregator/state_directory.h"
 #include "server/aggregator/upload_slots.h"
@@ -131,6 +132,7 @@ class Service {
   RateLimit rate_;
   DiskReserve disk_;
   UploadSlots slots_;
+  SiteService sites_;
 
   std::mutex mutex_;                  // guards all below except the layout
   std::condition_variable openings_;  // wakes long polls: there may be a task

@@ -9,6 +9,7 @@
 //   results/TASK-DIGEST.safetensors  a result; DIGEST is its XXH3-128
 //   incoming/                        uploads in progress; emptied at startup
 //   jobs/                            tables of each job for other programs (job_files.h)
+//   sites/                           jobs of sites (libfrag/sums/board.h)
 //   tokens.json                      access tokens (token_file.h)
 //   key                              makes sessions of workers (authorizer.h)
 //
@@ -43,6 +44,7 @@ class StateDirectory {
   std::filesystem::path results() const { return root_ / "results"; }
   std::filesystem::path result(const std::string& task, const std::string& digest) const;
   std::filesystem::path jobs() const { return root_ / "jobs"; }
+  std::filesystem::path sites() const { return root_ / "sites"; }
   // A new path at each call. Thread-safe.
   std::filesystem::path incoming();
 

@@ -18,8 +18,8 @@
 
 namespace frag::aggregator {
 
-// What a token allows. All roles may read. Bit flags.
-enum Role : unsigned { kWorker = 1, kEvaluate = 2, kSubmit = 4, kRead = 8 };
+// What a token allows. Bit flags. All roles but kSite may read, and make up kAnyRole.
+enum Role : unsigned { kWorker = 1, kEvaluate = 2, kSubmit = 4, kRead = 8, kSite = 16 };
 using Roles = unsigned;
 inline constexpr Roles kAnyRole = kWorker | kEvaluate | kSubmit | kRead;
 

@@ -94,7 +94,7 @@ function show_weights({ job, name, weights }) {
 }
 
 // Fills a table. The first column has the row headers. `numeric[i]`: column i contains numbers.
-function fill_table(table, caption, columns, numeric, rows) {
+export function fill_table(table, caption, columns, numeric, rows) {
   const kind = (i) => (numeric[i] ? { class: "number" } : {});
   const head = columns.map((name, i) => make("th", { scope: "col", ...kind(i) }, name));
   const cell_of = (cell, i) => (cell instanceof Node ? cell
@@ -129,7 +129,7 @@ function show_rounds(status) {
 }
 
 // In whole minutes, because the status is only sent again when its minutes change.
-const heard_text = (seconds) => (seconds < 60 ? "< 1 min ago"
+export const heard_text = (seconds) => (seconds < 60 ? "< 1 min ago"
   : `${seconds_text(60 * Math.floor(seconds / 60)).replace(" 0 s", "")} ago`);
 
 // "3 lost, 6 training"

@@ -5,6 +5,7 @@
 import { $, get, get_json, make, pause, say_problem, token } from "./asking.js";
 import { draw_charts, forget_charts } from "./charts.js";
 import { show_job, show_time, state_of } from "./job.js";
+import { show_sites } from "./sites.js";
 
 const STATUS_MS = 1500;
 const LIST_MS = 10000;
@@ -23,7 +24,7 @@ function show_commands() {
   const access = `--aggregator ${location.origin}${token ? " --token TOKEN" : ""}`;
   $("commands").textContent =
     `fragtrain submit job.toml ${access}\nfragtrain worker ${access} --name NAME`;
-  $("empty").hidden = false;
+  $("empty").hidden = !$("sites").hidden;
 }
 
 async function list_jobs() {
@@ -76,6 +77,7 @@ async function update() {
       again = false;
       if (performance.now() - view.listed > LIST_MS || view.status === null) {
         view.newest = await list_jobs();
+        show_sites(await get_json("/v1/sites"));
       }
       const job = view.chosen ?? view.newest;
       if (job === null) {

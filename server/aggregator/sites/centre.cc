@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "server/aggregator/sites/centre.h"
+
+#include <algorithm>
+
+#include "libfrag/base/file.h"
+#include "libfrag/base/text.h"
+#include "libfrag/sums/invitation.h"
+#include "libfrag/sums/messages.h"
+#include "server/aggregator/sites/certificate.h"
+#include "server/aggregator/state_directory.h"
+#include "server/aggregator/token_file.h"
+
+namespace frag::aggregator {
+namespace {
+
+namespace fs = std::filesystem;
+
+// Returns the certificate.
+std::string prepare_tls(const fs::path& folder, const PublicAddress& address) {
+  if (!fs::exists(folder / "address")) {
+    const Certificate made = make_certificate(address.host);
+    make_folders(folder);
+    write_file_atomic(folder / "key.pem", made.key);
+    write_file_atomic(folder / "certificate.pem", made.certificate);
+    write_file_atomic(folder / "address", address.text());
+  }
+  if (const std::string before = read_file(folder / "address"); before != address.text()) {
+    throw Error(Errc::usage, "the invitations in " + folder.parent_path().string() + " are for " +
+                                 before + "; give that --address, or another --state");
+  }
+  return read_file(folder / "certificate.pem");
+}
+
+// Returns what became of it.
+std::string invite(const fs::path& state, const fs::path& file, sums::Invitation invitation,
+                   Role role) {
+  const std::vector<Token> tokens =
+      read_tokens(token_file_in(state)).value_or(std::vector<Token>());
+  const auto token = std::ranges::find(tokens, invitation.name, &Token::name);
+  if (token != tokens.end()) {
+    if ((token->roles & role) == 0) {
+      throw Error(Errc::usage, "the token " + invitation.name +
+                                   " has other roles; revoke it, or choose another name");
+    }
+    return fs::exists(file) ? file.string()
+                            : "invited before; for a new file, revoke its token first";
+  }
+  if (fs::exists(file)) return "revoked; to invite it again, remove " + file.string();
+  make_folders(file.parent_path());
+  invitation.token = add_token(token_file_in(state), invitation.name, role);
+  write_file_atomic(file, json_text(to_json(invitation), 2) + "\n");
+  return file.string();
+}
+
+}  // namespace
+
+std::string PublicAddress::text() const {
+  return (host.find(':') == std::string::npos ? host : "[" + host + "]") + ":" +
+         std::to_string(port);
+}
+
+PublicAddress parse_public_address(const std::string& text) {
+  constexpr int kUsualPort = 8443;
+  constexpr const char* kOfNames =
+      "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789.-";
+  const std::size_t colon = text.ends_with(']') ? std::string::npos : text.rfind(':');
+  const auto port = colon == std::string::npos ? kUsualPort : parse_integer(text.substr(colon + 1));
+  std::string host = text.substr(0, colon);
+  const bool in_brackets = host.starts_with('[') && host.ends_with(']');
+  if (in_brackets) host = host.substr(1, host.size() - 2);
+  if (!port || *port < 1 || *port > 65535 || host.empty() || host == "0.0.0.0" || host == "::" ||
+      host.find_first_not_of(in_brackets ? "0123456789abcdefABCDEF:" : kOfNames) !=
+          std::string::npos) {
+    throw Error(Errc::usage, "--address " + in_quotes(text) +
+                                 " must be the name under which the sites reach this machine, "
+                                 "and a port, as in centre.example.org:8443");
+  }
+  return {host, static_cast<int>(*port)};
+}
+
+std::vector<std::string> prepare_centre(const fs::path& state, const PublicAddress& address,
+                                        const std::vector<std::string>& sites) {
+  for (const std::string& site : sites) {
+    if (sums::is_site_name(site) && site != sums::kLead) continue;
+    throw Error(Errc::usage, in_quotes(site) +
+                                 " cannot name a site; use 1 to 64 letters, digits, - and _, but "
+                                 "not \"lead\"");
+  }
+  const std::string certificate = prepare_tls(tls_folder_in(state), address);
+  std::vector<std::string> lines;
+  const auto add = [&](const std::string& name, const fs::path& file, const PublicAddress& to,
+                       Role role) {
+    lines.push_back(name + ": " +
+                    invite(state, file, {name, "https://" + to.text(), certificate, ""}, role));
+  };
+  for (const std::string& site : sites)
+    add(site, state / "invitations" / (site + ".json"), address, kSite);
+  add(sums::kLead, state / "lead.json", {"127.0.0.1", address.port}, kSubmit);
+  return lines;
+}
+
+}  // namespace frag::aggregator

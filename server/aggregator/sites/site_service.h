@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The endpoints for jobs of sites (docs/reference/sums.md), and the thread that adds their parts.
+//
+// Thread-safe. One mutex guards the board; parts are received and added outside of it.
+#pragma once
+
+#include <condition_variable>
+#include <functional>
+#include <mutex>
+#include <string>
+#include <thread>
+
+#include "libfrag/http/server/router.h"
+#include "libfrag/sums/board.h"
+#include "server/aggregator/authorizer.h"
+#include "server/aggregator/upload_slots.h"
+
+namespace frag::aggregator {
+
+class SiteService {
+ public:
+  // Resumes from `folder`. `authorizer` and `slots` must outlive it.
+  SiteService(const std::filesystem::path& folder, sums::Clock clock, Authorizer& authorizer,
+              UploadSlots& slots);
+  ~SiteService();
+  SiteService(const SiteService&) = delete;
+  SiteService& operator=(const SiteService&) = delete;
+
+  void add_routes(http::Router& router);
+  // Ends all long polls.
+  void stop();
+
+ private:
+  http::Response status(http::Request& request);
+  http::Response submit(http::Request& request);
+  http::Response ask(http::Request& request);
+  http::Response end(http::Request& request);
+  http::Response put_file(http::Request& request);
+  http::Response get_file(http::Request& request);
+  http::Response get_sum(http::Request& request);
+  http::Response get_total(http::Request& request);
+  http::Response turn(http::Request& request);
+  http::Response answer(http::Request& request);
+  http::Response put_part(http::Request& request);
+
+  // Calls `use()` under the mutex, and then wakes all that wait.
+  template <class Use>
+  auto change(const Use& use);
+  // Answers with `view()` once its tag differs from the request's `seen`, or after some seconds.
+  http::Response poll(const http::Request& request, const std::function<Json()>& view);
+
+  void run_background();
+  void add(std::unique_lock<std::mutex>& lock);
+
+  Authorizer& authorizer_;
+  UploadSlots& slots_;
+
+  std::mutex mutex_;  // guards all below
+  std::condition_variable changed_;
+  sums::Board board_;
+  std::string trouble_;  // what keeps the board from continuing, such as a full disk
+  bool stopping_ = false;
+  std::thread background_;
+};
+
+}  // namespace frag::aggregator
