@@ -46,6 +46,17 @@ frag_library(watching O1
           jobs/watching/job_watch.cc
   USES link records)
 
+# Jobs of sites, apart from images and networks.
+frag_library(sites_link O1
+  SOURCES sites/link/asker.cc sites/link/attendant.cc sites/link/sites_link.cc
+          sites/link/sites_table.cc
+  USES link records sums)
+frag_library(site_numbers
+  SOURCES sites/numbers/floor_folds.cc sites/numbers/moments.cc sites/numbers/summed_change.cc
+          sites/numbers/summed_ridge.cc sites/numbers/tally.cc sites/site_task.cc
+  USES dataset rounds sums verdict
+  LIBRARIES opencv_core)
+
 # A work unit of BOINC, on a volunteer's machine and at the project.
 frag_library(boinc O1
   SOURCES jobs/boinc/client_link.cc jobs/boinc/slot.cc
@@ -151,21 +162,28 @@ if(FRAG_TRAINER)
             automatic/with_encoder.cc
     USES training preparing recipe_options)
 
+  frag_library(sites O1
+    SOURCES sites/lead/joint_model.cc sites/lead/lead.cc sites/lead/sites_report.cc
+            sites/lead/starting_weights.cc sites/lead/study_file.cc sites/site/exchange_work.cc
+            sites/site/leaving.cc sites/site/rounds_work.cc sites/site/site.cc
+            sites/site/site_data.cc
+    USES automatic site_numbers sites_link)
+
   # Commands that compute are a program of their own, because LibTorch is slow to load. fragtrain
   # starts it.
   frag_program(fragtrain-learn HELPER
     SOURCES commands/aggregator_options.cc commands/auto.cc commands/boinc.cc commands/embed.cc
             commands/encoder_options.cc commands/eval.cc commands/export.cc commands/fit.cc
             commands/learn_main.cc commands/models.cc commands/predict.cc commands/probe.cc
-            commands/report.cc commands/simulate.cc commands/submit.cc commands/sweep.cc
-            commands/task.cc commands/up.cc commands/worker.cc
-    USES automatic blas boinc cli image
+            commands/report.cc commands/simulate.cc commands/sites.cc commands/submit.cc
+            commands/sweep.cc commands/task.cc commands/up.cc commands/worker.cc
+    USES blas boinc cli image sites
     LIBRARIES c10)  # for c10::Error in commands/learn_main.cc
   target_include_directories(fragtrain-learn SYSTEM PRIVATE ${TORCH_INCLUDE_DIRS})
 
   frag_program(fragtrain
     SOURCES commands/aggregator_options.cc commands/control.cc commands/main.cc commands/status.cc
-    USES watching cli)
+    USES cli sites_link watching)
   add_dependencies(fragtrain fragtrain-learn)
   file(RELATIVE_PATH learn_path /${CMAKE_INSTALL_BINDIR} /${FRAG_HELPER_DIR}/fragtrain-learn)
   target_compile_definitions(fragtrain PRIVATE FRAG_LEARN_PATH="${learn_path}")

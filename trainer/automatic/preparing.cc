@@ -86,13 +86,15 @@ void copy_for_model(const DataRequest& request, const fs::path& model, PreparedD
   data.folder = std::make_unique<const DatasetFolder>(dataset);
 }
 
-void open_for_model(const fs::path& dataset, const fs::path& model, PreparedData& data) {
+void open_for_model(const DataRequest& request, const fs::path& model, PreparedData& data) {
+  const fs::path dataset = request.places.front();
   if (lies_within(model, dataset)) {
     throw Error(Errc::usage, model.string() + " is within the dataset " + dataset.string() +
                                  "; give the model a folder of its own with -o");
   }
   data.folder = std::make_unique<const DatasetFolder>(dataset);
-  require_two_classes(data.folder->catalog().classes(), data.folder->catalog().recipe().labels);
+  const Catalog& catalog = data.folder->catalog();
+  if (!request.allows_one_class) require_two_classes(catalog.classes(), catalog.recipe().labels);
   const fs::path own = model / kModelDataset;
   if (fs::exists(own) && !fs::equivalent(own, dataset))
     data.notes.push_back(own.string() + " is from an earlier run and is not used");
@@ -158,7 +160,7 @@ PreparedData prepare_data(const DataRequest& request, const fs::path& model, Cho
     require_no_recipe(request);
     if (kind == DataKind::mirrors) copy_for_model(request, model, data);
     if (kind == DataKind::dataset) {
-      open_for_model(request.places.front(), model, data);
+      open_for_model(request, model, data);
       request.before_writing();
     }
     describe_given(data.folder->catalog(), choices, data);

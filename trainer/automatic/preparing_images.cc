@@ -221,7 +221,7 @@ bool cut_for_model(const DataRequest& request, const fs::path& model, Choices& c
   const Recipe provisional = with_auto_defaults(request, false).provisional();
   const Survey survey = survey_for_model(images, provisional);
   require_apart(images, fs::absolute(model), survey.scan);
-  require_two_classes_in(survey, provisional.labels);
+  if (!request.allows_one_class) require_two_classes_in(survey, provisional.labels);
   const SlideCount slides = count_slides(survey);
   const SettledRecipe settled =
       settle_recipe(with_auto_defaults(request, slides.are_usual()), survey);
@@ -247,7 +247,8 @@ bool cut_for_model(const DataRequest& request, const fs::path& model, Choices& c
     hints.push_back(count_of(result.skipped.size(), "image") + " left out, for example " +
                     result.skipped.front().name + ": " + result.skipped.front().reason);
   }
-  require_two_classes(catalog.classes(), options.recipe.labels, hints);
+  if (!request.allows_one_class)
+    require_two_classes(catalog.classes(), options.recipe.labels, hints);
   data.columns = columns_by_source(survey, catalog.sources());
   data.skipped = std::move(result.skipped);
   data.notes = std::move(result.notes);

@@ -34,6 +34,7 @@ struct DataRequest {
   std::optional<std::uint64_t> seed{};  // of the split, if it cuts
   bool keeps_groups = false;            // the dataset does not get the united groups of copies
   std::function<void()> before_writing = [] {};  // called once, when the images are accepted
+  bool allows_one_class = false;
 };
 
 struct PreparedData {

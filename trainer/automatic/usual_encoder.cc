@@ -19,6 +19,15 @@ bool is_trouble_with_hub(const Error& error) {
 
 }  // namespace
 
+Pretrained read_usual_encoder(EncoderRequest& request) {
+  request.from = std::string(kUsualEncoder) + "@" + kUsualCommit;
+  Pretrained pretrained = read_encoder(request);
+  if (pretrained.digest == kUsualDigest) return pretrained;
+  throw Error(Errc::bad_input, std::string("the weights of ") + kUsualEncoder +
+                                   " in the hub's cache have another digest than expected; remove "
+                                   "them there, or name an encoder with --from");
+}
+
 std::unique_ptr<Encoder> open_encoder(EncoderRequest request, std::optional<Pretrained> named,
                                       const Catalog& catalog, Choices& choices,
                                       std::string& problem) {
@@ -34,10 +43,10 @@ std::unique_ptr<Encoder> open_encoder(EncoderRequest request, std::optional<Pret
         "three channels, as in --channels 0,1,4";
     return nullptr;
   }
-  request.from = std::string(kUsualEncoder) + "@" + kUsualCommit;
   std::unique_ptr<Encoder> encoder;
   try {
-    encoder = std::make_unique<Encoder>(request, catalog);
+    Pretrained usual = read_usual_encoder(request);
+    encoder = std::make_unique<Encoder>(request, std::move(usual), catalog);
   } catch (const Error& error) {
     if (!is_trouble_with_hub(error)) throw;
     choices.add({"encoder", "none", "the Hugging Face hub does not deliver DINOv2-S"});
@@ -48,12 +57,6 @@ std::unique_ptr<Encoder> open_encoder(EncoderRequest request, std::optional<Pret
               kUsualEncoder +
               " into a folder, and add --from FOLDER --force. The cause: " + error.what();
     return nullptr;
-  }
-  if (encoder->pretrained().digest != kUsualDigest) {
-    throw Error(Errc::bad_input,
-                std::string("the weights of ") + kUsualEncoder +
-                    " in the hub's cache have another digest than expected; remove "
-                    "them there, or name an encoder with --from");
   }
   choices.add({"encoder", "DINOv2-S", "it suits most kinds of images; --from names another"});
   return encoder;

@@ -12,6 +12,9 @@
 
 namespace frag::trainer {
 
+// DINOv2-S, which `request` then names. Errors as read_encoder().
+Pretrained read_usual_encoder(EncoderRequest& request);
+
 // The encoder with the weights `named`, or else DINOv2-S. Null if that one cannot be had or
 // does not suit the images; `problem` then says why, and what to do. Errors as Encoder.
 std::unique_ptr<Encoder> open_encoder(EncoderRequest request, std::optional<Pretrained> named,

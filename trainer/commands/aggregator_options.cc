@@ -11,8 +11,8 @@ void add_aggregator(cli::Command& command, std::string& aggregator) {
   cli::add_connection_options(command);
 }
 
-void add_job(cli::Command& command, std::optional<std::int64_t>& job) {
-  command.option("--job", job, "Number of the job").positive().default_text("the newest");
+cli::Option add_job(cli::Command& command, std::optional<std::int64_t>& job) {
+  return command.option("--job", job, "Number of the job").positive().default_text("the newest");
 }
 
 void add_token(cli::Command& command, std::string& token, const std::string& role) {

@@ -35,6 +35,8 @@ void add_worker(cli::Command& program);
 void add_task(cli::Command& program);
 void add_boinc(cli::Command& program);
 void add_submit(cli::Command& program);
+void add_lead(cli::Command& program);
+void add_site(cli::Command& program);
 void add_up(cli::Command& program);
 void add_simulate(cli::Command& program);
 void add_control(cli::Command& program);
@@ -54,7 +56,7 @@ void set_action(cli::Command& command, std::function<void()> action);
 void add_aggregator(cli::Command& command, std::string& aggregator);
 
 // --job; if it is not given, `job` stays empty.
-void add_job(cli::Command& command, std::optional<std::int64_t>& job);
+cli::Option add_job(cli::Command& command, std::optional<std::int64_t>& job);
 
 // --token, or FRAG_TOKEN in the environment: other users of a machine can read command lines.
 // `role` is the role that the command needs, for the help: "the role submit".

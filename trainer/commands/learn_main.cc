@@ -167,6 +167,8 @@ int main(int argc, char** argv) {
   frag::trainer::add_simulate(program);
   frag::trainer::add_submit(program);
   frag::trainer::add_up(program);
+  frag::trainer::add_lead(program);
+  frag::trainer::add_site(program);
   frag::trainer::add_models(program);
   frag::trainer::add_doctor(program);
   return frag::cli::run_program(program, argc, argv);

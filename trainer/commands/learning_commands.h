@@ -33,6 +33,8 @@ inline constexpr LearningCommand kLearningCommands[] = {
     {"simulate", "Simulate a job in virtual time to choose its settings"},
     {"submit", "Submit a job to an aggregator"},
     {"up", "Run a job on this machine, with its own mirror, aggregator and workers"},
+    {"lead", "Make one classifier from the images of several sites, which keep them"},
+    {"site", "Take part in such a job with images that stay on this machine"},
     {"doctor", "Show what networks are computed on; frag doctor shows more"},
 };
 

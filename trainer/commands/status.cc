@@ -4,11 +4,14 @@
 #include <optional>
 
 #include "libfrag/base/file.h"
+#include "libfrag/cli/connection_options.h"
 #include "libfrag/weights/optimiser_tensors.h"
 #include "trainer/commands/commands.h"
 #include "trainer/jobs/link/aggregator_link.h"
 #include "trainer/jobs/watching/job_table.h"
 #include "trainer/jobs/watching/job_watch.h"
+#include "trainer/sites/link/sites_link.h"
+#include "trainer/sites/link/sites_table.h"
 
 namespace frag::trainer {
 namespace {
@@ -20,6 +23,7 @@ struct StatusArguments {
   std::optional<std::int64_t> job;  // absent: the newest
   bool json = false;
   bool watch = false;
+  std::string invitation;
 };
 
 // Other programs would not know that the moving averages are the result.
@@ -29,7 +33,15 @@ std::string for_use(std::string version) {
   return rounds::write_weights(rounds::trained_network(rounds::read_weights(file)));
 }
 
+void show_sites(const StatusArguments& arguments) {
+  const Json status = SitesLink(sums::read_invitation(arguments.invitation)).status();
+  std::fputs((arguments.json ? json_text(status, 2) + "\n" : format_sites(status)).c_str(), stdout);
+}
+
 void run(const StatusArguments& arguments) {
+  if (!arguments.invitation.empty()) return show_sites(arguments);
+  if (arguments.aggregator.empty())
+    throw cli::MissingError("--aggregator is required; for a job of sites, give --invitation");
   AggregatorLink link(arguments.aggregator, arguments.token);
   if (arguments.watch) {
     return watch_job(link, arguments.job, arguments.json ? WatchStyle::json : style_of_output());
@@ -57,10 +69,20 @@ void add_status(cli::Command& program) {
   cli::Command& command = program.command(
       "status", "Show a job's rounds and workers, and fetch its newest weights",
       "fragtrain status --aggregator http://127.0.0.1:8090 --weights newest.safetensors\n"
-      "  fragtrain status --aggregator http://127.0.0.1:8090 --watch");
+      "  fragtrain status --aggregator http://127.0.0.1:8090 --watch\n"
+      "  fragtrain status --invitation centre/lead.json");
   const auto arguments = std::make_shared<StatusArguments>();
-  add_aggregator(command, arguments->aggregator);
-  add_job(command, arguments->job);
+  const cli::Option aggregator = command
+                                     .option("--aggregator", arguments->aggregator,
+                                             "Address of the aggregator (http://HOST:PORT)")
+                                     .value_name("URL");
+  cli::Option invitation = command
+                               .option("--invitation", arguments->invitation,
+                                       "Show the job of sites at this invitation's centre")
+                               .value_name("FILE")
+                               .excludes(aggregator);
+  cli::add_connection_options(command);
+  invitation.excludes(add_job(command, arguments->job));
   const cli::Option weights =
       command.option("--weights", arguments->weights, "Write the job's newest weights to this file")
           .value_name("FILE");
@@ -68,7 +90,9 @@ void add_status(cli::Command& program) {
       .flag("--watch", arguments->watch,
             "Follow the job until it ends; on a terminal the status is updated in place, otherwise "
             "each change adds a line")
-      .excludes(weights);
+      .excludes(weights)
+      .excludes(invitation);
+  invitation.excludes(weights);
   command.flag("--json", arguments->json, "Print JSON; with --watch, one line per change");
   add_token(command, arguments->token, "any role");
   command.action([arguments] { run(*arguments); });

@@ -54,7 +54,11 @@ std::optional<ModuleFile> take_module(JobTable& table) {
 }  // namespace
 
 JobFile parse_job_file(std::string_view toml, const std::string& name, const std::string& mirror) {
-  JobTable table(parse_toml(toml, name), name);
+  return job_file_of(parse_toml(toml, name), name, mirror);
+}
+
+JobFile job_file_of(const TomlValue& toml, const std::string& name, const std::string& mirror) {
+  JobTable table(toml, name);
   Json& json = table.json;
   if (!mirror.empty()) json["mirrors"] = Json::array({mirror});
   std::optional<Pretrained> pretrained = take_pretrained(table);

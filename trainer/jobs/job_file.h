@@ -27,6 +27,7 @@ struct JobFile : JobSettings {
 JobFile parse_job_file(std::string_view toml, const std::string& name,
                        const std::string& mirror = "");
 
+JobFile job_file_of(const TomlValue& toml, const std::string& name, const std::string& mirror);
 JobFile read_job_file(const std::filesystem::path& path, const std::string& mirror = "");
 
 }  // namespace frag::trainer

@@ -44,7 +44,8 @@ Network first_network(const JobFile& file, const JobData& data) {
   return network;
 }
 
-// Also refuses settings that do not suit the network, which every worker would do.
+}  // namespace
+
 std::string first_weights(Network& network, const rounds::JobSpec& job) {
   rounds::Lease lease;
   lease.local = job.local;
@@ -53,8 +54,6 @@ std::string first_weights(Network& network, const rounds::JobSpec& job) {
   if (!sends_optimiser(job.local)) return network.weights();
   return rounds::write_weights(with_optimiser(network.numbers(), training, job.local.state));
 }
-
-}  // namespace
 
 void choose_schedule(PreparedJob& job) {
   if (job.usual_schedule) set_usual_schedule(job.job, steps_per_round(job.job, *job.sampler));

@@ -30,4 +30,8 @@ PreparedJob prepare_job(const JobFile& file, const std::vector<std::string>& pla
 // Chooses the schedule by the job's length, unless its file has one.
 void choose_schedule(PreparedJob& job);
 
+// The file that a job with this network begins with. Also refuses settings that do not suit the
+// network, which every worker would do.
+std::string first_weights(Network& network, const rounds::JobSpec& job);
+
 }  // namespace frag::trainer

@@ -36,6 +36,8 @@ struct ClientOptions {
   std::function<bool()> cancelled{};
   // If set, a Downloader waits when a server limits requests, and then repeats its request.
   std::shared_ptr<RateLimits> limits{};
+  // The only certificate to trust, in PEM; empty: those of connection.h.
+  std::string authority{};
 };
 
 // Thrown when a server sends more than was asked for.

@@ -154,6 +154,13 @@ void set_common(CURL* easy, const FileRequest& request, const ClientOptions& opt
   const std::string& authorities =
       request.authorities.empty() ? shared.authorities : request.authorities;
   if (!authorities.empty()) curl_easy_setopt(easy, CURLOPT_CAINFO, authorities.c_str());
+  if (!options.authority.empty()) {
+    curl_blob only{const_cast<char*>(options.authority.data()), options.authority.size(),
+                   CURL_BLOB_COPY};
+    curl_easy_setopt(easy, CURLOPT_CAINFO_BLOB, &only);
+    curl_easy_setopt(easy, CURLOPT_CAINFO, nullptr);
+    curl_easy_setopt(easy, CURLOPT_CAPATH, nullptr);
+  }
   if (!shared.certificate.empty())
     curl_easy_setopt(easy, CURLOPT_SSLCERT, shared.certificate.c_str());
   if (!shared.key.empty()) curl_easy_setopt(easy, CURLOPT_SSLKEY, shared.key.c_str());

@@ -59,6 +59,7 @@ struct Verdict {
   std::vector<DoubtfulLabel> doubtful;  // the most doubtful first
   std::vector<VerdictWarning> warnings;
   bool on_seen_items = false;  // training has used some, so the accuracy promises nothing
+  bool judges_labels = true;   // else `doubtful` is empty because the items are unknown
 };
 
 }  // namespace frag::trainer

@@ -140,7 +140,7 @@ std::vector<std::string> outlook_sentences(const Verdict& verdict) {
 }
 
 std::string doubt_sentence(const Verdict& verdict) {
-  if (!verdict.accuracy || verdict.no_better_than_chance) return "";
+  if (!verdict.accuracy || verdict.no_better_than_chance || !verdict.judges_labels) return "";
   if (verdict.doubtful.empty()) return "No label looks wrong.";
   const std::size_t count = verdict.doubtful.size();
   return count_of(count, "label") +

@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The two ways from first weights to a joint model. Both continue where an earlier call has ended.
+#pragma once
+
+#include <filesystem>
+#include <string>
+#include <vector>
+
+#include "trainer/automatic/choices.h"
+#include "trainer/sites/link/asker.h"
+#include "trainer/sites/site_task.h"
+
+namespace frag::trainer {
+
+struct JointModel {
+  std::string weights;  // a complete file
+  Total test;           // the sites' tallies, and their scores as notes
+  std::vector<std::string> warnings = {};
+};
+
+// Two sums: features, and a test. Errc::bad_input if the sites have fewer than two classes.
+JointModel by_one_exchange(Asker& asker, const SiteTask& task, const std::string& encoder,
+                           Choices& choices);
+
+// A sum per round, and a test. Keeps the newest weights and the rule's memory in `progress`.
+JointModel by_rounds(Asker& asker, const SiteTask& task, const std::string& first,
+                     const std::filesystem::path& progress, Choices& choices);
+
+}  // namespace frag::trainer

@@ -1,0 +1,167 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/sites/lead/sites_report.h"
+
+#include <algorithm>
+
+#include "libfrag/base/text.h"
+#include "libfrag/cli/help.h"
+#include "libfrag/pages/html.h"
+#include "libfrag/records/text_table.h"
+#include "trainer/evaluation/verdict/verdict.h"
+#include "trainer/evaluation/verdict/wording.h"
+#include "trainer/runs/reporting/charts.h"
+#include "trainer/runs/reporting/verdict_section.h"
+#include "trainer/sites/link/sites_table.h"
+
+namespace frag::trainer {
+namespace {
+
+using Cells = std::vector<std::string>;
+
+constexpr const char* kComparisonNote =
+    "Each site has tested on its own held-out groups. For \"joint\" and \"alone\", both models "
+    "choose among that site's classes only.";
+constexpr const char* kSitesStyle = R"(
+header .verdict { font-size: 1.3rem; margin-top: 1rem; }
+tbody th, td { overflow-wrap: anywhere; }
+td .bar { width: 5rem; margin-left: .5rem; }
+)";
+
+// Classes, groups, accuracy, joint, alone, and the word for both.
+Cells cells_of_site(const SiteResult& site) {
+  if (!site.score)
+    return {"", "", "", "", "", site.has_tested ? "too few groups to test" : "has missed the test"};
+  const SiteScore& score = *site.score;
+  Cells cells{format_count(score.classes), format_count(score.groups),
+              percent_text(score.accuracy)};
+  const Cells compared =
+      score.comparison ? Cells{percent_text(score.comparison->joint),
+                               percent_text(score.comparison->alone), score.comparison->word()}
+                       : Cells{"", "", "not compared"};
+  cells.insert(cells.end(), compared.begin(), compared.end());
+  return cells;
+}
+
+std::string each_site_part(const SitesResult& result) {
+  std::vector<Cells> rows;
+  std::vector<ChartBar> bars;
+  if (const auto& all = result.verdict.accuracy)
+    bars.push_back({"All sites", all->value, all->interval});
+  for (const SiteResult& site : result.sites) {
+    rows.push_back(cells_of_site(site));
+    rows.back().insert(rows.back().begin(), html_text(site.name));
+    if (site.score)
+      bars.push_back({short_name(site.name, 12), site.score->accuracy, site.score->interval});
+  }
+  const Cells headings{"Site",   "#Classes", "#Groups",           "#Accuracy",
+                       "#Joint", "#Alone",   "The joint model is"};
+  const char* const caption = "Balanced accuracy of the joint model, with 95\u00a0% intervals.";
+  return "<h2>Each site</h2>\n" + html_table(kComparisonNote, headings, rows) +
+         (bars.empty() ? "" : html_share_chart(caption, bars));
+}
+
+std::string site_classes_part(const Verdict& verdict) {
+  std::vector<Cells> rows;
+  for (const std::uint32_t c : classes_by_recall(verdict)) {
+    const ClassVerdict& one = verdict.classes[c];
+    const double recall = one.recall.value_or(0);
+    rows.push_back({html_text(one.name), format_count(one.items), format_count(one.groups),
+                    percent_text(recall) + html_bar(recall),
+                    html_text(mistakes_text(verdict, one, 40))});
+  }
+  if (rows.empty()) return "";
+  return "<h2>Classes</h2>\n" +
+         html_table("Over all sites. Recall is the share of a class that the model recognises.",
+                    {"Class", "#Count", "#Groups", "#Recall", "Mistaken for"}, rows);
+}
+
+// A site measures the weights that a round begins with.
+std::string curves_part(const SitesResult& result) {
+  std::vector<double> places;
+  std::vector<ChartLine> lines;
+  for (const SiteResult& site : result.sites) lines.push_back({site.name, {}});
+  double round = 0;
+  for (const Json& sum : result.status.at("sums")) {
+    if (sum.at("stage") != "done") continue;
+    std::vector<std::optional<double>> values;
+    for (const ChartLine& line : lines) {
+      const Json value = sum.at("notes").value(line.name, Json::object()).value("accuracy", Json());
+      values.push_back(value.is_number() ? std::optional(value.get<double>()) : std::nullopt);
+    }
+    const double place = round++;
+    if (std::ranges::none_of(values, [](const auto& one) { return one.has_value(); })) continue;
+    places.push_back(place);
+    for (std::size_t i = 0; i < lines.size(); ++i) lines[i].values.push_back(values[i]);
+  }
+  if (places.size() < 2) return "";
+  std::string html = "<h2>Rounds</h2>\n";
+  for (auto first = lines.begin(); first != lines.end();) {
+    const auto end = first + std::min<std::ptrdiff_t>(kMostChartLines, lines.end() - first);
+    html += html_line_chart("Balanced accuracy on each site's held-out groups.", places,
+                            {first, end}, ChartRange::share, "round");
+    first = end;
+  }
+  return html;
+}
+
+std::string attendance_part(const Json& status) {
+  const bool is_secure = status.at("secure") == true;
+  std::vector<Cells> rows;
+  for (const Json& site : status.at("sites")) {
+    const auto text = [&](const char* key) { return html_text(site.at(key).get<std::string>()); };
+    rows.push_back({text("name"),
+                    format_count(site.at("counted")) + " of " + format_count(status.at("done")),
+                    format_bytes(site.at("bytes")), text("missed")});
+    if (is_secure) rows.back().push_back("<code>" + text("fingerprint") + "</code>");
+  }
+  Cells headings{"Site", "#Counted", "#Sent", "Missed"};
+  if (is_secure) headings.emplace_back("Key");
+  return "<h2>Attendance</h2>\n" +
+         html_table(is_secure ? "The sums were secure: the centre has learned only their totals."
+                              : "The sums were plain: the centre could read each site's part.",
+                    headings, rows);
+}
+
+}  // namespace
+
+Json sites_json(const SitesResult& result) {
+  Json sites = Json::array();
+  for (const SiteResult& site : result.sites) {
+    sites.push_back({{"name", site.name}, {"joint_is", cells_of_site(site).back()}});
+    sites.back().update(to_json(site.score));
+  }
+  return sites;
+}
+
+std::string format_sites_result(const SitesResult& result) {
+  TextTable table(
+      {"site", "classes", "groups", "accuracy", "joint", "alone", "the joint model is"});
+  for (const SiteResult& site : result.sites) {
+    Cells cells = cells_of_site(site);
+    cells.insert(cells.begin(), site.name);
+    table.add(std::move(cells));
+  }
+  std::string text = format_verdict(result.verdict) + "\n" +
+                     cli::wrapped(kComparisonNote, kTerminalWidth, 0, 0) + "\n" + table.text() +
+                     "\n" + format_attendance(result.status);
+  for (const std::string& warning : result.warnings)
+    text += cli::wrapped("warning: " + warning, kTerminalWidth, 2, 0) + "\n";
+  return text;
+}
+
+std::string sites_report(const SitesResult& result, const Choices& choices) {
+  std::string warnings = html_verdict_warnings(result.verdict);
+  for (const std::string& warning : result.warnings) warnings += html_warning(warning);
+  std::vector<Cells> chosen;
+  for (const Choice& choice : choices.all())
+    chosen.push_back({html_text(choice.topic), html_text(choice.chosen), html_text(choice.reason)});
+  return html_page(
+      result.name, std::string(kChartStyle) + kSitesStyle,
+      "<h1>" + html_text(result.name) + "</h1>\n" + html_verdict_summary(result.verdict),
+      (warnings.empty() ? "" : "<h2>Warnings</h2>\n" + warnings) + each_site_part(result) +
+          site_classes_part(result.verdict) + curves_part(result) + attendance_part(result.status) +
+          "<h2>Choices</h2>\n" +
+          html_table("How the model was made", {"Topic", "Chosen", "Reason"}, chosen));
+}
+
+}  // namespace frag::trainer

@@ -1,0 +1,176 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/sites/lead/starting_weights.h"
+
+#include <algorithm>
+
+#include "libfrag/base/file.h"
+#include "libfrag/base/random.h"
+#include "libfrag/base/text.h"
+#include "trainer/automatic/usual_encoder.h"
+#include "trainer/jobs/prepared_job.h"
+#include "trainer/sites/numbers/summed_change.h"
+#include "trainer/viewing/classifier.h"
+
+namespace frag::trainer {
+namespace {
+
+constexpr double kMiddleLevel = 127.5, kLevelDeviation = 64;
+
+// No list can say which images the sites have.
+TrainingRecord training_at_sites() {
+  return {.unrecorded = Unrecorded::any};
+}
+
+std::int64_t channels_of(const Recipe& recipe) {
+  if (!recipe.picked.empty()) return channels_of_picked(recipe.picked);
+  if (!recipe.channel_files.empty())
+    return channels_of_picked(PickedChannels(recipe.channel_files.size()));
+  return recipe.channels == Channels::gray ? 1 : 3;
+}
+
+ModelCard card_of_task(const SiteTask& task, const std::string& model, std::int64_t input) {
+  const std::int64_t channels = channels_of(task.recipe);
+  const auto each = [&](double value) {
+    return std::vector(static_cast<std::size_t>(channels), value);
+  };
+  return {.model = model,
+          .classes = task.classes,
+          .channels = channels,
+          .input = input,
+          .bits = static_cast<int>(task.recipe.bits),
+          .mean = each(kMiddleLevel),
+          .deviation = each(model_info(model).subtracts_mean_only ? 1 : kLevelDeviation),
+          .fragment = task.recipe.fit == Fit::whole ? 0 : task.recipe.tile,
+          .recipe = task.recipe,
+          .decoder = task.decoder,
+          .seen = {.trainings = {training_at_sites()}}};
+}
+
+// Our own weights hold digests of the images that they were trained on, which must not travel.
+void forget_images(Pretrained& pretrained) {
+  if (!pretrained.card) return;
+  pretrained.card->seen.trainings = {training_at_sites()};
+  pretrained.card->sources = {};
+}
+
+// Neighbours are correlated as in photographs, and channels mostly equal.
+FragmentSet smooth_noise(InputShape shape) {
+  constexpr int kImages = 64;
+  constexpr double kCorrelation = 0.9, kOwnShare = 0.25, kAmplitude = 40;
+  const auto edge = static_cast<std::size_t>(shape.edge);
+  SplitMix64 random(1);
+  const auto field = [&] {
+    std::vector<double> values(edge * edge);
+    for (double& value : values) value = random.uniform() - 0.5;
+    for (std::size_t i = 1; i < values.size(); ++i) values[i] += kCorrelation * values[i - 1];
+    for (std::size_t i = edge; i < values.size(); ++i) values[i] += kCorrelation * values[i - edge];
+    return values;
+  };
+  FragmentSet set(shape);
+  for (int number = 0; number < kImages; ++number) {
+    Image image(shape.edge, shape.edge, shape.channels, 8);
+    const std::vector<double> common = field();
+    for (std::int64_t c = 0; c < shape.channels; ++c) {
+      const std::vector<double> own = field();
+      for (std::int64_t i = 0; i < std::ssize(own); ++i) {
+        const double level = kMiddleLevel + kAmplitude * (common[i] + kOwnShare * own[i]);
+        image.row(i / shape.edge)[i % shape.edge * shape.channels + c] =
+            static_cast<std::uint8_t>(std::clamp(level, 0.0, 255.0));
+      }
+    }
+    set.add(image, 0, 0);
+  }
+  return set;
+}
+
+std::string encoder_of(const Study& study) {
+  EncoderRequest request{.from = study.from, .pooling = study.pooling, .joins_mean = true};
+  Pretrained pretrained = study.from.empty() ? read_usual_encoder(request) : read_encoder(request);
+  forget_images(pretrained);
+  const std::string model = model_of(pretrained, {});
+  const std::int64_t input = input_of(pretrained, model), tile = study.task.recipe.tile;
+  Network network = network_from(pretrained, card_of_task(study.task, model, input), 0);
+  if (network.feature_count() == 0)
+    throw Error(Errc::usage, model + " does not have one last linear layer; name another encoder");
+  ViewPlan plan{.scales = {}, .least_edge = 1, .most_edge = kMaxEdge};
+  if (study.views != StudyViews::tiles) plan.scales.push_back({.tile = 0, .input = input});
+  if (study.views != StudyViews::whole) {
+    plan.scales.push_back({.tile = tile,
+                           .input = network.input_near(input * 3 / 4),
+                           .most = study.tiles,
+                           .turned = true});
+  }
+  network.set_views(std::move(plan), std::nullopt);
+  return network.weights();
+}
+
+// Of a classifier with views for the same classes: the head whose views are most like fragments.
+Network with_head_of_views(const Study& study, const Pretrained& pretrained, std::size_t scale) {
+  const Classifier classifier =
+      classifier_of(rounds::parse_weights(read_file(pretrained.name)), pretrained.name);
+  const ModelCard& card = classifier.card();
+  const std::int64_t input = study.input.value_or(card.views.scales[scale].input);
+  Network network = network_from(pretrained, card_of_task(study.task, card.model, input), 0);
+  LinearHead head = classifier.heads[scale].classes;
+  for (float& one : head.weight) one /= static_cast<float>(card.temperature);
+  for (float& one : head.bias) one /= static_cast<float>(card.temperature);
+  network.set_head(head.weight, head.bias);
+  return network;
+}
+
+std::optional<std::size_t> scale_like_fragments(const Pretrained& pretrained,
+                                                const SiteTask& task) {
+  const std::optional<ModelCard>& card = pretrained.card;
+  if (!card || card->views.empty() || card->classes != task.classes) return std::nullopt;
+  const std::vector<ViewScale>& scales = card->views.scales;
+  const std::int64_t tile = task.recipe.fit == Fit::whole ? 0 : task.recipe.tile;
+  const auto distance = [&](const ViewScale& scale) { return std::abs(scale.tile - tile); };
+  return std::ranges::min_element(scales, {}, distance) - scales.begin();
+}
+
+Network network_of_rounds(Study& study, const rounds::JobSpec& job) {
+  const std::uint64_t seed = job.sample.seed;
+  if (!study.pretrained) {
+    const std::int64_t input = study.input.value_or(model_info(job.model).input);
+    Network network(card_of_task(study.task, job.model, input), seed);
+    network.fit_to(smooth_noise(network.input()));
+    return network;
+  }
+  Pretrained& pretrained = *study.pretrained;
+  forget_images(pretrained);
+  if (const auto scale = scale_like_fragments(pretrained, study.task))
+    return with_head_of_views(study, pretrained, *scale);
+  const std::int64_t input = study.input.value_or(input_of(pretrained, job.model));
+  return network_from(pretrained, card_of_task(study.task, job.model, input), seed);
+}
+
+}  // namespace
+
+std::string starting_weights(Study& study) {
+  if (!study.task.in_rounds) return encoder_of(study);
+  const rounds::JobSpec& job = *study.task.in_rounds;
+  Network network = network_of_rounds(study, job);
+  network.set_mixed_precision(job.local.precision != Precision::full);
+  return first_weights(network, job);
+}
+
+void complete_task(SiteTask& task, const std::string& weights) {
+  const rounds::WeightsFile file = rounds::parse_weights(weights);
+  if (task.in_rounds) {
+    task.length = change_length(file.layout);
+  } else {
+    const std::string what = "the encoder";
+    const Network network(model_card_from_json(file.layout.card, what), rounds::read_weights(file),
+                          what);
+    task.moments = {.classes = task.classes.size(),
+                    .scales = network.card().views.scales.size(),
+                    .width = static_cast<std::size_t>(network.feature_count())};
+    task.length = task.moments.length();
+  }
+  if (task.length <= sums::kMostNumbers) return;
+  throw Error(Errc::usage, "each site would send " +
+                               format_bytes(task.length * sizeof(std::int64_t)) +
+                               " at once, and the limit is 4 GiB; use a smaller model");
+}
+
+}  // namespace frag::trainer

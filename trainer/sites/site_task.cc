@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/sites/site_task.h"
+
+#include <cstring>
+
+#include "libfrag/base/fields.h"
+#include "libfrag/dataset/origin.h"
+#include "libfrag/sums/refusal.h"
+#include "libfrag/weights/model_weights.h"
+#include "trainer/sites/numbers/floor_folds.h"
+#include "trainer/sites/numbers/tally.h"
+
+namespace frag::trainer {
+namespace {
+
+// Changes with the folds, the views, and the meaning of the integers.
+constexpr int kSiteTaskVersion = 1;
+constexpr const char* kStepNames[] = {"features", "round", "test"};
+constexpr std::int64_t kWidestFeatures = 8192;
+
+void read_exchange(const Fields& fields, const Json& json, SiteTask& task) {
+  task.moments = {.classes = task.classes.size(),
+                  .scales = static_cast<std::size_t>(fields.integer("scales", 1, 2)),
+                  .width = static_cast<std::size_t>(fields.integer("width", 1, kWidestFeatures))};
+  task.ridge = {.penalties = json_get<std::vector<double>>(json, "penalties", "the job's task"),
+                .may_drop_scale = fields.truth("may_drop_scale")};
+  if (task.ridge.penalties.empty() || !(std::ranges::min(task.ridge.penalties) > 0))
+    fields.fail("penalties", "must hold numbers above 0");
+}
+
+}  // namespace
+
+Json to_json(const SiteTask& task) {
+  Json json{{"version", kSiteTaskVersion},
+            {"classes", task.classes},
+            {"recipe", fragment_recipe_json(task.recipe)},
+            {"decoder", static_cast<int>(task.decoder)},
+            {"alone", task.trains_alone},
+            {"length", task.length}};
+  if (task.in_rounds) {
+    json["rounds"] = rounds::to_json(*task.in_rounds);
+    return json;
+  }
+  json["scales"] = task.moments.scales;
+  json["width"] = task.moments.width;
+  json["penalties"] = task.ridge.penalties;
+  json["may_drop_scale"] = task.ridge.may_drop_scale;
+  return json;
+}
+
+SiteTask site_task_from_json(const Json& json) {
+  const Fields fields(json, "the job's task");
+  if (fields.count("version") != kSiteTaskVersion ||
+      fields.count("decoder") != static_cast<int>(kNewestDecoder))
+    throw sums::Refusal("it has another release of libfrag, " FRAG_VERSION, "install the lead's");
+  SiteTask task{.classes = fields.texts("classes"),
+                .recipe = fragment_recipe_from_json(fields.at("recipe"), "the job's recipe"),
+                .trains_alone = fields.truth("alone"),
+                .length = static_cast<std::uint64_t>(fields.count("length"))};
+  if (task.classes.size() < 2 || task.classes.size() > kMostSiteClasses)
+    fields.fail("classes", "must name 2 to 1,000 classes");
+  if (fields.has("rounds")) {
+    task.in_rounds = rounds::job_spec_from_json(fields.at("rounds"));
+  } else {
+    read_exchange(fields, json, task);
+  }
+  return task;
+}
+
+sums::Question question_of(const SiteOrder& order, const SiteTask& task) {
+  const std::string step = kStepNames[static_cast<int>(order.step)];
+  return {.title = order.step == SiteStep::round ? step + " " + std::to_string(order.round) : step,
+          .task = {{"step", step}, {"round", order.round}, {"counts", order.counts}},
+          .files = {},
+          .length = order.step == SiteStep::test ? tally_length(task.classes.size()) : task.length};
+}
+
+SiteOrder order_of(const sums::Question& question, const SiteTask& task) {
+  const Fields fields(question.task, question.title);
+  const std::int64_t last = task.in_rounds ? task.in_rounds->rounds : 0;
+  SiteOrder order{.step = fields.word<SiteStep>("step", kStepNames),
+                  .round = fields.integer("round", 0, last),
+                  .counts = json_get<std::vector<std::int64_t>>(question.task, "counts", "counts")};
+  const bool tests = order.step == SiteStep::test;
+  const SiteStep usual = task.in_rounds ? SiteStep::round : SiteStep::features;
+  if ((!tests && order.step != usual) || question.files.size() != (tests ? 2U : 1U) ||
+      (order.step == SiteStep::round) != (order.round > 0) ||
+      order.counts.size() != (tests && !task.in_rounds ? task.classes.size() : 0))
+    fields.fail("step", "does not belong to this job");
+  return order;
+}
+
+std::string bytes_of_heads(const std::vector<LinearHead>& heads) {
+  std::string bytes;
+  for (const LinearHead& head : heads)
+    bytes.append(rounds::bytes_of(head.weight)).append(rounds::bytes_of(head.bias));
+  return bytes;
+}
+
+std::vector<LinearHead> heads_from_bytes(std::string_view bytes, const MomentShape& shape) {
+  const std::size_t weights = shape.classes * shape.features();
+  if (bytes.size() != kSiteFolds * (weights + shape.classes) * sizeof(float) ||
+      rounds::first_not_finite(bytes))
+    throw Error(Errc::bad_input, "the lead's heads do not fit the job");
+  const auto take = [&](std::size_t count) {
+    std::vector<float> floats(count);
+    std::memcpy(floats.data(), bytes.data(), count * sizeof(float));
+    bytes.remove_prefix(count * sizeof(float));
+    return floats;
+  };
+  std::vector<LinearHead> heads;
+  while (!bytes.empty()) heads.push_back({take(weights), take(shape.classes)});
+  return heads;
+}
+
+}  // namespace frag::trainer
