@@ -27,7 +27,8 @@ set(per_instruction_set
     network/vectors/norm_loops.cc network/vectors/pooling.cc network/vectors/winograd_loops.cc)
 set_source_files_properties(${per_instruction_set} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 frag_library(vectors
-  SOURCES ${per_instruction_set} network/vectors/norm.cc network/vectors/winograd.cc
+  SOURCES ${per_instruction_set} network/vectors/filter_order.cc network/vectors/norm.cc
+          network/vectors/winograd.cc
   LIBRARIES hwy::hwy)
 if(FRAG_SANITIZE)
   target_compile_definitions(frag_vectors PRIVATE FRAG_SANITIZED)

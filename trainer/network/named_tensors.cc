@@ -7,6 +7,7 @@
 #include <set>
 
 #include "libfrag/weights/optimiser_tensors.h"
+#include "trainer/network/vectors/filter_order.h"
 
 namespace frag::trainer {
 
@@ -25,9 +26,27 @@ at::Tensor view_of(TensorNumbers& numbers, const TensorInfo& info) {
   return at::from_blob(numbers.floats.data(), info.shape, at::kFloat);
 }
 
+// LibTorch copies such a tensor from or into row-major order number by number.
+bool has_channels_last(const at::Tensor& tensor) {
+  return tensor.is_cpu() && tensor.scalar_type() == at::kFloat && tensor.dim() == 4 &&
+         !tensor.is_contiguous() && tensor.is_contiguous(at::MemoryFormat::ChannelsLast);
+}
+
+std::size_t channels_in(const TensorInfo& info) {
+  return static_cast<std::size_t>(info.shape[1]);
+}
+std::size_t taps_in(const TensorInfo& info) {
+  return static_cast<std::size_t>(info.shape[2] * info.shape[3]);
+}
+
 TensorNumbers numbers_of_tensor(const NamedTensor& named) {
   TensorNumbers numbers;
   const std::uint64_t count = named.info.elements();
+  if (has_channels_last(named.tensor)) {
+    numbers.floats = vectors::with_taps_last({named.tensor.data_ptr<float>(), count},
+                                             channels_in(named.info), taps_in(named.info));
+    return numbers;
+  }
   if (named.info.dtype == DType::i64) {
     numbers.integers.resize(count);
   } else {
@@ -81,7 +100,12 @@ void load_tensors(const std::vector<NamedTensor>& tensors, const ModelWeights& w
     // LibTorch has no views of constant numbers; this one is only read.
     auto& numbers =
         const_cast<TensorNumbers&>(weights.numbers.at(expect_tensor(weights.layout, info, what)));
-    if (info.elements() > 0) at::Tensor(tensor).copy_(view_of(numbers, info));
+    if (has_channels_last(tensor)) {
+      vectors::copy_with_channels_last(numbers.floats, channels_in(info), taps_in(info),
+                                       tensor.data_ptr<float>());
+    } else if (info.elements() > 0) {
+      at::Tensor(tensor).copy_(view_of(numbers, info));
+    }
     names.insert(info.name);
   }
   for (const TensorInfo& info : weights.layout.tensors) {

@@ -32,7 +32,14 @@ std::size_t on_body(char* data, std::size_t size, std::size_t count, void* user)
     const HeaderMap& headers = receiving.intake.headers();
     const auto tag = headers.find("etag");
     if (status == 200) *receiving.partial = {{}, tag == headers.end() ? "" : tag->second};
-    if (!headers.contains("content-length")) receiving.intake.limit(Client::kMostAnswer);
+    if (const auto stated = headers.find("content-length"); stated == headers.end()) {
+      receiving.intake.limit(Client::kMostAnswer);
+    } else if (status == 200) {
+      constexpr std::int64_t kMostReserved = std::int64_t{256} << 20;  // the server may lie
+      const std::int64_t length = parse_integer(stated->second).value_or(0);
+      receiving.partial->bytes.reserve(
+          static_cast<std::size_t>(std::clamp<std::int64_t>(length, 0, kMostReserved)));
+    }
   }
   return receiving.intake.take(bytes, receiving.partial->bytes);
 }
