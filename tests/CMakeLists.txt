@@ -127,6 +127,18 @@ if(FRAG_TESTS)
             trainer/jobs/link/retry_policy_test.cc trainer/jobs/watching/job_table_test.cc
             trainer/jobs/watching/job_view_test.cc
     USES watching http_server test_support)
+  frag_test(sums
+    SOURCES sums/board_test.cc sums/ciphers_test.cc sums/participant_test.cc
+    USES sums)
+  # Its name lets ./check --full run it under ThreadSanitizer.
+  frag_test(aggregator_sites
+    SOURCES trainer/sites/link/attendant_test.cc trainer/sites/link/faults_test.cc
+    USES aggregator sites_link
+    FULL trainer/sites/link/faults_test.cc)
+  frag_test(site_numbers
+    SOURCES trainer/sites/numbers/floor_folds_test.cc trainer/sites/numbers/summed_change_test.cc
+            trainer/sites/numbers/summed_ridge_test.cc trainer/sites/numbers/tally_test.cc
+    USES site_numbers)
   frag_test(preparing
     SOURCES cutting/auto_tile_test.cc trainer/automatic/preparing_test.cc
     USES api http_server mirror preparing test_support)

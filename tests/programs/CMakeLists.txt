@@ -70,6 +70,7 @@ if(FRAG_TRAINER)
     ARGS --check --programs ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
   frag_document_test(README.md RELEASE_ONLY README.md)
   frag_document_test(classifier.md FULL docs/tutorials/classifier.md)
+  frag_document_test(sites.md FULL docs/tutorials/sites.md)
   frag_document_test("the pages on models, evaluation and keeping" FULL
     docs/reference/models.md docs/reference/evaluation.md docs/how-to/keeping.md
     docs/explanation/results.md)
@@ -135,6 +136,12 @@ if(FRAG_TRAINER)
     frag_script_test("ranks meet across machines" RELEASE_ONLY
       SCRIPT fragtrain/launch_test.py ARGS machines)
   endif()
+  frag_script_test("sites make one model in one exchange" FULL
+    SCRIPT fragtrain/sites_test.py ARGS exchange)
+  frag_script_test("sites train in rounds despite interruptions" FULL
+    SCRIPT fragtrain/sites_test.py ARGS rounds)
+  frag_script_test("sites on other machines send nothing of their images" RELEASE_ONLY
+    SCRIPT fragtrain/sites_apart_test.py)
   frag_script_test("a task that was killed gives the same result" FULL
     SCRIPT fragtrain/task_kill_test.py)
   frag_script_test("fragboinc loses no lease when it is killed" FULL

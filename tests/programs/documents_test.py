@@ -24,6 +24,7 @@ SOURCE = os.environ["FRAG_SOURCE_DIR"]
 FOLDERS = (os.environ["FRAG_BIN_DIR"], os.path.dirname(sys.executable), os.environ["PATH"])
 ENVIRONMENT = dict(os.environ, PATH=":".join(FOLDERS))
 ENVIRONMENT.setdefault("HF_HUB_OFFLINE", "1")
+ENCODER = "python3 -c 'import site_jobs; site_jobs.train_encoder()' || exit\n"
 
 
 def read(document):
@@ -54,7 +55,9 @@ def run_commands(document, folder):
     script = "\n".join(["set -eu", *files, *blocks(document, "sh")])
     if ENVIRONMENT["HF_HUB_OFFLINE"] == "1":  # without an encoder, auto trains as long as it may
         script = re.sub(r"(?m)^fragtrain auto (?!.*--minutes)", r"\g<0>--minutes 1 ", script)
-    for port in ("8080", "8090"):
+        if "fragtrain lead" in script:  # sites need an encoder, so a small one stands in
+            script = ENCODER + script.replace("secure = true", 'secure = true\nfrom = "encoder"')
+    for port in ("8080", "8090", "8443"):
         script = script.replace(port, str(free_port()))
     # The output goes to a file: servers that outlive the shell would keep a pipe open.
     with open(os.path.join(folder, "output"), "w+") as log:

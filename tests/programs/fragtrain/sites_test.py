@@ -1,0 +1,240 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Jobs of sites, with the real programs, nginx and images.
+
+sites_test.py exchange   one exchange; sites that lack a class, differ, or are absent
+sites_test.py rounds     rounds, in which a site, the lead and the aggregator are interrupted
+"""
+
+import json
+import os
+import shutil
+import signal
+import sys
+import tempfile
+from contextlib import ExitStack
+from pathlib import Path
+
+from chromium import browser, open_tab
+from site_jobs import (
+    centre,
+    link_images,
+    run_study,
+    start_lead,
+    start_site,
+    tensors_of,
+    train_encoder,
+    write_study,
+)
+
+from programs import program
+
+SITES = ["north", "south", "east"]
+RECIPE = '[recipe]\ntile = 48\nangles = "0:270:90"\nchannels = "gray"\n'
+FIXED = 'from = "encoder"\npenalty = 0.5\nviews = "both"\n'
+
+
+def draw_sites():
+    """Returns the classes. Each site has ten images of each, but east lacks the last class."""
+    program("frag", "synth", "all", "--size", "160x128", "--per-class", 30)
+    classes = {one.name: sorted(one.iterdir()) for one in sorted(Path("all").glob("*/"))}
+    for i, site in enumerate(SITES):
+        own = list(classes)[: 2 if site == "east" else None]
+        link_images(site, {name: classes[name][i::3] for name in own})
+    for file in classes[list(classes)[-1]][2::3]:
+        file.unlink()
+    return list(classes)
+
+
+def status_of(state):
+    return json.loads(
+        program("fragtrain", "status", "--invitation", f"{state}/lead.json", "--json")
+    )
+
+
+def check_equal_to_pooled(classes):
+    made = {}
+    for name, flag, sites in [
+        ("secure", "true", SITES),
+        ("plain", "false", SITES),
+        ("pooled", "false", ["all"]),
+    ]:
+        study = write_study(f"{name}.toml", sites, classes, f"secure = {flag}\n{FIXED}{RECIPE}")
+        made[name] = run_study(f"{name}-centre", study, name, {site: site for site in sites})
+        assert "bit for bit" in program("fragagg", "replay", "--state", f"{name}-centre")
+    assert len({tensors_of(one["weights"]) for one in made.values()}) == 1
+    assert made["secure"]["verdict"] == made["plain"]["verdict"]
+    assert made["secure"] == json.loads(Path("secure/sites.json").read_text())
+    assert made["secure"]["verdict"]["items"] == 80
+    sites = made["secure"]["sites"]
+    assert [(one["name"], one["classes"], one["groups"]) for one in sites] == [
+        ("north", 3, 30),
+        ("south", 3, 30),
+        ("east", 2, 20),
+    ]
+    assert all(0 <= one["alone"] <= 1 and one["joint"] >= one["accuracy"] for one in sites)
+    at_site = Path("secure-centre/invitations/east.site/joint.safetensors")
+    assert at_site.read_bytes() == Path(made["secure"]["weights"]).read_bytes()
+
+    program("frag", "synth", "new", "--size", "160x128", "--per-class", 10, "--seed", 9)
+    images = json.loads(program("fragtrain", "predict", "secure", "new", "--json"))["images"]
+    assert sum(one["image"].startswith(one["class"] + "/") for one in images) >= 22, images
+    program("fragtrain", "export", "secure", "--to", "onnx", "-o", "joint.onnx")
+
+
+def check_second_total(classes):
+    """The same question among fewer sites would reveal the missing one."""
+    study = write_study("fewer.toml", SITES[:2], classes, f"{FIXED}{RECIPE}")
+    with centre("secure-centre", SITES), ExitStack() as stack:
+        lead = start_lead(stack, "secure-centre", study, "fewer")
+        assert "--again" in start_site(stack, "secure-centre", "north", "north").output(7)
+        lead.wait_until_it_says("north declines: it has answered this question before")
+        for site in SITES[:2]:
+            start_site(stack, "secure-centre", site, site, "--again")
+        lead.output()
+
+
+def check_dry_run(stack, classes):
+    shutil.copytree("north", "few", symlinks=True)
+    for file in sorted(Path("few", classes[0]).iterdir())[4:]:
+        file.unlink()
+    options = "--dry-run", "--json", "--withhold", classes[1]
+    listed = json.loads(start_site(stack, "centre", "north", "few", *options).output())
+    assert [one["withheld"] for one in listed["classes"]] == ["under 5 groups", "by --withhold", ""]
+    assert listed["leaves"][0]["masked"] and listed["leaves"][0]["bytes"] > 1000
+    assert any("no other site" in warning for warning in listed["warnings"])
+    assert set(status_of("centre")["sums"][0]["sites"].values()) == {"awaited"}
+
+
+def check_refusals(stack, lead):
+    program("frag", "cut", "south", "other.frag", "--tile", 64, "--contrast", "clahe")
+    assert "tile is 64, not 48" in start_site(stack, "centre", "odd", "other.frag").output(7)
+    lead.wait_until_it_says('contrast is "clahe", not "none"')
+    shutil.copytree("east", "typo", symlinks=True)
+    next(Path("typo").iterdir()).rename("typo/Mrs Miller")
+    assert "Mrs Miller" in start_site(stack, "centre", "east", "typo").output(7)
+    lead.wait_until_it_says("east declines: it has a class that the job does not name")
+    assert "Miller" not in json.dumps(status_of("centre"))
+    program("fragagg", "token", "revoke", "gone", "--state", "centre")
+    assert "revoked" in start_site(stack, "centre", "gone", "east").output(7)
+
+
+def check_page(url, words):
+    with browser() as chromium:
+        tab = open_tab(chromium, url)
+        tab.wait("document.getElementById('ask')?.hidden === false", "the question for a token")
+        token = json.loads(Path("centre/lead.json").read_text())["token"]
+        tab.value(f"document.getElementById('token').value = '{token}'")
+        tab.value("document.querySelector('#ask button').click()")
+        tab.wait("document.getElementById('sites').dataset.loaded", "the sites")
+        text = tab.value("document.body.innerText")
+        assert all(word in text for word in words), text
+        if folder := os.environ.get("FRAG_SCREENSHOTS"):
+            tab.look(1366, "light")
+            tab.screenshot(f"{folder}/sites-page.png")
+
+
+def check_odd_sites(classes):
+    """Five sites are named, and three give something; each of them once."""
+    sites = [*SITES, "odd", "gone"]
+    text = f'name = "<b>odd</b>"\nsecure = true\nquorum = 3\nwait_s = 0\n{FIXED}{RECIPE}'
+    study = write_study("odd.toml", sites, classes, text)
+    with centre("centre", sites) as (_, url), ExitStack() as stack:
+        lead = start_lead(stack, "centre", study, "odd")
+        check_dry_run(stack, classes)
+        check_refusals(stack, lead)
+        for site in SITES:
+            start_site(stack, "centre", site, site, "--force")
+        made = json.loads(lead.output())
+        assert tensors_of(made["weights"]) == tensors_of("pooled/weights.safetensors")
+        assert [one["counted"] for one in made["status"]["sites"]] == [2, 2, 2, 0, 0]
+        words = ["odd declines: its dataset has another recipe", "leaves out gone", "absent"]
+        shown = program("fragtrain", "status", "--invitation", "centre/invitations/north.json")
+        for text in made["text"], shown, Path(made["report"]).read_text():
+            assert all(word in " ".join(text.split()) for word in words), text
+        assert "<b>odd" not in Path(made["report"]).read_text()
+        check_page(url, [*words, "<b>odd</b>"])
+
+
+def exchange(classes):
+    train_encoder()
+    check_equal_to_pooled(classes)
+    check_second_total(classes)
+    check_odd_sites(classes)
+
+
+def rounds_study(name, sites, classes, top):
+    local = "[local]\nbatch = 20\n[sample]\ncount = 100\n"
+    return write_study(f"{name}.toml", sites, classes, f"input = 32\n{top}\n{local}{RECIPE}")
+
+
+def check_interruptions(classes):
+    """The lead and the aggregator are killed, which changes no bit of the result."""
+    plain = rounds_study("plain", SITES, classes, 'model = "fast"\nrounds = 5')
+    plain = run_study("plain-centre", plain, "plain", {site: site for site in SITES})
+    assert plain["verdict"]["balanced_accuracy"] > 0.6, plain["text"]
+    assert all("alone" in one for one in plain["sites"])
+    assert "<h2" in Path(plain["report"]).read_text().split("Each site")[-1].split("Rounds")[0]
+    study = rounds_study("secure", SITES, classes, 'model = "fast"\nrounds = 5\nsecure = true')
+    with ExitStack() as stack:
+        with centre("centre", SITES) as (aggregator, _):
+            lead = start_lead(stack, "centre", study, "secure")
+            sites = [start_site(stack, "centre", site, site) for site in SITES]
+            lead.wait_until_it_says("round 1: 3 of 3")
+            lead.kill()
+            assert "another job file" in start_lead(stack, "centre", "plain.toml", "secure").output(
+                2
+            )
+            lead = start_lead(stack, "centre", study, "secure")
+            sites[0].wait_until_it_says("round 3: sent")
+            aggregator.kill()
+        with centre("centre", SITES):
+            made = json.loads(lead.output())
+            assert all("Here the joint model" in site.output() for site in sites)
+    assert tensors_of(made["weights"]) == tensors_of(plain["weights"])
+    assert "2 sums repeated" in program("fragagg", "replay", "--state", "centre")
+
+
+def check_slow_site(classes):
+    study = rounds_study(
+        "slow", SITES, classes, "rounds = 3\nquorum = 2\nwait_s = 0\nalone = false"
+    )
+    with centre("slow-centre", SITES), ExitStack() as stack:
+        lead = start_lead(stack, "slow-centre", study, "slow")
+        slow = start_site(stack, "slow-centre", "east", "east")
+        slow.wait_until_it_says("round 1: sent")
+        slow.process.send_signal(signal.SIGSTOP)
+        for site in SITES[:2]:
+            start_site(stack, "slow-centre", site, site)
+        made = json.loads(lead.output())
+        slow.process.send_signal(signal.SIGCONT)
+        assert "has ended" in slow.output()
+    assert made["status"]["sites"][2]["missed"] == "absent: round 2 to test"
+    assert made["sites"][2]["joint_is"] == "has missed the test"
+    assert any("leaves out east: it counts in 1 of 4" in one for one in made["warnings"])
+
+
+def check_fine_tuning(classes):
+    """Rounds that learn nothing keep the head of the exchange that they begin with."""
+    train_encoder()
+    folders = {site: site for site in SITES}
+    study = write_study("head.toml", SITES, classes, f"alone = false\n{FIXED}{RECIPE}")
+    run_study("tune-centre", study, "head", folders)
+    top = (
+        'from = "head"\nrounds = 1\nalone = false\nlocal.learning_rate = 1e-9\nsample.count = 20\n'
+    )
+    made = run_study(
+        "tune-centre", write_study("tune.toml", SITES, classes, top + RECIPE), "tuned", folders
+    )
+    assert made["verdict"]["balanced_accuracy"] > 0.6, made["text"]
+    assert "too high" in " ".join(made["text"].split())
+
+
+def rounds(classes):
+    check_interruptions(classes)
+    check_slow_site(classes)
+    check_fine_tuning(classes)
+
+
+with tempfile.TemporaryDirectory() as work:
+    os.chdir(work)
+    {"exchange": exchange, "rounds": rounds}[sys.argv[1]](draw_sites())

@@ -1,0 +1,143 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: Apache-2.0
+"""Measures jobs of sites, for docs/explanation/results.md. Needs DINOv2-S, nginx and Pillow."""
+
+import argparse
+import json
+import os
+import sys
+import tempfile
+from pathlib import Path
+from statistics import mean, median
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "programs"))
+
+from auto_images import Sets
+from site_jobs import link_images, run_study, tensors_of, write_study
+
+from programs import program
+
+DIVISIONS = [(3, "even"), (3, "disjoint"), (8, "even"), (8, "disjoint")]
+USUAL_FLOOR = 5
+
+
+def divided(classes, count, how):
+    """The classes of each site."""
+    if how == "even":
+        return [{name: some[i::count] for name, some in classes.items()} for i in range(count)]
+    return [dict(list(classes.items())[i::count]) for i in range(count)]
+
+
+def study_of(folder, parts, text, *options):
+    folders = {f"s{i}": link_images(folder / f"s{i}", part) for i, part in enumerate(parts)}
+    classes = sorted({name for part in parts for name in part})
+    study = write_study(folder / "study.toml", list(folders), classes, text)
+    return run_study(folder / "centre", study, folder / "model", folders, *options)
+
+
+def accuracy_on(dataset, model):
+    return json.loads(program("fragtrain", "eval", model, dataset, "--json"))["verdict"][
+        "balanced_accuracy"
+    ]
+
+
+def choice_of(made):
+    """The keys of a job file that repeat what the lead has chosen."""
+    chosen = {one["topic"]: one["chosen"] for one in made["choices"]}
+    views = "both" if " and " in chosen["views"] else "whole"
+    views = views if "whole" in chosen["views"] else "tiles"
+    return f'views = "{views}"\npenalty = {chosen["heads"].split()[-1]}\n'
+
+
+def one_draw(folder, train, test, recipe):
+    """By division: the accuracy, whether the bits are those of the pooled images, and the bytes."""
+    dataset = folder / "test.frag"
+    images = link_images(folder / "test", test)
+    program("frag", "cut", images, dataset, "--tile", "auto", "--split", "test")
+    program("fragtrain", "auto", link_images(folder / "all", train), "-o", folder / "auto")
+    rows, pooled = {"auto": (accuracy_on(dataset, folder / "auto"), True, 0)}, {}
+    for count, how in DIVISIONS:
+        parts = divided(train, count, how)
+        smallest = min(len(some) for part in parts for some in part.values())
+        floor = USUAL_FLOOR if smallest > USUAL_FLOOR else 1
+        text = f"secure = true\nalone = false\n{recipe}"
+        made = study_of(folder / f"{count}-{how}", parts, text, "--floor", floor)
+        if (choice := choice_of(made)) not in pooled:
+            place = folder / f"pooled-{len(pooled)}"
+            pooled[choice] = study_of(place, [train], f"alone = false\n{choice}{recipe}")["weights"]
+        equal = tensors_of(made["weights"]) == tensors_of(pooled[choice])
+        sent = max(site["bytes"] for site in made["status"]["sites"])
+        rows[f"{count} sites, {how}"] = accuracy_on(dataset, made["model"]), equal, sent
+        print(
+            folder.name, count, how, choice.split("\n"), rows[f"{count} sites, {how}"], flush=True
+        )
+    return rows
+
+
+def thirds(classes):
+    """Three draws, so that each image is tested once."""
+    for i in range(3):
+        test = {name: files[i::3] for name, files in classes.items()}
+        yield {name: sorted(set(files) - set(test[name])) for name, files in classes.items()}, test
+
+
+def exchange(sets, work):
+    near = sets.some("kth-tips-gray", 27, "*scale_[1-3]_*")
+    tasks = {
+        "pollen": (thirds(sets.some("pollen", 30)), "[recipe]\ntile = 67\n"),
+        "KTH-TIPS": (
+            [(near, sets.some("kth-tips-gray", 20, "*scale_[5-9]_*"))],
+            '[recipe]\ntile = 100\nchannels = "gray"\n',
+        ),
+    }
+    for name, (draws, recipe) in tasks.items():
+        results = [one_draw(work / f"{name}-{i}", *draw, recipe) for i, draw in enumerate(draws)]
+        for row in results[0]:
+            accuracies, equal, sent = zip(*(one[row] for one in results), strict=True)
+            print(
+                f"{name}, {row}: {mean(accuracies):.3f}; equal bits {all(equal)}; {max(sent):,} B"
+            )
+
+
+def plain_and_secure(work, parts, text, *options):
+    return {
+        kind: study_of(work / kind, parts, f"secure = {flag}\nalone = false\n{text}", *options)
+        for kind, flag in [("plain", "false"), ("secure", "true")]
+    }
+
+
+def rounds(sets, work):
+    text = 'model = "fast"\ninput = 32\nrounds = 20\n[local]\nbatch = 100\n[sample]\ncount = 500\n'
+    parts = divided(sets.some("kth-tips-gray", 81), 3, "even")
+    made = plain_and_secure(work, parts, f'{text}[recipe]\ntile = 64\nchannels = "gray"\n')
+    for kind, one in made.items():
+        print(f"{kind}: {one['verdict']['balanced_accuracy']:.4f}")
+    print("equal bits", len({tensors_of(one["weights"]) for one in made.values()}) == 1)
+
+
+def speed(sets, work):
+    text = 'model = "resnet18"\ninput = 64\nrounds = 4\n[local]\nsteps = 4\n[recipe]\ntile = 64\n'
+    parts = divided(sets.some("kth-tips-gray", 10), 10, "even")
+    seconds = {}
+    for kind, one in plain_and_secure(work, parts, text, "--floor", 1).items():
+        seconds[kind] = median(closed["seconds"] for closed in one["status"]["sums"][1:-1])
+        sent = one["status"]["sites"][0]["bytes"] // 4
+        print(f"{kind}: {seconds[kind]:.1f} s per round; {sent:,} B per site and round")
+    print(f"ratio {seconds['secure'] / seconds['plain']:.2f}")
+
+
+def main():
+    parts = {part.__name__: part for part in (exchange, rounds, speed)}
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("parts", nargs="+", choices=parts)
+    parser.add_argument("--work", type=Path, required=True, help="a folder for images and models")
+    options = parser.parse_args()
+    options.work.mkdir(exist_ok=True)
+    sets = Sets(Path(os.environ.get("FRAG_TEST_DATA", "../shared/data")), options.work)
+    for part in options.parts:
+        print(f"# {part}", flush=True)
+        parts[part](sets, Path(tempfile.mkdtemp(prefix=part, dir=options.work)))
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/sites/lead/study_file.h"
+
+#include <catch2/catch.hpp>
+
+#include "trainer/sites/lead/starting_weights.h"
+
+namespace frag::trainer {
+namespace {
+
+Study study_with(const std::string& top, const std::string& tables = "[recipe]\ntile = 32\n") {
+  return parse_study(
+      "sites = ['a', 'b', 'c', 'd']\nclasses = ['pine', 'oak']\n" + top + "\n" + tables,
+      "trees.toml");
+}
+
+}  // namespace
+
+TEST_CASE("a job of sites needs only sites, classes and a tile") {
+  const Study study = study_with("");
+  CHECK(study.name == "trees");
+  CHECK(study.terms.quorum == 4);
+  CHECK(study.task.classes == std::vector<std::string>{"oak", "pine"});
+  CHECK(!study.task.in_rounds);
+  CHECK(study_with("quorum = 0.75").terms.quorum == 3);
+  CHECK(study_with("quorum = 2").terms.quorum == 2);
+}
+
+TEST_CASE("what cannot work with sums is refused by name") {
+  const std::string rounds = "secure = true\nrounds = 2\n";
+  for (const auto& [keys, problem] : std::vector<std::pair<std::string, std::string>>{
+           {rounds + "rule.name = 'median'", "trees.toml:5: the robust rule median"},
+           {rounds + "rule.name = 'norm_clip'", "robust rule norm_clip"},
+           {rounds + "rule.name = 'fedbuff'", "asynchronous rule fedbuff"},
+           {rounds + "compression.wire = 'dgc'", "\"dgc\" cannot be summed"},
+           {rounds + "local.state = 'mean'", "state = \"worker\""},
+           {rounds + "sample.split = 'test'", "[sample] has only"},
+           {rounds + "penalty = 1", "is for one exchange"},
+           {"secure = true\nquorum = 2", "at least 3"},
+           {"model = 'fast'", "is for rounds"},
+           {"secur = true", "did you mean secure"}}) {
+    CHECK_THROWS_WITH(study_with(keys), Catch::Contains(problem));
+  }
+  CHECK_THROWS_WITH(study_with("", ""), Catch::Contains("tile = PIXELS"));
+  CHECK_THROWS_WITH(study_with("", "[recipe]\ntile = 'auto'"), Catch::Contains("tile = PIXELS"));
+  CHECK_THROWS_WITH(study_with("", "[recipe]\ntile = 32\ngroup = 'x'"),
+                    Catch::Contains("each site"));
+}
+
+TEST_CASE("first weights need no images, and sites read the task as the lead wrote it") {
+  const std::string keys = "rounds = 2\nmodel = 'fast'\ninput = 32";
+  Study study = study_with(keys), again = study_with(keys);
+  const std::string weights = starting_weights(study);
+  CHECK(weights == starting_weights(again));
+  const rounds::ModelWeights read = rounds::read_weights(rounds::parse_weights(weights));
+  const ModelCard card = model_card_from_json(read.layout.card, "first");
+  CHECK(card.mean == std::vector(3, 127.5));
+  CHECK(rounds::write_weights(Network(card, 0).numbers()) != weights);  // it has a fitted whitening
+
+  complete_task(study.task, weights);
+  CHECK(to_json(site_task_from_json(to_json(study.task))) == to_json(study.task));
+}
+
+}  // namespace frag::trainer
