@@ -66,7 +66,7 @@ class Board {
   void answer(const std::string& sum, const std::string& site, Stage stage, Json answer,
               const std::function<void()>& store = {});
   void decline(const std::string& sum, const std::string& site, const std::string& reason);
-  // Notes that the site had its answer after the sum had continued without it.
+  // Notes that the site had its answer only after the sum had continued.
   void note_late(const std::string& sum, const std::string& site);
 
   // --- For the aggregator.

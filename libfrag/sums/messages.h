@@ -99,7 +99,7 @@ Json to_json(const PublicKeys& keys);
 // Also refuses a wrong signature.
 PublicKeys public_keys_from_json(const Json& json, const std::string& sum, const std::string& site);
 
-// The mask that `site` puts on its part for `peer`, who puts on the opposite one.
+// The mask that `site` puts on its part for `peer`, which puts on the opposite one.
 Mask mask_of_pair(const std::string& sum, const std::string& site, const Key& secret,
                   const std::string& peer, const Key& peer_key);
 

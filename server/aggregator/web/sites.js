@@ -10,7 +10,7 @@ function state_text({ name, state, secure, quorum, sites, sums }) {
   const newest = sums.at(-1);
   const kind = secure ? "Secure sums: this aggregator learns only totals."
     : "Plain sums: this aggregator can read what each site sends.";
-  const awaited = sites.map((site) => site.name).filter((site) => newest?.sites[site] === "awaited");
+  const awaited = sites.map((site) => site.name).filter((one) => newest?.sites[one] === "awaited");
   const now = state === "finished" ? "ended"
     : awaited.length ? `${newest.title} waits for ${awaited.join(", ")}` : "running";
   return `${name}: ${now}. ${kind} A total needs ${quorum} of ${sites.length} sites.`;

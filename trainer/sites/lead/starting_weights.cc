@@ -83,9 +83,20 @@ FragmentSet smooth_noise(InputShape shape) {
   return set;
 }
 
-std::string encoder_of(const Study& study) {
+Pretrained read_encoder_of(const Study& study) {
   EncoderRequest request{.from = study.from, .pooling = study.pooling, .joins_mean = true};
-  Pretrained pretrained = study.from.empty() ? read_usual_encoder(request) : read_encoder(request);
+  if (!study.from.empty()) return read_encoder(request);
+  try {
+    return read_usual_encoder(request);
+  } catch (const Error& error) {
+    throw Error(error.code(),
+                error.what() +
+                    std::string("; or name an encoder in the job file, as in from = \"FOLDER\""));
+  }
+}
+
+std::string encoder_of(const Study& study) {
+  Pretrained pretrained = read_encoder_of(study);
   forget_images(pretrained);
   const std::string model = model_of(pretrained, {});
   const std::int64_t input = input_of(pretrained, model), tile = study.task.recipe.tile;
