@@ -49,7 +49,7 @@ void Ledger::check(const Input& input, const Terms& terms) const {
   if (sites != SiteSet(terms.sites.begin(), terms.sites.end()))
     refuse_second_total("in a job of " + listed_sites(sites));
   if (json_get<std::string>(entry, "images", what) != input.images)
-    refuse_second_total("with other images, groups, floor or recipe");
+    refuse_second_total("with other images or settings, or in another job");
 }
 
 void Ledger::enter(const Input& input, const Terms& terms) const {

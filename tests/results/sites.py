@@ -18,7 +18,7 @@ from site_jobs import link_images, run_study, tensors_of, write_study
 from programs import program
 
 DIVISIONS = [(3, "even"), (3, "disjoint"), (8, "even"), (8, "disjoint")]
-USUAL_FLOOR = 5
+USUAL_FLOOR, FOLDS = 5, 2
 
 
 def divided(classes, count, how):
@@ -59,7 +59,7 @@ def one_draw(folder, train, test, recipe):
     for count, how in DIVISIONS:
         parts = divided(train, count, how)
         smallest = min(len(some) for part in parts for some in part.values())
-        floor = USUAL_FLOOR if smallest > USUAL_FLOOR else 1
+        floor = min(USUAL_FLOOR, max(1, smallest // FOLDS - 1))  # one group may be a copy
         text = f"secure = true\nalone = false\n{recipe}"
         made = study_of(folder / f"{count}-{how}", parts, text, "--floor", floor)
         if (choice := choice_of(made)) not in pooled:

@@ -21,7 +21,8 @@ constexpr std::int64_t kWidestFeatures = 8192;
 void read_exchange(const Fields& fields, const Json& json, SiteTask& task) {
   task.moments = {.classes = task.classes.size(),
                   .scales = static_cast<std::size_t>(fields.integer("scales", 1, 2)),
-                  .width = static_cast<std::size_t>(fields.integer("width", 1, kWidestFeatures))};
+                  .width = static_cast<std::size_t>(fields.integer("width", 1, kWidestFeatures)),
+                  .folds = static_cast<std::uint32_t>(fields.integer("folds", 2, kMostSiteFolds))};
   task.ridge = {.penalties = json_get<std::vector<double>>(json, "penalties", "the job's task"),
                 .may_drop_scale = fields.truth("may_drop_scale")};
   if (task.ridge.penalties.empty() || !(std::ranges::min(task.ridge.penalties) > 0))
@@ -43,6 +44,7 @@ Json to_json(const SiteTask& task) {
   }
   json["scales"] = task.moments.scales;
   json["width"] = task.moments.width;
+  json["folds"] = task.moments.folds;
   json["penalties"] = task.ridge.penalties;
   json["may_drop_scale"] = task.ridge.may_drop_scale;
   return json;
@@ -99,7 +101,7 @@ std::string bytes_of_heads(const std::vector<LinearHead>& heads) {
 
 std::vector<LinearHead> heads_from_bytes(std::string_view bytes, const MomentShape& shape) {
   const std::size_t weights = shape.classes * shape.features();
-  if (bytes.size() != kSiteFolds * (weights + shape.classes) * sizeof(float) ||
+  if (bytes.size() != shape.folds * (weights + shape.classes) * sizeof(float) ||
       rounds::first_not_finite(bytes))
     throw Error(Errc::bad_input, "the lead's heads do not fit the job");
   const auto take = [&](std::size_t count) {

@@ -93,13 +93,31 @@ def check_second_total(classes):
         lead.output()
 
 
+def check_changed_images(classes):
+    """An image that is added between two sums would move others from the model into the test."""
+    shutil.copytree("north", "growing", symlinks=True)
+    study = write_study("growing.toml", SITES[:2], classes, f"{FIXED}{RECIPE}")
+    with centre("growing-centre", SITES[:2]), ExitStack() as stack:
+        start_lead(stack, "growing-centre", study, "grown")
+        site = start_site(stack, "growing-centre", "north", "growing")
+        site.wait_until_it_says("features: sent")
+        site.kill()
+        shutil.copy(next(Path("new", classes[0]).iterdir()), f"growing/{classes[0]}/added.png")
+        said = start_site(stack, "growing-centre", "north", "growing").output(7)
+        assert "have changed during this job" in said, said
+
+
 def check_dry_run(stack, classes):
     shutil.copytree("north", "few", symlinks=True)
     for file in sorted(Path("few", classes[0]).iterdir())[4:]:
         file.unlink()
     options = "--dry-run", "--json", "--withhold", classes[1]
     listed = json.loads(start_site(stack, "centre", "north", "few", *options).output())
-    assert [one["withheld"] for one in listed["classes"]] == ["under 5 groups", "by --withhold", ""]
+    assert [one["withheld"] for one in listed["classes"]] == [
+        "under 10 groups",
+        "by --withhold",
+        "",
+    ]
     assert listed["leaves"][0]["masked"] and listed["leaves"][0]["bytes"] > 1000
     assert any("no other site" in warning for warning in listed["warnings"])
     assert set(status_of("centre")["sums"][0]["sites"].values()) == {"awaited"}
@@ -159,6 +177,7 @@ def exchange(classes):
     train_encoder()
     check_equal_to_pooled(classes)
     check_second_total(classes)
+    check_changed_images(classes)
     check_odd_sites(classes)
 
 
@@ -192,6 +211,17 @@ def check_interruptions(classes):
             assert all("Here the joint model" in site.output() for site in sites)
     assert tensors_of(made["weights"]) == tensors_of(plain["weights"])
     assert "2 sums repeated" in program("fragagg", "replay", "--state", "centre")
+
+
+def check_second_rounds(classes):
+    """Another job, in which one site has another weight, would reveal that site's change."""
+    top = 'model = "fast"\nrounds = 1\nsecure = true\nsample.count = 2\nlocal.batch = 2\n'
+    study = write_study("second.toml", SITES, classes, f"input = 32\n{top}{RECIPE}")
+    with centre("centre", SITES), ExitStack() as stack:
+        start_lead(stack, "centre", study, "second")
+        assert "--again" in start_site(stack, "centre", "north", "north").output(7)
+        said = start_site(stack, "centre", "north", "north", "--again").output(7)
+        assert "fewer groups than its floor" in said, said
 
 
 def check_slow_site(classes):
@@ -231,6 +261,7 @@ def check_fine_tuning(classes):
 
 def rounds(classes):
     check_interruptions(classes)
+    check_second_rounds(classes)
     check_slow_site(classes)
     check_fine_tuning(classes)
 

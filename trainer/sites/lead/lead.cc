@@ -114,10 +114,14 @@ SitesResult result_of(const Study& study, const JointModel& model, Json status,
     if (result.sites.back().has_tested)
       result.sites.back().score = site_score_from_json(model.test.notes[site], site);
   }
-  if (std::ranges::count(result.verdict.classes, 0U, &ClassVerdict::items) > 0) {
-    result.warnings.emplace_back(
-        "some classes are not tested; that takes a site with twice as many groups of the class as "
-        "its floor");
+  std::vector<std::string> untested;
+  for (const ClassVerdict& one : result.verdict.classes) {
+    if (one.items == 0) untested.push_back(one.name);
+  }
+  if (!untested.empty()) {
+    result.warnings.push_back("no site has tested " + join(untested, ", ") +
+                              ". That takes twice as many groups as its floor; if no site has such "
+                              "a class, the model has not learned it");
   }
   std::ranges::copy(problems_of_sites(result.status), std::back_inserter(result.warnings));
   return result;

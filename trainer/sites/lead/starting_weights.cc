@@ -175,7 +175,8 @@ void complete_task(SiteTask& task, const std::string& weights) {
                           what);
     task.moments = {.classes = task.classes.size(),
                     .scales = network.card().views.scales.size(),
-                    .width = static_cast<std::size_t>(network.feature_count())};
+                    .width = static_cast<std::size_t>(network.feature_count()),
+                    .folds = task.moments.folds};
     task.length = task.moments.length();
   }
   if (task.length <= sums::kMostNumbers) return;

@@ -13,6 +13,7 @@
 #include "libfrag/rounds/rules/catalog.h"
 #include "trainer/data/task_sample.h"
 #include "trainer/jobs/job_defaults.h"
+#include "trainer/sites/numbers/floor_folds.h"
 
 namespace frag::trainer {
 namespace {
@@ -21,7 +22,7 @@ using KeyNames = std::vector<std::string>;
 
 const KeyNames kStudyKeys{"name",   "classes",    "sites", "secure", "quorum",
                           "wait_s", "deadline_s", "alone", "recipe"};
-const KeyNames kExchangeKeys{"from", "pooling", "views", "tiles", "penalty"};
+const KeyNames kExchangeKeys{"from", "pooling", "views", "tiles", "penalty", "folds"};
 // Those of an ordinary job file.
 const KeyNames kRoundsKeys{"rounds", "model", "from",   "pooling",    "input",
                            "local",  "rule",  "sample", "compression"};
@@ -113,6 +114,9 @@ void read_exchange_keys(const Fields& fields, Study& study) {
   if (fields.has("from")) study.from = fields.filled_text("from");
   if (fields.has("pooling")) study.pooling = fields.text("pooling");
   if (fields.has("views")) study.views = fields.word<StudyViews>("views", kViewNames);
+  if (fields.has("folds"))
+    study.task.moments.folds =
+        static_cast<std::uint32_t>(fields.integer("folds", 2, kMostSiteFolds));
   if (fields.has("tiles")) study.tiles = fields.integer("tiles", 1, 512);
   if (fields.has("penalty")) study.task.ridge.penalties = {fields.number("penalty", 1e-4, 1e4)};
   study.task.ridge.may_drop_scale = study.views == StudyViews::automatic;

@@ -9,7 +9,7 @@
 
 namespace frag::trainer {
 
-inline constexpr std::uint32_t kSiteFolds = 5;
+inline constexpr std::uint32_t kMostSiteFolds = 5;
 inline constexpr std::uint32_t kWithheld = UINT32_MAX;
 
 struct GroupedImage {
@@ -17,13 +17,16 @@ struct GroupedImage {
   std::uint32_t group = 0;
 };
 
-// The fold of each image, or kWithheld if its class has fewer than `floor` groups. A group is in
-// one fold, and each class has at least `floor` groups in each fold that has any.
-//
-// A class takes as many folds as that allows, from `first_folds[label]` on. `seed` shuffles groups.
+// Both give the fold of each image, or kWithheld. A group is in one fold, and each class has at
+// least `floor` groups in each fold that has any. `seed` shuffles the groups.
+
+// A class is in all `folds` or in none. Otherwise a total could have a fold in which a class that
+// several sites have comes from one of them.
+std::vector<std::uint32_t> full_folds(std::span<const GroupedImage> images, std::size_t floor,
+                                      std::uint32_t folds, std::uint64_t seed);
+
+// A class takes as many folds as it can fill, from 0 on. For sums that are not kept by fold.
 std::vector<std::uint32_t> folds_above_floor(std::span<const GroupedImage> images,
-                                             std::size_t floor,
-                                             std::span<const std::uint32_t> first_folds,
-                                             std::uint64_t seed);
+                                             std::size_t floor, std::uint64_t seed);
 
 }  // namespace frag::trainer

@@ -6,25 +6,20 @@
 
 #include "libfrag/base/error.h"
 #include "libfrag/sums/total.h"
-#include "trainer/sites/numbers/floor_folds.h"
 
 namespace frag::trainer {
-
-std::size_t MomentShape::length() const {
-  return kSiteFolds * per_fold();
-}
 
 Moments::Moments(MomentShape shape, std::vector<std::int64_t> numbers)
     : shape_(shape), numbers_(std::move(numbers)) {
   bool fits = numbers_.size() == shape_.length();
-  for (std::uint32_t fold = 0; fits && fold < kSiteFolds; ++fold)
+  for (std::uint32_t fold = 0; fits && fold < shape_.folds; ++fold)
     fits = std::ranges::min(of_fold(fold).first(shape_.classes)) >= 0;
   if (!fits) throw Error(Errc::bad_input, "the total does not hold sums of features");
 }
 
 void Moments::add(std::span<const float> features, std::uint32_t label, std::uint32_t fold) {
   const std::size_t size = shape_.features();
-  if (features.size() != size || label >= shape_.classes || fold >= kSiteFolds)
+  if (features.size() != size || label >= shape_.classes || fold >= shape_.folds)
     throw Error(Errc::bad_input, "the encoder gives other features than the job says");
   double largest = 1;
   for (const float one : features)
@@ -51,7 +46,7 @@ void Moments::add(std::span<const float> features, std::uint32_t label, std::uin
 
 std::vector<std::int64_t> Moments::counts() const {
   std::vector<std::int64_t> all(shape_.classes);
-  for (std::uint32_t fold = 0; fold < kSiteFolds; ++fold)
+  for (std::uint32_t fold = 0; fold < shape_.folds; ++fold)
     std::ranges::transform(all, of_fold(fold).first(all.size()), all.begin(), std::plus());
   return all;
 }

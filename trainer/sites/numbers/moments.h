@@ -19,12 +19,13 @@ inline constexpr double kFeatureUnit = 4096;
 
 struct MomentShape {
   std::size_t classes = 0, scales = 0, width = 0;  // `width` features per scale
+  std::uint32_t folds = 2;
 
   std::size_t features() const { return scales * width; }
   std::size_t per_fold() const {
     return classes * (1 + features()) + features() * (features() + 1) / 2;
   }
-  std::size_t length() const;
+  std::size_t length() const { return folds * per_fold(); }
 };
 
 class Moments {

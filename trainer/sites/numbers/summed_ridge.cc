@@ -7,7 +7,6 @@
 
 #include "libfrag/base/error.h"
 #include "libfrag/base/stop.h"
-#include "trainer/sites/numbers/floor_folds.h"
 
 namespace frag::trainer {
 namespace {
@@ -173,7 +172,7 @@ std::vector<RidgeCandidate> ridge_candidates(const MomentShape& shape,
 
 Scatter without_fold(const Moments& moments, std::uint32_t left_out) {
   std::vector<std::int64_t> numbers(moments.shape().per_fold());
-  for (std::uint32_t fold = 0; fold < kSiteFolds; ++fold) {
+  for (std::uint32_t fold = 0; fold < moments.shape().folds; ++fold) {
     if (fold != left_out)
       std::ranges::transform(numbers, moments.of_fold(fold), numbers.begin(), std::plus());
   }
@@ -184,10 +183,10 @@ Scatter without_fold(const Moments& moments, std::uint32_t left_out) {
 
 SummedRidge fit_summed_ridge(const Moments& moments, const RidgeOptions& options) {
   const MomentShape& shape = moments.shape();
-  const Scatter all = without_fold(moments, kSiteFolds);
+  const Scatter all = without_fold(moments, moments.shape().folds);
   std::vector<RidgeCandidate> candidates = ridge_candidates(shape, options);
   std::vector<std::vector<Fitted>> by_fold;
-  for (std::uint32_t fold = 0; fold < kSiteFolds; ++fold) {
+  for (std::uint32_t fold = 0; fold < moments.shape().folds; ++fold) {
     by_fold.push_back(fit_scales(without_fold(moments, fold), shape, options.penalties));
     const Scatter held(shape, moments.of_fold(fold));
     for (RidgeCandidate& one : candidates)

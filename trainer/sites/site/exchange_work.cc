@@ -24,7 +24,7 @@ class ExchangeWork : public SiteWork {
   std::vector<std::int64_t> learn(const SiteOrder& /*order*/, const std::string& weights,
                                   Json& /*note*/) override {
     embed(weights);
-    return moments_in(scene_.data.folds()).numbers();
+    return moments().numbers();
   }
 
   SiteTest test(const SiteOrder& order, const std::string& first,
@@ -32,21 +32,19 @@ class ExchangeWork : public SiteWork {
     embed(first);
     note_lonely_classes(order.counts);
     const std::vector<LinearHead> joint = heads_from_bytes(scene_.fetch(last), scene_.task.moments);
-    // Its own model never leaves, so it can have folds below the floor.
-    const std::vector<std::uint32_t> own_folds = scene_.data.folds_for(1);
     std::vector<LinearHead> alone;
     if (scene_.task.trains_alone && std::ranges::count(scene_.data.own_classes(), true) > 1)
-      alone = fit_summed_ridge(moments_in(own_folds), scene_.task.ridge).without_fold;
+      alone = fit_summed_ridge(moments(), scene_.task.ridge).without_fold;
     SiteTest test{.classes = scene_.task.classes.size()};
     for (std::size_t i = 0; i < items_.all.size(); ++i) {
       const Item& item = items_.all[i];
-      const LinearHead& head = joint[scene_.data.folds()[item.sources.front()]];
+      const std::uint32_t fold = scene_.data.folds()[item.sources.front()];
+      const LinearHead& head = joint[fold];
       if (!knows_class(head, item.label)) continue;
       test.truth.push_back(item.label);
       test.groups.push_back(item.group);
       add_scores(head, features_[i], test.joint);
-      if (!alone.empty())
-        add_scores(alone[own_folds[item.sources.front()]], features_[i], test.alone);
+      if (!alone.empty()) add_scores(alone[fold], features_[i], test.alone);
     }
     return test;
   }
@@ -72,7 +70,8 @@ class ExchangeWork : public SiteWork {
     embedded_ = encoder_file;
   }
 
-  Moments moments_in(const std::vector<std::uint32_t>& folds) const {
+  Moments moments() const {
+    const std::vector<std::uint32_t>& folds = scene_.data.folds();
     Moments moments(scene_.task.moments);
     for (std::size_t i = 0; i < features_.size(); ++i)
       moments.add(features_[i], items_.all[i].label, folds[items_.all[i].sources.front()]);

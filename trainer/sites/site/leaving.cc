@@ -21,8 +21,11 @@ Json leaving_item(const std::string& what, std::uint64_t numbers, std::int64_t t
 Json leaving_items(const SiteTask& task, bool secure) {
   Json items = Json::array();
   if (task.in_rounds) {
-    items.push_back(leaving_item("the change of the weights and their statistics in each round",
-                                 task.length, task.in_rounds->rounds, secure));
+    const bool is_weighed = task.in_rounds->rule.setting("by_fragments") != 0;
+    items.push_back(
+        leaving_item(std::string("the change of the weights and their statistics in each round") +
+                         (is_weighed ? ", and its number of fragments" : ""),
+                     task.length, task.in_rounds->rounds, secure));
     items.push_back(
         leaving_item("the accuracy on its held-out groups in up to 20 rounds", 0, 1, false));
   } else {
@@ -63,21 +66,24 @@ std::vector<std::string> leaving_warnings(const sums::Terms& terms, const SiteTa
                        " that it takes to hold some out, so this site tests nothing");
   }
   if (!terms.secure) {
-    const bool are_few = !task.in_rounds && images < kSiteFolds * task.moments.features();
+    const bool are_few = !task.in_rounds && images < task.moments.folds * task.moments.features();
     warnings.push_back(std::string("the sums are not secure: the centre can read this site's own") +
                        (are_few ? ", which tell much about the features of so few images" : "") +
                        ". --only-secure declines such jobs");
     return warnings;
   }
   warnings.emplace_back(
-      "if no other site has one of these classes, the total shows this site's sums of it; "
+      "if no other site gives or tests one of these classes, the total shows this site's sums of "
+      "it; "
       "--withhold CLASS keeps a class here");
   return warnings;
 }
 
-std::string fate_of_class(const SiteClass& one, std::size_t floor) {
+std::string fate_of_class(const SiteClass& one, const SiteData& data) {
   if (one.by_choice) return "by --withhold";
-  return one.label == kWithheld ? "under " + count_of(floor, "group") : "";
+  if (one.label != kWithheld) return "";
+  return one.groups < data.least_groups() ? "under " + count_of(data.least_groups(), "group")
+                                          : "its groups have other classes, and fill no folds";
 }
 
 std::string listed_line(const std::string& start, const std::string& text) {
@@ -92,7 +98,7 @@ Json what_leaves(const sums::Job& job, const SiteTask& task, const SiteData& dat
     classes.push_back({{"name", one.name},
                        {"images", one.images},
                        {"groups", one.groups},
-                       {"withheld", fate_of_class(one, data.choices().floor)}});
+                       {"withheld", fate_of_class(one, data)}});
   }
   return {{"job", job.name},
           {"secure", job.terms.secure},

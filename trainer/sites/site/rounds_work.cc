@@ -2,11 +2,13 @@
 //
 // A site in rounds: it trains as a worker does, and tests on the groups that it holds out.
 #include <algorithm>
+#include <set>
 
 #include "libfrag/base/digest.h"
 #include "libfrag/base/note.h"
 #include "libfrag/base/progress.h"
 #include "libfrag/base/stop.h"
+#include "libfrag/base/text.h"
 #include "libfrag/sums/refusal.h"
 #include "libfrag/weights/optimiser_tensors.h"
 #include "trainer/jobs/worker/network_learner.h"
@@ -36,6 +38,7 @@ class RoundsWork : public SiteWork {
       const std::int64_t every = (job_.rounds + kMeasuredRounds - 1) / kMeasuredRounds;
       if ((order.round - 1) % every == 0) add_accuracy(start, note);
       const Task task(*this, start, order.round);
+      require_floor(task);
       Trained trained = train(task, optimiser_);
       ModelWeights change = rounds::change_from(start, std::move(trained.weights));
       learner_.weigh(change, task.input);
@@ -94,6 +97,20 @@ class RoundsWork : public SiteWork {
     sample.round = static_cast<std::uint64_t>(round - (job_.local.batches == BatchOrder::even));
     lease.sample = sample_of_own(sample, access_->catalog());
     return lease;
+  }
+
+  void require_floor(const Task& task) const {
+    const TrainSettings settings = settings_of_task(task.plan, task.sample.list.size());
+    const Pass pass = plan_of_task(task.sample, settings, {}, earlier_tasks(task.plan)).pass(0);
+    std::set<std::uint32_t> groups;
+    for (std::uint64_t i = 0; i < pass.end; ++i) {
+      const FragmentId id = pass.list.at(pass.order.empty() ? i : pass.order[i]);
+      groups.insert(scene_.data.images()[access_->catalog().source_of(id)].group);
+    }
+    if (groups.size() >= scene_.data.choices().floor) return;
+    throw sums::Refusal("a round would learn from fewer groups than its floor",
+                        "this one has " + count_of(groups.size(), "group") +
+                            "; ask the lead for a larger count or more steps");
   }
 
   // `optimiser` is what the site keeps between rounds; after a restart it begins empty.

@@ -3,12 +3,14 @@
 
 #include <cstdio>
 
+#include "libfrag/base/digest.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/file_lock.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
 #include "libfrag/recipe_options/recipe_options.h"
 #include "libfrag/sums/refusal.h"
+#include "libfrag/weights/model_weights.h"
 #include "trainer/data/input_match.h"
 #include "trainer/evaluation/verdict/wording.h"
 #include "trainer/sites/link/attendant.h"
@@ -22,6 +24,14 @@ namespace fs = std::filesystem;
 
 // Holds the id of the last job whose model this site has received.
 constexpr const char* kEndedFile = "ended";
+// The id of the last job for which --again has emptied the ledger.
+constexpr const char* kAgainFile = "again";
+// The id of the last job that this site has answered in, and then the identity of its images.
+constexpr const char* kJoinedFile = "joined";
+
+std::string text_if_any(const fs::path& file) {
+  return fs::exists(file) ? read_file(file) : "";
+}
 
 sums::Invitation invitation_of_site(const fs::path& file) {
   sums::Invitation invitation = sums::read_invitation(file);
@@ -74,7 +84,7 @@ class SiteRun {
 
   Json run() {
     const fs::path ended = request_.work / kEndedFile;
-    const sums::Turn turn = await_job(link_, fs::exists(ended) ? read_file(ended) : "");
+    const sums::Turn turn = await_job(link_, text_if_any(ended));
     const sums::Job& job = turn.job.value();
     if (request_.dry_run) {
       prepare(job);
@@ -120,7 +130,11 @@ class SiteRun {
   sums::Outcome attend(const sums::Job& job) {
     try {
       prepare(job);
-      if (request_.again) participant_.ledger().forget_all();
+      require_same_images(job);
+      if (request_.again && text_if_any(request_.work / kAgainFile) != job.id) {
+        participant_.ledger().forget_all();
+        write_file_atomic(request_.work / kAgainFile, job.id);
+      }
       const SiteScene scene{
           .task = task_,
           .data = data_.value(),
@@ -130,7 +144,7 @@ class SiteRun {
           task_.in_rounds ? rounds_work(scene) : exchange_work(scene);
       return Attendant(link_, participant_, job,
                        [&](const sums::Question& question) {
-                         return contribute(*work, scene.data, question, job.terms);
+                         return contribute(*work, scene.data, question, job);
                        })
           .run();
     } catch (const Error& error) {
@@ -139,24 +153,39 @@ class SiteRun {
     }
   }
 
-  // Sums of features have the same counts with any encoder, so they are all one topic.
+  // Other images would move between folds, so that the test would use some that were learned.
+  void require_same_images(const sums::Job& job) const {
+    const std::string joined = text_if_any(request_.work / kJoinedFile);
+    if (!joined.starts_with(job.id + " ") || joined == job.id + " " + data_.value().identity())
+      return;
+    throw sums::Refusal("its images, groups or floor have changed during this job",
+                        "restore them, or ask the lead to begin a new job with --force");
+  }
+
+  // Any setting might change only one site's part, which two totals would then show. So features
+  // are summed again only if they are equal, and the ledger allows one job of rounds.
   Contribution contribute(SiteWork& work, const SiteData& data, const sums::Question& question,
-                          const sums::Terms& terms) {
+                          const sums::Job& job) {
     const SiteOrder order = order_of(question, task_);
-    const std::string topic = order.step == SiteStep::features ? "features"
-                              : order.step == SiteStep::round  ? "round " + question.files.back()
-                                                               : "test " + question.files.back();
-    Contribution made{.numbers = {}, .input = {.topic = topic, .images = data.identity()}};
-    participant_.ledger().check(made.input, terms);
-    if (order.step != SiteStep::test) {
+    if (task_.in_rounds)
+      participant_.ledger().enter({.topic = "rounds", .images = job.id}, job.terms);
+    Contribution made{.numbers = {},
+                      .input = {.topic = (order.step == SiteStep::test ? "test " : "round ") +
+                                         question.files.back(),
+                                .images = data.identity()}};
+    if (order.step == SiteStep::test) {
+      const SiteTest test = above_floor(work.test(order, question.files[0], question.files[1]),
+                                        request_.choices.floor);
+      score_ = score_of(test, data.own_classes(), !task_.in_rounds);
+      made.numbers = tally_of(test);
+      made.note = to_json(score_);
+    } else {
       made.numbers = work.learn(order, question.files[0], made.note);
-      return made;
     }
-    const SiteTest test =
-        above_floor(work.test(order, question.files[0], question.files[1]), request_.choices.floor);
-    score_ = score_of(test, data.own_classes(), !task_.in_rounds);
-    made.numbers = tally_of(test);
-    made.note = to_json(score_);
+    if (order.step == SiteStep::features)
+      made.input = {.topic = "features", .images = xxh3_128_hex(rounds::bytes_of(made.numbers))};
+    participant_.ledger().check(made.input, job.terms);
+    write_file_atomic(request_.work / kJoinedFile, job.id + " " + data.identity());
     return made;
   }
 

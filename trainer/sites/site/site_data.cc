@@ -90,7 +90,7 @@ SiteData::SiteData(const SiteChoices& choices, const SiteTask& task,
   const SourceTable& sources = prepared_.folder->catalog().sources();
   for (std::size_t i = 0; i < sources.size(); ++i)
     images_.push_back({classes_.at(sources.class_number(i)).label, prepared_.groups[i]});
-  folds_ = folds_for(choices_.floor);
+  folds_ = make_folds();
   for (std::size_t i = 0; i < images_.size(); ++i) {
     if (folds_[i] == kWithheld) images_[i].label = kWithheld;
   }
@@ -98,7 +98,7 @@ SiteData::SiteData(const SiteChoices& choices, const SiteTask& task,
   if (std::ranges::count(own_classes(), true) > 0) return;
   throw sums::Refusal(
       "it withholds all of its classes",
-      "each needs " + count_of(choices_.floor, "group") + "; add images, or lower --floor");
+      "each needs " + count_of(least_groups(), "group") + "; add images, or lower --floor");
 }
 
 void SiteData::match_classes() {
@@ -149,15 +149,15 @@ std::vector<bool> SiteData::own_classes() const {
   return own;
 }
 
-// No setting of the lead changes the folds, or totals of two jobs could differ by a few images. In
-// an exchange, sites begin at different folds, so that a class with few groups still gets several.
-std::vector<std::uint32_t> SiteData::folds_for(std::size_t floor) const {
-  std::vector<std::uint32_t> first_folds;
-  for (const std::string& name : task_.classes) {
-    const std::uint64_t word = sha256_word("fold|" + choices_.name + "|" + normal_form(name));
-    first_folds.push_back(task_.in_rounds ? 0 : static_cast<std::uint32_t>(word % kSiteFolds));
-  }
-  return folds_above_floor(images_, floor, first_folds, sha256_word("groups|" + choices_.name));
+std::vector<std::uint32_t> SiteData::make_folds() const {
+  const std::size_t floor = choices_.floor;
+  const std::uint64_t seed = sha256_word("groups|" + choices_.name);
+  return task_.in_rounds ? folds_above_floor(images_, floor, seed)
+                         : full_folds(images_, floor, task_.moments.folds, seed);
+}
+
+std::size_t SiteData::least_groups() const {
+  return choices_.floor * (task_.in_rounds ? 1 : task_.moments.folds);
 }
 
 std::string SiteData::identity() const {

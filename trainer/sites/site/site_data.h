@@ -54,8 +54,8 @@ class SiteData {
   // Per source. Both are kWithheld for an image that takes no part.
   const std::vector<GroupedImage>& images() const { return images_; }
   const std::vector<std::uint32_t>& folds() const { return folds_; }
-  // As folds(), with another floor.
-  std::vector<std::uint32_t> folds_for(std::size_t floor) const;
+  // That a class needs to take part.
+  std::size_t least_groups() const;
   // Equal if the same images are in the same folds.
   std::string identity() const;
 
@@ -64,6 +64,7 @@ class SiteData {
   std::shared_ptr<Access> open() const;
 
  private:
+  std::vector<std::uint32_t> make_folds() const;
   void match_classes();
   void count_classes();
 

@@ -6,12 +6,11 @@
 #include <cmath>
 
 #include "libfrag/base/random.h"
-#include "trainer/sites/numbers/floor_folds.h"
 
 namespace frag::trainer {
 namespace {
 
-constexpr MomentShape kThreeClasses{.classes = 3, .scales = 2, .width = 6};
+constexpr MomentShape kThreeClasses{.classes = 3, .scales = 2, .width = 6, .folds = 5};
 
 struct Example {
   std::vector<float> features;
@@ -25,7 +24,7 @@ std::vector<Example> examples(const std::vector<int>& counts, std::size_t tellin
   std::vector<Example> all;
   for (std::uint32_t label = 0; label < counts.size(); ++label) {
     for (int i = 0; i < counts[label]; ++i) {
-      all.push_back({{}, label, static_cast<std::uint32_t>(i) % kSiteFolds});
+      all.push_back({{}, label, static_cast<std::uint32_t>(i) % kThreeClasses.folds});
       for (std::size_t j = 0; j < kThreeClasses.features(); ++j) {
         const double signal = j < telling && j % 3 == label ? 0.5 : 0;
         const auto size = static_cast<double>(j + 1);
@@ -115,7 +114,7 @@ TEST_CASE("a fold's head has not seen that fold") {
   const SummedRidge before = fit_summed_ridge(moments_of(all), {{0.5}, false});
   all[2].features[0] += 50;
   const SummedRidge after = fit_summed_ridge(moments_of(all), {{0.5}, false});
-  for (std::uint32_t fold = 0; fold < kSiteFolds; ++fold)
+  for (std::uint32_t fold = 0; fold < kThreeClasses.folds; ++fold)
     CHECK((before.without_fold[fold].weight == after.without_fold[fold].weight) == (fold == 2));
 }
 
