@@ -48,8 +48,25 @@ class MemoryFile {
   const int fd_;
 };
 
+// One of a child's standard streams, until it has started.
+class StreamFile {
+ public:
+  StreamFile(const std::filesystem::path& path, int flags)
+      : fd_(::open(path.c_str(), flags | O_CLOEXEC, 0600)) {
+    if (fd_ < 0) throw Error(Errc::io, "write " + path.string() + ": " + std::strerror(errno));
+  }
+  ~StreamFile() { ::close(fd_); }
+  StreamFile(const StreamFile&) = delete;
+  StreamFile& operator=(const StreamFile&) = delete;
+
+  int fd() const { return fd_; }
+
+ private:
+  const int fd_;
+};
+
 pid_t start(const std::vector<std::string>& command, const std::filesystem::path& folder, int input,
-            int output, short flags = 0) {
+            int output, int errors, short flags = 0) {
   std::vector<char*> words;
   for (const std::string& word : command) words.push_back(const_cast<char*>(word.c_str()));
   words.push_back(nullptr);
@@ -57,7 +74,7 @@ pid_t start(const std::vector<std::string>& command, const std::filesystem::path
   posix_spawn_file_actions_init(&actions);
   posix_spawn_file_actions_adddup2(&actions, input, STDIN_FILENO);
   posix_spawn_file_actions_adddup2(&actions, output, STDOUT_FILENO);
-  posix_spawn_file_actions_adddup2(&actions, output, STDERR_FILENO);
+  posix_spawn_file_actions_adddup2(&actions, errors, STDERR_FILENO);
   posix_spawn_file_actions_addchdir_np(&actions, folder.c_str());
   posix_spawnattr_t attributes;
   posix_spawnattr_init(&attributes);
@@ -87,7 +104,7 @@ int status_of(pid_t child) {
 std::string run_child(const std::vector<std::string>& command, const std::filesystem::path& folder,
                       std::string_view input) {
   const MemoryFile in(input), out("");
-  const int status = status_of(start(command, folder, in.fd(), out.fd()));
+  const int status = status_of(start(command, folder, in.fd(), out.fd(), out.fd()));
   std::string said = out.content();
   if (status == 0) return said;
   const std::string how = WIFSIGNALED(status)
@@ -103,22 +120,13 @@ std::vector<std::string> ending_with_this_thread(std::vector<std::string> comman
 }
 
 ChildProcess::ChildProcess(const std::vector<std::string>& command,
-                           const std::filesystem::path& folder, std::filesystem::path log)
+                           const std::filesystem::path& folder, std::filesystem::path log,
+                           const std::filesystem::path& data)
     : log_(std::move(log)) {
-  const int input = ::open("/dev/null", O_RDONLY | O_CLOEXEC);
-  const int output =
-      ::open(log_.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_APPEND | O_CLOEXEC, 0600);
-  const int fault = errno;
-  try {
-    if (output < 0) throw Error(Errc::io, "write " + log_.string() + ": " + std::strerror(fault));
-    process_ = start(command, folder, input, output, POSIX_SPAWN_SETPGROUP);
-  } catch (const Error&) {
-    ::close(input);
-    if (output >= 0) ::close(output);
-    throw;
-  }
-  ::close(input);
-  ::close(output);
+  constexpr int kReplace = O_WRONLY | O_CREAT | O_TRUNC | O_APPEND;
+  const StreamFile input("/dev/null", O_RDONLY), errors(log_, kReplace),
+      output(data.empty() ? log_ : data, kReplace);
+  process_ = start(command, folder, input.fd(), output.fd(), errors.fd(), POSIX_SPAWN_SETPGROUP);
 }
 
 ChildProcess::~ChildProcess() {

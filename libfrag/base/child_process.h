@@ -26,9 +26,10 @@ std::vector<std::string> ending_with_this_thread(std::vector<std::string> comman
 // not reach it. An object belongs to one thread at a time.
 class ChildProcess {
  public:
-  // Starts `command` in `folder`; replaces the file `log`. Errc::io if it cannot be started.
+  // Starts `command` in `folder`; replaces the file `log`. If `data` is given, standard output goes
+  // to that file instead. Errc::io if it cannot be started.
   ChildProcess(const std::vector<std::string>& command, const std::filesystem::path& folder,
-               std::filesystem::path log);
+               std::filesystem::path log, const std::filesystem::path& data = {});
   ~ChildProcess();  // as stop()
   ChildProcess(const ChildProcess&) = delete;
   ChildProcess& operator=(const ChildProcess&) = delete;

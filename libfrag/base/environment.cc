@@ -11,6 +11,8 @@ namespace {
 
 constexpr EnvironmentVariables kVariables[] = {
     {"FRAG_THREADS", "Threads of frag, if --threads is not given"},
+    {"FRAG_PROGRESS_MS",
+     "If standard error is no terminal: milliseconds between lines of progress"},
     {"FRAG_TOKEN", "Token for the aggregator, if --token is not given"},
     {"FRAG_CERT FRAG_KEY", "Certificate and private key of a client, as --cert and --key"},
     {"FRAG_LIMIT_RATE", "Most bytes per second to receive, as --limit-rate but without a unit"},

@@ -5,8 +5,11 @@
 #include <filesystem>
 #include <iostream>
 
+#include "libfrag/base/environment.h"
 #include "libfrag/base/progress.h"
+#include "libfrag/base/progress_log.h"
 #include "libfrag/base/stop.h"
+#include "libfrag/base/text.h"
 #include "libfrag/cli/complete.h"
 #include "libfrag/cli/explain.h"
 #include "libfrag/cli/help.h"
@@ -53,6 +56,16 @@ bool prints_data(const CommandSpec& command) {
          (command.prints_data && command.prints_data());
 }
 
+void log_progress_if_asked() {
+  const std::string text = environment("FRAG_PROGRESS_MS");
+  if (text.empty()) return;
+  const std::optional<std::int64_t> pause = parse_integer(text);
+  if (!pause || *pause < 0)
+    throw Error(Errc::usage,
+                "FRAG_PROGRESS_MS is " + in_quotes(text) + "; give a number, such as 1000");
+  log_progress(std::chrono::milliseconds(*pause));
+}
+
 int run(Command& command, const std::vector<std::string>& arguments, SafeOutput& output) {
   CommandSpec& program = command.spec();
   bool quiet = false;
@@ -69,6 +82,7 @@ int run(Command& command, const std::vector<std::string>& arguments, SafeOutput&
   try {
     answer_words(program, arguments);
     const auto chosen = parse_command_line(program, arguments, {});
+    log_progress_if_asked();
     if (quiet) Progress::hide_all();
     if (quiet && !prints_data(*chosen.back())) output.silence();
     for (const CommandSpec* one : chosen) {

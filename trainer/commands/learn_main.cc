@@ -10,6 +10,7 @@
 #include "libfrag/base/environment.h"
 #include "libfrag/base/error.h"
 #include "libfrag/base/processors.h"
+#include "libfrag/base/shell_word.h"
 #include "libfrag/base/text.h"
 #include "libfrag/cli/connection_options.h"
 #include "libfrag/cli/program.h"
@@ -32,21 +33,11 @@ void use_threads() {
   set_compute_threads(g_threads);
 }
 
-// The word, quoted for a shell if necessary.
-std::string quoted(const std::string& word) {
-  constexpr char kPlain[] =
-      "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-./:=,%+@";
-  if (!word.empty() && word.find_first_not_of(kPlain) == std::string::npos) return word;
-  std::string text = "'";
-  for (const char c : word) text += c == '\'' ? std::string("'\\''") : std::string(1, c);
-  return text + "'";
-}
-
 }  // namespace
 
 std::string command_as_typed() {
   std::vector<std::string> words;
-  for (char** word = g_arguments; *word != nullptr; ++word) words.push_back(quoted(*word));
+  for (char** word = g_arguments; *word != nullptr; ++word) words.push_back(shell_word(*word));
   return join(words, " ");
 }
 
@@ -54,7 +45,7 @@ std::string command_to_resume() {
   std::string line;
   for (char** word = g_arguments; *word != nullptr; ++word) {
     const std::string text = *word;
-    if (text != "--force" && text != "--resume") line += quoted(text) + " ";
+    if (text != "--force" && text != "--resume") line += shell_word(text) + " ";
   }
   return line + "--resume";
 }
