@@ -80,7 +80,8 @@ frag_library(image
           image/formats/tiff_images.cc image/formats/tiff_jpeg.cc image/formats/tiff_jpeg2000.cc
           image/formats/tiff_pixels.cc image/formats/vips_file.cc image/formats/vips_misread.cc
           image/formats/vips_open.cc image/formats/vips_page.cc image/image.cc
-          image/kernel/render_kernel.cc image/metadata.cc image/pixel_scale.cc image/png_filter.cc
+          image/kernel/render_kernel.cc image/metadata.cc image/pixel_scale.cc image/part.cc
+          image/png_filter.cc
           image/pyramid.cc image/render.cc image/resize.cc image/scaling.cc image/synth.cc
           image/turned_rows.cc image/vips_session.cc
   USES geometry tiff
@@ -145,7 +146,7 @@ frag_library(sampling
 frag_library(archive O1
   SOURCES archive/brace_pattern.cc archive/sample_tar.cc archive/shard_check.cc
           archive/shard_index.cc archive/shard_writer.cc archive/tar.cc archive/tar_header.cc
-          archive/webdataset.cc
+          archive/webdataset.cc archive/zip.cc
   USES dataset
   LIBRARIES PkgConfig::LIBARCHIVE)
 

@@ -158,7 +158,8 @@ if(FRAG_TRAINER)
   frag_library(automatic O1
     SOURCES automatic/automatic.cc automatic/budget.cc automatic/explaining.cc
             automatic/from_scratch.cc automatic/heads/held_out.cc automatic/heads/selection.cc
-            automatic/item_features.cc automatic/items.cc automatic/model_folder.cc
+            automatic/item_features.cc automatic/item_map.cc automatic/items.cc
+            automatic/model_folder.cc
             automatic/scratch_fragments.cc automatic/scratch_plan.cc automatic/usual_encoder.cc
             automatic/with_encoder.cc
     USES training preparing recipe_options)

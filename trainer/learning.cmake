@@ -15,6 +15,7 @@ endif()
 
 add_library(frag_learning STATIC
   automatic/heads/attention.cc automatic/heads/bags.cc automatic/heads/ridge.cc
+  automatic/heads/neighbour_map.cc
   automatic/heads/standardised.cc export/network_onnx.cc export/onnx/graph.cc export/onnx/layers.cc
   export/onnx/operators.cc export/views/scale_network.cc export/views/views_onnx.cc
   network/activation.cc network/compute.cc network/inference.cc ${kernels}

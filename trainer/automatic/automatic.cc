@@ -13,6 +13,7 @@
 #include "libfrag/recipe_options/recipe_options.h"
 #include "trainer/automatic/budget.h"
 #include "trainer/automatic/from_scratch.h"
+#include "trainer/automatic/item_map.h"
 #include "trainer/automatic/model_folder.h"
 #include "trainer/automatic/preparing.h"
 #include "trainer/automatic/report.h"
@@ -64,6 +65,7 @@ class AutoRun {
     write_file_atomic(request_.model / kModelRecord, json_text(record, 2) + "\n");
     write_file_atomic(request_.model / kModelHeldOut,
                       held_out_csv(trial, verdict, data_.group_names));
+    write_file_atomic(request_.model / kModelMap, map_csv(learned, trial, *data_.folder));
     write_file_atomic(request_.model / kModelReport, report);
     write_file_atomic(request_.model / kModelWeights, learned.classifier.weights());
     end_model(request_.model);
@@ -139,27 +141,28 @@ class AutoRun {
 
   Learned learn(Unit unit) {
     const double seconds = 60 * request_.minutes;
-    std::string problem;
-    if (auto encoder = open_encoder(request_.encoder, std::exchange(named_, {}), catalog_, choices_,
-                                    problem)) {
+    std::string problem = "leave out --from-scratch";
+    if (request_.from_scratch) {
+      choices_.add({"encoder", "none", "as --from-scratch says"});
+    } else if (auto encoder = open_encoder(request_.encoder, std::exchange(named_, {}), catalog_,
+                                           choices_, problem)) {
       return learn_with_encoder(
           std::move(encoder),
           {*data_.folder, from_, unit, seconds, request_.seed, request_.encoder.features},
           choices_);
     }
     if (unit == Unit::group) throw Error(Errc::usage, "--per group needs an encoder; " + problem);
-    warn(problem);
+    if (!request_.from_scratch) warn(problem);
     Items items =
         unit == Unit::image ? image_items(from_) : fragment_items(from_, kMostFragmentItems);
     if (can_be_measured(items)) items.folds = folds_of(items, kFoldsFromScratch, request_.seed);
     const auto access = open_access({data_.folder->path().string()});
-    FromScratch trained = learn_from_scratch(
-        *access, items, seconds - seconds_to_prepare(sizes_of(from_)), request_.seed, choices_);
-    return {{std::move(trained.network)},
-            std::move(items),
-            std::move(trained.probabilities),
-            {},
-            std::move(trained.moments)};
+    FromScratch trained =
+        learn_from_scratch(*access, items, seconds - seconds_to_prepare(sizes_of(from_)),
+                           request_.seed, choices_, request_.model / kModelCurves);
+    return {{std::move(trained.network)},     std::move(items),
+            std::move(trained.probabilities), {},
+            std::move(trained.moments),       std::move(trained.map)};
   }
 
   Trial trial_of(const Learned& learned) const {
@@ -200,6 +203,9 @@ class AutoRun {
     Json skipped = Json::array();
     for (const SkippedImage& image : data_.skipped)
       skipped.push_back({{"name", image.name}, {"reason", image.reason}});
+    Json copies = Json::array();
+    for (const auto& [one, other] : data_.copies)
+      copies.push_back(Json::array({catalog_.sources().name(one), catalog_.sources().name(other)}));
     return {{"model", request_.model.string()},
             {"weights", (request_.model / kModelWeights).string()},
             {"dataset", data_.folder->path().string()},
@@ -211,7 +217,8 @@ class AutoRun {
             {"verdict_text", format_verdict(verdict)},
             {"skipped", skipped},
             {"warnings", data_.warnings},
-            {"notes", data_.notes}};
+            {"notes", data_.notes},
+            {"copies", copies}};
   }
 
   const AutoRequest& request_;

@@ -20,8 +20,9 @@ struct AutoRequest {
   EncoderRequest encoder{.from = "", .joins_mean = true};  // an empty `from`: the usual one
   double minutes = 10;
   std::uint64_t seed = 1;
-  bool per_group = false;  // a class belongs to all images of a group together
-  std::string split = {};  // to learn from; empty: all
+  bool per_group = false;     // a class belongs to all images of a group together
+  std::string split = {};     // to learn from; empty: all
+  bool from_scratch = false;  // without an encoder
 };
 
 // Writes the model's folder, and returns the content of its auto.json. Notes, warnings and images

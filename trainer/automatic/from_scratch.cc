@@ -4,7 +4,11 @@
 #include <span>
 #include <utility>
 
+#include "libfrag/base/file.h"
 #include "libfrag/base/progress.h"
+#include "libfrag/base/text.h"
+#include "libfrag/records/csv_text.h"
+#include "trainer/automatic/heads/neighbour_map.h"
 #include "trainer/automatic/scratch_fragments.h"
 #include "trainer/automatic/scratch_plan.h"
 #include "trainer/evaluation/measures/calibration.h"
@@ -46,10 +50,38 @@ class BalancedDraws {
   const Sampler sampler_;
 };
 
+// What people see while the networks train: a bar, and a table that grows.
+class ScratchWatch {
+ public:
+  ScratchWatch(const ScratchPlan& plan, std::filesystem::path curves)
+      : progress_(
+            "training",
+            (plan.folds + 1) * static_cast<std::uint64_t>(plan.settings.epochs) * plan.per_epoch,
+            "fragments"),
+        curves_(std::move(curves)),
+        folds_(plan.folds) {}
+
+  void add_step(std::int64_t fragments) { progress_.add(static_cast<std::uint64_t>(fragments)); }
+  void add_epoch(std::int64_t epoch, const EpochResult& result) {
+    if (epoch == 0) ++networks_;
+    table_ +=
+        csv_line({networks_ > folds_ ? "all" : "without fold " + std::to_string(networks_ - 1),
+                  std::to_string(epoch + 1), format_fixed(result.loss, 4),
+                  format_fixed(result.accuracy, 4)});
+    if (!curves_.empty()) write_file_atomic(curves_, table_);
+  }
+
+ private:
+  Progress progress_;
+  std::filesystem::path curves_;
+  std::uint64_t folds_, networks_ = 0;
+  std::string table_ = "network,epoch,loss,accuracy\n";
+};
+
 // Even the normalisation and the whitening of its input come from `sources` alone.
 Network train_on_sources(const Catalog& catalog, const FragmentSet& set,
                          const std::vector<bool>& sources, const ScratchPlan& plan,
-                         Progress& progress) {
+                         ScratchWatch& watch) {
   const BalancedDraws draws(set, catalog.classes(), sources);
   const FragmentSet sample = draws.draw(plan, 0);
   ModelCard card = make_card(kScratchModel, catalog, sample);
@@ -58,9 +90,8 @@ Network train_on_sources(const Catalog& catalog, const FragmentSet& set,
   network.fit_to(sample);
   Training training(network, plan.settings);
   for (std::int64_t epoch = 0; epoch < plan.settings.epochs; ++epoch) {
-    training.epoch(draws.draw(plan, epoch), epoch, [&](std::int64_t fragments) {
-      progress.add(static_cast<std::uint64_t>(fragments));
-    });
+    const auto count = [&watch](std::int64_t fragments) { watch.add_step(fragments); };
+    watch.add_epoch(epoch, training.epoch(draws.draw(plan, epoch), epoch, count));
   }
   return network;
 }
@@ -118,10 +149,18 @@ std::vector<float> scratch_moments(const ScratchFragments& fragments) {
   return moments;
 }
 
+std::vector<float> scratch_map(Network& network, const ScratchFragments& fragments) {
+  Bags bags(static_cast<std::size_t>(network.feature_count()));
+  for (const auto& some : fragments.of_items)
+    bags.add(network.features(fragments.set.subset(some)));
+  return neighbour_map({&bags, 1}, fragments.of_items.size());
+}
+
 }  // namespace
 
 FromScratch learn_from_scratch(Access& access, const Items& items, double seconds,
-                               std::uint64_t seed, Choices& choices) {
+                               std::uint64_t seed, Choices& choices,
+                               const std::filesystem::path& curves) {
   const Catalog& catalog = access.catalog();
   const std::size_t classes = catalog.classes().size();
   const ScratchPlan plan = plan_scratch(catalog, items, seconds, seed);
@@ -129,10 +168,9 @@ FromScratch learn_from_scratch(Access& access, const Items& items, double second
   const ScratchFragments fragments =
       read_scratch_fragments(access, items, plan.shape, plan.per_source, seed);
 
-  const auto epochs = static_cast<std::uint64_t>(plan.settings.epochs);
-  Progress progress("training", (plan.folds + 1) * epochs * plan.per_epoch, "fragments");
+  ScratchWatch watch(plan, curves);
   const auto trained_on = [&](const std::vector<bool>& sources) {
-    return train_on_sources(catalog, fragments.set, sources, plan, progress);
+    return train_on_sources(catalog, fragments.set, sources, plan, watch);
   };
   ScratchAnswers answers{.of_items = std::vector<std::vector<float>>(items.folds.size())};
   for (std::uint32_t fold = 0; fold < plan.folds; ++fold) {
@@ -146,7 +184,8 @@ FromScratch learn_from_scratch(Access& access, const Items& items, double second
   if (plan.folds > 0)
     network.set_temperature(fitted_temperature(answers.logits, classes, answers.truth));
   std::vector<float> probabilities = answers.probabilities(network.card());
-  return {std::move(network), std::move(probabilities), scratch_moments(fragments)};
+  std::vector<float> map = scratch_map(network, fragments);
+  return {std::move(network), std::move(probabilities), scratch_moments(fragments), std::move(map)};
 }
 
 }  // namespace frag::trainer

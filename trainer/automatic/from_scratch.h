@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <filesystem>
 #include <vector>
 
 #include "libfrag/fetching/access.h"
@@ -20,12 +21,15 @@ struct FromScratch {
   std::vector<float> probabilities;
   // [items, 2 * channels]: the mean of FragmentSet::moments() over an item's fragments.
   std::vector<float> moments;
+  std::vector<float> map;  // as neighbour_map() gives it, from the features of `network`
 };
 
 // Trains a network per fold, and one on all items, whatever their splits. `seconds` of two cores
 // become steps by fixed costs, so equal arguments and thread counts give equal weights. Adds the
 // choice "training". Throws Errc::interrupted after a stop signal, else as read_fragments().
+// If `curves` is given, that table is written after every epoch.
 FromScratch learn_from_scratch(Access& access, const Items& items, double seconds,
-                               std::uint64_t seed, Choices& choices);
+                               std::uint64_t seed, Choices& choices,
+                               const std::filesystem::path& curves = {});
 
 }  // namespace frag::trainer

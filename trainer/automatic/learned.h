@@ -15,6 +15,7 @@ struct Learned {
   Items items;
   // As in Trial.
   std::vector<float> probabilities, with_half, moments;
+  std::vector<float> map;  // as neighbour_map() gives it
 };
 
 }  // namespace frag::trainer

@@ -14,7 +14,8 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr std::array kModelResults{kModelWeights, kModelRecord, kModelHeldOut, kModelReport};
+constexpr std::array kModelResults{kModelWeights, kModelRecord, kModelHeldOut,
+                                   kModelReport,  kModelMap,    kModelCurves};
 
 bool is_from_auto(const fs::path& model) {
   const fs::path recipe = model / kModelRecipe;
@@ -49,7 +50,10 @@ void check_model_folder(const fs::path& model, const DataRequest& request) {
 void begin_model(const fs::path& model) {
   if (!is_from_auto(model))
     write_file_atomic(model / kModelRecipe, std::string(kRecipeTitle) + "\n");
-  if (!fs::exists(model / kModelWeights)) return;
+  if (!fs::exists(model / kModelWeights)) {
+    fs::remove(model / kModelCurves);  // of a run that was stopped
+    return;
+  }
   make_folders(model / kModelPrevious);
   for (const char* name : kModelResults) {
     if (fs::exists(model / name)) rename_durable(model / name, model / kModelPrevious / name);

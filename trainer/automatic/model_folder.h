@@ -12,6 +12,8 @@ namespace frag::trainer {
 inline constexpr const char* kModelWeights = "weights.safetensors";  // written last
 inline constexpr const char* kModelRecord = "auto.json";
 inline constexpr const char* kModelHeldOut = "held-out.csv";
+inline constexpr const char* kModelMap = "map.csv";
+inline constexpr const char* kModelCurves = "curves.csv";  // only without an encoder
 inline constexpr const char* kModelReport = "report.html";
 
 // Holds the results of the last run until those of the next one are complete.

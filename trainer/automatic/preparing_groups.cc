@@ -140,7 +140,7 @@ void find_groups(const std::filesystem::path& table, bool keeps_splits, Choices&
   const Catalog& catalog = data.folder->catalog();
   const SourceTable& sources = catalog.sources();
   const SourceNames& given = data.own_groups = given_groups(*data.folder, table);
-  const std::vector<SourcePair> copies =
+  const std::vector<SourcePair>& copies = data.copies =
       sources.size() > kMostAudited ? find_equal_sources(catalog) : find_copies(*data.folder);
   std::map<std::string, std::uint32_t> number_of;
   for (const std::string& name : unite_groups(given, copies)) {

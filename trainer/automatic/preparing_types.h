@@ -14,6 +14,7 @@
 
 #include "frag/cut.h"
 #include "libfrag/dataset/folder.h"
+#include "libfrag/split/united_groups.h"
 #include "trainer/evaluation/verdict/trial.h"
 
 namespace frag::trainer {
@@ -46,6 +47,7 @@ struct PreparedData {
   std::vector<SkippedImage> skipped;
   std::vector<std::string> warnings, notes;
   std::vector<std::string> own_groups;  // per source, before copies are united
+  std::vector<SourcePair> copies;
 };
 
 }  // namespace frag::trainer

@@ -11,6 +11,7 @@
 #include "libfrag/base/text.h"
 #include "trainer/automatic/budget.h"
 #include "trainer/automatic/explaining.h"
+#include "trainer/automatic/heads/neighbour_map.h"
 #include "trainer/automatic/heads/selection.h"
 #include "trainer/automatic/item_features.h"
 #include "trainer/data/input_match.h"
@@ -71,9 +72,14 @@ class EncoderLearner {
     if (task_.unit != Unit::fragment) choices_.add(explain_scales(choice, budget_.scales));
     choices_.add(explain_heads(choice, budget_.scales));
     OuterFolds measured = can_be_measured(items_) ? measure(set) : OuterFolds();
+    std::vector<float> map = neighbour_map(set.scales, all.size());
     Classifier classifier = finish(std::move(choice), features.samples);
-    return {std::move(classifier), std::move(items_), std::move(measured.probabilities),
-            std::move(measured.with_half), std::move(features.moments)};
+    return {std::move(classifier),
+            std::move(items_),
+            std::move(measured.probabilities),
+            std::move(measured.with_half),
+            std::move(features.moments),
+            std::move(map)};
   }
 
  private:

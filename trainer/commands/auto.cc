@@ -24,6 +24,9 @@ struct AutoArguments {
 // --seed is an option of the recipe, but here it also applies to a dataset that is already cut.
 AutoRequest auto_request(const AutoArguments& arguments) {
   AutoRequest request = arguments.request;
+  if (request.from_scratch && !request.encoder.from.empty())
+    throw Error(Errc::usage,
+                "--from names an encoder, and --from-scratch uses none; give one of them");
   request.per_group = arguments.per == "group";
   request.data.recipe = arguments.recipe.file;
   for (const KeyText& key : arguments.recipe.keys) {
@@ -84,6 +87,8 @@ void add_auto(cli::Command& program) {
       .option("--groups", request.data.groups,
               "Table of images that belong together, with the columns source and group")
       .value_name("FILE");
+  command.flag("--from-scratch", request.from_scratch,
+               "Use no encoder, and train the model fast from random weights");
   command.flag("--force", request.data.force, "Replace the classifier in the folder");
   command.flag("--skip-bad", arguments->skip_bad, "Exit with 0 although images were left out");
   command.flag("--json", arguments->json, "Print JSON");

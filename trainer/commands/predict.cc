@@ -51,6 +51,13 @@ struct PredictArguments {
   bool json = false;
   std::string channel_files;  // empty: as in training
   std::string group;          // the same
+  bool shares = false;
+};
+
+// What the fragments of an image give besides its class.
+struct PictureDetails {
+  std::vector<double> shares;
+  fs::path outlines;
 };
 
 // How the fragments for the network were cut, as far as its model card says.
@@ -126,9 +133,9 @@ class Predict {
   void take_fragments(const Picture& picture, const ViewPredictor::Done& count);
   void take_views(const Picture& picture, const ViewPredictor::Done& count);
   std::string group_of(const Picture& picture) const;
-  void record(const PicturePrediction& prediction);
-  void write_details(const Picture& picture, const PicturePrediction& prediction,
-                     const std::function<ActivationMaps()>& evidence);
+  void record(const PicturePrediction& prediction, const PictureDetails& details = {});
+  PictureDetails write_details(const Picture& picture, const PicturePrediction& prediction,
+                               const std::function<ActivationMaps()>& evidence);
   void finish();
 
   const PredictArguments& arguments_;
@@ -156,6 +163,9 @@ void Predict::prepare_views() {
     throw Error(Errc::usage, "--group is for classifiers of `fragtrain auto --per group`; " +
                                  arguments_.weights + " classifies each image");
   }
+  if (plan.per_group && arguments_.shares)
+    throw Error(Errc::usage,
+                arguments_.weights + " classifies groups, which have no area; leave out --shares");
   if (plan.empty()) return;
   if (arguments_.angles != "0" || arguments_.views != 1) {
     throw Error(Errc::usage,
@@ -168,7 +178,7 @@ void Predict::prepare_views() {
 void Predict::run() {
   std::uint64_t all = 0;
   for (const auto& source : sources_) all += source->size();
-  write_row(picture_header(network_.card()));
+  write_row(picture_header(network_.card(), arguments_.shares));
   if (fragments_) fragments_->write(fragment_header(network_.card()));
   {
     Progress progress("predict", all, "images");
@@ -212,20 +222,23 @@ void Predict::take(const Picture& picture, Progress& progress) {
 
 void Predict::take_fragments(const Picture& picture, const ViewPredictor::Done& count) {
   const PicturePrediction prediction = classify(network_, picture, arguments_.views, count);
-  write_details(picture, prediction, [&] { return activation_in(network_, picture, prediction); });
+  const PictureDetails details = write_details(
+      picture, prediction, [&] { return activation_in(network_, picture, prediction); });
   for (const PictureRemark& remark : prediction.remarks) remarks_.add(picture.name, remark);
-  record(prediction);
+  record(prediction, details);
 }
 
 void Predict::take_views(const Picture& picture, const ViewPredictor::Done& count) {
   const std::string group = group_rule_ ? group_of(picture) : "";
   const Viewed viewed = viewer_->view(picture, count);
-  if (fragments_ || files_) {
+  PictureDetails details;
+  if (fragments_ || files_ || arguments_.shares) {
     const ViewPredictor::Map map = viewer_->map(picture, viewed, count);
-    write_details(map.picture, map.prediction, [&] { return viewer_->evidence(map); });
+    details = write_details(map.picture, map.prediction, [&] { return viewer_->evidence(map); });
   }
   for (const PictureRemark& remark : viewed.remarks) remarks_.add(picture.name, remark);
-  group_rule_ ? groups_[group].append(viewed) : record(viewer_->predict(picture.name, viewed));
+  group_rule_ ? groups_[group].append(viewed)
+              : record(viewer_->predict(picture.name, viewed), details);
 }
 
 // The expression is for names below a folder. Only if it finds nothing there does the folder count.
@@ -251,19 +264,28 @@ std::string Predict::group_of(const Picture& picture) const {
   }
 }
 
-void Predict::record(const PicturePrediction& prediction) {
-  write_row(picture_line(prediction, network_.card()));
-  if (arguments_.json) pictures_.push_back(to_json(prediction, network_.card()));
+void Predict::record(const PicturePrediction& prediction, const PictureDetails& details) {
+  const ModelCard& card = network_.card();
+  write_row(picture_line(prediction, card, details.shares));
+  if (arguments_.json) {
+    Json& row = pictures_.emplace_back(to_json(prediction, card));
+    for (std::size_t c = 0; c < details.shares.size(); ++c)
+      row["shares"][card.classes[c]] = details.shares[c];
+    if (!details.outlines.empty()) row["geojson"] = details.outlines.string();
+  }
   ++called_[prediction.class_number];
   if (prediction.unfamiliarity().value_or(0) > 1) ++unfamiliar_;
   ++done_;
 }
 
-void Predict::write_details(const Picture& picture, const PicturePrediction& prediction,
-                            const std::function<ActivationMaps()>& evidence) {
+PictureDetails Predict::write_details(const Picture& picture, const PicturePrediction& prediction,
+                                      const std::function<ActivationMaps()>& evidence) {
   const ModelCard& card = network_.card();
   if (fragments_) fragments_->write(fragment_lines(picture, prediction, card));
-  if (files_) files_->write(picture, prediction, card, evidence);
+  PictureDetails details;
+  if (files_) details.outlines = files_->write(picture, prediction, card, evidence);
+  if (arguments_.shares) details.shares = area_shares(picture, prediction, card.classes.size());
+  return details;
 }
 
 // Prints the result, then the images that could not be classified.
@@ -322,6 +344,8 @@ void add_predict(cli::Command& program) {
       .default_text("standard output");
   command.option("--fragments", arguments->fragments, "CSV file to write, one line per fragment")
       .value_name("FILE");
+  command.flag("--shares", arguments->shares,
+               "Also give the share of each class in the area of an image");
   const cli::Option maps =
       command
           .option(

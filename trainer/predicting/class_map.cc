@@ -3,11 +3,13 @@
 
 #include <algorithm>
 #include <cmath>
+#include <numeric>
 
 #include "libfrag/base/text.h"
 #include "libfrag/exporting/fragment_table.h"
 #include "libfrag/image/convert.h"
 #include "libfrag/image/draw.h"
+#include "libfrag/image/part.h"
 #include "libfrag/image/pyramid.h"
 #include "libfrag/image/resize.h"
 #include "libfrag/pages/on_screen.h"
@@ -42,14 +44,6 @@ bool holds_centre(const TileFrame& own, const TileFrame& cell) {
   const std::int64_t x = cell.x + cell.width * kSubpixel / 2 - own.x;
   const std::int64_t y = cell.y + cell.height * kSubpixel / 2 - own.y;
   return x >= 0 && y >= 0 && x < own.width * kSubpixel && y < own.height * kSubpixel;
-}
-
-Image part_of(const Image& whole, const Box& box) {
-  Image part(box.width, box.height, whole.channels(), whole.bits());
-  const std::int64_t bytes = whole.pixel_bytes();
-  for (std::int64_t y = 0; y < box.height; ++y)
-    std::copy_n(whole.row(box.y + y) + box.x * bytes, box.width * bytes, part.row(y));
-  return part;
 }
 
 // The opacity, in [0, 255], for a share in [0, 1].
@@ -195,6 +189,21 @@ std::int64_t text_width(const Picture& picture, const std::vector<Overlay::Line>
 Overlay overlay_of_classes(const Picture& picture, const PicturePrediction& prediction,
                            const ModelCard& card) {
   return OverlayPainter(picture, prediction, card).classes();
+}
+
+std::vector<double> area_shares(const Picture& picture, const PicturePrediction& prediction,
+                                std::size_t classes) {
+  const std::uint32_t angle = picture.tiling.locate(picture.tiles.front()).angle;
+  std::vector<double> shares(classes);
+  for (std::size_t i = 0; i < picture.tiles.size(); ++i) {
+    const TileAddress tile = picture.tiling.locate(picture.tiles[i]);
+    if (tile.angle != angle) break;
+    const TileFrame own = own_part(picture, tile);
+    shares[prediction.called[i]] += static_cast<double>(own.width * own.height);
+  }
+  const double all = std::accumulate(shares.begin(), shares.end(), 0.0);
+  for (double& share : shares) share /= all;
+  return shares;
 }
 
 Overlay overlay_of_evidence(const Picture& picture, const PicturePrediction& prediction,

@@ -35,6 +35,10 @@ struct Overlay {
 Overlay overlay_of_classes(const Picture& picture, const PicturePrediction& prediction,
                            const ModelCard& card);
 
+// By class: its share of the area that overlay_of_classes() colours.
+std::vector<double> area_shares(const Picture& picture, const PicturePrediction& prediction,
+                                std::size_t classes);
+
 // The evidence for the image's class in its colour, the more opaque the stronger. `maps` are for
 // the fragments of the first angle.
 Overlay overlay_of_evidence(const Picture& picture, const PicturePrediction& prediction,

@@ -14,19 +14,23 @@ PictureFiles::PictureFiles(Wanted wanted) : wanted_(std::move(wanted)) {
   if (!wanted_.outlines.empty()) make_folders(wanted_.outlines);
 }
 
-void PictureFiles::write(const Picture& picture, const PicturePrediction& prediction,
-                         const ModelCard& card, const std::function<ActivationMaps()>& evidence) {
+std::filesystem::path PictureFiles::write(const Picture& picture,
+                                          const PicturePrediction& prediction,
+                                          const ModelCard& card,
+                                          const std::function<ActivationMaps()>& evidence) {
   const std::string stem = next_stem(picture.name);
+  std::filesystem::path outlines;
   if (!wanted_.outlines.empty()) {
-    write_file_atomic(wanted_.outlines / (stem + ".geojson"),
-                      geojson_of(picture, prediction, card, wanted_.outline_form));
+    outlines = wanted_.outlines / (stem + ".geojson");
+    write_file_atomic(outlines, geojson_of(picture, prediction, card, wanted_.outline_form));
   }
-  if (wanted_.maps.empty()) return;
+  if (wanted_.maps.empty()) return outlines;
   if (picture.tiles.size() > 1)
     write_overlaid(stem + ".map", picture, overlay_of_classes(picture, prediction, card));
   if (const ActivationMaps maps = evidence(); maps.edge > 0)
     write_overlaid(stem + ".evidence", picture,
                    overlay_of_evidence(picture, prediction, card, maps));
+  return outlines;
 }
 
 // A unique name without an extension; folders become part of it.

@@ -24,9 +24,11 @@ class PictureFiles {
   // Creates the folders.
   explicit PictureFiles(Wanted wanted);
 
-  // Calls `evidence` only if there are maps. Errors as geojson_of(), and Errc::io.
-  void write(const Picture& picture, const PicturePrediction& prediction, const ModelCard& card,
-             const std::function<ActivationMaps()>& evidence);
+  // Calls `evidence` only if there are maps. Errors as geojson_of(), and Errc::io. Returns
+  // the file with the outlines, if there is one.
+  std::filesystem::path write(const Picture& picture, const PicturePrediction& prediction,
+                              const ModelCard& card,
+                              const std::function<ActivationMaps()>& evidence);
 
  private:
   std::string next_stem(const std::string& picture);

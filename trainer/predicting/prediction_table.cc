@@ -25,12 +25,17 @@ std::optional<double> distance_of(const PicturePrediction& prediction, std::size
 
 }  // namespace
 
-std::string picture_header(const ModelCard& card) {
-  return header_with_classes({"image", "class", "probability", "votes", "fragments", "unfamiliar"},
-                             card);
+std::string picture_header(const ModelCard& card, bool with_shares) {
+  std::vector<std::string> columns{"image", "class",     "probability",
+                                   "votes", "fragments", "unfamiliar"};
+  for (const std::string& name : card.classes) columns.push_back("p_" + name);
+  if (!with_shares) return csv_line(columns);
+  for (const std::string& name : card.classes) columns.push_back("share_" + name);
+  return csv_line(columns);
 }
 
-std::string picture_line(const PicturePrediction& prediction, const ModelCard& card) {
+std::string picture_line(const PicturePrediction& prediction, const ModelCard& card,
+                         const std::vector<double>& shares) {
   const std::uint32_t chosen = prediction.class_number;
   std::vector<std::string> cells{prediction.name,
                                  class_name(prediction, card),
@@ -39,6 +44,7 @@ std::string picture_line(const PicturePrediction& prediction, const ModelCard& c
                                  std::to_string(prediction.fragments()),
                                  unfamiliar_text(prediction.unfamiliarity())};
   for (const double mean : prediction.mean) cells.push_back(format_fixed(mean, 4));
+  for (const double share : shares) cells.push_back(format_fixed(share, 4));
   return csv_line(cells);
 }
 

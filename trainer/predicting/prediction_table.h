@@ -12,9 +12,11 @@
 
 namespace frag::trainer {
 
-// One row per image: image,class,probability,votes,fragments,unfamiliar,p_CLASS,...
-std::string picture_header(const ModelCard& card);
-std::string picture_line(const PicturePrediction& prediction, const ModelCard& card);
+// One row per image: image,class,probability,votes,fragments,unfamiliar,p_CLASS,... and, with
+// shares, share_CLASS,...
+std::string picture_header(const ModelCard& card, bool with_shares);
+std::string picture_line(const PicturePrediction& prediction, const ModelCard& card,
+                         const std::vector<double>& shares);
 Json to_json(const PicturePrediction& prediction, const ModelCard& card);
 
 // One row per fragment: image,angle,row,column,x,y,w,h,class,unfamiliar,p_CLASS,... Coordinates are

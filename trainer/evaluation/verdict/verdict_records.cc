@@ -98,6 +98,9 @@ Json to_json(const Verdict& verdict) {
     if (warning.kind == "column") json["warnings"].back()["column"] = warning.column;
   }
   json["summary"] = accuracy_sentences(verdict);
+  json["grade"] = grade_of(verdict).name;
+  json["headline"] = grade_of(verdict).sentence;
+  json["outlook"] = outlook_sentences(verdict);
   return json;
 }
 

@@ -102,6 +102,19 @@ std::vector<std::uint32_t> scarce_classes(const Verdict& verdict) {
   });
 }
 
+Grade grade_of(const Verdict& verdict) {
+  constexpr double kGoodAccuracy = 0.8;
+  if (!verdict.accuracy) return {"unknown", "It is not known how good this classifier is."};
+  if (verdict.no_better_than_chance) return {"chance", "The result is no better than chance."};
+  if (!verdict.warnings.empty()) return {"doubtful", "This result may mislead; read the warnings."};
+  if (verdict.accuracy->value < kGoodAccuracy)
+    return {"weak", "This classifier makes many mistakes."};
+  if (verdict.accuracy->interval.low < (1 + verdict.chance) / 2)
+    return {"doubtful",
+            "This classifier looks good, but it was tested on too few images to be sure."};
+  return {"good", "This classifier works well."};
+}
+
 std::vector<std::string> accuracy_sentences(const Verdict& verdict) {
   std::vector<std::string> sentences = verdict.accuracy
                                            ? estimate_sentences(verdict, *verdict.accuracy)

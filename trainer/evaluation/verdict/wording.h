@@ -23,6 +23,12 @@ std::vector<std::uint32_t> classes_by_recall(const Verdict& verdict);
 // The classes that have items, but in fewer than kGroupsForEstimate groups.
 std::vector<std::uint32_t> scarce_classes(const Verdict& verdict);
 
+// The verdict in one word and one sentence. docs/reference/evaluation.md states the rule.
+struct Grade {
+  const char* name;  // "good", "doubtful", "weak", "chance" or "unknown"
+  const char* sentence;
+};
+Grade grade_of(const Verdict& verdict);
 // What to expect, or why that is unknown. The first sentence is the headline.
 std::vector<std::string> accuracy_sentences(const Verdict& verdict);
 // Whether more images will help, and of which classes; may be empty.

@@ -51,27 +51,17 @@ std::vector<HardFragment> read_hardest(Network& network, Access& access,
 }
 
 std::string headline(const RunReport& report) {
-  std::vector<std::pair<std::string, std::string>> figures;
-  std::string warnings;
-  if (report.measured != nullptr) {
-    const Evaluation& evaluation = report.measured->evaluation;
-    for (const std::string& warning : evaluation.warnings)
-      warnings += "<p class=\"verdict bad\">\u26a0 Warning: " + html_text(warning) + "</p>\n";
-    figures = {{"accuracy", measure_text(evaluation.network.fragments.measures.accuracy)},
-               {"macro F1", measure_text(evaluation.network.fragments.measures.macro.f1)},
-               {"accuracy of sources", measure_text(evaluation.network.sources.measures.accuracy)}};
-    if (evaluation.baseline) {
-      figures.emplace_back("mean and variance alone",
-                           measure_text(evaluation.baseline->fragments.measures.accuracy));
-    }
-  }
-  figures.emplace_back("classes", format_count(report.card.classes.size()));
+  std::string html = "<h1>" + html_text(report.title) + "</h1>\n<p class=\"soft\">Model <code>" +
+                     html_text(report.card.model) + "</code> for " +
+                     format_count(report.card.classes.size()) + " classes";
   if (!report.record.history.empty())
-    figures.emplace_back("epochs", format_count(report.record.history.front().values.size()));
-  return "<h1>" + html_text(report.title) + "</h1>\n<p class=\"soft\">Model <code>" +
-         html_text(report.card.model) + "</code>" +
-         (report.written.empty() ? "" : ", trained on " + html_text(report.written)) + "</p>\n" +
-         html_figures(figures) + warnings;
+    html += ", " + count_of(report.record.history.front().values.size(), "epoch");
+  if (!report.written.empty()) html += ", trained on " + html_text(report.written);
+  html += "</p>\n";
+  if (report.measured == nullptr) return html;
+  const Evaluation& evaluation = report.measured->evaluation;
+  return html + html_verdict_summary(evaluation.verdict, evaluation.warnings) +
+         html_verdict_warnings(evaluation.verdict);
 }
 
 }  // namespace
@@ -111,9 +101,6 @@ std::string with_interval(double value, const std::optional<Interval>& interval)
 std::string write_run_report(const RunReport& report) {
   std::string body = curves_section(report.record);
   if (report.measured != nullptr) {
-    const Verdict& verdict = report.measured->evaluation.verdict;
-    body = "<h2>Verdict</h2>\n" + html_verdict_summary(verdict) + html_verdict_warnings(verdict) +
-           body;
     body += measures_section(report) + confusion_section(report) + hardest_section(report) +
             sources_section(report);
   } else {

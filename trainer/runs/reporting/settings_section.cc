@@ -87,6 +87,7 @@ std::string curves_section(const RunRecord& record) {
 
 const char* const kRunStyle = R"(
 tbody th { overflow-wrap: anywhere; min-width: 8rem; }
+.number .soft { display: block; font-size: .85rem; }
 .heat { display: block; margin: -.3rem 0; padding: .3rem .4rem; }
 .number .bar { width: 4rem; margin-right: .4rem; }
 .matrix th, .matrix td { padding-right: .3rem; }

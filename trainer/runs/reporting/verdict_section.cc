@@ -28,12 +28,17 @@ std::string accuracy_chart(const Verdict& verdict) {
 
 }  // namespace
 
-std::string html_verdict_summary(const Verdict& verdict) {
+std::string html_verdict_summary(const Verdict& verdict, const std::vector<std::string>& doubts) {
   const std::vector<std::string> sentences = accuracy_sentences(verdict);
-  const std::string headline =
-      verdict.no_better_than_chance
-          ? "<p class=\"verdict bad\">The result is no better than chance.</p>\n"
-          : "";
+  const Grade grade = grade_of(verdict);
+  const bool is_good = grade.name == std::string_view("good");
+  std::string headline;
+  if (!is_good || doubts.empty()) {
+    headline = std::string("<p class=\"verdict ") + (is_good ? "good" : "bad") + "\">" +
+               grade.sentence + "</p>\n";
+  }
+  for (const std::string& doubt : doubts)
+    headline += "<p class=\"verdict bad\">\u26a0 Warning: " + html_text(doubt) + "</p>\n";
   const std::vector<std::string> outlook = outlook_sentences(verdict);
   return headline + "<p class=\"verdict\">" + html_sentences({sentences.front()}) + "</p>\n<p>" +
          html_sentences({sentences.begin() + 1, sentences.end()}) + "</p>\n" +

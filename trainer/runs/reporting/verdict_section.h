@@ -4,13 +4,16 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "trainer/evaluation/verdict/verdict.h"
 
 namespace frag::trainer {
 
 // The accuracy in words and as a chart; needs kChartStyle.
-std::string html_verdict_summary(const Verdict& verdict);
+// With `doubts`, which are warnings about the test itself, it calls no result good.
+std::string html_verdict_summary(const Verdict& verdict,
+                                 const std::vector<std::string>& doubts = {});
 // A paragraph for each warning.
 std::string html_verdict_warnings(const Verdict& verdict);
 // A paragraph that starts with a warning sign. `text` is plain text.

@@ -1,0 +1,14 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// A part of an image. Pure function.
+#pragma once
+
+#include "libfrag/geometry/box.h"
+#include "libfrag/image/image.h"
+
+namespace frag {
+
+// A copy of the pixels in `box`, which must lie inside `whole`.
+Image part_of(const Image& whole, const Box& box);
+
+}  // namespace frag
