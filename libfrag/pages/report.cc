@@ -227,7 +227,7 @@ std::string write_report(const DatasetFolder& folder, const ReportOptions& optio
   const AuditReport audit = check(folder);
   const FileFates fates = fates_of(folder);
   return html_page(title, "", head(folder, counts, title),
-                   leaks_section(audit) + left_out_section(fates) +
+                   leaks_section(folder, audit) + left_out_section(fates) +
                        pictures_section(folder, options.seed) + class_balance(catalog, counts) +
                        split_balance(catalog, counts) + size_distribution(catalog, counts) +
                        audit_section(audit) + files_section(folder, fates) + recipe_table(catalog));

@@ -5,8 +5,10 @@
 #include <cctype>
 #include <map>
 
+#include "libfrag/base/shell_word.h"
 #include "libfrag/base/text.h"
 #include "libfrag/pages/html.h"
+#include "libfrag/pages/on_screen.h"
 #include "libfrag/pages/report_parts.h"
 
 namespace frag {
@@ -54,8 +56,41 @@ std::string compared(const AuditReport& audit) {
                          FindingKind::picture)});
 }
 
+std::string cure(const DatasetFolder& folder, const AuditReport& audit) {
+  const std::filesystem::path& path = folder.path();
+  const std::string name =
+      html_text(shell_word((path.has_filename() ? path : path.parent_path()).filename()));
+  const bool only_groups = audit.count(FindingKind::group) == audit.findings.size();
+  return "<p>A test on this split would look too good. To cure it, split again, so that images "
+         "that "
+         "belong together stay together:</p>\n<pre><code>" +
+         (only_groups ? "frag split " + name
+                      : "frag check " + name + " --groups groups.csv\nfrag split " + name +
+                            " --groups groups.csv") +
+         "</code></pre>\n";
+}
+
+std::string pairs(const DatasetFolder& folder, const AuditReport& audit) {
+  constexpr std::size_t kShown = 12;
+  constexpr std::int64_t kEdge = 320;
+  const SourceTable& sources = folder.catalog().sources();
+  std::map<std::string_view, std::uint32_t> number_of;
+  for (std::uint32_t i = 0; i < sources.size(); ++i) number_of.emplace(sources.name(i), i);
+  const auto figure = [&](const std::string& name, const std::string& split) {
+    const Image image = on_screen(folder.open_source(number_of.at(name)).overview(kEdge));
+    return "<figure>" + html_zoomable(image, name) + "<figcaption><b>" + html_text(split) +
+           "</b> " + html_text(name) + "</figcaption></figure>";
+  };
+  std::string html = "<div class=\"leaks\">\n";
+  for (std::size_t i = 0; i < std::min(kShown, audit.findings.size()); ++i) {
+    const Finding& leak = audit.findings[i];
+    html += "<div>" + figure(leak.first, leak.first_split) +
+            figure(leak.second, leak.second_split) + "</div>\n";
+  }
+  return html + "</div>\n";
+}
+
 std::string findings(const AuditReport& audit) {
-  if (audit.clean()) return "";
   std::vector<std::vector<std::string>> rows;
   for (const Finding& finding : audit.findings) {
     if (rows.size() == kMostFindings) break;
@@ -104,8 +139,9 @@ std::string notes(const AuditReport& audit) {
 
 }  // namespace
 
-std::string leaks_section(const AuditReport& audit) {
-  return verdict(audit) + findings(audit);
+std::string leaks_section(const DatasetFolder& folder, const AuditReport& audit) {
+  if (audit.clean()) return verdict(audit);
+  return verdict(audit) + cure(folder, audit) + pairs(folder, audit) + findings(audit);
 }
 
 std::string audit_section(const AuditReport& audit) {

@@ -21,7 +21,7 @@ struct FileFates {
 FileFates fates_of(const DatasetFolder& folder);
 
 // What needs attention: whether there are leaks, and which; and which images were left out.
-std::string leaks_section(const AuditReport& audit);
+std::string leaks_section(const DatasetFolder& folder, const AuditReport& audit);
 std::string left_out_section(const FileFates& fates);
 
 // Fragments of each class with their brightness and colour, a source with its tiles, its coverage,

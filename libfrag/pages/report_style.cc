@@ -64,6 +64,11 @@ img { max-width: 100%; height: auto; display: block; }
 .points path { stroke: var(--line); stroke-width: 2; }
 .points circle { stroke: var(--soft); stroke-width: .5; }
 .pair { display: grid; grid-template-columns: repeat(auto-fit, minmax(18rem, 1fr)); gap: 1rem; }
+.leaks { display: grid; grid-template-columns: repeat(auto-fill, minmax(17rem, 1fr)); gap: 1rem; }
+.leaks > div { display: grid; grid-template-columns: 1fr 1fr; gap: .4rem; padding: .5rem;
+  border: 1px solid var(--line); border-radius: .4rem; }
+.leaks figure { margin: 0; }
+pre { padding: .6rem .8rem; background: var(--track); border-radius: .3rem; overflow-x: auto; }
 .key { display: inline-block; margin-right: 1.2rem; }
 .verdict { font-weight: 600; font-size: 1.1rem; }
 .good { color: var(--good); }

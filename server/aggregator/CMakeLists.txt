@@ -14,7 +14,8 @@ target_include_directories(frag_aggregator PUBLIC ${CMAKE_SOURCE_DIR})
 frag_precompile(frag_aggregator O1)
 include(Embed)
 frag_embed(frag_aggregator aggregator_page_files
-  web/index.html web/style.css web/page.js web/job.js web/charts.js web/sites.js)
+  web/index.html web/style.css web/page.js web/job.js web/charts.js web/sites.js
+  web/attention.js)
 
 # Command line and configuration file; a separate library so that tests can use them too.
 frag_library(fragagg_options O1

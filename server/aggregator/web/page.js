@@ -3,6 +3,7 @@
 // The aggregator's page: polls the status of a job and shows it. Text from a job is never
 // interpreted as markup.
 import { $, get, get_json, make, pause, say_problem, token } from "./asking.js";
+import { show_attention } from "./attention.js";
 import { draw_charts, forget_charts } from "./charts.js";
 import { show_job, show_time, state_of } from "./job.js";
 import { show_sites } from "./sites.js";
@@ -60,6 +61,7 @@ async function ask_status(job) {
   view.fetched = performance.now();
   $("main").hidden = false;
   show_job(status);
+  show_attention(status, 0);
   draw_charts(status);
   $("main").dataset.loaded = status.job;
 }
@@ -128,7 +130,9 @@ async function watch() {
       continue;
     }
     await update();
-    if (view.status) show_time(view.status, (performance.now() - view.fetched) / 1000);
+    const later = (performance.now() - view.fetched) / 1000;
+    if (view.status) show_time(view.status, later);
+    if (view.status) show_attention(view.status, later);
     await pause(STATUS_MS);
   }
 }

@@ -246,6 +246,12 @@ def check_live(address, url, shown):
     assert text_of(tab, "trouble") == ""
     shown["status"] = status_of(5) | {"trouble": "the disk is full"}
     wait_text(tab, "trouble", "the disk is full")
+    assert text_of(tab, "attention") == "Lost: bench-3, bench-7, bench-11. Others do their work."
+    shown["status"] = status_of(5) | {"workers": [worker_of(0, 5)]}
+    wait_text(tab, "attention", "Nothing needs attention")
+    shown["status"] = status_of(18) | {"workers": []}
+    wait_text(tab, "attention", "No worker is connected")
+    assert "Refused results in the newest rounds: 1" in text_of(tab, "attention")
     assert tab.complaints == [], tab.complaints
 
 
