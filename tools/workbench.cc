@@ -5,6 +5,8 @@
 
 #include <filesystem>
 #include <memory>
+#include <string>
+#include <vector>
 
 #include "libfrag/base/error.h"
 #include "libfrag/base/programs.h"
@@ -17,14 +19,20 @@ struct WorkbenchArguments {
   std::string folder = ".";
   int port = 0;
   bool no_browser = false;
+  std::string work;
 };
 
 // Replaces this process.
 void run(const WorkbenchArguments& arguments) {
   const std::string program = (own_folder() / FRAG_WORKBENCH_PATH).lexically_normal();
-  const std::string port = std::to_string(arguments.port);
-  ::execl(program.c_str(), "frag", "--port", port.c_str(), "--", arguments.folder.c_str(),
-          arguments.no_browser ? "no-browser" : nullptr, nullptr);
+  std::vector<std::string> words{"frag", "--port", std::to_string(arguments.port)};
+  if (!arguments.work.empty()) words.push_back("--work=" + arguments.work);
+  words.insert(words.end(), {"--", arguments.folder});
+  if (arguments.no_browser) words.emplace_back("no-browser");
+  std::vector<char*> pointers;
+  for (std::string& word : words) pointers.push_back(word.data());
+  pointers.push_back(nullptr);
+  ::execv(program.c_str(), pointers.data());
   throw_errno("start", program);
 }
 
@@ -33,10 +41,12 @@ void run(const WorkbenchArguments& arguments) {
 void add_workbench(cli::Command& program) {
   auto arguments = std::make_shared<WorkbenchArguments>();
   cli::Command& command =
-      program.command("workbench", "Make a dataset and train a network on a page in the browser",
+      program.command("workbench", "Look at images, train a classifier and use it, in a browser",
                       "frag workbench images/");
-  command.argument("folder", arguments->folder,
-                   "Folder with images; datasets and networks are written there");
+  command.argument("folder", arguments->folder, "Folder with images");
+  command.option("--work", arguments->work, "Folder for models, corrections and results")
+      .value_name("DIR")
+      .default_text("FOLDER.workbench");
   command.option("--port", arguments->port, "Port of the page on this machine (0: any free port)")
       .range(0, 65535);
   command.flag("--no-browser", arguments->no_browser, "Only print the page's address");

@@ -107,6 +107,10 @@ std::string toml_lines(const Json& table) {
 std::string to_toml(const Recipe& recipe) {
   Json keys = to_json(recipe);
   if (recipe.stride == 0) keys.erase("stride");  // so that it follows an edited tile
+  return keys_to_toml(std::move(keys));
+}
+
+std::string keys_to_toml(Json keys) {
   std::string tables;
   for (const char* table : {"labels", kAbout}) {
     if (!keys.contains(table)) continue;

@@ -17,5 +17,7 @@ Recipe recipe_from_toml(const TomlValue& file, const std::string& name);
 
 // A file with every key, from which parse_recipe() makes `recipe` again.
 std::string to_toml(const Recipe& recipe);
+// A file with only these keys, which are not checked.
+std::string keys_to_toml(Json keys);
 
 }  // namespace frag

@@ -26,7 +26,13 @@ SYSTEM = {
     "libpthread.so.0", "libresolv.so.2", "librt.so.1", "libstdc++.so.6",
 }
 OF_TORCH = ("libc10.so", "libtorch.so", "libtorch_cpu.so")
-CHART_JS = "/usr/share/javascript/chart.js/Chart.min.js"
+SCRIPTS = {  # by Debian's package: {file below /usr/share/javascript: its name in the wheel}
+    "libjs-chart.js": {"chart.js/Chart.min.js": "chart.js"},
+    "libjs-leaflet": {
+        "leaflet/leaflet.min.js": "leaflet.min.js",
+        "leaflet/leaflet.css": "leaflet.css",
+    },
+}
 
 
 def bundle_more():
@@ -41,13 +47,16 @@ def bundle_more():
     WheelPolicies.__init__ = init
 
 
-def add_chart_js(texts):
-    """Adds the script that draws the charts of the servers' pages, if the wheel has those."""
+def add_scripts(texts):
+    """Adds the libraries that the programs' pages load, if the wheel has those."""
     programs = pathlib.Path("libfrag_programs")
-    if programs.exists():
-        (programs / "share").mkdir(exist_ok=True)
-        shutil.copy(CHART_JS, programs / "share" / "chart.js")
-        shutil.copy("/usr/share/doc/libjs-chart.js/copyright", texts / "libjs-chart.js.txt")
+    if not programs.exists():
+        return
+    (programs / "share").mkdir(exist_ok=True)
+    for package, files in SCRIPTS.items():
+        for file, name in files.items():
+            shutil.copy(f"/usr/share/javascript/{file}", programs / "share" / name)
+        shutil.copy(f"/usr/share/doc/{package}/copyright", texts / f"{package}.txt")
 
 
 def add_licenses(wheel):
@@ -57,7 +66,7 @@ def add_licenses(wheel):
     found = {}
     with InWheel(wheel, wheel):
         (texts,) = pathlib.Path().glob("*.dist-info/licenses")
-        add_chart_js(texts)
+        add_scripts(texts)
         for library in sorted(pathlib.Path().glob("*.libs/*")):
             name = re.sub("-[0-9a-f]{8}", "", library.name).partition(".so")[0]
             if name not in known:

@@ -18,6 +18,7 @@ struct Options {
   std::string folder = ".";
   int port = 0;
   bool no_browser = false;
+  std::string work;
 };
 
 // On a desktop, opens the address; a person without one can still type it.
@@ -31,14 +32,15 @@ void open_in_browser(const std::string& address) {
 
 void run(const Options& options) {
   const std::string token = random_hex(16);
-  Workbench workbench(options.folder, token);
+  Workbench workbench(options.folder, token, options.work);
   http::ServerOptions listen;
   listen.port = options.port;
   listen.threads = 16;
   const http::Server server(
       listen, [&workbench](http::Request& request) { return workbench.handle(request); });
   const std::string address = server.url() + "/#" + token;
-  std::cout << "Open this address in a browser on this machine; Ctrl-C ends the workbench:\n"
+  std::cout << "Your images are only read. Results go to " << workbench.work().string() << "\n"
+            << "Open this address in a browser on this machine; Ctrl-C ends the workbench:\n"
             << address << std::endl;
   if (!options.no_browser) open_in_browser(address);
   while (!wait_for_stop(std::chrono::seconds(1))) {
@@ -54,6 +56,7 @@ int main(int argc, char** argv) {
   std::string how;
   frag::cli::Command program("frag", "The page of frag workbench.", "frag workbench images/");
   program.option("--port", options.port, "Port to listen on");
+  program.option("--work", options.work, "Folder for results");
   program.argument("folder", options.folder, "Folder with images").required();
   program.argument("how", how, "no-browser, or nothing");
   program.action([&] {

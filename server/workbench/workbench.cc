@@ -6,10 +6,15 @@
 
 #include "libfrag/base/digest.h"
 #include "libfrag/base/file.h"
+#include "libfrag/base/programs.h"
+#include "libfrag/base/text.h"
 #include "libfrag/http/server/browser_guard.h"
 #include "server/workbench/page_files.h"
+#include "server/workbench/project_routes.h"
+#include "server/workbench/query.h"
 #include "server/workbench/steps.h"
 #include "server/workbench/tile_view.h"
+#include "server/workbench/view_routes.h"
 
 namespace frag::workbench {
 namespace {
@@ -18,13 +23,18 @@ using http::HttpError;
 using http::Request;
 using http::Response;
 
-constexpr std::uint64_t kMostBody = 1 << 20;
 constexpr std::int64_t kPictureEdge = 1600;
 
-std::string needed(const Request& request, const char* name) {
-  const auto value = request.param(name);
-  if (!value) throw HttpError(400, std::string("the query needs ") + name);
-  return *value;
+// Leaflet comes from the system, like Chart.js. If it is missing, the viewer says so.
+http::Page page_with_leaflet() {
+  const auto text_of = [](const char* name) {
+    const std::filesystem::path file = own_folder() / FRAG_LEAFLET / name;
+    return std::filesystem::exists(file) ? read_file(file) : "/* Leaflet is not installed. */\n";
+  };
+  const std::string script = text_of("leaflet.min.js"), style = text_of("leaflet.css");
+  std::vector<http::WebFile> files = workbench_page_files();
+  files.insert(files.end(), {{"leaflet.js", script}, {"leaflet.css", style}});
+  return http::Page(files);
 }
 
 std::size_t number_in(const std::string& text) {
@@ -37,11 +47,17 @@ std::size_t number_in(const std::string& text) {
 
 }  // namespace
 
-Workbench::Workbench(const std::filesystem::path& folder, std::string_view token)
+Workbench::Workbench(const std::filesystem::path& folder, std::string_view token,
+                     const std::filesystem::path& work)
     : folder_(folder),
       token_digest_(sha256_hex(token)),
-      page_(workbench_page_files()),
-      runs_(folder_.path()) {
+      page_(page_with_leaflet()),
+      runs_(folder_.path()),
+      project_(folder_.path(), work),
+      tasks_(project_, [this](const Task& task) { return plan_task(project_, task); }) {
+  add_project_routes(router_, project_, tasks_, "/files/" + results_key_ + "/");
+  add_view_routes(router_, project_);
+  // The page does not use the following routes; programs may.
   router_.add("GET", "/v1/folder", [this](Request& request) {
     Json list = folder_.list(request.param("path").value_or("."));
     list["root"] = folder_.path().string();
@@ -49,14 +65,14 @@ Workbench::Workbench(const std::filesystem::path& folder, std::string_view token
     return Response::json(list);
   });
   router_.add("GET", "/v1/tiles", [this](Request& request) {
-    return Response::json(tiles_of(folder_.find(needed(request, "image")),
-                                   needed(request, "recipe"),
+    return Response::json(tiles_of(folder_.find(text_in(request, "image")),
+                                   text_in(request, "recipe"),
                                    number_in(request.param("angle").value_or("0"))));
   });
   router_.add("GET", "/v1/picture.jpg", [this](Request& request) {
     const std::string edge = request.param("edge").value_or("1000");
     return Response::text(
-        picture_of(folder_.find(needed(request, "image")), request.param("recipe").value_or(""),
+        picture_of(folder_.find(text_in(request, "image")), request.param("recipe").value_or(""),
                    std::min<std::int64_t>(kPictureEdge, number_in(edge))),
         "image/jpeg");
   });
@@ -78,7 +94,10 @@ Response Workbench::handle(Request& request) {
       throw HttpError(421, "open the address that frag workbench printed");
     http::refuse_other_sites(request, {});
     if (http::Page::is_at(request.path)) return page_.answer(request);
-    const bool has_key = request.path.starts_with("/results/");  // result() checks it
+    const bool has_key =
+        request.path.starts_with("/results/") || request.path.starts_with("/files/");
+    if (has_key && sha256_hex(split_text(request.path, '/')[2]) != sha256_hex(results_key_))
+      throw HttpError(404, "open this from the workbench's page");
     if (!has_key && sha256_hex(request.bearer_token()) != token_digest_)
       throw HttpError(401, "open the address that frag workbench printed");
     if (request.method == "POST") http::require_json_type(request);
@@ -90,7 +109,7 @@ Response Workbench::handle(Request& request) {
 
 // The recipe is saved with the dataset that it makes.
 Response Workbench::start_step(const Request& request) {
-  const Json step = parse_json(http::read_body(request, kMostBody), "step");
+  const Json step = json_in(request);
   const std::vector<std::string> command = command_of(step, folder_);
   if (step["do"] == "cut")
     write_file_atomic(folder_.path() / recipe_file(step["name"]),
@@ -102,8 +121,6 @@ Response Workbench::start_step(const Request& request) {
 Response Workbench::result(const Request& request) const {
   static const std::map<std::string, const char*> kTypes = {{".html", "text/html; charset=utf-8"},
                                                             {".png", "image/png"}};
-  if (sha256_hex(request.captures.at("key")) != sha256_hex(results_key_))
-    throw HttpError(404, "open this from the workbench's page");
   const std::filesystem::path path = folder_.find(request.captures.at("path"));
   const auto type = kTypes.find(path.extension());
   if (type == kTypes.end()) throw HttpError(404, "this is not a report or a map");

@@ -10,7 +10,9 @@
 #include "libfrag/base/digest.h"
 #include "libfrag/http/server/page.h"
 #include "libfrag/http/server/router.h"
+#include "server/workbench/project.h"
 #include "server/workbench/runs.h"
+#include "server/workbench/tasks.h"
 #include "server/workbench/work_folder.h"
 
 namespace frag::workbench {
@@ -18,8 +20,12 @@ namespace frag::workbench {
 // Thread-safe.
 class Workbench {
  public:
-  // Every request for data needs the token. Errc::not_found if there is no such folder.
-  Workbench(const std::filesystem::path& folder, std::string_view token);
+  // Every request for data needs the token. Errc::not_found if there is no such folder; else as
+  // Project.
+  Workbench(const std::filesystem::path& folder, std::string_view token,
+            const std::filesystem::path& work);
+
+  const std::filesystem::path& work() const { return project_.work(); }
 
   http::Response handle(http::Request& request);
 
@@ -33,6 +39,8 @@ class Workbench {
   const http::Page page_;
   http::Router router_;
   Runs runs_;
+  Project project_;
+  Tasks tasks_;
 };
 
 }  // namespace frag::workbench

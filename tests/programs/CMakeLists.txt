@@ -152,7 +152,11 @@ if(FRAG_TRAINER)
   frag_script_test("a job can train a TorchScript module" RELEASE_ONLY
     SCRIPT fragtrain/module_job_test.py)
   frag_script_test("frag workbench leads from images to a network by clicks" RELEASE_ONLY
-    SCRIPT frag/workbench_test.py)
+    SCRIPT frag/workbench_test.py ARGS learning)
+  frag_script_test("frag workbench finds labels in names, tables, masks and outlines" RELEASE_ONLY
+    SCRIPT frag/workbench_test.py ARGS labels)
+  frag_script_test("frag workbench keeps to its limits, and reads slides in parts" FULL
+    SCRIPT frag/workbench_requests_test.py)
   frag_script_test("fragtrain up runs a job on one machine" RELEASE_ONLY
     SCRIPT fragtrain/up_test.py)
   frag_script_test("a worker copes with lost leases and failed tasks" RELEASE_ONLY

@@ -6,8 +6,8 @@ const globals = require("globals");
 
 module.exports = [
   js.configs.recommended,
-  // The servers' pages load Chart.js as a classic script.
-  { files: ["**/web/**"], languageOptions: { globals: { Chart: "readonly" } } },
+  // The servers' pages load Chart.js and Leaflet as classic scripts.
+  { files: ["**/web/**"], languageOptions: { globals: { Chart: "readonly", L: "readonly" } } },
   { files: ["**/*.js", "**/*.mjs"], languageOptions: { globals: globals.browser } },
   // Scripts without a suffix, tests and tools may run in Node.js.
   {

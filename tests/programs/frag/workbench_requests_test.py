@@ -1,134 +1,182 @@
 # SPDX-License-Identifier: Apache-2.0
-"""frag workbench in Chromium: from a folder of images to a classified one, by clicks alone.
+"""The requests of frag workbench, without a browser: limits, strangers, tables and slides."""
 
-    workbench_test.py [FOLDER]     saves screenshots in FOLDER
-"""
-import contextlib
 import json
 import os
-import pathlib
 import shutil
-import sys
 import tempfile
-import urllib.error
-import urllib.request
+import time
+from pathlib import Path
+from urllib.parse import urlencode
 
-from chromium import browser, open_tab
-from programs import BIN, program, server
+import cv2
+import numpy as np
+from site_jobs import train_encoder
+from workbench_page import contents_of, workbench, write_slide
 
-UNNAMED = """[...document.querySelectorAll('input, select, button, a')]
-    .filter((one) => !one.closest('[hidden]'))
-    .filter((one) => !one.labels?.length && !one.textContent.trim())
-    .map((one) => one.outerHTML)"""
-
-
-@contextlib.contextmanager
-def workbench(folder):
-    """Yields the address that it prints, with the token."""
-    command = [os.path.join(BIN, "frag"), "workbench", str(folder), "--no-browser"]
-    with server(*command, said=r"^(http://\S+#\w+)$", stream="stdout") as (_, address):
-        yield address
+from programs import program
 
 
-def text_of(tab, name):
-    return tab.value(f"document.getElementById('{name}').textContent")
+def check_strangers(bench):
+    """Only the page that has the token or the key can read files, and none of another site."""
+    files = bench.ask("/v1/project")["files"]
+    thumbnail = "thumbnail.jpg?image=cells/a.png"
+    for status, path, headers in [
+        (401, "/v1/project", {"Authorization": ""}),
+        (403, "/v1/project", {"Origin": "http://other.example"}),
+        (421, "/v1/project", {"Host": "other.example"}),
+        (200, files + thumbnail, {"Authorization": ""}),
+        (403, files + thumbnail, {"Origin": "http://other.example"}),
+        (404, "/files/guess/" + thumbnail, {}),
+        (404, "/results/guess/gels.html", {}),
+        (404, "/v1/folder?path=..", {}),
+        (400, files + "thumbnail.jpg?image=../others/a.png", {}),
+        (400, files + "thumbnail.jpg?image=a.png&folder=/", {}),
+        (404, files + "work/settings.json", {}),
+    ]:
+        assert bench.request("GET", path, **headers)[0] == status, (path, headers)
+    assert not Path("images.workbench").exists()
+    for status, path, body in [
+        (400, "/v1/task", {"do": "rm"}),
+        (404, "/v1/task", {"do": "classify", "model": 1, "folder": "."}),
+        (400, "/v1/settings", {"folder": ".."}),
+        (400, "/v1/settings", {"recipe": {"tile": 1}}),
+        (400, "/v1/settings", []),
+        (400, "/v1/corrections", {"image": "cells/a.png", "class": "../b"}),
+        (400, "/v1/runs", {"do": "check", "name": "../gels"}),
+        (400, "/v1/runs", {"do": "rm", "name": "gels"}),
+    ]:
+        assert bench.request("POST", path, body)[0] == status, (path, body)
+    assert bench.request("POST", "/v1/task", {"do": "train"}, Origin=bench.url)[0] == 415
 
 
-def click(tab, name):
-    tab.wait(f"document.getElementById('{name}').disabled === false", f"the button {name}")
-    tab.value(f"document.getElementById('{name}').click()")
+def check_uploads(bench):
+    number = bench.ask("/v1/uploads", {})["upload"]
+
+    def put(name, body=b"bytes", **headers):
+        path = f"/v1/uploads/{number}?{urlencode({'name': name})}"
+        return bench.request("PUT", path, body, **headers)[0]
+
+    for name in "../a.png", "a/../../b.png", "/a.png", ".a.png", "", "a\0.png", "a\x1b.png":
+        assert put(name) == 400, name
+    assert put("large.tif", b"", Content_Length=str(2**31 + 1)) == 413
+    assert put("a.png", Origin="http://other.example") == 403
+    assert [put("=1+1/<b>.png"), put("=1+1/<b>.png")] == [200, 409]
+    uploads = Path("images.workbench/uploads")
+    assert list(contents_of(uploads)) == [uploads / "1/=1+1/<b>.png"]
 
 
-def wait_text(tab, name, what):
-    tab.wait(f"document.getElementById('{name}').textContent || "
-             "document.getElementById('problem').textContent", what)
-    assert text_of(tab, "problem") == "", text_of(tab, "problem")
+def check_work_folder():
+    for work, words in ("images/out", "would count as a class"), ("others", "has other files"):
+        assert words in program("frag", "workbench", "images", "--work", work, status=2)
+    with workbench("images") as second:
+        status, answer = second.request("POST", "/v1/task", {"do": "train"})
+        assert status == 409 and b"another workbench" in answer
 
 
-def check_clicks(tab, folder, saved):
-    tab.wait("document.getElementById('main')?.hidden === false", "the page")
-    tab.value("document.querySelector('#folders button').click()")
-    tab.wait("document.getElementById('name').value === 'gels'", "the folder of images")
-    tab.wait("document.getElementById('classes').dataset.loaded", "the classes")
-    assert "network" in text_of(tab, "counts") and "test" in text_of(tab, "splits")
-    tab.value("document.getElementById('tile').value = 64")
-    tab.value("document.getElementById('angles').value = '0'")
-    tab.value("document.getElementById('tile').onchange()")
-    tab.value("document.getElementById('epochs').value = 2")
-    assert tab.value(UNNAMED) == []
-    click(tab, "train")
-    wait_text(tab, "trained", "a trained network")
-    assert "No image of the test" in text_of(tab, "audit")
-    click(tab, "classify")
-    wait_text(tab, "answer", "the class")
-    tab.wait("document.querySelector('#maps img')?.naturalWidth > 0", "a map")
-    assert "--tile 64" in text_of(tab, "commands"), text_of(tab, "commands")
-    assert "tile = 64" in (folder / "gels.recipe.toml").read_text(encoding="utf-8")
-    for width in (1200, 360):
-        tab.look(width, "light")
-        assert tab.value("document.documentElement.scrollWidth") <= width
-        if saved:
-            tab.screenshot(os.path.join(saved, f"workbench-{width}.png"))
-    assert tab.complaints == [], tab.complaints
+def held_out(model):
+    return {row[0]: (row[1], row[3]) for row in model["held_out"][1:]}
 
 
-def check_labels(tab, folder):
-    """The preview shows the classes of a table, and of an expression."""
-    rows = [f"{path.relative_to(folder / 'gels')},kind-{path.parent.name}\n"
-            for path in folder.glob("gels/*/*.png")]
-    (folder / "gels/labels.csv").write_text("path,class\n" + "".join(rows), encoding="utf-8")
-    for labels, shown, option in (("table", "kind-cells", "--labels labels.csv"),
-                                  ("expression", "cells", "--labels '(?P<class>")):
-        tab.value(f"document.getElementById('labels').value = '{labels}'")
-        tab.value("document.getElementById('labels').onchange()")
-        tab.wait("document.getElementById('classes').dataset.loaded || "
-                 "document.getElementById('problem').textContent", "the classes")
-        assert text_of(tab, "problem") == "", text_of(tab, "problem")
-        assert tab.value("document.querySelector('#counts tbody th').textContent") == shown
-        assert option in text_of(tab, "commands"), text_of(tab, "commands")
+def check_corrected_table(bench):
+    """Groups, boxes and other columns of the user's table survive a correction."""
+    names = sorted(str(file.relative_to("images")) for file in Path("images").glob("*/*.png"))
+    rows = [f"{name},={name[0]},p{i // 2},{i % 2},0,0,128,96\n" for i, name in enumerate(names)]
+    Path("images/cohort.csv").write_text("file,Grade,patient,class,x,y,w,h\n" + "".join(rows))
+    before = contents_of("images")
+    labels = {"from": "csv", "file": "cohort.csv", "columns": {"class": "Grade"}}
+    bench.ask("/v1/settings", {"recipe": {"labels": labels}, "encoder": "../encoder"})
+    first = bench.train()
+    one, other = (f"{name}#0,0,128,96" for name in names[:2])
+    bench.ask("/v1/corrections", {"image": one, "class": "=f"})
+    bench.ask("/v1/corrections", {"image": other, "class": ""})
+    expected = held_out(first) | {one: (held_out(first)[one][0], "=f")}
+    del expected[other]
+    second = bench.train()
+    assert held_out(second) == expected
+    assert second["map"][0][5:] == ["class (table)"] and first["map"][0][5:] == ["class"]
+    assert "'=f" in Path("images.workbench/corrections.csv").read_text()
+    assert contents_of("images") == before
+    bench.ask("/v1/corrections", {"image": one, "class": "1.0"})
+    bench.ask("/v1/corrections", {"image": other, "class": "NA"})
+    assert bench.train()["classes"] == ["1.0", "=c", "=f", "=n", "NA"]
 
 
-def status_of(url, step=None, **headers):
-    body = None if step is None else json.dumps(step).encode()
-    try:
-        request = urllib.request.Request(url, body, headers)
-        with urllib.request.urlopen(request) as answer:
-            return answer.status
-    except urllib.error.HTTPError as error:
-        return error.code
+def check_failure(bench):
+    bench.ask("/v1/settings", {"encoder": "./absent"})
+    bench.ask("/v1/task", {"do": "train"})
+    assert "absent" in bench.wait_for_task("failed")["problem"]
+    assert [one["number"] for one in bench.ask("/v1/project")["models"]] == [1, 2, 3]
 
 
-def check_strangers(address):
-    """Only the page that has the token can read files, and none of another site."""
-    url, token = address.split("/#")
-    allowed = {"Authorization": f"Bearer {token}"}
-    assert status_of(url + "/v1/folder") == 401
-    assert status_of(url + "/v1/folder", **allowed) == 200
-    assert status_of(url + "/v1/folder?path=..", **allowed) == 404
-    assert status_of(url + "/v1/folder", **allowed, Origin="http://other.example") == 403
-    assert status_of(url + "/v1/folder", **allowed, Host="other.example") == 421
-    assert status_of(url + "/results/guess/gels.html") == 404
-    asked = {**allowed, "Content-Type": "application/json"}
-    for step in ([], {"do": "cut", "name": "gels", "images": "gels"}, {"do": "rm", "name": "gels"},
-                 {"do": "check", "name": "../gels"}):
-        assert status_of(url + "/v1/runs", step, **asked) == 400, step
-    undeclared = {**allowed, "Origin": url}
-    assert status_of(url + "/v1/runs", {"do": "check", "name": "gels"}, **undeclared) == 415
+def check_steps(bench):
+    """The steps of /v1/runs write into the shown folder."""
+    for step in (
+        {"do": "cut", "images": ".", "recipe": 'tile = 64\nangles = "0"'},
+        {"do": "check"},
+        {"do": "report"},
+    ):
+        run = bench.ask("/v1/runs", {"name": "gels", **step})
+        while run["status"] is None:
+            time.sleep(0.05)
+            run = bench.ask(f"/v1/runs/{run['run']}")
+        assert run["status"] == 0, run
+    assert bench.request("GET", bench.ask("/v1/folder")["results"] + "gels.html")[0] == 200
 
 
-def main():
-    if shutil.which("chromium") is None:
-        print("SKIPPED: the page WAS NOT TESTED; ./install-packages installs chromium")
-        sys.exit(77)
-    saved = os.path.abspath(sys.argv[1]) if len(sys.argv) > 1 else None
-    with tempfile.TemporaryDirectory() as name:
-        folder = pathlib.Path(name)
-        program("frag", "synth", folder / "gels", "--size", "200x150", "--per-class", 4)
-        with workbench(folder) as address, browser() as chromium:
-            check_strangers(address)
-            tab = open_tab(chromium, address)
-            check_clicks(tab, folder, saved)
-            check_labels(tab, folder)
+def bytes_read(bench):
+    return int(Path(f"/proc/{bench.process.pid}/io").read_text().split()[1])
 
 
-main()
+def check_slides():
+    """Each zoom reads its own level, and only what is seen. Without a pyramid, zooming out ends."""
+    write_slide("slides/a/pyramid.tif", 60000, 40000, 4)
+    write_slide("slides/a/flat.tif", 60000, 40000, 1)
+    with workbench("slides") as bench:
+        files = bench.ask("/v1/project")["files"]
+
+        def image(kind, name, **query):
+            status, jpeg = bench.request(
+                "GET", f"{files}{kind}.jpg?image=a/{name}&{urlencode(query)}"
+            )
+            return (
+                cv2.imdecode(np.frombuffer(jpeg, np.uint8), cv2.IMREAD_COLOR)
+                if status == 200
+                else status
+            )
+
+        about = bench.ask(f"{files}image?image=a/pyramid.tif")
+        assert (about["width"], about["most_halvings"], about["micrometres_per_pixel"]) == (
+            60000,
+            7,
+            0.25,
+        )
+        before = bytes_read(bench)
+        for halvings in range(8):
+            tile = image("tile", "pyramid.tif", halvings=halvings, column=0, row=0)
+            assert abs(tile[..., 2].mean() - (250 - 50 * (halvings // 2))) < 3, halvings
+        assert tile.shape[:2] == (313, 469)
+        assert bytes_read(bench) - before < os.path.getsize("slides/a/pyramid.tif") / 20
+        assert image("tile", "pyramid.tif", halvings=0, column=117, row=78).shape[:2] == (64, 96)
+        assert image("tile", "pyramid.tif", halvings=0, column=118, row=0) == 404
+        assert bench.ask(f"{files}image?image=a/flat.tif")["most_halvings"] == 2
+        assert image("tile", "flat.tif", halvings=3, column=0, row=0) == 404
+        assert image("thumbnail", "flat.tif").shape[:2] == (256, 256)
+        assert bench.ask(f"{files}fragments?image=a/flat.tif")["tiles"] is None
+        near = bench.ask(f"{files}fragments?image=a/flat.tif&view=0,0,10,10")["tiles"]
+        assert near[0] == [[0, 0], [256, 0], [256, 256], [0, 256]], json.dumps(near)
+
+
+with tempfile.TemporaryDirectory() as work:
+    os.chdir(work)
+    train_encoder()
+    program("frag", "synth", "images", "--size", "160x128", "--per-class", 8)
+    shutil.move(min(Path("images/cells").iterdir()), "images/cells/a.png")
+    with workbench("images") as running:
+        check_strangers(running)
+        check_uploads(running)
+        check_work_folder()
+        check_corrected_table(running)
+        check_failure(running)
+        check_steps(running)
+    check_slides()

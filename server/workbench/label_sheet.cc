@@ -1,0 +1,125 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "server/workbench/label_sheet.h"
+
+#include <algorithm>
+#include <set>
+
+#include "libfrag/base/csv_cell.h"
+#include "libfrag/base/file.h"
+#include "libfrag/base/text.h"
+#include "libfrag/base/unicode.h"
+#include "libfrag/cutting/channel_files.h"
+#include "libfrag/recipe/recipe_toml.h"
+#include "server/workbench/listing.h"
+
+namespace frag::workbench {
+namespace {
+
+namespace fs = std::filesystem;
+
+// Returns whether any applies.
+bool apply_corrections(const Corrections& corrections, const std::string& folder,
+                       SourceScan& scan) {
+  bool has_changed = false;
+  for (LabelledFile& entry : scan.files) {
+    const auto found = corrections.find((folder == "." ? "" : folder + "/") + entry_name(entry));
+    if (found == corrections.end() || found->second == entry.class_name) continue;
+    entry.class_name = found->second;
+    has_changed = true;
+  }
+  std::erase_if(scan.files, [](const LabelledFile& entry) { return entry.class_name.empty(); });
+  return has_changed;
+}
+
+std::string sheet_line(std::vector<std::string> cells) {
+  for (std::string& cell : cells) cell = csv_cell(cell);
+  return join(cells, ",") + "\n";
+}
+
+// In the order of kColumnRoles. Every row has a group, because an empty cell can mean the one
+// above.
+std::vector<std::string> cells_of(const LabelledFile& entry) {
+  std::vector<std::string> cells{entry.name, entry.class_name, entry.group.value_or(entry.name),
+                                 entry.split.value_or(""),
+                                 entry.page ? std::to_string(*entry.page) : ""};
+  const Box box = entry.box.value_or(Box{});
+  for (const std::int64_t number : {box.x, box.y, box.width, box.height})
+    cells.push_back(entry.box ? std::to_string(number) : "");
+  cells.push_back(entry.micrometres_per_pixel > 0 ? Json(entry.micrometres_per_pixel).dump() : "");
+  return cells;
+}
+
+// Returns the key `columns` for the table.
+Json write_sheet(const fs::path& file, const SourceScan& scan) {
+  std::vector<bool> used(kColumnRoles.size());
+  for (const LabelledFile& entry : scan.files) {
+    std::vector<std::string> cells = cells_of(entry);
+    if (!entry.group) cells[2].clear();
+    for (std::size_t i = 0; i < cells.size(); ++i) used[i] = used[i] || !cells[i].empty();
+  }
+  const auto line_of = [&](const auto& cells, const std::vector<std::string>& others) {
+    std::vector<std::string> kept;
+    for (std::size_t i = 0; i < used.size(); ++i) {
+      if (used[i]) kept.emplace_back(cells[i]);
+    }
+    kept.insert(kept.end(), others.begin(), others.end());
+    return sheet_line(kept);
+  };
+  std::vector<std::string> others = scan.other_columns;
+  Json columns = Json::object();
+  for (std::size_t i = 0; i < used.size(); ++i) {
+    const std::string role = kColumnRoles[i];
+    columns[role] = used[i] ? role : "";
+    for (std::string& title : others) title += without_case(title) == role ? " (table)" : "";
+  }
+  std::string text = line_of(kColumnRoles, others);
+  for (const LabelledFile& entry : scan.files) text += line_of(cells_of(entry), entry.others);
+  write_file_atomic(file, text);
+  return columns;
+}
+
+// Readers of tables tidy cells: "1.0" is "1", and "NA" is nothing.
+void require_read_as(const std::vector<LabelledFile>& meant, const fs::path& images,
+                     const Json& keys) {
+  const SourceScan read = scan_for_recipe(images, parse_recipe(keys_to_toml(keys), "the recipe"));
+  const auto is_same = [](const LabelledFile& one, const LabelledFile& other) {
+    return one.name == other.name && one.class_name == other.class_name;
+  };
+  const auto differs = std::ranges::mismatch(meant, read.files, is_same).in1;
+  if (differs == meant.end()) return;
+  throw Error(Errc::bad_input, "a table cannot give " + differs->name + " the class " +
+                                   in_quotes(differs->class_name) +
+                                   "; rename the file or the class, or take the corrections back");
+}
+
+}  // namespace
+
+Json keys_for_training(const Project& project, const Settings& settings,
+                       const Corrections& corrections) {
+  const Recipe recipe = settings.recipe();
+  Json keys = settings.keys;
+  if (recipe.labels.within_sources() || recipe.labels.from == LabelsFrom::set) return keys;
+  const fs::path images = below(project.root(), settings.folder);
+  SourceScan scan = scan_for_recipe(images, recipe, kNewestDecoder, true);
+  const bool is_corrected = apply_corrections(corrections, settings.folder, scan);
+  std::set<std::string> classes;
+  for (const LabelledFile& entry : scan.files) classes.insert(entry.class_name);
+  const std::size_t all = classes.size();
+  for (const std::string& name : settings.ignored) classes.erase(name);
+  if (classes.size() < 2)
+    throw Error(Errc::bad_input,
+                "a classifier needs two classes or more; choose them under Images");
+  if (is_corrected) {
+    const fs::path sheet = project.work() / "labels.csv";
+    keys["labels"] = {{"from", "csv"},
+                      {"file", fs::relative(sheet, images).string()},
+                      {"columns", write_sheet(sheet, scan)}};
+  }
+  if (is_corrected || classes.size() < all) keys["labels"]["classes"] = classes;
+  std::erase_if(scan.files,
+                [&](const LabelledFile& entry) { return !classes.contains(entry.class_name); });
+  if (is_corrected) require_read_as(scan.files, images, keys);
+  return keys;
+}
+
+}  // namespace frag::workbench

@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "server/workbench/listing.h"
+
+#include <algorithm>
+
+#include "libfrag/base/file.h"
+#include "libfrag/base/text.h"
+#include "libfrag/base/unicode.h"
+#include "libfrag/cutting/channel_files.h"
+#include "libfrag/cutting/group_rule.h"
+#include "libfrag/image/formats/formats.h"
+#include "libfrag/labels/file_walk.h"
+#include "libfrag/labels/table_file.h"
+
+namespace frag::workbench {
+namespace {
+
+namespace fs = std::filesystem;
+
+// The titles in the fullest of its first rows; none if it is not a table.
+std::vector<std::string> titles_in(const fs::path& table) {
+  constexpr std::uint64_t kMostBytes = std::uint64_t{64} << 20;
+  const auto rate = [](std::span<const std::string> row) {
+    return static_cast<int>(
+        std::ranges::count_if(row, [](const std::string& cell) { return !cell.empty(); }));
+  };
+  std::vector<std::string> titles;
+  try {
+    read_table(read_file(table, kMostBytes), table.string(), {rate}, [&](const CsvRow& row) {
+      if (titles.empty()) titles.assign(row.fields.begin(), row.fields.end());
+    });
+  } catch (const Error&) {
+    return titles;  // if it is chosen, the scan says what is wrong
+  }
+  return titles;
+}
+
+Json tables_among(const fs::path& images, std::vector<std::string> files) {
+  constexpr std::size_t kMostTables = 20;
+  std::erase_if(files, [](const std::string& name) { return !is_table_name(name); });
+  std::ranges::stable_sort(files, {},
+                           [](const std::string& name) { return std::ranges::count(name, '/'); });
+  files.resize(std::min(files.size(), kMostTables));
+  Json tables = Json::array();
+  for (const std::string& name : files) {
+    const std::vector<std::string> titles = titles_in(images / name);
+    if (titles.size() > 1) tables.push_back({{"name", name}, {"columns", titles}});
+  }
+  return tables;
+}
+
+Json row_of(const LabelledFile& entry, const GroupRule& groups) {
+  std::string group = entry.group.value_or("");
+  if (group.empty() && groups.is_given()) group = groups.group_of(entry.name);
+  Json row = {{"name", entry_name(entry)}, {"class", entry.class_name}, {"group", group}};
+  if (entry.page || entry.box) row["file"] = entry.name;
+  if (entry.page) row["page"] = *entry.page;
+  if (const auto& box = entry.box) row["box"] = {box->x, box->y, box->width, box->height};
+  return row;
+}
+
+Json sorted_into_classes(const fs::path& images, const Recipe& recipe) {
+  const SourceScan scan = scan_for_recipe(images, recipe);
+  const GroupRule groups(recipe.group);
+  Json rows = Json::array(), left_out = Json::array();
+  for (const LabelledFile& entry : scan.files) rows.push_back(row_of(entry, groups));
+  for (const LeftOut& one : scan.left_out)
+    left_out.push_back({{"name", one.name}, {"reason", one.text}});
+  for (const PassedOver& one : scan.passed) {
+    if (one.unexpected) left_out.push_back({{"name", one.name}, {"reason", one.text}});
+  }
+  return {{"images", std::move(rows)},
+          {"left_out", std::move(left_out)},
+          {"notes", scan.notes},
+          {"problem", ""}};
+}
+
+Json without_classes(const std::vector<std::string>& files, const std::string& problem) {
+  Json left_out = Json::array();
+  for (const std::string& name : files) {
+    if (looks_like_image(name))
+      left_out.push_back({{"name", printable(name)}, {"reason", "it has no class yet"}});
+  }
+  return {{"images", Json::array()},
+          {"left_out", std::move(left_out)},
+          {"notes", Json::array()},
+          {"problem", problem}};
+}
+
+}  // namespace
+
+std::string entry_name(const LabelledFile& entry) {
+  std::string name = entry.name;
+  if (entry.page) name += "#" + std::to_string(*entry.page);
+  if (const auto& box = entry.box) {
+    name += "#" + join({std::to_string(box->x), std::to_string(box->y), std::to_string(box->width),
+                        std::to_string(box->height)},
+                       ",");
+  }
+  return name;
+}
+
+Json list_images(const fs::path& images, const Settings& settings) {
+  FolderWalk walk;
+  Json list;
+  try {
+    walk = walk_folder(images);
+    list = sorted_into_classes(images, settings.recipe());
+  } catch (const Error& error) {
+    list = without_classes(walk.files, error.what());
+  }
+  std::erase_if(walk.files, [](const std::string& name) { return !is_utf8(name); });
+  list["tables"] = tables_among(images, walk.files);
+  list["files"] = walk.files;
+  return list;
+}
+
+}  // namespace frag::workbench

@@ -1,0 +1,145 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "server/workbench/project.h"
+
+#include <unistd.h>
+#include <algorithm>
+#include <utility>
+
+#include "libfrag/base/csv_cell.h"
+#include "libfrag/base/file.h"
+#include "libfrag/base/text.h"
+#include "libfrag/base/unicode.h"
+#include "libfrag/http/message.h"
+#include "libfrag/labels/table_file.h"
+
+namespace frag::workbench {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr const char* kSettingsFile = "settings.json";
+constexpr const char* kCorrectionsFile = "corrections.csv";
+
+fs::path work_folder_for(const fs::path& root, const fs::path& asked) {
+  if (!asked.empty()) return fs::weakly_canonical(fs::absolute(asked / "")).lexically_normal() / "";
+  const fs::path inside = root / ".workbench", next_to = root.string() + ".workbench";
+  const bool may_make = ::access(root.parent_path().c_str(), W_OK) == 0;
+  return fs::exists(next_to) || (may_make && !fs::exists(inside)) ? next_to / "" : inside / "";
+}
+
+}  // namespace
+
+Project::Project(fs::path root, const fs::path& work)
+    : root_(std::move(root)), work_(work_folder_for(root_, work).parent_path()) {
+  const fs::path way = work_.lexically_relative(root_);
+  if (std::ranges::none_of(way, [](const fs::path& part) {
+        return part.string().starts_with(".") && part != ".";
+      })) {
+    throw Error(
+        Errc::usage,
+        work_.string() +
+            " is among the images, and would count as a class; give --work a folder elsewhere");
+  }
+  if (fs::exists(work_) && !fs::is_empty(work_) && !fs::exists(work_ / kSettingsFile))
+    throw Error(Errc::usage, work_.string() + " has other files; give --work a new folder");
+}
+
+void Project::claim() {
+  const std::lock_guard lock(mutex_);
+  if (lock_) return;
+  try {
+    make_folders(work_);
+  } catch (const Error& error) {
+    throw Error(error.code(), error.what() + std::string("; name another folder with --work"));
+  }
+  auto taken =
+      FileLock::try_lock(work_, {.target = LockTarget::folder, .without = WithoutLocks::proceed});
+  if (!taken)
+    throw http::HttpError(409,
+                          "another workbench uses " + work_.string() + "; use that one, or end it");
+  lock_.emplace(std::move(*taken));
+  if (!fs::exists(work_ / kSettingsFile)) save({});
+}
+
+Settings Project::settings() const {
+  const fs::path file = work_ / kSettingsFile;
+  return fs::exists(file) ? settings_of(read_json(file), file.string()) : Settings();
+}
+
+void Project::save(const Settings& settings) {
+  const std::lock_guard lock(mutex_);
+  claim();
+  write_json(work_ / kSettingsFile, to_json(settings));
+}
+
+Corrections Project::corrections() const {
+  const fs::path file = work_ / kCorrectionsFile;
+  if (!fs::exists(file)) return {};
+  const auto rate = [](std::span<const std::string> row) {
+    return row.size() >= 2 && row[0] == "path" && row[1] == "class" ? kCompleteHeader : 0;
+  };
+  std::optional<Corrections> found;
+  read_table(read_file(file), file.string(), {rate}, [&](const CsvRow& row) {
+    if (found) {
+      (*found)[row.fields[0]] = row.fields[1];
+    } else if (rate(row.fields) == kCompleteHeader) {
+      found.emplace();
+    } else {
+      refuse_line(file.string(), row.line, "the first two columns must be path and class");
+    }
+  });
+  return found.value_or(Corrections());
+}
+
+void Project::correct(const std::string& image, const std::optional<std::string>& class_name) {
+  const std::lock_guard lock(mutex_);
+  claim();
+  Corrections all = corrections();
+  all.erase(image);
+  if (class_name) {
+    const std::string name = normal_form(trimmed(*class_name));
+    if (const std::string problem = class_name_problem(name); !name.empty() && !problem.empty())
+      throw Error(Errc::bad_input, "the class " + in_quotes(name) + " " + problem);
+    all[image] = name;
+  }
+  std::string table = "path,class\n";
+  for (const auto& [path, name] : all) table += csv_cell(path) + "," + csv_cell(name) + "\n";
+  write_file_atomic(work_ / kCorrectionsFile, table);
+}
+
+fs::path below(const fs::path& folder, const std::string& name) {
+  if (name == ".") return folder;
+  const auto is_odd = [](const std::string& part) { return part.empty() || part.front() == '.'; };
+  if (name.find('\0') != std::string::npos || std::ranges::any_of(split_text(name, '/'), is_odd))
+    throw http::HttpError(
+        400, in_quotes(printable(name)) + " is hidden, or leads out of its folder; rename it");
+  return folder / name;
+}
+
+std::vector<int> numbered_in(const fs::path& folder, const char* file) {
+  std::vector<int> numbers;
+  std::error_code absent;
+  for (const fs::directory_entry& entry : fs::directory_iterator(folder, absent)) {
+    const std::string name = entry.path().filename();
+    const auto number = static_cast<int>(parse_integer(name).value_or(0));
+    if (number > 0 && name == std::to_string(number) && fs::exists(entry.path() / file))
+      numbers.push_back(number);
+  }
+  std::ranges::sort(numbers);
+  return numbers;
+}
+
+int next_number_in(const fs::path& folder, const char* file) {
+  const std::vector<int> numbers = numbered_in(folder, file);
+  return numbers.empty() ? 1 : numbers.back() + 1;
+}
+
+Json read_json(const fs::path& file) {
+  return parse_json(read_file(file), file.string());
+}
+
+void write_json(const fs::path& file, const Json& value) {
+  write_file_atomic(file, json_text(value, 2) + "\n");
+}
+
+}  // namespace frag::workbench

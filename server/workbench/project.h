@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The folder of a user's images, which is only read, and the work folder, which has everything that
+// the workbench keeps. docs/reference/workbench.md lists its files. Thread-safe.
+#pragma once
+
+#include <filesystem>
+#include <map>
+#include <mutex>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "libfrag/base/file_lock.h"
+#include "server/workbench/settings.h"
+
+namespace frag::workbench {
+
+// By the name of an image below the root: its class; an empty one leaves it out.
+using Corrections = std::map<std::string, std::string>;
+
+class Project {
+ public:
+  // An empty `work` is ROOT.workbench, or ROOT/.workbench if the parent is not writable. It is not
+  // made yet. Errc::usage if it has other files, or would count as a class.
+  Project(std::filesystem::path root, const std::filesystem::path& work);
+
+  const std::filesystem::path& root() const { return root_; }
+  const std::filesystem::path& work() const { return work_; }
+  // Call before writing. Makes the work folder; HttpError 409 if another workbench has it.
+  void claim();
+
+  Settings settings() const;
+  void save(const Settings& settings);
+
+  Corrections corrections() const;
+  // nullopt takes the correction back. Errc::bad_input if that is no name for a class.
+  void correct(const std::string& image, const std::optional<std::string>& class_name);
+
+ private:
+  const std::filesystem::path root_, work_;
+  std::recursive_mutex mutex_;  // guards lock_ and the writing of files
+  std::optional<FileLock> lock_;
+};
+
+// `folder`/`name`. HttpError 400 if `name` is absolute, or has a part that is hidden or "..".
+std::filesystem::path below(const std::filesystem::path& folder, const std::string& name);
+
+// The numbers that name folders in `folder`, ascending; with `file`, only of those that have it.
+std::vector<int> numbered_in(const std::filesystem::path& folder, const char* file = ".");
+int next_number_in(const std::filesystem::path& folder, const char* file = ".");
+
+// Errors as read_file() and parse_json().
+Json read_json(const std::filesystem::path& file);
+void write_json(const std::filesystem::path& file, const Json& value);
+
+}  // namespace frag::workbench

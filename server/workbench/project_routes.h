@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The requests that read and change a project; docs/reference/workbench.md lists them.
+#pragma once
+
+#include <string>
+
+#include "libfrag/http/server/router.h"
+#include "server/workbench/project.h"
+#include "server/workbench/tasks.h"
+
+namespace frag::workbench {
+
+TaskPlan plan_task(const Project& project, const Task& task);
+
+// `files` is the address below which add_view_routes() answers. Both objects must outlive `router`.
+void add_project_routes(http::Router& router, Project& project, Tasks& tasks,
+                        const std::string& files);
+
+}  // namespace frag::workbench

@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// What a user has chosen on the page. A value.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "libfrag/base/json.h"
+#include "libfrag/recipe/recipe.h"
+
+namespace frag::workbench {
+
+struct Settings {
+  std::string folder = ".";          // with the images, below the one that the workbench shows
+  Json keys = Json::object();        // of a recipe; `fragtrain auto` chooses the others
+  std::vector<std::string> ignored;  // classes that are not learned
+  double minutes = 10;
+  std::string encoder;  // empty: the usual one
+  bool from_scratch = false;
+
+  // The keys with the defaults of `frag cut`. Errors as parse_recipe().
+  Recipe recipe() const;
+};
+
+// Missing keys have their defaults. Errc::bad_input names `what` and the key that is wrong.
+Settings settings_of(const Json& json, const std::string& what);
+Json to_json(const Settings& settings);
+
+}  // namespace frag::workbench

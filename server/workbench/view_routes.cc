@@ -1,0 +1,133 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "server/workbench/view_routes.h"
+
+#include <algorithm>
+#include <map>
+#include <memory>
+
+#include "libfrag/archive/zip.h"
+#include "libfrag/base/file.h"
+#include "libfrag/image/encode.h"
+#include "server/workbench/overlays.h"
+#include "server/workbench/query.h"
+#include "server/workbench/results.h"
+#include "server/workbench/uploads.h"
+
+namespace frag::workbench {
+namespace {
+
+namespace fs = std::filesystem;
+
+// The image that a query names: `image`, below `folder` or in an `upload`, and its `page`.
+struct AskedImage {
+  AskedImage(const Project& project, const http::Request& request)
+      : settings(project.settings()),
+        recipe(settings.recipe()),
+        folder(request.param("upload")
+                   ? project.work() / upload_folder(project, whole_number_in(request, "upload"))
+                   : below(project.root(), request.param("folder").value_or("."))),
+        name(text_in(request, "image")),
+        path(below(folder, name)),
+        page(whole_number_in(request, "page", static_cast<int>(recipe.page.value_or(0)))) {}
+
+  Settings settings;
+  Recipe recipe;
+  fs::path folder;
+  std::string name;
+  fs::path path;
+  std::uint32_t page;
+};
+
+http::Response jpeg_of(const Image& image) {
+  http::Response response = http::Response::text(encode_jpeg(image), "image/jpeg");
+  response.headers.emplace_back("Cache-Control", "private, max-age=60");
+  return response;
+}
+
+Json image_json(const ShownImage& image) {
+  const PageInfo& info = image.info();
+  return {{"width", info.width},
+          {"height", info.height},
+          {"page", image.page()},
+          {"pages", image.file().pages()},
+          {"micrometres_per_pixel", info.micrometres_per_pixel},
+          {"origin", {info.origin_x, info.origin_y}},
+          {"tile", ShownImage::kTile},
+          {"most_halvings", image.most_halvings()}};
+}
+
+Json marks_json(const ShownImage& image, const AskedImage& asked) {
+  const LabelRule& rule = asked.recipe.labels;
+  if (rule.from == LabelsFrom::mask)
+    return mask_on(image, asked.folder / sidecar_name(rule.mask, asked.name), asked.recipe);
+  if (rule.from != LabelsFrom::geojson) return Json::object();
+  return outlines_on(image, asked.folder / sidecar_name(rule.annotations, asked.name),
+                     asked.recipe);
+}
+
+http::Response work_file(const Project& project, const std::string& name) {
+  static const std::map<std::string, const char*> kTypes = {
+      {".csv", "text/csv; charset=utf-8"},
+      {".geojson", "application/geo+json"},
+      {".html", "text/html; charset=utf-8"},
+      {".json", "application/json"},
+      {".safetensors", "application/octet-stream"}};
+  const fs::path path = below(project.work(), name);
+  const auto type = kTypes.find(path.extension());
+  if (type == kTypes.end() || !(name.starts_with("models/") || name.starts_with("results/")))
+    throw http::HttpError(404, "this is not a file of a model or a result");
+  http::Response response = http::Response::text(read_file(path), type->second);
+  response.headers.emplace_back(
+      "Content-Security-Policy",
+      "default-src 'none'; img-src data:; style-src 'unsafe-inline'; sandbox");
+  response.headers.emplace_back("X-Content-Type-Options", "nosniff");
+  return response;
+}
+
+}  // namespace
+
+void add_view_routes(http::Router& router, const Project& project) {
+  using http::Response;
+  using Asked = const http::Request&;
+  const auto add = [&router](const char* path, const http::Handler& answer) {
+    router.add("GET", std::string("/files/{key}/") + path, answer);
+  };
+  const auto add_of_image = [&, images = std::make_shared<ShownImages>()](const char* path,
+                                                                          auto answer) {
+    add(path, [&project, images, answer](Asked request) {
+      const AskedImage asked(project, request);
+      return answer(*images->open(asked.path, asked.page, asked.recipe), asked, request);
+    });
+  };
+  add_of_image("image", [](const ShownImage& image, const AskedImage&, Asked) {
+    return Response::json(image_json(image));
+  });
+  add_of_image("tile.jpg", [](const ShownImage& image, const AskedImage&, Asked request) {
+    return jpeg_of(image.tile(whole_number_in(request, "halvings"),
+                              whole_number_in(request, "column"), whole_number_in(request, "row")));
+  });
+  add_of_image("fragments", [](const ShownImage& image, const AskedImage& asked, Asked request) {
+    const Box view = box_in(request, "view").value_or(Box{0, 0, kMaxEdge, kMaxEdge});
+    return Response::json(fragments_in(image, box_in(request, "box"), asked.settings,
+                                       whole_number_in(request, "angle", 0), view));
+  });
+  add_of_image("marks", [](const ShownImage& image, const AskedImage& asked, Asked) {
+    return Response::json(marks_json(image, asked));
+  });
+  add("thumbnail.jpg", [&project](Asked request) {
+    constexpr std::int64_t kEdge = 256;
+    const AskedImage asked(project, request);
+    return jpeg_of(
+        ShownImage(asked.path, asked.page, asked.recipe).thumbnail(box_in(request, "box"), kEdge));
+  });
+  add("outlines.zip", [&project](Asked request) {
+    Response response = Response::text("", "application/zip");
+    response.stream = [files = outlines_of_result(project, whole_number_in(request, "result"))](
+                          const http::Sink& sink) { write_zip(files, sink); };
+    return response;
+  });
+  add("work/{path...}",
+      [&project](Asked request) { return work_file(project, text_in(request, "path")); });
+}
+
+}  // namespace frag::workbench

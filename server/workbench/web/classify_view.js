@@ -1,0 +1,182 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The view Classify: new images in, their classes out.
+import { $, get_json, make } from "./asking.js";
+import { chosen_files, dropped_files, limit_text, upload } from "./dropping.js";
+import { accuracy_text } from "./model_view.js";
+import {
+  attempt,
+  choose_model,
+  item_for,
+  on,
+  project,
+  remember,
+  remembered,
+  work_file,
+} from "./project.js";
+import { show_answers } from "./result_table.js";
+import { running, start_task } from "./task.js";
+import {
+  command_details,
+  count_of,
+  list_button,
+  note_items,
+  option,
+  refill,
+  sorted_into,
+  swatch,
+  time_text,
+} from "./words.js";
+
+const MOST_NOTES = 20;
+
+const place_of = ({ upload: number, folder }) => (number ? { upload: number } : { folder });
+const classify = (images) => start_task({ do: "classify", model: project.model.number, ...images });
+
+// `files` may be a promise.
+const classify_files = (files) =>
+  attempt(async () => {
+    if (!project.model) throw new Error("Train a model first.");
+    if (running() || $("drop").disabled)
+      throw new Error("Wait for the task that is running, or stop it.");
+    await classify(await upload(await files));
+  });
+
+let shown = null; // the result
+
+function show_list() {
+  const lines = project.results.map((one) =>
+    make(
+      "li",
+      {},
+      list_button(
+        { "aria-current": one.number === shown?.number },
+        () => attempt(() => choose_result(one.number)),
+        one.folder ?? time_text(one.when),
+        count_of(one.images, "image"),
+      ),
+    ),
+  );
+  refill(
+    $("results"),
+    lines.length ? lines.reverse() : [make("li", { class: "soft" }, "None yet")],
+  );
+}
+
+function show_model() {
+  const { model, models, folders } = project;
+  $("cannot-classify").hidden = Boolean(model);
+  $("drop").hidden = !model;
+  $("with-model").replaceChildren(
+    ...models
+      .map((one) => option(one.number, `Model ${one.number}: ${accuracy_text(one)}`))
+      .reverse(),
+  );
+  if (!model) return;
+  $("with-model").value = model.number;
+  $("model-grade").textContent = model.verdict.headline;
+  $("model-grade").dataset.grade = model.verdict.grade;
+  $("drop-limit").textContent =
+    `Files of up to ${limit_text()} are copied. Folders among your images are read in place.`;
+  $("in-place").replaceChildren(
+    option("", "A folder among your images …"),
+    ...folders.map((one) => option(one, one === "." ? "All of them" : one)),
+  );
+  $("again").textContent = `Classify with model ${model.number}`;
+  $("again").hidden = shown?.model === model.number;
+}
+
+function show_notes({ hidden }, { left_out, warnings, notes }) {
+  const lacking = left_out
+    .slice(0, MOST_NOTES)
+    .map(({ image, reason }) => `not classified: ${image}: ${reason}`);
+  if (left_out.length > MOST_NOTES)
+    lacking.push(`not classified: ${left_out.length - MOST_NOTES} more; classes.json lists all`);
+  const passed = hidden ? [`${count_of(hidden, "hidden file")} passed over`] : [];
+  $("found-notes").replaceChildren(...note_items([...lacking, ...warnings], [...notes, ...passed]));
+}
+
+// Without a number: the one from before a reload, or the newest.
+export async function choose_result(number = Number(remembered("result"))) {
+  const result = project.results.find((one) => one.number === number) ?? project.results.at(-1);
+  if (!result) return;
+  remember("result", result.number);
+  const found = await get_json(work_file(`results/${result.number}/classes.json`));
+  if (Number(remembered("result")) !== result.number) return;
+  const { classes } = found;
+  const items = found.images.map((row) => ({
+    ...item_for(row.image, place_of(result)),
+    ...row,
+    classes,
+    entry: null,
+    outlines: work_file(row.geojson),
+    outlines_name: row.geojson.split("/").at(-1),
+  }));
+  shown = result;
+  $("found").hidden = false;
+  $("found-title").textContent =
+    `${count_of(items.length, "image")}, classified by model ${result.model}`;
+  $("found-counts").replaceChildren(
+    ...[...sorted_into(items, (item) => item.class)].map(([name, own]) =>
+      make("span", {}, swatch(classes.indexOf(name)), `${name}: ${own.length}`),
+    ),
+  );
+  Object.assign($("csv"), {
+    href: work_file(`results/${result.number}/classes.csv`),
+    download: `classes-${result.number}.csv`,
+  });
+  Object.assign($("zip"), {
+    href: `${project.files}outlines.zip?result=${result.number}`,
+    download: `outlines-${result.number}.zip`,
+  });
+  $("found-more").replaceChildren(command_details(project.work, result.command));
+  show_notes(result, found);
+  show_answers(items);
+  show_list();
+  show_model();
+  $("found").dataset.result = result.number;
+}
+
+// Files may be dropped anywhere on the page; `show_view` brings this view to the front.
+function start_dropping(show_view) {
+  const has_files = (event) => event.dataTransfer.types.includes("Files");
+  let is_ours = false; // a thumbnail is dragged
+  document.ondragstart = () => void (is_ours = true);
+  document.ondragend = () => void (is_ours = false);
+  document.ondragover = (event) => {
+    if (is_ours || !has_files(event)) return;
+    event.preventDefault();
+    document.body.classList.add("dropping");
+  };
+  document.ondragleave = () => document.body.classList.remove("dropping");
+  document.ondrop = (event) => {
+    if (is_ours || !has_files(event)) return;
+    event.preventDefault();
+    document.body.classList.remove("dropping");
+    show_view();
+    classify_files(dropped_files(event.dataTransfer));
+  };
+}
+
+export function start_classify_view(show_view) {
+  start_dropping(show_view);
+  for (const [opener, input] of [
+    [$("pick-files"), $("files")],
+    [$("pick-folder"), $("files-of-folder")],
+  ]) {
+    opener.onclick = () => input.click();
+    input.onchange = () => {
+      classify_files(chosen_files(input.files));
+      input.value = "";
+    };
+  }
+  $("in-place").onchange = () => {
+    const folder = $("in-place").value;
+    $("in-place").value = "";
+    if (folder) attempt(() => classify({ folder }));
+  };
+  $("again").onclick = () => attempt(() => classify(place_of(shown)));
+  $("with-model").onchange = () => attempt(() => choose_model(Number($("with-model").value)));
+  on("model", show_model);
+  on("results", show_list);
+}

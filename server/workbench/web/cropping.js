@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The crop of all images: dragged in the viewer, or typed as margins.
+import { $ } from "./asking.js";
+import { change_settings, project } from "./project.js";
+
+const LEAST = 8; // pixels to keep; less is a click
+
+const fields = () => document.querySelectorAll("[data-margin]");
+
+const set_crop = (crop) =>
+  change_settings(({ recipe }) => {
+    recipe.crop = Object.values(crop).some((margin) => margin) ? crop : undefined;
+  });
+
+// `shown` returns what viewer.js shows. Returns an object with update().
+export function start_cropping(map, shown) {
+  const frame = L.rectangle(
+    [
+      [0, 0],
+      [0, 0],
+    ],
+    { color: "#ffd23f", weight: 2, interactive: false },
+  );
+  const is_on = () => $("crop").getAttribute("aria-pressed") === "true";
+  let from = null;
+
+  function turn(on) {
+    from = null;
+    frame.remove();
+    $("crop").setAttribute("aria-pressed", on);
+    $("slide").classList.toggle("cropping", on);
+    map.dragging[on ? "disable" : "enable"]();
+  }
+
+  function keep(bounds, { width, height }) {
+    const margin = (pixels) => Math.max(0, Math.round(pixels));
+    const crop = {
+      left: margin(bounds.getWest()),
+      top: margin(bounds.getSouth()),
+      right: margin(width - bounds.getEast()),
+      bottom: margin(height - bounds.getNorth()),
+    };
+    const kept = Math.min(width - crop.left - crop.right, height - crop.top - crop.bottom);
+    if (kept >= LEAST) set_crop(crop);
+    turn(kept < LEAST);
+  }
+
+  const dragged = (event) => L.latLngBounds(from, map.mouseEventToLatLng(event));
+  $("slide").onpointerdown = (event) => {
+    if (!is_on() || !shown() || event.target.closest(".leaflet-control")) return;
+    from = map.mouseEventToLatLng(event);
+    $("slide").setPointerCapture(event.pointerId);
+  };
+  $("slide").onpointermove = (event) => from && frame.setBounds(dragged(event)).addTo(map);
+  $("slide").onpointerup = (event) => from && keep(dragged(event), shown().info);
+  $("crop").onclick = () => turn(!is_on());
+  $("uncrop").onclick = () => set_crop({});
+  for (const field of fields()) {
+    field.onchange = () =>
+      set_crop(
+        Object.fromEntries([...fields()].map((one) => [one.dataset.margin, Number(one.value)])),
+      );
+  }
+  return {
+    update() {
+      for (const field of fields())
+        field.value = project.settings.recipe.crop?.[field.dataset.margin] ?? 0;
+    },
+  };
+}

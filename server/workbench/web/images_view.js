@@ -1,0 +1,176 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The view Images: classes with their thumbnails, corrections, copies, and files that are left out.
+import { $, make, number } from "./asking.js";
+import { card, show_growing } from "./cards.js";
+import { change_settings, class_of, has_marks, item_for, on, project } from "./project.js";
+import { view_items } from "./viewer.js";
+import { count_of, list_button, note_items, refill, sorted_into, swatch } from "./words.js";
+
+const FEW = 10; // images of a class
+
+let chosen = { kind: "all" }; // or "class" with its `name`, "corrected", "copies" or "left out"
+let classes = new Map();
+
+// The chosen model, if it was made from this folder. Only training opens and compares the images.
+const own_model = () =>
+  project.model?.settings.folder === project.settings.folder ? project.model : null;
+const item_of = (name) => item_for(name, { folder: project.settings.folder });
+const corrected = () => project.listing.images.filter((row) => class_of(row) !== row.class);
+
+function left_out() {
+  const by_hand = corrected()
+    .filter((row) => !class_of(row))
+    .map(({ name }) => ({ name, reason: "you have left it out" }));
+  const all = [...(own_model()?.skipped ?? []), ...project.listing.left_out, ...by_hand];
+  return [...new Map(all.map((one) => [one.name, one])).values()].map(({ name, reason }) => ({
+    ...item_of(name),
+    reason,
+  }));
+}
+
+// One of each class in turn, so that the first screen shows all.
+function interleaved(lists) {
+  const items = [];
+  for (let i = 0, left = lists; left.length; ++i, left = left.filter((list) => list.length > i)) {
+    for (const list of left) items.push(list[i]);
+  }
+  return items;
+}
+
+function filter_button(filter, name, count, ...before) {
+  const is_chosen = filter.kind === chosen.kind && filter.name === chosen.name;
+  const choose = () => {
+    chosen = filter;
+    show();
+    $("sheet").parentElement.scrollTop = 0;
+  };
+  return list_button(
+    { "aria-current": is_chosen, "data-kind": filter.kind },
+    choose,
+    name,
+    count,
+    ...before,
+  );
+}
+
+function class_line([name, rows], index) {
+  const is_ignored = project.settings.ignored.includes(name);
+  const tick = make("input", { type: "checkbox", "aria-label": `Learn the class ${name}` });
+  tick.checked = !is_ignored;
+  tick.onchange = () =>
+    change_settings((settings) => {
+      settings.ignored = settings.ignored
+        .filter((one) => one !== name)
+        .concat(tick.checked ? [] : [name]);
+    });
+  return make(
+    "li",
+    { class: is_ignored ? "ignored" : "" },
+    tick,
+    filter_button({ kind: "class", name }, name, number(rows.length), swatch(index)),
+  );
+}
+
+function show_lists() {
+  refill(
+    $("classes"),
+    has_marks()
+      ? [make("li", { class: "soft" }, "They are drawn on the images.")]
+      : [...classes].map(class_line),
+  );
+  const copies = own_model()?.copies;
+  refill(
+    $("kinds"),
+    [
+      filter_button({ kind: "all" }, "All images", number(project.listing.images.length)),
+      filter_button({ kind: "corrected" }, "Corrected", number(corrected().length)),
+      filter_button({ kind: "copies" }, "Copies", copies ? number(copies.length) : "?"),
+      filter_button({ kind: "left out" }, "Left out", number(left_out().length)),
+    ].map((one) => make("li", {}, one)),
+  );
+}
+
+function show_notes() {
+  const { problem, notes, left_out: lacking } = project.listing;
+  const few = [...classes].filter(
+    ([name, rows]) => rows.length < FEW && !project.settings.ignored.includes(name),
+  );
+  $("images-notes").replaceChildren(
+    ...note_items(
+      problem ? ["choose on the left where the classes are"] : [],
+      [
+        problem,
+        ...notes,
+        !problem &&
+          lacking.length > 0 &&
+          `${count_of(lacking.length, "file")} left out; see Left out`,
+        few.length > 0 &&
+          `${count_of(few.length, "class has", "classes have")} fewer than ${FEW} images`,
+      ].filter((text) => text),
+    ),
+  );
+}
+
+function image_card(items, index) {
+  const item = items[index];
+  const name = item.entry && class_of(item.entry);
+  const was = item.entry && name !== item.entry.class ? ` (was ${item.entry.class})` : "";
+  return card(
+    item,
+    () => view_items(items, index),
+    name &&
+      make(
+        "span",
+        { class: was ? "corrected" : "" },
+        swatch([...classes.keys()].indexOf(name)),
+        name + was,
+      ),
+    item.group && `group ${item.group}`,
+    item.reason && make("span", { class: "reason" }, item.reason),
+  );
+}
+
+function show_copies(matches) {
+  const pairs = (own_model()?.copies ?? [])
+    .map((pair) => pair.map(item_of))
+    .filter((pair) => pair.some(matches));
+  const items = pairs.flat();
+  $("images-title").textContent = !own_model()
+    ? "Copies are looked for when you train"
+    : `${count_of(pairs.length, "pair")} of copies. Training keeps each together`;
+  show_growing($("sheet"), pairs, (_, i) =>
+    make("div", { class: "copies" }, image_card(items, 2 * i), image_card(items, 2 * i + 1)),
+  );
+}
+
+function chosen_items() {
+  const { images, problem } = project.listing;
+  if (chosen.kind === "class") return [`of ${chosen.name}`, classes.get(chosen.name) ?? []];
+  if (chosen.kind === "corrected") return ["that you have corrected", corrected()];
+  if (chosen.kind === "left out" || problem) return ["left out", left_out()];
+  if (has_marks()) return ["with masks or outlines", images];
+  return [`in ${count_of(classes.size, "class", "classes")}`, interleaved([...classes.values()])];
+}
+
+// `count` thumbnails at least, so that the page does not jump after a correction.
+function show(count = 0) {
+  if (!project.listing) return;
+  classes = sorted_into(project.listing.images, class_of);
+  classes.delete("");
+  show_lists();
+  show_notes();
+  const text = $("find").value.toLowerCase();
+  const matches = (item) => item.name.toLowerCase().includes(text);
+  if (chosen.kind === "copies") return show_copies(matches);
+  const [title, all] = chosen_items();
+  const items = all.filter(matches);
+  $("images-title").textContent = `${count_of(items.length, "image")} ${title}`;
+  show_growing($("sheet"), items, (_, i) => image_card(items, i), count);
+}
+
+export function start_images_view() {
+  for (const what of ["images", "corrections", "model"])
+    on(what, () => show($("sheet").childElementCount));
+  $("find").oninput = () => show();
+}

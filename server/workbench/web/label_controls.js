@@ -1,0 +1,136 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The controls that say where classes and groups are, and how images are cut.
+import { $, make } from "./asking.js";
+import { class_choices, group_choices } from "./label_choices.js";
+import { change_settings, on, project } from "./project.js";
+import { count_of, option, some_of } from "./words.js";
+
+// Selects the choice whose value has the same `key` as `current`, or else shows `otherwise`.
+function offer(select, choices, current, key, otherwise, take) {
+  const headings = new Map();
+  const chosen = choices.findIndex(({ value }) => key(value) === key(current));
+  select.replaceChildren(...(chosen < 0 ? [option(-1, otherwise)] : []));
+  choices.forEach(({ heading, text }, i) => {
+    if (heading && !headings.has(heading)) {
+      headings.set(heading, select.appendChild(make("optgroup", { label: heading })));
+    }
+    (headings.get(heading) ?? select).append(option(i, text));
+  });
+  select.value = chosen;
+  select.onchange = () => {
+    const { value } = choices[select.value] ?? {};
+    if (value) change_settings((settings) => take(settings, value));
+  };
+}
+
+function offer_classes(names, labels) {
+  const key = ({ from, expression, file, mask, annotations, columns }) =>
+    JSON.stringify([from, expression, file, mask, annotations, columns?.class]);
+  const otherwise = labels.from === "folder" ? "Folder 1" : "As settings.json says";
+  offer(
+    $("class-from"),
+    class_choices(names, project.listing),
+    labels,
+    key,
+    otherwise,
+    (settings, value) => {
+      const same_table = value.file && value.file === labels.file;
+      settings.recipe.labels = same_table
+        ? { ...value, columns: { ...labels.columns, ...value.columns } }
+        : value;
+      if (value.file && settings.recipe.group) settings.recipe.labels.columns.group = "";
+      settings.ignored = [];
+    },
+  );
+}
+
+function offer_groups(names, { group, labels }, columns) {
+  const current = { expression: group, column: labels?.columns?.group };
+  const key = ({ expression, column }) => JSON.stringify([expression, column]);
+  offer(
+    $("group-from"),
+    group_choices(names, columns),
+    current,
+    key,
+    "As chosen before",
+    ({ recipe }, value) => {
+      recipe.group = value.expression;
+      if (columns) recipe.labels.columns = { ...recipe.labels.columns, group: value.column };
+    },
+  );
+  const groups = new Set(project.listing.images.map((row) => row.group).filter((one) => one));
+  $("groups-note").textContent = groups.size
+    ? `${count_of(groups.size, "group")}: ${some_of(groups)}. Each is tested as a whole.`
+    : "If several images show one specimen, say so. Otherwise the test promises too much.";
+}
+
+function offer_table_and_masks(labels, columns) {
+  $("path-choice").hidden = !columns;
+  $("path-from").replaceChildren(
+    option("", "found by its title"),
+    ...(columns ?? []).map((one) => option(one)),
+  );
+  $("path-from").value = labels.columns?.path ?? "";
+  $("mask-choice").hidden = labels.from !== "mask";
+  $("mask-values").value = Object.entries(labels.values ?? {})
+    .map((pair) => pair.join("="))
+    .join(", ");
+}
+
+const typed = (text) =>
+  text.trim() !== "" && Number.isFinite(Number(text)) ? Number(text) : text.trim();
+
+function show_controls() {
+  const {
+    listing,
+    settings: { recipe, folder },
+    folders,
+  } = project;
+  const labels = recipe.labels ?? { from: "folder" };
+  const images = listing.images.map((row) => row.file);
+  const names = [...new Set([...images, ...listing.left_out.map((one) => one.name)])];
+  const columns = listing.tables
+    .find(({ name }) => name === labels.file)
+    ?.columns.filter((one) => one);
+  $("folder").replaceChildren(
+    ...[...new Set([...folders, folder])].map((one) =>
+      option(one, one === "." ? project.root.split("/").at(-1) : one),
+    ),
+  );
+  $("folder").value = folder;
+  offer_classes(names, labels);
+  offer_groups(images.length ? images : names, recipe, columns);
+  offer_table_and_masks(labels, columns);
+  for (const field of document.querySelectorAll("[data-key]"))
+    field.value = recipe[field.dataset.key] ?? "";
+}
+
+export function start_label_controls() {
+  const when_changed = (field, change) => {
+    field.onchange = () => {
+      const { value } = field;
+      change_settings((settings) => change(settings, value));
+    };
+  };
+  when_changed($("folder"), (settings, folder) => {
+    Object.assign(settings, { folder, ignored: [] });
+    settings.recipe.labels = settings.recipe.group = undefined;
+  });
+  when_changed($("path-from"), ({ recipe: { labels } }, path) => {
+    labels.columns = { ...labels.columns, path: path || undefined };
+  });
+  when_changed($("mask-values"), ({ recipe: { labels } }, text) => {
+    const pairs = text.split(",").map((pair) => pair.split("="));
+    labels.values = Object.fromEntries(
+      pairs.map(([name, value = ""]) => [name.trim(), typed(value)]),
+    );
+  });
+  for (const field of document.querySelectorAll("[data-key]")) {
+    when_changed(field, ({ recipe }, text) => {
+      recipe[field.dataset.key] = text === "" ? undefined : typed(text);
+    });
+  }
+  // After the thumbnails, because the choices look at every name.
+  on("images", () => setTimeout(show_controls));
+}

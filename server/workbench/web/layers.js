@@ -1,0 +1,174 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// What the viewer draws over an image: fragments, masks, outlines, and the classes that a model has
+// found. `shown` is as in viewer.js.
+import { $, get_json, make, number } from "./asking.js";
+import { address, has_marks } from "./project.js";
+import { colour_at, count_of, swatch } from "./words.js";
+
+const OPACITY = 0.35;
+const QUIET = { interactive: false };
+
+const turned = (ring) => ring.map(([x, y]) => [y, x]);
+const corners_of = ([x, y, width, height]) => [
+  [y, x],
+  [y, x + width],
+  [y + height, x + width],
+  [y + height, x],
+];
+
+// --- Fragments -----------------------------------------------------------------------------------
+// Fragments overlap, so their outlines would look like smaller cells. Each is a dot, and only the
+// one nearest to the pointer has its outline.
+
+function view_of(map, { width, height }) {
+  const bounds = map.getBounds();
+  const within = (value, most) => Math.round(Math.min(Math.max(value, 0), most));
+  const x = within(bounds.getWest(), width),
+    y = within(bounds.getSouth(), height);
+  return [x, y, within(bounds.getEast(), width) - x, within(bounds.getNorth(), height) - y];
+}
+
+function describe_fragments({ tile, angles, all, tiles }) {
+  $("angle").max = angles.length - 1;
+  $("degrees").textContent = `${angles[$("angle").value]}°`;
+  $("fragments-note").textContent =
+    `${count_of(all, "fragment")} of ${number(tile)} px at this angle. ` +
+    (tiles ? "Each is a dot; the one under the pointer is outlined." : "Zoom in to see them.");
+}
+
+// Returns an object with update() and remove().
+export function start_fragments(map, shown, say_error) {
+  const still = L.layerGroup().addTo(map);
+  const outline = L.polygon([], { ...QUIET, color: "#ffd23f", weight: 3, fillOpacity: 0.08 }).addTo(
+    map,
+  );
+  let tiles = [],
+    newest = 0;
+
+  function point_at({ lat, lng }) {
+    const distance = ({ centre }) => (centre[0] - lat) ** 2 + (centre[1] - lng) ** 2;
+    const nearest = tiles.reduce(
+      (best, one) => (distance(one) < distance(best) ? one : best),
+      tiles[0],
+    );
+    outline.setLatLngs(nearest?.corners ?? []);
+    $("slide").dataset.fragment = nearest?.centre ?? "";
+  }
+
+  function remove() {
+    ++newest;
+    tiles = [];
+    still.clearLayers();
+    outline.setLatLngs([]);
+  }
+
+  function draw(found, { width, height }) {
+    remove();
+    const rings = [corners_of([0, 0, width, height]), corners_of(found.used)];
+    still.addLayer(
+      L.polygon(rings, { ...QUIET, stroke: false, fillColor: "#14161a", fillOpacity: 0.65 }),
+    );
+    describe_fragments(found);
+    if (!$("show-fragments").checked) return;
+    tiles = (found.tiles ?? [])
+      .map(turned)
+      .map((corners) => ({
+        corners,
+        centre: [0, 1].map((axis) => (corners[0][axis] + corners[2][axis]) / 2),
+      }));
+    const dot = {
+      ...QUIET,
+      radius: 2.5,
+      color: "#000",
+      weight: 1,
+      fillColor: "#ffd23f",
+      fillOpacity: 1,
+    };
+    for (const { centre } of tiles) still.addLayer(L.circleMarker(centre, dot));
+    point_at(map.getCenter());
+  }
+
+  function update() {
+    if (!shown() || shown().item.outlines) return;
+    const { item, info, signal } = shown();
+    const asked = ++newest;
+    const more = { box: item.entry?.box, angle: $("angle").value, view: view_of(map, info) };
+    get_json(address("fragments", item, more), signal).then(
+      (found) => asked === newest && draw(found, info),
+      say_error,
+    );
+  }
+
+  map.on("moveend", update).on("mousemove", ({ latlng }) => point_at(latlng));
+  $("angle").oninput = $("show-fragments").onchange = update;
+  return { update, remove };
+}
+
+// --- Classes -------------------------------------------------------------------------------------
+
+function add_regions(layers, regions, classes) {
+  for (const region of regions) {
+    const style = {
+      ...QUIET,
+      color: colour_at(classes.indexOf(region.class)),
+      weight: 2,
+      fillOpacity: OPACITY,
+    };
+    layers.addLayer(L.polygon(region.rings.map(turned), style));
+  }
+}
+
+function add_mask(layers, { classes, columns, rows, width, height, cells }) {
+  const canvas = make("canvas", { width: columns, height: rows });
+  const context = canvas.getContext("2d", { willReadFrequently: true });
+  const colours = classes.map((_, i) => {
+    context.fillStyle = colour_at(i);
+    context.fillRect(0, 0, 1, 1);
+    return context.getImageData(0, 0, 1, 1).data;
+  });
+  const pixels = context.createImageData(columns, rows),
+    numbers = atob(cells);
+  for (let i = 0; i < numbers.length; ++i)
+    pixels.data.set(colours[numbers.charCodeAt(i)] ?? [], 4 * i);
+  context.putImageData(pixels, 0, 0);
+  layers.addLayer(
+    L.imageOverlay(
+      canvas.toDataURL(),
+      [
+        [0, 0],
+        [height, width],
+      ],
+      { opacity: OPACITY },
+    ),
+  );
+}
+
+// QuPath's points count from the scanned area of a slide.
+async function found_regions({ item, info: { origin }, signal }) {
+  const { features } = await get_json(item.outlines, signal);
+  return features.map(({ geometry, properties }) => ({
+    class: properties.classification.name,
+    rings: geometry.coordinates.map((ring) => ring.map(([x, y]) => [x + origin[0], y + origin[1]])),
+  }));
+}
+
+export async function add_marks(layers, shown) {
+  const { item, signal } = shown;
+  if (item.outlines) return add_regions(layers, await found_regions(shown), item.classes);
+  if (item.box)
+    layers.addLayer(
+      L.polygon(corners_of(item.box), { ...QUIET, color: "#fff", dashArray: "6 4", fill: false }),
+    );
+  if (!has_marks() || !item.folder) return;
+  const marks = await get_json(address("marks", item), signal);
+  const classes =
+    marks.classes ??
+    [...new Set(marks.regions.map((one) => one.class))].filter((one) => one).sort();
+  if (marks.regions) add_regions(layers, marks.regions, classes);
+  else add_mask(layers, marks);
+  $("marks-legend").replaceChildren(
+    ...classes.map((name, i) => make("span", {}, swatch(i), name)),
+    ...marks.notes.map((note) => make("p", { class: "soft" }, note)),
+  );
+}

@@ -1,0 +1,155 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// What the server knows of the project. Views change it here, and listen for changes.
+import { get_json, say_problem, token } from "./asking.js";
+
+// As GET /v1/project answers; also `listing`, its images `by_name`, and the chosen `model`.
+export const project = { listing: null, by_name: new Map(), model: null };
+
+// "images", "corrections", "models", "model" or "results".
+const changes = new EventTarget();
+export const on = (what, listener) => changes.addEventListener(what, () => listener());
+const tell = (what) => changes.dispatchEvent(new Event(what));
+
+// What a reload must not lose, but the project need not keep.
+export const remember = (key, value) => sessionStorage.setItem(key, value);
+export const remembered = (key) => sessionStorage.getItem(key);
+
+export async function send(path, { method = "POST", json = {}, body, signal } = {}) {
+  const headers = { Authorization: `Bearer ${token}` };
+  if (!body) headers["Content-Type"] = "application/json";
+  const response = await fetch(path, {
+    method,
+    headers,
+    signal,
+    body: body ?? JSON.stringify(json),
+  });
+  const answer = await response.json();
+  if (!response.ok) throw new Error(answer.detail);
+  return answer;
+}
+
+export const NO_ANSWER =
+  "The workbench does not answer. If it has ended, start it again and open " +
+  "its new address; nothing is lost.";
+
+// Runs what the user has asked for; its error replaces that of the one before.
+export async function attempt(work) {
+  try {
+    say_problem("action", "");
+    await work();
+  } catch (error) {
+    if (error.name === "AbortError") return;
+    say_problem("action", error instanceof TypeError ? NO_ANSWER : error.message);
+    if (error instanceof TypeError) console.error(error);
+  }
+}
+
+export async function load_project() {
+  Object.assign(project, await get_json("/v1/project"));
+  tell("models");
+  tell("results");
+}
+
+// --- Images --------------------------------------------------------------------------------------
+// An item has a `name`, a `file` in a `folder` or an `upload`, and perhaps a `page` and a `box`.
+// If it can be corrected, `entry` is the row of the listing that gives its class.
+
+export async function load_images() {
+  const listing = await get_json("/v1/images");
+  const { folder } = project.settings;
+  for (const row of listing.images)
+    Object.assign(row, { folder, file: row.file ?? row.name, entry: row });
+  project.listing = listing;
+  project.by_name = new Map(listing.images.map((row) => [row.name, row]));
+  tell("images");
+}
+
+// The item for a source of a dataset or an image of `predict`: "a.tif", "a.tif#2#0,0,64,64".
+export function item_for(source, place) {
+  const known = place.folder === project.settings.folder ? project.by_name : new Map();
+  if (known.has(source)) return { ...known.get(source) };
+  const [, file, page, box] = /^(.*?)(?:#(\d+))?(?:#(\d+(?:,\d+){3}))?$/s.exec(source);
+  const boxed = box ? `#${box}` : "";
+  const entry = known.get(file + boxed) ?? known.get(`${file}#0${boxed}`);
+  return { name: source, file, page, box: box?.split(",").map(Number), entry, ...place };
+}
+
+export function address(kind, { file, folder, upload, page, box }, more = {}) {
+  // The channels are part of it, so that the browser keeps no image of others.
+  const values = {
+    image: file,
+    folder,
+    upload,
+    page,
+    box,
+    channels: project.settings.recipe.channels,
+  };
+  const given = Object.entries({ ...values, ...more }).filter(([, value]) => value !== undefined);
+  return `${project.files}${kind}?${new URLSearchParams(given)}`;
+}
+
+export const work_file = (path) =>
+  `${project.files}work/${path.split("/").map(encodeURIComponent).join("/")}`;
+
+// Changes wait for each other, and training waits for them.
+let saving = Promise.resolve();
+export const saved = () => saving;
+const in_order = (work) => (saving = saving.then(() => attempt(work)));
+
+// `change` edits a copy of the settings.
+export const change_settings = (change) =>
+  in_order(async () => {
+    const json = structuredClone(project.settings);
+    change(json);
+    try {
+      project.settings = await send("/v1/settings", { json });
+    } finally {
+      await load_images();
+    }
+  });
+
+export const has_marks = () => ["mask", "geojson"].includes(project.settings.recipe.labels?.from);
+
+// --- Corrections ---------------------------------------------------------------------------------
+
+const key_of = ({ folder, name }) => (folder === "." ? name : `${folder}/${name}`);
+
+// With its correction; "" if that leaves it out.
+export function class_of(entry) {
+  const key = key_of(entry);
+  return Object.hasOwn(project.corrections, key) ? project.corrections[key] : entry.class;
+}
+
+export const correct = (entry, name) =>
+  in_order(async () => {
+    const json = { image: key_of(entry), class: name === entry.class ? null : name };
+    try {
+      project.corrections = await send("/v1/corrections", { json });
+    } finally {
+      tell("corrections");
+    }
+  });
+
+// --- Models --------------------------------------------------------------------------------------
+
+const records_of = (rows) =>
+  rows?.slice(1).map((cells) => Object.fromEntries(rows[0].map((title, i) => [title, cells[i]])));
+
+// Without a number: the one from before a reload, or the newest.
+export async function choose_model(number = Number(remembered("model"))) {
+  const made = project.models.find((one) => one.number === number) ?? project.models.at(-1);
+  if (!made) return tell("model");
+  remember("model", made.number);
+  const model = await get_json(`/v1/models/${made.number}`);
+  if (Number(remembered("model")) !== made.number) return;
+  const [header, ...places] = model.map;
+  const items = records_of(model.held_out).map((row, i) => {
+    const [, x, y, source, box, ...columns] = places[i];
+    const item = item_for(source, { folder: made.settings.folder });
+    if (box) Object.assign(item, { box: box.split(",").map(Number), entry: null });
+    return { ...item, ...row, x: Number(x), y: Number(y), columns };
+  });
+  project.model = { ...model, ...made, items, columns: header.slice(5) };
+  tell("model");
+}

@@ -1,0 +1,157 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The viewer: one image or slide to zoom and pan, with what is known of it. Points are (y, x) in
+// the pixels of the page, and zoom 0 shows each of them.
+import { $, get_json, make, number } from "./asking.js";
+import { class_chooser } from "./cards.js";
+import { start_cropping } from "./cropping.js";
+import { add_marks, start_fragments } from "./layers.js";
+import { address, has_marks, on } from "./project.js";
+
+const MOST_ZOOM = 3;
+
+let map, fragments, cropping, marks, tiles;
+let items = [],
+  index = 0;
+let shown = null; // the `item`, the `info` on its page, and a `signal` for its requests
+let requests = new AbortController();
+
+function say_in_viewer(error) {
+  if (error.name !== "AbortError") $("viewer-problem").textContent = error.message;
+}
+
+function show_scale() {
+  if (!shown) return $("scale").replaceChildren();
+  const size = shown.info.micrometres_per_pixel;
+  const per_screen_pixel = (size || 1) / 2 ** map.getZoom();
+  const power = 10 ** Math.floor(Math.log10(160 * per_screen_pixel));
+  const length = [5, 2, 1].map((step) => step * power).find((one) => one <= 160 * per_screen_pixel);
+  $("scale").textContent = `${number(length)} ${size ? "µm" : "px"}`;
+  $("scale").style.width = `${length / per_screen_pixel}px`;
+}
+
+function make_map() {
+  const crs = L.extend({}, L.CRS.Simple, { transformation: new L.Transformation(1, 0, 1, 0) });
+  map = L.map("slide", {
+    crs,
+    preferCanvas: true,
+    attributionControl: false,
+    zoomSnap: 0,
+    maxZoom: MOST_ZOOM,
+  });
+  map.setView([0, 0], 0).on("zoomend", show_scale);
+  marks = L.layerGroup().addTo(map);
+  fragments = start_fragments(map, () => shown, say_in_viewer);
+  cropping = start_cropping(map, () => shown);
+  $("show-marks").onchange = () => ($("show-marks").checked ? marks.addTo(map) : marks.remove());
+  on("images", () => {
+    if (!$("viewer").open) return;
+    $("viewer-problem").textContent = $("problem").textContent;
+    fragments.update();
+    cropping.update();
+  });
+}
+
+// Returns whether all of the image fits into the view.
+function add_tiles({ item, info }) {
+  const bounds = L.latLngBounds([0, 0], [info.height, info.width]);
+  const fitting = Math.log2(Math.min(map.getSize().x / info.width, map.getSize().y / info.height));
+  const has_overview = info.tile << info.most_halvings >= 0.99 * Math.max(info.width, info.height);
+  const least = has_overview ? Math.min(0, fitting - 1) : -info.most_halvings;
+  map.options.minZoom = least; // setMinZoom() would begin to move the map
+  const [x, y, width, height] = item.box ?? [0, 0, info.width, info.height];
+  map.fitBounds(L.latLngBounds([y, x], [y + height, x + width]).pad(item.box ? 1 : 0.01), {
+    animate: false,
+  });
+  map.setMaxBounds(bounds.pad(0.5));
+  tiles = L.tileLayer("", {
+    tileSize: info.tile,
+    bounds,
+    minZoom: -32,
+    maxZoom: MOST_ZOOM,
+    maxNativeZoom: 0,
+    minNativeZoom: -info.most_halvings,
+    updateWhenZooming: false,
+  });
+  tiles.getTileUrl = (at) =>
+    address("tile.jpg", item, { box: undefined, halvings: -at.z, column: at.x, row: at.y });
+  tiles.on("loading", () => delete $("slide").dataset.loaded);
+  tiles.on("load", () => ($("slide").dataset.loaded = item.name));
+  tiles.on("tileerror", ({ tile }) => get_json(tile.src, shown?.signal).catch(say_in_viewer));
+  tiles.addTo(map);
+  return has_overview;
+}
+
+function show_panel(item) {
+  const chooser = class_chooser(item);
+  $("viewer-name").textContent = item.name;
+  $("viewer-about").replaceChildren(
+    ...(item.about?.() ?? []),
+    ...(chooser ? [make("label", {}, "Class", chooser)] : []),
+  );
+  $("viewer-facts").textContent = `${number(index + 1)} of ${number(items.length)}`;
+  $("previous").disabled = index === 0;
+  $("next").disabled = index === items.length - 1;
+  $("cutting").hidden = Boolean(item.outlines);
+  $("marks-choice").hidden = !item.outlines && !has_marks();
+  $("page-choice").hidden = true;
+  for (const id of ["viewer-problem", "marks-legend", "fragments-note"]) $(id).replaceChildren();
+}
+
+async function show(item) {
+  requests.abort();
+  const { signal } = (requests = new AbortController());
+  show_panel(item);
+  if (!globalThis.L)
+    throw new Error(
+      "The viewer needs Leaflet. Install libjs-leaflet, and start the workbench again.",
+    );
+  if (!map) make_map();
+  shown = null;
+  for (const layer of [tiles, fragments]) layer?.remove();
+  marks.clearLayers();
+  delete $("slide").dataset.loaded;
+  const info = await get_json(address("image", item), signal);
+  map.setMaxBounds(null).invalidateSize();
+  const has_overview = add_tiles({ item, info });
+  shown = { item, info, signal };
+  $("viewer-facts").append(
+    `; ${number(info.width)} × ${number(info.height)} pixels`,
+    has_overview ? "" : ". The file has no pyramid, so only a part can be seen at a time.",
+  );
+  $("page-choice").hidden = info.pages < 2 || Boolean(item.outlines);
+  Object.assign($("page"), { max: info.pages - 1, value: info.page });
+  show_scale();
+  cropping.update();
+  fragments.update();
+  await add_marks(marks, shown);
+}
+
+function step(by) {
+  if (!items[index + by]) return;
+  index += by;
+  show(items[index]).catch(say_in_viewer);
+}
+
+// Besides those of project.js, an item may have `about`, which makes elements for the panel, and
+// the address of the `outlines` that a model has found among its `classes`.
+export function view_items(all, first) {
+  [items, index] = [all, first];
+  $("viewer").showModal();
+  step(0);
+  $("slide").focus();
+}
+
+export function start_viewer() {
+  $("previous").onclick = () => step(-1);
+  $("next").onclick = () => step(1);
+  $("close").onclick = () => $("viewer").close();
+  $("page").onchange = () => show({ ...items[index], page: $("page").value }).catch(say_in_viewer);
+  $("viewer").onclose = () => requests.abort();
+  $("viewer").onkeydown = (event) => {
+    const by = { PageUp: -1, PageDown: 1 }[event.key];
+    if (!by) return;
+    event.preventDefault();
+    step(by);
+  };
+}

@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Small texts and elements that all views use. Users' text always becomes a text node.
+import { make, number, quoted } from "./asking.js";
+
+// As class_colour() in libfrag/image/draw.cc; further hues are a golden angle apart.
+const COLOURS = ["#e69f00", "#56b4e9", "#009e73", "#f0e442", "#0072b2", "#d55e00", "#cc79a7"];
+export const colour_at = (index) =>
+  index < 0 ? "#888888" : (COLOURS[index] ?? `hsl(${(index * 137.5 + 27) % 360}, 55%, 55%)`);
+
+export function swatch(index) {
+  const dot = make("span", { class: "swatch" });
+  dot.style.background = colour_at(index);
+  return dot;
+}
+
+export function count_of(count, thing, things = `${thing}s`) {
+  return `${number(count)} ${count === 1 ? thing : things}`;
+}
+
+// Rounding gives 0 and 100 only to what is exactly that.
+export function percent(share) {
+  if (share > 0.995 && share < 1) return "> 99\u00a0%";
+  return share > 0 && share < 0.005 ? "< 1\u00a0%" : `${Math.round(100 * share)}\u00a0%`;
+}
+
+export const sentence = (text) => text.charAt(0).toUpperCase() + text.slice(1);
+
+export const time_text = (seconds) =>
+  new Date(1000 * seconds).toLocaleString("en-GB", {
+    day: "numeric",
+    month: "short",
+    hour: "2-digit",
+    minute: "2-digit",
+  });
+
+// "a, b, c, …"
+export const some_of = (values) =>
+  [...values].slice(0, 3).join(", ") + ((values.size ?? values.length) > 3 ? ", …" : "");
+
+// A map from each key to its items, sorted by key.
+export function sorted_into(items, key_of) {
+  const groups = new Map();
+  for (const item of items) {
+    const key = key_of(item);
+    if (!groups.has(key)) groups.set(key, []);
+    groups.get(key).push(item);
+  }
+  return new Map([...groups].sort(([one], [other]) => (one < other ? -1 : 1)));
+}
+
+export function button(attributes, onclick, ...children) {
+  return Object.assign(make("button", { type: "button", ...attributes }, ...children), { onclick });
+}
+
+// A line of a sidebar's list.
+export function list_button(attributes, onclick, name, count, ...before) {
+  return button(
+    { title: name, ...attributes },
+    onclick,
+    ...before,
+    make("span", { class: "name" }, name),
+    make("span", { class: "count" }, count),
+  );
+}
+
+// Replaces the children, and keeps the keyboard's focus at its place.
+export function refill(parent, children) {
+  const controls = () => [...parent.querySelectorAll("button, input, select")];
+  const focused = controls().indexOf(document.activeElement);
+  parent.replaceChildren(...children);
+  controls()[focused]?.focus();
+}
+
+export const option = (value, text = value) => make("option", { value }, text);
+
+export function note_items(warnings, notes = []) {
+  return [
+    ...warnings.map((text) => make("li", { class: "bad" }, sentence(text))),
+    ...notes.map((text) => make("li", {}, sentence(text))),
+  ];
+}
+
+export function command_details(work, command, ...more) {
+  const lines = `cd ${quoted(work)}\n${command.map(quoted).join(" ")}`;
+  return make("details", {}, make("summary", {}, "The command"), make("pre", {}, lines), ...more);
+}

@@ -1,0 +1,265 @@
+# SPDX-License-Identifier: Apache-2.0
+"""frag workbench in Chromium, by mouse and keyboard. FRAG_SCREENSHOTS names a folder for some.
+
+workbench_test.py learning   images to a model, corrections, classes; noise; a killed program
+workbench_test.py labels     classes and groups from names, tables, masks and outlines; cropping
+"""
+
+import json
+import os
+import shutil
+import sys
+import tempfile
+import zipfile
+from pathlib import Path
+
+import cv2
+import numpy as np
+from chromium import browser
+from site_jobs import train_encoder
+from workbench_page import Page, classes_by_mouse, classes_in, contents_of, workbench
+
+from programs import program
+
+MARKUP = "<img src=x onerror=alert(1)>"
+UNNAMED = """[...document.querySelectorAll('input, select, button, a')]
+    .filter((one) => one.checkVisibility() && !one.labels?.length && !one.textContent.trim())
+    .filter((one) => !one.ariaLabel && !one.title).map((one) => one.outerHTML)"""
+
+
+def synth(folder, per_class, seed):
+    program("frag", "synth", folder, "--size", "160x128", "--per-class", per_class, "--seed", seed)
+    return sorted(Path(folder).glob("*/*.png"))
+
+
+def check_views_fit(page):
+    for view in "images", "model", "classify":
+        page.click(f"#{view}-tab")
+        assert page.tab.value(UNNAMED) == []
+        assert not any(page.each("html, .content", "one.scrollWidth > one.clientWidth"))
+        assert page.each("img[src=x]") == []
+
+
+def check_classes(page):
+    """The page gives what the commands give."""
+    Path("new").mkdir()
+    new = [file.rename(f"new/={file.name}") for file in synth("drawn", 2, 9)]
+    found = classes_by_mouse(page, new)
+    assert page.clicks <= 6
+    program("fragtrain", "auto", "images", "-o", "by-hand", "--from", "encoder", "--skip-bad")
+    program("fragtrain", "predict", "by-hand", "new", "-o", "by-hand.csv")
+    assert found == classes_in("by-hand.csv") and sorted(found) == [f"'{file.name}" for file in new]
+    with zipfile.ZipFile(page.download("#zip")) as outlines:
+        assert outlines.namelist() == [f"{file.name}.geojson" for file in new]
+        assert json.loads(outlines.read(outlines.namelist()[0]))["features"]
+    for _ in range(2):
+        page.click("#answers thead th:nth-child(2) button")
+    assert page.each("#answers tbody th") == [file.name for file in new]
+    page.open_image("#answers .thumbnail")
+    assert "Share of its area" in page.text("#viewer-about")
+    page.click("#close")
+    synth("drawn-again", 1, 8)
+    page.drop("#drop", ["drawn-again"])
+    page.wait_for("#found[data-result='2']", "drawn-again/cells/")
+
+
+def check_copies_and_damage(page, bench):
+    page.click("#images-tab")
+    page.click("[data-kind='copies']")
+    assert [one.split("/")[-1] for one in page.each(".copies .thumbnail", "one.title")] == [
+        f"{MARKUP}.png",
+        "first.png",
+    ]
+    rows = bench.ask("/v1/models/1")["held_out"]
+    assert len({row[1] for row in rows if row[0].endswith((">.png", "first.png"))}) == 1
+    page.wait_for_images()
+    page.click("[data-kind='left out']")
+    assert "broken.png" in page.text("#sheet") and page.each("#sheet .reason")
+    page.wait_for("#sheet", "cannot be shown")
+    page.click("[data-kind='all']")
+
+
+def check_correction(page, bench):
+    page.click("#model-tab")
+    count = int(page.text("#confusion .hit"))
+    page.click("#confusion .hit")
+    assert len(page.each("#chosen figure")) == count
+    name = page.each("#chosen .thumbnail", "one.title")[-1]
+    page.choose("#chosen figure:last-child select", "network")
+    page.wait_for("#stale", "1 label has changed")
+    page.train(2)
+    assert page.text("#stale") == "" and len(page.each("#models button")) == 2
+    labels = [{row[0]: row[3] for row in bench.ask(f"/v1/models/{n}")["held_out"]} for n in (1, 2)]
+    assert labels[1] == labels[0] | {name: "network"} != labels[0]
+    page.drag(page.place("#map", 0.005, 0.01), page.place("#map", 0.995, 0.99))
+    assert page.text("#chosen-title") == f"{len(labels[1]) - 1} images in the box on the map"
+    page.tab.call("Page.reload")
+    page.wait_for("#model:not([hidden]) #judged[data-model='2']")
+    page.wait_for("#found[data-result='2']")
+
+
+def check_keyboard(page):
+    page.click("#images-tab")
+    while not page.tab.value("document.activeElement.matches('#sheet .thumbnail')"):
+        page.press("Tab")
+    page.press("Enter")
+    page.wait_for("#viewer-facts", "1 of")
+    page.press("PageDown")
+    page.wait_for("#viewer-problem", "PNG")
+    page.press("PageDown")
+    page.wait_for("#viewer-facts", "3 of")
+    page.wait_for("#slide[data-loaded]")
+    page.press("Escape")
+    assert page.tab.value("document.activeElement.matches('#sheet .thumbnail')")
+
+
+def check_main_path(chromium):
+    first = synth("images", 10, 1)[0].rename("images/cells/first.png")
+    shutil.copy(first, f"images/cells/{MARKUP}.png")
+    Path("images/fibres/broken.png").write_bytes(first.read_bytes()[:500])
+    before = contents_of("images")
+    with workbench("images") as bench:
+        bench.ask("/v1/settings", {"encoder": "../encoder"})
+        page = Page(chromium, bench)
+        page.tab.call("Log.disable")  # the damaged file has no thumbnail
+        page.tab.complaints.clear()
+        check_classes(page)
+        check_copies_and_damage(page, bench)
+        check_correction(page, bench)
+        check_keyboard(page)
+        check_views_fit(page)
+        page.close()
+    assert contents_of("images") == before
+
+
+def check_noise_and_kill(chromium):
+    """Training from scratch takes long enough to be stopped and killed."""
+    random = np.random.default_rng(1)
+    for number in range(24):
+        Path(f"noise/{number % 2}").mkdir(parents=True, exist_ok=True)
+        cv2.imwrite(f"noise/{number % 2}/{number}.png", random.integers(0, 256, (64, 64), np.uint8))
+    with workbench("noise") as bench:
+        bench.ask("/v1/settings", {"from_scratch": True, "minutes": 0.4})
+        page = Page(chromium, bench)
+        page.click("#train")
+        page.click("#stop")
+        page.wait_for("#train-task", "was stopped")
+        page.click("#train")
+        page.wait_for("#train-task .curve")
+        page.screenshot("training", "dark")
+        page.close()
+        bench.process.kill()
+    with workbench("noise") as bench:
+        page = Page(chromium, bench)
+        page.wait_for("#model:not([hidden]) #train-task", "was interrupted")
+        page.wait_for("#judged[data-model='1']")
+        assert page.each("#verdict", "one.dataset.grade") == ["chance"]
+        assert len(page.each("#model-curves polyline")) == 8
+        page.screenshot("noise")
+        page.close()
+
+
+def learning(chromium):
+    train_encoder()
+    check_main_path(chromium)
+    check_noise_and_kill(chromium)
+
+
+def check_names_and_tables(chromium):
+    Path("flat").mkdir()
+    rows = "file,kind,donor\n"
+    for number, file in enumerate(synth("sorted", 30, 1)):
+        name = f"p{number // 10}_{file.parent.name}-{number}.png"
+        file.rename(f"flat/{name}")
+        rows += f"{name},{MARKUP if number < 30 else 'plain'},d{number // 5}\n"
+    Path("flat/table.csv").write_text(rows)
+    with workbench("flat") as bench:
+        page = Page(chromium, bench)
+        assert "where the classes are" in page.text("#images-notes")
+        page.choose("#class-from", "Word 2: cells, fibres, network (3)")
+        page.wait_for("#images-title", "90 images in 3 classes")
+        assert len(page.each("#sheet figure")) == 60
+        page.place("#sheet figure:last-child")
+        page.wait_for("#sheet figure:nth-child(90)")
+        page.choose("#group-from", "Word 1:")
+        page.wait_for("#groups-note", "9 groups")
+        page.choose("#class-from", "Column kind")
+        page.wait_for("#classes", MARKUP)
+        page.wait_for("#groups-note", "9 groups")
+        page.choose("#group-from", "Column donor")
+        page.wait_for("#groups-note", "18 groups")
+        page.click("#classes input")
+        page.wait_for("#classes .ignored")
+        assert bench.request("POST", "/v1/task", {"do": "train"})[0] == 400
+        check_fragments_and_crop(page, bench)
+        page.close()
+
+
+def check_fragments_and_crop(page, bench):
+    page.open_image("#sheet .thumbnail")
+    page.wait_for("#fragments-note", "12 fragments of 64 px")
+    for corner, centre in ((0.3, 0.2), "32,32"), ((0.9, 0.9), "96,128"):
+        page.mouse("Moved", page.place("#slide", *corner))
+        page.wait_for(f"#slide[data-fragment='{centre}']")
+    page.click("#crop")
+    page.drag(page.place("#slide", 0.5, 0.5), page.place("#slide", 0.999, 0.999))
+    page.wait("document.querySelector('[data-margin=left]').value === '80'")
+    crop = bench.ask("/v1/project")["settings"]["recipe"]["crop"]
+    assert crop == {"left": 80, "top": 64, "right": 0, "bottom": 0}
+    page.wait_for("#fragments-note", "of 32 px")
+    page.screenshot("crop")
+
+
+def square(name, left):
+    ring = [[left, 0], [left + 80, 0], [left + 80, 128], [left, 128], [left, 0]]
+    geometry = {"type": "Polygon", "coordinates": [ring]}
+    return {
+        "type": "Feature",
+        "geometry": geometry,
+        "properties": {"classification": {"name": name}},
+    }
+
+
+def check_marks(chromium):
+    mask = np.zeros((128, 160), np.uint8)
+    mask[:, :80] = 255
+    outlines = {"type": "FeatureCollection", "features": [square("left", 0), square(MARKUP, 80)]}
+    for file in synth("marked", 1, 3):
+        cv2.imwrite(str(file.with_name(f"{file.stem}_mask.png")), mask)
+        file.with_suffix(".geojson").write_text(json.dumps(outlines))
+    with workbench("marked") as bench:
+        page = Page(chromium, bench)
+        for choice, classes in (
+            ("…/NAME.geojson", [MARKUP, "left"]),
+            ("…/NAME_mask", ["marked", "other"]),
+        ):
+            page.choose("#class-from", choice)
+            page.wait(
+                f"document.querySelector('#mask-choice').hidden === {json.dumps('geo' in choice)}"
+            )
+            page.wait_for("#images-title", "with masks or outlines")
+            page.open_image("#sheet .thumbnail")
+            page.wait_for("#marks-legend", classes[0])
+            assert page.each("#marks-legend > span") == classes
+            page.screenshot(classes[1])
+            page.click("#close")
+        bench.ask("/v1/settings", bench.ask("/v1/project")["settings"] | {"encoder": "../encoder"})
+        page.train(1)
+        page.click("#confusion button")
+        assert "fragment" in page.text("#chosen-title")
+        page.open_image("#chosen .thumbnail")
+        page.close()
+
+
+def labels(chromium):
+    train_encoder()
+    check_names_and_tables(chromium)
+    check_marks(chromium)
+
+
+if shutil.which("chromium") is None:
+    print("SKIPPED: the page WAS NOT TESTED; ./install-packages installs chromium")
+    sys.exit(77)
+with tempfile.TemporaryDirectory() as work, browser() as address:
+    os.chdir(work)
+    {"learning": learning, "labels": labels}[sys.argv[1]](address)

@@ -1,0 +1,228 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Starts `frag workbench`, and uses its page in Chromium with real events of mouse and keyboard."""
+
+import base64
+import contextlib
+import csv
+import hashlib
+import http.client
+import json
+import os
+import time
+import zlib
+from pathlib import Path
+from urllib.parse import urlsplit
+
+import numpy as np
+import tifffile
+from chromium import open_tab
+
+from programs import BIN, server
+
+PATIENCE = 200  # seconds
+
+
+class Workbench:
+    """The running program, as a client without a browser sees it."""
+
+    def __init__(self, process, address):
+        self.process, self.address = process, address
+        self.url, self.token = address.split("/#")
+
+    def request(self, method, path, body=None, **headers):
+        """Returns the status and the body. `body` is bytes, or a value to send as JSON."""
+        headers = {"Authorization": f"Bearer {self.token}", **headers}
+        if body is not None and not isinstance(body, bytes):
+            body = json.dumps(body).encode()
+        with contextlib.closing(http.client.HTTPConnection(urlsplit(self.url).netloc)) as line:
+            line.request(method, path, body, {k.replace("_", "-"): v for k, v in headers.items()})
+            answer = line.getresponse()
+            return answer.status, answer.read()
+
+    def ask(self, path, body=None):
+        status, answer = self.request("GET" if body is None else "POST", path, body)
+        assert status in (200, 201), (path, status, answer)
+        return json.loads(answer)
+
+    def wait_for_task(self, state="done"):
+        while (task := self.ask("/v1/task")["task"])["state"] == "running":
+            time.sleep(0.05)
+        assert task["state"] == state, task
+        return task
+
+    def train(self):
+        """Returns the new model."""
+        self.ask("/v1/task", {"do": "train"})
+        return self.ask(f"/v1/models/{self.wait_for_task()['number']}")
+
+
+@contextlib.contextmanager
+def workbench(folder, *options):
+    command = [os.path.join(BIN, "frag"), "workbench", folder, "--no-browser", *options]
+    with server(*command, said=r"^(http://\S+#\w+)$", stream="stdout") as running:
+        yield Workbench(*running)
+
+
+def element(selector):
+    return f"document.querySelector({json.dumps(selector)})"
+
+
+class Page:
+    """The page at 1,366 by 768 pixels. `clicks` counts presses of the mouse, and drops."""
+
+    def __init__(self, chromium, bench):
+        self.tab, self.clicks = open_tab(chromium, "about:blank"), 0
+        self.tab.resize(1366, 768)
+        began = time.monotonic()
+        self.tab.call("Page.navigate", url=bench.address)
+        self.wait_for("#images-title:not(:empty)")
+        self.seconds_to_open = time.monotonic() - began
+
+    def close(self):
+        """Fails if the page has complained."""
+        assert (self.text("#problem"), self.tab.complaints) == ("", []), self.tab.complaints
+        self.tab.call("Page.close")
+
+    def wait(self, script):
+        until = time.monotonic() + PATIENCE
+        while not self.tab.value(script):
+            problem = self.tab.value(f"{element('#problem')}?.textContent")
+            problem = problem or self.tab.value(f"{element('.notice .bad')}?.textContent")
+            assert not problem and not self.tab.complaints, (script, problem, self.tab.complaints)
+            assert time.monotonic() < until, (script, self.text("body"))
+            time.sleep(0.02)
+
+    def wait_for(self, selector, text=""):
+        self.wait(f"{element(selector)}?.textContent.includes({json.dumps(text)})")
+
+    def wait_for_images(self):
+        self.wait("""[...document.images].every((one) => one.complete || !one.checkVisibility()
+            || one.getBoundingClientRect().top > innerHeight)""")
+
+    def text(self, selector):
+        return self.tab.value(f"{element(selector)}.innerText")
+
+    def each(self, selector, value="one.textContent"):
+        every = f"[...document.querySelectorAll({json.dumps(selector)})]"
+        return self.tab.value(f"{every}.map((one) => {value})")
+
+    def place(self, selector, x=0.5, y=0.5):
+        """A point of the element, by shares of its size."""
+        self.wait(f"{element(selector)}?.checkVisibility()")
+        self.tab.value(f"{element(selector)}.scrollIntoView({{ block: 'nearest' }})")
+        box = self.tab.value(f"{element(selector)}.getBoundingClientRect().toJSON()")
+        return {"x": box["x"] + x * box["width"], "y": box["y"] + y * box["height"]}
+
+    def mouse(self, kind, place, **more):
+        self.tab.call("Input.dispatchMouseEvent", type=f"mouse{kind}", **place, **more)
+
+    def drag(self, start, end):
+        self.clicks += 1
+        self.mouse("Moved", start)
+        self.mouse("Pressed", start, button="left", clickCount=1)
+        self.mouse("Moved", end, button="left")
+        self.mouse("Released", end, button="left", clickCount=1)
+
+    def click(self, selector):
+        place = self.place(selector)
+        self.drag(place, place)
+
+    def choose(self, selector, text):
+        """Picks the first option that begins with `text`; Chromium draws no menu to click in."""
+        options = f"[...{element(selector)}.options]"
+        find = f"{options}.find((one) => one.text.startsWith({json.dumps(text)}))"
+        self.wait(f"{element(selector)} && {find} !== undefined")
+        self.tab.value(
+            f"{find}.selected = true, {element(selector)}.dispatchEvent(new Event('change'))"
+        )
+
+    def drop(self, selector, paths):
+        self.clicks += 1
+        data = {
+            "items": [],
+            "files": [os.path.abspath(one) for one in paths],
+            "dragOperationsMask": 1,
+        }
+        for kind in "dragEnter", "dragOver", "drop":
+            self.tab.call("Input.dispatchDragEvent", type=kind, data=data, **self.place(selector))
+
+    def press(self, key):
+        code = {"Tab": 9, "Enter": 13, "Escape": 27, "PageDown": 34, "ArrowRight": 39}[key]
+        names = {"key": key, "code": key, "windowsVirtualKeyCode": code}
+        self.tab.call("Input.dispatchKeyEvent", type="keyDown", text="\r" * (code == 13), **names)
+        self.tab.call("Input.dispatchKeyEvent", type="keyUp", **names)
+
+    def download(self, selector):
+        folder = Path("downloads").absolute()
+        self.tab.call("Page.setDownloadBehavior", behavior="allow", downloadPath=str(folder))
+        file = folder / self.tab.value(f"{element(selector)}.download")
+        self.click(selector)
+        until = time.monotonic() + PATIENCE
+        while not file.exists():
+            assert time.monotonic() < until, file
+            time.sleep(0.02)
+        return file
+
+    def open_image(self, selector):
+        self.click(selector)
+        self.wait_for("#slide[data-loaded]")
+
+    def train(self, number):
+        self.click("#train")
+        self.wait_for(f"#judged[data-model='{number}']")
+
+    def screenshot(self, name, scheme="light"):
+        """Saves it if FRAG_SCREENSHOTS names a folder."""
+        if not (folder := os.environ.get("FRAG_SCREENSHOTS")):
+            return
+        feature = {"name": "prefers-color-scheme", "value": scheme}
+        self.tab.call("Emulation.setEmulatedMedia", features=[feature])
+        self.wait_for_images()
+        time.sleep(0.5)
+        data = self.tab.call("Page.captureScreenshot", format="png")["data"]
+        Path(folder, f"workbench-{name}.png").write_bytes(base64.b64decode(data))
+
+
+def classes_by_mouse(page, new):
+    """From the first view to the downloaded table, as {image: class}."""
+    page.train(1)
+    page.click("#classify-tab")
+    page.drop("#drop", new)
+    page.wait_for("#found[data-result]")
+    return classes_in(page.download("#csv"))
+
+
+def classes_in(table):
+    with open(table, encoding="utf-8") as lines:
+        return {row["image"]: row["class"] for row in csv.DictReader(lines)}
+
+
+def contents_of(folder):
+    files = filter(Path.is_file, Path(folder).rglob("*"))
+    return {file: hashlib.sha256(file.read_bytes()).digest() for file in files}
+
+
+def write_slide(path, width, height, levels):
+    """A tiled TIFF whose level n is 4^n times smaller, and has 250 - 50 n as its first channel."""
+
+    def tiles(level, count):
+        tile = np.full((256, 256, 3), (250 - 50 * level, 150, 200), np.uint8)
+        tile[:16, :, 1] = tile[:, :16, 1] = 60
+        packed = zlib.compress(tile.tobytes())
+        return (packed for _ in range(count))
+
+    Path(path).parent.mkdir(parents=True, exist_ok=True)
+    with tifffile.TiffWriter(path, bigtiff=True) as slide:
+        for level in range(levels):
+            rows, columns = height >> 2 * level, width >> 2 * level
+            slide.write(
+                tiles(level, -(-rows // 256) * -(-columns // 256)),
+                shape=(rows, columns, 3),
+                dtype=np.uint8,
+                tile=(256, 256),
+                compression="zlib",
+                photometric="rgb",
+                metadata=None,
+                subfiletype=int(level > 0),
+                resolution=(4e4 / 4**level, 4e4 / 4**level, "CENTIMETER"),
+            )

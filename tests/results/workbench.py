@@ -1,0 +1,119 @@
+#!/usr/bin/python3
+# SPDX-License-Identifier: Apache-2.0
+"""Measures the workbench in Chromium, for docs/explanation/results.md. Needs DINOv2-S.
+
+With FRAG_SCREENSHOTS set to a folder, it also saves the screenshots of the documents.
+"""
+
+import argparse
+import os
+import shutil
+import sys
+import tempfile
+import time
+from pathlib import Path
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "programs"))
+
+from chromium import browser
+from workbench_page import Page, classes_by_mouse, classes_in, workbench, write_slide
+
+from programs import program
+
+DATA = Path(os.environ.get("FRAG_TEST_DATA", "../shared/data")).absolute()
+
+
+def show_views(page):
+    page.screenshot("classify")
+    page.open_image("#answers .thumbnail")
+    page.screenshot("found", "dark")
+    page.click("#close")
+    page.click("#model-tab")
+    page.screenshot("model")
+    page.screenshot("model-dark", "dark")
+    page.click("#images-tab")
+    page.screenshot("images")
+    page.open_image("#sheet .thumbnail")
+    page.wait_for("#fragments-note", "fragment")
+    page.screenshot("viewer")
+    page.click("#close")
+    page.click("[data-kind='copies']")
+    page.screenshot("copies")
+
+
+def pollen(chromium):
+    """Two images of each class are new."""
+    shutil.copytree(DATA / "pollen", "pollen")
+    Path("new").mkdir()
+    new = [file.rename(f"new/{file.name}") for file in sorted(Path("pollen").glob("*/*-[37].*"))]
+    with workbench("pollen") as bench:
+        page = Page(chromium, bench)
+        found = classes_by_mouse(page, new)
+        print(
+            f"{page.clicks} clicks and drops; {bench.ask('/v1/models/1')['verdict']['summary'][0]}"
+        )
+        show_views(page)
+        page.click("#model-tab")
+        page.click("#confusion .miss")
+        page.choose("#chosen select", "Leave it out")
+        page.screenshot("mistakes")
+        began = time.monotonic()
+        page.train(2)
+        print(f"training again after a correction: {time.monotonic() - began:.1f} s")
+        page.close()
+    program("fragtrain", "auto", "pollen", "-o", "model")
+    program("fragtrain", "predict", "model", "new", "-o", "classes.csv")
+    print(f"{len(found)} classes equal those of the commands: {found == classes_in('classes.csv')}")
+
+
+def many(chromium):
+    files = sorted((DATA / "pollen").glob("*/*"))
+    for number in range(30000):
+        file = files[number % len(files)]
+        Path("many", file.parent.name).mkdir(parents=True, exist_ok=True)
+        Path("many", file.parent.name, f"p{number // 50}_{number}.jpg").symlink_to(file)
+    with workbench("many") as bench:
+        page = Page(chromium, bench)
+        began = time.monotonic()
+        page.wait_for_images()
+        print(
+            f"30,000 images: first view, {page.seconds_to_open + time.monotonic() - began:.2f} s"
+        )
+        page.close()
+
+
+def slide(chromium):
+    write_slide("slides/a/slide.tif", 60000, 40000, 4)
+    with workbench("slides") as bench:
+        page = Page(chromium, bench)
+        began = time.monotonic()
+        page.open_image("#sheet .thumbnail")
+        print(
+            f"slide: page {page.seconds_to_open:.2f} s, viewer {time.monotonic() - began:.2f} s"
+        )
+        counts = Path(f"/proc/{bench.process.pid}/io")
+        before = int(counts.read_text().split()[1])
+        for _ in range(6):
+            page.click(".leaflet-control-zoom-in")
+            time.sleep(0.5)
+            page.wait_for("#slide[data-loaded]")
+        share = (int(counts.read_text().split()[1]) - before) / os.path.getsize(
+            "slides/a/slide.tif"
+        )
+        print(f"zooming to full resolution reads {share:.1%} of the file")
+        page.screenshot("slide")
+        page.close()
+
+
+def main():
+    parts = {part.__name__: part for part in (pollen, many, slide)}
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("parts", nargs="+", choices=parts)
+    for part in parser.parse_args().parts:
+        with tempfile.TemporaryDirectory() as work, browser() as chromium:
+            os.chdir(work)
+            parts[part](chromium)
+
+
+if __name__ == "__main__":
+    main()
