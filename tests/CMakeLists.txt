@@ -144,7 +144,8 @@ if(FRAG_TESTS)
     USES api http_server mirror preparing test_support)
   frag_test(boinc
     SOURCES trainer/jobs/boinc/client_link_test.cc trainer/jobs/boinc/slot_test.cc
-            trainer/jobs/bridge/bridge_test.cc trainer/jobs/bridge/prepare_test.cc
+            trainer/jobs/bridge/application_test.cc trainer/jobs/bridge/bridge_test.cc
+            trainer/jobs/bridge/prepare_test.cc trainer/jobs/bridge/shared_object_test.cc
     USES aggregator boinc bridge test_support)
   frag_test(meeting
     SOURCES trainer/ranks/addresses_test.cc trainer/settings/host_list_test.cc

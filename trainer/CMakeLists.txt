@@ -64,9 +64,19 @@ frag_library(boinc O1
   USES base
   LIBRARIES pugixml::pugixml)
 frag_library(bridge O1
-  SOURCES jobs/bridge/boinc_project.cc jobs/bridge/bridge.cc jobs/bridge/folder.cc
-          jobs/bridge/prepare.cc jobs/bridge/state.cc
-  USES link)
+  SOURCES jobs/bridge/app_version.cc jobs/bridge/application.cc jobs/bridge/boinc_project.cc
+          jobs/bridge/bridge.cc jobs/bridge/folder.cc jobs/bridge/notices.cc jobs/bridge/pack.cc
+          jobs/bridge/prepare.cc jobs/bridge/shared_object.cc jobs/bridge/state.cc
+          jobs/bridge/task_libraries.cc
+  USES link
+  LIBRARIES pugixml::pugixml)
+file(RELATIVE_PATH learn_path /${CMAKE_INSTALL_BINDIR} /${FRAG_HELPER_DIR}/fragtrain-learn)
+set(license_table ${CMAKE_SOURCE_DIR}/python/wheel/licenses.csv)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${license_table})
+file(STRINGS ${license_table} licenses)
+list(JOIN licenses " " licenses)
+target_compile_definitions(frag_bridge PRIVATE
+  FRAG_LEARN_PATH="${learn_path}" FRAG_LICENSES="${licenses}")
 frag_program(fragboinc SOURCES jobs/bridge/main.cc USES bridge cli records)
 
 # Models by name, and what their folders say.
@@ -186,6 +196,5 @@ if(FRAG_TRAINER)
     SOURCES commands/aggregator_options.cc commands/control.cc commands/main.cc commands/status.cc
     USES cli sites_link watching)
   add_dependencies(fragtrain fragtrain-learn)
-  file(RELATIVE_PATH learn_path /${CMAKE_INSTALL_BINDIR} /${FRAG_HELPER_DIR}/fragtrain-learn)
   target_compile_definitions(fragtrain PRIVATE FRAG_LEARN_PATH="${learn_path}")
 endif()

@@ -146,6 +146,8 @@ if(FRAG_TRAINER)
     SCRIPT fragtrain/task_kill_test.py)
   frag_script_test("fragboinc loses no lease when it is killed" FULL
     SCRIPT fragtrain/bridge_test.py)
+  frag_script_test("fragboinc packs fragtrain with its libraries" RELEASE_ONLY
+    SCRIPT fragtrain/boinc_pack_test.py)
   frag_script_test("BOINC's clients train a job" FULL SCRIPT fragtrain/boinc_test.py)
   frag_script_test("a job finishes although a worker, a mirror and the aggregator die" RELEASE_ONLY
     SCRIPT fragtrain/rounds_test.sh)

@@ -8,7 +8,8 @@ same tasks.
 
 The project is a stand-in, or a real one on this machine: PROJECT is its folder, which the test
 changes as `fragboinc prepare` says, URL its address without a slash at the end, and KEY the account
-key of a volunteer.
+key of a volunteer. Hosts of the stand-in run their own fragtrain, as with release 0.2.0;
+boinc_bare_test.py tests the packed application.
 """
 import contextlib
 import os
@@ -174,7 +175,7 @@ def main():
             stack.enter_context(real_project(project))
         else:
             make_project(project)
-            program("fragboinc", "prepare", "--project", project)
+            program("fragboinc", "prepare", "--project", project, "--installed")
         _, mirror = stack.enter_context(fragd(str(folder / "gels.frag")))
         (folder / "job.toml").write_text(JOB.replace("http://127.0.0.1:1", mirror))
         aggregator = submit(stack, folder, "rounds")

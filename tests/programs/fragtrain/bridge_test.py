@@ -79,7 +79,7 @@ def main():
         project = folder / "project"
         make_project(project)
         database(project).close()
-        program("fragboinc", "prepare", "--project", project)
+        program("fragboinc", "prepare", "--project", project, "--installed")
         aggregator = Fragagg(folder / "rounds")
         rounds = KILLS + 2
         spec = job(NODES, rounds, 1.0, lease_s=600)

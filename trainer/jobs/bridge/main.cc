@@ -11,11 +11,14 @@
 #include "libfrag/base/error.h"
 #include "libfrag/base/file_lock.h"
 #include "libfrag/base/stop.h"
+#include "libfrag/base/text.h"
 #include "libfrag/cli/connection_options.h"
 #include "libfrag/cli/program.h"
 #include "libfrag/records/text_table.h"
+#include "trainer/jobs/bridge/app_version.h"
 #include "trainer/jobs/bridge/boinc_project.h"
 #include "trainer/jobs/bridge/bridge.h"
+#include "trainer/jobs/bridge/pack.h"
 #include "trainer/jobs/bridge/prepare.h"
 
 namespace frag::bridge {
@@ -26,6 +29,7 @@ constexpr std::int64_t kDay = 24 * 3600;
 
 struct Arguments {
   std::string project;
+  ApplicationOptions application;
   BridgeOptions bridge;
   std::int64_t deadline = kDay;  // seconds
   std::string file;
@@ -96,9 +100,32 @@ void add_prepare(cli::Command& program, const Shared& arguments) {
       program.command("prepare", "Add templates, scripts and the application to a BOINC project",
                       "fragboinc prepare --project ~/projects/frag");
   add_project(command, arguments);
+  command
+      .option("--application", arguments->application.packed,
+              "Folder from `fragboinc pack`; may be repeated (default: pack this machine's "
+              "fragtrain)")
+      .value_name("DIR")
+      .one_value_each();
+  command.flag("--installed", arguments->application.installed,
+               "Pack nothing; hosts without a packed application run their own fragtrain");
   command.action([arguments] {
-    std::printf("%s", prepare_project(arguments->project).c_str());
+    std::printf("%s", prepare_project(arguments->project, arguments->application).c_str());
     std::fputs(note_on_credit(arguments->project).c_str(), stderr);
+  });
+}
+
+void add_pack(cli::Command& program, const Shared& arguments) {
+  cli::Command& command = program.command(
+      "pack", "Make an application of this machine's fragtrain, for a project on another machine",
+      "fragboinc pack -o application");
+  command.option("-o,--output", arguments->file, "New folder for the application")
+      .value_name("DIR")
+      .required();
+  command.action([arguments] {
+    if (std::filesystem::exists(arguments->file))
+      throw Error(Errc::usage, arguments->file + " exists; remove it or name another folder");
+    const std::filesystem::path version = pack_application(arguments->file);
+    std::printf("%s: %s\n", version.c_str(), format_bytes(bytes_of_app_version(version)).c_str());
   });
 }
 
@@ -191,6 +218,7 @@ int run(int argc, char** argv) {
   std::setvbuf(stdout, nullptr, _IOLBF, 0);
   const auto arguments = std::make_shared<Arguments>();
   add_prepare(program, arguments);
+  add_pack(program, arguments);
   add_run(program, arguments);
   add_status(program, arguments);
   add_check(program, arguments);

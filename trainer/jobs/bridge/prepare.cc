@@ -6,6 +6,8 @@
 #include "libfrag/base/error.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
+#include "trainer/jobs/bridge/app_version.h"
+#include "trainer/jobs/bridge/application.h"
 #include "trainer/jobs/bridge/boinc_project.h"
 #include "trainer/jobs/bridge/folder.h"
 
@@ -45,26 +47,6 @@ constexpr char kInput[] = R"(<input_template>
 </workunit>
 </input_template>
 )";
-
-// Files of an application version can never change, so a new version needs new names.
-constexpr char kProgram[] = "fragtrain-boinc-1";
-constexpr char kStart[] = R"(#!/bin/sh
-program=$(command -v fragtrain) || {
-  printf '3600\nfragtrain is not installed on this machine\nnotice\n' >boinc_temporary_exit
-  exit 0
-}
-exec "$program" boinc "$@"
-)";
-constexpr char kVersion[] = R"(<version>
-<file>
-<physical_name>fragtrain-boinc-1</physical_name>
-<main_program/>
-</file>
-<api_version>7.20.5</api_version>
-<needs_network/>
-</version>
-)";
-constexpr const char* kPlatforms[] = {"x86_64-pc-linux-gnu", "aarch64-unknown-linux-gnu"};
 
 // The validator reads 0 as valid, 3 as "ask again later" and every other status as invalid.
 constexpr char kCheck[] = R"("$fragboinc" check --project "$project" "$@"
@@ -111,17 +93,13 @@ Next:
      <cmd>feeder -d 3 --sleep_interval 1</cmd>
      <cmd>transitioner -d 3 --sleep_interval 1</cmd>
 4. Run in the project's folder: bin/xadd && bin/update_versions && bin/start
+If the project already runs, only this is left: bin/update_versions
 )";
-
-void write_script(const fs::path& path, const std::string& text) {
-  write_file_atomic(path, text);
-  fs::permissions(path, fs::perms(0755));
-}
 
 void write_calling_script(const fs::path& project, const char* name, const char* text) {
   const std::string program = fs::read_symlink("/proc/self/exe");
-  write_script(project / "bin" / name, "#!/bin/sh\nproject='" + project.string() +
-                                           "'\nfragboinc='" + program + "'\n" + text);
+  write_executable(project / "bin" / name, "#!/bin/sh\nproject='" + project.string() +
+                                               "'\nfragboinc='" + program + "'\n" + text);
 }
 
 void expect_project(const fs::path& project) {
@@ -134,9 +112,17 @@ void expect_project(const fs::path& project) {
     throw Error(Errc::usage, project.string() + ": the project's path must not contain a quote");
 }
 
+std::string add_application(const fs::path& project, const ApplicationOptions& options) {
+  const Application application(project);
+  for (const std::string& folder : options.packed) application.add_packed(folder);
+  if (options.installed) application.add_script();
+  if (options.packed.empty() && !options.installed) application.add_own();
+  return application.summary();
+}
+
 }  // namespace
 
-std::string prepare_project(const fs::path& given) {
+std::string prepare_project(const fs::path& given, const ApplicationOptions& application) {
   const Folder folder{fs::absolute(given).lexically_normal()};
   const fs::path& project = folder.project;
   expect_project(project);
@@ -147,13 +133,8 @@ std::string prepare_project(const fs::path& given) {
   write_calling_script(project, "frag_check", kCheck);
   write_calling_script(project, "frag_assimilate", kAssimilate);
   write_calling_script(project, "frag_bridge", kBridge);
-  for (const char* platform : kPlatforms) {
-    const fs::path version = project / "apps" / kApplication / "1.0" / platform;
-    make_folders(version);
-    write_script(version / kProgram, kStart);
-    write_file_atomic(version / "version.xml", kVersion);
-  }
-  return project.string() + " is prepared.\n" + kNext;
+  const std::string versions = add_application(project, application);
+  return project.string() + " is prepared.\n" + versions + kNext;
 }
 
 std::string note_on_credit(const fs::path& project) {

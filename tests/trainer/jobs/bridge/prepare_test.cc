@@ -13,7 +13,7 @@ TEST_CASE("the printed settings grant credit, and a project that grants none is 
   std::filesystem::create_directories(project / "templates");
   test::write_text(project / "bin/create_work", "");
   test::write_text(project / "config.xml", "");
-  const std::string printed = bridge::prepare_project(project.path());
+  const std::string printed = bridge::prepare_project(project.path(), {.installed = true});
   CHECK_THAT(printed, Catch::Contains("script_validator --app fragtrain --credit_from_runtime "));
   test::write_text(project / "config.xml",
                    printed + "<cmd>validator --app other --no_credit</cmd>");

@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// A program or library in memory, in the ELF format of this machine (64 bits, little-endian).
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <filesystem>
+#include <functional>
+#include <string>
+#include <vector>
+
+namespace frag::bridge {
+
+// All methods throw Errc::bad_input if the file is damaged or has another format.
+class SharedObject {
+ public:
+  using Choice = std::function<bool(const std::string& library)>;
+
+  explicit SharedObject(const std::filesystem::path& path);
+
+  const std::string& bytes() const { return bytes_; }
+
+  // The libraries that are loaded with it, by names such as "libz.so.1".
+  std::vector<std::string> needed() const;
+
+  // Lets it load without the chosen libraries; a call into one of them then crashes the program.
+  // Only the tables for the loader change, and only if it needs such a library.
+  void stop_needing(const Choice& chosen);
+
+ private:
+  // Where a section and its header are; its size is 0 if the file lacks it.
+  struct Table {
+    std::uint64_t header = 0, offset = 0, size = 0;
+  };
+  struct Versions;
+
+  void find_tables();
+  void weaken_imports();
+  std::vector<Versions> drop_versions(const Choice& chosen);
+  std::vector<Versions> read_versions() const;
+  void write_versions(std::vector<Versions> libraries);
+  void drop_libraries(const Choice& chosen, std::size_t with_versions);
+  std::string text_at(std::uint64_t offset) const;
+
+  void expect_inside(std::uint64_t offset, std::uint64_t size) const;
+  template <class T>
+  T read(std::uint64_t offset) const;
+  template <class T>
+  std::vector<T> read(const Table& table) const;
+  template <class T>
+  void write(std::uint64_t offset, const T* values, std::size_t count);
+
+  std::filesystem::path path_;
+  std::string bytes_;
+  Table dynamic_, texts_, symbols_, symbol_versions_, needed_versions_;
+};
+
+}  // namespace frag::bridge
