@@ -5,7 +5,9 @@ Debian's BOINC client attaches to it as to a real one. It has what fragboinc use
 credit or a web site. A database in the project's folder connects the programs and the scheduler.
 """
 import contextlib
+import gzip
 import hashlib
+import os
 import re
 import shutil
 import sqlite3
@@ -134,6 +136,7 @@ class Scheduler:
     def __init__(self, project):
         self.project, self.keys = project, Keys(project)
         self.hosts = 100
+        self.sent = []  # the name and size of each download of the application
         self.over = threading.Event()
         # One request at a time: the database gives each unit to one host.
         self.lock = threading.Lock()
@@ -145,6 +148,7 @@ class Scheduler:
         self.server = ThreadingHTTPServer(("127.0.0.1", 0), Handler)
         self.server.daemon_threads = True
         self.url = f"http://127.0.0.1:{self.server.server_address[1]}"
+        self.update_versions()
         self.threads = [threading.Thread(target=self.server.serve_forever),
                         threading.Thread(target=self.assimilate_cancelled)]
         for thread in self.threads:
@@ -219,18 +223,52 @@ class Scheduler:
             parts += self.work(*free[0])
         return element("scheduler_reply", *parts)
 
-    def file_info(self, path, url, *more):
+    def file_info(self, path, folder, *more):
         md5 = hashlib.md5(path.read_bytes()).hexdigest()
         signature = element("file_signature", self.keys.sign(md5)) if more else ""
-        return element("file_info", line("name", path.name), line("url", f"{self.url}/{url}"),
+        url = f"{self.url}/{folder}/{path.name}"
+        return element("file_info", line("name", path.name), line("url", url),
                        *more, signature, line("md5_cksum", md5),
                        line("nbytes", path.stat().st_size))
 
-    def work(self, name, task, weights, template):
-        version = self.project / "apps/fragtrain/1.0" / PLATFORM
-        program, = [path for path in version.iterdir() if path.name != "version.xml"]
+    def stage(self, path, listed):
+        """Offers a file of the application, and returns its description."""
+        staged = self.project / "staged" / path.name
+        if not staged.exists():
+            staged.parent.mkdir(exist_ok=True)
+            shutil.copy(path, staged)
+        assert staged.read_bytes() == path.read_bytes(), "BOINC's files are immutable"
+        more = ["<executable/>\n" if os.access(path, os.X_OK) else ""]
+        if "<gzip/>" in listed:
+            small = Path(f"{staged}.gz")
+            if not small.exists():
+                small.write_bytes(gzip.compress(path.read_bytes(), 6))  # the level of gzip
+            more += [line("gzipped_url", f"{self.url}/staged/{small.name}"),
+                     line("gzipped_nbytes", small.stat().st_size)]
+        return self.file_info(staged, "staged", *more)
+
+    def update_versions(self):
+        """From now on, hosts get the newest version in apps/."""
+        versions = self.project.glob(f"apps/fragtrain/[0-9]*.0/{PLATFORM}")
+        version = max(versions, key=lambda path: float(path.parent.name))
+        number = round(100 * float(version.parent.name))
         described = (version / "version.xml").read_text()
-        assert tag(described, "physical_name") == program.name and "<main_program/>" in described
+        files = {tag(text, "physical_name"): text
+                 for text in re.findall(r"<file>.*?</file>", described, re.S)}
+        assert {*files, "version.xml"} == {path.name for path in version.iterdir()}
+        assert described.count("<main_program/>") == 1
+        references = [element("file_ref", line("file_name", name),
+                              *re.findall("<main_program/>\n", text))
+                      for name, text in files.items()]
+        text = "".join(self.stage(version / name, text) for name, text in files.items())
+        text += element("app_version", line("app_name", "fragtrain"), line("version_num", number),
+                        line("platform", PLATFORM), line("avg_ncpus", 1), line("flops", 1e9),
+                        line("api_version", tag(described, "api_version")), *references)
+        assert len(text) < 262144, "more than BOINC's scheduler reads"
+        self.version = number, text
+
+    def work(self, name, task, weights, template):
+        version, application = self.version
         result = f"{name}_0"
         output = (self.project / template).read_text()
         output = output.replace("<OUTFILE_0/>", f"{result}_r1_0")
@@ -243,17 +281,12 @@ class Scheduler:
             asked = line("file_number", number)
             references[number] = references[number].replace(asked, line("file_name", file))
         limits = "".join(re.findall(r"<rsc_.*?>\n", inputs))
-        reference = line("file_name", program.name) + "<main_program/>\n"
         download = self.project / "download"
-        known = line("wu_name", name) + line("platform", PLATFORM) + line("version_num", 100)
+        known = line("wu_name", name) + line("platform", PLATFORM) + line("version_num", version)
         return [
             element("app", line("name", "fragtrain"), line("user_friendly_name", "Fragments")),
-            self.file_info(program, f"apps/{program.name}", "<executable/>\n"),
-            element("app_version", line("app_name", "fragtrain"), line("version_num", 100),
-                    line("platform", PLATFORM), line("avg_ncpus", 1), line("flops", 1e9),
-                    line("api_version", tag(described, "api_version")),
-                    element("file_ref", reference)),
-            *(self.file_info(download / file, f"download/{file}") for file in (task, weights)),
+            application,
+            *(self.file_info(download / file, "download") for file in (task, weights)),
             element("workunit", line("name", name), line("app_name", "fragtrain"), limits,
                     *references),
             uploaded,
@@ -292,12 +325,13 @@ class ProjectHandler(BaseHTTPRequestHandler):
 
     def do_GET(self):
         project = self.owner.project
-        folders = {"download": project / "download",
-                   "apps": project / "apps/fragtrain/1.0" / PLATFORM}
+        folders = {name: project / name for name in ("download", "staged")}
         parts = self.path.strip("/").split("/")
         if self.path == "/":
             return self.answer(f"<!-- <scheduler>{self.owner.url}/scheduler</scheduler> -->")
         path = folders.get(parts[0], project / "absent") / parts[-1]
+        if parts[0] == "staged":
+            self.owner.sent.append((path.name, path.stat().st_size))
         return self.answer(path.read_bytes()) if path.is_file() else self.answer("absent", 404)
 
     def do_POST(self):
@@ -309,7 +343,10 @@ class ProjectHandler(BaseHTTPRequestHandler):
 
 
 class Client:
-    """Debian's BOINC client. Its folder may hold an earlier client's files."""
+    """Debian's BOINC client. Its folder may hold an earlier client's files.
+
+    With `root`, which holds the folder, it is the client of that system and runs as its user boinc.
+    """
 
     settings = """<global_preferences>
 <run_on_batteries>1</run_on_batteries>
@@ -320,14 +357,17 @@ class Client:
 </global_preferences>
 """
 
-    def __init__(self, folder, url, key, port, environment):
+    def __init__(self, folder, url, key, port, environment, root=None):
         self.folder, self.port, self.url = folder, port, url
         folder.mkdir(exist_ok=True)
         (folder / "global_prefs_override.xml").write_text(self.settings)
         options = "--allow_multiple_clients --no_info_fetch --skip_cpu_benchmarks".split()
         options.append("--no_priority_change")  # or tasks starve while other tests compute
-        words = ["--dir", folder, "--gui_rpc_port", port, "--attach_project", url + "/", key]
+        inside = Path("/", folder.relative_to(root)) if root else folder
+        words = ["--dir", inside, "--gui_rpc_port", port, "--attach_project", url + "/", key]
         command = ["boinc", *options, "--suppress_net_info", *words]
+        if root:
+            command = [shutil.which("chroot"), "--userspec=boinc", root, *command]
         with open(folder / "log", "ab") as log:
             self.process = subprocess.Popen([*map(str, command)], stdout=log, stderr=log,
                                             env=environment)
