@@ -5,6 +5,7 @@
 import argparse
 import json
 import os
+import shutil
 import sys
 import tempfile
 from pathlib import Path
@@ -32,7 +33,9 @@ def study_of(folder, parts, text, *options):
     folders = {f"s{i}": link_images(folder / f"s{i}", part) for i, part in enumerate(parts)}
     classes = sorted({name for part in parts for name in part})
     study = write_study(folder / "study.toml", list(folders), classes, text)
-    return run_study(folder / "centre", study, folder / "model", folders, *options)
+    made = run_study(folder / "centre", study, folder / "model", folders, *options)
+    shutil.rmtree(folder / "centre")  # it has gigabytes
+    return made
 
 
 def accuracy_on(dataset, model):
