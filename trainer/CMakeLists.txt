@@ -187,7 +187,8 @@ if(FRAG_TRAINER)
     SOURCES commands/aggregator_options.cc commands/auto.cc commands/boinc.cc commands/embed.cc
             commands/encoder_options.cc commands/eval.cc commands/export.cc commands/fit.cc
             commands/learn_main.cc commands/models.cc commands/predict.cc commands/probe.cc
-            commands/report.cc commands/simulate.cc commands/sites.cc commands/submit.cc
+            commands/report.cc runs/reporting/leak_warning.cc
+            commands/simulate.cc commands/sites.cc commands/submit.cc
             commands/sweep.cc commands/task.cc commands/up.cc commands/worker.cc
     USES blas boinc cli image sites
     LIBRARIES c10)  # for c10::Error in commands/learn_main.cc

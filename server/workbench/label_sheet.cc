@@ -4,18 +4,21 @@
 #include <algorithm>
 #include <set>
 
-#include "libfrag/base/csv_cell.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
 #include "libfrag/cutting/channel_files.h"
+#include "libfrag/cutting/group_rule.h"
 #include "libfrag/recipe/recipe_toml.h"
+#include "libfrag/records/csv_text.h"
 #include "server/workbench/listing.h"
 
 namespace frag::workbench {
 namespace {
 
 namespace fs = std::filesystem;
+
+constexpr const char* kLeftOutByUser = "(left out)";
 
 // Returns whether any applies.
 bool apply_corrections(const Corrections& corrections, const std::string& folder,
@@ -24,22 +27,27 @@ bool apply_corrections(const Corrections& corrections, const std::string& folder
   for (LabelledFile& entry : scan.files) {
     const auto found = corrections.find((folder == "." ? "" : folder + "/") + entry_name(entry));
     if (found == corrections.end() || found->second == entry.class_name) continue;
-    entry.class_name = found->second;
+    entry.class_name = found->second.empty() ? kLeftOutByUser : found->second;
     has_changed = true;
   }
-  std::erase_if(scan.files, [](const LabelledFile& entry) { return entry.class_name.empty(); });
   return has_changed;
 }
 
-std::string sheet_line(std::vector<std::string> cells) {
-  for (std::string& cell : cells) cell = csv_cell(cell);
-  return join(cells, ",") + "\n";
+// A table's empty cell can mean the group above, so either no row has a group, or each has.
+void complete_groups(const Recipe& recipe, const std::set<std::string>& classes, SourceScan& scan) {
+  if (std::ranges::none_of(scan.files,
+                           [](const LabelledFile& one) { return one.group.has_value(); }))
+    return;
+  const GroupRule rule(recipe.group);
+  for (LabelledFile& entry : scan.files) {
+    if (!entry.group)
+      entry.group = classes.contains(entry.class_name) ? rule.group_of(entry.name) : entry.name;
+  }
 }
 
-// In the order of kColumnRoles. Every row has a group, because an empty cell can mean the one
-// above.
+// In the order of kColumnRoles.
 std::vector<std::string> cells_of(const LabelledFile& entry) {
-  std::vector<std::string> cells{entry.name, entry.class_name, entry.group.value_or(entry.name),
+  std::vector<std::string> cells{entry.name, entry.class_name, entry.group.value_or(""),
                                  entry.split.value_or(""),
                                  entry.page ? std::to_string(*entry.page) : ""};
   const Box box = entry.box.value_or(Box{});
@@ -53,8 +61,7 @@ std::vector<std::string> cells_of(const LabelledFile& entry) {
 Json write_sheet(const fs::path& file, const SourceScan& scan) {
   std::vector<bool> used(kColumnRoles.size());
   for (const LabelledFile& entry : scan.files) {
-    std::vector<std::string> cells = cells_of(entry);
-    if (!entry.group) cells[2].clear();
+    const std::vector<std::string> cells = cells_of(entry);
     for (std::size_t i = 0; i < cells.size(); ++i) used[i] = used[i] || !cells[i].empty();
   }
   const auto line_of = [&](const auto& cells, const std::vector<std::string>& others) {
@@ -63,7 +70,7 @@ Json write_sheet(const fs::path& file, const SourceScan& scan) {
       if (used[i]) kept.emplace_back(cells[i]);
     }
     kept.insert(kept.end(), others.begin(), others.end());
-    return sheet_line(kept);
+    return trainer::csv_line(kept);
   };
   std::vector<std::string> others = scan.other_columns;
   Json columns = Json::object();
@@ -98,6 +105,8 @@ Json keys_for_training(const Project& project, const Settings& settings,
                        const Corrections& corrections) {
   const Recipe recipe = settings.recipe();
   Json keys = settings.keys;
+  const fs::path sheet = project.work() / kLabelSheet;
+  fs::remove(sheet);
   if (recipe.labels.within_sources() || recipe.labels.from == LabelsFrom::set) return keys;
   const fs::path images = below(project.root(), settings.folder);
   SourceScan scan = scan_for_recipe(images, recipe, kNewestDecoder, true);
@@ -106,11 +115,12 @@ Json keys_for_training(const Project& project, const Settings& settings,
   for (const LabelledFile& entry : scan.files) classes.insert(entry.class_name);
   const std::size_t all = classes.size();
   for (const std::string& name : settings.ignored) classes.erase(name);
+  classes.erase(kLeftOutByUser);
   if (classes.size() < 2)
     throw Error(Errc::bad_input,
                 "a classifier needs two classes or more; choose them under Images");
   if (is_corrected) {
-    const fs::path sheet = project.work() / "labels.csv";
+    complete_groups(recipe, classes, scan);
     keys["labels"] = {{"from", "csv"},
                       {"file", fs::relative(sheet, images).string()},
                       {"columns", write_sheet(sheet, scan)}};

@@ -8,6 +8,8 @@
 
 namespace frag::workbench {
 
+inline constexpr const char* kLabelSheet = "labels.csv";
+
 // The keys of the recipe to train with. If corrections apply, it writes labels.csv into the work
 // folder, and the keys name that table. Errors as scan_for_recipe(); Errc::bad_input if the table
 // would not be read as it is meant.

@@ -2,6 +2,7 @@
 #include "server/workbench/listing.h"
 
 #include <algorithm>
+#include <optional>
 
 #include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
@@ -49,10 +50,20 @@ Json tables_among(const fs::path& images, std::vector<std::string> files) {
   return tables;
 }
 
+// nullopt if the rule finds none.
+std::optional<std::string> group_of_entry(const LabelledFile& entry, const GroupRule& rule) {
+  try {
+    return entry.group || !rule.is_given() ? entry.group.value_or("") : rule.group_of(entry.name);
+  } catch (const Error&) {
+    return std::nullopt;
+  }
+}
+
 Json row_of(const LabelledFile& entry, const GroupRule& groups) {
-  std::string group = entry.group.value_or("");
-  if (group.empty() && groups.is_given()) group = groups.group_of(entry.name);
-  Json row = {{"name", entry_name(entry)}, {"class", entry.class_name}, {"group", group}};
+  const std::optional<std::string> group = group_of_entry(entry, groups);
+  Json row = {{"name", entry_name(entry)},
+              {"class", entry.class_name},
+              {"group", group ? Json(*group) : Json(nullptr)}};
   if (entry.page || entry.box) row["file"] = entry.name;
   if (entry.page) row["page"] = *entry.page;
   if (const auto& box = entry.box) row["box"] = {box->x, box->y, box->width, box->height};

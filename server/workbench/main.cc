@@ -39,9 +39,9 @@ void run(const Options& options) {
   const http::Server server(
       listen, [&workbench](http::Request& request) { return workbench.handle(request); });
   const std::string address = server.url() + "/#" + token;
-  std::cout << "Your images are only read. Results go to " << workbench.work().string() << "\n"
-            << "Open this address in a browser on this machine; Ctrl-C ends the workbench:\n"
-            << address << std::endl;
+  std::cout << "Open this address in a browser on this machine; Ctrl-C ends the workbench:\n"
+            << address << "\nYour images are only read. Results go to " << workbench.work().string()
+            << std::endl;
   if (!options.no_browser) open_in_browser(address);
   while (!wait_for_stop(std::chrono::seconds(1))) {
   }

@@ -43,6 +43,8 @@ void keep_model(const fs::path& work, int number, Json made) {
     fs::remove(folder / name);
     if (fs::exists(file)) fs::copy_file(file, folder / name);
   }
+  if (fs::exists(work / kLabelSheet))
+    fs::copy_file(work / kLabelSheet, folder / kLabelSheet, fs::copy_options::overwrite_existing);
   const Json verdict = read_json(folder / "auto.json").at("verdict");
   made["when"] = std::time(nullptr);
   for (const char* key : {"grade", "balanced_accuracy", "items"}) made[key] = verdict.at(key);
@@ -51,7 +53,7 @@ void keep_model(const fs::path& work, int number, Json made) {
 
 }  // namespace
 
-Task prepare_training(const Project& project) {
+Task prepare_training(const Project& project, int used) {
   const Settings settings = project.settings();
   const Corrections corrections = project.corrections();
   write_file_atomic(project.work() / "recipe.toml",
@@ -59,7 +61,7 @@ Task prepare_training(const Project& project) {
   write_json(project.work() / kMade,
              {{"settings", to_json(settings)}, {"corrections", corrections}});
   fs::remove(project.work() / kTraining / "curves.csv");
-  return {"train", next_number_in(project.work() / kModels, kMade)};
+  return {"train", next_number_in(project.work() / kModels, kMade, used)};
 }
 
 TaskPlan plan_training(const Project& project, int number) {

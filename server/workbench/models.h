@@ -9,8 +9,9 @@
 
 namespace frag::workbench {
 
-// Writes the recipe for the project's settings and corrections. Errors as keys_for_training().
-Task prepare_training(const Project& project);
+// Writes the recipe for the project's settings and corrections. The model's number is above
+// `used`. Errors as keys_for_training().
+Task prepare_training(const Project& project, int used);
 TaskPlan plan_training(const Project& project, int number);
 
 // Below the work folder. HttpError 404 if there is no such model.

@@ -5,12 +5,10 @@
 #include <algorithm>
 #include <utility>
 
-#include "libfrag/base/csv_cell.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
 #include "libfrag/http/message.h"
-#include "libfrag/labels/table_file.h"
 
 namespace frag::workbench {
 namespace {
@@ -73,38 +71,13 @@ void Project::save(const Settings& settings) {
 }
 
 Corrections Project::corrections() const {
-  const fs::path file = work_ / kCorrectionsFile;
-  if (!fs::exists(file)) return {};
-  const auto rate = [](std::span<const std::string> row) {
-    return row.size() >= 2 && row[0] == "path" && row[1] == "class" ? kCompleteHeader : 0;
-  };
-  std::optional<Corrections> found;
-  read_table(read_file(file), file.string(), {rate}, [&](const CsvRow& row) {
-    if (found) {
-      (*found)[row.fields[0]] = row.fields[1];
-    } else if (rate(row.fields) == kCompleteHeader) {
-      found.emplace();
-    } else {
-      refuse_line(file.string(), row.line, "the first two columns must be path and class");
-    }
-  });
-  return found.value_or(Corrections());
+  return read_corrections(work_ / kCorrectionsFile, settings());
 }
 
 void Project::correct(const std::string& image, const std::optional<std::string>& class_name) {
   const std::lock_guard lock(mutex_);
   claim();
-  Corrections all = corrections();
-  all.erase(image);
-  if (class_name) {
-    const std::string name = normal_form(trimmed(*class_name));
-    if (const std::string problem = class_name_problem(name); !name.empty() && !problem.empty())
-      throw Error(Errc::bad_input, "the class " + in_quotes(name) + " " + problem);
-    all[image] = name;
-  }
-  std::string table = "path,class\n";
-  for (const auto& [path, name] : all) table += csv_cell(path) + "," + csv_cell(name) + "\n";
-  write_file_atomic(work_ / kCorrectionsFile, table);
+  write_correction(work_ / kCorrectionsFile, settings(), image, class_name);
 }
 
 fs::path below(const fs::path& folder, const std::string& name) {
@@ -129,9 +102,9 @@ std::vector<int> numbered_in(const fs::path& folder, const char* file) {
   return numbers;
 }
 
-int next_number_in(const fs::path& folder, const char* file) {
+int next_number_in(const fs::path& folder, const char* file, int used) {
   const std::vector<int> numbers = numbered_in(folder, file);
-  return numbers.empty() ? 1 : numbers.back() + 1;
+  return std::max(used, numbers.empty() ? 0 : numbers.back()) + 1;
 }
 
 Json read_json(const fs::path& file) {

@@ -5,19 +5,16 @@
 #pragma once
 
 #include <filesystem>
-#include <map>
 #include <mutex>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "libfrag/base/file_lock.h"
+#include "server/workbench/corrections.h"
 #include "server/workbench/settings.h"
 
 namespace frag::workbench {
-
-// By the name of an image below the root: its class; an empty one leaves it out.
-using Corrections = std::map<std::string, std::string>;
 
 class Project {
  public:
@@ -34,7 +31,7 @@ class Project {
   void save(const Settings& settings);
 
   Corrections corrections() const;
-  // nullopt takes the correction back. Errc::bad_input if that is no name for a class.
+  // As write_correction().
   void correct(const std::string& image, const std::optional<std::string>& class_name);
 
  private:
@@ -48,7 +45,8 @@ std::filesystem::path below(const std::filesystem::path& folder, const std::stri
 
 // The numbers that name folders in `folder`, ascending; with `file`, only of those that have it.
 std::vector<int> numbered_in(const std::filesystem::path& folder, const char* file = ".");
-int next_number_in(const std::filesystem::path& folder, const char* file = ".");
+// One more than those, and than `used`.
+int next_number_in(const std::filesystem::path& folder, const char* file, int used = 0);
 
 // Errors as read_file() and parse_json().
 Json read_json(const std::filesystem::path& file);

@@ -42,7 +42,7 @@ Json project_json(const Project& project, const std::string& files) {
           {"files", files},
           {"folders", folders_below(project.root())},
           {"settings", to_json(project.settings())},
-          {"corrections", project.corrections()},
+
           {"models", list_models(project)},
           {"results", list_results(project)},
           {"most_upload", kMostUploadBytes}};
@@ -60,7 +60,8 @@ void start_task(const Project& project, Tasks& tasks, const Json& asked) {
   if (kind != "train" && kind != "classify")
     throw http::HttpError(400, is_none_of(kind, {"train", "classify"}));
   tasks.start([&] {
-    return kind == "train" ? prepare_training(project) : prepare_classifying(project, asked);
+    return kind == "train" ? prepare_training(project, highest_in_results(project, "model"))
+                           : prepare_classifying(project, asked);
   });
 }
 
@@ -95,7 +96,9 @@ void add_project_routes(http::Router& router, Project& project, Tasks& tasks,
   });
   add("GET", "/v1/images", [&project](Asked) {
     const Settings settings = project.settings();
-    return list_images(below(project.root(), settings.folder), settings);
+    Json list = list_images(below(project.root(), settings.folder), settings);
+    list["corrections"] = project.corrections();
+    return list;
   });
   add("POST", "/v1/corrections", [&project](Asked request) {
     take_correction(project, json_in(request));
@@ -113,7 +116,9 @@ void add_project_routes(http::Router& router, Project& project, Tasks& tasks,
   add("GET", "/v1/models/{number}", [&project](Asked request) {
     return describe_model(project, whole_number_in(request, "number"));
   });
-  add("POST", "/v1/uploads", [&project](Asked) { return Json{{"upload", begin_upload(project)}}; });
+  add("POST", "/v1/uploads", [&project](Asked) {
+    return Json{{"upload", begin_upload(project, highest_in_results(project, "upload"))}};
+  });
   add("PUT", "/v1/uploads/{number}", [&project](Asked request) {
     project.claim();
     receive_file(project, whole_number_in(request, "number"), text_in(request, "name"), request);

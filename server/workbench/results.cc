@@ -73,6 +73,13 @@ Json list_results(const Project& project) {
   return results;
 }
 
+int highest_in_results(const Project& project, const char* key) {
+  int highest = 0;
+  for (const Json& result : list_results(project))
+    highest = std::max(highest, json_get_or(result, key, 0, kDone));
+  return highest;
+}
+
 std::vector<fs::path> outlines_of_result(const Project& project, int number) {
   const fs::path folder = project.work() / result_folder(number);
   if (!fs::exists(folder / kDone))

@@ -18,6 +18,8 @@ TaskPlan plan_classifying(const Project& project, int number);
 
 // What was asked for each, with its "number", "command", "when" and count of "images".
 Json list_results(const Project& project);
+// The highest "model" or "upload" that one names. Its folder may be gone, but the number is taken.
+int highest_in_results(const Project& project, const char* key);
 // The files for QuPath, sorted.
 std::vector<std::filesystem::path> outlines_of_result(const Project& project, int number);
 

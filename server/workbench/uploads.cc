@@ -32,11 +32,11 @@ std::uint64_t admitted_length(const http::Request& request, const std::string& n
 
 }  // namespace
 
-int begin_upload(Project& project) {
+int begin_upload(Project& project, int used) {
   project.claim();
   const fs::path all = project.work() / kUploads;
   make_folders(all);
-  int number = next_number_in(all);
+  int number = next_number_in(all, ".", used);
   while (!fs::create_directory(all / std::to_string(number))) ++number;
   return number;
 }

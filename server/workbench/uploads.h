@@ -14,8 +14,8 @@ namespace frag::workbench {
 
 inline constexpr std::uint64_t kMostUploadBytes = std::uint64_t{2} << 30;  // per file
 
-// Returns the number of a new, empty folder.
-int begin_upload(Project& project);
+// Returns the number of a new, empty folder, above `used`.
+int begin_upload(Project& project, int used);
 
 // Below the work folder. HttpError 404 if there is no such upload.
 std::filesystem::path upload_folder(const Project& project, int number);

@@ -95,7 +95,8 @@ TEST_CASE("a report names the leaks that the audit found") {
   cut(options);
   const std::string html = write_report(DatasetFolder(options.dataset));
   CHECK(html.find("equal files") != std::string::npos);
-  CHECK(html.find("class0/copy.png") != std::string::npos);
+  CHECK(html.find("alt=\"class0/copy.png\"") != std::string::npos);
+  CHECK(html.find("frag split leaky.frag --groups groups.csv") != std::string::npos);
 }
 
 TEST_CASE("text from outside is escaped") {

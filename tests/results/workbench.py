@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Measures the workbench in Chromium, for docs/explanation/results.md. Needs DINOv2-S.
 
-With FRAG_SCREENSHOTS set to a folder, it also saves the screenshots of the documents.
+If FRAG_SCREENSHOTS names a folder, it saves screenshots; the documents have those of `gels`.
 """
 
 import argparse
@@ -66,6 +66,22 @@ def pollen(chromium):
     print(f"{len(found)} classes equal those of the commands: {found == classes_in('classes.csv')}")
 
 
+def gels(chromium):
+    """Synthetic images, two of them with a wrong label."""
+    for folder, count, seed in ("gels", 16, 1), ("new", 3, 2):
+        program("frag", "synth", folder, "--size", "284x213", "--per-class", count, "--seed", seed)
+    for number, file in enumerate(sorted(Path("gels").glob("*/*"))):
+        folder = Path("gels", {3: "network", 40: "fibres"}.get(number, file.parent.name))
+        file.rename(folder / f"scan-{number:02}.png")
+    new = sorted(Path("new").glob("*/*"), key=lambda file: file.stem[-1])
+    new = [file.rename(f"new/sample-{number}.png") for number, file in enumerate(new, 1)]
+    with workbench("gels") as bench:
+        page = Page(chromium, bench)
+        classes_by_mouse(page, new)
+        show_views(page)
+        page.close()
+
+
 def many(chromium):
     files = sorted((DATA / "pollen").glob("*/*"))
     for number in range(30000):
@@ -76,9 +92,7 @@ def many(chromium):
         page = Page(chromium, bench)
         began = time.monotonic()
         page.wait_for_images()
-        print(
-            f"30,000 images: first view, {page.seconds_to_open + time.monotonic() - began:.2f} s"
-        )
+        print(f"30,000 images: first view, {page.seconds_to_open + time.monotonic() - began:.2f} s")
         page.close()
 
 
@@ -88,9 +102,7 @@ def slide(chromium):
         page = Page(chromium, bench)
         began = time.monotonic()
         page.open_image("#sheet .thumbnail")
-        print(
-            f"slide: page {page.seconds_to_open:.2f} s, viewer {time.monotonic() - began:.2f} s"
-        )
+        print(f"slide: page {page.seconds_to_open:.2f} s, viewer {time.monotonic() - began:.2f} s")
         counts = Path(f"/proc/{bench.process.pid}/io")
         before = int(counts.read_text().split()[1])
         for _ in range(6):
@@ -106,7 +118,7 @@ def slide(chromium):
 
 
 def main():
-    parts = {part.__name__: part for part in (pollen, many, slide)}
+    parts = {part.__name__: part for part in (pollen, gels, many, slide)}
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("parts", nargs="+", choices=parts)
     for part in parser.parse_args().parts:

@@ -31,5 +31,6 @@ if(NOT FRAG_TORCH)
 endif()
 frag_test(automatic
   SOURCES automatic/budget_test.cc automatic/from_scratch_test.cc automatic/heads/selection_test.cc
-          automatic/items_test.cc sites/lead/study_file_test.cc viewing/views_test.cc
+          automatic/heads/neighbour_map_test.cc automatic/items_test.cc
+          sites/lead/study_file_test.cc viewing/views_test.cc
   USES sites test_support)

@@ -52,12 +52,13 @@ class AutoRun {
 
   Json run() {
     const Unit unit = choose_unit();
-    check_classes_present();
+    const bool has_all_classes = check_classes_present();
     const SeenCounts seen = seen_by_encoder();
     const Learned learned = learn(unit);
     const Trial trial = trial_of(learned);
     Verdict verdict = judge(trial);
     warn_if_seen(verdict, seen);
+    verdict.has_flawed_data = !has_all_classes || has_image_in_two_classes();
     const Json record = record_of(learned.classifier.card(), verdict);
     const auto image_of = [&](std::size_t item) { return shown(learned.items, item); };
     const std::string report =
@@ -123,20 +124,29 @@ class AutoRun {
     return request_.per_group ? Unit::group : Unit::image;
   }
 
-  void check_classes_present() {
+  bool has_image_in_two_classes() const {
+    return std::ranges::any_of(
+        data_.copies, [&sources = catalog_.sources()](const SourcePair& pair) {
+          return sources.class_number(pair.first) != sources.class_number(pair.second);
+        });
+  }
+
+  // Returns whether all are.
+  bool check_classes_present() {
     std::set<std::string> absent(catalog_.classes().begin(), catalog_.classes().end());
     for (const std::uint32_t source : from_.sources) {
       for (const ClassRun& run : catalog_.runs(source)) {
         if (run.count > 0) absent.erase(catalog_.classes()[run.class_number]);
       }
     }
-    if (absent.empty()) return;
+    if (absent.empty()) return true;
     const std::string problem = "there are no fragments of " +
                                 join({absent.begin(), absent.end()}, ", ") +
                                 (request_.split.empty() ? "" : " in the split " + request_.split);
     if (absent.size() + 2 > catalog_.classes().size())
       throw Error(Errc::bad_input, problem + "; a classifier needs images of two classes");
     warn(problem + ", so the classifier cannot learn them");
+    return false;
   }
 
   Learned learn(Unit unit) {

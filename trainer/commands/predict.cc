@@ -300,6 +300,10 @@ void Predict::finish() {
       remarks_.add(name, {"ignored: " + reason, true});
     }
   }
+  if (!network_.card().levels && network_.card().decoder >= Decoder::v3)
+    remarks_.add(
+        {"these weights do not describe their training images, so none is marked as unfamiliar",
+         false});
   if (unfamiliar_ > 0) {
     remarks_.add({count_of(unfamiliar_, "image") + (unfamiliar_ == 1 ? " is" : " are") +
                       " unlike the training images, so do not trust the class (\"unfamiliar\" is "

@@ -12,6 +12,7 @@
 #include "libfrag/base/text.h"
 #include "libfrag/cli/connection_options.h"
 #include "trainer/commands/commands.h"
+#include "trainer/runs/reporting/leak_warning.h"
 #include "trainer/runs/reporting/run_report.h"
 #include "trainer/runs/run_folder.h"
 
@@ -61,6 +62,7 @@ void run(const ReportArguments& arguments) {
     measured = measure_run(network, *access, arguments.request);
     for (const std::string& note : access->notes())
       std::fprintf(stderr, "fragtrain: %s\n", note.c_str());
+    warn_of_leaks(arguments.places, access->catalog(), measured->evaluation);
     print_remarks(measured->evaluation);
   }
   const std::string page = write_run_report({.title = title_of(arguments),

@@ -198,6 +198,10 @@ InputFacts facts_of(const ModelCard& card) {
                    .channels = card.channels,
                    .bits = card.bits,
                    .levels = card.levels};
+  // A job of sites takes three channels without knowing whether their images have colours.
+  if (!card.levels && card.decoder >= Decoder::v3 && card.channels == 3 && card.recipe &&
+      card.recipe->channels == Channels::keep)
+    facts.channels = 0;
   if (has_recipe_of_any_tars(card)) facts.recipe.reset();
   if (!facts.recipe && card.fragment == 0) facts.tile.reset();
   if (card.recipe && !card.pixel_sizes)

@@ -48,7 +48,8 @@ export function show_growing(parent, items, element_of, count = AT_ONCE) {
 
 let all_classes = [];
 on("images", () => {
-  all_classes = [...new Set(project.listing.images.map((row) => row.class))].sort();
+  const given = new Set(project.listing.images.map((row) => row.class));
+  all_classes = [...given].filter((name) => !project.settings.ignored.includes(name)).sort();
 });
 
 function show_class(select) {
@@ -60,7 +61,7 @@ on("corrections", () => document.querySelectorAll("select.class-of").forEach(sho
 // A list that corrects the class of an item; null if it has none of its own.
 export function class_chooser({ entry, name }) {
   if (!entry || has_marks()) return null;
-  const names = new Set([...all_classes, class_of(entry)].filter((one) => one));
+  const names = new Set([...all_classes, entry.class, class_of(entry)].filter((one) => one));
   const select = make(
     "select",
     { class: "class-of", "aria-label": `Class of ${name}` },

@@ -33,13 +33,15 @@ export function start_cropping(map, shown) {
     map.dragging[on ? "disable" : "enable"]();
   }
 
-  function keep(bounds, { width, height }) {
+  // The margins count from the box that a table gives to the image, if any.
+  function keep(bounds, { item, info }) {
+    const [x, y, width, height] = item.entry?.box ?? [0, 0, info.width, info.height];
     const margin = (pixels) => Math.max(0, Math.round(pixels));
     const crop = {
-      left: margin(bounds.getWest()),
-      top: margin(bounds.getSouth()),
-      right: margin(width - bounds.getEast()),
-      bottom: margin(height - bounds.getNorth()),
+      left: margin(bounds.getWest() - x),
+      top: margin(bounds.getSouth() - y),
+      right: margin(x + width - bounds.getEast()),
+      bottom: margin(y + height - bounds.getNorth()),
     };
     const kept = Math.min(width - crop.left - crop.right, height - crop.top - crop.bottom);
     if (kept >= LEAST) set_crop(crop);
@@ -53,7 +55,7 @@ export function start_cropping(map, shown) {
     $("slide").setPointerCapture(event.pointerId);
   };
   $("slide").onpointermove = (event) => from && frame.setBounds(dragged(event)).addTo(map);
-  $("slide").onpointerup = (event) => from && keep(dragged(event), shown().info);
+  $("slide").onpointerup = (event) => from && keep(dragged(event), shown());
   $("crop").onclick = () => turn(!is_on());
   $("uncrop").onclick = () => set_crop({});
   for (const field of fields()) {
@@ -64,6 +66,7 @@ export function start_cropping(map, shown) {
   }
   return {
     update() {
+      $("crop").disabled = project.settings.recipe.level > 0; // margins then count its pixels
       for (const field of fields())
         field.value = project.settings.recipe.crop?.[field.dataset.margin] ?? 0;
     },

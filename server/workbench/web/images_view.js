@@ -3,11 +3,30 @@
 // The view Images: classes with their thumbnails, corrections, copies, and files that are left out.
 import { $, make, number } from "./asking.js";
 import { card, show_growing } from "./cards.js";
-import { change_settings, class_of, has_marks, item_for, on, project } from "./project.js";
+import {
+  change_settings,
+  class_of,
+  has_marks,
+  is_learned,
+  item_for,
+  key_of,
+  on,
+  project,
+} from "./project.js";
 import { view_items } from "./viewer.js";
-import { count_of, list_button, note_items, refill, sorted_into, swatch } from "./words.js";
+import {
+  count_of,
+  list_button,
+  note_items,
+  refill,
+  some_of,
+  sorted_into,
+  swatch,
+} from "./words.js";
 
 const FEW = 10; // images of a class
+
+const NO_CLASS = /^(new|train|val|test|unknown|unlabell?ed|unsorted|todo)$/i;
 
 let chosen = { kind: "all" }; // or "class" with its `name`, "corrected", "copies" or "left out"
 let classes = new Map();
@@ -91,6 +110,35 @@ function show_lists() {
   );
 }
 
+function warnings() {
+  const {
+    listing,
+    corrections,
+    settings: { folder },
+  } = project;
+  if (!listing.files.length)
+    return ["this folder is empty; put a folder of images for each class into it, and reload"];
+  if (listing.problem) return ["choose on the left where the classes are"];
+  const keys = new Set(listing.images.map(key_of));
+  const unused = Object.keys(corrections).filter(
+    (key) => !keys.has(key) && (folder === "." || key.startsWith(`${folder}/`)),
+  );
+  const ungrouped = listing.images.filter((row) => row.group === null && is_learned(row));
+  const learned = [...classes.keys()].filter((name) => !project.settings.ignored.includes(name));
+  const odd = learned.filter((name) => NO_CLASS.test(name));
+  const twins = [...sorted_into(learned, (name) => name.toLowerCase()).values()].filter(
+    (same) => same.length > 1,
+  );
+  return [
+    odd.length > 0 && `if ${some_of(odd)} is no class, remove its tick`,
+    twins.length > 0 && `classes differ only by letter case: ${some_of(twins.flat())}`,
+    unused.length > 0 && `corrections.csv names images that are not here: ${some_of(unused)}`,
+    ungrouped.length > 0 &&
+      `no patient or specimen in ${some_of(ungrouped.map((row) => row.name))}; ` +
+        "rename these, leave them out, or choose another place",
+  ].filter((text) => text);
+}
+
 function show_notes() {
   const { problem, notes, left_out: lacking } = project.listing;
   const few = [...classes].filter(
@@ -98,7 +146,7 @@ function show_notes() {
   );
   $("images-notes").replaceChildren(
     ...note_items(
-      problem ? ["choose on the left where the classes are"] : [],
+      warnings(),
       [
         problem,
         ...notes,

@@ -115,7 +115,7 @@ export function class_choices(names, { files, tables }) {
 export function group_choices(names, columns) {
   const none = { text: "Nowhere: all are separate", value: columns ? { column: "" } : {} };
   const by_path = path_choices(names, "group", names.length - 1)
-    .filter(({ missed }) => !missed)
+    .filter(({ missed }) => missed < names.length / 2)
     .map((choice) => ({ ...choice, value: { ...none.value, expression: choice.expression } }));
   if (!columns) return [none, ...by_path];
   return [

@@ -39,7 +39,8 @@ function offer_classes(names, labels) {
       settings.recipe.labels = same_table
         ? { ...value, columns: { ...labels.columns, ...value.columns } }
         : value;
-      if (value.file && settings.recipe.group) settings.recipe.labels.columns.group = "";
+      const { columns } = settings.recipe.labels;
+      if (columns && (settings.recipe.group || columns.group === columns.class)) columns.group = "";
       settings.ignored = [];
     },
   );
@@ -113,10 +114,7 @@ export function start_label_controls() {
       change_settings((settings) => change(settings, value));
     };
   };
-  when_changed($("folder"), (settings, folder) => {
-    Object.assign(settings, { folder, ignored: [] });
-    settings.recipe.labels = settings.recipe.group = undefined;
-  });
+  when_changed($("folder"), (settings, folder) => Object.assign(settings, { folder }));
   when_changed($("path-from"), ({ recipe: { labels } }, path) => {
     labels.columns = { ...labels.columns, path: path || undefined };
   });

@@ -3,7 +3,7 @@
 // What the viewer draws over an image: fragments, masks, outlines, and the classes that a model has
 // found. `shown` is as in viewer.js.
 import { $, get_json, make, number } from "./asking.js";
-import { address, has_marks } from "./project.js";
+import { address, has_marks, project } from "./project.js";
 import { colour_at, count_of, swatch } from "./words.js";
 
 const OPACITY = 0.35;
@@ -32,8 +32,9 @@ function view_of(map, { width, height }) {
 function describe_fragments({ tile, angles, all, tiles }) {
   $("angle").max = angles.length - 1;
   $("degrees").textContent = `${angles[$("angle").value]}°`;
+  const about = project.settings.recipe.tile ? "" : "about ";
   $("fragments-note").textContent =
-    `${count_of(all, "fragment")} of ${number(tile)} px at this angle. ` +
+    `${count_of(all, "fragment")} of ${about}${number(tile)} px at this angle. ` +
     (tiles ? "Each is a dot; the one under the pointer is outlined." : "Zoom in to see them.");
 }
 

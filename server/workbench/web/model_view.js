@@ -6,7 +6,16 @@ import { card, class_chooser, show_growing } from "./cards.js";
 import { show_confusion } from "./confusion.js";
 import { curves_of } from "./curves.js";
 import { mark_on_map, show_map, start_map } from "./feature_map.js";
-import { attempt, change_settings, choose_model, on, project, work_file } from "./project.js";
+import {
+  attempt,
+  change_settings,
+  choose_model,
+  class_of,
+  is_learned,
+  on,
+  project,
+  work_file,
+} from "./project.js";
 import { view_items } from "./viewer.js";
 import {
   command_details,
@@ -39,7 +48,7 @@ function show_list() {
   $("train").textContent = lines.length ? "Train again" : "Train a model";
 }
 
-function show_verdict({ verdict, warnings, copies, skipped }) {
+function show_verdict({ verdict, warnings, notes, copies, skipped }) {
   const unbroken = (text) => text.replaceAll(" %", "\u00a0%");
   const [lead, ...rest] = verdict.summary.map(unbroken);
   const asides = [
@@ -55,17 +64,33 @@ function show_verdict({ verdict, warnings, copies, skipped }) {
     make("p", { class: "soft" }, rest.join(" ")),
     make("p", {}, verdict.outlook.map(unbroken).join(" ")),
     asides.length ? make("p", {}, `${asides.join(" ")} They are listed under Images.`) : "",
+    make("ul", { class: "notes" }, ...note_items([], notes)),
+  );
+}
+
+// How many images were added, removed or given another class since the model was made.
+function changed_images({ items, skipped, verdict }) {
+  if (verdict.unit !== "image") return 0;
+  const known = new Set([
+    ...items.map(({ entry }) => entry?.name),
+    ...skipped.map(({ name }) => name),
+  ]);
+  const added = project.listing.images.filter(
+    (row) => is_learned(row) && !known.has(row.name) && !known.has(row.file),
+  );
+  return (
+    added.length + items.filter((item) => !item.entry || class_of(item.entry) !== item.class).length
   );
 }
 
 function show_staleness() {
-  const { model, corrections, settings } = project;
+  const { model, settings } = project;
   if (!model) return;
-  const names = new Set([...Object.keys(corrections), ...Object.keys(model.corrections)]);
-  const changed = [...names].filter((name) => corrections[name] !== model.corrections[name]).length;
-  const what = changed
-    ? `${count_of(changed, "label has", "labels have")} changed`
-    : JSON.stringify(settings) !== JSON.stringify(model.settings) && "The settings have changed";
+  const changed = changed_images(model);
+  const what =
+    JSON.stringify(settings) !== JSON.stringify(model.settings)
+      ? "The settings have changed"
+      : changed && `${count_of(changed, "label has", "labels have")} changed`;
   $("stale").textContent = what
     ? `${what} since this model was made. Train again to use that; your files stay as they are.`
     : "";
@@ -114,7 +139,7 @@ function choose(title, items) {
   $("chosen").firstElementChild.scrollIntoView({ block: "nearest" });
 }
 
-function show_more({ number, choices, notes, command }) {
+function show_more({ number, choices, command }) {
   const link = (name, text, attributes) =>
     make(
       "a",
@@ -137,7 +162,7 @@ function show_more({ number, choices, notes, command }) {
       "details",
       {},
       make("summary", {}, "What was chosen, and why"),
-      make("ul", { class: "notes" }, ...note_items([], [...lines, ...notes])),
+      make("ul", { class: "notes" }, ...note_items([], lines)),
     ),
     command_details(project.work, command),
   );
@@ -181,6 +206,7 @@ export function start_model_view() {
   on("models", show_list);
   on("model", show_model);
   on("images", show_settings);
+  on("images", () => project.model && show_doubts());
   for (const what of ["images", "corrections"]) on(what, show_staleness);
   for (const id of ["begin", "minutes", "encoder"]) $(id).onchange = save_settings;
   $("show-doubts").onclick = show_doubts;

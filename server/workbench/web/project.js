@@ -60,8 +60,9 @@ export async function load_images() {
   const { folder } = project.settings;
   for (const row of listing.images)
     Object.assign(row, { folder, file: row.file ?? row.name, entry: row });
-  project.listing = listing;
+  Object.assign(project, { listing, corrections: listing.corrections });
   project.by_name = new Map(listing.images.map((row) => [row.name, row]));
+  if (project.model) link_entries(project.model);
   tell("images");
 }
 
@@ -113,13 +114,16 @@ export const has_marks = () => ["mask", "geojson"].includes(project.settings.rec
 
 // --- Corrections ---------------------------------------------------------------------------------
 
-const key_of = ({ folder, name }) => (folder === "." ? name : `${folder}/${name}`);
+export const key_of = ({ folder, name }) => (folder === "." ? name : `${folder}/${name}`);
 
 // With its correction; "" if that leaves it out.
 export function class_of(entry) {
   const key = key_of(entry);
   return Object.hasOwn(project.corrections, key) ? project.corrections[key] : entry.class;
 }
+
+export const is_learned = (entry) =>
+  class_of(entry) !== "" && !project.settings.ignored.includes(class_of(entry));
 
 export const correct = (entry, name) =>
   in_order(async () => {
@@ -136,6 +140,12 @@ export const correct = (entry, name) =>
 const records_of = (rows) =>
   rows?.slice(1).map((cells) => Object.fromEntries(rows[0].map((title, i) => [title, cells[i]])));
 
+// Only whole images have a class of their own.
+function link_entries({ items, verdict, settings: { folder } }) {
+  for (const item of items)
+    item.entry = verdict.unit === "image" ? item_for(item.source, { folder }).entry : null;
+}
+
 // Without a number: the one from before a reload, or the newest.
 export async function choose_model(number = Number(remembered("model"))) {
   const made = project.models.find((one) => one.number === number) ?? project.models.at(-1);
@@ -147,9 +157,12 @@ export async function choose_model(number = Number(remembered("model"))) {
   const items = records_of(model.held_out).map((row, i) => {
     const [, x, y, source, box, ...columns] = places[i];
     const item = item_for(source, { folder: made.settings.folder });
-    if (box) Object.assign(item, { box: box.split(",").map(Number), entry: null });
-    return { ...item, ...row, x: Number(x), y: Number(y), columns };
+    if (box) item.box = box.split(",").map(Number);
+    return { ...item, ...row, source, x: Number(x), y: Number(y), columns };
   });
-  project.model = { ...model, ...made, items, columns: header.slice(5) };
+  // Classes without a tick, and images that the user has left out, are no faults.
+  const skipped = model.skipped.filter(({ reason }) => !reason.endsWith("labels.classes"));
+  project.model = { ...model, ...made, items, skipped, columns: header.slice(5) };
+  link_entries(project.model);
   tell("model");
 }

@@ -42,14 +42,15 @@ function show_progress() {
   if (!match) return show_busy(`${NAMES[task.kind]} …`);
   const [, phase, done, all, unit, left] = match;
   const count = (text) => Number(text.replaceAll(",", ""));
-  const text = `${PHASES[phase] ?? sentence(phase)}: ${done} of ${all} ${unit}`;
+  const name = PHASES[phase] ?? phase[0].toUpperCase() + phase.slice(1);
+  const text = `${name}: ${done} of ${all} ${unit}`;
   show_busy(left ? `${text}, ${left}` : text, count(done) / count(all));
 }
 
 function state_line() {
   const name = NAMES[task.kind];
   if (task.state === "failed")
-    return make("p", { class: "bad" }, `${name} has failed: ${task.problem}`);
+    return make("p", { class: "bad" }, `${name} has failed: ${sentence(task.problem)}`);
   if (task.state === "stopped") {
     return make(
       "p",

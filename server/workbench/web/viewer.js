@@ -7,6 +7,7 @@ import { class_chooser } from "./cards.js";
 import { start_cropping } from "./cropping.js";
 import { add_marks, start_fragments } from "./layers.js";
 import { address, has_marks, on } from "./project.js";
+import { sentence } from "./words.js";
 
 const MOST_ZOOM = 3;
 
@@ -17,7 +18,7 @@ let shown = null; // the `item`, the `info` on its page, and a `signal` for its 
 let requests = new AbortController();
 
 function say_in_viewer(error) {
-  if (error.name !== "AbortError") $("viewer-problem").textContent = error.message;
+  if (error.name !== "AbortError") $("viewer-problem").textContent = sentence(error.message);
 }
 
 function show_scale() {

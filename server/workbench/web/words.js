@@ -24,7 +24,22 @@ export function percent(share) {
   return share > 0 && share < 0.005 ? "< 1\u00a0%" : `${Math.round(100 * share)}\u00a0%`;
 }
 
-export const sentence = (text) => text.charAt(0).toUpperCase() + text.slice(1);
+// The controls that stand for options and keys which the commands' messages name.
+const CONTROLS = [
+  [/--contrast/, "Fragments and pixels, Contrast"],
+  [/--channels|channels = /, "Fragments and pixels, Channels"],
+  [/--tile|a tile of/, "Fragments and pixels, Edge of a fragment"],
+  [/--group|group=/, "The patient or specimen is in"],
+  [/--labels|--columns/, "The class is in"],
+  [/--crop/, "any image, Crop all images"],
+];
+
+// A message of a command, for this page. The name of a file at its start keeps its letters.
+export function sentence(text) {
+  const [, control] = CONTROLS.find(([pattern]) => pattern.test(text)) ?? [];
+  const start = /^[a-z]+[ ,]/.test(text) ? text[0].toUpperCase() : text.charAt(0);
+  return start + text.slice(1) + (control ? ` (on this page: Images, ${control})` : "");
+}
 
 export const time_text = (seconds) =>
   new Date(1000 * seconds).toLocaleString("en-GB", {

@@ -102,11 +102,29 @@ def check_corrected_table(bench):
     assert bench.train()["classes"] == ["1.0", "=c", "=f", "=n", "NA"]
 
 
+def check_other_labels(bench):
+    """Corrections of one column do not hold for folders, and keep groups that have two origins."""
+    names = sorted(str(file.relative_to("images")) for file in Path("images").glob("*/*.png"))
+    rows = [f"{name},{name[0]},{'first' if i in (1, 2) else ''}\n" for i, name in enumerate(names)]
+    Path("images/partly.csv").write_text("path,class,group\n" + "".join(rows))
+    recipe = {"labels": {"from": "csv", "file": "partly.csv"}, "group": r"(\w\.png)"}
+    bench.ask("/v1/settings", {"recipe": recipe, "encoder": "../encoder"})
+    listing = bench.ask("/v1/images")
+    assert listing["corrections"] == {}
+    bench.ask("/v1/corrections", {"image": names[3], "class": "f"})
+    groups = {row["name"]: row["group"] for row in listing["images"]}
+    assert {name: one[0] for name, one in held_out(bench.train()).items()} == groups
+    bench.ask("/v1/settings", {"recipe": {"group": r"(\d)\."}})
+    assert [row["name"] for row in bench.ask("/v1/images")["images"] if row["group"] is None] == [
+        "cells/a.png"
+    ]
+
+
 def check_failure(bench):
     bench.ask("/v1/settings", {"encoder": "./absent"})
     bench.ask("/v1/task", {"do": "train"})
     assert "absent" in bench.wait_for_task("failed")["problem"]
-    assert [one["number"] for one in bench.ask("/v1/project")["models"]] == [1, 2, 3]
+    assert [one["number"] for one in bench.ask("/v1/project")["models"]] == [1, 2, 3, 4]
 
 
 def check_steps(bench):
@@ -177,6 +195,7 @@ with tempfile.TemporaryDirectory() as work:
         check_uploads(running)
         check_work_folder()
         check_corrected_table(running)
+        check_other_labels(running)
         check_failure(running)
         check_steps(running)
     check_slides()

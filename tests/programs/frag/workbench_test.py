@@ -43,7 +43,7 @@ def check_views_fit(page):
 def check_classes(page):
     """The page gives what the commands give."""
     Path("new").mkdir()
-    new = [file.rename(f"new/={file.name}") for file in synth("drawn", 2, 9)]
+    new = [file.rename(f"new/=ü{file.name}") for file in synth("drawn", 2, 9)]
     found = classes_by_mouse(page, new)
     assert page.clicks <= 6
     program("fragtrain", "auto", "images", "-o", "by-hand", "--from", "encoder", "--skip-bad")
@@ -197,7 +197,7 @@ def check_names_and_tables(chromium):
 
 def check_fragments_and_crop(page, bench):
     page.open_image("#sheet .thumbnail")
-    page.wait_for("#fragments-note", "12 fragments of 64 px")
+    page.wait_for("#fragments-note", "12 fragments of about 64 px")
     for corner, centre in ((0.3, 0.2), "32,32"), ((0.9, 0.9), "96,128"):
         page.mouse("Moved", page.place("#slide", *corner))
         page.wait_for(f"#slide[data-fragment='{centre}']")
@@ -206,7 +206,7 @@ def check_fragments_and_crop(page, bench):
     page.wait("document.querySelector('[data-margin=left]').value === '80'")
     crop = bench.ask("/v1/project")["settings"]["recipe"]["crop"]
     assert crop == {"left": 80, "top": 64, "right": 0, "bottom": 0}
-    page.wait_for("#fragments-note", "of 32 px")
+    page.wait_for("#fragments-note", "of about 32 px")
     page.screenshot("crop")
 
 

@@ -59,6 +59,8 @@ def check_images():
     rows = {row["name"]: row for row in table("model/held-out.csv")}
     assert len(rows) == 18
     assert rows["down/copy.png"]["fold"] == rows["down/0.png"]["fold"]
+    assert made["copies"] == [["down/0.png", "down/copy.png"]]
+    assert [row["name"] for row in table("model/map.csv")] == list(rows)
     assert "--force" in program("fragtrain", "auto", "images", "-o", "model", status=2)
     weights = Path("model/weights.safetensors").read_bytes()
     auto("images", "model", "--force")
@@ -93,10 +95,13 @@ def check_table():
 
 def check_other_commands():
     words = ["-o", "new.csv", "--map", "maps", "--geojson", "outlines", "--fragments", "tiles.csv"]
-    program("fragtrain", "predict", "model", "new", *words)
+    program("fragtrain", "predict", "model", "new", *words, "--shares")
     predicted = {row["image"]: row for row in table("new.csv")}
     assert all(name.startswith(row["class"]) for name, row in predicted.items()), predicted
     assert len(list(Path("maps").glob("*.evidence.png"))) == len(predicted) == 8
+    for row in predicted.values():
+        assert abs(float(row["share_down"]) + float(row["share_across"]) - 1) < 1e-3, row
+        assert float(row[f"share_{row['class']}"]) > 0.5, row
     assert json.loads(Path("outlines/down_0.png.geojson").read_text())["features"]
 
     program("frag", "cut", "new", "new.frag", "--tile", 32, "--angles", 30, "--split", "test")

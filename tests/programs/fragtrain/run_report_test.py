@@ -17,6 +17,7 @@ os.environ["OMP_WAIT_POLICY"] = "passive"
 
 from chromium import browser, open_tab
 from html_page import check, parse
+from PIL import Image
 from programs import program
 
 KINDS = ["cells", "fibres", "network"]
@@ -126,6 +127,21 @@ def check_without_dataset(folder):
     assert "Learning curves" not in words_of(page) and "The network" in words_of(page)
 
 
+def check_leak(folder):
+    """A smaller copy of a training image is in the test."""
+    leaky = folder / "leaky"
+    program("frag", "synth", leaky / "train", "--size", "200x150", "--per-class", 1, "--seed", 7)
+    program("frag", "synth", leaky / "test", "--size", "200x150", "--per-class", 1, "--seed", 8)
+    first = next((leaky / "train/cells").iterdir())
+    Image.open(first).resize((180, 135)).save(leaky / "test/cells/copy.png")
+    labels = "--labels", "(?P<split>[^/]+)/(?P<class>[^/]+)/"
+    program("frag", "cut", leaky, folder / "leaky.frag", "--tile", 64, "--angles", 0, *labels)
+    short = "--epochs", 1, "--count", 6
+    program("fragtrain", "fit", folder / "leaky.frag", *short, "-o", leaky / "run")
+    words = words_of(report(folder, leaky / "run", folder / "leaky.frag"))
+    assert "the split test has 1 leak" in words.split("Learning curves")[0], words
+
+
 def check_refusals(folder):
     (folder / "run.html").unlink()
     assert "this run or weights file does not exist" in report(folder, folder / "absent", status=4)
@@ -144,6 +160,7 @@ def main():
         if shutil.which("chromium"):
             check_on_screens(folder)
         check_without_dataset(folder)
+        check_leak(folder)
         check_refusals(folder)
 
 

@@ -76,7 +76,9 @@ def check_equal_to_pooled(classes):
     assert at_site.read_bytes() == Path(made["secure"]["weights"]).read_bytes()
 
     program("frag", "synth", "new", "--size", "160x128", "--per-class", 10, "--seed", 9)
-    images = json.loads(program("fragtrain", "predict", "secure", "new", "--json"))["images"]
+    found = json.loads(program("fragtrain", "predict", "secure", "new", "--json"))
+    assert any("none is marked as unfamiliar" in note for note in found["notes"]), found
+    images = found["images"]
     assert sum(one["image"].startswith(one["class"] + "/") for one in images) >= 22, images
     program("fragtrain", "export", "secure", "--to", "onnx", "-o", "joint.onnx")
 

@@ -6,8 +6,10 @@
 
 #include <algorithm>
 #include <cmath>
+#include <numeric>
 #include <tuple>
 
+#include "libfrag/base/random.h"
 #include "libfrag/base/stop.h"
 #include "trainer/automatic/heads/standardised.h"
 
@@ -63,6 +65,17 @@ at::Tensor laid_out(const at::Tensor& features) {
   return places;
 }
 
+// Scattered, because a stride could miss every item of one kind, such as one page of each stack.
+at::Tensor landmarks_among(std::size_t items) {
+  std::vector<std::int64_t> order(items);
+  std::iota(order.begin(), order.end(), 0);
+  std::ranges::sort(order, {},
+                    [](std::int64_t item) { return mix64(static_cast<std::uint64_t>(item)); });
+  return at::from_blob(order.data(), {static_cast<std::int64_t>(std::min(items, kMapLandmarks))},
+                       at::kLong)
+      .clone();
+}
+
 at::Tensor placed_among(const at::Tensor& features, const at::Tensor& landmarks,
                         const at::Tensor& places) {
   const auto [distances, nearest] = squared_distances(features, landmarks).topk(3, 1, false);
@@ -81,8 +94,7 @@ std::vector<float> neighbour_map(std::span<const Bags> scales, std::size_t items
     columns.push_back(Standardised(means, bags.width()).rows());
   }
   const at::Tensor features = at::cat(columns, 1);
-  const auto count = static_cast<std::int64_t>(std::min(items, kMapLandmarks));
-  const at::Tensor chosen = at::div(at::arange(count) * features.size(0), count, "floor");
+  const at::Tensor chosen = landmarks_among(items);
   const at::Tensor landmarks = features.index_select(0, chosen);
   at::Tensor places = laid_out(landmarks);
   if (items > kMapLandmarks)

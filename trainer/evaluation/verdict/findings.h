@@ -58,8 +58,9 @@ struct Verdict {
   std::vector<std::uint32_t> weakest;   // the classes that need more images most, in that order
   std::vector<DoubtfulLabel> doubtful;  // the most doubtful first
   std::vector<VerdictWarning> warnings;
-  bool on_seen_items = false;  // training has used some, so the accuracy promises nothing
-  bool judges_labels = true;   // else `doubtful` is empty because the items are unknown
+  bool on_seen_items = false;    // training has used some, so the accuracy promises nothing
+  bool has_flawed_data = false;  // an image is in two classes, or a class has none
+  bool judges_labels = true;     // else `doubtful` is empty because the items are unknown
 };
 
 }  // namespace frag::trainer

@@ -103,12 +103,18 @@ std::vector<std::uint32_t> scarce_classes(const Verdict& verdict) {
 }
 
 Grade grade_of(const Verdict& verdict) {
-  constexpr double kGoodAccuracy = 0.8;
+  constexpr double kGoodAccuracy = 0.8, kLeastRecall = 0.5;
   if (!verdict.accuracy) return {"unknown", "It is not known how good this classifier is."};
   if (verdict.no_better_than_chance) return {"chance", "The result is no better than chance."};
-  if (!verdict.warnings.empty()) return {"doubtful", "This result may mislead; read the warnings."};
+  if (!verdict.warnings.empty() || verdict.has_flawed_data)
+    return {"doubtful", "This result may mislead; read the warnings."};
   if (verdict.accuracy->value < kGoodAccuracy)
     return {"weak", "This classifier makes many mistakes."};
+  const auto is_missed = [](const ClassVerdict& one) {
+    return one.recall.value_or(1) < kLeastRecall;
+  };
+  if (std::ranges::any_of(verdict.classes, is_missed))
+    return {"weak", "This classifier misses most of one class or more."};
   if (verdict.accuracy->interval.low < (1 + verdict.chance) / 2)
     return {"doubtful",
             "This classifier looks good, but it was tested on too few images to be sure."};

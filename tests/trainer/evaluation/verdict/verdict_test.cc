@@ -30,6 +30,23 @@ TEST_CASE("a verdict names recalls, mistakes, and classes without items") {
                                           Contains("do not count: class2"));
 }
 
+TEST_CASE("a result is good only if it is high, certain, and holds for every class") {
+  const auto grade = [](const std::vector<std::size_t>& sizes, std::size_t period,
+                        std::size_t missed = 0) {
+    Trial trial = test::trial_of(sizes);
+    trial.probabilities = test::answers_of(trial, period);
+    const std::vector<float> wrong = test::answers_of(trial, 1);
+    std::copy_n(wrong.begin(), missed * sizes.size(), trial.probabilities.begin());
+    return to_json(judge(trial))["grade"].get<std::string>();
+  };
+  CHECK(grade({50, 50}, 20) == "good");
+  CHECK(grade({50, 50}, 4) == "weak");
+  CHECK(grade({50, 50}, 2) == "chance");
+  CHECK(grade({5, 5}, 0) == "doubtful");
+  CHECK(grade({50, 2}, 0) == "unknown");
+  CHECK(grade(std::vector<std::size_t>(10, 20), 0, 20) == "weak");
+}
+
 TEST_CASE("a result at chance says so and doubts no label") {
   Trial trial = test::trial_of({20, 20});
   trial.probabilities = test::answers_of(trial, 2);
