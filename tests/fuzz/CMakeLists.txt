@@ -6,8 +6,8 @@ add_custom_target(fuzzers)
 
 # The modules with parsers tell libFuzzer which branches an input takes. Others do not, because the
 # same build runs the tests, which that would slow down.
-foreach(module aggregator archive base dataset exporting http http_client http_server hub image
-               key_set labels meeting recipe rounds sample_spec sums tiff toml torch_file
+foreach(module aggregator archive base bridge dataset exporting http http_client http_server hub
+               image key_set labels meeting recipe rounds sample_spec sums tiff toml torch_file
                weights)
   target_compile_options(frag_${module} PRIVATE -fsanitize=fuzzer-no-link)
 endforeach()
@@ -56,3 +56,4 @@ frag_fuzzer(hub_listing USES hub)
 frag_fuzzer(transformer_weights USES torch_file)
 frag_fuzzer(pickle USES torch_file)
 frag_fuzzer(torch_file USES torch_file)
+frag_fuzzer(shared_object USES bridge)

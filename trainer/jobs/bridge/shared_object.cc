@@ -19,9 +19,12 @@ struct SharedObject::Versions {
   std::vector<Elf64_Vernaux> versions;
 };
 
-void SharedObject::expect_inside(std::uint64_t offset, std::uint64_t size) const {
-  if (offset <= bytes_.size() && size <= bytes_.size() - offset) return;
+void SharedObject::throw_damaged() const {
   throw Error(Errc::bad_input, path_.string() + " is damaged; install it again");
+}
+
+void SharedObject::expect_inside(std::uint64_t offset, std::uint64_t size) const {
+  if (offset > bytes_.size() || size > bytes_.size() - offset) throw_damaged();
 }
 
 template <class T>
@@ -47,10 +50,13 @@ void SharedObject::write(std::uint64_t offset, const T* values, std::size_t coun
 }
 
 SharedObject::SharedObject(const std::filesystem::path& path)
-    : path_(path), bytes_(read_file(path)) {
+    : SharedObject(path, read_file(path)) {}
+
+SharedObject::SharedObject(std::filesystem::path path, std::string bytes)
+    : path_(std::move(path)), bytes_(std::move(bytes)) {
   if (bytes_.starts_with(ELFMAG "\2\1")) find_tables();  // ELFCLASS64, ELFDATA2LSB
   if (dynamic_.size == 0)
-    throw Error(Errc::bad_input, path.string() + " is not a shared object of 64 bits");
+    throw Error(Errc::bad_input, path_.string() + " is not a shared object of 64 bits");
 }
 
 void SharedObject::find_tables() {
@@ -123,8 +129,12 @@ std::vector<SharedObject::Versions> SharedObject::drop_versions(const Choice& ch
 std::vector<SharedObject::Versions> SharedObject::read_versions() const {
   std::vector<Versions> libraries;
   if (needed_versions_.size == 0) return libraries;
+  std::uint64_t size = 0;
   for (std::uint64_t at = needed_versions_.offset;; at += libraries.back().head.vn_next) {
     Versions& library = libraries.emplace_back(Versions{read<Elf64_Verneed>(at), {}});
+    // Lists that overlap would take any memory, and be written back over the next table.
+    size += sizeof(Elf64_Verneed) + library.head.vn_cnt * sizeof(Elf64_Vernaux);
+    if (size > needed_versions_.size) throw_damaged();
     std::uint64_t next = at + library.head.vn_aux;
     while (library.versions.size() < library.head.vn_cnt)
       next += library.versions.emplace_back(read<Elf64_Vernaux>(next)).vna_next;

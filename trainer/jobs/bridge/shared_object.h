@@ -18,14 +18,15 @@ class SharedObject {
   using Choice = std::function<bool(const std::string& library)>;
 
   explicit SharedObject(const std::filesystem::path& path);
+  SharedObject(std::filesystem::path path, std::string bytes);  // the path is only for errors
 
   const std::string& bytes() const { return bytes_; }
 
   // The libraries that are loaded with it, by names such as "libz.so.1".
   std::vector<std::string> needed() const;
 
-  // Lets it load without the chosen libraries; a call into one of them then crashes the program.
-  // Only the tables for the loader change, and only if it needs such a library.
+  // Lets it load without the chosen libraries; their functions then have the address 0 (see
+  // absent_library.h). Only the tables for the loader change, and only if it needs such a library.
   void stop_needing(const Choice& chosen);
 
  private:
@@ -43,6 +44,7 @@ class SharedObject {
   void drop_libraries(const Choice& chosen, std::size_t with_versions);
   std::string text_at(std::uint64_t offset) const;
 
+  [[noreturn]] void throw_damaged() const;
   void expect_inside(std::uint64_t offset, std::uint64_t size) const;
   template <class T>
   T read(std::uint64_t offset) const;

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "trainer/jobs/bridge/shared_object.h"
 
+#include <elf.h>
+
 #include <catch2/catch.hpp>
+#include <cstring>
 
 #include "libfrag/base/child_process.h"
 #include "tests/support/support.h"
@@ -52,4 +55,20 @@ TEST_CASE("a file that is no whole shared object is refused") {
     CHECK(test::error_of([&] { bridge::SharedObject(dir / "file").needed(); }).code() ==
           Errc::bad_input);
   }
+}
+
+TEST_CASE("a list of versions that is longer than its table is refused") {
+  std::string bytes = bridge::SharedObject("/bin/sh").bytes();
+  Elf64_Ehdr file;
+  std::memcpy(&file, bytes.data(), sizeof file);
+  for (std::size_t number = 0; number < file.e_shnum; ++number) {
+    Elf64_Shdr section;
+    char* const place = &bytes[file.e_shoff + number * sizeof section];
+    std::memcpy(&section, place, sizeof section);
+    if (section.sh_type == SHT_GNU_verneed) section.sh_size = sizeof(Elf64_Verneed);
+    std::memcpy(place, &section, sizeof section);
+  }
+  bridge::SharedObject program("sh", bytes);
+  const auto all = [](const std::string&) { return true; };
+  CHECK(test::error_of([&] { program.stop_needing(all); }).code() == Errc::bad_input);
 }
