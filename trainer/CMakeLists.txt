@@ -60,7 +60,7 @@ frag_library(site_numbers
 
 # A work unit of BOINC, on a volunteer's machine and at the project.
 frag_library(boinc O1
-  SOURCES jobs/boinc/client_link.cc jobs/boinc/slot.cc
+  SOURCES jobs/boinc/absent_library.cc jobs/boinc/client_link.cc jobs/boinc/slot.cc
   USES base
   LIBRARIES pugixml::pugixml)
 frag_library(bridge O1

@@ -9,6 +9,7 @@
 #include "libfrag/base/file_lock.h"
 #include "libfrag/base/stop.h"
 #include "trainer/commands/commands.h"
+#include "trainer/jobs/boinc/absent_library.h"
 #include "trainer/jobs/boinc/client_link.h"
 #include "trainer/jobs/boinc/slot.h"
 #include "trainer/jobs/worker/file_task.h"
@@ -63,6 +64,7 @@ void run(const TaskSources& sources) {
     // Debian's client may write only below its own folder.
     ::setenv("XDG_CACHE_HOME", (slot.project() / "cache").c_str(), 1);
   }
+  boinc::explain_calls_of_absent_libraries();
   use_compute(slot.threads());
   try {
     do_work_unit(slot, sources);

@@ -1,11 +1,16 @@
 # SPDX-License-Identifier: Apache-2.0
 """fragboinc packs fragtrain with the libraries of tasks and their licences, or says why not.
 
-tests/boinc_bare.sh lets a client run it.
+A task that needs a library that was left out says what to do. tests/boinc_bare.sh lets a client
+run the application.
 """
 
+import ctypes
+import json
 import os
+import random
 import shutil
+import struct
 import subprocess
 import tempfile
 from pathlib import Path
@@ -62,12 +67,67 @@ def check_licenses(version):
         assert sum(path.stat().st_size for path in version.iterdir()) < 280 * 2**20
 
 
+def write_jbig(path):
+    """Random black and white pixels. Pillow and tifffile cannot write this compression."""
+    tiff = ctypes.CDLL("libtiff.so.6")
+    tiff.TIFFOpen.restype = ctypes.c_void_p
+    path.parent.mkdir(parents=True, exist_ok=True)
+    file = ctypes.c_void_p(tiff.TIFFOpen(bytes(path), b"w"))
+    # Width, height, bits, compression, black is 0, rows of a strip.
+    for tag, value in ((256, 96), (257, 96), (258, 1), (259, 34661), (262, 1), (278, 96)):
+        assert tiff.TIFFSetField(file, tag, value) == 1, tag
+    pixels = random.Random(str(path)).randbytes(96 * 96 // 8)
+    assert tiff.TIFFWriteEncodedStrip(file, 0, pixels, ctypes.c_ssize_t(len(pixels))) > 0
+    tiff.TIFFClose(file)
+
+
+def run_task(command, dataset):
+    """Returns the process, and the numbers of its result if it has one."""
+    slot = Path(tempfile.mkdtemp(dir="."))
+    lease = {
+        "task": "1-1-0-1", "job": 1, "round": 1, "part": 0, "weights": 0, "lease_s": 30,
+        "model": "small", "mirrors": [], "rule": {"name": "mean"}, "accepted": "",
+        "dataset": json.loads(program("frag", "info", dataset, "--json"))["id"],
+        "compression": {"wire": "fp32"},
+        "local": {"epochs": 1, "batch": 10, "optimizer": "sgd", "learning_rate": 0.01,
+                  "momentum": 0.9, "weight_decay": 0},
+        "sample": {"split": "train", "count": 20, "seed": 1, "round": 1, "part": 0, "parts": 1},
+    }  # fmt: skip
+    (slot / "task.json").write_text(json.dumps(lease))
+    shutil.copy("run/weights.safetensors", slot / "start.safetensors")
+    words = [*command, "--data", Path(dataset).resolve()]
+    done = subprocess.run(words, cwd=slot, capture_output=True, text=True)
+    if not (slot / "result.safetensors").exists():
+        return done, None
+    file = (slot / "result.safetensors").read_bytes()
+    return done, file[8 + struct.unpack_from("<Q", file)[0] :]
+
+
+def check_absent_library(version):
+    for name in ("a/1", "a/2", "b/1", "b/2"):
+        write_jbig(Path("images", f"{name}.tif"))
+    recipe = ["--tile", 32, "--split", "train"]
+    program("frag", "cut", "images", "jbig.frag", *recipe)
+    program("frag", "cut", "images", "stripped.frag", *recipe, "--strip")
+    fit = ["--model", "small", "--epochs", 1, "--count", 20, "--input", 32, "--threads", 1]
+    program("fragtrain", "fit", "jbig.frag", "-o", "run", *fit)
+    packed = [*version.resolve().glob("fragtrain-start-*")]
+    installed = [Path(BIN, "fragtrain"), "boinc"]
+
+    done, result = run_task(packed, "jbig.frag")
+    assert done.returncode == 4 and result is None and done.stderr.count("--strip") == 1, done
+    done, result = run_task(packed, "stripped.frag")
+    assert done.returncode == 0 and result == run_task(installed, "stripped.frag")[1], done
+    assert run_task(installed, "jbig.frag")[1]
+
+
 def main():
     make_project(Path("project"))
     without_fragtrain()
     said = program("fragboinc", "prepare", "--project", "project")
     assert f"{PLATFORM}: version 2.0; hosts get it from the project" in said, said
     check_licenses(Path("project/apps/fragtrain/2.0", PLATFORM))
+    check_absent_library(Path("project/apps/fragtrain/2.0", PLATFORM))
 
     program("fragboinc", "pack", "-o", "application")
     assert "exists" in program("fragboinc", "pack", "-o", "application", status=2)
