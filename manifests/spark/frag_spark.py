@@ -17,6 +17,7 @@ from collections import deque
 from collections.abc import Callable
 from functools import partial
 from pathlib import Path
+from subprocess import PIPE, STDOUT
 from typing import NamedTuple
 
 from pyspark import SparkConf, SparkContext, TaskContext
@@ -38,7 +39,7 @@ def fragtrain(*words: str, cwd: Path | None = None, env: dict[str, str] | None =
     command = ["setpriv", "--pdeathsig", "TERM", "fragtrain", *words, "--threads", threads]
     last: deque[str] = deque(maxlen=10)
     with subprocess.Popen(
-        command, cwd=cwd, env=env, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True
+        command, cwd=cwd, env=env, stdout=PIPE, stderr=STDOUT, text=True, errors="replace"
     ) as process:
         for line in process.stdout or ():
             print(line, end="", file=sys.stderr, flush=True)  # the executor's log
@@ -94,6 +95,14 @@ def run_tasks(spark: SparkContext, count: int, task: Callable[[int], Outcome]) -
     return max(outcome.status for outcome in outcomes)
 
 
+def shared_folder(text: str) -> str:
+    """Tasks prove only that they share the driver's folder. Another could be on each one's disk."""
+    if not Path(text).resolve().is_relative_to(Path.cwd()):
+        advice = "start spark-submit in a shared folder that contains it"
+        raise argparse.ArgumentTypeError(f"{text} is outside {Path.cwd()}; {advice}")
+    return text
+
+
 def parse_arguments() -> tuple[argparse.Namespace, list[str]]:
     parser = argparse.ArgumentParser(
         description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
@@ -108,10 +117,11 @@ def parse_arguments() -> tuple[argparse.Namespace, list[str]]:
     workers = add_command("worker", "workers")
     workers.add_argument("--aggregator", required=True, help="Address of the aggregator")
     parts = add_command("embed", "parts")
-    parts.add_argument("--features", required=True, help="Shared folder that keeps the features")
+    parts.add_argument("--features", type=shared_folder, required=True, help="Folder to fill")
     # Each precision has its own features, and `auto` would follow each executor's processor.
     parts.add_argument("--precision", choices=["full", "mixed"], default="full")
-    add_command("sweep", "runs at a time")
+    runs = add_command("sweep", "runs at a time")
+    runs.add_argument("-o", "--output", type=shared_folder, required=True, help="Folder of runs")
 
     arguments, options = parser.parse_known_args()
     if arguments.tasks < 1:
@@ -136,7 +146,7 @@ def main() -> int:
                 options += ["--features", arguments.features, "--precision", arguments.precision]
                 task = partial(embed, Path(marker.name), arguments.tasks, options)
             else:
-                task = partial(sweep, Path(marker.name), options)
+                task = partial(sweep, Path(marker.name), [*options, "--output", arguments.output])
             return run_tasks(spark, arguments.tasks, task)
 
 

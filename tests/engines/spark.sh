@@ -110,9 +110,12 @@ refused() { # STATUS TEXT ARGUMENT...
 }
 refused 2 "set FRAG_TOKEN" "$program" worker --tasks 2 --aggregator "$aggregator" --token secret
 refused 4 absent.frag "$program" embed --tasks 1 absent.frag --from run --features features
+refused 2 "is outside" "$program" embed --tasks 2 gels.frag --from run --features ../features
+refused 2 "is outside" "$program" sweep --tasks 2 sweep.toml -o ../sweep
 mkdir bare
 ln -s "$(command -v setpriv)" bare/
-refused 4 "has no fragtrain" --conf "spark.executorEnv.PATH=$work/bare" "$program" sweep --tasks 1
+refused 4 "has no fragtrain" --conf "spark.executorEnv.PATH=$work/bare" "$program" sweep \
+  --tasks 1 sweep.toml -o sweep
 # All executors here share the driver's disk, so this guard is called directly.
 PYTHONPATH=${program%/*} "$PYSPARK_PYTHON" -B -c '
 from frag_spark import Path, sweep
