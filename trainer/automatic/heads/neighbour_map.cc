@@ -65,15 +65,15 @@ at::Tensor laid_out(const at::Tensor& features) {
   return places;
 }
 
-// Scattered, because a stride could miss every item of one kind, such as one page of each stack.
+// Ascending, but scattered: a stride could miss one kind of item, such as one page of each stack.
 at::Tensor landmarks_among(std::size_t items) {
   std::vector<std::int64_t> order(items);
   std::iota(order.begin(), order.end(), 0);
   std::ranges::sort(order, {},
                     [](std::int64_t item) { return mix64(static_cast<std::uint64_t>(item)); });
-  return at::from_blob(order.data(), {static_cast<std::int64_t>(std::min(items, kMapLandmarks))},
-                       at::kLong)
-      .clone();
+  order.resize(std::min(items, kMapLandmarks));
+  std::ranges::sort(order);
+  return at::from_blob(order.data(), {std::ssize(order)}, at::kLong).clone();
 }
 
 at::Tensor placed_among(const at::Tensor& features, const at::Tensor& landmarks,
