@@ -13,7 +13,7 @@ frag_embed(frag_workbench workbench_page_files
   web/index.html web/style.css web/access.js web/cards.js web/classify_view.js web/confusion.js
   web/cropping.js web/curves.js web/dropping.js web/feature_map.js web/images_view.js
   web/label_choices.js web/label_controls.js web/layers.js web/model_view.js web/page.js
-  web/project.js web/result_table.js web/task.js web/viewer.js web/words.js)
+  web/overview.js web/project.js web/result_table.js web/task.js web/viewer.js web/words.js)
 
 frag_program(frag-workbench HELPER
   SOURCES main.cc

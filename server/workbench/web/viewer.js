@@ -6,15 +6,17 @@ import { $, get_json, make, number } from "./asking.js";
 import { class_chooser } from "./cards.js";
 import { start_cropping } from "./cropping.js";
 import { add_marks, start_fragments } from "./layers.js";
+import { start_overview } from "./overview.js";
 import { address, has_marks, on } from "./project.js";
 import { sentence } from "./words.js";
 
 const MOST_ZOOM = 3;
 
-let map, fragments, cropping, marks, tiles;
+let map, fragments, cropping, overview, marks, tiles;
 let items = [],
   index = 0;
-let shown = null; // the `item`, the `info` on its page, and a `signal` for its requests
+// The `item`, the `info` on its page, `has_overview`, and a `signal` for its requests.
+let shown = null;
 let requests = new AbortController();
 
 function say_in_viewer(error) {
@@ -44,6 +46,7 @@ function make_map() {
   marks = L.layerGroup().addTo(map);
   fragments = start_fragments(map, () => shown, say_in_viewer);
   cropping = start_cropping(map, () => shown);
+  overview = start_overview(map, () => shown);
   $("show-marks").onchange = () => ($("show-marks").checked ? marks.addTo(map) : marks.remove());
   on("images", () => {
     if (!$("viewer").open) return;
@@ -109,13 +112,15 @@ async function show(item) {
     );
   if (!map) make_map();
   shown = null;
+  overview.update();
   for (const layer of [tiles, fragments]) layer?.remove();
   marks.clearLayers();
   delete $("slide").dataset.loaded;
   const info = await get_json(address("image", item), signal);
   map.setMaxBounds(null).invalidateSize();
   const has_overview = add_tiles({ item, info });
-  shown = { item, info, signal };
+  shown = { item, info, has_overview, signal };
+  overview.update();
   $("viewer-facts").append(
     `; ${number(info.width)} × ${number(info.height)} pixels`,
     has_overview ? "" : ". The file has no pyramid, so only a part can be seen at a time.",

@@ -208,6 +208,8 @@ def check_fragments_and_crop(page, bench):
     assert crop == {"left": 80, "top": 64, "right": 0, "bottom": 0}
     page.wait_for("#fragments-note", "of about 32 px")
     page.screenshot("crop")
+    page.click(".leaflet-control-zoom-in")
+    page.wait("document.querySelector('#overview:not([hidden]) img')?.naturalWidth === 160")
 
 
 def square(name, left):
