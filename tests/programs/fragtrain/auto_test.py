@@ -101,7 +101,8 @@ def check_other_commands():
     assert len(list(Path("maps").glob("*.evidence.png"))) == len(predicted) == 8
     for row in predicted.values():
         assert abs(float(row["share_down"]) + float(row["share_across"]) - 1) < 1e-3, row
-        assert float(row[f"share_{row['class']}"]) > 0.5, row
+        of_tiles = int(row["votes"]) / int(row["fragments"])  # their areas differ a little
+        assert abs(float(row[f"share_{row['class']}"]) - of_tiles) < 0.1, row
     assert json.loads(Path("outlines/down_0.png.geojson").read_text())["features"]
 
     program("frag", "cut", "new", "new.frag", "--tile", 32, "--angles", 30, "--split", "test")
