@@ -43,8 +43,8 @@ class Project {
 // `folder`/`name`. HttpError 400 if `name` is absolute, or has a part that is hidden or "..".
 std::filesystem::path below(const std::filesystem::path& folder, const std::string& name);
 
-// The numbers that name folders in `folder`, ascending; with `file`, only of those that have it.
-std::vector<int> numbered_in(const std::filesystem::path& folder, const char* file = ".");
+// The numbers that name folders in `folder` that have `file` (".": all), ascending.
+std::vector<int> numbered_in(const std::filesystem::path& folder, const char* file);
 // One more than those, and than `used`.
 int next_number_in(const std::filesystem::path& folder, const char* file, int used = 0);
 
