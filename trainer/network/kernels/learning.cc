@@ -22,7 +22,9 @@ vectors::Threads threads_of_libtorch() {
   if (at::get_num_threads() == 1) return {};
   return {at::get_num_threads(), [](std::int64_t size, const vectors::Threads::Work& work) {
             const at::Tensor numbers = at::arange(size, at::kLong);
-            const auto range = [&work](char** first, const std::int64_t*, std::int64_t count) {
+            // The loop of two dimensions: g++ warns about LibTorch's adapter for those of one.
+            const auto range = [&work](char** first, const std::int64_t*, std::int64_t count,
+                                       std::int64_t /*rows, always 1*/) {
               const std::int64_t begin = *reinterpret_cast<const std::int64_t*>(*first);
               work(begin, begin + count);
             };
