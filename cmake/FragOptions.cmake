@@ -26,6 +26,7 @@ add_library(frag_options INTERFACE)
 target_compile_options(frag_options INTERFACE
   -pthread -ffp-contract=off
   -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Wno-sign-conversion)
+target_link_options(frag_options INTERFACE -pthread)
 if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
   # g++ reports false overlaps and overflows in the standard library, as in GCC bug 105651.
   target_compile_options(frag_options INTERFACE

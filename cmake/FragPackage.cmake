@@ -14,6 +14,9 @@ set(FRAG_OUTSIDE_LIBRARIES ${VIPS_LIBRARIES} opencv_features2d
     ${OPENJPEG_LIBRARIES} ${LIBPNG_LIBRARIES}
     ${LIBDEFLATE_LIBRARIES} ${LIBARCHIVE_LIBRARIES} ${RE2_LIBRARIES} ${XXHASH_LIBRARIES}
     ${UTF8PROC_LIBRARIES} hwy tomlplusplus simdjson pugixml csv curl glib-2.0 tbb crypto)
+if(NOT Iconv_IS_BUILT_IN)
+  list(APPEND FRAG_OUTSIDE_LIBRARIES iconv)
+endif()
 file(RELATIVE_PATH FRAG_PREFIX_FROM_PACKAGE /${CMAKE_INSTALL_LIBDIR}/cmake/libfrag /)
 configure_file(${CMAKE_CURRENT_LIST_DIR}/libfragConfig.cmake.in
                ${CMAKE_BINARY_DIR}/libfragConfig.cmake @ONLY)

@@ -36,6 +36,7 @@ macro(frag_plain_library debian name header)
 endmacro()
 
 find_package(Threads REQUIRED)
+frag_package(libc6-dev Iconv)  # a library of its own in conda-forge
 frag_package(pkg-config PkgConfig)
 frag_package(libssl-dev OpenSSL)
 frag_package(nlohmann-json3-dev nlohmann_json)

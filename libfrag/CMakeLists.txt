@@ -137,7 +137,7 @@ frag_library(labels
           labels/table_paths.cc labels/table_text.cc labels/xlsx.cc labels/xml_outlines.cc
   USES dataset
   LIBRARIES PkgConfig::RE2 simdjson::simdjson frag_csv PkgConfig::LIBARCHIVE PkgConfig::LIBPNG
-            PkgConfig::LIBTIFF pugixml::pugixml)
+            PkgConfig::LIBTIFF pugixml::pugixml Iconv::Iconv)
 
 frag_library(sampling
   SOURCES sampling/draw.cc sampling/id_set.cc sampling/lane.cc sampling/lane_order.cc
