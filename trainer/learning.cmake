@@ -31,7 +31,7 @@ add_library(frag_learning STATIC
   training/tuning.cc transfer/probing/linear_head.cc)
 target_link_libraries(frag_learning PUBLIC frag_batches frag_measures frag_rounds
                                     PRIVATE frag_options frag_vectors ${TORCH_LIBRARIES} onnx_proto
-                                            frag_dnnl ${CMAKE_DL_LIBS})
+                                            protobuf::libprotobuf frag_dnnl ${CMAKE_DL_LIBS})
 target_compile_options(frag_learning PRIVATE $<$<CONFIG:Release>:-O1>)  # LibTorch computes
 if(FRAG_GLOO)
   target_sources(frag_learning PRIVATE ranks/group_gloo.cc ranks/rank_watch.cc)
