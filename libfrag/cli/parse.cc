@@ -71,6 +71,11 @@ class Parser {
         made_[option.get()]->excludes(made_.at(other));
       for (const OptionSpec* other : option->needed) made_[option.get()]->needs(made_.at(other));
     }
+#if CLI11_VERSION_MAJOR * 100 + CLI11_VERSION_MINOR >= 206
+    // By default, it would miss a required argument before it handles --help or a settings file.
+    for (CLI::Option* option : app.get_options())
+      option->callback_priority(CLI::CallbackPriority::PreRequirementsCheck);
+#endif
     if (!command.commands.empty()) app.require_subcommand(command.needs_command() ? 1 : 0, 1);
     for (const auto& below : command.commands) {
       CLI::App* made = app.add_subcommand(below->name);
