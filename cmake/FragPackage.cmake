@@ -13,7 +13,11 @@ set(FRAG_OUTSIDE_LIBRARIES ${VIPS_LIBRARIES} opencv_features2d
     opencv_flann opencv_imgproc opencv_core ${TURBOJPEG_LIBRARIES} ${LIBTIFF_LIBRARIES}
     ${OPENJPEG_LIBRARIES} ${LIBPNG_LIBRARIES}
     ${LIBDEFLATE_LIBRARIES} ${LIBARCHIVE_LIBRARIES} ${RE2_LIBRARIES} ${XXHASH_LIBRARIES}
-    ${UTF8PROC_LIBRARIES} hwy tomlplusplus simdjson pugixml csv curl glib-2.0 tbb crypto)
+    ${UTF8PROC_LIBRARIES} hwy simdjson pugixml csv curl glib-2.0 tbb crypto)
+get_target_property(toml_type tomlplusplus::tomlplusplus TYPE)
+if(NOT toml_type STREQUAL INTERFACE_LIBRARY)  # conda-forge has only its headers
+  list(APPEND FRAG_OUTSIDE_LIBRARIES tomlplusplus)
+endif()
 if(NOT Iconv_IS_BUILT_IN)
   list(APPEND FRAG_OUTSIDE_LIBRARIES iconv)
 endif()
