@@ -4,13 +4,16 @@
 #pragma once
 
 #include <algorithm>
+#include <catch2/catch.hpp>
 #include <string>
+#include <vector>
 #include <vips/vips8>
 
 #include "libfrag/base/random.h"
 #include "libfrag/geometry/box.h"
 #include "libfrag/image/encode.h"
 #include "libfrag/image/formats/read.h"
+#include "libfrag/image/vips_session.h"
 #include "tests/support/support.h"
 
 namespace frag::test {
@@ -27,6 +30,16 @@ inline vips::VImage vips_of(const Image& image) {
                                                   image.channels() == 3 ? VIPS_INTERPRETATION_sRGB
                                                   : image.bits() == 16  ? VIPS_INTERPRETATION_GREY16
                                                                         : VIPS_INTERPRETATION_B_W));
+}
+
+// Those of the suffixes that this libvips can write; that of conda-forge writes no GIF.
+inline std::vector<std::string> writable(std::initializer_list<const char*> wanted) {
+  start_vips();
+  std::vector<std::string> suffixes(wanted.begin(), wanted.end());
+  if (vips_type_find("VipsOperation", "gifsave_buffer") != 0) return suffixes;
+  WARN("SKIPPED: this libvips cannot write GIF files to read back");
+  std::erase_if(suffixes, [](const std::string& one) { return one.starts_with(".gif"); });
+  return suffixes;
 }
 
 inline std::string saved(const vips::VImage& image, const std::string& suffix) {

@@ -51,9 +51,9 @@ TEST_CASE("unsupported kinds of pixels are refused by name") {
 }
 
 TEST_CASE("a truncated file is an error in every format") {
-  for (const char* suffix :
-       {".jpg", ".jpg[interlace]", ".png", ".tif", ".tif[tile,compression=deflate]",
-        ".webp[lossless]", ".gif", ".ppm", ".jp2[lossless]"}) {
+  for (const std::string& suffix :
+       writable({".jpg", ".jpg[interlace]", ".png", ".tif", ".tif[tile,compression=deflate]",
+                 ".webp[lossless]", ".gif", ".ppm", ".jp2[lossless]"})) {
     const std::string whole = saved(vips_of(noise_image(300, 200, 3, 1)), suffix);
     for (const double share : {0.02, 0.3, 0.6, 0.95}) {
       const auto length = static_cast<std::size_t>(static_cast<double>(whole.size()) * share);

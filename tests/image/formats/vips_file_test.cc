@@ -75,7 +75,7 @@ TEST_CASE("lossless files have equal pixels, as a whole and by region") {
 
 TEST_CASE("lossless WebP and GIF files have equal RGB pixels") {
   const Image image = blocks(3);
-  for (const char* suffix : {".webp[lossless]", ".gif[dither=0]"}) {
+  for (const std::string& suffix : writable({".webp[lossless]", ".gif[dither=0]"})) {
     INFO(suffix);
     const ImageFile file = ImageFile::from_bytes(saved(vips_of(image), suffix));
     CHECK((file.read(0).packed() == image.packed()));
@@ -222,7 +222,7 @@ TEST_CASE("each page or frame is read by its number") {
   const Image image = blocks(3);
   VImage tall = vips_of(image).copy();
   tall.set(VIPS_META_PAGE_HEIGHT, 16);
-  for (const char* suffix : {".tif", ".gif[dither=0]", ".webp[lossless]"}) {
+  for (const std::string& suffix : writable({".tif", ".gif[dither=0]", ".webp[lossless]"})) {
     INFO(suffix);
     const ImageFile file = ImageFile::from_bytes(saved(tall, suffix));
     REQUIRE(file.pages() == 3);
