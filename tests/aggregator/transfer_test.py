@@ -29,6 +29,14 @@ def curl(*options):
     return int(found.group(1)) if found else 0, headers, body
 
 
+def resume(start, file, bearer, url):
+    """Uploads the rest of a file. Newer versions of curl refuse -C for that."""
+    rest, size = file.with_name("rest"), file.stat().st_size
+    rest.write_bytes(file.read_bytes()[start:])
+    place = f"Content-Range: bytes {start}-{size - 1}/{size}"
+    return curl("-T", rest, "-H", place, "-H", bearer, url)
+
+
 def open_job(port, numbers, rounds=1, token=None):
     call(port, "POST", "/v1/jobs", job(1, rounds, 1.0, 30.0), token)
     call(port, "PUT", "/v1/jobs/1/weights", weights_file(numbers), token)
@@ -72,11 +80,11 @@ def check_upload_resumes(state):
             time.sleep(0.02)
         kept = offset()
         assert 0 < kept < size, kept
-        status, headers, _ = curl("-C", str(kept + 1), "-T", file, "-H", bearer, url)
+        status, headers, _ = resume(kept + 1, file, bearer, url)
         assert status == 409 and int(headers["upload-offset"]) == kept, (status, headers)
         _, answer = request(port, "GET", path, token=join(port, "b"))
         assert answer == b'{"offset":0}\n', "another worker sees the upload"
-        status, _, body = curl("-C", str(kept), "-T", file, "-H", bearer, url)
+        status, _, body = resume(kept, file, bearer, url)
         assert status == 200 and json.loads(body) == {"state": "accepted"}, (status, body)
         assert offset() == 0 and list((state / "incoming").iterdir()) == []
         results = [result.read_bytes() for result in (state / "results").iterdir()]
@@ -109,7 +117,7 @@ def check_silent_upload_is_cut(state):
             kept = int(headers["upload-offset"])
             assert status == 200 and 0 < kept <= 200_000, (status, headers)
             assert b" 503 " in silent.recv(4096)
-            status, _, answer = curl("-C", str(kept), "-T", file, "-H", bearer, url)
+            status, _, answer = resume(kept, file, bearer, url)
             assert status == 200 and json.loads(answer) == {"state": "accepted"}, (status, answer)
     finally:
         aggregator.stop()

@@ -69,7 +69,10 @@ wait_until has_arrived; kill $sending; wait $sending 2>/dev/null || true
 offset() { fetch -I "$result" | tr -d '\r' | sed -n 's/^upload-offset: //Ip'; }
 kept() { [[ $(offset) -gt 0 ]]; }
 wait_until kept
-equal "$(fetch -C "$(offset)" -T weights "$result" | jq -r .state)" accepted "a resumed upload"
+from=$(offset) size=$(stat -c %s weights)
+tail -c +$((from + 1)) weights >rest
+fetch -H "Content-Range: bytes $from-$((size - 1))/$size" -T rest -o resumed "$result"
+equal "$(jq -r .state resumed)" accepted "a resumed upload"
 [[ ! -d t1 || -z $(find t1 -type f) ]] || fail "nginx buffered an upload on disk"
 
 # an interrupted download is resumed
