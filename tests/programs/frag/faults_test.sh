@@ -97,6 +97,7 @@ unprivileged=()
 expect 8 "${unprivileged[@]}" "$work/frag.copy" cut open/images open/d --tile 64 --angles 0
 says "left out cells/cells-000.png: no permission to read it"
 says "left out closed/: no permission"
+chmod 700 open/images/closed  # or only root could remove it
 equal "$(frag info open/d --json | jq .sources)" 11 "the readable images"
 
 # a full disk: no file may grow beyond 200 KiB
