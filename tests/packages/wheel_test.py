@@ -15,7 +15,7 @@ SYSTEM = (
 )
 # Prints the libraries that the package loads from outside the environment.
 LOADED = """
-import os, sys, numpy
+import os, sys, numpy, shutil  # shutil loads Python's own libbz2 and liblzma
 known = {line.split()[-1] for line in open("/proc/self/maps")}
 import libfrag
 for path in {line.split()[-1] for line in open("/proc/self/maps")} - known:
