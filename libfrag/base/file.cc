@@ -2,12 +2,15 @@
 #include "libfrag/base/file.h"
 
 #include <fcntl.h>
+#include <sys/file.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
+#include <chrono>
 #include <system_error>
+#include <thread>
 #include <utility>
 
 #include "libfrag/base/error.h"
@@ -57,6 +60,49 @@ bool names_open_file(const std::filesystem::path& path) {
   return name.starts_with("/dev/std") || name.starts_with("/dev/fd/") || name.starts_with("/proc/");
 }
 
+// Whether no other writer has the file, and the last one has not renamed it meanwhile.
+bool claim(int fd, const std::filesystem::path& path) {
+  if (::flock(fd, LOCK_EX | LOCK_NB) != 0) return errno != EWOULDBLOCK;  // else there are no locks
+  struct stat held {};
+  struct stat named {};
+  return ::fstat(fd, &held) == 0 && ::stat(path.c_str(), &named) == 0 &&
+         held.st_ino == named.st_ino;
+}
+
+// Returns -1 with errno on failure. An unfinished file has one writer until it is closed.
+int open_for_writing(const std::filesystem::path& path, bool empties) {
+  using namespace std::chrono_literals;
+  constexpr int kFlags = O_WRONLY | O_CREAT | O_CLOEXEC;
+  if (path.extension() != kUnfinished)
+    return ::open(path.c_str(), kFlags | (empties ? O_TRUNC : 0), 0644);
+  // Most files are written in a moment, so their writers take turns.
+  const auto end = std::chrono::steady_clock::now() + 3s;
+  for (;; std::this_thread::sleep_for(5ms)) {
+    const int fd = ::open(path.c_str(), kFlags, 0644);
+    if (fd < 0) return fd;
+    if (claim(fd, path)) {
+      if (!empties || ::lseek(fd, 0, SEEK_END) <= 0 ||
+          (::ftruncate(fd, 0) == 0 && ::lseek(fd, 0, SEEK_SET) == 0))
+        return fd;
+      ::close(fd);
+      throw_errno("empty", path);
+    }
+    ::close(fd);
+    if (std::chrono::steady_clock::now() < end) continue;
+    throw Error(Errc::refused, "another program writes " +
+                                   std::filesystem::path(path).replace_extension().string() +
+                                   "; wait until it ends, or choose another name");
+  }
+}
+
+void sync_file(const std::filesystem::path& path) {
+  const int fd = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
+  if (fd < 0) throw_errno("open", path);
+  const bool synced = ::fsync(fd) == 0 || errno == EINVAL || errno == EROFS;
+  ::close(fd);
+  if (!synced) throw_errno("sync", path);
+}
+
 }  // namespace
 
 std::string read_file(const std::filesystem::path& path, std::uint64_t limit) {
@@ -99,10 +145,7 @@ void rename_durable(const std::filesystem::path& from, const std::filesystem::pa
 }
 
 FileWriter::FileWriter(const std::filesystem::path& path, std::uint64_t keep)
-    : path_(path),
-      fd_(::open(path.c_str(), O_WRONLY | O_CREAT | (keep == 0 ? O_TRUNC : 0) | O_CLOEXEC, 0644)),
-      size_(keep),
-      written_back_(keep) {
+    : path_(path), fd_(open_for_writing(path, keep == 0)), size_(keep), written_back_(keep) {
   if (fd_ < 0 && (errno == ENOENT || errno == ENOTDIR)) {
     throw Error(Errc::not_found,
                 path_.parent_path().string() +
@@ -198,10 +241,15 @@ AtomicFile::~AtomicFile() {
   if (!committed_ && !in_place_) ::unlink(temporary_.c_str());
 }
 
+// The file is closed last, or another writer could empty it before it has its name.
 void AtomicFile::commit() {
-  writer_.close();
-  if (!in_place_) rename_durable(temporary_, path_);
+  if (in_place_) return writer_.close();
+  writer_.flush();
+  sync_file(temporary_);
+  if (::rename(temporary_.c_str(), path_.c_str()) != 0) throw_errno("rename to", path_);
   committed_ = true;
+  writer_.close();
+  sync_directory(path_.parent_path());
 }
 
 void require_writable(const std::filesystem::path& path) {

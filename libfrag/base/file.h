@@ -76,7 +76,7 @@ class FileWriter {
   std::string buffer_;
 };
 
-// Suffix of the name of an unfinished file.
+// Suffix of an unfinished file. A second FileWriter of it waits 3 s, then throws Errc::refused.
 inline constexpr const char* kUnfinished = ".part";
 
 // A file written as "NAME.part" until commit() renames it; removed without commit(). Pipes, devices

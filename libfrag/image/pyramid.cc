@@ -65,6 +65,7 @@ void write(const std::string& path, const std::string& description, std::int64_t
 void write_ome_tiff(const std::filesystem::path& path, const std::string& name, std::int64_t width,
                     std::int64_t height, double micrometres_per_pixel, const ReadPart& read) {
   const std::string unfinished = path.string() + kUnfinished;
+  const FileWriter only_writer(unfinished);
   Source source{.read = read, .mutex = {}, .failure = nullptr};
   try {
     write(unfinished, write_ome(name, width, height, micrometres_per_pixel), width, height, source);

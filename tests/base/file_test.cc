@@ -30,6 +30,18 @@ TEST_CASE("an atomic file without commit() leaves nothing behind") {
   CHECK(std::filesystem::is_empty(dir.path()));
 }
 
+TEST_CASE("a second writer of an atomic file is refused, and spoils nothing") {
+  const TempDir dir;
+  write_file_atomic(dir / "a.part", "left by a killed program");
+  AtomicFile first(dir / "a");
+  first.write_at(0, "first");
+  CHECK(test::error_of([&] { write_file_atomic(dir / "a", "second"); }).code() == Errc::refused);
+  first.commit();
+  CHECK(read_file(dir / "a") == "first");
+  write_file_atomic(dir / "a", "second");
+  CHECK(read_file(dir / "a") == "second");
+}
+
 TEST_CASE("write_at() assembles a file from blocks in any order and from any thread") {
   const TempDir dir;
   AtomicFile file(dir / "a");
