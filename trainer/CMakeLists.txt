@@ -147,7 +147,8 @@ if(FRAG_TRAINER)
     jobs/worker/shared_feed.cc jobs/worker/task_checkpoint.cc predicting/class_map.cc
     predicting/class_outlines.cc predicting/dataset_pictures.cc predicting/geojson.cc
     predicting/open_pictures.cc predicting/page_cutter.cc predicting/picture.cc
-    predicting/picture_files.cc predicting/prediction.cc predicting/prediction_table.cc
+    predicting/picture_files.cc predicting/picture_groups.cc
+    predicting/prediction.cc predicting/prediction_table.cc
     predicting/read_ahead.cc predicting/remark_list.cc predicting/view_evaluation.cc
     predicting/view_prediction.cc ranks/neighbours.cc runs/checkpoint.cc runs/cross_validation.cc
     runs/fit.cc runs/fit_config.cc runs/fit_report.cc runs/fit_task.cc runs/fit_toml.cc

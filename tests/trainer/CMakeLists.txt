@@ -14,6 +14,7 @@ frag_test(trainer
           jobs/worker/local_task_test.cc jobs/worker/task_checkpoint_test.cc
           jobs/worker/task_memory_test.cc network/inference_test.cc network/models_learn_test.cc
           network/models_test.cc network/network_test.cc predicting/class_outlines_test.cc
+          predicting/picture_groups_test.cc
           predicting/picture_test.cc runs/checkpoint_test.cc runs/cross_validation_test.cc
           runs/fit_report_test.cc runs/fit_test.cc runs/fit_toml_test.cc runs/history_test.cc
           runs/reporting/reporting_test.cc runs/run_folder_test.cc runs/sweeping/sweep_bag_test.cc

@@ -12,11 +12,11 @@
 #include "libfrag/base/progress.h"
 #include "libfrag/base/stop.h"
 #include "libfrag/base/text.h"
-#include "libfrag/cutting/group_rule.h"
 #include "trainer/commands/commands.h"
 #include "trainer/network/compute.h"
 #include "trainer/predicting/open_pictures.h"
 #include "trainer/predicting/picture_files.h"
+#include "trainer/predicting/picture_groups.h"
 #include "trainer/predicting/prediction_table.h"
 #include "trainer/predicting/read_ahead.h"
 #include "trainer/predicting/remark_list.h"
@@ -133,7 +133,6 @@ class Predict {
   void take(const Picture& picture, Progress& progress);
   void take_fragments(const Picture& picture, const ViewPredictor::Done& count);
   void take_views(const Picture& picture, const ViewPredictor::Done& count);
-  std::string group_of(const Picture& picture) const;
   void record(const PicturePrediction& prediction, const PictureDetails& details = {});
   PictureDetails write_details(const Picture& picture, const PicturePrediction& prediction,
                                const std::function<ActivationMaps()>& evidence);
@@ -143,8 +142,8 @@ class Predict {
   std::optional<ModuleFile> module_;
   Classifier classifier_;
   Network& network_;
-  std::optional<ViewPredictor> viewer_;  // if the classifier has views
-  std::optional<GroupRule> group_rule_;  // if it classifies groups
+  std::optional<ViewPredictor> viewer_;      // if the classifier has views
+  std::optional<PictureGroups> group_rule_;  // if it classifies groups
   std::map<std::string, Viewed> groups_;
   std::vector<std::unique_ptr<PictureSource>> sources_;
   std::optional<AtomicFile> table_, fragments_;
@@ -173,7 +172,9 @@ void Predict::prepare_views() {
                 arguments_.weights + " chooses its own views; leave out --angles and --views");
   }
   viewer_.emplace(classifier_);
-  if (plan.per_group) group_rule_.emplace(arguments_.group.empty() ? plan.group : arguments_.group);
+  const bool is_stated = !arguments_.group.empty();
+  if (plan.per_group)
+    group_rule_.emplace(arguments_.places, is_stated ? arguments_.group : plan.group, is_stated);
 }
 
 void Predict::run() {
@@ -230,7 +231,7 @@ void Predict::take_fragments(const Picture& picture, const ViewPredictor::Done& 
 }
 
 void Predict::take_views(const Picture& picture, const ViewPredictor::Done& count) {
-  const std::string group = group_rule_ ? group_of(picture) : "";
+  const std::string group = group_rule_ ? group_rule_->group_of(picture) : "";
   const Viewed viewed = viewer_->view(picture, count);
   PictureDetails details;
   if (fragments_ || files_ || arguments_.shares) {
@@ -240,29 +241,6 @@ void Predict::take_views(const Picture& picture, const ViewPredictor::Done& coun
   for (const PictureRemark& remark : viewed.remarks) remarks_.add(picture.name, remark);
   group_rule_ ? groups_[group].append(viewed)
               : record(viewer_->predict(picture.name, viewed), details);
-}
-
-// The expression is for names below a folder. Only if it finds nothing there does the folder count.
-std::string Predict::group_of(const Picture& picture) const {
-  const std::vector<std::string>& places = arguments_.places;
-  const auto place = std::ranges::find_if(places, [&](const std::string& one) {
-    return places.size() == 1 || picture.name.starts_with((fs::path(one) / "").string());
-  });
-  const bool in_folder = place != places.end() && fs::is_directory(*place);
-  const fs::path folder = in_folder ? *place : "";
-  const fs::path prefix = places.size() > 1 ? folder / "" : "";
-  if (picture.source && arguments_.group.empty()) return prefix.string() + picture.group;
-  if (!group_rule_->is_given()) {
-    throw Error(Errc::usage, arguments_.weights +
-                                 " classifies groups of images; give each group a subfolder and "
-                                 "add --group '([^/]+)/', or another expression that finds it");
-  }
-  const std::string name = picture.name.substr(prefix.string().size());
-  try {
-    return prefix.string() + group_rule_->group_of(name);
-  } catch (const Error&) {
-    return group_rule_->group_of(folder / name);
-  }
 }
 
 void Predict::record(const PicturePrediction& prediction, const PictureDetails& details) {
@@ -285,6 +263,12 @@ PictureDetails Predict::write_details(const Picture& picture, const PicturePredi
   if (fragments_) fragments_->write(fragment_lines(picture, prediction, card));
   PictureDetails details;
   if (files_) details.outlines = files_->write(picture, prediction, card, evidence);
+  if (!details.outlines.empty() && !picture.slice) {
+    remarks_.add(picture.name,
+                 {"a dataset does not tell the slice of a page, so its outlines lie on the first "
+                  "one; for --geojson, give the image files",
+                  true});
+  }
   if (arguments_.shares) details.shares = area_shares(picture, prediction, card.classes.size());
   return details;
 }

@@ -111,6 +111,10 @@ class Comparison {
   void compare_preparation() {
     if (!trained_.recipe || !given_.recipe) return;
     const Recipe &then = *trained_.recipe, &now = *given_.recipe;
+    if (then.crop != Crop() && now.crop == Crop()) {
+      add(Aspect::crop, "the images are not cropped", "were cropped by " + crop_text(then.crop),
+          "--crop " + crop_text(then.crop));
+    }
     if (then.contrast != now.contrast) {
       add(Aspect::contrast, std::string("the contrast correction is ") + name_of(now.contrast),
           name_of(then.contrast), std::string("--contrast ") + name_of(then.contrast));
@@ -254,6 +258,17 @@ std::vector<Difference> compare_input(const InputFacts& trained, const InputFact
 
 bool differs_in(const std::vector<Difference>& differences, Aspect aspect) {
   return std::ranges::find(differences, aspect, &Difference::aspect) != differences.end();
+}
+
+std::string crop_text(const Crop& crop) {
+  std::string text;
+  for (const auto& [side, pixels] : {std::pair{"left=", crop.left},
+                                     {"top=", crop.top},
+                                     {"right=", crop.right},
+                                     {"bottom=", crop.bottom}}) {
+    if (pixels > 0) text += (text.empty() ? "" : ",") + (side + std::to_string(pixels));
+  }
+  return text;
 }
 
 std::string pixel_size_text(double micrometres) {

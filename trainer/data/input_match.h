@@ -48,7 +48,7 @@ InputFacts facts_of(const Catalog& catalog, const FragmentSet& sample);
 inline constexpr const char* kLevelsAdvice =
     "; if the camera or its bits changed, train again on images cut with --contrast stretch";
 
-enum class Aspect { tile, pixel_size, level, contrast, channels, bits, levels };
+enum class Aspect { tile, pixel_size, level, crop, contrast, channels, bits, levels };
 
 struct Difference {
   Aspect aspect = Aspect::tile;
@@ -68,6 +68,9 @@ bool differs_in(const std::vector<Difference>& differences, Aspect aspect);
 
 // Empty unless the network's own fragments have very different pixel sizes.
 std::string magnification_note(const ModelCard& card);
+
+// As --crop takes it: "top=2,bottom=64".
+std::string crop_text(const Crop& crop);
 
 // In three digits, with the unit.
 std::string pixel_size_text(double micrometres);

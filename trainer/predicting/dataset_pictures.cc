@@ -27,7 +27,7 @@ Recipe recipe_for(const Recipe& own, const PictureRules& rules) {
   trained.angles = own.angles;
   trained.page = own.page;
   trained.level = own.level;
-  trained.crop = own.crop;
+  if (own.crop != Crop()) trained.crop = own.crop;
   trained.channel_files = own.channel_files;
   if (!own.picked.empty() || !trained.picked.empty()) {
     trained.picked = own.picked;
@@ -53,6 +53,13 @@ Box box_at_level_0(const Source& row, const PageInfo& page) {
   const std::int64_t x = box.x * page.width / level.width, y = box.y * page.height / level.height;
   return {x, y, (box.x + box.width) * page.width / level.width - x,
           (box.y + box.height) * page.height / level.height - y};
+}
+
+// Whether the labels gave the source a box: see source_name().
+bool is_region(const Source& row) {
+  const std::string last = row.name.substr(row.name.rfind('#') + 1);
+  return std::ranges::count(last, ',') == 3 &&
+         last.find_first_not_of("0123456789,") == std::string::npos;
 }
 
 class DatasetPictures : public PictureSource {
@@ -105,7 +112,11 @@ class DatasetPictures : public PictureSource {
     rules_.as_cut = rules_.as_cut || is_fixed || !rules_.trained.recipe;
     recipe_ = rules_.as_cut ? own : recipe_for(own, rules_);
     const std::string keys = changed_keys(own, recipe_);
-    if (!keys.empty() && !rules_.for_views) {
+    adds_crop_ = recipe_.crop != own.crop;
+    if (rules_.for_views && adds_crop_) {
+      remarks_.push_back(
+          {"the source is cropped as in training (" + crop_text(recipe_.crop) + ")"});
+    } else if (!keys.empty() && !rules_.for_views) {
       remarks_.push_back({"the source is cut as in training (" + keys +
                           "); --as-cut keeps the fragments of its dataset"});
     }
@@ -123,6 +134,7 @@ class DatasetPictures : public PictureSource {
     const bool again =
         cuts_again_ || (!rules_.as_cut && differs_in(differences, Aspect::pixel_size));
     Picture picture = again ? cut_again(row, pixels) : as_cut(source, footprint);
+    if (row.page > 0) picture.slice.reset();
     for (const Difference& difference : differences) {
       if (rules_.for_views && difference.aspect == Aspect::tile) continue;
       if (!again || difference.aspect != Aspect::pixel_size)
@@ -133,7 +145,7 @@ class DatasetPictures : public PictureSource {
 
   Picture cut_again(const Source& row, const SourcePixels& pixels) const {
     Recipe recipe = recipe_;
-    recipe.crop = {};  // the box is already cropped
+    if (!adds_crop_) recipe.crop = {};  // the box is already cropped
     recipe.level = row.level;
     recipe.picked = row.picked;
     LabelledFile entry;
@@ -142,6 +154,8 @@ class DatasetPictures : public PictureSource {
       recipe.level = 0;
       entry.box = box_at_level_0(row, pixels.file().info(row.page, row.picked));
     }
+    // Such a box leaves out only the data bar, which the crop must not leave out again.
+    if (adds_crop_ && !is_region(row)) entry.box.reset();
     const Footprint& footprint = pixels.footprint();
     entry.micrometres_per_pixel = footprint.micrometres_per_pixel / footprint.pixel_width;
     return cut_page(pixels.file(), std::move(entry), row.page, std::move(recipe), rules_);
@@ -192,6 +206,7 @@ class DatasetPictures : public PictureSource {
   std::vector<std::uint32_t> sources_;
   std::vector<std::uint32_t> angles_;  // indices into the dataset's angles
   Recipe recipe_;
+  bool adds_crop_ = false;              // that of training, to a dataset without one
   bool cuts_again_ = false;             // all sources, from their files
   std::vector<PictureRemark> remarks_;  // of all sources
 };

@@ -35,11 +35,15 @@ Json ring_of(const Picture& picture, const TileAddress& tile) {
 }
 
 // For QuPath (https://qupath.readthedocs.io/en/stable/docs/advanced/exporting_annotations.html).
-std::string feature_of(const char* kind, Json polygon, const std::string& class_name,
-                       std::uint32_t class_number, Json measurements) {
+std::string feature_of(const Picture& picture, const char* kind, Json polygon,
+                       const std::string& class_name, std::uint32_t class_number,
+                       Json measurements) {
   const Colour colour = class_colour(class_number);
+  Json geometry{{"type", "Polygon"}, {"coordinates", std::move(polygon)}};
+  if (const StackSlice slice = picture.slice.value_or(StackSlice()); slice.z > 0 || slice.t > 0)
+    geometry["plane"] = {{"c", -1}, {"z", slice.z}, {"t", slice.t}};
   const Json feature{{"type", "Feature"},
-                     {"geometry", {{"type", "Polygon"}, {"coordinates", std::move(polygon)}}},
+                     {"geometry", std::move(geometry)},
                      {"properties",
                       {{"objectType", kind},
                        {"classification",
@@ -62,7 +66,7 @@ std::vector<std::string> tile_features(const Picture& picture, const PicturePred
     for (std::size_t c = 0; c < card.classes.size(); ++c)
       measurements["p_" + card.classes[c]] = rows.row(i)[c];
     if (!prediction.unfamiliar.empty()) measurements["unfamiliar"] = prediction.unfamiliar[i];
-    features.push_back(feature_of("tile", Json::array({ring_of(picture, tile)}),
+    features.push_back(feature_of(picture, "tile", Json::array({ring_of(picture, tile)}),
                                   card.classes[called], called, std::move(measurements)));
   }
   return features;
@@ -117,7 +121,7 @@ std::vector<std::string> region_features(const Picture& picture,
     for (const std::size_t cell : region.cells) sum += sure[cell];
     const Json measurements{{"probability", sum / static_cast<double>(region.cells.size())},
                             {"fragments", region.cells.size()}};
-    features.push_back(feature_of("annotation", std::move(polygon),
+    features.push_back(feature_of(picture, "annotation", std::move(polygon),
                                   card.classes[region.class_number], region.class_number,
                                   measurements));
   }

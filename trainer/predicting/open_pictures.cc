@@ -66,17 +66,21 @@ class FilePictures : public PictureSource {
     PreparedFile prepared;
     std::optional<ImageFile> file;
     std::vector<std::uint32_t> pages;
+    std::vector<StackSlice> slices(1);
     attempt("", [&] {
       prepared = prepare_file(entry, rules_.recipe, rules_.decoder);
       file = ImageFile::from_path(prepared.path, rules_.decoder);
       if (named.channel_files.empty()) require_all_channels(*file);
+      if (file->pages() > 1) slices = slices_of_stack(prepared.path, file->pages());
       pages = pages_of(*file);
     });
     for (const std::uint32_t page : pages) {
       std::optional<Picture> picture;
       attempt(file->pages() > 1 ? "page " + std::to_string(page) + ": " : "",
               [&] { picture = cut_page(*file, entry, page, rules_.recipe, rules_); });
-      if (picture) visit(*picture);
+      if (!picture) continue;
+      picture->slice = slices[page];
+      visit(*picture);
     }
   }
 

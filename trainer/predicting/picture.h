@@ -16,6 +16,7 @@
 
 #include "libfrag/dataset/source_cache.h"
 #include "libfrag/geometry/tiling.h"
+#include "libfrag/labels/slices.h"
 #include "libfrag/recipe/recipe.h"
 #include "trainer/data/input_match.h"
 
@@ -42,6 +43,7 @@ struct Picture {
   // Only if it is a source of a dataset.
   std::optional<std::uint32_t> source{};
   std::string group{};
+  std::optional<StackSlice> slice = StackSlice();  // of its page; absent if unknown
 };
 
 // The part of the image that is nearer to a tile's centre than to any other's. Without a neighbour

@@ -124,6 +124,15 @@ def check_other_commands():
     program("fragtrain", "export", "model", "--to", "onnx", "-o", "model.onnx")
 
 
+def check_crop():
+    auto("images", "cropping", "--crop", "bottom=8")
+    program("fragtrain", "predict", "cropping", "new", "-o", "new.csv")
+    program("fragtrain", "eval", "cropping", "new.frag", "--predictions", "eval.csv")
+    predicted = {row["image"]: float(row["p_down"]) for row in table("new.csv")}
+    measured = {row["name"]: float(row["p_down"]) for row in table("eval.csv")}
+    assert max(abs(measured[name] - predicted[name]) for name in predicted) < 1e-4
+
+
 def check_datasets():
     before = Path("first.frag/dataset.json").read_bytes()
     local = auto("first.frag", "local", "--only-split", "train")
@@ -241,6 +250,7 @@ with tempfile.TemporaryDirectory() as work:
     check_folder()
     check_table()
     check_other_commands()
+    check_crop()
     check_datasets()
     check_groups()
     check_masks()

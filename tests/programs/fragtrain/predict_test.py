@@ -15,6 +15,7 @@ from pathlib import Path
 os.environ["OMP_WAIT_POLICY"] = "passive"
 
 import numpy as np
+import tifffile
 import torch
 from PIL import Image
 
@@ -239,6 +240,33 @@ def check_outlines_in_file(folder):
     assert "give the image files" in said, said
 
 
+def check_stack(folder):
+    """Outlines lie on the slice of their page."""
+    pages = np.random.default_rng(1).integers(0, 256, (2, 3, 64, 64), np.uint8)
+    tifffile.imwrite(folder / "stack.tif", pages, imagej=True, metadata={"axes": "TZYX"})
+    predict(folder, folder / "stack.tif", "--geojson", folder / "slices")
+    planes = []
+    for file in sorted((folder / "slices").iterdir()):
+        (feature,) = json.loads(file.read_text())["features"]
+        plane = feature["geometry"].get("plane", {"t": 0, "z": 0})
+        planes.append((plane["t"], plane["z"]))
+    assert planes == [(t, z) for t in range(2) for z in range(3)], planes
+
+
+def check_crop(folder):
+    """A dataset without a crop gets that of training."""
+    recipe = ["--tile", 64, "--angles", 0, "--split", "50/50"]
+    for name, crop in ("cropped", ["--crop", "top=9,bottom=30"]), ("whole", []):
+        program("frag", "cut", folder / "images", folder / f"{name}.frag", *recipe, *crop)
+    short = ["--epochs", 1, "--count", 30, "--threads", 1, "-o", folder / "cropping"]
+    program("fragtrain", "fit", folder / "cropped.frag", *short)
+    places = ("images", "whole.frag", "cropped.frag")
+    tables = [predict(folder, folder / place, run="cropping").stdout for place in places]
+    assert len({tuple(sorted(table.splitlines())) for table in tables}) == 1, tables
+    words = [folder / "cropping", folder / "whole.frag", "--count", 30]
+    assert "add --crop top=9,bottom=30" in program("fragtrain", "eval", *words).stderr
+
+
 def check_names(folder):
     """Equal names in several folders stay apart, long ones fit a file, and maps are no input."""
     places = [folder / ("細" * 45), folder / "other"]
@@ -281,6 +309,8 @@ def main():
         check_map(folder, fragments)
         check_geojson(folder, fragments)
         check_outlines_in_file(folder)
+        check_stack(folder)
+        check_crop(folder)
         check_names(folder)
         check_older_weights(folder)
 
