@@ -18,8 +18,8 @@ frag_library(verdict
           evaluation/verdict/wording.cc
   USES measures cli)
 frag_library(verdict_pages O1
-  SOURCES automatic/report.cc runs/reporting/charts.cc runs/reporting/thumbnail.cc
-          runs/reporting/verdict_section.cc
+  SOURCES reporting/item_sections.cc reporting/charts.cc reporting/thumbnail.cc
+          reporting/verdict_section.cc
   USES verdict pages)
 
 # Our own loops for training, without LibTorch.
@@ -149,17 +149,17 @@ if(FRAG_TRAINER)
     predicting/open_pictures.cc predicting/page_cutter.cc predicting/picture.cc
     predicting/picture_files.cc predicting/picture_groups.cc
     predicting/prediction.cc predicting/prediction_table.cc
-    predicting/read_ahead.cc predicting/remark_list.cc predicting/view_evaluation.cc
-    predicting/view_prediction.cc ranks/neighbours.cc runs/checkpoint.cc runs/cross_validation.cc
+    predicting/read_ahead.cc predicting/remark_list.cc predicting/measuring.cc
+    predicting/predictor.cc ranks/neighbours.cc runs/checkpoint.cc runs/cross_validation.cc
     runs/fit.cc runs/fit_config.cc runs/fit_report.cc runs/fit_task.cc runs/fit_toml.cc
-    runs/history.cc runs/reporting/measured_sections.cc runs/reporting/run_record.cc
-    runs/reporting/run_report.cc runs/reporting/settings_section.cc runs/run_folder.cc
+    runs/history.cc reporting/measured_sections.cc reporting/run_record.cc
+    reporting/run_report.cc reporting/settings_section.cc runs/run_folder.cc
     runs/sweeping/sweep.cc runs/sweeping/sweep_bag.cc runs/sweeping/sweep_file.cc
     runs/sweeping/sweep_plan.cc runs/sweeping/sweep_record.cc runs/sweeping/sweep_table.cc
     transfer/embedding/embed.cc transfer/embedding/encoder.cc transfer/embedding/selection.cc
     transfer/pretrained/checkpoint_names.cc transfer/pretrained/pretrained.cc
     transfer/pretrained/timm.cc transfer/probing/probe.cc viewing/classifier.cc
-    viewing/view_encoder.cc viewing/view_head.cc viewing/views.cc)
+    viewing/view_encoder.cc heads/view_head.cc viewing/views.cc)
   target_link_libraries(frag_training PUBLIC frag_pages frag_cli frag_learning frag_torch_file
                                              frag_features frag_hub frag_verdict_pages frag_watching
                                              frag_working
@@ -188,7 +188,7 @@ if(FRAG_TRAINER)
     SOURCES commands/aggregator_options.cc commands/auto.cc commands/boinc.cc commands/embed.cc
             commands/encoder_options.cc commands/eval.cc commands/export.cc commands/fit.cc
             commands/learn_main.cc commands/models.cc commands/predict.cc commands/probe.cc
-            commands/report.cc runs/reporting/leak_warning.cc
+            commands/report.cc reporting/leak_warning.cc
             commands/simulate.cc commands/sites.cc commands/submit.cc
             commands/sweep.cc commands/task.cc commands/up.cc commands/worker.cc
     USES blas boinc cli image sites

@@ -14,10 +14,10 @@ else()
 endif()
 
 add_library(frag_learning STATIC
-  automatic/heads/attention.cc automatic/heads/bags.cc automatic/heads/ridge.cc
+  heads/attention.cc heads/bags.cc heads/ridge.cc
   automatic/heads/neighbour_map.cc
-  automatic/heads/standardised.cc export/network_onnx.cc export/onnx/graph.cc export/onnx/layers.cc
-  export/onnx/operators.cc export/views/scale_network.cc export/views/views_onnx.cc
+  heads/standardised.cc export/network_onnx.cc export/onnx/graph.cc export/onnx/layers.cc
+  export/onnx/operators.cc export/scale_network.cc export/views/views_onnx.cc
   network/activation.cc network/compute.cc network/devices.cc network/inference.cc ${kernels}
   network/kernels/learning.cc network/models/batch_norm.cc network/models/fast.cc
   network/models/whitening.cc training/muon.cc
@@ -28,7 +28,7 @@ add_library(frag_learning STATIC
   network/models/transformer.cc network/models/transformer_block.cc network/models/vgg.cc
   network/named_tensors.cc network/network.cc ranks/gradient_sums.cc ranks/group.cc
   training/joint_training.cc training/mixing.cc training/optimiser.cc training/training.cc
-  training/tuning.cc transfer/probing/linear_head.cc)
+  training/tuning.cc heads/linear_head.cc)
 target_link_libraries(frag_learning PUBLIC frag_batches frag_measures frag_rounds
                                     PRIVATE frag_options frag_vectors ${TORCH_LIBRARIES} onnx_proto
                                             protobuf::libprotobuf frag_dnnl ${CMAKE_DL_LIBS})
@@ -53,10 +53,10 @@ if(FRAG_TORCHSCRIPT AND NOT has_torchscript)
 elseif(FRAG_TORCHSCRIPT)
   # No other file may use torch::jit; tests/probe/script_files_test.py reads this list.
   target_sources(frag_learning PRIVATE
-    export/network_script.cc export/onnx/module.cc export/views/views_script.cc
+    export/network_script.cc export/onnx/module.cc export/views_script.cc
     network/models/joint_script.cc network/models/script.cc network/models/script_writer.cc)
 else()
-  target_sources(frag_learning PRIVATE export/views/without_torchscript.cc)
+  target_sources(frag_learning PRIVATE export/without_torchscript.cc)
 endif()
 
 target_precompile_headers(frag_learning PRIVATE

@@ -44,5 +44,5 @@ frag_script_test("exported classifiers with views give equal logits in Python" R
 frag_script_test("only optional files use TorchScript" RELEASE_ONLY
   SCRIPT script_files_test.py READS_SOURCES)
 add_library(without_torchscript OBJECT
-  ${CMAKE_SOURCE_DIR}/trainer/export/views/without_torchscript.cc)
+  ${CMAKE_SOURCE_DIR}/trainer/export/without_torchscript.cc)
 target_link_libraries(without_torchscript PRIVATE frag_options frag_training ${TORCH_LIBRARIES})

@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "libfrag/dataset/source_store.h"
-#include "trainer/automatic/heads/bags.h"
 #include "trainer/automatic/items.h"
+#include "trainer/heads/bags.h"
 #include "trainer/viewing/view_encoder.h"
 
 namespace frag::trainer {

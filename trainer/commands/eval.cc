@@ -11,7 +11,7 @@
 #include "trainer/evaluation/evaluation.h"
 #include "trainer/evaluation/prediction_file.h"
 #include "trainer/network/compute.h"
-#include "trainer/predicting/view_evaluation.h"
+#include "trainer/predicting/measuring.h"
 #include "trainer/runs/run_folder.h"
 
 namespace frag::trainer {

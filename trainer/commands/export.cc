@@ -11,7 +11,7 @@
 #include "libfrag/base/text.h"
 #include "libfrag/weights/optimiser_tensors.h"
 #include "trainer/commands/commands.h"
-#include "trainer/export/views/views_export.h"
+#include "trainer/export/export.h"
 #include "trainer/runs/run_folder.h"
 #include "trainer/viewing/classifier.h"
 

@@ -18,9 +18,9 @@
 #include "trainer/predicting/picture_files.h"
 #include "trainer/predicting/picture_groups.h"
 #include "trainer/predicting/prediction_table.h"
+#include "trainer/predicting/predictor.h"
 #include "trainer/predicting/read_ahead.h"
 #include "trainer/predicting/remark_list.h"
-#include "trainer/predicting/view_prediction.h"
 #include "trainer/runs/run_folder.h"
 
 namespace frag::trainer {

@@ -13,8 +13,8 @@
 #include "libfrag/cli/connection_options.h"
 #include "trainer/commands/commands.h"
 #include "trainer/network/compute.h"
-#include "trainer/runs/reporting/leak_warning.h"
-#include "trainer/runs/reporting/run_report.h"
+#include "trainer/reporting/leak_warning.h"
+#include "trainer/reporting/run_report.h"
 #include "trainer/runs/run_folder.h"
 
 namespace frag::trainer {

@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "libfrag/weights/model_weights.h"
+#include "trainer/heads/view_head.h"
 #include "trainer/network/network.h"
-#include "trainer/viewing/view_head.h"
 
 namespace frag::trainer {
 

@@ -7,7 +7,7 @@
 #include <span>
 #include <vector>
 
-#include "trainer/automatic/heads/bags.h"
+#include "trainer/heads/bags.h"
 
 namespace frag::trainer {
 

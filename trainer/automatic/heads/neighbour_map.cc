@@ -11,7 +11,7 @@
 
 #include "libfrag/base/random.h"
 #include "libfrag/base/stop.h"
-#include "trainer/automatic/heads/standardised.h"
+#include "trainer/heads/standardised.h"
 
 namespace frag::trainer {
 namespace {

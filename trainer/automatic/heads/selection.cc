@@ -10,8 +10,8 @@
 #include <set>
 #include <utility>
 
-#include "trainer/automatic/heads/fitting.h"
 #include "trainer/automatic/heads/held_out.h"
+#include "trainer/heads/fitting.h"
 #include "trainer/network/network.h"
 
 namespace frag::trainer {

@@ -9,8 +9,8 @@
 #include <optional>
 #include <vector>
 
-#include "trainer/automatic/heads/bags.h"
-#include "trainer/viewing/view_head.h"
+#include "trainer/heads/bags.h"
+#include "trainer/heads/view_head.h"
 
 namespace frag::trainer {
 

@@ -5,9 +5,9 @@
 
 #include <utility>
 
+#include "trainer/export/export.h"
 #include "trainer/export/network_onnx.h"
-#include "trainer/export/views/scale_network.h"
-#include "trainer/export/views/views_export.h"
+#include "trainer/export/scale_network.h"
 
 namespace frag::trainer {
 namespace {

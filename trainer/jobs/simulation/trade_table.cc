@@ -11,7 +11,7 @@
 #include "libfrag/pages/html.h"
 #include "libfrag/records/text_table.h"
 #include "trainer/jobs/simulation/recommendation.h"
-#include "trainer/runs/reporting/charts.h"
+#include "trainer/reporting/charts.h"
 
 namespace frag::trainer {
 namespace {

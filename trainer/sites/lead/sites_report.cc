@@ -9,8 +9,8 @@
 #include "libfrag/records/text_table.h"
 #include "trainer/evaluation/verdict/verdict.h"
 #include "trainer/evaluation/verdict/wording.h"
-#include "trainer/runs/reporting/charts.h"
-#include "trainer/runs/reporting/verdict_section.h"
+#include "trainer/reporting/charts.h"
+#include "trainer/reporting/verdict_section.h"
 #include "trainer/sites/link/sites_table.h"
 
 namespace frag::trainer {

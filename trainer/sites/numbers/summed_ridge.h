@@ -11,8 +11,8 @@
 #include <span>
 #include <vector>
 
+#include "trainer/heads/linear_head.h"
 #include "trainer/sites/numbers/moments.h"
-#include "trainer/transfer/probing/linear_head.h"
 
 namespace frag::trainer {
 

@@ -9,9 +9,9 @@
 #include <string>
 
 #include "libfrag/fetching/access.h"
+#include "trainer/heads/linear_head.h"
 #include "trainer/network/network.h"
 #include "trainer/transfer/embedding/encoder.h"
-#include "trainer/transfer/probing/linear_head.h"
 
 namespace frag::trainer {
 

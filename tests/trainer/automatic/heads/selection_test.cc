@@ -7,9 +7,9 @@
 #include <numeric>
 
 #include "libfrag/base/random.h"
-#include "trainer/automatic/heads/fitting.h"
 #include "trainer/evaluation/measures/probabilities.h"
 #include "trainer/evaluation/measures/scores.h"
+#include "trainer/heads/fitting.h"
 
 using namespace frag;
 using namespace frag::trainer;

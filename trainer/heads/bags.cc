@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "trainer/automatic/heads/bags.h"
+#include "trainer/heads/bags.h"
 
 #include <map>
 

@@ -8,8 +8,8 @@
 #include <span>
 #include <vector>
 
-#include "trainer/automatic/heads/bags.h"
-#include "trainer/transfer/probing/linear_head.h"
+#include "trainer/heads/bags.h"
+#include "trainer/heads/linear_head.h"
 
 namespace frag::trainer {
 

@@ -3,8 +3,8 @@
 
 #include "libfrag/base/file.h"
 #include "tests/support/support.h"
-#include "trainer/runs/reporting/charts.h"
-#include "trainer/runs/reporting/run_report.h"
+#include "trainer/reporting/charts.h"
+#include "trainer/reporting/run_report.h"
 
 using namespace frag;
 using namespace frag::trainer;

@@ -9,8 +9,8 @@
 #include <sstream>
 
 #include "libfrag/base/text.h"
-#include "trainer/export/views/scale_network.h"
-#include "trainer/export/views/views_export.h"
+#include "trainer/export/export.h"
+#include "trainer/export/scale_network.h"
 
 namespace frag::trainer {
 namespace {

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "trainer/runs/reporting/verdict_section.h"
+#include "trainer/reporting/verdict_section.h"
 
 #include "libfrag/base/text.h"
 #include "libfrag/pages/html.h"
 #include "trainer/evaluation/verdict/wording.h"
-#include "trainer/runs/reporting/charts.h"
+#include "trainer/reporting/charts.h"
 
 namespace frag::trainer {
 namespace {

@@ -11,7 +11,7 @@
 #include "libfrag/image/image.h"
 #include "trainer/evaluation/evaluation.h"
 #include "trainer/evaluation/measures/class_intervals.h"
-#include "trainer/runs/reporting/run_record.h"
+#include "trainer/reporting/run_record.h"
 
 namespace frag::trainer {
 

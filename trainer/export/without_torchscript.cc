@@ -4,8 +4,8 @@
 #include <stdexcept>
 
 #include "libfrag/base/error.h"
+#include "trainer/export/export.h"
 #include "trainer/export/onnx/module.h"
-#include "trainer/export/views/views_export.h"
 #include "trainer/network/models/script.h"
 
 namespace frag {

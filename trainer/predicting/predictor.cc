@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "trainer/predicting/view_prediction.h"
+#include "trainer/predicting/predictor.h"
 
 #include <algorithm>
 #include <array>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "trainer/runs/reporting/thumbnail.h"
+#include "trainer/reporting/thumbnail.h"
 
 #include <algorithm>
 

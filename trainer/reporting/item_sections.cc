@@ -9,9 +9,9 @@
 #include "trainer/evaluation/measures/members.h"
 #include "trainer/evaluation/measures/probabilities.h"
 #include "trainer/evaluation/verdict/wording.h"
-#include "trainer/runs/reporting/charts.h"
-#include "trainer/runs/reporting/thumbnail.h"
-#include "trainer/runs/reporting/verdict_section.h"
+#include "trainer/reporting/charts.h"
+#include "trainer/reporting/thumbnail.h"
+#include "trainer/reporting/verdict_section.h"
 
 namespace frag::trainer {
 namespace {

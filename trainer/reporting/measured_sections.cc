@@ -9,8 +9,8 @@
 #include "libfrag/exporting/fragment_table.h"
 #include "libfrag/pages/html.h"
 #include "trainer/evaluation/measures/members.h"
-#include "trainer/runs/reporting/charts.h"
-#include "trainer/runs/reporting/run_sections.h"
+#include "trainer/reporting/charts.h"
+#include "trainer/reporting/run_sections.h"
 
 namespace frag::trainer {
 namespace {

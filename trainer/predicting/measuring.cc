@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "trainer/predicting/view_evaluation.h"
+#include "trainer/predicting/measuring.h"
 
 #include <algorithm>
 #include <iterator>
@@ -10,9 +10,9 @@
 #include "libfrag/base/text.h"
 #include "trainer/evaluation/trials.h"
 #include "trainer/predicting/dataset_pictures.h"
+#include "trainer/predicting/predictor.h"
 #include "trainer/predicting/read_ahead.h"
 #include "trainer/predicting/remark_list.h"
-#include "trainer/predicting/view_prediction.h"
 
 namespace frag::trainer {
 namespace {

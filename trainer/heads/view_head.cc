@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "trainer/viewing/view_head.h"
+#include "trainer/heads/view_head.h"
 
 #include <algorithm>
 #include <cmath>

@@ -3,8 +3,8 @@
 #include <ATen/TensorOperators.h>
 
 #include "libfrag/base/stop.h"
-#include "trainer/automatic/heads/fitting.h"
-#include "trainer/automatic/heads/standardised.h"
+#include "trainer/heads/fitting.h"
+#include "trainer/heads/standardised.h"
 
 namespace frag::trainer {
 

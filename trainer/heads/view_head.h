@@ -10,7 +10,7 @@
 #include <span>
 #include <vector>
 
-#include "trainer/transfer/probing/linear_head.h"
+#include "trainer/heads/linear_head.h"
 
 namespace frag::trainer {
 

@@ -5,8 +5,8 @@
 
 #include "libfrag/base/text.h"
 #include "libfrag/pages/html.h"
-#include "trainer/runs/reporting/charts.h"
-#include "trainer/runs/reporting/run_sections.h"
+#include "trainer/reporting/charts.h"
+#include "trainer/reporting/run_sections.h"
 
 namespace frag::trainer {
 namespace {

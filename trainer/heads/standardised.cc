@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "trainer/automatic/heads/standardised.h"
+#include "trainer/heads/standardised.h"
 
 #include <ATen/Functions.h>
 #include <ATen/TensorOperators.h>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "trainer/runs/reporting/charts.h"
+#include "trainer/reporting/charts.h"
 
 #include <algorithm>
 #include <cmath>

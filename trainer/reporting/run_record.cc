@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "trainer/runs/reporting/run_record.h"
+#include "trainer/reporting/run_record.h"
 
 #include "libfrag/base/error.h"
 #include "libfrag/base/file.h"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "trainer/runs/reporting/run_report.h"
+#include "trainer/reporting/run_report.h"
 
 #include <algorithm>
 #include <map>
@@ -8,10 +8,10 @@
 #include "libfrag/base/text.h"
 #include "libfrag/pages/html.h"
 #include "trainer/predicting/class_map.h"
-#include "trainer/runs/reporting/charts.h"
-#include "trainer/runs/reporting/run_sections.h"
-#include "trainer/runs/reporting/thumbnail.h"
-#include "trainer/runs/reporting/verdict_section.h"
+#include "trainer/reporting/charts.h"
+#include "trainer/reporting/run_sections.h"
+#include "trainer/reporting/thumbnail.h"
+#include "trainer/reporting/verdict_section.h"
 
 namespace frag::trainer {
 namespace {

@@ -5,7 +5,7 @@
 
 #include <string>
 
-#include "trainer/runs/reporting/run_report.h"
+#include "trainer/reporting/run_report.h"
 
 namespace frag::trainer {
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "trainer/transfer/probing/linear_head.h"
+#include "trainer/heads/linear_head.h"
 
 #include <ATen/Functions.h>
 #include <c10/core/GradMode.h>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "trainer/export/views/scale_network.h"
+#include "trainer/export/scale_network.h"
 
 #include <set>
 #include <utility>

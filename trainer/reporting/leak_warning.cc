@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "trainer/runs/reporting/leak_warning.h"
+#include "trainer/reporting/leak_warning.h"
 
 #include <filesystem>
 #include <optional>

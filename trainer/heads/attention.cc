@@ -16,8 +16,8 @@
 
 #include "libfrag/base/scattered.h"
 #include "libfrag/base/stop.h"
-#include "trainer/automatic/heads/fitting.h"
-#include "trainer/automatic/heads/standardised.h"
+#include "trainer/heads/fitting.h"
+#include "trainer/heads/standardised.h"
 
 namespace frag::trainer {
 namespace {
