@@ -137,7 +137,7 @@ if(FRAG_TESTS)
     FULL trainer/sites/link/faults_test.cc)
   frag_test(site_numbers
     SOURCES trainer/sites/numbers/floor_folds_test.cc trainer/sites/numbers/summed_change_test.cc
-            trainer/sites/numbers/summed_ridge_test.cc trainer/sites/numbers/tally_test.cc
+            trainer/sites/numbers/tally_test.cc
     USES site_numbers)
   frag_test(preparing
     SOURCES cutting/auto_tile_test.cc trainer/automatic/preparing_test.cc

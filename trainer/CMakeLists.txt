@@ -54,7 +54,7 @@ frag_library(sites_link O1
   USES link records sums)
 frag_library(site_numbers
   SOURCES sites/numbers/floor_folds.cc sites/numbers/moments.cc sites/numbers/summed_change.cc
-          sites/numbers/summed_ridge.cc sites/numbers/tally.cc sites/site_task.cc
+          sites/numbers/tally.cc sites/site_task.cc
   USES dataset rounds sums verdict
   LIBRARIES opencv_core)
 
@@ -179,8 +179,9 @@ if(FRAG_TRAINER)
     SOURCES sites/lead/joint_model.cc sites/lead/lead.cc sites/lead/sites_report.cc
             sites/lead/starting_weights.cc sites/lead/study_file.cc sites/site/exchange_work.cc
             sites/site/leaving.cc sites/site/rounds_work.cc sites/site/site.cc
-            sites/site/site_data.cc
-    USES automatic site_numbers sites_link)
+            sites/site/site_data.cc sites/numbers/summed_ridge.cc
+    USES automatic site_numbers sites_link
+    LIBRARIES opencv_core)
 
   # Commands that compute are a program of their own, because LibTorch is slow to load. fragtrain
   # starts it.

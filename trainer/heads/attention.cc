@@ -43,10 +43,9 @@ at::Tensor some_of(const at::Tensor& all, std::int64_t most) {
 // The bags of some items, with all their views in one matrix.
 class StackedBags {
  public:
-  StackedBags(const Bags& bags, const ItemRows& rows)
-      : features(views_of(bags, rows), bags.width()) {
-    for (const std::uint32_t row : rows)
-      sizes.push_back(static_cast<std::int64_t>(bags.views(row).size() / bags.width()));
+  explicit StackedBags(const Examples& examples) : features(examples.features, examples.width) {
+    for (const std::span<const float> views : examples.features)
+      sizes.push_back(static_cast<std::int64_t>(views.size() / examples.width));
     const at::Tensor counts = at::tensor(at::ArrayRef<std::int64_t>(sizes), at::kLong);
     owners = at::repeat_interleave(counts);
     present_ = at::arange(*std::ranges::max_element(sizes)) < counts.unsqueeze(1);
@@ -68,13 +67,6 @@ class StackedBags {
   at::Tensor owners;                // the bag of each view
 
  private:
-  static std::vector<std::span<const float>> views_of(const Bags& bags, const ItemRows& rows) {
-    std::vector<std::span<const float>> views;
-    views.reserve(rows.size());
-    for (const std::uint32_t row : rows) views.push_back(bags.views(row));
-    return views;
-  }
-
   at::Tensor present_;  // [bags, most views]
 };
 
@@ -188,10 +180,10 @@ struct ResponseAttention {
 
 }  // namespace
 
-ViewHead fit_attention(const Bags& bags, const Labels& labels, const ItemRows& rows) {
-  const auto classes = static_cast<std::int64_t>(labels.classes);
-  const StackedBags stacked(bags, rows);
-  const at::Tensor truth = labels_at(labels, rows);
+ViewHead fit_attention(const Examples& examples) {
+  const auto classes = static_cast<std::int64_t>(examples.classes);
+  const StackedBags stacked(examples);
+  const at::Tensor truth = targets_of(examples);
   const DetectorSearch search(stacked, std::max(kTriedViews / classes, kJoinedViews));
   std::vector<at::Tensor> directions, responses;
   for (std::int64_t c = 0; c < classes; ++c) {
@@ -200,7 +192,7 @@ ViewHead fit_attention(const Bags& bags, const Labels& labels, const ItemRows& r
     responses.push_back(std::move(detector.responses));
   }
   const ResponseAttention attention(classes);
-  attention.fit(stacked, at::stack(responses, 1), truth, weights_at(labels, rows));
+  attention.fit(stacked, at::stack(responses, 1), truth, weights_of(examples));
 
   const c10::NoGradGuard no_grad;
   const at::Tensor detectors = at::stack(directions, 1);

@@ -17,4 +17,13 @@ std::vector<float> Labels::balancing_weights(const ItemRows& rows) const {
   return weights;
 }
 
+Examples Labels::examples(const Bags& bags, const ItemRows& rows, bool all_views) const {
+  Examples some{.classes = classes, .width = bags.width(), .weights = balancing_weights(rows)};
+  for (const std::uint32_t row : rows) {
+    some.features.push_back(all_views ? bags.views(row) : bags.mean(row));
+    some.targets.push_back(of_items[row]);
+  }
+  return some;
+}
+
 }  // namespace frag::trainer

@@ -7,6 +7,8 @@
 #include <span>
 #include <vector>
 
+#include "trainer/heads/fitting.h"
+
 namespace frag::trainer {
 
 // Numbers of items.
@@ -49,6 +51,8 @@ struct Labels {
 
   // For each row. The classes that occur have equal sums, and the mean is 1.
   std::vector<float> balancing_weights(const ItemRows& rows) const;
+  // With those weights, and with the mean view or all views of each item.
+  Examples examples(const Bags& bags, const ItemRows& rows, bool all_views = false) const;
 };
 
 }  // namespace frag::trainer

@@ -8,18 +8,20 @@
 #include <span>
 #include <vector>
 
-#include "trainer/heads/bags.h"
-#include "trainer/heads/linear_head.h"
+#include "trainer/heads/fitting.h"
 
 namespace frag::trainer {
 
 class Standardised {
  public:
-  // `parts` hold rows of `width` features. `weights` has one per row, with the mean 1; undefined:
-  // all are 1.
+  // `parts` hold rows of `width` features. `weights` has one per row, with the mean 1, and the type
+  // to compute in; undefined: all are 1, in 32 bits.
   Standardised(const std::vector<std::span<const float>>& parts, std::size_t width,
                const at::Tensor& weights = {});
+  // Without rows.
+  Standardised(at::Tensor mean, const at::Tensor& variance);
 
+  const at::Tensor& deviation() const { return deviation_; }
   const at::Tensor& rows() const { return rows_; }
 
   // The layer for the original features that computes standardised x weight + bias. `weight` is
@@ -30,8 +32,8 @@ class Standardised {
   at::Tensor rows_, mean_, deviation_;
 };
 
-at::Tensor labels_at(const Labels& labels, const ItemRows& rows);
-at::Tensor weights_at(const Labels& labels, const ItemRows& rows);
+at::Tensor targets_of(const Examples& examples);
+at::Tensor weights_of(const Examples& examples);
 std::vector<float> floats_in(const at::Tensor& tensor);
 
 }  // namespace frag::trainer

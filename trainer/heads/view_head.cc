@@ -29,16 +29,20 @@ void ViewOutputs::append(const ViewOutputs& more) {
   attention.insert(attention.end(), more.attention.begin(), more.attention.end());
 }
 
-ViewOutputs apply_head(const ViewHead& head, std::span<const float> features) {
-  const std::size_t classes = head.classes.bias.size();
-  const std::size_t width = head.classes.weight.size() / classes;
-  ViewOutputs outputs;
+void LinearHead::apply(std::span<const float> features, std::vector<float>& outputs) const {
+  const std::size_t width = weight.size() / bias.size();
   for (; !features.empty(); features = features.subspan(width)) {
-    const std::span<const float> view = features.first(width);
-    for (std::size_t c = 0; c < classes; ++c)
-      outputs.logits.push_back(output_of(head.classes, c, view));
-    outputs.attention.push_back(attention_of(head.attention, view));
+    for (std::size_t c = 0; c < bias.size(); ++c)
+      outputs.push_back(output_of(*this, c, features.first(width)));
   }
+}
+
+ViewOutputs apply_head(const ViewHead& head, std::span<const float> features) {
+  const std::size_t width = head.classes.weight.size() / head.classes.bias.size();
+  ViewOutputs outputs;
+  head.classes.apply(features, outputs.logits);
+  for (; !features.empty(); features = features.subspan(width))
+    outputs.attention.push_back(attention_of(head.attention, features.first(width)));
   return outputs;
 }
 

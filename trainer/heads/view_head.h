@@ -10,9 +10,16 @@
 #include <span>
 #include <vector>
 
-#include "trainer/heads/linear_head.h"
-
 namespace frag::trainer {
+
+// Its outputs are weight x features + bias.
+struct LinearHead {
+  std::vector<float> weight;  // [outputs, features] row by row
+  std::vector<float> bias;    // [outputs]
+
+  // `features` has whole rows; appends the outputs for each.
+  void apply(std::span<const float> features, std::vector<float>& outputs) const;
+};
 
 // Ilse, Tomczak and Welling, "Attention-based deep multiple instance learning", 2018. A view's
 // attention is score . (tanh(content(features)) * sigmoid(gate(features))).

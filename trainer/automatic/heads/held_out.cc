@@ -22,24 +22,16 @@ std::vector<float> HeldOut::shifts(std::span<const float> scores) const {
 }
 
 // Targets are smoothed as by Platt (1999), so that a few right answers give no certainty.
-HeldOut::Point HeldOut::at(std::span<const float> scores, double factor) const {
+ScaledLoss HeldOut::at(std::span<const float> scores, double factor) const {
   const auto count = static_cast<double>(truth_.size());
-  const double doubt = 1 / (count + 2);
-  Point point;
+  ScaledLoss mean;
   for (std::size_t i = 0; i < truth_.size(); ++i) {
-    const std::span<const float> row = scores.subspan(i * classes_, classes_);
-    const double largest = *std::ranges::max_element(row);
-    double sum = 0, expected = 0, target = (1 - doubt) * row[truth_[i]];
-    for (const double score : row) {
-      const double odds = std::exp(factor * (score - largest));
-      sum += odds;
-      expected += odds * score;
-      target += doubt * score / static_cast<double>(classes_);
-    }
-    point.loss += weights_[i] * (std::log(sum) + factor * (largest - target)) / count;
-    point.slope += weights_[i] * (expected / sum - target) / count;
+    const ScaledLoss one =
+        scaled_loss(scores.subspan(i * classes_, classes_), truth_[i], factor, 1 / (count + 2));
+    mean.loss += weights_[i] * one.loss / count;
+    mean.slope += weights_[i] * one.slope / count;
   }
-  return point;
+  return mean;
 }
 
 // The loss is convex in the factor, so its slope changes sign once.

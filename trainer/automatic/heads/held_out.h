@@ -7,6 +7,7 @@
 #include <span>
 #include <vector>
 
+#include "trainer/evaluation/measures/calibration.h"
 #include "trainer/heads/bags.h"
 
 namespace frag::trainer {
@@ -27,11 +28,7 @@ class HeldOut {
   Scaling scaling(std::span<const float> scores) const;
 
  private:
-  // The loss and its derivative by the factor.
-  struct Point {
-    double loss = 0, slope = 0;
-  };
-  Point at(std::span<const float> scores, double factor) const;
+  ScaledLoss at(std::span<const float> scores, double factor) const;
 
   std::size_t classes_;
   std::vector<std::uint32_t> truth_;

@@ -39,8 +39,9 @@ ItemRows rows_where(const ItemRows& rows, const Test& test) {
 
 ViewHead fit_member(const LearningSet& set, const Member& member, const ItemRows& rows) {
   const Bags& bags = set.scales[member.scale];
-  ViewHead head = member.penalty ? fit_ridge(bags, set.labels, rows, std::array{*member.penalty})[0]
-                                 : fit_attention(bags, set.labels, rows);
+  const Examples examples = set.labels.examples(bags, rows, !member.penalty);
+  ViewHead head = member.penalty ? ViewHead{fit_ridge(examples, std::array{*member.penalty})[0]}
+                                 : fit_attention(examples);
   for (std::size_t c = 0; c < member.shifts.size(); ++c) head.classes.bias[c] += member.shifts[c];
   for (float& number : head.classes.weight) number *= member.factor;
   for (float& number : head.classes.bias) number *= member.factor;
@@ -129,7 +130,10 @@ class Chooser {
   void add_ridge(std::size_t scale) {
     const Bags& bags = set_.scales[scale];
     const auto scores = cross_validate(bags, UINT32_MAX, [&](const ItemRows& rows) {
-      return fit_ridge(bags, set_.labels, rows, kPenalties);
+      std::vector<ViewHead> heads;
+      for (LinearHead& head : fit_ridge(set_.labels.examples(bags, rows), kPenalties))
+        heads.push_back({std::move(head)});
+      return heads;
     });
     std::vector<Tried> all;
     for (std::size_t i = 0; i < kPenalties.size(); ++i)
@@ -148,7 +152,7 @@ class Chooser {
   void add_attention() {
     const Bags& bags = set_.scales[*set_.attended];
     const auto scores = cross_validate(bags, kAttentionFolds, [&](const ItemRows& rows) {
-      return std::vector{fit_attention(bags, set_.labels, rows)};
+      return std::vector{fit_attention(set_.labels.examples(bags, rows, true))};
     });
     tried_.push_back(calibrated({.scale = *set_.attended}, scores[0]));
   }

@@ -15,20 +15,20 @@ std::size_t bin_of(double confidence) {
       std::clamp(place, 0.0, static_cast<double>(kCalibrationBins - 1)));
 }
 
-// The derivative of a row's cross entropy by the inverse temperature: the mean logit under the
-// softmax, minus that of the true class.
-double slope(std::span<const float> logits, std::uint32_t truth, double inverse) {
-  const double largest = *std::max_element(logits.begin(), logits.end());
-  double sum = 0, weighted = 0;
-  for (const float logit : logits) {
-    const double weight = std::exp(inverse * (logit - largest));
-    sum += weight;
-    weighted += weight * logit;
-  }
-  return weighted / sum - logits[truth];
-}
-
 }  // namespace
+
+ScaledLoss scaled_loss(std::span<const float> scores, std::uint32_t truth, double factor,
+                       double doubt) {
+  const double largest = std::ranges::max(scores);
+  double sum = 0, expected = 0, target = (1 - doubt) * scores[truth];
+  for (const double score : scores) {
+    const double odds = std::exp(factor * (score - largest));
+    sum += odds;
+    expected += odds * score;
+    target += doubt * score / static_cast<double>(scores.size());
+  }
+  return {std::log(sum) + factor * (largest - target), expected / sum - target};
+}
 
 double fitted_temperature(std::span<const float> logits, std::size_t classes,
                           std::span<const std::uint32_t> truth) {
@@ -38,7 +38,7 @@ double fitted_temperature(std::span<const float> logits, std::size_t classes,
     const double middle = std::sqrt(low * high);
     double sum = 0;
     for (std::size_t i = 0; i < truth.size(); ++i)
-      sum += slope(logits.subspan(i * classes, classes), truth[i], 1 / middle);
+      sum += scaled_loss(logits.subspan(i * classes, classes), truth[i], 1 / middle).slope;
     (sum > 0 ? low : high) = middle;
   }
   return low;

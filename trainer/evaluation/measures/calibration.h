@@ -31,6 +31,14 @@ struct Calibration {
 // `truth` holds one class number per row. Throws Errc::internal if the numbers of rows differ.
 Calibration calibration(std::span<const std::uint32_t> truth, const Probabilities& probabilities);
 
+// The cross entropy of one row of scores times `factor`, and its derivative by that. The share
+// `doubt` of the target is spread over all classes.
+struct ScaledLoss {
+  double loss = 0, slope = 0;
+};
+ScaledLoss scaled_loss(std::span<const float> scores, std::uint32_t truth, double factor,
+                       double doubt = 0);
+
 // The temperature that gives the lowest cross entropy if logits are divided by it (the same paper),
 // in [1, 100]: below 1, a few easy fragments would make a network certain. `logits` are [n,
 // classes] row by row, of fragments that the network was not trained on.

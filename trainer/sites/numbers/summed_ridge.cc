@@ -5,9 +5,6 @@
 #include <numeric>
 #include <opencv2/core.hpp>
 
-#include "libfrag/base/error.h"
-#include "libfrag/base/stop.h"
-
 namespace frag::trainer {
 namespace {
 
@@ -48,73 +45,54 @@ struct Scatter {
   Matrix within;  // the sum of products of each image's distance from its class's mean
 };
 
-// Scores are 1 / (classes that it knows) + weight x (features - centre).
-struct Fitted {
-  Matrix weight;  // [classes, features of all scales]
-  Matrix centre;  // [1, features]
-  std::vector<bool> knows;
-};
+using ScaleHeads = std::vector<LinearHead>;  // one per scale
 
-// A head for each penalty. The weights of each scale are those that it would have alone.
-std::vector<Fitted> fit_scales(const Scatter& from, const MomentShape& shape,
-                               std::span<const double> penalties) {
-  constexpr double kLeastShare = 0.1, kLeastDeviation = 1e-4;  // as in Standardised
-  Fitted empty{{}, Matrix(1, from.means.cols, 0.0), {}};
-  for (int c = 0; c < from.means.rows; ++c) {
-    empty.knows.push_back(from.counts[c] > 0);
-    if (empty.knows.back()) empty.centre += from.means.row(c) / from.classes();
-  }
+std::vector<double> numbers_in(const Matrix& matrix) {
+  return {matrix.begin(), matrix.end()};
+}
+
+// For each penalty.
+std::vector<ScaleHeads> fit_scales(const Scatter& from, const MomentShape& shape,
+                                   std::span<const double> penalties) {
+  const double known = std::max(1.0, from.classes());
+  Matrix shares(1, from.means.rows);
+  for (int c = 0; c < shares.cols; ++c) shares(c) = from.counts[c] > 0 ? 1 / known : 0;
+  const Matrix centre(shares * from.means);
   Matrix apart(from.means.size(), 0.0);
   for (int c = 0; c < apart.rows; ++c) {
-    if (empty.knows[c]) apart.row(c) = from.means.row(c) - empty.centre;
+    if (shares(c) > 0) apart.row(c) = from.means.row(c) - centre;
   }
-  std::vector<Fitted> heads(penalties.size(), empty);
-  for (Fitted& head : heads) head.weight = Matrix(apart.size(), 0.0);
-  if (from.classes() < 2) return heads;
-  const double per_class = from.images() / from.classes();
+  std::vector<ScaleHeads> heads(penalties.size());
   const int width = static_cast<int>(shape.width);
   for (int first = 0; first < apart.cols; first += width) {
     const cv::Range scale(first, first + width);
-    const Matrix wanted(apart.colRange(scale).t() * per_class);
+    const Matrix wanted(apart.colRange(scale).t() * (from.images() / known));
     const Matrix products(from.within(scale, scale) + wanted * apart.colRange(scale));
-    Matrix deviation;
-    cv::sqrt(cv::max(products.diag() / from.images(), 0.0), deviation);
-    deviation = cv::max(deviation, std::max(kLeastDeviation, kLeastShare * cv::mean(deviation)[0]));
-    for (std::size_t i = 0; i < heads.size(); ++i) {
-      throw_if_stopped();
-      Matrix system = products.clone(), solved;
-      system.diag() += deviation.mul(deviation) * (penalties[i] * width);
-      if (!cv::solve(system, wanted, solved, cv::DECOMP_CHOLESKY))
-        throw Error(Errc::bad_input, "the total does not hold sums of features");
-      cv::transpose(solved, heads[i].weight.colRange(scale));
-    }
+    const ExampleSums sums{std::max(1.0, from.images()), numbers_in(shares),
+                           numbers_in(centre.colRange(scale)), numbers_in(products),
+                           numbers_in(wanted)};
+    for (std::size_t i = 0; LinearHead & head : fit_ridge(sums, penalties))
+      heads[i++].push_back(std::move(head));
   }
   return heads;
 }
 
-// The mean of the heads of these scales.
-Fitted of_scales(Fitted head, const MomentShape& shape, const std::vector<std::size_t>& scales) {
-  const Matrix all = head.weight;
-  head.weight = Matrix(all.size(), 0.0);
+// The mean of the heads of these scales, over the features of all scales.
+LinearHead of_scales(const ScaleHeads& heads, const MomentShape& shape,
+                     const std::vector<std::size_t>& scales) {
+  LinearHead mean{std::vector<float>(shape.classes * shape.features()),
+                  std::vector<float>(shape.classes)};
+  const auto count = static_cast<float>(scales.size());
   for (const std::size_t scale : scales) {
-    const cv::Range range(static_cast<int>(scale * shape.width),
-                          static_cast<int>((scale + 1) * shape.width));
-    head.weight.colRange(range) = all.colRange(range) / static_cast<double>(scales.size());
+    for (std::size_t c = 0; c < shape.classes; ++c) {
+      mean.bias[c] += heads[scale].bias[c] / count;
+      for (std::size_t j = 0; j < shape.width; ++j) {
+        mean.weight[c * shape.features() + scale * shape.width + j] =
+            heads[scale].weight[c * shape.width + j] / count;
+      }
+    }
   }
-  return head;
-}
-
-// Over the features in `range`.
-LinearHead linear_head_of(const Fitted& head, cv::Range range) {
-  const auto known = static_cast<double>(std::ranges::count(head.knows, true));
-  LinearHead linear;
-  for (int c = 0; c < head.weight.rows; ++c) {
-    const Matrix row = head.weight.row(c).colRange(range);
-    for (const double one : row) linear.weight.push_back(static_cast<float>(one));
-    linear.bias.push_back(
-        head.knows[c] ? static_cast<float>(1 / known - row.dot(head.centre.colRange(range))) : -1);
-  }
-  return linear;
+  return mean;
 }
 
 // The squared error of held-out scores after the best common factor, so that a penalty is not
@@ -122,19 +100,23 @@ LinearHead linear_head_of(const Fitted& head, cv::Range range) {
 class HeldOutError {
  public:
   // `totals`: the images of each class in all folds.
-  void add(const Fitted& head, const Scatter& fold, const std::vector<double>& totals) {
-    const auto known = static_cast<double>(std::ranges::count(head.knows, true));
+  void add(const LinearHead& head, const Scatter& fold, const std::vector<double>& totals) {
+    const Matrix weights(cv::Mat(head.weight).reshape(1, fold.means.rows));
+    Matrix bias(fold.means.rows, 1, 0.0), knows = bias.clone();
+    for (int c = 0; c < knows.rows; ++c) knows(c) = knows_class(head, c) ? 1 : 0;
+    const double known = cv::sum(knows)[0];
+    for (int c = 0; c < knows.rows; ++c) bias(c) = knows(c) > 0 ? head.bias[c] - 1 / known : 0;
     double share = 0;
-    for (int c = 0; c < head.weight.rows && known > 1; ++c) {
-      if (!head.knows[c]) continue;
+    for (int c = 0; c < knows.rows && known > 1; ++c) {
+      if (knows(c) == 0) continue;
       const double weight = fold.counts[c] / totals[c];
-      const Matrix scores(head.weight * (fold.means.row(c) - head.centre).t());
+      const Matrix scores(weights * fold.means.row(c).t() + bias);
       share += weight;
       squares_ += weight * scores.dot(scores);
       products_ += weight * (scores(c) - cv::sum(scores)[0] / known);
       targets_ += weight * (1 - 1 / known);
     }
-    if (share > 0) squares_ += share / fold.images() * head.weight.dot(head.weight * fold.within);
+    if (share > 0) squares_ += share / fold.images() * weights.dot(weights * fold.within);
   }
 
   std::optional<double> value() const {
@@ -185,7 +167,7 @@ SummedRidge fit_summed_ridge(const Moments& moments, const RidgeOptions& options
   const MomentShape& shape = moments.shape();
   const Scatter all = without_fold(moments, moments.shape().folds);
   std::vector<RidgeCandidate> candidates = ridge_candidates(shape, options);
-  std::vector<std::vector<Fitted>> by_fold;
+  std::vector<std::vector<ScaleHeads>> by_fold;
   for (std::uint32_t fold = 0; fold < moments.shape().folds; ++fold) {
     by_fold.push_back(fit_scales(without_fold(moments, fold), shape, options.penalties));
     const Scatter held(shape, moments.of_fold(fold));
@@ -196,26 +178,11 @@ SummedRidge fit_summed_ridge(const Moments& moments, const RidgeOptions& options
   SummedRidge ridge{.penalty = options.penalties[best.penalty],
                     .scales = best.scales,
                     .error = best.error.value()};
-  const Fitted last = fit_scales(all, shape, {&ridge.penalty, 1}).front();
-  const int width = static_cast<int>(shape.width);
-  for (const std::size_t scale : best.scales) {
-    const int first = static_cast<int>(scale) * width;
-    ridge.heads.push_back(linear_head_of(last, {first, first + width}));
-  }
-  for (const std::vector<Fitted>& heads : by_fold) {
-    ridge.without_fold.push_back(
-        linear_head_of(of_scales(heads[best.penalty], shape, best.scales), cv::Range::all()));
-  }
+  const ScaleHeads last = fit_scales(all, shape, {&ridge.penalty, 1}).front();
+  for (const std::size_t scale : best.scales) ridge.heads.push_back(last[scale]);
+  for (const std::vector<ScaleHeads>& heads : by_fold)
+    ridge.without_fold.push_back(of_scales(heads[best.penalty], shape, best.scales));
   return ridge;
-}
-
-void add_scores(const LinearHead& head, std::span<const float> features,
-                std::vector<float>& scores) {
-  for (std::size_t c = 0; c < head.bias.size(); ++c) {
-    scores.push_back(static_cast<float>(std::inner_product(features.begin(), features.end(),
-                                                           &head.weight[c * features.size()],
-                                                           double{head.bias[c]})));
-  }
 }
 
 }  // namespace frag::trainer

@@ -11,7 +11,7 @@
 #include <span>
 #include <vector>
 
-#include "trainer/heads/linear_head.h"
+#include "trainer/heads/fitting.h"
 #include "trainer/sites/numbers/moments.h"
 
 namespace frag::trainer {
@@ -45,9 +45,5 @@ inline bool knows_class(const LinearHead& head, std::size_t label) {
   }
   return false;
 }
-
-// Appends the score of each class.
-void add_scores(const LinearHead& head, std::span<const float> features,
-                std::vector<float>& scores);
 
 }  // namespace frag::trainer

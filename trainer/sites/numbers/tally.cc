@@ -7,7 +7,7 @@
 #include <set>
 
 #include "libfrag/base/fields.h"
-#include "trainer/evaluation/measures/probabilities.h"
+#include "trainer/evaluation/measures/calibration.h"
 #include "trainer/evaluation/verdict/verdict.h"
 
 namespace frag::trainer {
@@ -62,15 +62,10 @@ std::int64_t in_loss_units(double loss) {
 
 void add_losses(std::span<const float> logits, std::uint32_t truth, std::span<std::int64_t> row) {
   const TallyRow places(logits.size());
-  const double top = std::ranges::max(logits);
   const double mean = std::reduce(logits.begin(), logits.end(), 0.0) / double(logits.size());
   row[places.margin] += in_loss_units(logits[truth] - mean);
-  for (std::size_t t = 0; t < kTemperatures; ++t) {
-    double odds = 0;
-    for (const float logit : logits) odds += std::exp((logit - top) / temperature_at(t));
-    row[places.losses + t] +=
-        in_loss_units(std::log(odds) + (top - logits[truth]) / temperature_at(t));
-  }
+  for (std::size_t t = 0; t < kTemperatures; ++t)
+    row[places.losses + t] += in_loss_units(scaled_loss(logits, truth, 1 / temperature_at(t)).loss);
 }
 
 std::int64_t items_in(std::span<const std::int64_t> row, std::size_t classes) {

@@ -43,8 +43,8 @@ class ExchangeWork : public SiteWork {
       if (!knows_class(head, item.label)) continue;
       test.truth.push_back(item.label);
       test.groups.push_back(item.group);
-      add_scores(head, features_[i], test.joint);
-      if (!alone.empty()) add_scores(alone[fold], features_[i], test.alone);
+      head.apply(features_[i], test.joint);
+      if (!alone.empty()) alone[fold].apply(features_[i], test.alone);
     }
     return test;
   }

@@ -5,6 +5,8 @@
 
 #include "libfrag/base/note.h"
 #include "trainer/evaluation/measures/calibration.h"
+#include "trainer/evaluation/measures/scores.h"
+#include "trainer/heads/fitting.h"
 #include "trainer/transfer/embedding/embed.h"
 
 namespace frag::trainer {
@@ -26,21 +28,41 @@ void set_head(Network& network, const LinearHead& head) {
   network.set_head(head.weight, head.bias);
 }
 
-LabelledFeatures labelled(std::vector<float> values, const FragmentSet& set) {
-  const auto width = static_cast<std::int64_t>(values.size() / set.size());
-  return {.values = std::move(values), .labels = set.labels(), .width = width};
-}
+struct LabelledFeatures {
+  std::vector<float> values;  // [labels, features] row by row
+  std::vector<std::uint32_t> labels;
+
+  LinearHead fit(std::size_t classes, double decay) const {
+    Examples examples{
+        .classes = classes, .width = values.size() / labels.size(), .targets = labels};
+    for (std::size_t i = 0; i < labels.size(); ++i)
+      examples.features.push_back(std::span(values).subspan(i * examples.width, examples.width));
+    return fit_logistic(examples, decay);
+  }
+
+  std::vector<float> logits(const LinearHead& head) const {
+    std::vector<float> rows;
+    head.apply(values, rows);
+    return rows;
+  }
+
+  HeadScore score(const LinearHead& head) const {
+    const std::vector<float> rows = softmax(logits(head), head.bias.size());
+    const Probabilities answers(rows, head.bias.size());
+    return {cross_entropy(answers, labels), accuracy_of(labels, most_probable(answers))};
+  }
+};
 
 // Keeping features only saves time, so a folder that cannot be written does not end a probe.
 LabelledFeatures features_of(const Encoder& encoder, Network& network, const FragmentSet& set,
                              const Catalog& catalog) {
   try {
     FeatureStore store(encoder.folder(network), catalog);
-    return labelled(kept_features(network, set, store), set);
+    return {kept_features(network, set, store), set.labels()};
   } catch (const Error& error) {
     if (error.code() != Errc::io && error.code() != Errc::not_found) throw;
     print_note(std::string("features are not cached: ") + error.what());
-    return labelled(network.features(set), set);
+    return {network.features(set), set.labels()};
   }
 }
 
@@ -60,12 +82,11 @@ Probe probe(const ProbeRequest& request, Access& access) {
   record_training(card, catalog, training, validation);
   Network network = encoder.network(std::move(card), request.seed);
 
-  const auto classes = static_cast<std::int64_t>(catalog.classes().size());
+  const std::size_t classes = catalog.classes().size();
   const LabelledFeatures features = features_of(encoder, network, fragments, catalog);
   const std::size_t count = features.labels.size();
-  const auto fitted = [&](double decay) { return fit_head(features, classes, decay); };
   if (!validation) {
-    set_head(network, fitted(kUsualDecay));
+    set_head(network, features.fit(classes, kUsualDecay));
     return {std::move(network), count, kUsualDecay};
   }
 
@@ -76,27 +97,27 @@ Probe probe(const ProbeRequest& request, Access& access) {
   double decay = 0;
   HeadScore least{.loss = std::numeric_limits<double>::infinity()};
   for (const double tried : kDecays) {
-    LinearHead head = fitted(tried);
-    const HeadScore reached = score(head, held);
+    LinearHead head = features.fit(classes, tried);
+    const HeadScore reached = held.score(head);
     if (reached.loss >= least.loss) continue;
     best = std::move(head);
     decay = tried;
     least = reached;
   }
   set_head(network, best);
-  network.set_temperature(
-      fitted_temperature(logits_of(best, held), catalog.classes().size(), held.labels));
+  network.set_temperature(fitted_temperature(held.logits(best), classes, held.labels));
   return {std::move(network), count, decay, least};
 }
 
 Network begin_with(const Pretrained& pretrained, ModelCard card, std::uint64_t seed,
                    const FragmentSet& sample) {
   const bool knows_classes = pretrained.has_head_for(card.classes);
-  const auto classes = static_cast<std::int64_t>(card.classes.size());
+  const std::size_t classes = card.classes.size();
   Network network = network_from(pretrained, std::move(card), seed);
   if (knows_classes || network.feature_count() == 0) return network;
   network.pack(Precision::full);
-  set_head(network, fit_head(labelled(network.features(sample), sample), classes, kUsualDecay));
+  const LabelledFeatures features{network.features(sample), sample.labels()};
+  set_head(network, features.fit(classes, kUsualDecay));
   return network;
 }
 

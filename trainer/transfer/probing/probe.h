@@ -9,7 +9,6 @@
 #include <string>
 
 #include "libfrag/fetching/access.h"
-#include "trainer/heads/linear_head.h"
 #include "trainer/network/network.h"
 #include "trainer/transfer/embedding/encoder.h"
 
@@ -21,6 +20,11 @@ struct ProbeRequest {
   std::optional<std::uint64_t> count =
       {};  // fragments; default: as many as there are, at most 3000
   std::uint64_t seed = 1;
+};
+
+// The mean cross entropy, and the share of right classes.
+struct HeadScore {
+  double loss = 0, accuracy = 0;
 };
 
 struct Probe {

@@ -71,7 +71,7 @@ TEST_CASE("ridge regression solves its equations, with fewer or more items than 
   const std::uint32_t count = GENERATE(6U, 60U);
   const LearningSet set = noisy_set({count, count}, {{.strength = 2}});
   const Bags& bags = set.scales[0];
-  const ViewHead head = fit_ridge(bags, set.labels, all_of(set), std::array{0.5})[0];
+  const ViewHead head{fit_ridge(set.labels.examples(bags, all_of(set)), std::array{0.5})[0]};
   // At the minimum, the gradient of the squared errors cancels that of the penalty.
   for (std::size_t feature = 0; feature < kFeatures; feature += 13) {
     double mean = 0, variance = 0, gradient = 0;

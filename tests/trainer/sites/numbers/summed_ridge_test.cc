@@ -43,7 +43,7 @@ Moments moments_of(const std::vector<Example>& some) {
 
 std::size_t answer_of(const LinearHead& head, std::span<const float> features) {
   std::vector<float> scores;
-  add_scores(head, features.first(head.weight.size() / head.bias.size()), scores);
+  head.apply(features.first(head.weight.size() / head.bias.size()), scores);
   return static_cast<std::size_t>(std::ranges::max_element(scores) - scores.begin());
 }
 
@@ -76,7 +76,7 @@ TEST_CASE("for classes of one size, a head is that of ridge regression on standa
       for (const Example& one : all) {
         const auto features = std::span(one.features).subspan(6 * scale, 6);
         std::vector<float> scores;
-        add_scores(head, features, scores);
+        head.apply(features, scores);
         const double residual = scores[1] - (one.label == 1 ? 1.0 : 0.0);
         residuals += residual;
         gradient += residual * features[j];
