@@ -214,7 +214,7 @@ frag_library(weights
 
 frag_library(features O1
   SOURCES features/encoder_folder.cc features/feature_block.cc features/feature_file.cc
-          features/feature_store.cc features/upright_tiles.cc
+          features/feature_cache.cc features/feature_store.cc features/upright_tiles.cc
   USES fetching weights)
 
 frag_library(rounds

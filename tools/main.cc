@@ -35,11 +35,13 @@ int main(int argc, char** argv) {
   frag::add_pack(program);
   frag::add_verify(program);
   frag::add_doctor(program);
+  frag::add_cache(program);
   frag::add_workbench(program);
-  program.group_commands("to begin with", {"workbench", "synth", "doctor"});
+  program.group_commands("to begin with", {"workbench", "synth"});
   program.group_commands("to make a dataset", {"plan", "cut", "split"});
   program.group_commands("to inspect a dataset",
                          {"info", "check", "preview", "report", "diff", "verify"});
   program.group_commands("to export and share", {"sample", "pack", "fetch", "mirror", "sign"});
+  program.group_commands("to look after this machine", {"doctor", "cache"});
   return frag::cli::run_program(program, argc, argv);
 }

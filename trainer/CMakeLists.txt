@@ -159,7 +159,7 @@ if(FRAG_TRAINER)
     transfer/embedding/embed.cc transfer/embedding/encoder.cc transfer/embedding/selection.cc
     transfer/pretrained/checkpoint_names.cc transfer/pretrained/pretrained.cc
     transfer/pretrained/timm.cc transfer/probing/probe.cc viewing/classifier.cc
-    viewing/view_encoder.cc heads/view_head.cc viewing/views.cc)
+    transfer/embedding/feature_keeper.cc heads/view_head.cc viewing/views.cc)
   target_link_libraries(frag_training PUBLIC frag_pages frag_cli frag_learning frag_torch_file
                                              frag_features frag_hub frag_verdict_pages frag_watching
                                              frag_working

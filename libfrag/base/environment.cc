@@ -26,6 +26,7 @@ constexpr EnvironmentVariables kVariables[] = {
      "Proxies of clients, as libcurl reads them"},
     {"no_proxy NO_PROXY", "Hosts that are reached without a proxy, as loopback always is"},
     {"XDG_CACHE_HOME", "Holds the caches of sources and features, in libfrag/ (default: ~/.cache)"},
+    {"FRAG_FEATURES_GIB", "Most GiB in that cache of features (default: 20)"},
     {"XDG_STATE_HOME",
      "Holds what named workers keep between tasks, in fragtrain/ (default: ~/.local/state)"},
     {"HOME", "Holds those two by default, and .aws/ and .netrc"},

@@ -7,6 +7,7 @@
 #include "libfrag/base/digest.h"
 #include "libfrag/base/error.h"
 #include "libfrag/base/file.h"
+#include "libfrag/base/note.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
 #include "libfrag/fetching/file_cache.h"
@@ -25,20 +26,21 @@ Json description_in(const fs::path& folder) {
   return parse_json(read_file(file), file.string());
 }
 
+Json description_of(const Json& facts, std::int64_t width) {
+  Json description{{"format", kFeatureFormat}, {"width", width}};
+  description.update(facts);
+  return description;
+}
+
+std::string digest_of_description(const Json& description) {
+  return sha256_hex(description.dump()).substr(0, kEncoderDigits);
+}
+
 std::string list_encoders(const fs::path& root) {
-  std::set<std::string> lines;
-  std::error_code absent;
-  for (const fs::directory_entry& entry : fs::directory_iterator(root, absent)) {
-    if (!fs::exists(entry.path() / kEncoderFile, absent)) continue;
-    const Json description = description_in(entry);
-    std::string name = json_get<std::string>(description, "name", entry.path().string());
-    for (const char* key : {"input", "channels", "precision"}) {
-      if (description.contains(key))
-        name += std::string("; ") + key + " " + description[key].dump();
-    }
-    lines.insert(printable(entry.path().filename().string() + " (" + name + ")"));
-  }
-  return lines.empty() ? "none" : join(std::vector(lines.begin(), lines.end()), ", ");
+  std::vector<std::string> lines;
+  for (const EncoderFolder& folder : EncoderFolder::all_in(root))
+    lines.push_back(folder.digest() + " (" + folder.title() + ")");
+  return lines.empty() ? "none" : join(lines, ", ");
 }
 
 }  // namespace
@@ -58,9 +60,8 @@ EncoderFolder::EncoderFolder(fs::path root, std::string digest, Json description
 
 EncoderFolder EncoderFolder::create(const fs::path& root, const Json& facts, std::int64_t width,
                                     const std::string& name) {
-  Json description{{"format", kFeatureFormat}, {"width", width}};
-  description.update(facts);
-  const std::string digest = sha256_hex(description.dump()).substr(0, kEncoderDigits);
+  Json description = description_of(facts, width);
+  const std::string digest = digest_of_description(description);
   description["name"] = printable(name);
   EncoderFolder folder(root, digest, std::move(description));
   if (fs::exists(folder.path() / kEncoderFile)) return folder;
@@ -77,6 +78,38 @@ EncoderFolder EncoderFolder::open(const fs::path& root, const std::string& diges
       Errc::not_found,
       root.string() + " has no features of the encoder \"" + printable(digest) +
           "\"; give the digest that `fragtrain embed` prints. It has: " + list_encoders(root));
+}
+
+std::optional<EncoderFolder> EncoderFolder::find(const fs::path& root, const Json& facts,
+                                                 std::int64_t width) {
+  Json description = description_of(facts, width);
+  std::string digest = digest_of_description(description);
+  if (!fs::exists(root / digest / kEncoderFile)) return std::nullopt;
+  return EncoderFolder(root, std::move(digest), std::move(description));
+}
+
+std::vector<EncoderFolder> EncoderFolder::all_in(const fs::path& root) {
+  std::error_code absent;
+  const fs::directory_iterator entries(root, absent);
+  std::vector<EncoderFolder> folders;
+  for (const fs::path& path : std::set<fs::path>(begin(entries), end(entries))) {
+    if (!fs::exists(path / kEncoderFile, absent)) continue;
+    try {
+      folders.push_back({root, path.filename().string(), description_in(path)});
+    } catch (const Error& error) {
+      print_note(path.string() + " is left alone: " + error.what());
+    }
+  }
+  return folders;
+}
+
+std::string EncoderFolder::title() const {
+  auto name = json_get_or<std::string>(description_, "name", "", path().string());
+  for (const char* key : {"input", "channels", "precision"}) {
+    if (description_.contains(key))
+      name += std::string("; ") + key + " " + description_[key].dump();
+  }
+  return printable(name);
 }
 
 FileLock EncoderFolder::lock() const {

@@ -5,7 +5,9 @@
 
 #include <cstdint>
 #include <filesystem>
+#include <optional>
 #include <string>
+#include <vector>
 
 #include "libfrag/base/file_lock.h"
 #include "libfrag/base/json.h"
@@ -24,6 +26,14 @@ class EncoderFolder {
   // Errc::not_found lists the encoders in `root`.
   static EncoderFolder open(const std::filesystem::path& root, const std::string& digest);
 
+  // As create(), but only if it exists.
+  static std::optional<EncoderFolder> find(const std::filesystem::path& root, const Json& facts,
+                                           std::int64_t width);
+  // By digest. One that cannot be read gives a note.
+  static std::vector<EncoderFolder> all_in(const std::filesystem::path& root);
+
+  // Its name and input, for people.
+  std::string title() const;
   std::filesystem::path path() const { return root_ / digest_; }
   const std::string& digest() const { return digest_; }     // 16 hexadecimal digits
   std::int64_t width() const { return width_; }             // features per fragment

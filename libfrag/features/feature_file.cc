@@ -3,6 +3,11 @@
 
 #include <utility>
 
+#include <fcntl.h>
+#include <sys/stat.h>
+
+#include <array>
+
 #include "libfrag/base/error.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/note.h"
@@ -20,7 +25,17 @@ FeatureBlock read_feature_file(const EncoderFolder& folder, const std::string& n
                                FeatureDamage damage) {
   const std::filesystem::path file = feature_file_of(folder, name);
   if (!std::filesystem::exists(file)) return {};
-  auto block = parse_feature_block(read_file(file), folder.width(), folder.digest() + name);
+  // For trim_features(), also if the file system does not record reading.
+  const std::array<timespec, 2> used{{{0, UTIME_NOW}, {0, UTIME_OMIT}}};
+  ::utimensat(AT_FDCWD, file.c_str(), used.data(), 0);
+  std::string bytes;
+  try {
+    bytes = read_file(file);
+  } catch (const Error& error) {
+    if (error.code() != Errc::not_found) throw;
+    return {};  // another program has just trimmed the folder
+  }
+  auto block = parse_feature_block(std::move(bytes), folder.width(), folder.digest() + name);
   if (block) return std::move(*block);
   if (damage == FeatureDamage::noted)
     print_note(file.string() + " is damaged, so its features count as missing");

@@ -23,26 +23,43 @@ std::string text_of_tiling(const Catalog& catalog) {
 
 }  // namespace
 
-FeatureStore::FeatureStore(EncoderFolder folder, const Catalog& catalog, Damage damage)
-    : folder_(std::move(folder)),
-      catalog_(catalog),
-      damage_(damage),
-      tiling_(text_of_tiling(catalog)) {}
+std::string pixels_key(const Source& source) {
+  return Json{source.pixels, source.width, source.height, source.channels, source.bits}.dump();
+}
 
-std::span<const float> FeatureStore::find(FragmentId id) {
-  const std::int64_t number = move_to(id);
-  const auto found = block_.find(number);
+FragmentPlaces::FragmentPlaces(const Catalog& catalog)
+    : catalog_(catalog), tiling_(text_of_tiling(catalog)) {}
+
+FeaturePlace FragmentPlaces::operator()(FragmentId id) {
+  if (id < first_ || id >= end_) {
+    const Source source = catalog_.sources()[catalog_.locate(id).source];
+    series_ = xxh3_128_hex(pixels_key(source) + tiling_);
+    first_ = source.first_fragment;
+    end_ = first_ + source.fragments;
+  }
+  return {series_, static_cast<std::int64_t>(id - first_)};
+}
+
+FeatureStore::FeatureStore(EncoderFolder folder, Damage damage, std::optional<EncoderFolder> twin)
+    : folder_(std::move(folder)), damage_(damage), twin_(std::move(twin)) {}
+
+std::span<const float> FeatureStore::find(const FeaturePlace& place) {
+  move_to(place);
+  if (auto row = of_twin_.extract(place.number))
+    changed_ = block_.insert(std::move(row)).inserted || changed_;
+  const auto found = block_.find(place.number);
   return found == block_.end() ? std::span<const float>() : found->second;
 }
 
-std::vector<float> FeatureStore::read(std::span<const FragmentId> ids) {
+std::vector<float> FeatureStore::read(const Catalog& catalog, std::span<const FragmentId> ids) {
+  FragmentPlaces place_of(catalog);
   std::vector<std::size_t> order(ids.size());
   std::iota(order.begin(), order.end(), 0);
   std::ranges::sort(order, {}, [&](std::size_t i) { return ids[i]; });
   const auto width = static_cast<std::size_t>(folder_.width());
   std::vector<float> rows(ids.size() * width);
   for (const std::size_t i : order) {
-    const std::span<const float> row = find(ids[i]);
+    const std::span<const float> row = find(place_of(ids[i]));
     if (row.empty()) {
       throw Error(Errc::not_found,
                   "the features of fragment " + std::to_string(ids[i]) + " are not in " +
@@ -54,9 +71,9 @@ std::vector<float> FeatureStore::read(std::span<const FragmentId> ids) {
   return rows;
 }
 
-void FeatureStore::add(FragmentId id, std::span<const float> features) {
-  const std::int64_t number = move_to(id);
-  block_[number].assign(features.begin(), features.end());
+void FeatureStore::add(const FeaturePlace& place, std::span<const float> features) {
+  move_to(place);
+  block_[place.number].assign(features.begin(), features.end());
   changed_ = true;
 }
 
@@ -64,20 +81,14 @@ void FeatureStore::flush() {
   if (std::exchange(changed_, false)) write_feature_file(folder_, name_, block_);
 }
 
-std::int64_t FeatureStore::move_to(FragmentId id) {
-  if (id < first_ || id >= end_) {
-    flush();
-    const Source source = catalog_.sources()[catalog_.locate(id).source];
-    const std::uint64_t block = (id - source.first_fragment) / kBlock;
-    const Json pixels{source.pixels, source.width, source.height, source.channels, source.bits};
-    name_ = xxh3_128_hex(pixels.dump() + tiling_) + "-" + std::to_string(block);
-    end_ = 0;  // if reading fails
-    block_ = read_feature_file(folder_, name_, damage_);
-    first_of_source_ = source.first_fragment;
-    first_ = first_of_source_ + block * kBlock;
-    end_ = std::min(first_ + kBlock, first_of_source_ + source.fragments);
-  }
-  return static_cast<std::int64_t>(id - first_of_source_);
+void FeatureStore::move_to(const FeaturePlace& place) {
+  std::string name = place.series + "-" + std::to_string(place.number / kBlock);
+  if (name == name_) return;
+  flush();
+  name_.clear();  // if reading fails
+  block_ = read_feature_file(folder_, name, damage_);
+  if (twin_) of_twin_ = read_feature_file(*twin_, name, Damage::unsaid);
+  name_ = std::move(name);
 }
 
 }  // namespace frag

@@ -1,55 +1,77 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The kept features of a dataset's fragments, by id. They belong to the pixels of a source and its
-// tiling, so datasets that share a source share its features.
+// Kept features, by source and view. They belong to the pixels of a source and to a grid on it, so
+// datasets that share a source share its features.
 //
-// It holds one block in memory, so ask in ascending order of ids. One thread at a time; any number
-// of processes may share the folder.
+// A store holds one block in memory, so ask for neighbours together. One thread at a time; any
+// number of processes may share the folder.
 #pragma once
 
+#include <cstdint>
+#include <optional>
 #include <span>
 #include <string>
+#include <vector>
 
 #include "libfrag/dataset/catalog.h"
 #include "libfrag/features/feature_file.h"
 
 namespace frag {
 
+struct FeaturePlace {
+  std::string series;       // a digest of a source's pixels and of the grid
+  std::int64_t number = 0;  // of the tile in that grid
+};
+
+// What identifies the pixels of a source.
+std::string pixels_key(const Source& source);
+
+// The places of a dataset's fragments.
+class FragmentPlaces {
+ public:
+  // `catalog` must outlive it.
+  explicit FragmentPlaces(const Catalog& catalog);
+  // Errc::not_found for an id that the dataset lacks.
+  FeaturePlace operator()(FragmentId id);
+
+ private:
+  const Catalog& catalog_;
+  const std::string tiling_;        // what decides the fragments of a source, apart from its pixels
+  FragmentId first_ = 0, end_ = 0;  // of the last source
+  std::string series_;              // the same
+};
+
 class FeatureStore {
  public:
-  static constexpr std::uint64_t kBlock = 1024;  // ids per file
+  static constexpr std::int64_t kBlock = 1024;  // numbers per file
 
   using Damage = FeatureDamage;
 
-  // `catalog` must outlive it.
-  FeatureStore(EncoderFolder folder, const Catalog& catalog, Damage damage = Damage::noted);
+  // `twin` is another folder of the same network. What is found only there is copied.
+  explicit FeatureStore(EncoderFolder folder, Damage damage = Damage::noted,
+                        std::optional<EncoderFolder> twin = {});
 
   const EncoderFolder& folder() const { return folder_; }
 
-  // Empty if they are not kept; a damaged file counts as absent. Valid until the next
-  // call. Errc::not_found for an id that the dataset lacks.
-  std::span<const float> find(FragmentId id);
-
-  // The rows of these ids, in any order, one after the other. Errc::not_found if one is not kept.
-  std::vector<float> read(std::span<const FragmentId> ids);
+  // Empty if they are not kept; a damaged file counts as absent. Valid until the next call.
+  std::span<const float> find(const FeaturePlace& place);
+  // The rows of these fragments, in any order, one after the other. Errc::not_found if one is not
+  // kept.
+  std::vector<float> read(const Catalog& catalog, std::span<const FragmentId> ids);
 
   // Writes when it moves to another block, and in flush(). Errc::io.
-  void add(FragmentId id, std::span<const float> features);
+  void add(const FeaturePlace& place, std::span<const float> features);
   void flush();
 
  private:
-  // Returns the fragment's number within its source.
-  std::int64_t move_to(FragmentId id);
+  void move_to(const FeaturePlace& place);
 
   const EncoderFolder folder_;
-  const Catalog& catalog_;
   const Damage damage_;
-  const std::string tiling_;  // what decides the fragments of a source, apart from its pixels
+  const std::optional<EncoderFolder> twin_;
 
-  FragmentId first_ = 0, end_ = 0;  // of the block in memory
-  FragmentId first_of_source_ = 0;
-  std::string name_;  // of its file, without folders and extension
-  FeatureBlock block_;
+  std::string name_;  // of the block in memory: its file, without folders and extension
+  FeatureBlock block_, of_twin_;
   bool changed_ = false;
 };
 

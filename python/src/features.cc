@@ -34,11 +34,12 @@ class KeptFeatures {
     const Catalog& catalog = dataset_->catalog();
     if (!split.empty() && catalog.sources().split(source) != split)
       return array_of(std::vector<FragmentId>());
-    FeatureStore store(folder_, catalog);
+    FeatureStore store(folder_);
+    FragmentPlaces place_of(catalog);
     std::vector<FragmentId> kept;
     const FragmentId first = catalog.sources().first_fragment(source);
     for (FragmentId id = first; id < first + catalog.sources().fragments(source); ++id) {
-      if (catalog.class_of(id) && !store.find(id).empty()) kept.push_back(id);
+      if (catalog.class_of(id) && !store.find(place_of(id)).empty()) kept.push_back(id);
     }
     return array_of(kept);
   }
@@ -51,7 +52,7 @@ class KeptFeatures {
                   .shape = {static_cast<py::ssize_t>(wanted.size()), folder_.width()}};
     {
       const py::gil_scoped_release release;
-      const std::vector<float> rows = FeatureStore(folder_, dataset_->catalog()).read(wanted);
+      const std::vector<float> rows = FeatureStore(folder_).read(dataset_->catalog(), wanted);
       memory.bytes = std::make_unique<std::uint8_t[]>(rows.size() * sizeof(float));
       std::ranges::copy(std::as_bytes(std::span(rows)),
                         reinterpret_cast<std::byte*>(memory.bytes.get()));

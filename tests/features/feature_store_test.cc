@@ -1,11 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "libfrag/features/feature_store.h"
 
+#include <fcntl.h>
+#include <sys/stat.h>
+
+#include <array>
 #include <catch2/catch.hpp>
 #include <filesystem>
 
 #include "libfrag/base/file.h"
 #include "libfrag/cutting/cut.h"
+#include "libfrag/features/feature_cache.h"
 #include "libfrag/fetching/access.h"
 #include "tests/support/support.h"
 
@@ -38,11 +43,12 @@ struct KeptInFolder {
     return open_access({(dir / name).string()});
   }
 
-  FeatureStore store() const { return {folder, access->catalog()}; }
+  FeatureStore store() const { return FeatureStore(folder); }
+  FeaturePlace at(FragmentId id) const { return FragmentPlaces(access->catalog())(id); }
 
   void keep(const std::vector<FragmentId>& ids) const {
     FeatureStore writer = store();
-    for (const FragmentId id : ids) writer.add(id, row_of(id));
+    for (const FragmentId id : ids) writer.add(at(id), row_of(id));
     writer.flush();
   }
 };
@@ -56,28 +62,62 @@ TEST_CASE_METHOD(KeptInFolder, "features come back by id, across blocks and sour
   const std::vector<FragmentId> wanted{second, FeatureStore::kBlock, 0, second};
   std::vector<float> expected;
   for (const FragmentId id : wanted) std::ranges::copy(row_of(id), std::back_inserter(expected));
-  CHECK(store().read(wanted) == expected);
-  CHECK(store().find(1).empty());
+  CHECK(store().read(access->catalog(), wanted) == expected);
+  CHECK(store().find(at(1)).empty());
   CHECK(test::error_of([&] {
-          store().read(std::vector<FragmentId>{0, 1});
+          store().read(access->catalog(), std::vector<FragmentId>{0, 1});
         }).code() == Errc::not_found);
-  CHECK(test::error_of([&] { store().find(2 * second); }).code() == Errc::not_found);
+  CHECK(test::error_of([&] { at(2 * second); }).code() == Errc::not_found);
 }
 
 TEST_CASE_METHOD(KeptInFolder, "two writers of one block keep each other's features") {
   FeatureStore first = store();
-  first.add(1, row_of(1));
+  first.add(at(1), row_of(1));
   keep({2});
   first.flush();
-  CHECK(store().read(std::vector<FragmentId>{1, 2}) == std::vector<float>{1, 0.5F, 2, 0.5F});
+  CHECK(store().read(access->catalog(), std::vector<FragmentId>{1, 2}) ==
+        std::vector<float>{1, 0.5F, 2, 0.5F});
 }
 
 TEST_CASE_METHOD(KeptInFolder, "another tiling or encoder does not find the features") {
   keep({0});
-  CHECK_FALSE(FeatureStore(folder, cut_with("same", 4)->catalog()).find(0).empty());
-  CHECK(FeatureStore(folder, cut_with("other", 5)->catalog()).find(0).empty());
+  CHECK_FALSE(store().find(FragmentPlaces(cut_with("same", 4)->catalog())(0)).empty());
+  CHECK(store().find(FragmentPlaces(cut_with("other", 5)->catalog())(0)).empty());
   const auto other = EncoderFolder::create(dir / "features", {{"weights", "b"}}, 2, "one");
-  CHECK(FeatureStore(other, access->catalog()).find(0).empty());
+  CHECK(FeatureStore(other).find(at(0)).empty());
+}
+
+TEST_CASE_METHOD(KeptInFolder, "features of a twin are copied when they are asked for") {
+  keep({0, 1});
+  CHECK_FALSE(EncoderFolder::find(dir / "features", {{"layers", "a"}}, 2));
+  const auto other = EncoderFolder::create(dir / "features", {{"layers", "a"}}, 2, "one");
+  FeatureStore copying(other, FeatureDamage::noted,
+                       EncoderFolder::find(dir / "features", {{"weights", "a"}}, 2));
+  CHECK(copying.find(at(1)).size() == 2);
+  copying.flush();
+  CHECK(FeatureStore(other).read(access->catalog(), std::vector<FragmentId>{1}) == row_of(1));
+  CHECK(FeatureStore(other).find(at(0)).empty());
+}
+
+TEST_CASE_METHOD(KeptInFolder,
+                 "trimming removes what was not used for longest, and only features") {
+  const FragmentId second = access->catalog().sources().first_fragment(1);
+  keep({0, FeatureStore::kBlock, second});
+  write_file_atomic(dir / "features/mine.safetensors", "of a user");
+  for (const auto& entry : std::filesystem::recursive_directory_iterator(dir / "features")) {
+    const std::array<timespec, 2> long_ago{{{1000, 0}, {1000, 0}}};
+    ::utimensat(AT_FDCWD, entry.path().c_str(), long_ago.data(), 0);
+  }
+  const std::uint64_t bytes = cached_encoders(dir / "features").at(0).bytes;
+  const auto later = std::chrono::system_clock::time_point::max();
+  CHECK(trim_features(dir / "features", bytes, later) == 0);
+  CHECK_FALSE(store().find(at(second)).empty());
+  CHECK(trim_features(dir / "features", bytes - 1, later) == bytes / 3);
+  CHECK(trim_features(dir / "features", 0, std::chrono::system_clock::from_time_t(2000)) ==
+        bytes / 3);
+  CHECK_FALSE(store().find(at(second)).empty());
+  CHECK(trim_features(dir / "features", 0, later) == bytes / 3);
+  CHECK(std::filesystem::exists(dir / "features/mine.safetensors"));
 }
 
 TEST_CASE_METHOD(KeptInFolder, "an unknown encoder is refused with a list of the known ones") {

@@ -46,11 +46,11 @@ std::vector<std::uint64_t> upright_fragments(const Catalog& catalog, std::uint32
 class ItemEmbedder {
  public:
   ItemEmbedder(const SourceStore& store, const Items& items, const std::vector<ViewScale>& scales,
-               const Network& network, ViewEncoder& encoder)
+               const Network& network, FeatureKeeper& keeper)
       : store_(store),
         items_(items.all),
         scales_(scales),
-        encoder_(encoder),
+        keeper_(keeper),
         shape_(network.input()),
         sampled_(sampled_items(items)) {
     for (const ViewScale& scale : scales) {
@@ -90,8 +90,9 @@ class ItemEmbedder {
     for (std::size_t from = 0; from < items_.size(); from += kOwnFragmentsAtOnce) {
       FragmentSet set(shape_);
       for (std::size_t i = from; i < std::min(from + kOwnFragmentsAtOnce, items_.size()); ++i)
-        set.add(renderer.render(items_[i].fragment), items_[i].label, items_[i].sources.front());
-      const std::vector<float> features = encoder_.features(set);
+        set.add(renderer.render(items_[i].fragment), items_[i].label, items_[i].sources.front(),
+                items_[i].fragment);
+      const std::vector<float> features = keeper_.of_fragments(set, store_.catalog());
       for (std::size_t i = 0; i < set.size(); ++i) {
         bags.add(std::span(features).subspan(i * bags.width(), bags.width()));
         if (sampled_[from + i]) result_.samples.front().add(set, i);
@@ -107,23 +108,31 @@ class ItemEmbedder {
                  std::vector<std::vector<float>>& bags) {
     const Tiling& fragments = store_.catalog().tiling(source);
     const std::vector<std::uint64_t> kept = upright_fragments(store_.catalog(), source);
+    const std::string key = pixels_key(store_.catalog().sources()[source]);
     for (std::size_t s = 0; s < scales_.size(); ++s) {
       const Tiling grid = view_grid(fragments.width(), fragments.height(), scales_[s].tile);
       const auto tiles = some_tiles(tiles_within(grid, fragments, kept), scales_[s].most);
-      const auto take = [&](const FragmentSet& views, std::span<const float> features) {
+      const std::string series = series_of_views(key, scales_[s]);
+      const auto render = [&](std::span<const std::uint64_t> some) {
+        FragmentSet views(result_.samples[s].shape());
+        for (const std::uint64_t tile : some)
+          views.add(render_view(pixels, grid, tile, scales_[s]), items_[item].label, source);
+        return views;
+      };
+      const auto take = [&](std::span<const std::uint64_t> some, const FragmentSet& views) {
         if (bags[s].empty() && s == 0)
           std::ranges::copy(views.moments(), std::back_inserter(result_.moments));
         if (bags[s].empty() && sampled_[item]) result_.samples[s].add(views, item % views.size());
-        std::ranges::copy(features, std::back_inserter(bags[s]));
+        std::ranges::copy(keeper_.of_views(views, series, some), std::back_inserter(bags[s]));
       };
-      encoder_.encode({pixels, grid, tiles, scales_[s], items_[item].label, source}, take);
+      in_batches(tiles, render, take);
     }
   }
 
   const SourceStore& store_;
   const std::vector<Item>& items_;
   const std::vector<ViewScale>& scales_;
-  ViewEncoder& encoder_;
+  FeatureKeeper& keeper_;
   const InputShape shape_;
   const std::vector<bool> sampled_;
   ItemFeatures result_;
@@ -133,9 +142,12 @@ class ItemEmbedder {
 
 ItemFeatures embed_items(const SourceStore& store, const Items& items,
                          const std::vector<ViewScale>& scales, const Network& network,
-                         ViewEncoder& encoder) {
-  ItemEmbedder embedder(store, items, scales, network, encoder);
-  return items.unit == Unit::fragment ? embedder.of_fragments() : embedder.of_images();
+                         FeatureKeeper& keeper) {
+  ItemEmbedder embedder(store, items, scales, network, keeper);
+  ItemFeatures features =
+      items.unit == Unit::fragment ? embedder.of_fragments() : embedder.of_images();
+  keeper.finish();
+  return features;
 }
 
 }  // namespace frag::trainer

@@ -8,7 +8,7 @@
 #include "libfrag/dataset/source_store.h"
 #include "trainer/automatic/items.h"
 #include "trainer/heads/bags.h"
-#include "trainer/viewing/view_encoder.h"
+#include "trainer/transfer/embedding/feature_keeper.h"
 
 namespace frag::trainer {
 
@@ -18,10 +18,10 @@ struct ItemFeatures {
   std::vector<float> moments;        // as in Trial
 };
 
-// `network` is that of `encoder`. Items of Unit::fragment have one scale, which is themselves.
-// Shows progress. Errors as read_source() and ViewEncoder::encode().
+// `network` is that of `keeper`. Items of Unit::fragment have one scale, which is themselves.
+// Shows progress. Errors as read_source() and FeatureKeeper.
 ItemFeatures embed_items(const SourceStore& store, const Items& items,
                          const std::vector<ViewScale>& scales, const Network& network,
-                         ViewEncoder& encoder);
+                         FeatureKeeper& keeper);
 
 }  // namespace frag::trainer

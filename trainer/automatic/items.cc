@@ -7,7 +7,6 @@
 #include <set>
 
 #include "libfrag/base/error.h"
-#include "libfrag/base/scattered.h"
 #include "libfrag/base/text.h"
 #include "libfrag/split/assign.h"
 #include "trainer/evaluation/verdict/findings.h"
@@ -29,10 +28,14 @@ std::vector<std::uint64_t> even_shares(const std::vector<std::uint64_t>& limits,
   return shares;
 }
 
+// Steps of the golden ratio spread the fragments. A smaller count takes the first of them, so their
+// features stay useful when another image is added.
 void add_fragments(const ItemSources& from, const ClassRun& run, std::uint64_t count,
                    Items& items) {
   const std::uint32_t source = from.catalog.source_of(run.first);
-  for (const std::uint64_t k : scattered(run.count, count)) {
+  std::uint64_t step = run.count * 618 / 1000;
+  while (std::gcd(step, run.count) != 1) ++step;
+  for (std::uint64_t k = run.count / 2; count-- > 0; k = (k + step) % run.count) {
     items.all.push_back({.sources = {source},
                          .fragment = run.first + (run.bits ? run.bits->select(k) : k),
                          .label = run.class_number,

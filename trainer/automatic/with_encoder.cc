@@ -53,17 +53,15 @@ std::string group_expression(const Recipe& recipe) {
 
 class EncoderLearner {
  public:
-  EncoderLearner(Network network, const EncoderTask& task, Choices& choices)
-      : network_(std::move(network)), task_(task), choices_(choices) {}
+  EncoderLearner(Network network, FeatureHome home, const EncoderTask& task, Choices& choices)
+      : network_(std::move(network)), home_(std::move(home)), task_(task), choices_(choices) {}
 
   Learned run() && {
     plan();
     items_.folds =
         folds_of(items_, items_.all.size() <= kFewItems ? kFoldsOfFew : kFoldsOfMany, task_.seed);
-    const Precision precision =
-        network_.card().mixed_precision ? Precision::mixed : Precision::full;
-    ViewEncoder encoder(network_, folder_for_views(network_, precision, task_.features));
-    ItemFeatures features = embed_items(task_.dataset, items_, budget_.scales, network_, encoder);
+    FeatureKeeper keeper(network_, home_);
+    ItemFeatures features = embed_items(task_.dataset, items_, budget_.scales, network_, keeper);
     const LearningSet set = learning_set(std::move(features.scales));
 
     ItemRows all(items_.all.size());
@@ -159,6 +157,7 @@ class EncoderLearner {
   }
 
   Network network_;
+  const FeatureHome home_;
   const EncoderTask& task_;
   Choices& choices_;
   Items items_;
@@ -170,8 +169,11 @@ class EncoderLearner {
 Learned learn_with_encoder(std::unique_ptr<Encoder> encoder, const EncoderTask& task,
                            Choices& choices) {
   Network network = network_for(*encoder, task);
+  // Under its layers, where `eval` of the classifier looks too.
+  FeatureHome home = encoder->home(network);
+  std::swap(home.facts, home.twin);
   encoder.reset();  // frees a copy of the weights
-  return EncoderLearner(std::move(network), task, choices).run();
+  return EncoderLearner(std::move(network), std::move(home), task, choices).run();
 }
 
 }  // namespace frag::trainer

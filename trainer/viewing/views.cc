@@ -5,7 +5,9 @@
 #include <array>
 #include <numeric>
 
+#include "libfrag/base/digest.h"
 #include "libfrag/base/scattered.h"
+#include "libfrag/image/bicubic.h"
 
 namespace frag::trainer {
 namespace {
@@ -81,6 +83,22 @@ TileView view_of_tile(const Tiling& grid, std::uint64_t number, bool turned) {
   for (std::int64_t turn = 0; turn < turns; ++turn)
     frame = {frame.y, -frame.x - frame.width * kSubpixel, frame.height, frame.width};
   return {make_angle(turns * 90'000), frame};
+}
+
+Image render_view(const DecodedSource& pixels, const Tiling& grid, std::uint64_t number,
+                  const ViewScale& scale) {
+  // A slide is not read at full resolution for a view of all of it.
+  constexpr std::int64_t kOverviewEdge = 2048;
+  return resize_bicubic(
+      scale.tile == 0 && pixels.by_region
+          ? pixels.by_region->overview(kOverviewEdge)
+          : FragmentRenderer::render(pixels, view_of_tile(grid, number, scale.turned)),
+      scale.input, scale.input);
+}
+
+std::string series_of_views(const std::string& pixels, const ViewScale& scale) {
+  return xxh3_128_hex(
+      pixels + Json{"views", kRendererVersion, scale.tile, scale.input, scale.turned}.dump());
 }
 
 }  // namespace frag::trainer

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstdint>
+#include <future>
 #include <span>
 #include <vector>
 
@@ -27,5 +28,28 @@ std::vector<std::uint64_t> some_tiles(std::span<const std::uint64_t> tiles, std:
 
 // If `turned`, tile number k is rotated counter-clockwise by k quarter turns.
 TileView view_of_tile(const Tiling& grid, std::uint64_t number, bool turned);
+
+// The same tile as pixels, resized for that scale. Errc::bad_input for damaged pixels.
+Image render_view(const DecodedSource& pixels, const Tiling& grid, std::uint64_t number,
+                  const ViewScale& scale);
+
+// The series in a FeatureStore of those views, for a source with that pixels_key().
+std::string series_of_views(const std::string& pixels, const ViewScale& scale);
+
+// Calls take(some, render(some)) for the tiles, some at a time and in order, while another thread
+// renders the next ones.
+template <class Render, class Take>
+void in_batches(std::span<const std::uint64_t> tiles, const Render& render, const Take& take) {
+  constexpr std::size_t kAtOnce = 64;
+  const auto first = [&] { return tiles.first(std::min(kAtOnce, tiles.size())); };
+  auto next = std::async(std::launch::deferred, render, first());
+  while (!tiles.empty()) {
+    const auto rendered = next.get();
+    const std::span<const std::uint64_t> some = first();
+    tiles = tiles.subspan(some.size());
+    if (!tiles.empty()) next = std::async(std::launch::async, render, first());
+    take(some, rendered);
+  }
+}
 
 }  // namespace frag::trainer

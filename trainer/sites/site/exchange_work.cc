@@ -59,9 +59,9 @@ class ExchangeWork : public SiteWork {
     if (scales.empty() || network.feature_count() == 0)
       throw Error(Errc::bad_input, what + " has no views or no features");
     network.pack(Precision::full);
-    ViewEncoder encoder(network, folder_for_views(network, Precision::full, scene_.features));
+    FeatureKeeper keeper(network, home_of_layers(network, false, scene_.features));
     const ItemFeatures bags =
-        embed_items(*scene_.data.prepared().folder, items_, scales, network, encoder);
+        embed_items(*scene_.data.prepared().folder, items_, scales, network, keeper);
     features_.assign(items_.all.size(), {});
     for (std::size_t i = 0; i < features_.size(); ++i) {
       for (const Bags& scale : bags.scales)

@@ -5,7 +5,6 @@
 
 #include <cstdint>
 
-#include "libfrag/features/feature_store.h"
 #include "libfrag/fetching/access.h"
 #include "trainer/transfer/embedding/encoder.h"
 #include "trainer/transfer/embedding/selection.h"
@@ -28,9 +27,5 @@ ModelCard card_for(const Encoder& encoder, Access& access);
 // Keeps its results every few seconds, and when it is stopped. Errors of Encoder, Selection,
 // Access::read and FeatureStore.
 Embedded embed(const EncoderRequest& request, const SelectionRequest& selected, Access& access);
-
-// The features of fragments of the store's dataset, as Network::features() gives them. Computes and
-// keeps those that the store lacks.
-std::vector<float> kept_features(Network& network, const FragmentSet& set, FeatureStore& store);
 
 }  // namespace frag::trainer

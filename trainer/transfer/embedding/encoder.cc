@@ -3,8 +3,6 @@
 
 #include <utility>
 
-#include "trainer/settings/feature_facts.h"
-
 namespace frag::trainer {
 
 Pretrained read_encoder(const EncoderRequest& request) {
@@ -31,14 +29,13 @@ Network Encoder::network(ModelCard card, std::uint64_t seed) const {
   return network;
 }
 
-EncoderFolder Encoder::folder(const Network& network) const {
+FeatureHome Encoder::home(const Network& network) const {
   const ModelCard& card = network.card();
   Json facts = facts_of_features(card, card.mixed_precision);
   facts["weights"] = pretrained_.digest;
   facts["std_of_weights"] = pretrained_.deviation;  // a grey network's first layer depends on each
-  const std::filesystem::path root = request_.features;
-  return EncoderFolder::create(root.empty() ? usual_features_folder() : root, facts,
-                               network.feature_count(), request_.from);
+  return {request_.features, facts, request_.from,
+          home_of_layers(network, card.mixed_precision, "").facts};
 }
 
 }  // namespace frag::trainer

@@ -7,7 +7,7 @@
 #include <optional>
 #include <string>
 
-#include "libfrag/features/encoder_folder.h"
+#include "trainer/transfer/embedding/feature_keeper.h"
 #include "trainer/transfer/pretrained/pretrained.h"
 
 namespace frag::trainer {
@@ -40,8 +40,8 @@ class Encoder {
   // no features.
   Network network(ModelCard card, std::uint64_t seed) const;
 
-  // For a card of such a network. Throws Errc::io.
-  EncoderFolder folder(const Network& network) const;
+  // For such a network, by the file of its weights. Its twin is home_of_layers().
+  FeatureHome home(const Network& network) const;
 
  private:
   const EncoderRequest request_;

@@ -3,11 +3,13 @@
 
 #include <limits>
 
-#include "libfrag/base/note.h"
+#include <algorithm>
+#include <numeric>
+
+#include "libfrag/base/progress.h"
 #include "trainer/evaluation/measures/calibration.h"
 #include "trainer/evaluation/measures/scores.h"
 #include "trainer/heads/fitting.h"
-#include "trainer/transfer/embedding/embed.h"
 
 namespace frag::trainer {
 namespace {
@@ -53,17 +55,24 @@ struct LabelledFeatures {
   }
 };
 
-// Keeping features only saves time, so a folder that cannot be written does not end a probe.
-LabelledFeatures features_of(const Encoder& encoder, Network& network, const FragmentSet& set,
+// In the order of their ids, in which the store is fast.
+LabelledFeatures features_of(FeatureKeeper& keeper, const FragmentSet& set,
                              const Catalog& catalog) {
-  try {
-    FeatureStore store(encoder.folder(network), catalog);
-    return {kept_features(network, set, store), set.labels()};
-  } catch (const Error& error) {
-    if (error.code() != Errc::io && error.code() != Errc::not_found) throw;
-    print_note(std::string("features are not cached: ") + error.what());
-    return {network.features(set), set.labels()};
+  constexpr std::size_t kAtOnce = 64;
+  std::vector<std::uint32_t> order(set.size());
+  std::iota(order.begin(), order.end(), 0);
+  std::ranges::sort(order, {}, [&](std::uint32_t i) { return set.ids()[i]; });
+  Progress progress("features", set.size(), "fragments");
+  LabelledFeatures all;
+  for (std::size_t from = 0; from < order.size(); from += kAtOnce) {
+    const FragmentSet some =
+        set.subset(std::span(order).subspan(from, std::min(kAtOnce, order.size() - from)));
+    std::ranges::copy(keeper.of_fragments(some, catalog), std::back_inserter(all.values));
+    std::ranges::copy(some.labels(), std::back_inserter(all.labels));
+    progress.add(some.size());
   }
+  keeper.finish();
+  return all;
 }
 
 }  // namespace
@@ -83,7 +92,8 @@ Probe probe(const ProbeRequest& request, Access& access) {
   Network network = encoder.network(std::move(card), request.seed);
 
   const std::size_t classes = catalog.classes().size();
-  const LabelledFeatures features = features_of(encoder, network, fragments, catalog);
+  FeatureKeeper keeper(network, encoder.home(network));
+  const LabelledFeatures features = features_of(keeper, fragments, catalog);
   const std::size_t count = features.labels.size();
   if (!validation) {
     set_head(network, features.fit(classes, kUsualDecay));
@@ -91,8 +101,8 @@ Probe probe(const ProbeRequest& request, Access& access) {
   }
 
   fragments = FragmentSet(shape);
-  const LabelledFeatures held = features_of(
-      encoder, network, read_fragments(access, *validation, shape, "validation"), catalog);
+  const LabelledFeatures held =
+      features_of(keeper, read_fragments(access, *validation, shape, "validation"), catalog);
   LinearHead best;
   double decay = 0;
   HeadScore least{.loss = std::numeric_limits<double>::infinity()};
