@@ -111,7 +111,7 @@ frag_library(preparing O1
 
 # Turns fragments into batches.
 frag_library(batches
-  SOURCES data/batch.cc data/batch_feed.cc data/data_card.cc data/fragment_loader.cc
+  SOURCES data/batch.cc data/batch_feed.cc data/data_card.cc data/dyes.cc data/fragment_loader.cc
           data/fragment_set.cc data/input_match.cc data/sample_reader.cc data/task_sample.cc
           data/texture.cc settings/augmentation.cc settings/class_weights.cc settings/model_card.cc
           settings/module_file.cc settings/schedule.cc settings/seen_sources.cc

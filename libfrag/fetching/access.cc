@@ -24,6 +24,7 @@ class StoreAccess : public Access {
         reader_(*store_, cache_bytes) {}
 
   const Catalog& catalog() const override { return store_->catalog(); }
+  const SourceStore& store() const override { return *store_; }
   std::vector<std::string> notes() const override { return notes_; }
 
   void read(const ReadRequest& request, const std::function<void(Fragment)>& visit) override {
@@ -60,6 +61,7 @@ class MirrorAccess : public Access {
         notes_(std::move(notes)) {}
 
   const Catalog& catalog() const override { return mirrors_.catalog(); }
+  const SourceStore& store() const override { return fetcher_.store(); }
 
   std::vector<std::string> notes() const override {
     std::vector<std::string> all = notes_;

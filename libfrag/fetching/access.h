@@ -15,6 +15,7 @@
 #include "libfrag/base/error.h"
 #include "libfrag/dataset/catalog.h"
 #include "libfrag/dataset/source_cache.h"
+#include "libfrag/dataset/source_store.h"
 #include "libfrag/image/image.h"
 #include "libfrag/sample_spec/sample_spec.h"
 #include "libfrag/sampling/sampler.h"
@@ -77,6 +78,8 @@ class Access {
   virtual ~Access() = default;
 
   virtual const Catalog& catalog() const = 0;
+  // The source images. Mirrors may refuse to send them.
+  virtual const SourceStore& store() const = 0;
 
   // Calls `visit` for each fragment in the request's order, one at a time, on this or another
   // thread, while later fragments are rendered. An exception from `visit` ends the read. Errors as

@@ -151,6 +151,16 @@ class AutoRun {
     return false;
   }
 
+  AskedViews asked_views(Unit unit) {
+    const bool upright = catalog_.angles() == std::vector{Angle()};
+    if (data_.stated_angles && !upright && unit != Unit::fragment) {
+      data_.notes.emplace_back(
+          "views are rotated by quarter turns; other --angles shape only the dataset");
+      print_note(data_.notes.back());
+    }
+    return {data_.stated_tile ? catalog_.recipe().tile : 0, data_.stated_angles && upright};
+  }
+
   Learned learn(Unit unit) {
     const double seconds = 60 * request_.minutes;
     std::string problem = "leave out --from-scratch";
@@ -158,10 +168,10 @@ class AutoRun {
       choices_.add({"encoder", "none", "as --from-scratch says"});
     } else if (auto encoder = open_encoder(request_.encoder, std::exchange(named_, {}), catalog_,
                                            choices_, problem)) {
-      return learn_with_encoder(
-          std::move(encoder),
-          {*data_.folder, from_, unit, seconds, request_.seed, request_.encoder.features},
-          choices_);
+      return learn_with_encoder(std::move(encoder),
+                                {*data_.folder, from_, unit, seconds, request_.seed,
+                                 request_.encoder.features, asked_views(unit)},
+                                choices_);
     }
     if (unit == Unit::group) throw Error(Errc::usage, "--per group needs an encoder; " + problem);
     if (!request_.from_scratch) warn(problem);

@@ -18,7 +18,7 @@ constexpr double kSecondsToBegin = 5;
 // Shorter edges in pixels, from which on an image has enough detail for another scale.
 constexpr std::int64_t kEdgeForHalves = 16, kEdgeForSixths = 256, kEdgeForDetail = 1400;
 constexpr std::int64_t kEdgeOfSlides = 4097;
-constexpr std::int64_t kMostCovering = 96;  // views
+constexpr std::int64_t kMostCovering = 96, kMostOfSlides = 512;  // views
 constexpr double kLeastFragments = 300, kEnoughFragments = 3000;
 
 ImageSize median_size(std::vector<ImageSize> images) {
@@ -37,14 +37,17 @@ struct Wish {
 };
 
 // The image as a whole shows shapes, and rotated halves show what does not depend on direction.
-std::vector<Wish> wishes_for(const ImageSize& size, const EncoderCosts& encoder) {
+std::vector<Wish> wishes_for(const ImageSize& size, const EncoderCosts& encoder, AskedViews asked) {
   const std::int64_t edge = std::min(size.width, size.height);
   const std::int64_t large = encoder.input_near(encoder.input * 3 / 4);
   const std::int64_t small = encoder.input_near(encoder.input * 3 / 8);
   std::vector<Wish> wishes;
-  if (edge >= kEdgeOfSlides) {
+  if (asked.tile > 0) {
+    const std::int64_t most = edge >= kEdgeOfSlides ? kMostOfSlides : kMostCovering;
+    wishes = {{{asked.tile, asked.tile > small ? large : small, most, 0, true}, true}};
+  } else if (edge >= kEdgeOfSlides) {
     wishes = {{{.tile = 1024, .input = large, .most = 32, .turned = true}, true},
-              {{.tile = 256, .input = large, .most = 512}, true}};
+              {{.tile = 256, .input = large, .most = kMostOfSlides}, true}};
   } else {
     if (edge >= kEdgeForHalves)
       wishes.push_back({{.tile = edge / 2, .input = large, .most = 6, .turned = true}, true});
@@ -56,6 +59,7 @@ std::vector<Wish> wishes_for(const ImageSize& size, const EncoderCosts& encoder)
   for (Wish& wish : wishes) {
     const std::uint64_t tiles = view_grid(size.width, size.height, wish.scale.tile).tiles();
     wish.scale.most = std::min(wish.scale.most, static_cast<std::int64_t>(tiles));
+    wish.scale.turned = wish.scale.turned && !asked.upright;
   }
   return wishes;
 }
@@ -78,13 +82,13 @@ double seconds_to_prepare(const std::vector<ImageSize>& images) {
 }
 
 ViewBudget plan_views(const std::vector<ImageSize>& images, const EncoderCosts& encoder,
-                      double seconds) {
+                      double seconds, AskedViews asked) {
   const auto cost = [&](const ViewScale& scale) {
     return static_cast<double>(images.size()) * seconds_of(scale, encoder);
   };
   ViewBudget budget{.scales = {{.tile = 0, .input = encoder.input}}};
   budget.seconds = budget.enough_seconds = seconds_to_prepare(images) + cost(budget.scales[0]);
-  std::vector<Wish> wishes = wishes_for(median_size(images), encoder);
+  std::vector<Wish> wishes = wishes_for(median_size(images), encoder, asked);
   double divisible = 0;
   for (const Wish& wish : wishes) {
     budget.enough_seconds += cost(wish.scale);
@@ -95,6 +99,7 @@ ViewBudget plan_views(const std::vector<ImageSize>& images, const EncoderCosts& 
     const double share = wish.covers ? static_cast<double>(divisible + cost(wish.scale) <= left)
                                      : std::min(1.0, left / divisible);
     wish.scale.most = static_cast<std::int64_t>(share * static_cast<double>(wish.scale.most));
+    if (asked.tile > 0) wish.scale.most = std::max<std::int64_t>(1, wish.scale.most);
     if (wish.scale.most == 0) continue;
     budget.scales.push_back(wish.scale);
     budget.seconds += cost(wish.scale);

@@ -38,9 +38,15 @@ double seconds_of(const ViewScale& scale, const EncoderCosts& encoder);
 // time goes to reading them once, which no choice shortens.
 double seconds_to_prepare(const std::vector<ImageSize>& images);
 
+// What the user has said about the views.
+struct AskedViews {
+  std::int64_t tile = 0;  // the only size besides the whole image; 0: chosen
+  bool upright = false;
+};
+
 // `images` is not empty. Each is seen as a whole, even if that takes more than `seconds`.
 ViewBudget plan_views(const std::vector<ImageSize>& images, const EncoderCosts& encoder,
-                      double seconds);
+                      double seconds, AskedViews asked = {});
 
 // The number of fragments with their own class that fit into `seconds`; at least a few hundred.
 std::uint64_t plan_fragments(const EncoderCosts& encoder, double seconds);

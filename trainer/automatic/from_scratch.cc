@@ -11,6 +11,7 @@
 #include "trainer/automatic/heads/neighbour_map.h"
 #include "trainer/automatic/scratch_fragments.h"
 #include "trainer/automatic/scratch_plan.h"
+#include "trainer/data/dyes.h"
 #include "trainer/evaluation/measures/calibration.h"
 #include "trainer/training/training.h"
 
@@ -80,11 +81,12 @@ class ScratchWatch {
 
 // Even the normalisation and the whitening of its input come from `sources` alone.
 Network train_on_sources(const Catalog& catalog, const FragmentSet& set,
-                         const std::vector<bool>& sources, const ScratchPlan& plan,
-                         ScratchWatch& watch) {
+                         const std::vector<bool>& sources, const std::vector<std::string>& dyes,
+                         const ScratchPlan& plan, ScratchWatch& watch) {
   const BalancedDraws draws(set, catalog.classes(), sources);
   const FragmentSet sample = draws.draw(plan, 0);
   ModelCard card = make_card(kScratchModel, catalog, sample);
+  card.dyes = dyes;
   record_training(card, catalog, sources);
   Network network(std::move(card), plan.settings.seed);
   network.fit_to(sample);
@@ -168,9 +170,11 @@ FromScratch learn_from_scratch(Access& access, const Items& items, double second
   const ScratchFragments fragments =
       read_scratch_fragments(access, items, plan.shape, plan.per_source, seed);
 
+  ModelCard named;
+  record_dyes(named, access, fragments.set);
   ScratchWatch watch(plan, curves);
   const auto trained_on = [&](const std::vector<bool>& sources) {
-    return train_on_sources(catalog, fragments.set, sources, plan, watch);
+    return train_on_sources(catalog, fragments.set, sources, named.dyes, plan, watch);
   };
   ScratchAnswers answers{.of_items = std::vector<std::vector<float>>(items.folds.size())};
   for (std::uint32_t fold = 0; fold < plan.folds; ++fold) {

@@ -233,6 +233,8 @@ bool cut_for_model(const DataRequest& request, const fs::path& model, Choices& c
   if (slides.slides > 0 && !slides.needs_storing) options.storage = Storage::in_place;
   options.groups = request.groups;
   const bool is_renamed = holds_renamed(options.dataset, survey.scan, request.force);
+  data.stated_tile = settled.reason.empty() && settled.recipe.fit != Fit::whole;
+  data.stated_angles = AskedRecipe(request.recipe, request.keys).states("angles");
   tell_tile(settled, choices, data);
   tell_slides(slides, options, choices);
 

@@ -48,6 +48,7 @@ struct PreparedData {
   std::vector<std::string> warnings, notes;
   std::vector<std::string> own_groups;  // per source, before copies are united
   std::vector<SourcePair> copies;
+  bool stated_tile = false, stated_angles = false;  // by the user, for the images that were cut
 };
 
 }  // namespace frag::trainer

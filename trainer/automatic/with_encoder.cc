@@ -89,7 +89,7 @@ class EncoderLearner {
     const std::vector<ImageSize> sizes = sizes_of(task_.from);
     if (task_.unit != Unit::fragment) {
       items_ = task_.unit == Unit::group ? group_items(task_.from) : image_items(task_.from);
-      budget_ = plan_views(sizes, costs, task_.seconds);
+      budget_ = plan_views(sizes, costs, task_.seconds, task_.asked);
       return choices_.add(explain_budget(budget_, task_.seconds));
     }
     items_ = fragment_items(task_.from,

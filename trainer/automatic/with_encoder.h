@@ -21,6 +21,7 @@ struct EncoderTask {
   double seconds = 0;
   std::uint64_t seed = 1;
   std::string features;  // as in EncoderRequest
+  AskedViews asked;
 };
 
 Learned learn_with_encoder(std::unique_ptr<Encoder> encoder, const EncoderTask& task,

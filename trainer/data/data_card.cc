@@ -26,7 +26,8 @@ ModelCard card_of_data(const std::string& model, const Catalog& catalog,
           .decoder = cutting ? cutting->decoder : catalog.decoder(),
           .textures = texture_distribution(sample),
           .pixel_sizes = facts.pixel_sizes,
-          .levels = facts.levels};
+          .levels = facts.levels,
+          .scales_to_nearest = facts.pixel_sizes.has_value()};
 }
 
 }  // namespace frag::trainer

@@ -9,6 +9,8 @@
 #include <set>
 #include <utility>
 
+#include "libfrag/base/text.h"
+
 namespace frag::trainer {
 namespace {
 
@@ -119,7 +121,11 @@ class Comparison {
       add(Aspect::contrast, std::string("the contrast correction is ") + name_of(now.contrast),
           name_of(then.contrast), std::string("--contrast ") + name_of(then.contrast));
     }
-    if (then.picked != now.picked) {
+    if (!trained_.dyes.empty() && !given_.dyes.empty()) {
+      if (trained_.dyes != given_.dyes)
+        add(Aspect::channels, "the channels are " + join(given_.dyes, ", "),
+            join(trained_.dyes, ", "), "");
+    } else if (then.picked != now.picked) {
       std::string list = channels_text(then);
       std::erase(list, ' ');
       add(Aspect::channels, "the channels are " + channels_text(now), channels_text(then),
@@ -195,13 +201,20 @@ std::optional<Levels> LevelCounter::levels() const {
                 .coloured = coloured_};
 }
 
+double InputFacts::scaled(double size) const {
+  return scales_to_nearest ? std::clamp(size, pixel_sizes->least, pixel_sizes->most)
+                           : pixel_sizes->median;
+}
+
 InputFacts facts_of(const ModelCard& card) {
   InputFacts facts{.tile = card.fragment,
                    .recipe = card.recipe,
                    .pixel_sizes = card.pixel_sizes,
                    .channels = card.channels,
                    .bits = card.bits,
-                   .levels = card.levels};
+                   .levels = card.levels,
+                   .scales_to_nearest = card.scales_to_nearest,
+                   .dyes = card.dyes};
   // A job of sites takes three channels without knowing whether their images have colours.
   if (!card.levels && card.decoder >= Decoder::v3 && card.channels == 3 && card.recipe &&
       card.recipe->channels == Channels::keep)

@@ -37,7 +37,12 @@ struct InputFacts {
   std::int64_t channels = 0;  // 0: unknown
   int bits = 0;               // the same
   std::optional<Levels> levels{};
-  bool all_classes = true;  // false if the levels may be those of one dark class
+  bool all_classes = true;          // false if the levels may be those of one dark class
+  bool scales_to_nearest = false;   // as in ModelCard
+  std::vector<std::string> dyes{};  // the same
+
+  // The pixel size that an image with that one is scaled to. Needs `pixel_sizes`.
+  double scaled(double size) const;
 };
 
 InputFacts facts_of(const ModelCard& card);

@@ -3,6 +3,7 @@
 
 #include <cstdio>
 
+#include "trainer/data/dyes.h"
 #include "trainer/data/input_match.h"
 #include "trainer/jobs/job_data.h"
 #include "trainer/jobs/job_defaults.h"
@@ -34,6 +35,7 @@ Network first_network(const JobFile& file, const JobData& data) {
                                : make_card(file.job.model, catalog, fragments);
   if (const std::string note = magnification_note(card); !note.empty())
     std::fprintf(stderr, "fragtrain: note: %s\n", note.c_str());
+  record_dyes(card, *data.access, fragments);
   card.seen.trainings = {data.record()};
   card.mixed_precision = file.job.local.precision != Precision::full;
   if (file.module) card.seen.published = {published_name(*file.module)};

@@ -7,13 +7,15 @@
 #include <vector>
 
 #include "libfrag/base/text.h"
+#include "libfrag/features/feature_store.h"
+#include "trainer/data/dyes.h"
 #include "trainer/predicting/page_cutter.h"
 
 namespace frag::trainer {
 namespace {
 
 // The network's recipe, except for what a dataset says about its own images.
-Recipe recipe_for(const Recipe& own, const PictureRules& rules) {
+Recipe recipe_for(const Recipe& own, bool stripped, const PictureRules& rules) {
   Recipe trained = rules.recipe;
   if (trained.micrometres_per_pixel <= 0 && !trained.resize) {
     const auto& sizes = rules.trained.pixel_sizes;
@@ -21,7 +23,7 @@ Recipe recipe_for(const Recipe& own, const PictureRules& rules) {
         differs_in(compare_input(rules.trained, facts_of_image(trained, own.micrometres_per_pixel)),
                    Aspect::pixel_size);
     trained.micrometres_per_pixel = own.micrometres_per_pixel > 0 && sizes && misfits
-                                        ? sizes->median
+                                        ? rules.trained.scaled(own.micrometres_per_pixel)
                                         : own.micrometres_per_pixel;
   }
   trained.angles = own.angles;
@@ -29,7 +31,8 @@ Recipe recipe_for(const Recipe& own, const PictureRules& rules) {
   trained.level = own.level;
   if (own.crop != Crop()) trained.crop = own.crop;
   trained.channel_files = own.channel_files;
-  if (!own.picked.empty() || !trained.picked.empty()) {
+  const bool may_pick = !stripped && own.channel_files.empty();
+  if (!own.picked.empty() || (!trained.picked.empty() && !may_pick)) {
     trained.picked = own.picked;
     trained.channels = own.channels;
   }
@@ -74,11 +77,13 @@ class DatasetPictures : public PictureSource {
       if (rules_.split.empty() || catalog_.sources().split(i) == rules_.split)
         sources_.push_back(i);
     }
+    if (!rules_.sources.empty()) sources_ = rules_.sources;
     if (sources_.empty()) {
       throw Error(Errc::usage, place + " has no split \"" + rules_.split + "\"; its splits are " +
                                    join(catalog_.splits(), ", "));
     }
-    if (rules_.for_views && std::ranges::count(catalog_.angles(), 0, &Angle::millidegrees) == 0)
+    const bool any_angle = rules_.for_views || !rules_.sources.empty();
+    if (any_angle && std::ranges::count(catalog_.angles(), 0, &Angle::millidegrees) == 0)
       rules_.angles = format_degrees(catalog_.angles().front().millidegrees);
     for (const std::int32_t degrees : parse_angles(rules_.angles))
       angles_.push_back(angle_of(degrees));
@@ -110,7 +115,7 @@ class DatasetPictures : public PictureSource {
     // A stripped file no longer tells its picked channels apart.
     const bool is_fixed = catalog_.stripped() && own.picked.size() > 1;
     rules_.as_cut = rules_.as_cut || is_fixed || !rules_.trained.recipe;
-    recipe_ = rules_.as_cut ? own : recipe_for(own, rules_);
+    recipe_ = rules_.as_cut ? own : recipe_for(own, catalog_.stripped(), rules_);
     const std::string keys = changed_keys(own, recipe_);
     adds_crop_ = recipe_.crop != own.crop;
     if (rules_.for_views && adds_crop_) {
@@ -129,14 +134,19 @@ class DatasetPictures : public PictureSource {
     const Source row = catalog_.sources()[source];
     const SourcePixels pixels = store_->open_source(source);
     const Footprint& footprint = pixels.footprint();
-    const std::vector<Difference> differences =
-        compare_input(rules_.trained, facts_of_image(recipe_, footprint.micrometres_per_pixel));
-    const bool again =
-        cuts_again_ || (!rules_.as_cut && differs_in(differences, Aspect::pixel_size));
+    InputFacts facts = facts_of_image(recipe_, footprint.micrometres_per_pixel);
+    const std::vector<std::string>& dyes = rules_.trained.dyes;
+    if (!dyes.empty() && !catalog_.stripped() && recipe_.channel_files.empty())
+      facts.dyes = dyes_of(pixels.file(), row.page, recipe_.picked);
+    const std::vector<Difference> differences = compare_input(rules_.trained, facts);
+    const bool other_dyes = !facts.dyes.empty() && facts.dyes != dyes;
+    const bool again = cuts_again_ || (!rules_.as_cut &&
+                                       (other_dyes || differs_in(differences, Aspect::pixel_size)));
     Picture picture = again ? cut_again(row, pixels) : as_cut(source, footprint);
     if (row.page > 0) picture.slice.reset();
     for (const Difference& difference : differences) {
       if (rules_.for_views && difference.aspect == Aspect::tile) continue;
+      if (again && other_dyes && difference.aspect == Aspect::channels) continue;
       if (!again || difference.aspect != Aspect::pixel_size)
         picture.remarks.push_back({difference.text, difference.severe});
     }
@@ -147,7 +157,7 @@ class DatasetPictures : public PictureSource {
     Recipe recipe = recipe_;
     if (!adds_crop_) recipe.crop = {};  // the box is already cropped
     recipe.level = row.level;
-    recipe.picked = row.picked;
+    if (!row.picked.empty()) recipe.picked = row.picked;
     LabelledFile entry;
     entry.box = row.box;
     if (row.level > catalog_.recipe().level) {  // chosen for its pixel size; another may suit now
@@ -170,7 +180,8 @@ class DatasetPictures : public PictureSource {
             .angles = catalog_.angles(),
             .tiling = catalog_.tiling(source),
             .tiles = std::move(tiles),
-            .footprint = footprint};
+            .footprint = footprint,
+            .pixels_key = pixels_key(catalog_.sources()[source])};
   }
 
   std::uint32_t angle_of(std::int32_t millidegrees) const {

@@ -8,7 +8,10 @@
 #include <vector>
 
 #include "libfrag/base/error.h"
+#include "libfrag/base/text.h"
 #include "libfrag/cutting/examine.h"
+#include "libfrag/features/feature_store.h"
+#include "trainer/data/dyes.h"
 
 namespace frag::trainer {
 namespace {
@@ -24,7 +27,28 @@ class PageCutter {
     if (rules.pixel_size > 0) entry_.micrometres_per_pixel = rules.pixel_size;
   }
 
+  // Channels go by their names, if both the card and the file have them.
   Picture run(Recipe recipe) const {
+    const std::vector<std::string>& dyes = rules_.trained.dyes;
+    if (dyes.empty() || rules_.as_cut || !recipe.channel_files.empty()) return at_size(recipe);
+    const std::string names = join(dyes, ", ");
+    const PickedChannels named = channels_named(file_, page_, dyes);
+    if (named == recipe.picked) return at_size(recipe);
+    if (!named.empty()) {
+      recipe.picked = named;
+      return remarked(at_size(recipe),
+                      names + " are taken from the channels " + channels_text(recipe));
+    }
+    const std::vector<std::string> own = dyes_of(file_, page_, recipe.picked);
+    const std::string given = own.empty() ? "have no names" : "are " + join(own, ", ");
+    return remarked(
+        at_size(recipe),
+        "the channels " + given + ", but were " + names + " in training; they are taken by number",
+        !own.empty());
+  }
+
+ private:
+  Picture at_size(Recipe recipe) const {
     if (recipe.fit != Fit::whole) recipe.angles = rules_.angles;
     const double size = pixel_size(recipe);
     if (recipe.micrometres_per_pixel > 0 && size <= 0) {
@@ -49,15 +73,24 @@ class PageCutter {
     std::string why = "as it is";
     if (!rules_.as_cut) {
       if (auto picture = cut_scaled(recipe, size, why))
-        return remarked(std::move(*picture), adapted);
+        return warn_of_median(remarked(std::move(*picture), adapted), size);
     }
     return remarked(cut(recipe), difference + "; the image is classified " + why, true);
   }
 
- private:
   static Picture remarked(Picture picture, std::string text, bool warns = false) {
     picture.remarks.push_back({std::move(text), warns});
     return picture;
+  }
+
+  Picture warn_of_median(Picture picture, double size) const {
+    const PixelSizes& sizes = *rules_.trained.pixel_sizes;
+    const double target = rules_.trained.scaled(size);
+    if (target == std::clamp(size, sizes.least, sizes.most)) return picture;
+    return remarked(std::move(picture),
+                    "these older weights scale to their median pixel size, " +
+                        pixel_size_text(target) + "; train again to use the nearest one",
+                    true);
   }
 
   // At the recipe's level; 0 if it is unknown.
@@ -79,7 +112,7 @@ class PageCutter {
 
   // nullopt, with the reason in `why`, if the image cannot be scaled.
   std::optional<Picture> cut_scaled(Recipe recipe, double size, std::string& why) const {
-    recipe.micrometres_per_pixel = rules_.trained.pixel_sizes->median;
+    recipe.micrometres_per_pixel = rules_.trained.scaled(size);
     why = "as it is, because that is too far";
     if (rules_.pixel_size <= 0) why += "; if the file is wrong, give --pixel-size";
     if (size > kMostEnlargement * recipe.micrometres_per_pixel) return std::nullopt;
@@ -128,6 +161,7 @@ class PageCutter {
     }
     const SourcePixels pixels(file_, row, recipe);
     picture.footprint = pixels.footprint();
+    picture.pixels_key = pixels_key(row);
     auto decoded = std::make_shared<DecodedSource>();
     if (pixels.by_region()) {
       decoded->by_region = pixels;

@@ -44,6 +44,7 @@ struct Picture {
   std::optional<std::uint32_t> source{};
   std::string group{};
   std::optional<StackSlice> slice = StackSlice();  // of its page; absent if unknown
+  std::string pixels_key{};                        // as pixels_key() gives it; empty if unknown
 };
 
 // The part of the image that is nearer to a tile's centre than to any other's. Without a neighbour
@@ -64,6 +65,7 @@ struct PictureRules {
   // If set, the first files of the fields that were named so far; each is classified once.
   std::set<std::string>* fields = nullptr;
   bool for_views = false;  // fragments only say what is left out, so their size does not matter
+  std::vector<std::uint32_t> sources = {};  // for datasets: these instead of a split's
 };
 
 class PictureSource {

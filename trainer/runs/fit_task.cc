@@ -3,6 +3,7 @@
 
 #include <cstdio>
 #include "libfrag/base/text.h"
+#include "trainer/data/dyes.h"
 #include "trainer/ranks/group.h"
 #include "trainer/runs/fit_toml.h"
 #include "trainer/transfer/probing/probe.h"
@@ -144,6 +145,7 @@ Network FitTask::new_network() const {
       module_ ? make_card(*module_, catalog, sample) : make_card(model_.name, catalog, sample);
   record_training(card, catalog, plan_.training,
                   watch_ != Watch::nothing ? plan_.validation : std::nullopt);
+  record_dyes(card, access_, sample);
   card.mixed_precision = settings_.precision == Precision::mixed;
   if (module_) card.seen.published = {published_name(*module_)};
   if (pretrained_) return begin_with(*pretrained_, std::move(card), config_.seed, sample);

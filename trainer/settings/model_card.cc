@@ -46,6 +46,9 @@ Json to_json_for_others(const ModelCard& card) {
   if (card.mixed_precision) json["precision"] = "mixed";
   if (!card.views.empty()) json["views"] = to_json(card.views);
   if (card.pixel_sizes) json["pixel_sizes"] = to_json(*card.pixel_sizes);
+  if (card.scales_to_nearest) json["scaling"] = "nearest";
+  if (!card.dyes.empty()) json["dyes"] = card.dyes;
+  if (!card.verdict.is_null()) json["verdict"] = card.verdict;
   if (const auto& levels = card.levels) {
     json["levels"] = {{"low", levels->low},
                       {"high", levels->high},
@@ -110,6 +113,14 @@ ModelCard model_card_from_json(const Json& json, const std::string& what) {
   }
   if (json.contains("views"))
     card.views = view_plan_from_json(json["views"], what + ": key \"views\"");
+  const auto scaling = json_get_or<std::string>(json, "scaling", "median", what);
+  require(scaling == "median" || scaling == "nearest", what,
+          "key \"scaling\" names a rule that this program does not know; use a newer one");
+  card.scales_to_nearest = scaling == "nearest";
+  card.dyes = json_get_or<std::vector<std::string>>(json, "dyes", {}, what);
+  require(card.dyes.empty() || (card.recipe && card.dyes.size() == card.recipe->picked.size()),
+          what, "key \"dyes\" must name each picked channel");
+  card.verdict = json.value("verdict", Json());
   card.mixed_precision = json_get_or<std::string>(json, "precision", "", what) == "mixed";
   card.temperature = json_get_or<double>(json, "temperature", 1, what);
   if (json.contains("norm_epsilon")) {

@@ -21,6 +21,9 @@
 //   "transformer"   the options of the model "vit" (transformer_shape.h)
 //   "precision"     "mixed": it was fitted in bfloat16, and computes so on processors that have it
 //   "views"         it classifies an image from several views (view_plan.h)
+//   "scaling"       "nearest": other pixel sizes become the nearest trained one; absent: the median
+//   "dyes"          the names that its training files give to the picked channels
+//   "verdict"       the figures of its verdict (evaluation/verdict/verdict.h)
 // If "model" is "torchscript", also "module_sha256": the digest of the module's file. "recipe"
 // holds the keys of docs/reference/recipes.md that say how fragments are cut and from what; older
 // files have none.
@@ -84,6 +87,9 @@ struct ModelCard {
   TransformerShape transformer = {};                 // used only if `model` is kTransformer
   bool mixed_precision = false;
   ViewPlan views = {};
+  bool scales_to_nearest = false;
+  std::vector<std::string> dyes = {};  // empty if unknown
+  Json verdict = {};                   // null if unknown
 
   bool operator==(const ModelCard&) const = default;
 };

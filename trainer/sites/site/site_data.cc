@@ -63,6 +63,7 @@ class RelabelledAccess : public Access {
         sampler_(catalog_) {}
 
   const Catalog& catalog() const override { return catalog_; }
+  const SourceStore& store() const override { return inner_->store(); }
 
   void read(const ReadRequest& request, const std::function<void(Fragment)>& visit) override {
     const SampleList list =

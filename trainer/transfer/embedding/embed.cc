@@ -9,6 +9,7 @@
 
 #include "libfrag/base/progress.h"
 #include "libfrag/base/stop.h"
+#include "trainer/data/dyes.h"
 
 namespace frag::trainer {
 namespace {
@@ -37,8 +38,9 @@ ModelCard card_for(const Encoder& encoder, Access& access) {
     if (i * kFragmentsForLevels % all.size() < kFragmentsForLevels) ids.push_back(*id);
   }
   if (ids.empty()) throw Error(Errc::bad_input, "the dataset contains no fragments");
-  ModelCard card =
-      make_card(encoder.model(), catalog, render(access, std::move(ids), encoder.shape()));
+  const FragmentSet sample = render(access, std::move(ids), encoder.shape());
+  ModelCard card = make_card(encoder.model(), catalog, sample);
+  record_dyes(card, access, sample);
   card.classes.resize(std::max<std::size_t>(2, card.classes.size()));  // the head is not used
   return card;
 }

@@ -7,6 +7,7 @@
 #include <numeric>
 
 #include "libfrag/base/progress.h"
+#include "trainer/data/dyes.h"
 #include "trainer/evaluation/measures/calibration.h"
 #include "trainer/evaluation/measures/scores.h"
 #include "trainer/heads/fitting.h"
@@ -88,6 +89,7 @@ Probe probe(const ProbeRequest& request, Access& access) {
   warn_about_pool(catalog, training, encoder.pretrained().seen());
   FragmentSet fragments = read_fragments(access, training, shape, "fragments");
   ModelCard card = make_card(encoder.model(), catalog, fragments);
+  record_dyes(card, access, fragments);
   record_training(card, catalog, training, validation);
   Network network = encoder.network(std::move(card), request.seed);
 

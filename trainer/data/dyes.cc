@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/data/dyes.h"
+
+#include <algorithm>
+#include <cstdio>
+#include <set>
+
+#include "libfrag/base/note.h"
+#include "libfrag/base/scattered.h"
+#include "libfrag/base/text.h"
+#include "libfrag/base/unicode.h"
+
+namespace frag::trainer {
+namespace {
+
+std::vector<std::string> channel_names(const ImageFile& file, std::uint32_t page) {
+  std::vector<std::string> names = file.info(page, {0}).names;
+  for (std::string& name : names) name = printable(name);
+  return names;
+}
+
+}  // namespace
+
+std::vector<std::string> dyes_of(const ImageFile& file, std::uint32_t page,
+                                 const PickedChannels& picked) {
+  const std::vector<std::string> names = channel_names(file, page);
+  std::vector<std::string> dyes;
+  for (const std::size_t c : picked) {
+    if (c >= names.size() || names[c].empty() || std::ranges::count(names, names[c]) > 1) return {};
+    dyes.push_back(names[c]);
+  }
+  return dyes;
+}
+
+PickedChannels channels_named(const ImageFile& file, std::uint32_t page,
+                              const std::vector<std::string>& dyes) {
+  const std::vector<std::string> names = channel_names(file, page);
+  PickedChannels picked;
+  for (const std::string& dye : dyes) {
+    const auto place = std::ranges::find(names, dye) - names.begin();
+    if (std::ranges::count(names, dye) != 1 || place > UINT8_MAX) return {};
+    picked.push_back(static_cast<std::uint8_t>(place));
+  }
+  return picked;
+}
+
+std::vector<std::vector<std::string>> dyes_in(const Access& access, const FragmentSet& sample) {
+  constexpr std::uint64_t kMostOpened = 64;
+  const Catalog& catalog = access.catalog();
+  // The marks of channel files already name the dyes.
+  if (catalog.recipe().picked.empty() || !catalog.recipe().channel_files.empty() ||
+      catalog.stripped() || catalog.packing() != nullptr)
+    return {};
+  const std::set unique(sample.sources().begin(), sample.sources().end());
+  const std::vector sources(unique.begin(), unique.end());
+  std::set<std::vector<std::string>> lists;
+  try {
+    for (const std::uint64_t i : scattered(sources.size(), kMostOpened)) {
+      const Source row = catalog.sources()[sources[i]];
+      lists.insert(dyes_of(access.store().open_source(sources[i]).file(), row.page, row.picked));
+    }
+  } catch (const Error& error) {
+    if (error.code() == Errc::interrupted) throw;
+    print_note(std::string("the names of the channels are not compared: ") + error.what());
+    return {};
+  }
+  lists.erase(std::vector<std::string>());
+  return {lists.begin(), lists.end()};
+}
+
+void record_dyes(ModelCard& card, const Access& access, const FragmentSet& sample) {
+  const std::vector<std::vector<std::string>> lists = dyes_in(access, sample);
+  if (lists.size() == 1) card.dyes = lists.front();
+  if (lists.size() < 2) return;
+  std::fprintf(stderr,
+               "fragtrain: warning: the picked channels are %s in some images, but %s in others; "
+               "if these are other dyes, save all images in one order\n",
+               join(lists[0], ", ").c_str(), join(lists[1], ", ").c_str());
+}
+
+}  // namespace frag::trainer
