@@ -4,23 +4,19 @@
 frag_library(measures
   SOURCES evaluation/measures/assessment.cc evaluation/measures/assessment_json.cc
           evaluation/measures/assessment_text.cc evaluation/measures/bootstrap.cc
-          evaluation/measures/calibration.cc evaluation/measures/class_intervals.cc
+          evaluation/measures/calibration.cc evaluation/measures/shares.cc
           evaluation/measures/neighbours.cc evaluation/measures/probabilities.cc
           evaluation/measures/ranking.cc evaluation/measures/scores.cc evaluation/measures/spread.cc
           evaluation/measures/votes.cc
   USES records)
 
-# What held-out predictions mean: in words, and on pages.
+# What held-out predictions mean: in words.
 frag_library(verdict
   SOURCES evaluation/verdict/association.cc evaluation/verdict/estimate.cc
           evaluation/verdict/giveaways.cc evaluation/verdict/verdict.cc
           evaluation/verdict/verdict_records.cc evaluation/verdict/verdict_text.cc
           evaluation/verdict/wording.cc
   USES measures cli)
-frag_library(verdict_pages O1
-  SOURCES reporting/item_sections.cc reporting/charts.cc reporting/thumbnail.cc
-          reporting/verdict_section.cc
-  USES verdict pages)
 
 # Our own loops for training, without LibTorch.
 set(per_instruction_set
@@ -137,7 +133,7 @@ if(FRAG_TRAINER)
 
   # Everything else: evaluations, runs, job files, the worker.
   add_library(frag_training STATIC
-    evaluation/baseline.cc evaluation/evaluation.cc evaluation/prediction_file.cc
+    evaluation/evaluation.cc
     evaluation/trials.cc evaluation/warnings.cc jobs/final_weights.cc jobs/job_file.cc
     jobs/prepared_job.cc jobs/simulation/fleet.cc jobs/simulation/recommendation.cc
     jobs/simulation/sample_sizes.cc jobs/simulation/simulated_training.cc
@@ -153,7 +149,8 @@ if(FRAG_TRAINER)
     predicting/predictor.cc ranks/neighbours.cc runs/checkpoint.cc runs/cross_validation.cc
     runs/fit.cc runs/fit_config.cc runs/fit_report.cc runs/fit_task.cc runs/fit_toml.cc
     runs/history.cc reporting/measured_sections.cc reporting/run_record.cc
-    reporting/run_report.cc reporting/settings_section.cc runs/run_folder.cc
+    reporting/charts.cc reporting/item_sections.cc reporting/report.cc reporting/thumbnail.cc
+    reporting/verdict_section.cc reporting/settings_section.cc runs/run_folder.cc
     runs/sweeping/sweep.cc runs/sweeping/sweep_bag.cc runs/sweeping/sweep_file.cc
     runs/sweeping/sweep_plan.cc runs/sweeping/sweep_record.cc runs/sweeping/sweep_table.cc
     transfer/embedding/embed.cc transfer/embedding/encoder.cc transfer/embedding/selection.cc
@@ -161,7 +158,7 @@ if(FRAG_TRAINER)
     transfer/pretrained/timm.cc transfer/probing/probe.cc viewing/classifier.cc
     transfer/embedding/feature_keeper.cc heads/view_head.cc viewing/views.cc)
   target_link_libraries(frag_training PUBLIC frag_pages frag_cli frag_learning frag_torch_file
-                                             frag_features frag_hub frag_verdict_pages frag_watching
+                                             frag_features frag_hub frag_verdict frag_watching
                                              frag_working
                                       PRIVATE frag_options frag_image)
   frag_precompile(frag_training O1)

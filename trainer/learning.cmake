@@ -17,7 +17,7 @@ add_library(frag_learning STATIC
   heads/attention.cc heads/bags.cc heads/ridge.cc
   automatic/heads/neighbour_map.cc
   heads/standardised.cc export/network_onnx.cc export/onnx/graph.cc export/onnx/layers.cc
-  export/onnx/operators.cc export/scale_network.cc export/views/views_onnx.cc
+  export/onnx/operators.cc export/scale_network.cc
   network/activation.cc network/compute.cc network/devices.cc network/inference.cc ${kernels}
   network/kernels/learning.cc network/models/batch_norm.cc network/models/fast.cc
   network/models/whitening.cc training/muon.cc

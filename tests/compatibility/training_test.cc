@@ -9,8 +9,8 @@
 #include "libfrag/fetching/access.h"
 #include "server/aggregator/sqlite_store.h"
 #include "tests/compatibility/fixtures.h"
-#include "trainer/evaluation/evaluation.h"
 #include "trainer/jobs/job_file.h"
+#include "trainer/predicting/measuring.h"
 #include "trainer/runs/checkpoint.h"
 #include "trainer/runs/cross_validation.h"
 #include "trainer/runs/fit_toml.h"
@@ -42,16 +42,13 @@ std::vector<float> recorded_probabilities() {
 }  // namespace
 
 TEST_CASE("a run of 0.1.0 gives the same probabilities on the same test fragments") {
-  const auto module = load_module(fixture("run"));
-  REQUIRE(module);
-  Network network(load_weights(fixture("run")), "run", &*module);
+  Classifier classifier = open_classifier(fixture("run"));
   const auto access = open_access({fixture("gels.frag").string()});
-  const Evaluation evaluation =
-      evaluate(network, *access, {.split = "test", .count = 40, .seed = 1});
+  const Trial trial = measure(classifier, *access, {.split = "test", .count = 40, .seed = 1}).trial;
   const std::vector<float> recorded = recorded_probabilities();
-  REQUIRE(evaluation.probabilities.size() == recorded.size());
+  REQUIRE(trial.probabilities.size() == recorded.size());
   for (std::size_t i = 0; i < recorded.size(); ++i)
-    CHECK(evaluation.probabilities[i] == Approx(recorded[i]).margin(1e-5));
+    CHECK(trial.probabilities[i] == Approx(recorded[i]).margin(1e-5));
 }
 
 TEST_CASE("a training that 0.1.0 began can be resumed") {

@@ -18,6 +18,7 @@
 #include "libfrag/image/image.h"
 #include "libfrag/weights/safetensors.h"
 #include "tests/probe/probe.h"
+#include "trainer/export/export.h"
 #include "trainer/network/network.h"
 #include "trainer/training/training.h"
 
@@ -139,6 +140,6 @@ void probe::exported(const Words& words) {
   recorder.record("large", shape.edge * 2 + 5, shape.edge * 4, stream);
   recorder.record("small", shape.edge - 3, shape.edge + 9, stream);
   write_file_atomic(folder + "/model.pt", network.torchscript());
-  write_file_atomic(folder + "/model.onnx", network.onnx());
+  write_file_atomic(folder + "/model.onnx", to_onnx({std::move(network)}));
   write_file_atomic(folder + "/said.safetensors", recorder.file());
 }

@@ -17,7 +17,8 @@ frag_test(trainer
           predicting/picture_groups_test.cc
           predicting/picture_test.cc runs/checkpoint_test.cc runs/cross_validation_test.cc
           runs/fit_report_test.cc runs/fit_test.cc runs/fit_toml_test.cc runs/history_test.cc
-          reporting/reporting_test.cc runs/run_folder_test.cc runs/sweeping/sweep_bag_test.cc
+          reporting/report_test.cc reporting/reporting_test.cc runs/run_folder_test.cc
+          runs/sweeping/sweep_bag_test.cc
           runs/sweeping/sweep_file_test.cc runs/sweeping/sweep_plan_test.cc
           runs/sweeping/sweep_table_test.cc settings/augmentation_test.cc settings/key_set_test.cc
           settings/model_card_test.cc settings/schedule_test.cc settings/seen_sources_test.cc

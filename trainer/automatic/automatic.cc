@@ -16,11 +16,11 @@
 #include "trainer/automatic/item_map.h"
 #include "trainer/automatic/model_folder.h"
 #include "trainer/automatic/preparing.h"
-#include "trainer/automatic/report.h"
 #include "trainer/automatic/usual_encoder.h"
 #include "trainer/automatic/with_encoder.h"
 #include "trainer/evaluation/trials.h"
 #include "trainer/network/compute.h"
+#include "trainer/reporting/report.h"
 
 namespace frag::trainer {
 namespace {
@@ -64,10 +64,16 @@ class AutoRun {
     const Json record = record_of(learned.classifier.card(), verdict);
     const auto image_of = [&](std::size_t item) { return shown(learned.items, item); };
     const std::string report =
-        auto_report(request_.model.string(), choices_, trial, verdict, remarks(), image_of);
+        write_report({.title = request_.model.string(),
+                      .card = learned.classifier.card(),
+                      .record = {.choices = to_json(choices_), .day = day_of(std::time(nullptr))},
+                      .verdict = &verdict,
+                      .warnings = remarks(),
+                      .trial = &trial,
+                      .image_of = image_of});
     write_file_atomic(request_.model / kModelRecord, json_text(record, 2) + "\n");
     write_file_atomic(request_.model / kModelHeldOut,
-                      held_out_csv(trial, verdict, data_.group_names));
+                      trial_csv(trial, verdict, FirstColumns::of_images));
     write_file_atomic(request_.model / kModelMap, map_csv(learned, trial, *data_.folder));
     write_file_atomic(request_.model / kModelReport, report);
     write_file_atomic(request_.model / kModelWeights, learned.classifier.weights());
@@ -86,7 +92,7 @@ class AutoRun {
     if (!named_ || named_->seen().trainings.empty()) return {};
     ModelCard card;
     card.seen = named_->seen();
-    return count_seen({0, {}, from_.sources, {}}, card, catalog_);
+    return count_seen(from_.sources, card, catalog_);
   }
 
   std::vector<std::string> remarks() const {
@@ -199,13 +205,13 @@ class AutoRun {
     for (const Item& item : items) {
       trial.sources.push_back(item.sources.front());
       trial.truth.push_back(item.label);
+      if (learned.items.unit == Unit::fragment) trial.ids.push_back(item.fragment);
     }
     describe_sources(trial, catalog_);
+    trial.group_names = data_.group_names;
     for (std::size_t i = 0; i < items.size(); ++i) {
       trial.groups[i] = items[i].group;
       if (learned.items.unit == Unit::group) trial.names[i] = data_.own_groups[trial.sources[i]];
-      if (learned.items.unit == Unit::fragment)
-        trial.names[i] += place_text(catalog_, items[i].fragment);
     }
     for (const Column& column : data_.columns) {
       trial.columns.push_back({column.name, {}});

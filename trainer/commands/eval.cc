@@ -6,10 +6,7 @@
 #include "libfrag/base/energy.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
-#include "libfrag/fetching/places.h"
 #include "trainer/commands/commands.h"
-#include "trainer/evaluation/evaluation.h"
-#include "trainer/evaluation/prediction_file.h"
 #include "trainer/network/compute.h"
 #include "trainer/predicting/measuring.h"
 #include "trainer/runs/run_folder.h"
@@ -24,51 +21,38 @@ struct EvalArguments {
   std::string predictions;  // file to write; empty: none
   int threads = 0;
   std::string device = "auto";
-  std::optional<Precision> precision;
   bool json = false;
 };
-
-void run_with_views(const EvalArguments& arguments, Classifier& classifier, Precision precision) {
-  if (!arguments.predictions.empty()) require_writable(arguments.predictions);
-  const auto [evaluation, table] =
-      evaluate_views(classifier, open_store(arguments.places), arguments.request,
-                     folder_for_views(classifier.network, precision, ""));
-  print_remarks(evaluation);
-  if (!arguments.predictions.empty()) write_file_atomic(arguments.predictions, table);
-  Json json = to_json(evaluation, classifier.card());
-  json["device"] = compute_device();
-  const std::string text =
-      arguments.json ? json_text(json, 2) + "\n" : format_verdict(evaluation.verdict);
-  std::fputs(text.c_str(), stdout);
-}
 
 void run(const EvalArguments& arguments) {
   use_compute(arguments.threads, arguments.device);
   if (!arguments.json) print_device();
-  const std::optional<ModuleFile> module = load_module(arguments.weights);
-  Classifier classifier = classifier_of(load_weights(arguments.weights), arguments.weights,
-                                        module ? &*module : nullptr);
-  Network& network = classifier.network;
-  const Precision precision = network.pack(arguments.precision);
-  if (classifier.has_views()) return run_with_views(arguments, classifier, precision);
+  Classifier classifier = open_classifier(arguments.weights);
+  const ModelCard& card = classifier.card();
   const auto access = open_access(arguments.places);
-  std::optional<PredictionFile> predictions;
+  std::optional<AtomicFile> predictions;
   if (!arguments.predictions.empty()) predictions.emplace(arguments.predictions);
   EnergyMeter energy;
-  const Evaluation evaluation = evaluate(network, *access, arguments.request);
+  const Measurement evaluation = measure(classifier, *access, arguments.request);
   const std::optional<double> joules = energy.take();
   for (const std::string& note : access->notes())
     std::fprintf(stderr, "fragtrain: %s\n", note.c_str());
   print_remarks(evaluation);
-  if (predictions) predictions->write(evaluation, access->catalog(), network.card().classes);
+  if (predictions) {
+    const bool of_fragments = evaluation.trial.unit == "fragment";
+    predictions->write(
+        trial_csv(evaluation.trial, evaluation.verdict,
+                  of_fragments ? FirstColumns::of_fragments : FirstColumns::of_images));
+    predictions->commit();
+  }
   if (arguments.json) {
-    Json json = to_json(evaluation, network.card());
+    Json json = to_json(evaluation, card);
     json["device"] = compute_device();
     if (joules) json["joules"] = *joules;
     std::printf("%s\n", json_text(json, 2).c_str());
     return;
   }
-  std::fputs(format_evaluation(evaluation, network.card()).c_str(), stdout);
+  std::fputs(format_evaluation(evaluation, card).c_str(), stdout);
   if (joules) std::printf("energy: %s J, by all programs\n", format_fixed(*joules, 0).c_str());
   std::printf("\n%s", format_verdict(evaluation.verdict).c_str());
 }
@@ -100,6 +84,8 @@ void add_request(cli::Command& command, EvaluationRequest& request) {
       .choices({"class", "none"})
       .default_text("class");
   command.option("--seed", request.seed, "Seed of the sample and of the confidence intervals");
+  command.flag("--as-cut", request.as_cut,
+               "Measure the dataset as it is, even if training prepared images differently");
 }
 
 void add_eval(cli::Command& program) {
@@ -112,9 +98,9 @@ void add_eval(cli::Command& program) {
   add_views(command, arguments->request.views);
   command
       .option("--predictions", arguments->predictions,
-              "Write each fragment's class and probabilities to this CSV file")
+              "Write the class and probabilities of each fragment, image or group to this CSV file")
       .value_name("FILE");
-  add_precision(command, arguments->precision);
+  add_precision(command, arguments->request.precision);
   add_compute(command, arguments->threads, arguments->device);
   command.flag("--json", arguments->json, "Print JSON");
   command.main_options({"--split", "--count", "--views", "--predictions", "--json"});

@@ -9,7 +9,6 @@
 #include "libfrag/base/file.h"
 #include "libfrag/base/note.h"
 #include "libfrag/base/text.h"
-#include "libfrag/weights/optimiser_tensors.h"
 #include "trainer/commands/commands.h"
 #include "trainer/export/export.h"
 #include "trainer/runs/run_folder.h"
@@ -26,10 +25,8 @@ struct ExportArguments {
 };
 
 std::string exported(const Classifier& classifier, const std::string& form) {
-  const bool views = classifier.has_views();
-  if (form == kTorchScript)
-    return views ? views_torchscript(classifier) : classifier.network.torchscript();
-  if (form == "onnx") return views ? views_onnx(classifier) : classifier.network.onnx();
+  if (form == kTorchScript) return to_torchscript(classifier);
+  if (form == "onnx") return to_onnx(classifier);
   return classifier.weights();
 }
 
@@ -52,22 +49,19 @@ void print_view_inputs(const ViewPlan& plan) {
 
 void run(const ExportArguments& arguments) {
   use_compute(1);
-  const std::optional<ModuleFile> module = load_module(arguments.weights);
-  auto weights = rounds::trained_network(rounds::read_weights(load_weights(arguments.weights)));
-  ModelCard card = model_card_from_json(weights.layout.card, arguments.weights);
-  if (arguments.forget_sources) {
+  const Classifier classifier = open_classifier(arguments.weights, [&](ModelCard& card) {
+    if (!arguments.forget_sources) return;
     card.seen = {};
     card.sources = {};
-  }
-  const Classifier classifier =
-      classifier_of(card, std::move(weights), arguments.weights, module ? &*module : nullptr);
+  });
+  const ModelCard& card = classifier.card();
   const std::string file = exported(classifier, arguments.form);
   write_file_atomic(arguments.output, file);
   if (arguments.form == kTorchScript) note_missing_loader();
   // After /dev/stdout, the line would become part of the file.
   if (!std::filesystem::is_regular_file(std::filesystem::symlink_status(arguments.output))) return;
   const std::string edge = std::to_string(card.input);
-  const std::string input = classifier.has_views()
+  const std::string input = !card.views.empty()
                                 ? "views at " + count_of(card.views.scales.size(), "scale")
                                 : "input " + edge + "x" + edge + " px";
   std::printf("%s: %s, %s, %s, %s, %s\n", arguments.output.c_str(), card.model.c_str(),

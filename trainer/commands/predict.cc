@@ -61,44 +61,21 @@ struct PictureDetails {
   fs::path outlines;
 };
 
-// How the fragments for the network were cut, as far as its model card says.
-Recipe recipe_of(const ModelCard& card, RemarkList& remarks) {
-  if (const std::optional<Recipe> known = facts_of(card).recipe) return *known;
-  Recipe recipe;
-  recipe.bits = card.bits;
-  if (card.fragment == 0) {
-    recipe.fit = frag::Fit::whole;
-    recipe.angles = "0";
-  } else {
-    recipe.tile = card.fragment;
-  }
-  remarks.add({"the weights do not record how their fragments were cut; cutting images into " +
-                   (card.fragment == 0 ? "one fragment each"
-                                       : "fragments of " + std::to_string(card.fragment) + " px") +
-                   ". If that is wrong, cut them with frag cut and give the dataset",
-               true});
-  return card.recipe.value_or(recipe);
-}
-
 class Predict {
  public:
   explicit Predict(const PredictArguments& arguments)
       : arguments_(arguments),
-        module_(load_module(arguments.weights)),
-        classifier_(classifier_of(load_weights(arguments.weights), arguments.weights,
-                                  module_ ? &*module_ : nullptr)),
-        network_(classifier_.network) {
-    prepare_views();
-    PictureRules rules{.recipe = recipe_of(network_.card(), remarks_),
-                       .angles = arguments.angles,
-                       .split = arguments.split,
-                       .decoder = network_.card().decoder,
-                       .whole_paths = arguments.places.size() > 1,
-                       .trained = facts_of(network_.card()),
-                       .pixel_size = arguments.pixel_size,
-                       .as_cut = arguments.as_cut,
-                       .fields = &fields_,
-                       .for_views = classifier_.has_views()};
+        classifier_(open_classifier(arguments.weights)),
+        network_(classifier_.network),
+        predictor_(classifier_, arguments.views) {
+    check_options();
+    PictureRules rules = rules_of(network_.card(), remarks_);
+    rules.angles = arguments.angles;
+    rules.split = arguments.split;
+    rules.whole_paths = arguments.places.size() > 1;
+    rules.pixel_size = arguments.pixel_size;
+    rules.as_cut = arguments.as_cut;
+    rules.fields = &fields_;
     if (!arguments.channel_files.empty())
       rules.recipe.channel_files = channel_marks_of(arguments.channel_files);
     if (arguments.pixel_size > 0 && (!rules.trained.pixel_sizes || rules.trained.tile == 0)) {
@@ -128,21 +105,18 @@ class Predict {
   void run();
 
  private:
-  void prepare_views();
+  void check_options();
   void write_row(const std::string& line);
   void take(const Picture& picture, Progress& progress);
-  void take_fragments(const Picture& picture, const ViewPredictor::Done& count);
-  void take_views(const Picture& picture, const ViewPredictor::Done& count);
+  void classify(const Picture& picture, const Predictor::Done& count);
   void record(const PicturePrediction& prediction, const PictureDetails& details = {});
-  PictureDetails write_details(const Picture& picture, const PicturePrediction& prediction,
-                               const std::function<ActivationMaps()>& evidence);
+  PictureDetails write_details(const Predictor::Map& map);
   void finish();
 
   const PredictArguments& arguments_;
-  std::optional<ModuleFile> module_;
   Classifier classifier_;
   Network& network_;
-  std::optional<ViewPredictor> viewer_;      // if the classifier has views
+  Predictor predictor_;
   std::optional<PictureGroups> group_rule_;  // if it classifies groups
   std::map<std::string, Viewed> groups_;
   std::vector<std::unique_ptr<PictureSource>> sources_;
@@ -157,7 +131,7 @@ class Predict {
   std::vector<std::pair<std::string, std::string>> left_out_;  // name and reason
 };
 
-void Predict::prepare_views() {
+void Predict::check_options() {
   const ViewPlan& plan = network_.card().views;
   if (!plan.per_group && !arguments_.group.empty()) {
     throw Error(Errc::usage, "--group is for classifiers of `fragtrain auto --per group`; " +
@@ -166,12 +140,10 @@ void Predict::prepare_views() {
   if (plan.per_group && arguments_.shares)
     throw Error(Errc::usage,
                 arguments_.weights + " classifies groups, which have no area; leave out --shares");
-  if (plan.empty()) return;
-  if (arguments_.angles != "0" || arguments_.views != 1) {
+  if (!plan.empty() && (arguments_.angles != "0" || arguments_.views != 1)) {
     throw Error(Errc::usage,
                 arguments_.weights + " chooses its own views; leave out --angles and --views");
   }
-  viewer_.emplace(classifier_);
   const bool is_stated = !arguments_.group.empty();
   if (plan.per_group)
     group_rule_.emplace(arguments_.places, is_stated ? arguments_.group : plan.group, is_stated);
@@ -191,7 +163,7 @@ void Predict::run() {
         },
         [&] { progress.add(1); });
   }
-  for (const auto& [name, viewed] : groups_) record(viewer_->predict(name, viewed));
+  for (const auto& [name, viewed] : groups_) record(predictor_.predict(name, viewed));
   finish();
 }
 
@@ -208,12 +180,12 @@ void Predict::take(const Picture& picture, Progress& progress) {
   const auto count = [&](std::uint64_t some) {
     throw_if_stopped();
     fragments += some;
-    const std::string of = viewer_ ? "" : format_count(fragments) + " of ";
-    progress.say(picture.name + ": " + of +
-                 count_of(viewer_ ? fragments : picture.tiles.size(), "fragment"));
+    const bool knows_all = network_.card().views.empty();
+    progress.say(picture.name + ": " + (knows_all ? format_count(fragments) + " of " : "") +
+                 count_of(knows_all ? picture.tiles.size() : fragments, "fragment"));
   };
   try {
-    viewer_ ? take_views(picture, count) : take_fragments(picture, count);
+    classify(picture, count);
   } catch (const NoNumbers&) {
     throw;
   } catch (const Error& error) {
@@ -222,25 +194,15 @@ void Predict::take(const Picture& picture, Progress& progress) {
   }
 }
 
-void Predict::take_fragments(const Picture& picture, const ViewPredictor::Done& count) {
-  const PicturePrediction prediction = classify(network_, picture, arguments_.views, count);
-  const PictureDetails details = write_details(
-      picture, prediction, [&] { return activation_in(network_, picture, prediction); });
-  for (const PictureRemark& remark : prediction.remarks) remarks_.add(picture.name, remark);
-  record(prediction, details);
-}
-
-void Predict::take_views(const Picture& picture, const ViewPredictor::Done& count) {
+void Predict::classify(const Picture& picture, const Predictor::Done& count) {
   const std::string group = group_rule_ ? group_rule_->group_of(picture) : "";
-  const Viewed viewed = viewer_->view(picture, count);
+  const Viewed viewed = predictor_.view(picture, count);
   PictureDetails details;
-  if (fragments_ || files_ || arguments_.shares) {
-    const ViewPredictor::Map map = viewer_->map(picture, viewed, count);
-    details = write_details(map.picture, map.prediction, [&] { return viewer_->evidence(map); });
-  }
+  if (fragments_ || files_ || arguments_.shares)
+    details = write_details(predictor_.map(picture, viewed, count));
   for (const PictureRemark& remark : viewed.remarks) remarks_.add(picture.name, remark);
   group_rule_ ? groups_[group].append(viewed)
-              : record(viewer_->predict(picture.name, viewed), details);
+              : record(predictor_.predict(picture.name, viewed), details);
 }
 
 void Predict::record(const PicturePrediction& prediction, const PictureDetails& details) {
@@ -257,12 +219,15 @@ void Predict::record(const PicturePrediction& prediction, const PictureDetails& 
   ++done_;
 }
 
-PictureDetails Predict::write_details(const Picture& picture, const PicturePrediction& prediction,
-                                      const std::function<ActivationMaps()>& evidence) {
+PictureDetails Predict::write_details(const Predictor::Map& map) {
+  const Picture& picture = map.picture;
+  const PicturePrediction& prediction = map.prediction;
   const ModelCard& card = network_.card();
   if (fragments_) fragments_->write(fragment_lines(picture, prediction, card));
   PictureDetails details;
-  if (files_) details.outlines = files_->write(picture, prediction, card, evidence);
+  if (files_)
+    details.outlines =
+        files_->write(picture, prediction, card, [&] { return predictor_.evidence(map); });
   if (!details.outlines.empty() && !picture.slice) {
     remarks_.add(picture.name,
                  {"a dataset does not tell the slice of a page, so its outlines lie on the first "

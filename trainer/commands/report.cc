@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-#include <sys/stat.h>
 
-#include <array>
 #include <cstdio>
-#include <ctime>
 #include <filesystem>
 #include <memory>
 #include <optional>
@@ -14,7 +11,7 @@
 #include "trainer/commands/commands.h"
 #include "trainer/network/compute.h"
 #include "trainer/reporting/leak_warning.h"
-#include "trainer/reporting/run_report.h"
+#include "trainer/reporting/report.h"
 #include "trainer/runs/run_folder.h"
 
 namespace frag::trainer {
@@ -28,7 +25,6 @@ struct ReportArguments {
   EvaluationRequest request;
   int threads = 0;
   std::string device = "auto";
-  std::optional<Precision> precision;
 };
 
 std::string title_of(const ReportArguments& arguments) {
@@ -37,42 +33,24 @@ std::string title_of(const ReportArguments& arguments) {
   return (path.has_filename() ? path : path.parent_path()).filename().string();
 }
 
-// The local date on which the weights were written.
-std::string day_written(const std::filesystem::path& path) {
-  const auto file = std::filesystem::is_directory(path) ? path / "weights.safetensors" : path;
-  struct stat status {};
-  struct tm day {};
-  if (::stat(file.c_str(), &status) != 0) return "";
-  ::localtime_r(&status.st_mtim.tv_sec, &day);
-  std::array<char, 16> text{};
-  std::strftime(text.data(), text.size(), "%Y-%m-%d", &day);
-  return text.data();
-}
-
 void run(const ReportArguments& arguments) {
   use_compute(arguments.threads, arguments.device);
-  const std::optional<ModuleFile> module = load_module(arguments.run);
-  Network network(load_weights(arguments.run), arguments.run, module ? &*module : nullptr);
-  const RunRecord record = read_run_record(arguments.run);
+  Classifier classifier = open_classifier(arguments.run);
+  Report report{title_of(arguments), classifier.card(), read_run_record(arguments.run)};
   AtomicFile file(arguments.output);
   std::unique_ptr<Access> access;
-  std::optional<MeasuredRun> measured;
+  std::optional<Measurement> measured;
   if (!arguments.places.empty()) {
     access = open_access(arguments.places);
     print_device();
-    network.pack(arguments.precision);
-    measured = measure_run(network, *access, arguments.request);
+    measured = measure(classifier, *access, arguments.request);
+    add_measurement(report, *measured, classifier.network, access->catalog());
     for (const std::string& note : access->notes())
       std::fprintf(stderr, "fragtrain: %s\n", note.c_str());
-    warn_of_leaks(arguments.places, access->catalog(), measured->evaluation);
-    print_remarks(measured->evaluation);
+    warn_of_leaks(arguments.places, access->catalog(), *measured);
+    print_remarks(*measured);
   }
-  const std::string page = write_run_report({.title = title_of(arguments),
-                                             .written = day_written(arguments.run),
-                                             .card = network.card(),
-                                             .record = record,
-                                             .measured = measured ? &*measured : nullptr,
-                                             .catalog = access ? &access->catalog() : nullptr});
+  const std::string page = write_report(report);
   file.write(page);
   file.commit();
   std::printf("%s: %s\n", arguments.output.c_str(), format_bytes(page.size()).c_str());
@@ -96,7 +74,7 @@ void add_report(cli::Command& program) {
       .default_text("the name of the run's folder");
   add_request(command, arguments->request);
   cli::add_connection_options(command);
-  add_precision(command, arguments->precision);
+  add_precision(command, arguments->request.precision);
   add_compute(command, arguments->threads, arguments->device);
   command.main_options({"--output", "--split", "--count", "--title"});
   set_action(command, [arguments] { run(*arguments); });

@@ -10,38 +10,7 @@
 namespace frag::trainer {
 namespace {
 
-Verdict judge_each_fragment(const FragmentAnswers& answers, Trial trial, const Catalog& catalog) {
-  trial.unit = "fragment";
-  trial.truth = answers.set.truth;
-  trial.sources = answers.set.sources;
-  trial.probabilities.assign(answers.probabilities.begin(), answers.probabilities.end());
-  describe_sources(trial, catalog);
-  for (std::size_t i = 0; i < trial.names.size(); ++i)
-    trial.names[i] += place_text(catalog, answers.ids[i]);
-  return judge(trial, answers.baseline);
-}
-
-Verdict judge_each_source(const FragmentAnswers& answers, Trial trial, const Catalog& catalog) {
-  const MeasuredSet& set = answers.set;
-  const Probabilities rows(answers.probabilities, set.classes);
-  for (const auto& [source, fragments] : members_of(set.sources)) {
-    trial.sources.push_back(source);
-    trial.truth.push_back(set.truth[fragments.front()]);
-    for (std::size_t c = 0; c < set.classes; ++c) {
-      double sum = 0;
-      for (const std::uint32_t i : fragments) sum += static_cast<double>(rows.row(i)[c]);
-      trial.probabilities.push_back(
-          static_cast<float>(sum / static_cast<double>(fragments.size())));
-    }
-  }
-  describe_sources(trial, catalog);
-  if (answers.baseline.empty()) return judge(trial);
-  const std::vector<float> votes = one_hot(answers.baseline, set.classes);
-  return judge(trial, vote(set, Probabilities(votes, set.classes)).predicted);
-}
-
-}  // namespace
-
+// A fragment's centre in pixels, and its id.
 std::string place_text(const Catalog& catalog, FragmentId id) {
   if (catalog.packing() != nullptr) return ", id " + std::to_string(id);
   const SourcePoint centre = place_of(catalog, catalog.locate(id)).centre;
@@ -49,7 +18,9 @@ std::string place_text(const Catalog& catalog, FragmentId id) {
          std::to_string(centre.y / kPositionUnit) + ", id " + std::to_string(id);
 }
 
-std::vector<std::string> describe_sources(Trial& trial, const Catalog& catalog) {
+}  // namespace
+
+void describe_sources(Trial& trial, const Catalog& catalog) {
   const SourceTable& table = catalog.sources();
   const std::size_t items = trial.sources.size();
   trial.names.resize(items);
@@ -58,28 +29,53 @@ std::vector<std::string> describe_sources(Trial& trial, const Catalog& catalog) 
   trial.heights.resize(items);
   trial.pixel_sizes.resize(items);
   std::map<std::string_view, std::uint32_t> numbers;
-  std::vector<std::string> group_names;
   for (std::size_t i = 0; i < items; ++i) {
     const std::uint32_t source = trial.sources[i];
     const auto [group, is_new] = numbers.try_emplace(table.group(source), numbers.size());
-    if (is_new) group_names.emplace_back(group->first);
-    trial.names[i] = table.name(source);
+    if (is_new) trial.group_names.emplace_back(group->first);
+    trial.names[i] = trial.unit == "group" ? table.group(source) : table.name(source);
+    if (!trial.ids.empty()) {
+      trial.names[i] = table.name(catalog.source_of(trial.ids[i]));  // in tars, not its image's
+      trial.places.push_back(place_text(catalog, trial.ids[i]));
+    }
     trial.groups[i] = group->second;
     trial.widths[i] = table.width(source);
     trial.heights[i] = table.height(source);
     trial.pixel_sizes[i] = table.micrometres_per_pixel(source);
   }
-  return group_names;
 }
 
-Verdict judge_fragments(const FragmentAnswers& answers, const std::vector<std::string>& classes,
-                        const Catalog& catalog) {
-  Trial trial;
-  trial.classes = classes;
-  const Probabilities rows(answers.probabilities, classes.size());
-  return vote(answers.set, rows).of_several_classes > 0
-             ? judge_each_fragment(answers, std::move(trial), catalog)
-             : judge_each_source(answers, std::move(trial), catalog);
+MeasuredSet set_of(const Trial& trial) {
+  return {trial.classes.size(), trial.truth, trial.sources, trial.groups};
+}
+
+Trial by_source(const Trial& trial) {
+  const MeasuredSet set = set_of(trial);
+  const Probabilities rows(trial.probabilities, set.classes);
+  if (trial.unit != "fragment" || vote(set, rows).of_several_classes > 0) return trial;
+  Trial joined;
+  joined.classes = trial.classes;
+  joined.group_names = trial.group_names;
+  for (const auto& [source, fragments] : members_of(set.sources)) {
+    const std::uint32_t first = fragments.front();
+    joined.sources.push_back(source);
+    joined.truth.push_back(trial.truth[first]);
+    joined.names.push_back(trial.names[first]);
+    joined.groups.push_back(trial.groups[first]);
+    joined.widths.push_back(trial.widths[first]);
+    joined.heights.push_back(trial.heights[first]);
+    joined.pixel_sizes.push_back(trial.pixel_sizes[first]);
+    for (std::size_t c = 0; c < set.classes; ++c) {
+      double sum = 0;
+      for (const std::uint32_t i : fragments) sum += static_cast<double>(rows.row(i)[c]);
+      joined.probabilities.push_back(
+          static_cast<float>(sum / static_cast<double>(fragments.size())));
+    }
+  }
+  if (trial.baseline.empty()) return joined;
+  const std::vector<float> votes = one_hot(trial.baseline, set.classes);
+  joined.baseline = vote(set, Probabilities(votes, set.classes)).predicted;
+  return joined;
 }
 
 void warn_if_seen(Verdict& verdict, const SeenCounts& seen) {

@@ -15,24 +15,15 @@
 
 namespace frag::trainer {
 
-// Follows the name of a fragment's source: its centre in pixels, and its id.
-std::string place_text(const Catalog& catalog, FragmentId id);
+// Fills in the trial's names, places, groups, widths, heights and pixel sizes from its `sources`
+// and `ids`. Groups are numbered by first appearance.
+void describe_sources(Trial& trial, const Catalog& catalog);
 
-// Replaces the trial's names, groups, widths, heights and pixel sizes by those of its `sources`.
-// Groups are numbered by first appearance; returns their names.
-std::vector<std::string> describe_sources(Trial& trial, const Catalog& catalog);
+MeasuredSet set_of(const Trial& trial);
 
-// What a network and the baseline answered for the fragments of `set`.
-struct FragmentAnswers {
-  const MeasuredSet& set;
-  std::span<const FragmentId> ids;
-  std::span<const float> probabilities;     // [fragments, classes]
-  std::span<const std::uint32_t> baseline;  // classes; empty if there is none
-};
-
-// The verdict on the sources, or on the fragments if a source has several classes.
-Verdict judge_fragments(const FragmentAnswers& answers, const std::vector<std::string>& classes,
-                        const Catalog& catalog);
+// Each source with the mean probabilities of its fragments, in ascending order. The trial itself if
+// its items are no fragments, or if a source has several classes.
+Trial by_source(const Trial& trial);
 
 // Warns first of all if the measured images are not, or may not be, new to the network.
 void warn_if_seen(Verdict& verdict, const SeenCounts& seen);

@@ -19,14 +19,15 @@ std::string first_of(std::vector<std::string> classes) {
          (all > classes.size() ? " and " + format_count(all - classes.size()) + " more" : "");
 }
 
-std::string lacking_classes(const MeasuredSet& set, const std::vector<std::string>& classes) {
+std::string lacking_classes(const MeasuredSet& set, const std::vector<std::string>& classes,
+                            const std::string& unit) {
   const std::set present(set.truth.begin(), set.truth.end());
   std::vector<std::string> lacking;
   for (std::uint32_t c = 0; c < classes.size(); ++c) {
     if (!present.contains(c)) lacking.push_back(classes[c]);
   }
   return lacking.empty() ? ""
-                         : "no fragment of " + first_of(std::move(lacking)) +
+                         : "no " + unit + " of " + first_of(std::move(lacking)) +
                                " was measured; the means are over the other classes";
 }
 
@@ -47,8 +48,6 @@ std::string small_classes(const MeasuredSet& set, const std::vector<std::string>
   if (few.empty()) return "";
   return "too few fragments or groups for reliable scores: " + first_of(std::move(few));
 }
-
-}  // namespace
 
 std::vector<std::string> seen_warnings(const SeenCounts& seen) {
   const auto of_all = [&seen](std::uint64_t count) {
@@ -71,11 +70,14 @@ std::vector<std::string> seen_warnings(const SeenCounts& seen) {
   return warnings;
 }
 
-SeenCounts count_seen(const MeasuredSet& set, const ModelCard& card, const Catalog& catalog) {
+}  // namespace
+
+SeenCounts count_seen(const std::vector<std::uint32_t>& sources, const ModelCard& card,
+                      const Catalog& catalog) {
   const SeenSources seen = seen_by(card);
   const SeenCheck check(seen, catalog);
   SeenCounts counts{.doubt = check.doubt(), .only_files = check.compares_only_files()};
-  for (const std::uint32_t source : std::set(set.sources.begin(), set.sources.end())) {
+  for (const std::uint32_t source : std::set(sources.begin(), sources.end())) {
     const Answer trained = check.trained(source);
     counts.trained += trained == Answer::yes ? 1 : 0;
     counts.cannot_tell += trained == Answer::cannot_tell ? 1 : 0;
@@ -85,13 +87,13 @@ SeenCounts count_seen(const MeasuredSet& set, const ModelCard& card, const Catal
   return counts;
 }
 
-std::vector<std::string> evaluation_warnings(const MeasuredSet& set, const ModelCard& card,
-                                             const SeenCounts& seen) {
+std::vector<std::string> evaluation_warnings(const MeasuredSet& set,
+                                             const std::vector<std::string>& classes,
+                                             const SeenCounts& seen, const std::string& unit) {
   std::vector<std::string> warnings = seen_warnings(seen);
-  if (std::string lacking = lacking_classes(set, card.classes); !lacking.empty())
-    warnings.push_back(std::move(lacking));
-  if (std::string small = small_classes(set, card.classes); !small.empty())
-    warnings.push_back(std::move(small));
+  warnings.push_back(lacking_classes(set, classes, unit));
+  if (unit == "fragment") warnings.push_back(small_classes(set, classes));
+  std::erase(warnings, "");
   return warnings;
 }
 

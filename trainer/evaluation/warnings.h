@@ -23,14 +23,14 @@ struct SeenCounts {
 };
 
 // `catalog` is of the measured dataset.
-SeenCounts count_seen(const MeasuredSet& set, const ModelCard& card, const Catalog& catalog);
+SeenCounts count_seen(const std::vector<std::uint32_t>& sources, const ModelCard& card,
+                      const Catalog& catalog);
 
 // One line each: measured sources that the network has seen, or may have, classes without
 // fragments, and those with under 30 fragments or 3 groups.
-std::vector<std::string> evaluation_warnings(const MeasuredSet& set, const ModelCard& card,
-                                             const SeenCounts& seen);
-
-// Those of them that are about seen sources.
-std::vector<std::string> seen_warnings(const SeenCounts& seen);
+std::vector<std::string> evaluation_warnings(const MeasuredSet& set,
+                                             const std::vector<std::string>& classes,
+                                             const SeenCounts& seen,
+                                             const std::string& unit = "fragment");
 
 }  // namespace frag::trainer

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The arithmetic of viewing/view_head.h in TorchScript.
+// The arithmetic of heads/view_head.h in TorchScript.
 #include <ATen/Functions.h>
 #include <ATen/core/List.h>
 #include <ATen/core/jit_type.h>
@@ -66,7 +66,8 @@ void share_equal_tensors(const torch::jit::Module& first, torch::jit::Module oth
 
 }  // namespace
 
-std::string views_torchscript(const Classifier& classifier) {
+std::string to_torchscript(const Classifier& classifier) {
+  if (classifier.heads.empty()) return classifier.network.torchscript();
   const ModelCard& card = classifier.card();
   torch::jit::Module all("__torch__.frag.ViewClassifier");
   for (std::size_t i = 0; i < classifier.heads.size(); ++i) {

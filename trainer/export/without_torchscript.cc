@@ -23,7 +23,7 @@ std::string trainer::Network::torchscript() const {
   throw Error(Errc::usage, kNoScriptExport);
 }
 
-std::string trainer::views_torchscript(const Classifier& /*classifier*/) {
+std::string trainer::to_torchscript(const Classifier& /*classifier*/) {
   throw Error(Errc::usage, kNoScriptExport);
 }
 

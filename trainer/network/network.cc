@@ -102,7 +102,7 @@ ModelCard card_without_views(const rounds::ModelWeights& weights, const std::str
   if (card.views.empty()) return card;
   throw Error(Errc::usage, what +
                                " classifies images from several views, which this command cannot "
-                               "do; use it with predict, eval, export or --from");
+                               "do; use it with predict, eval, report, export or --from");
 }
 
 FragmentSet moved_diagonally(const FragmentSet& set, std::int64_t pixels) {

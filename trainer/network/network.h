@@ -125,11 +125,7 @@ class Network {
   // without FRAG_TORCHSCRIPT.
   std::string torchscript() const;
 
-  // The same as an ONNX file (docs/how-to/keeping.md): `pixels`, 32-bit levels of shape [n,
-  // channels, input, input] -> `logits`, [n, classes]. Metadata: `classes`, `card`, `resizing`.
-  // Throws Errc::bad_input if a TorchScript module does what ONNX cannot express.
-  std::string onnx() const;
-  // Adds the steps from such pixels to the logits, without the temperature, and returns their name.
+  // Adds the steps from 32-bit levels to the logits, without the temperature; returns their name.
   std::string add_logits(onnx::Graph& graph, const std::string& pixels) const;
 
   // Makes the next calls faster, until weights are loaded or trained: norms are folded into

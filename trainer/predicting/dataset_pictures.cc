@@ -65,6 +65,11 @@ bool is_region(const Source& row) {
          last.find_first_not_of("0123456789,") == std::string::npos;
 }
 
+// A stripped file no longer tells its picked channels apart.
+bool is_fixed(const Catalog& catalog) {
+  return catalog.stripped() && catalog.recipe().picked.size() > 1;
+}
+
 class DatasetPictures : public PictureSource {
  public:
   DatasetPictures(std::shared_ptr<const SourceStore> store, const std::string& place,
@@ -112,9 +117,7 @@ class DatasetPictures : public PictureSource {
  private:
   void choose_recipe() {
     const Recipe own = recipe_of_fragments(catalog_.recipe());
-    // A stripped file no longer tells its picked channels apart.
-    const bool is_fixed = catalog_.stripped() && own.picked.size() > 1;
-    rules_.as_cut = rules_.as_cut || is_fixed || !rules_.trained.recipe;
+    rules_.as_cut = rules_.as_cut || is_fixed(catalog_) || !rules_.trained.recipe;
     recipe_ = rules_.as_cut ? own : recipe_for(own, catalog_.stripped(), rules_);
     const std::string keys = changed_keys(own, recipe_);
     adds_crop_ = recipe_.crop != own.crop;
@@ -127,7 +130,7 @@ class DatasetPictures : public PictureSource {
     }
     // The table does not tell a fragment without a class from one that is background.
     const bool unclear = catalog_.recipe().labels.within_sources() && own.leaves_out();
-    cuts_again_ = !is_fixed && (!keys.empty() || unclear || rules_.pixel_size > 0);
+    cuts_again_ = !is_fixed(catalog_) && (!keys.empty() || unclear || rules_.pixel_size > 0);
   }
 
   Picture picture_of(std::uint32_t source) const {
@@ -228,6 +231,18 @@ std::unique_ptr<PictureSource> open_dataset_pictures(std::shared_ptr<const Sourc
                                                      const std::string& place,
                                                      const PictureRules& rules) {
   return std::make_unique<DatasetPictures>(std::move(store), place, rules);
+}
+
+bool is_cut_again(const Catalog& catalog, const InputFacts& trained, const InputFacts& given,
+                  const std::vector<Difference>& differences) {
+  const Recipe own = recipe_of_fragments(catalog.recipe());
+  if (is_fixed(catalog)) return false;
+  const Recipe next =
+      recipe_for(own, catalog.stripped(), {.recipe = trained.recipe.value(), .trained = trained});
+  return differs_in(differences, Aspect::tile) || next.crop != own.crop ||
+         next.contrast != own.contrast || next.picked != own.picked ||
+         (given.pixel_sizes && differs_in(differences, Aspect::pixel_size)) ||
+         (!given.dyes.empty() && given.dyes != trained.dyes);
 }
 
 }  // namespace frag::trainer

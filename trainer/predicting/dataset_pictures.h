@@ -15,4 +15,8 @@ std::unique_ptr<PictureSource> open_dataset_pictures(std::shared_ptr<const Sourc
                                                      const std::string& place,
                                                      const PictureRules& rules);
 
+// Whether it would remove one of these differences of a sample of the dataset.
+bool is_cut_again(const Catalog& catalog, const InputFacts& trained, const InputFacts& given,
+                  const std::vector<Difference>& differences);
+
 }  // namespace frag::trainer

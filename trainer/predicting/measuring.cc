@@ -2,146 +2,253 @@
 #include "trainer/predicting/measuring.h"
 
 #include <algorithm>
-#include <iterator>
 #include <map>
-#include <utility>
+#include <set>
 
 #include "libfrag/base/progress.h"
+#include "libfrag/base/stop.h"
 #include "libfrag/base/text.h"
+#include "trainer/data/dyes.h"
+#include "trainer/data/texture.h"
+#include "trainer/evaluation/measures/members.h"
+#include "trainer/evaluation/measures/neighbours.h"
 #include "trainer/evaluation/trials.h"
 #include "trainer/predicting/dataset_pictures.h"
 #include "trainer/predicting/predictor.h"
 #include "trainer/predicting/read_ahead.h"
-#include "trainer/predicting/remark_list.h"
+#include "trainer/viewing/views.h"
 
 namespace frag::trainer {
 namespace {
 
-class ViewTrial {
+// The data that a network measured on `split` may have learned from.
+std::optional<SampleSpec> training_pool(const Catalog& catalog, const std::string& split) {
+  if (split.starts_with("fold"))
+    return SampleSpec{.count = {}, .fold = parse_integer(split.substr(4))};
+  if (has_split(catalog, "train")) return SampleSpec{.split = "train", .count = {}};
+  return std::nullopt;
+}
+
+class Measurer {
  public:
-  ViewTrial(Classifier& classifier, const Catalog& catalog, std::optional<EncoderFolder> folder)
-      : card_(classifier.card()), catalog_(catalog), predictor_(classifier, std::move(folder)) {
-    trial_.unit = card_.views.per_group ? "group" : "image";
+  Measurer(Classifier& classifier, Access& access, const EvaluationRequest& request)
+      : classifier_(classifier),
+        card_(classifier.card()),
+        access_(access),
+        catalog_(access.catalog()),
+        request_(request),
+        has_images_(!catalog_.recipe().labels.within_sources() && catalog_.packing() == nullptr) {
+    for (const std::string& name : catalog_.classes()) {
+      const auto found = std::ranges::find(card_.classes, name);
+      if (found == card_.classes.end())
+        check_classes(card_, catalog_.classes(), "dataset " + catalog_.id().substr(0, 12));
+      numbers_.push_back(static_cast<std::uint32_t>(found - card_.classes.begin()));
+    }
     trial_.classes = card_.classes;
   }
 
-  void add(const Picture& picture) {
-    const Viewed viewed = predictor_.view(picture, [](std::uint64_t) {});
-    for (const PictureRemark& remark : viewed.remarks) remarks_.add(picture.name, remark);
-    sources_.push_back(*picture.source);
-    if (!card_.views.per_group) return add_item(*picture.source, viewed);
-    Group& group = groups_.try_emplace(picture.group, Group{*picture.source, {}}).first->second;
-    if (truth_of(group.source) != truth_of(*picture.source)) {
-      throw Error(Errc::bad_input, "the group " + in_quotes(picture.group) +
-                                       " has several classes, but the classifier gives it one");
+  Measurement run() && {
+    const bool mixed = classifier_.network.pack(request_.precision) == Precision::mixed;
+    card_.views.empty() ? try_fragments() : try_images(mixed);
+    describe_sources(trial_, catalog_);
+    if (!card_.seen.published.empty()) {
+      remarks_.add({"the network began with the weights of " + join(card_.seen.published, ", ") +
+                    ", whose images are not listed"});
     }
-    group.viewed.append(viewed);
-  }
-
-  ViewEvaluation finish(const EvaluationRequest& request) {
-    for (const auto& [name, group] : groups_) add_item(group.source, group.viewed);
-    const std::vector<std::string> group_names = describe_sources(trial_, catalog_);
-    for (std::size_t i = 0; i < groups_.size(); ++i)
-      trial_.names[i] = group_names[trial_.groups[i]];
-    Evaluation evaluation;
-    evaluation.split = request.split;
-    evaluation.dataset = catalog_.id();
-    evaluation.set = {card_.classes.size(), trial_.truth, trial_.sources, trial_.groups};
-    evaluation.probabilities = trial_.probabilities;
-    for (const std::uint32_t source : trial_.sources)
-      evaluation.ids.push_back(catalog_.sources().first_fragment(source));
-    evaluation.network = assess(
-        evaluation.set, Probabilities(trial_.probabilities, card_.classes.size()), request.seed);
-    evaluation.seen = count_seen({0, {}, sources_, {}}, card_, catalog_);
-    if (unfamiliar_ > 0) {
+    if (unfamiliar_ > 0 && (trial_.unit != "fragment" || 2 * unfamiliar_ > trial_.truth.size())) {
       remarks_.add({format_count(unfamiliar_) + " of " +
                         count_of(trial_.truth.size(), trial_.unit) +
-                        " do not look like those in training",
+                        " do not look like those that the network was trained on",
                     2 * unfamiliar_ > trial_.truth.size()});
     }
-    evaluation.warnings = seen_warnings(evaluation.seen);
-    std::ranges::copy(remarks_.lines(true), std::back_inserter(evaluation.warnings));
-    evaluation.notes = remarks_.lines(false);
-    evaluation.verdict = judge(trial_);
-    warn_if_seen(evaluation.verdict, evaluation.seen);
-    std::string table = held_out_csv(trial_, evaluation.verdict, group_names);
-    return {std::move(evaluation), std::move(table)};
+    Measurement result{
+        evaluate(std::move(trial_), count_seen(measured_, card_, catalog_), request_.seed),
+        std::move(fragments_), std::move(image_of_)};
+    result.split = request_.split;
+    result.dataset = catalog_.id();
+    std::ranges::copy(remarks_.lines(true), std::back_inserter(result.warnings));
+    std::ranges::copy(remarks_.lines(false), std::back_inserter(result.notes));
+    return result;
   }
 
  private:
-  struct Group {
-    std::uint32_t source;  // its first
-    Viewed viewed;
-  };
+  // Of these sources; none: of the split.
+  void for_each_picture(std::vector<std::uint32_t> sources, const PictureSource::Visit& visit) {
+    PictureRules rules = rules_of(card_, remarks_);
+    rules.split = request_.split;
+    rules.as_cut = request_.as_cut;
+    rules.sources = std::move(sources);
+    std::vector<std::unique_ptr<PictureSource>> places;
+    places.push_back(
+        open_dataset_pictures({std::shared_ptr<void>(), &access_.store()}, "the dataset", rules));
+    Progress progress(request_.split, places.front()->size(), "images");
+    read_ahead(
+        places, visit,
+        [](const std::string& name, const std::string& reason) {
+          throw Error(Errc::bad_input, name + ": " + reason);
+        },
+        [&] { progress.add(1); });
+  }
 
   std::uint32_t truth_of(std::uint32_t source) const {
-    const std::string& name = catalog_.classes()[catalog_.sources().class_number(source)];
-    return static_cast<std::uint32_t>(std::ranges::find(card_.classes, name) -
-                                      card_.classes.begin());
+    return numbers_[catalog_.sources().class_number(source)];
   }
 
-  void add_item(std::uint32_t source, const Viewed& viewed) {
-    const PicturePrediction prediction = predictor_.predict("", viewed);
-    trial_.sources.push_back(source);
-    trial_.truth.push_back(truth_of(source));
-    for (const double share : prediction.mean)
-      trial_.probabilities.push_back(static_cast<float>(share));
-    std::ranges::copy(viewed.moments, std::back_inserter(trial_.moments));
-    if (prediction.unfamiliarity().value_or(0) > 1) ++unfamiliar_;
+  void try_images(bool mixed) {
+    if (request_.views != 1 || request_.count) {
+      throw Error(Errc::usage,
+                  "this classifier chooses its own views, and is measured on all images of the "
+                  "split; leave out --views and --count");
+    }
+    if (!has_images_) {
+      throw Error(
+          Errc::bad_input,
+          "this classifier gives one class to a whole image; give a dataset of such images, "
+          "not tars or classes from masks or outlines");
+    }
+    trial_.unit = card_.views.per_group ? "group" : "image";
+    Predictor predictor(classifier_, 1, home_of_layers(classifier_.network, mixed, ""));
+    std::map<std::string, std::pair<std::uint32_t, Viewed>> groups;  // with their first source
+    const auto add_item = [&](std::uint32_t source, const Viewed& viewed) {
+      const PicturePrediction prediction = predictor.predict("", viewed);
+      trial_.sources.push_back(source);
+      trial_.truth.push_back(truth_of(source));
+      for (const double share : prediction.mean)
+        trial_.probabilities.push_back(static_cast<float>(share));
+      std::ranges::copy(viewed.moments, std::back_inserter(trial_.moments));
+      if (prediction.unfamiliarity().value_or(0) > 1) ++unfamiliar_;
+    };
+    for_each_picture({}, [&](const Picture& picture) {
+      const std::uint32_t source = picture.source.value();
+      const Viewed viewed = predictor.view(picture, [](std::uint64_t) {});
+      for (const PictureRemark& remark : viewed.remarks) remarks_.add(picture.name, remark);
+      measured_.push_back(source);
+      if (!card_.views.per_group) return add_item(source, viewed);
+      auto& [first, all] = groups.try_emplace(picture.group, source, Viewed()).first->second;
+      if (truth_of(first) != truth_of(source)) {
+        throw Error(Errc::bad_input, "the group " + in_quotes(picture.group) +
+                                         " has several classes, but the classifier gives it one");
+      }
+      all.append(viewed);
+    });
+    predictor.finish();
+    for (const auto& [name, group] : groups) add_item(group.first, group.second);
+    image_of_ = [&store = access_.store(), sources = trial_.sources](std::size_t item) {
+      return store.open_source(sources[item]).overview(kItemEdge);
+    };
   }
 
+  void try_fragments() {
+    Network& network = classifier_.network;
+    SampleSpec spec{
+        .split = request_.split, .count = {}, .seed = request_.seed, .balance = request_.balance};
+    // Also checks that the split exists.
+    spec.count = request_.count.value_or(usual_count(catalog_, spec, kUsualFragments));
+    FragmentSet test = read_fragments(access_, spec, network.input(), request_.split);
+    const bool again = needs_cutting(test);
+    if (again) test = cut_as_trained(test, request_.count.value_or(kUsualFragments), true);
+    test.renumber(numbers_);
+    trial_.unit = "fragment";
+    trial_.truth = test.labels();
+    for (const std::uint32_t source : test.sources())
+      trial_.sources.push_back(image_of(catalog_, source));
+    measured_ = trial_.sources;
+    trial_.probabilities = network.probabilities(test, request_.views);
+    if (card_.textures) {
+      unfamiliar_ = static_cast<std::uint64_t>(std::ranges::count_if(
+          unfamiliarity(*card_.textures, test), [](double distance) { return distance > 1; }));
+    }
+    if (std::optional<SampleSpec> pool = training_pool(catalog_, request_.split)) {
+      pool->seed = request_.seed;
+      pool->count = usual_count(catalog_, *pool, test.size());
+      FragmentSet train = read_fragments(access_, *pool, test.shape(), "baseline");
+      if (again) train = cut_as_trained(train, test.size(), false);
+      train.renumber(numbers_);
+      trial_.baseline = nearest_neighbours(train.moments(), train.labels(), test.moments(),
+                                           static_cast<std::size_t>(2 * test.shape().channels));
+    }
+    if (!again) {
+      trial_.ids = test.ids();
+      image_of_ = [&access = access_, spec](std::size_t item) {
+        const std::vector<std::uint64_t> position{item};
+        Image image;
+        access.read({.spec = spec, .order = &position},
+                    [&](Fragment fragment) { image = std::move(fragment.pixels); });
+        return image;
+      };
+    } else {
+      image_of_ = [test](std::size_t item) { return test.image(item); };
+    }
+    fragments_ = std::move(test);
+  }
+
+  // Whether `predict` would prepare these sources otherwise. Else it names what differs.
+  bool needs_cutting(const FragmentSet& test) {
+    const InputFacts trained = facts_of(card_);
+    InputFacts given = facts_of(catalog_, test);
+    given.all_classes = members_of(test.labels()).size() == card_.classes.size();
+    for (const std::vector<std::string>& dyes :
+         card_.dyes.empty() ? std::vector<std::vector<std::string>>() : dyes_in(access_, test)) {
+      if (given.dyes.empty() || dyes != card_.dyes) given.dyes = dyes;
+    }
+    const std::vector<Difference> differences = compare_input(trained, given);
+    if (has_images_ && trained.recipe && !request_.as_cut &&
+        is_cut_again(catalog_, trained, given, differences))
+      return true;
+    for (const Difference& difference : differences)
+      remarks_.add({difference.with_advice(), difference.severe});
+    return false;
+  }
+
+  // About `count` upright fragments of the sample's sources, in the shares that they have there.
+  FragmentSet cut_as_trained(const FragmentSet& sample, std::uint64_t count, bool remarks) {
+    const Members members = members_of(sample.sources());
+    std::vector<std::uint32_t> sources;
+    for (const auto& [source, drawn] : members) sources.push_back(source);
+    FragmentSet set(sample.shape());
+    for_each_picture(sources, [&](const Picture& picture) {
+      const std::uint32_t source = picture.source.value();
+      const auto most =
+          static_cast<std::int64_t>(members.at(source).size() * count / sample.size());
+      for (const std::uint64_t tile : some_tiles(picture.tiles, std::max<std::int64_t>(1, most))) {
+        throw_if_stopped();
+        set.add(render_tile(picture, tile), catalog_.sources().class_number(source), source);
+      }
+      for (const PictureRemark& remark : picture.remarks) {
+        if (remarks) remarks_.add(picture.name, remark);
+      }
+    });
+    if (!remarks) return set;
+    InputFacts given = facts_of(catalog_, set);
+    given.all_classes = members_of(set.labels()).size() == card_.classes.size();
+    given.tile.reset();  // each picture has said how it was prepared
+    given.recipe.reset();
+    for (const Difference& difference : compare_input(facts_of(card_), given))
+      remarks_.add({difference.with_advice(), difference.severe});
+    return set;
+  }
+
+  static constexpr std::int64_t kItemEdge = 256;
+
+  Classifier& classifier_;
   const ModelCard& card_;
+  Access& access_;
   const Catalog& catalog_;
-  ViewPredictor predictor_;
+  const EvaluationRequest& request_;
+  const bool has_images_;               // whole ones, each of one class
+  std::vector<std::uint32_t> numbers_;  // of the dataset's classes in the classifier
   Trial trial_;
-  std::map<std::string, Group> groups_;
-  std::vector<std::uint32_t> sources_;  // all that were seen
-  std::uint64_t unfamiliar_ = 0;
+  std::vector<std::uint32_t> measured_;  // sources
+  std::uint64_t unfamiliar_ = 0;         // items
   RemarkList remarks_;
+  std::optional<FragmentSet> fragments_;
+  std::function<Image(std::size_t)> image_of_;
 };
-
-void check_measurable(const ModelCard& card, const Catalog& catalog,
-                      const EvaluationRequest& request) {
-  if (request.views != 1 || request.count) {
-    throw Error(Errc::usage,
-                "this classifier chooses its own views, and is measured on all images of the "
-                "split; leave out --views and --count");
-  }
-  if (catalog.recipe().labels.within_sources() || catalog.packing() != nullptr) {
-    throw Error(Errc::bad_input,
-                "this classifier gives one class to a whole image; give a dataset of such images, "
-                "not tars or classes from masks or outlines");
-  }
-  for (const std::string& name : catalog.classes()) {
-    if (std::ranges::count(card.classes, name) == 0)
-      check_classes(card, catalog.classes(), "dataset " + catalog.id().substr(0, 12));
-  }
-}
 
 }  // namespace
 
-ViewEvaluation evaluate_views(Classifier& classifier, std::shared_ptr<const SourceStore> store,
-                              const EvaluationRequest& request,
-                              std::optional<EncoderFolder> folder) {
-  const ModelCard& card = classifier.card();
-  const Catalog& catalog = store->catalog();
-  check_measurable(card, catalog, request);
-  const PictureRules rules{.recipe = card.recipe.value_or(Recipe()),
-                           .split = request.split,
-                           .decoder = card.decoder,
-                           .trained = facts_of(card),
-                           .for_views = true};
-  std::vector<std::unique_ptr<PictureSource>> sources;
-  sources.push_back(open_dataset_pictures(std::move(store), "the dataset", rules));
-  ViewTrial trial(classifier, catalog, std::move(folder));
-  Progress progress(request.split, sources.front()->size(), "images");
-  read_ahead(
-      sources, [&](const Picture& picture) { trial.add(picture); },
-      [](const std::string& name, const std::string& reason) {
-        throw Error(Errc::bad_input, name + ": " + reason);
-      },
-      [&] { progress.add(1); });
-  return trial.finish(request);
+Measurement measure(Classifier& classifier, Access& access, const EvaluationRequest& request) {
+  return Measurer(classifier, access, request).run();
 }
 
 }  // namespace frag::trainer

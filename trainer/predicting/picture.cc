@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "libfrag/dataset/renderer.h"
+
 namespace frag::trainer {
 
 TileFrame own_part(const Picture& picture, const TileAddress& tile) {
@@ -34,6 +36,12 @@ TileFrame own_part(const Picture& picture, const TileAddress& tile) {
       left_of(tile.column + 1));
   cut(frame.y, frame.height, picture.tiling.height(), top_of(tile.row - 1), top_of(tile.row + 1));
   return frame;
+}
+
+Image render_tile(const Picture& picture, std::uint64_t number) {
+  const TileAddress tile = picture.tiling.locate(number);
+  return FragmentRenderer::render(*picture.pixels,
+                                  {picture.angles[tile.angle], picture.tiling.frame(tile)});
 }
 
 }  // namespace frag::trainer

@@ -51,6 +51,8 @@ struct Picture {
 // it ends at the tile's edge, or at the image's if the tile is upright.
 TileFrame own_part(const Picture& picture, const TileAddress& tile);
 
+Image render_tile(const Picture& picture, std::uint64_t number);
+
 // How files are cut into fragments.
 struct PictureRules {
   Recipe recipe;                     // as for the network's fragments

@@ -4,7 +4,6 @@
 #pragma once
 
 #include <cstdint>
-#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -31,18 +30,9 @@ struct PicturePrediction {
   std::optional<double> unfamiliarity() const;
 };
 
-// `views` of each fragment, as in Network::probabilities. Calls `done` with the number of fragments
-// classified since the last call; an exception from it stops the work.
-PicturePrediction classify(Network& network, const Picture& picture, int views,
-                           const std::function<void(std::uint64_t fragments)>& done);
-
 // Adds the image's remarks, and how its channels and levels differ from those in training.
 void compare_pixels(const ModelCard& card, const Picture& picture, const LevelCounter& counter,
                     std::vector<PictureRemark>& remarks);
-
-// The evidence for the image's class in the fragments of its first angle.
-ActivationMaps activation_in(Network& network, const Picture& picture,
-                             const PicturePrediction& prediction);
 
 // The name of the predicted class.
 inline const std::string& class_name(const PicturePrediction& prediction, const ModelCard& card) {

@@ -31,12 +31,58 @@ void compare_size(const ViewPlan& plan, const Tiling& tiling, std::vector<Pictur
                      true});
 }
 
+void take_fragments(std::vector<float> probabilities, std::size_t classes,
+                    PicturePrediction& prediction) {
+  prediction.probabilities = std::move(probabilities);
+  prediction.called = most_probable(Probabilities(prediction.probabilities, classes));
+  prediction.votes.assign(classes, 0);
+  for (const std::uint32_t called : prediction.called) ++prediction.votes[called];
+}
+
 }  // namespace
 
-Picture at_scale(const Picture& picture, const ViewScale& scale) {
+PictureRules rules_of(const ModelCard& card, RemarkList& remarks) {
+  PictureRules rules{.recipe = card.recipe.value_or(Recipe()),
+                     .decoder = card.decoder,
+                     .trained = facts_of(card),
+                     .for_views = !card.views.empty()};
+  if (rules.trained.recipe) return rules;
+  if (!card.recipe) rules.recipe.bits = card.bits;
+  if (!card.recipe && card.fragment > 0) rules.recipe.tile = card.fragment;
+  if (!card.recipe && card.fragment == 0) {
+    rules.recipe.fit = frag::Fit::whole;
+    rules.recipe.angles = "0";
+  }
+  remarks.add({"the weights do not record how their fragments were cut; cutting images into " +
+                   (card.fragment == 0 ? "one fragment each"
+                                       : "fragments of " + std::to_string(card.fragment) + " px") +
+                   ". If that is wrong, cut them with frag cut and give the dataset",
+               true});
+  return rules;
+}
+
+void Viewed::append(const Viewed& more) {
+  scales.resize(more.scales.size());
+  for (std::size_t i = 0; i < scales.size(); ++i) scales[i].append(more.scales[i]);
+  std::ranges::copy(more.probabilities, std::back_inserter(probabilities));
+  std::ranges::copy(more.unfamiliar, std::back_inserter(unfamiliar));
+  if (moments.empty()) moments = more.moments;
+}
+
+Predictor::Predictor(Classifier& classifier, int symmetries, const std::optional<FeatureHome>& home)
+    : classifier_(classifier),
+      card_(classifier.card()),
+      scales_(card_.views.scales),
+      shown_(card_.views.shown()),
+      symmetries_(symmetries),
+      keeper_(classifier.network, home) {}
+
+// With all tiles of the scale that the recipe does not leave out.
+Picture Predictor::at_scale(const Picture& picture, std::size_t scale) const {
   Picture scaled = picture;
+  if (scales_.empty()) return scaled;
   scaled.angles = {Angle()};
-  scaled.tiling = view_grid(picture.tiling.width(), picture.tiling.height(), scale.tile);
+  scaled.tiling = view_grid(picture.tiling.width(), picture.tiling.height(), scales_[scale].tile);
   const bool upright =
       picture.angles[picture.tiling.locate(picture.tiles.front()).angle] == Angle();
   scaled.tiles = tiles_within(scaled.tiling, picture.tiling,
@@ -44,104 +90,122 @@ Picture at_scale(const Picture& picture, const ViewScale& scale) {
   return scaled;
 }
 
-void Viewed::append(const Viewed& more) {
-  scales.resize(more.scales.size());
-  for (std::size_t i = 0; i < scales.size(); ++i) scales[i].append(more.scales[i]);
-  std::ranges::copy(more.unfamiliar, std::back_inserter(unfamiliar));
-  if (moments.empty()) moments = more.moments;
+FragmentSet Predictor::render(const Picture& scaled, std::span<const std::uint64_t> tiles,
+                              std::size_t scale) const {
+  FragmentSet set(
+      {scales_.empty() ? card_.input : scales_[scale].input, card_.channels, card_.bits});
+  for (const std::uint64_t tile : tiles) {
+    set.add(scales_.empty() ? render_tile(scaled, tile)
+                            : render_view(*scaled.pixels, scaled.tiling, tile, scales_[scale]),
+            0, 0);
+  }
+  return set;
 }
 
-ViewPredictor::ViewPredictor(Classifier& classifier, std::optional<EncoderFolder> folder)
-    : classifier_(classifier),
-      card_(classifier.card()),
-      shown_(card_.views.shown()),
-      encoder_(classifier.network, std::move(folder)) {}
+// With `levels`, the views are also described. All but the network's work is done meanwhile.
+void Predictor::answer(const Picture& scaled, std::size_t scale, Viewed& viewed,
+                       LevelCounter* levels, const Done& done) {
+  const auto prepare = [&](std::span<const std::uint64_t> tiles) {
+    FragmentSet set = render(scaled, tiles, scale);
+    if (levels == nullptr) return set;
+    levels->add(set);
+    if (card_.textures)
+      std::ranges::copy(unfamiliarity(*card_.textures, set), std::back_inserter(viewed.unfamiliar));
+    if (viewed.moments.empty())
+      std::copy_n(set.moments().begin(), 2 * card_.channels, std::back_inserter(viewed.moments));
+    return set;
+  };
+  in_batches(scaled.tiles, prepare, [&](std::span<const std::uint64_t> tiles, const auto& set) {
+    std::vector<float> rows;
+    if (scales_.empty()) {
+      rows = classifier_.network.probabilities(set, symmetries_);
+    } else {
+      const std::string& key = scaled.pixels_key;
+      const ViewOutputs outputs = apply_head(
+          classifier_.heads[scale],
+          keeper_.of_views(set, key.empty() ? key : series_of_views(key, scales_[scale]), tiles));
+      viewed.scales[scale].append(outputs);
+      if (scale == shown_) rows = softmax(outputs.logits, card_.classes.size(), card_.temperature);
+    }
+    std::ranges::copy(rows, std::back_inserter(viewed.probabilities));
+    done(set.size());
+  });
+}
 
-Viewed ViewPredictor::view(const Picture& picture, const Done& done) {
+Viewed Predictor::view(const Picture& picture, const Done& done) {
   Viewed viewed;
+  viewed.scales.resize(scales_.size());
   LevelCounter levels;
-  for (std::size_t i = 0; i < card_.views.scales.size(); ++i) {
-    const ViewScale& scale = card_.views.scales[i];
-    const Picture scaled = at_scale(picture, scale);
-    const std::vector<std::uint64_t> tiles = some_tiles(scaled.tiles, scale.most);
-    ViewOutputs& outputs = viewed.scales.emplace_back();
-    const auto take = [&](const FragmentSet& views, std::span<const float> features) {
-      outputs.append(apply_head(classifier_.heads[i], features));
-      done(views.size());
-      if (i > 0) return;
-      levels.add(views);
-      if (card_.textures)
-        std::ranges::copy(unfamiliarity(*card_.textures, views),
-                          std::back_inserter(viewed.unfamiliar));
-      if (viewed.moments.empty())
-        std::copy_n(views.moments().begin(), 2 * card_.channels,
-                    std::back_inserter(viewed.moments));
-    };
-    encoder_.encode({*picture.pixels, scaled.tiling, tiles, scale}, take);
+  for (std::size_t i = 0; i < std::max<std::size_t>(1, scales_.size()); ++i) {
+    Picture scaled = at_scale(picture, i);
+    if (!scales_.empty()) scaled.tiles = some_tiles(scaled.tiles, scales_[i].most);
+    answer(scaled, i, viewed, i == 0 ? &levels : nullptr, done);
   }
   compare_pixels(card_, picture, levels, viewed.remarks);
-  compare_size(card_.views, picture.tiling, viewed.remarks);
+  if (!scales_.empty()) compare_size(card_.views, picture.tiling, viewed.remarks);
   return viewed;
 }
 
-void ViewPredictor::take_fragments(const ViewOutputs& outputs,
-                                   PicturePrediction& prediction) const {
+PicturePrediction Predictor::predict(const std::string& name, const Viewed& viewed) const {
   const std::size_t classes = card_.classes.size();
-  prediction.probabilities = softmax(outputs.logits, classes, card_.temperature);
-  prediction.called = most_probable(Probabilities(prediction.probabilities, classes));
-  prediction.votes.assign(classes, 0);
-  for (const std::uint32_t called : prediction.called) ++prediction.votes[called];
-}
-
-PicturePrediction ViewPredictor::predict(const std::string& name, const Viewed& viewed) const {
-  const std::size_t classes = card_.classes.size();
-  const std::vector<float> shares =
-      softmax(pooled_logits(viewed.scales), classes, card_.temperature);
   PicturePrediction prediction;
   prediction.name = name;
-  prediction.class_number = most_probable(Probabilities(shares, classes)).front();
-  prediction.mean.assign(shares.begin(), shares.end());
   prediction.unfamiliar = viewed.unfamiliar;
   prediction.remarks = viewed.remarks;
-  take_fragments(viewed.scales[shown_], prediction);
+  take_fragments(viewed.probabilities, classes, prediction);
+  std::vector<double>& mean = prediction.mean;
+  const std::vector<float> joined =
+      scales_.empty() ? viewed.probabilities
+                      : softmax(pooled_logits(viewed.scales), classes, card_.temperature);
+  mean.resize(classes);
+  for (std::size_t i = 0; i < joined.size(); ++i) mean[i % classes] += joined[i];
+  const std::size_t rows = joined.size() / classes;
+  for (double& one : mean) one /= static_cast<double>(rows);
+  prediction.class_number =
+      static_cast<std::uint32_t>(std::ranges::max_element(mean) - mean.begin());
   return prediction;
 }
 
-ViewPredictor::Map ViewPredictor::map(const Picture& picture, const Viewed& viewed,
-                                      const Done& done) {
-  const ViewScale& scale = card_.views.scales[shown_];
-  Map map{at_scale(picture, scale), predict(picture.name, viewed), {}};
+Predictor::Map Predictor::map(const Picture& picture, const Viewed& viewed, const Done& done) {
+  Map map{at_scale(picture, shown_), predict(picture.name, viewed), {}};
+  if (scales_.empty()) return map;
   map.prediction.unfamiliar.clear();  // it is known for the image, not for each tile
-  ViewOutputs outputs = viewed.scales[shown_];
-  if (map.picture.tiles.size() > outputs.attention.size()) {
-    outputs = {};
-    encoder_.encode({*picture.pixels, map.picture.tiling, map.picture.tiles, scale},
-                    [&](const FragmentSet& views, std::span<const float> features) {
-                      outputs.append(apply_head(classifier_.heads[shown_], features));
-                      done(views.size());
-                    });
-    take_fragments(outputs, map.prediction);
+  Viewed all = viewed;
+  if (map.picture.tiles.size() > map.prediction.fragments()) {
+    all.scales[shown_] = {};
+    all.probabilities.clear();
+    answer(map.picture, shown_, all, nullptr, done);
+    take_fragments(all.probabilities, card_.classes.size(), map.prediction);
   }
-  map.shares = view_shares(outputs);
+  if (scales_[shown_].attention > 0) map.attention = view_shares(all.scales[shown_]);
   return map;
 }
 
-ActivationMaps ViewPredictor::evidence(const Map& map) {
-  const ViewScale& scale = card_.views.scales[shown_];
+ActivationMaps Predictor::evidence(const Map& map) {
+  if (!map.attention.empty()) return {.edge = 1, .values = map.attention};
+  const Picture& picture = map.picture;
   const std::uint32_t chosen = map.prediction.class_number;
-  if (scale.attention > 0) return {.edge = 1, .values = map.shares};
-  if (scale.tile == 0) {
-    const Picture& whole = map.picture;
-    Network& network = classifier_.network;
-    const FragmentSet view =
-        render_views({*whole.pixels, whole.tiling, whole.tiles, scale}, network.input());
-    return network.activation(view, std::array{chosen});
+  ActivationMaps maps{.edge = 1, .values = {}};
+  // The network's own last layer is the head of the first scale only.
+  if (!scales_.empty() && scales_[shown_].tile > 0) {
+    const Probabilities rows(map.prediction.probabilities, card_.classes.size());
+    const float chance = 1 / static_cast<float>(rows.classes());
+    for (std::size_t i = 0; i < rows.size(); ++i)
+      maps.values.push_back(std::max(0.0F, rows.row(i)[chosen] - chance));
+    return maps;
   }
-  const Probabilities rows(map.prediction.probabilities, card_.classes.size());
-  const float chance = 1 / static_cast<float>(rows.classes());
-  ActivationMaps maps{.edge = 1, .values = std::vector<float>(rows.size())};
-  for (std::size_t i = 0; i < rows.size(); ++i)
-    maps.values[i] = std::max(0.0F, rows.row(i)[chosen] - chance);
+  const auto angle_of = [&](std::uint64_t tile) { return picture.tiling.locate(tile).angle; };
+  const auto end =
+      std::ranges::upper_bound(picture.tiles, angle_of(picture.tiles.front()), {}, angle_of);
+  in_batches(
+      {picture.tiles.begin(), end},
+      [&](std::span<const std::uint64_t> tiles) { return render(picture, tiles, shown_); },
+      [&](std::span<const std::uint64_t> tiles, const FragmentSet& set) {
+        const ActivationMaps some =
+            classifier_.network.activation(set, std::vector(tiles.size(), chosen));
+        maps.edge = some.edge;
+        std::ranges::copy(some.values, std::back_inserter(maps.values));
+      });
   return maps;
 }
 

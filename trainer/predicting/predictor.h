@@ -1,40 +1,45 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The prediction of a classifier with views, for an image or for all images of a group.
+// The prediction of any classifier, for an image or for all images of a group. An ordinary network
+// has one scale, whose views are the image's fragments, and their probabilities are averaged.
 #pragma once
 
-#include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
+#include "trainer/data/input_match.h"
 #include "trainer/predicting/prediction.h"
+#include "trainer/predicting/remark_list.h"
+#include "trainer/transfer/embedding/feature_keeper.h"
 #include "trainer/viewing/classifier.h"
-#include "trainer/viewing/view_encoder.h"
 
 namespace frag::trainer {
 
-// The image with the grid of a scale, and with all tiles of it that its recipe does not leave out.
-Picture at_scale(const Picture& picture, const ViewScale& scale);
+// How every command prepares images for that card. A guess gives a remark.
+PictureRules rules_of(const ModelCard& card, RemarkList& remarks);
 
-// What the heads made of the views of one or several images.
+// What the classifier made of the views of one or several images.
 struct Viewed {
-  std::vector<ViewOutputs> scales;
-  std::vector<double> unfamiliar;  // per view of the first scale; empty if unknown
-  std::vector<float> moments;      // of the first of these views, as in FragmentSet
+  std::vector<ViewOutputs> scales;   // if their logits are pooled
+  std::vector<float> probabilities;  // [views of the shown scale, classes]
+  std::vector<double> unfamiliar;    // per view of the first scale; empty if unknown
+  std::vector<float> moments;        // of the first of these views, as in FragmentSet
   std::vector<PictureRemark> remarks;
 
   void append(const Viewed& more);
 };
 
-class ViewPredictor {
+class Predictor {
  public:
+  // Gets the number of views since its last call; an exception from it stops the work.
   using Done = std::function<void(std::uint64_t views)>;
 
-  // `classifier` has views and must outlive it. `folder` as for ViewEncoder.
-  explicit ViewPredictor(Classifier& classifier, std::optional<EncoderFolder> folder = {});
+  // `classifier` must outlive it. `symmetries` are the `views` of Network::probabilities().
+  explicit Predictor(Classifier& classifier, int symmetries = 1,
+                     const std::optional<FeatureHome>& home = {});
 
-  // `done` as in classify().
   Viewed view(const Picture& picture, const Done& done);
 
   // Its `mean` is the probability of each class. Its fragments are the views of the shown scale.
@@ -44,20 +49,28 @@ class ViewPredictor {
   struct Map {
     Picture picture;
     PicturePrediction prediction;
-    std::vector<float> shares;  // per tile, of the attention
+    std::vector<float> attention;  // per tile, its share; empty without attention
   };
   Map map(const Picture& picture, const Viewed& viewed, const Done& done);
 
-  // The attention, or else by how much each tile speaks for the image's class.
+  // For the tiles of the first angle: the attention, or else what speaks for the image's class.
   ActivationMaps evidence(const Map& map);
 
+  void finish() { keeper_.finish(); }
+
  private:
-  void take_fragments(const ViewOutputs& outputs, PicturePrediction& prediction) const;
+  Picture at_scale(const Picture& picture, std::size_t scale) const;
+  FragmentSet render(const Picture& scaled, std::span<const std::uint64_t> tiles,
+                     std::size_t scale) const;
+  void answer(const Picture& scaled, std::size_t scale, Viewed& viewed, LevelCounter* levels,
+              const Done& done);
 
   Classifier& classifier_;
   const ModelCard& card_;
+  const std::vector<ViewScale>& scales_;  // empty: the fragments
   const std::size_t shown_;
-  ViewEncoder encoder_;
+  const int symmetries_;
+  FeatureKeeper keeper_;
 };
 
 }  // namespace frag::trainer

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "trainer/automatic/report.h"
-
+//
+// The parts of a report about the items of its verdict.
 #include <algorithm>
 #include <map>
 
@@ -9,9 +9,8 @@
 #include "trainer/evaluation/measures/members.h"
 #include "trainer/evaluation/measures/probabilities.h"
 #include "trainer/evaluation/verdict/wording.h"
-#include "trainer/reporting/charts.h"
+#include "trainer/reporting/run_sections.h"
 #include "trainer/reporting/thumbnail.h"
-#include "trainer/reporting/verdict_section.h"
 
 namespace frag::trainer {
 namespace {
@@ -21,31 +20,6 @@ constexpr std::size_t kShownConfusions = 6, kImagesPerConfusion = 4, kShownDoubt
 static_assert(kExampleImages + kShownConfusions * kImagesPerConfusion + kShownDoubts ==
               kMostReportImages);
 constexpr std::int64_t kThumbnailEdge = 256;
-
-constexpr const char* kAutoStyle = R"(
-header .verdict { font-size: 1.3rem; margin-top: 1rem; }
-tbody th, td { overflow-wrap: anywhere; }
-thead th { white-space: nowrap; }
-.classes tbody th, .classes td { vertical-align: middle; }
-.classes tbody th { min-width: 4rem; }
-.classes .bar { width: 5rem; margin-left: .5rem; }
-.classes .row { gap: .25rem; flex-wrap: nowrap; }
-.classes .row img { width: 6rem; max-width: none; height: auto; max-height: 6rem; }
-.cards { display: grid; gap: .8rem; grid-template-columns: repeat(auto-fill, minmax(6.2rem, 1fr)); }
-.cards.large { grid-template-columns: repeat(auto-fill, minmax(11rem, 1fr)); }
-.cards figure { margin: 0; }
-.cards img { width: 100%; max-height: 12rem; object-fit: contain; }
-.cards figcaption { font-size: .8rem; line-height: 1.35; }
-.cards b { color: var(--ink); font-weight: 600; }
-.confusions { display: grid; gap: 0 2rem;
-  grid-template-columns: repeat(auto-fill, minmax(min(28rem, 100%), 1fr)); }
-main .zoom input:checked + img { width: 100vw; height: 100vh; max-height: none; }
-.choices tbody th { white-space: nowrap; }
-@media (max-width: 40rem) {
-  .classes .bar, .classes .zoom + .zoom { display: none; }
-  thead th { white-space: normal; }
-}
-)";
 
 // The images of items, each asked for once.
 class Thumbnails {
@@ -72,12 +46,6 @@ class Thumbnails {
   std::map<std::size_t, std::string> made_;
 };
 
-std::string warnings_part(const Verdict& verdict, const std::vector<std::string>& warnings) {
-  std::string html = html_verdict_warnings(verdict);
-  for (const std::string& warning : warnings) html += html_warning(warning);
-  return html.empty() ? "" : "<h2>Warnings</h2>\n" + html;
-}
-
 // Spread over the class, and recognised ones if there are any: mistakes have their own section.
 std::string examples_cell(const std::vector<std::uint32_t>& items, std::size_t most,
                           const Trial& trial, const std::vector<std::uint32_t>& predicted,
@@ -92,14 +60,16 @@ std::string examples_cell(const std::vector<std::uint32_t>& items, std::size_t m
   return html + "</div>";
 }
 
-std::string classes_part(const Trial& trial, const Verdict& verdict,
-                         const std::vector<std::uint32_t>& predicted, Thumbnails& thumbnails) {
-  const Members members = members_of(trial.truth);
-  if (members.empty()) return "";
+// `thumbnails` is null if the items are unknown.
+std::string classes_part(const Report& report, const std::vector<std::uint32_t>& predicted,
+                         Thumbnails* thumbnails) {
+  const Verdict& verdict = *report.verdict;
+  const Members members = thumbnails != nullptr ? members_of(report.trial->truth) : Members();
   std::vector<std::uint32_t> order = classes_by_recall(verdict);
-  if (order.empty()) {
-    for (const auto& [number, items] : members) order.push_back(number);
+  for (std::uint32_t c = 0; !verdict.accuracy && c < verdict.classes.size(); ++c) {
+    if (verdict.classes[c].items > 0) order.push_back(c);
   }
+  if (order.empty()) return "";
   const std::size_t each =
       std::clamp<std::size_t>(kExampleImages / order.size(), 1, kExamplesPerClass);
   std::vector<std::vector<std::string>> rows;
@@ -112,11 +82,13 @@ std::string classes_part(const Trial& trial, const Verdict& verdict,
       row.push_back(percent_text(*one.recall) + html_bar(*one.recall));
       row.push_back(html_text(mistakes_text(verdict, one, 40)));
     }
-    row.push_back(examples_cell(members.at(c), most, trial, predicted, thumbnails));
+    if (thumbnails != nullptr)
+      row.push_back(examples_cell(members.at(c), most, *report.trial, predicted, *thumbnails));
     rows.push_back(std::move(row));
   }
-  std::vector<std::string> headings{"Class", "#Count", "#Groups", "Examples"};
-  if (verdict.accuracy) headings.insert(headings.end() - 1, {"#Recall", "Mistaken for"});
+  std::vector<std::string> headings{"Class", "#Count", "#Groups"};
+  if (verdict.accuracy) headings.insert(headings.end(), {"#Recall", "Mistaken for"});
+  if (thumbnails != nullptr) headings.emplace_back("Examples");
   const std::string caption =
       verdict.accuracy
           ? "Recall is the share of a class that the model recognises. The lowest is first."
@@ -169,34 +141,47 @@ std::string doubts_part(const Verdict& verdict, Thumbnails& thumbnails) {
   html += "</div>\n";
   if (shown == verdict.doubtful.size()) return html;
   return html + "<p class=\"soft\">and " + format_count(verdict.doubtful.size() - shown) +
-         " more in held-out.csv</p>\n";
-}
-
-std::string choices_part(const Choices& choices) {
-  std::vector<std::vector<std::string>> rows;
-  for (const Choice& choice : choices.all())
-    rows.push_back({html_text(choice.topic), html_text(choice.chosen), html_text(choice.reason)});
-  if (rows.empty()) return "";
-  return "<h2>Choices</h2>\n<div class=\"choices\">" +
-         html_table("How the model was made", {"Topic", "Chosen", "Reason"}, rows) + "</div>\n";
+         " more in held-out.csv, or in the table of fragtrain eval</p>\n";
 }
 
 }  // namespace
 
-std::string auto_report(const std::string& title, const Choices& choices, const Trial& trial,
-                        const Verdict& verdict, const std::vector<std::string>& warnings,
-                        const std::function<Image(std::size_t item)>& image_of) {
+std::string item_sections(const Report& report) {
+  const Verdict& verdict = *report.verdict;
+  if (report.trial == nullptr) return classes_part(report, {}, nullptr);
+  const Trial& trial = *report.trial;
   std::vector<std::uint32_t> predicted;
   if (verdict.accuracy)
     predicted = most_probable(Probabilities(trial.probabilities, trial.classes.size()));
-  Thumbnails thumbnails(trial, image_of);
-  std::string body = warnings_part(verdict, warnings);
-  body += classes_part(trial, verdict, predicted, thumbnails);
-  body += confusions_part(trial, verdict, predicted, thumbnails);
-  body += doubts_part(verdict, thumbnails);
-  return html_page(title, std::string(kChartStyle) + kAutoStyle,
-                   "<h1>" + html_text(title) + "</h1>\n" + html_verdict_summary(verdict),
-                   body + choices_part(choices));
+  Thumbnails thumbnails(trial, report.image_of);
+  std::string html = classes_part(report, predicted, &thumbnails);
+  html += confusions_part(trial, verdict, predicted, thumbnails);
+  return html + doubts_part(verdict, thumbnails);
 }
+
+const char* const kItemStyle = R"(
+header .verdict { font-size: 1.3rem; margin-top: 1rem; }
+tbody th, td { overflow-wrap: anywhere; }
+thead th { white-space: nowrap; }
+.classes tbody th, .classes td { vertical-align: middle; }
+.classes tbody th { min-width: 4rem; }
+.classes .bar { width: 5rem; margin-left: .5rem; }
+.classes .row { gap: .25rem; flex-wrap: nowrap; }
+.classes .row img { width: 6rem; max-width: none; height: auto; max-height: 6rem; }
+.cards { display: grid; gap: .8rem; grid-template-columns: repeat(auto-fill, minmax(6.2rem, 1fr)); }
+.cards.large { grid-template-columns: repeat(auto-fill, minmax(11rem, 1fr)); }
+.cards figure { margin: 0; }
+.cards img { width: 100%; max-height: 12rem; object-fit: contain; }
+.cards figcaption { font-size: .8rem; line-height: 1.35; }
+.cards b { color: var(--ink); font-weight: 600; }
+.confusions { display: grid; gap: 0 2rem;
+  grid-template-columns: repeat(auto-fill, minmax(min(28rem, 100%), 1fr)); }
+main .zoom input:checked + img { width: 100vw; height: 100vh; max-height: none; }
+.choices tbody th { white-space: nowrap; }
+@media (max-width: 40rem) {
+  .classes .bar, .classes .zoom + .zoom { display: none; }
+  thead th { white-space: normal; }
+}
+)";
 
 }  // namespace frag::trainer

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The parts of a run's page about the network's quality.
+// The parts of a report about a measurement on a dataset.
 #include <algorithm>
 #include <cmath>
-#include <set>
 
 #include "libfrag/base/text.h"
 #include "libfrag/exporting/fragment_table.h"
 #include "libfrag/pages/html.h"
 #include "trainer/evaluation/measures/members.h"
+#include "trainer/evaluation/trials.h"
 #include "trainer/reporting/charts.h"
 #include "trainer/reporting/run_sections.h"
 
@@ -18,8 +18,6 @@ namespace {
 using Cells = std::vector<std::vector<std::string>>;
 
 constexpr std::size_t kMostSourcesShown = 300;
-// With fewer groups in a class, its intervals would reach from 0 to 1.
-constexpr std::size_t kLeastGroups = 4;
 
 std::string optional_text(const std::optional<double>& value) {
   return value ? measure_text(*value) : "-";
@@ -44,8 +42,11 @@ std::string summary_table(const Evaluation& evaluation) {
   const Scores* sources = evaluation.baseline ? &evaluation.baseline->sources : nullptr;
   add("accuracy", &Measures::accuracy, network.fragments, fragments);
   add_f1("macro F1", network.fragments, fragments);
-  add("accuracy of sources", &Measures::accuracy, network.sources, sources);
-  add_f1("macro F1 of sources", network.sources, sources);
+  const std::string& unit = evaluation.trial.unit;
+  if (unit == "fragment") {
+    add("accuracy of sources", &Measures::accuracy, network.sources, sources);
+    add_f1("macro F1 of sources", network.sources, sources);
+  }
   for (const TopK& top : network.top_k)
     rows.push_back({"top-" + std::to_string(top.k) + " accuracy", measure_text(top.accuracy), ""});
   rows.push_back({"macro ROC AUC", optional_text(network.roc_auc.macro), ""});
@@ -54,41 +55,24 @@ std::string summary_table(const Evaluation& evaluation) {
   std::vector<std::string> headings{"Measure", "#Network"};
   if (evaluation.baseline) headings.emplace_back("#Mean and variance");
   for (std::vector<std::string>& row : rows) row.resize(headings.size());
-  return html_table("Per fragment, and per source by the mean probabilities of its fragments",
+  return html_table(unit != "fragment"
+                        ? "Per " + unit
+                        : "Per fragment, and per source by the mean probabilities of its fragments",
                     headings, rows);
 }
 
-// The number of groups that have fragments of each class.
-std::vector<std::size_t> groups_by_class(const MeasuredSet& set) {
-  std::vector<std::set<std::uint32_t>> groups(set.classes);
-  for (std::size_t i = 0; i < set.truth.size(); ++i) groups[set.truth[i]].insert(set.groups[i]);
-  std::vector<std::size_t> counts;
-  for (const auto& some : groups) counts.push_back(some.size());
-  return counts;
-}
-
-std::string class_table(const RunReport& report) {
-  const MeasuredRun& run = *report.measured;
-  const auto& classes = run.evaluation.network.fragments.measures.classes;
-  const std::vector<std::size_t> groups = groups_by_class(run.evaluation.set);
+std::string class_table(const Evaluation& evaluation) {
+  const auto& classes = evaluation.network.fragments.measures.classes;
   Cells rows;
   for (std::size_t c = 0; c < classes.size(); ++c) {
-    std::optional<ClassIntervals> intervals;
-    const bool enough = groups[c] >= kLeastGroups;
-    if (!run.intervals.empty() && enough) intervals = run.intervals[c];
-    const auto cell = [&](double value, Interval ClassIntervals::*which) {
-      if (classes[c].support == 0) return std::string("-");
-      return with_interval(value, intervals ? std::optional((*intervals).*which) : std::nullopt);
-    };
-    rows.push_back(
-        {html_text(report.card.classes[c]), cell(classes[c].precision, &ClassIntervals::precision),
-         cell(classes[c].recall, &ClassIntervals::recall), cell(classes[c].f1, &ClassIntervals::f1),
-         optional_text(run.evaluation.network.roc_auc.classes[c]), format_count(classes[c].support),
-         format_count(groups[c]) + (enough ? "" : " <span class=\"bad\">too few</span>")});
+    const ClassMeasures& one = classes[c];
+    const auto cell = [&](double value) { return one.support > 0 ? measure_text(value) : "-"; };
+    rows.push_back({html_text(evaluation.trial.classes[c]), cell(one.precision), cell(one.recall),
+                    cell(one.f1), optional_text(evaluation.network.roc_auc.classes[c]),
+                    format_count(one.support)});
   }
-  return html_table("Per class; an interval needs " + count_of(kLeastGroups, "group"),
-                    {"Class", "#Precision", "#Recall", "#F1", "#ROC AUC", "#Fragments", "#Groups"},
-                    rows);
+  return html_table("Per class, counted in " + evaluation.trial.unit + "s",
+                    {"Class", "#Precision", "#Recall", "#F1", "#ROC AUC", "#Count"}, rows);
 }
 
 // Blue on the diagonal, orange elsewhere; opacity is the share of the row.
@@ -125,8 +109,8 @@ struct SourceLine {
 
 // In the order of vote(): ascending by source number.
 std::vector<SourceLine> source_lines(const Evaluation& evaluation) {
-  const MeasuredSet& set = evaluation.set;
-  const Probabilities rows(evaluation.probabilities, set.classes);
+  const MeasuredSet set = set_of(evaluation.trial);
+  const Probabilities rows(evaluation.trial.probabilities, set.classes);
   const SourceVotes votes = vote(set, rows);
   const std::vector<std::uint32_t> called = most_probable(rows);
   std::vector<SourceLine> lines;
@@ -167,17 +151,13 @@ std::string place_in_source(const Catalog& catalog, std::uint32_t source, Fragme
          "\"/></svg></a>";
 }
 
-}  // namespace
-
-std::string measures_section(const RunReport& report) {
-  const Evaluation& evaluation = report.measured->evaluation;
-  std::string html = "<h2>Measures</h2>\n<p>" + count_of(evaluation.ids.size(), "fragment") +
-                     " of split \"" + html_text(evaluation.split) +
-                     "\": " + count_of(evaluation.network.sources.measures.count, "source") +
-                     " in " + count_of(evaluation.network.groups, "group") + ", dataset <code>" +
+std::string measures_section(const Report& report) {
+  const Evaluation& evaluation = *report.evaluation;
+  std::string html = "<h2>Measures</h2>\n<p>" + items_text(evaluation) + " of split \"" +
+                     html_text(evaluation.split) + "\", dataset <code>" +
                      html_text(evaluation.dataset.substr(0, 12)) +
                      "</code>. The intervals cover 95\u00a0% and are computed over groups, because "
-                     "fragments of one group resemble each other.</p>\n";
+                     "images of one group resemble each other.</p>\n";
   for (const std::string& note : evaluation.notes)
     html += "<p class=\"soft\">Note: " + html_text(note) + "</p>\n";
   if (evaluation.baseline && evaluation.baseline->fragments.measures.accuracy >=
@@ -186,35 +166,35 @@ std::string measures_section(const RunReport& report) {
         "<p class=\"verdict bad\">\u26a0 A baseline that sees only mean and variance does as well; "
         "the network may have learned only brightness and colour.</p>\n";
   }
-  return html + summary_table(evaluation) + class_table(report) + "<h2>Calibration</h2>\n" +
+  return html + summary_table(evaluation) + class_table(evaluation) + "<h2>Calibration</h2>\n" +
          html_calibration_chart(
-             "Accuracy by confidence; larger points stand for more fragments. On the dashed line, "
+             "Accuracy by confidence; larger points stand for more items. On the dashed line, "
              "accuracy and confidence agree.",
              evaluation.network.calibration);
 }
 
-std::string confusion_section(const RunReport& report) {
-  const Assessment& network = report.measured->evaluation.network;
-  return "<h2>Confusion</h2>\n" +
-         matrix("Fragments; colours show shares of a row", network.fragments.measures.confusion,
-                report.card.classes) +
-         matrix("Sources, by the sum of their fragments' probabilities",
-                network.sources.measures.confusion, report.card.classes);
+std::string confusion_section(const Report& report) {
+  const Assessment& network = report.evaluation->network;
+  const std::string& unit = report.evaluation->trial.unit;
+  std::string html = "<h2>Confusion matrices</h2>\n" +
+                     matrix("Each " + unit + "; colours show shares of a row",
+                            network.fragments.measures.confusion, report.card.classes);
+  if (unit != "fragment") return html;
+  return html + matrix("Sources, by the sum of their fragments' probabilities",
+                       network.sources.measures.confusion, report.card.classes);
 }
 
-std::string hardest_section(const RunReport& report) {
-  const MeasuredRun& run = *report.measured;
-  const Probabilities rows(run.evaluation.probabilities, run.evaluation.set.classes);
+std::string hardest_section(const Report& report) {
+  const Trial& trial = report.evaluation->trial;
+  const Probabilities rows(trial.probabilities, trial.classes.size());
   const std::vector<std::uint32_t> called = most_probable(rows);
   const auto& names = report.card.classes;
   std::string html =
       "<h2>The hardest fragments</h2>\n<p class=\"soft\">The fragments with the lowest probability "
       "for their own class. Colours show the evidence for the predicted class.</p>\n"
       "<div class=\"hard\">\n";
-  for (const HardFragment& one : run.hardest) {
-    const std::uint32_t truth = run.evaluation.set.truth[one.place];
-    const std::uint32_t source = run.evaluation.set.sources[one.place];
-    const FragmentId id = run.evaluation.ids[one.place];
+  for (const HardFragment& one : report.hardest) {
+    const std::uint32_t truth = trial.truth[one.place];
     html += "<figure>" + html_zoomable(one.pixels, "A fragment of class " + names[truth]);
     if (one.evidence)
       html += html_zoomable(*one.evidence, "The evidence for class " + names[called[one.place]]);
@@ -224,15 +204,19 @@ std::string hardest_section(const RunReport& report) {
     };
     html += "<figcaption>" + probability(truth) +
             (called[one.place] == truth ? "" : "predicted " + probability(called[one.place])) +
-            html_text(report.catalog->sources()[report.catalog->source_of(id)].name) + ", id " +
-            std::to_string(id) + place_in_source(*report.catalog, source, id) +
-            "</figcaption></figure>\n";
+            html_text(trial.names[one.place]);
+    if (!trial.ids.empty()) {
+      const FragmentId id = trial.ids[one.place];
+      html += ", id " + std::to_string(id) +
+              place_in_source(*report.catalog, trial.sources[one.place], id);
+    }
+    html += "</figcaption></figure>\n";
   }
   return html + "</div>\n";
 }
 
-std::string sources_section(const RunReport& report) {
-  std::vector<SourceLine> lines = source_lines(report.measured->evaluation);
+std::string sources_section(const Report& report) {
+  std::vector<SourceLine> lines = source_lines(*report.evaluation);
   std::stable_sort(lines.begin(), lines.end(),
                    [](const SourceLine& a, const SourceLine& b) { return a.right < b.right; });
   const auto& names = report.card.classes;
@@ -260,6 +244,13 @@ std::string sources_section(const RunReport& report) {
     html += "<p class=\"soft\">and " + format_count(lines.size() - rows.size()) +
             " more with better results</p>\n";
   return html;
+}
+
+}  // namespace
+
+std::string measured_sections(const Report& report) {
+  const std::string html = measures_section(report) + confusion_section(report);
+  return report.hardest.empty() ? html : html + hardest_section(report) + sources_section(report);
 }
 
 }  // namespace frag::trainer

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "trainer/reporting/run_record.h"
 
+#include <sys/stat.h>
+
+#include <array>
+
 #include "libfrag/base/error.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
@@ -43,7 +47,23 @@ RunRecord read_run_record(const fs::path& path) {
       throw Error(Errc::bad_input, run.string() + ": this file was not written by fragtrain fit");
   }
   if (fs::exists(history)) record.history = read_history(history);
+  for (const char* name : {"auto.json", "sites.json"}) {
+    if (fs::exists(path / name))
+      record.choices = json_get<Json>(parse_json(read_file(path / name), (path / name).string()),
+                                      "choices", name);
+  }
+  struct stat status {};
+  if (::stat((fs::is_directory(path) ? path / "weights.safetensors" : path).c_str(), &status) == 0)
+    record.day = day_of(status.st_mtime);
   return record;
+}
+
+std::string day_of(std::time_t time) {
+  struct tm day {};
+  ::localtime_r(&time, &day);
+  std::array<char, 16> text{};
+  std::strftime(text.data(), text.size(), "%Y-%m-%d", &day);
+  return text.data();
 }
 
 }  // namespace frag::trainer

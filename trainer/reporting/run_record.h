@@ -3,6 +3,7 @@
 // What a run recorded: settings, results and the values of every epoch.
 #pragma once
 
+#include <ctime>
 #include <filesystem>
 #include <optional>
 #include <string>
@@ -19,8 +20,10 @@ struct HistoryColumn {
 };
 
 struct RunRecord {
-  Json run;                            // run.json; null if there is none
-  std::vector<HistoryColumn> history;  // in the file's order; empty if there is none
+  Json run{};                            // run.json; null if there is none
+  std::vector<HistoryColumn> history{};  // in the file's order; empty if there is none
+  Json choices{};                        // of `auto` or `lead`; null if there are none
+  std::string day{};                     // on which the weights were written
 
   // nullptr if there is no such column.
   const HistoryColumn* column(const std::string& name) const;
@@ -29,5 +32,8 @@ struct RunRecord {
 // `path` is a run folder or a weights file, which has no record of its own. Throws Errc::bad_input
 // that names the file if it is not what `fragtrain fit` writes.
 RunRecord read_run_record(const std::filesystem::path& path);
+
+// The local date, as 2026-12-31.
+std::string day_of(std::time_t time);
 
 }  // namespace frag::trainer

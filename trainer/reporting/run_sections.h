@@ -1,26 +1,27 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The sections of a run's page, as HTML. Internal to trainer/runs/reporting.
+// The sections of a report, as HTML. Internal to trainer/reporting.
 #pragma once
 
 #include <string>
 
-#include "trainer/reporting/run_report.h"
+#include "trainer/reporting/report.h"
 
 namespace frag::trainer {
 
 // CSS that the sections need in addition to kReportStyle and kChartStyle.
 extern const char* const kRunStyle;
+extern const char* const kItemStyle;
 
 // The network, its training settings, and the course of the training.
-std::string settings_section(const RunReport& report);
+std::string settings_section(const Report& report);
 std::string curves_section(const RunRecord& record);
 
-// The measurements; requires `report.measured` and `report.catalog`.
-std::string measures_section(const RunReport& report);
-std::string confusion_section(const RunReport& report);
-std::string hardest_section(const RunReport& report);
-std::string sources_section(const RunReport& report);
+// The classes, with examples of them and of mistakes; requires `report.verdict`.
+std::string item_sections(const Report& report);
+
+// Requires `report.evaluation` and `report.catalog`.
+std::string measured_sections(const Report& report);
 
 // A share or a mean as pages show it, with three decimals; with_interval adds the interval, if any,
 // in a lighter colour.

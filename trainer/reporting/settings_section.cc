@@ -51,8 +51,20 @@ std::string history_table(const RunRecord& record) {
 
 }  // namespace
 
-std::string settings_section(const RunReport& report) {
-  std::string html = "<h2>Settings</h2>\n";
+std::string settings_section(const Report& report) {
+  std::string html;
+  HtmlRows choices;
+  for (const Json& choice : report.record.choices) {
+    std::vector<std::string>& row = choices.emplace_back();
+    for (const char* key : {"topic", "chosen", "reason"})
+      row.push_back(html_text(json_get<std::string>(choice, key, "a choice")));
+  }
+  if (!choices.empty()) {
+    html = "<h2>Choices</h2>\n<div class=\"choices\">" +
+           html_table("How the model was made", {"Topic", "Chosen", "Reason"}, choices) +
+           "</div>\n";
+  }
+  html += "<h2>Settings</h2>\n";
   const Json& run = report.record.run;
   for (const auto& [part, caption] :
        {std::pair{"settings", "How it was trained"}, {"results", "Results of the training"}}) {

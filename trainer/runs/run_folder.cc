@@ -8,6 +8,7 @@
 #include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
 #include "libfrag/dataset/layout.h"
+#include "libfrag/weights/optimiser_tensors.h"
 
 namespace frag::trainer {
 namespace {
@@ -185,6 +186,15 @@ void check_module_beside(const fs::path& weights, const ModuleFile& module) {
 void save_module_beside(const fs::path& weights, const ModuleFile& module) {
   check_module_beside(weights, module);
   write_file_atomic(weights.parent_path() / kModule, module.bytes);
+}
+
+Classifier open_classifier(const fs::path& path, const std::function<void(ModelCard&)>& change) {
+  const std::optional<ModuleFile> module = load_module(path);
+  rounds::ModelWeights weights = rounds::trained_network(rounds::read_weights(load_weights(path)));
+  ModelCard card = model_card_from_json(weights.layout.card, path.string());
+  if (change) change(card);
+  return classifier_of(std::move(card), std::move(weights), path.string(),
+                       module ? &*module : nullptr);
 }
 
 }  // namespace frag::trainer

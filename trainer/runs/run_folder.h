@@ -24,6 +24,7 @@
 #include "trainer/runs/checkpoint.h"
 #include "trainer/runs/history.h"
 #include "trainer/settings/module_file.h"
+#include "trainer/viewing/classifier.h"
 
 namespace frag::trainer {
 
@@ -82,6 +83,10 @@ bool is_part_of_run(const std::filesystem::path& place, const std::filesystem::p
 
 // The weights of a RUN or of a weights file; `path` as the user wrote it.
 rounds::WeightsFile load_weights(const std::filesystem::path& path);
+
+// The classifier in a RUN or a weights file, with its module. `change` may alter its card first.
+Classifier open_classifier(const std::filesystem::path& path,
+                           const std::function<void(ModelCard&)>& change = {});
 
 // The module.pt in a RUN or next to a weights file; nullopt if there is none.
 std::optional<ModuleFile> load_module(const std::filesystem::path& path);

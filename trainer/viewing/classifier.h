@@ -18,7 +18,6 @@ struct Classifier {
   std::vector<ViewHead> heads = {};  // in the order of the card's scales
 
   const ModelCard& card() const { return network.card(); }
-  bool has_views() const { return !heads.empty(); }
 
   // A complete safetensors file.
   std::string weights() const;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "trainer/evaluation/baseline.h"
-
 #include <catch2/catch.hpp>
 
 #include "tests/support/support.h"
+#include "trainer/data/fragment_set.h"
+#include "trainer/evaluation/measures/neighbours.h"
 
 using namespace frag;
 using namespace frag::trainer;
@@ -42,7 +42,7 @@ TEST_CASE("the baseline recognises classes that differ in brightness") {
     train.add(flat(static_cast<std::uint8_t>(50 + 100 * class_number + i)), class_number, i);
     test.add(flat(static_cast<std::uint8_t>(52 + 100 * class_number + i)), class_number, i);
   }
-  CHECK(predict_baseline(train, test) == test.labels());
+  CHECK(nearest_neighbours(train.moments(), train.labels(), test.moments(), 2) == test.labels());
 }
 
 TEST_CASE("the baseline needs training fragments") {

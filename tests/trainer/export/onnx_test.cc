@@ -5,6 +5,7 @@
 #include <opencv2/dnn.hpp>
 
 #include "tests/trainer/learning_sets.h"
+#include "trainer/export/export.h"
 #include "trainer/network/network.h"
 
 using namespace frag::trainer;
@@ -35,7 +36,7 @@ TEST_CASE("OpenCV reads every convolutional network as ONNX and computes the sam
     Network network(frag::test::striped_card(set, model.name), 1);
     const std::vector<float> expected = network.logits(set);
     network.set_temperature(2);
-    const std::vector<float> found = by_opencv(network.onnx(), set);
+    const std::vector<float> found = by_opencv(to_onnx({Network(network.numbers(), "copy")}), set);
     REQUIRE(found.size() == expected.size());
     // Untrained networks without a mean of their own may return huge numbers.
     float largest = 1;

@@ -4,7 +4,7 @@
 #include "libfrag/base/file.h"
 #include "tests/support/support.h"
 #include "trainer/reporting/charts.h"
-#include "trainer/reporting/run_report.h"
+#include "trainer/reporting/report.h"
 
 using namespace frag;
 using namespace frag::trainer;
@@ -26,12 +26,12 @@ ModelCard two_classes() {
 
 TEST_CASE(
     "the hardest fragments have the lowest probability for their class, the first among equals") {
-  Evaluation evaluation;
-  evaluation.set = {
-      .classes = 2, .truth = {0, 1, 0, 1}, .sources = {0, 0, 1, 1}, .groups = {0, 0, 1, 1}};
-  evaluation.probabilities = {0.3f, 0.7f, 0.9f, 0.1f, 0.3f, 0.7f, 0.2f, 0.8f};
-  CHECK(hardest_places(evaluation, 3) == std::vector<std::size_t>{1, 0, 2});
-  CHECK(hardest_places(evaluation, 9) == std::vector<std::size_t>{1, 0, 2, 3});
+  Trial trial;
+  trial.classes = {"a", "b"};
+  trial.truth = {0, 1, 0, 1};
+  trial.probabilities = {0.3f, 0.7f, 0.9f, 0.1f, 0.3f, 0.7f, 0.2f, 0.8f};
+  CHECK(hardest_places(trial, 3) == std::vector<std::size_t>{1, 0, 2});
+  CHECK(hardest_places(trial, 9) == std::vector<std::size_t>{1, 0, 2, 3});
 }
 
 TEST_CASE("a run's record has its history's columns, with gaps for empty cells") {
@@ -77,8 +77,7 @@ TEST_CASE("a page without a dataset says so, and escapes external text") {
   record.run = {{"settings", {{"model", "<i>small</i>"}}}};
   record.history = {{"epoch", {1.0, 2.0}}, {"loss", {0.9, 0.5}}};
   const ModelCard card = two_classes();
-  const std::string page =
-      write_run_report({.title = "<b>run</b>", .written = "", .card = card, .record = record});
+  const std::string page = write_report({.title = "<b>run</b>", .card = card, .record = record});
   CHECK(page.find("<b>run") == std::string::npos);
   CHECK(page.find("<i>small") == std::string::npos);
   CHECK(page.find("a&lt;b, c") != std::string::npos);

@@ -7,8 +7,8 @@
 #include "libfrag/cutting/cut.h"
 #include "libfrag/exporting/pack.h"
 #include "tests/support/support.h"
-#include "trainer/evaluation/evaluation.h"
-#include "trainer/predicting/prediction.h"
+#include "trainer/predicting/measuring.h"
+#include "trainer/predicting/predictor.h"
 #include "trainer/runs/cross_validation.h"
 #include "trainer/runs/run_folder.h"
 
@@ -63,9 +63,9 @@ void train(const FitConfig& config) {
   fit(FitTask(config, *access, plan));
 }
 
-double accuracy_on(Network& network, const std::string& place) {
+double accuracy_on(Classifier& network, const std::string& place) {
   const auto access = open_access({place});
-  return evaluate(network, *access, {}).network.fragments.measures.accuracy;
+  return measure(network, *access, {}).network.fragments.measures.accuracy;
 }
 
 }  // namespace
@@ -75,7 +75,7 @@ TEST_CASE("a network learns what only the low byte of 16-bit images tells") {
   FitConfig config = images.config();
   config.training["augment"] = GENERATE("turns", "turns,light,blur:0.3,noise");
   train(config);
-  Network network(load_weights(config.run), "run");
+  Classifier network = open_classifier(config.run);
   CHECK(network.card().bits == 16);
   CHECK(accuracy_on(network, images.dataset) > 0.95);
 
@@ -91,7 +91,9 @@ TEST_CASE("a network learns what only the low byte of 16-bit images tells") {
     files->read(
         i,
         [&](const Picture& picture) {
-          const auto prediction = classify(network, picture, 1, [](std::uint64_t) {});
+          Predictor predictor(network);
+          const auto prediction =
+              predictor.predict("", predictor.view(picture, [](std::uint64_t) {}));
           CHECK(picture.name.starts_with(class_name(prediction, network.card())));
         },
         [](const std::string& name, const std::string& why) { FAIL(name << ": " << why); });

@@ -2,6 +2,7 @@
 #include "trainer/evaluation/measures/assessment.h"
 
 #include "trainer/evaluation/measures/members.h"
+#include "trainer/evaluation/measures/shares.h"
 
 namespace frag::trainer {
 namespace {
@@ -43,11 +44,11 @@ Scores score(std::span<const std::uint32_t> truth, std::span<const std::uint32_t
   const auto intervals =
       bootstrap_intervals(groups, seed, [&](std::span<const std::uint32_t> places) {
         const Measures redrawn = measure(chosen(truth, places), chosen(predicted, places), classes);
-        return std::vector<double>{redrawn.accuracy, redrawn.macro.f1};
+        return std::vector<double>{redrawn.macro.f1};
       });
   if (!intervals.empty()) {
-    scores.accuracy = intervals[0];
-    scores.macro_f1 = intervals[1];
+    scores.accuracy = estimate_share(hits_of(truth, predicted), groups).interval;
+    scores.macro_f1 = intervals[0];
   }
   return scores;
 }

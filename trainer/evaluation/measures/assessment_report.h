@@ -18,9 +18,10 @@ Json to_json(const Assessment& assessment, const std::vector<std::string>& names
 Json to_json(const ClassAssessment& assessment, const std::vector<std::string>& names);
 
 // Tables of at most 80 columns, each line ended: the measures next to the baseline's, the classes,
-// and the confusion matrices of fragments and of sources.
+// and the confusion matrices of the items and, if these are fragments, of sources.
 std::string format_assessment(const Assessment& assessment,
                               const std::optional<ClassAssessment>& baseline,
-                              const std::vector<std::string>& names);
+                              const std::vector<std::string>& names,
+                              const std::string& unit = "fragment");
 
 }  // namespace frag::trainer

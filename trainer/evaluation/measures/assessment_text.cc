@@ -74,7 +74,8 @@ class Summary {
 };
 
 std::string format_summary(const Assessment& assessment,
-                           const std::optional<ClassAssessment>& baseline) {
+                           const std::optional<ClassAssessment>& baseline,
+                           const std::string& unit) {
   Summary summary(baseline.has_value());
   summary.add_scores("", assessment.fragments, baseline ? &baseline->fragments : nullptr);
   summary.add({.name = "weighted F1",
@@ -87,14 +88,16 @@ std::string format_summary(const Assessment& assessment,
   summary.add({.name = "macro ROC AUC", .network = assessment.roc_auc.macro});
   summary.add({.name = "weighted ROC AUC", .network = assessment.roc_auc.weighted});
   summary.add({.name = "calibration error", .network = assessment.calibration.error});
-  summary.add_scores("source ", assessment.sources, baseline ? &baseline->sources : nullptr);
+  if (unit == "fragment")
+    summary.add_scores("source ", assessment.sources, baseline ? &baseline->sources : nullptr);
   summary.add({.name = "chance", .network = assessment.fragments.measures.chance()});
   return summary.text();
 }
 
-std::string format_classes(const Assessment& assessment, const std::vector<std::string>& names) {
+std::string format_classes(const Assessment& assessment, const std::vector<std::string>& names,
+                           const std::string& unit) {
   const Measures& measures = assessment.fragments.measures;
-  TextTable table({"class", "precision", "recall", "F1", "ROC AUC", "fragments"});
+  TextTable table({"class", "precision", "recall", "F1", "ROC AUC", unit + "s"});
   const auto add = [&table](const std::string& name, double precision, double recall, double f1,
                             const std::optional<double>& area, std::uint64_t count) {
     const auto text = [count](double value) { return count > 0 ? number_text(value) : "-"; };
@@ -130,10 +133,12 @@ std::string format_confusion(const std::string& what, const Measures& measures,
 
 std::string format_assessment(const Assessment& assessment,
                               const std::optional<ClassAssessment>& baseline,
-                              const std::vector<std::string>& names) {
-  return format_summary(assessment, baseline) + "\n" + format_classes(assessment, names) + "\n" +
-         format_confusion("fragments", assessment.fragments.measures, names) + "\n" +
-         format_confusion("sources", assessment.sources.measures, names);
+                              const std::vector<std::string>& names, const std::string& unit) {
+  const std::string text = format_summary(assessment, baseline, unit) + "\n" +
+                           format_classes(assessment, names, unit) + "\n" +
+                           format_confusion(unit + "s", assessment.fragments.measures, names);
+  if (unit != "fragment") return text;
+  return text + "\n" + format_confusion("sources", assessment.sources.measures, names);
 }
 
 }  // namespace frag::trainer

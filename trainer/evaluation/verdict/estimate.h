@@ -7,19 +7,10 @@
 #include <span>
 #include <vector>
 
-#include "trainer/evaluation/measures/bootstrap.h"
+#include "trainer/evaluation/measures/shares.h"
 #include "trainer/evaluation/verdict/trial.h"
 
 namespace frag::trainer {
-
-struct Estimate {
-  double value = 0;            // the mean recall of the classes that have items
-  Interval interval;           // 95 %
-  double effective_count = 0;  // independent items that would tell as much
-};
-
-// The 95 % score interval of Wilson (1927) for a share of `count` > 0 trials.
-Interval wilson_interval(double share, double count);
 
 // Each item's weight in the balanced accuracy: they sum to 1, and equally for all classes.
 std::vector<double> balanced_weights(const Trial& trial);

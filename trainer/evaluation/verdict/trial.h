@@ -38,6 +38,13 @@ struct Trial {
   std::vector<double> pixel_sizes;  // micrometres; 0: unknown
   std::vector<std::int64_t> widths, heights;
   std::vector<Column> columns;
+  // The baseline's classes. Empty: they follow from the moments.
+  std::vector<std::uint32_t> baseline;
+
+  // If the items are fragments of the dataset: their ids, and the texts that follow their names.
+  std::vector<std::uint64_t> ids;
+  std::vector<std::string> places;
+  std::vector<std::string> group_names;  // by the numbers in `groups`; may end early
 };
 
 }  // namespace frag::trainer

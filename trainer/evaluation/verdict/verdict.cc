@@ -20,13 +20,14 @@ constexpr double kNotableGain = 0.02;
 constexpr float kDoubtProbability = 0.4F, kDoubtRatio = 8;
 constexpr std::size_t kItemsPerDoubt = 10;
 
-void check_trial(const Trial& trial, std::size_t baseline) {
+void check_trial(const Trial& trial) {
   const std::size_t items = trial.truth.size(), classes = trial.classes.size();
   const auto require = [](bool fits) {
     if (!fits) throw Error(Errc::internal, "the parts of a trial do not fit its items and classes");
   };
-  for (const std::size_t size : {trial.names.size(), trial.groups.size(), trial.folds.size(),
-                                 trial.pixel_sizes.size(), trial.widths.size(), baseline})
+  for (const std::size_t size :
+       {trial.names.size(), trial.groups.size(), trial.folds.size(), trial.pixel_sizes.size(),
+        trial.widths.size(), trial.baseline.size(), trial.ids.size(), trial.places.size()})
     require(size == 0 || size == items);
   for (const std::size_t size : {trial.probabilities.size(), trial.with_half.size()})
     require(size == 0 || size == items * classes);
@@ -119,7 +120,7 @@ void judge_predictions(const Trial& trial, Verdict& verdict) {
   verdict.doubtful = doubtful_labels(trial, predicted);
 }
 
-Verdict judge_grouped(const Trial& trial, std::span<const std::uint32_t> baseline) {
+Verdict judge_grouped(const Trial& trial) {
   Verdict verdict;
   verdict.unit = trial.unit;
   verdict.items = trial.truth.size();
@@ -131,21 +132,22 @@ Verdict judge_grouped(const Trial& trial, std::span<const std::uint32_t> baselin
   if (present < 2) return verdict;
   if (!trial.probabilities.empty() && scarce_classes(verdict).empty())
     judge_predictions(trial, verdict);
-  verdict.baseline = baseline.empty() ? brightness_baseline(trial)
-                                      : estimate_accuracy(trial, baseline, verdict.cross_validated);
+  verdict.baseline = trial.baseline.empty()
+                         ? brightness_baseline(trial)
+                         : estimate_accuracy(trial, trial.baseline, verdict.cross_validated);
   warn_of_giveaways(trial, verdict);
   return verdict;
 }
 
 }  // namespace
 
-Verdict judge(const Trial& trial, std::span<const std::uint32_t> baseline) {
-  check_trial(trial, baseline.size());
-  if (!trial.groups.empty()) return judge_grouped(trial, baseline);
+Verdict judge(const Trial& trial) {
+  check_trial(trial);
+  if (!trial.groups.empty()) return judge_grouped(trial);
   Trial grouped = trial;
   grouped.groups.resize(trial.truth.size());
   std::iota(grouped.groups.begin(), grouped.groups.end(), 0U);
-  return judge_grouped(grouped, baseline);
+  return judge_grouped(grouped);
 }
 
 }  // namespace frag::trainer

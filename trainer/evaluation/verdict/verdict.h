@@ -15,17 +15,18 @@
 
 namespace frag::trainer {
 
-// `baseline` has a class per item; if it is empty, it is computed from the trial's moments. Throws
-// Errc::internal if lengths differ or a class number is too large.
-Verdict judge(const Trial& trial, std::span<const std::uint32_t> baseline = {});
+// Throws Errc::internal if lengths differ or a class number is too large.
+Verdict judge(const Trial& trial);
 
 // Ended lines of at most 80 columns.
 std::string format_verdict(const Verdict& verdict);
 Json to_json(const Verdict& verdict);
 
-// A row per item. `group_names` is indexed by the numbers in Trial::groups; a group without a name
-// is written as its number. What the trial does not know stays empty.
-std::string held_out_csv(const Trial& trial, const Verdict& verdict,
-                         const std::vector<std::string>& group_names);
+// Which of the two released orders of columns comes first; the other columns follow.
+enum class FirstColumns { of_fragments, of_images };
+
+// A row per item. A group without a name is written as its number, and what the trial does not know
+// stays empty. `verdict` is on these items, or on their sources.
+std::string trial_csv(const Trial& trial, const Verdict& verdict, FirstColumns first);
 
 }  // namespace frag::trainer

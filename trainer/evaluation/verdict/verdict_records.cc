@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // A verdict for programs: as JSON and as a table.
+#include <algorithm>
+#include <map>
+#include <set>
+
 #include "libfrag/records/csv_text.h"
 #include "trainer/evaluation/measures/probabilities.h"
 #include "trainer/evaluation/verdict/verdict.h"
@@ -69,8 +73,8 @@ Json doubts_json(const Verdict& verdict) {
   return doubts;
 }
 
-std::string group_cell(const Trial& trial, std::size_t item,
-                       const std::vector<std::string>& names) {
+std::string group_cell(const Trial& trial, std::size_t item) {
+  const std::vector<std::string>& names = trial.group_names;
   if (trial.groups.empty()) return "";
   const std::uint32_t group = trial.groups[item];
   return group < names.size() ? names[group] : std::to_string(group);
@@ -104,25 +108,37 @@ Json to_json(const Verdict& verdict) {
   return json;
 }
 
-std::string held_out_csv(const Trial& trial, const Verdict& verdict,
-                         const std::vector<std::string>& group_names) {
+std::string trial_csv(const Trial& trial, const Verdict& verdict, FirstColumns first) {
   std::vector<std::string> header{"name", "group", "fold", "class", "predicted", "doubtful"};
+  std::vector<std::string> later{"id", "source", "truth"};
+  if (first == FirstColumns::of_fragments) {
+    header = {"id", "source", "group", "truth", "predicted"};
+    later = {"name", "fold", "class", "doubtful"};
+  }
   for (const std::string& name : trial.classes) header.push_back("p_" + name);
-  std::vector<bool> doubtful(trial.truth.size());
-  for (const DoubtfulLabel& one : verdict.doubtful) doubtful[one.item] = true;
+  header.insert(header.end(), later.begin(), later.end());
+  std::set<std::string> doubtful;
+  for (const DoubtfulLabel& one : verdict.doubtful) doubtful.insert(one.name);
   const Probabilities rows(trial.probabilities, trial.classes.size());
   const std::vector<std::uint32_t> predicted = most_probable(rows);
   std::string text = csv_line(header);
   for (std::size_t i = 0; i < trial.truth.size(); ++i) {
-    std::vector<std::string> cells{item_name(trial, i), group_cell(trial, i, group_names),
-                                   trial.folds.empty() ? "" : std::to_string(trial.folds[i]),
-                                   trial.classes[trial.truth[i]]};
+    std::map<std::string, std::string> row{{"name", item_name(trial, i)},
+                                           {"source", trial.names.empty() ? "" : trial.names[i]},
+                                           {"group", group_cell(trial, i)},
+                                           {"class", trial.classes[trial.truth[i]]},
+                                           {"truth", trial.classes[trial.truth[i]]}};
+    if (!trial.ids.empty()) row["id"] = std::to_string(trial.ids[i]);
+    if (!trial.folds.empty()) row["fold"] = std::to_string(trial.folds[i]);
     if (!predicted.empty()) {
-      cells.push_back(trial.classes[predicted[i]]);
-      cells.emplace_back(doubtful[i] ? "1" : "0");
-      for (const float value : rows.row(i)) cells.push_back(shortest_text(value));
+      row["predicted"] = trial.classes[predicted[i]];
+      row["doubtful"] =
+          doubtful.contains(row["name"]) || doubtful.contains(row["source"]) ? "1" : "0";
+      for (std::size_t c = 0; c < rows.classes(); ++c)
+        row["p_" + trial.classes[c]] = shortest_text(rows.row(i)[c]);
     }
-    cells.resize(header.size());
+    std::vector<std::string> cells(header.size());
+    std::ranges::transform(header, cells.begin(), [&](const auto& column) { return row[column]; });
     text += csv_line(cells);
   }
   return text;

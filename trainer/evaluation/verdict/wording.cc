@@ -84,7 +84,8 @@ std::string short_name(const std::string& name, std::size_t width) {
 }
 
 std::string item_name(const Trial& trial, std::size_t item) {
-  return trial.names.empty() ? trial.unit + " " + std::to_string(item + 1) : trial.names[item];
+  if (trial.names.empty()) return trial.unit + " " + std::to_string(item + 1);
+  return trial.names[item] + (trial.places.empty() ? "" : trial.places[item]);
 }
 
 std::vector<std::uint32_t> classes_by_recall(const Verdict& verdict) {

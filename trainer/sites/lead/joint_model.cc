@@ -10,7 +10,6 @@
 #include "libfrag/weights/optimiser_tensors.h"
 #include "trainer/sites/numbers/summed_change.h"
 #include "trainer/sites/numbers/tally.h"
-#include "trainer/viewing/classifier.h"
 
 namespace frag::trainer {
 namespace {
@@ -105,7 +104,7 @@ JointModel by_one_exchange(Asker& asker, const SiteTask& task, const std::string
   Classifier classifier{Network(std::move(card), weights, "the encoder")};
   classifier.network.set_head(ridge.heads.front().weight, ridge.heads.front().bias);
   for (const LinearHead& head : ridge.heads) classifier.heads.push_back({head});
-  return {classifier.weights(), std::move(test), warnings};
+  return {std::move(classifier), std::move(test), warnings};
 }
 
 JointModel by_rounds(Asker& asker, const SiteTask& task, const std::string& first,
@@ -127,7 +126,7 @@ JointModel by_rounds(Asker& asker, const SiteTask& task, const std::string& firs
   Total test = asker.ask(question_of({.step = SiteStep::test}, task), {first, last.file});
   Network network(last, "the joint weights");
   network.set_temperature(temperature_of_tally(test.numbers, task.classes.size()).value_or(1));
-  return {network.weights(), std::move(test)};
+  return {{std::move(network)}, std::move(test)};
 }
 
 }  // namespace frag::trainer

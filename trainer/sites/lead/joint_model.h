@@ -10,12 +10,13 @@
 #include "trainer/automatic/choices.h"
 #include "trainer/sites/link/asker.h"
 #include "trainer/sites/site_task.h"
+#include "trainer/viewing/classifier.h"
 
 namespace frag::trainer {
 
 struct JointModel {
-  std::string weights;  // a complete file
-  Total test;           // the sites' tallies, and their scores as notes
+  Classifier classifier;
+  Total test;  // the sites' tallies, and their scores as notes
   std::vector<std::string> warnings = {};
 };
 

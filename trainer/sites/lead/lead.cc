@@ -170,9 +170,11 @@ Json lead_sites(const LeadRequest& request, Choices& choices) {
       result_of(study, model, std::move(status), doubt_about_start(study, first));
   Json record = record_of_sites(request.model, result, task, choices);
   write_file_atomic(request.model / kSitesRecord, json_text(record, 2) + "\n");
-  write_file_atomic(request.model / kModelReport, sites_report(result, choices));
-  write_file_atomic(request.model / kModelWeights, model.weights);
-  asker.end(model.weights, format_verdict(result.verdict));
+  write_file_atomic(request.model / kModelReport,
+                    sites_report(result, model.classifier.card(), choices));
+  const std::string weights = model.classifier.weights();
+  write_file_atomic(request.model / kModelWeights, weights);
+  asker.end(weights, format_verdict(result.verdict));
   fs::remove_all(folder.progress());
   return record;
 }

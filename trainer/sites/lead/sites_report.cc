@@ -10,7 +10,7 @@
 #include "trainer/evaluation/verdict/verdict.h"
 #include "trainer/evaluation/verdict/wording.h"
 #include "trainer/reporting/charts.h"
-#include "trainer/reporting/verdict_section.h"
+#include "trainer/reporting/report.h"
 #include "trainer/sites/link/sites_table.h"
 
 namespace frag::trainer {
@@ -21,11 +21,6 @@ using Cells = std::vector<std::string>;
 constexpr const char* kComparisonNote =
     "Each site has tested on its own held-out groups. For \"joint\" and \"alone\", both models "
     "choose among that site's classes only.";
-constexpr const char* kSitesStyle = R"(
-header .verdict { font-size: 1.3rem; margin-top: 1rem; }
-tbody th, td { overflow-wrap: anywhere; }
-td .bar { width: 5rem; margin-left: .5rem; }
-)";
 
 // Classes, groups, accuracy, joint, alone, and the word for both.
 Cells cells_of_site(const SiteResult& site) {
@@ -58,21 +53,6 @@ std::string each_site_part(const SitesResult& result) {
   const char* const caption = "Balanced accuracy of the joint model, with 95\u00a0% intervals.";
   return "<h2>Each site</h2>\n" + html_table(kComparisonNote, headings, rows) +
          (bars.empty() ? "" : html_share_chart(caption, bars));
-}
-
-std::string site_classes_part(const Verdict& verdict) {
-  std::vector<Cells> rows;
-  for (const std::uint32_t c : classes_by_recall(verdict)) {
-    const ClassVerdict& one = verdict.classes[c];
-    const double recall = one.recall.value_or(0);
-    rows.push_back({html_text(one.name), format_count(one.items), format_count(one.groups),
-                    percent_text(recall) + html_bar(recall),
-                    html_text(mistakes_text(verdict, one, 40))});
-  }
-  if (rows.empty()) return "";
-  return "<h2>Classes</h2>\n" +
-         html_table("Over all sites. Recall is the share of a class that the model recognises.",
-                    {"Class", "#Count", "#Groups", "#Recall", "Mistaken for"}, rows);
 }
 
 // A site measures the weights that a round begins with.
@@ -149,19 +129,14 @@ std::string format_sites_result(const SitesResult& result) {
   return text;
 }
 
-std::string sites_report(const SitesResult& result, const Choices& choices) {
-  std::string warnings = html_verdict_warnings(result.verdict);
-  for (const std::string& warning : result.warnings) warnings += html_warning(warning);
-  std::vector<Cells> chosen;
-  for (const Choice& choice : choices.all())
-    chosen.push_back({html_text(choice.topic), html_text(choice.chosen), html_text(choice.reason)});
-  return html_page(
-      result.name, std::string(kChartStyle) + kSitesStyle,
-      "<h1>" + html_text(result.name) + "</h1>\n" + html_verdict_summary(result.verdict),
-      (warnings.empty() ? "" : "<h2>Warnings</h2>\n" + warnings) + each_site_part(result) +
-          site_classes_part(result.verdict) + curves_part(result) + attendance_part(result.status) +
-          "<h2>Choices</h2>\n" +
-          html_table("How the model was made", {"Topic", "Chosen", "Reason"}, chosen));
+std::string sites_report(const SitesResult& result, const ModelCard& card, const Choices& choices) {
+  return write_report(
+      {.title = result.name,
+       .card = card,
+       .record = {.choices = to_json(choices), .day = day_of(std::time(nullptr))},
+       .verdict = &result.verdict,
+       .warnings = result.warnings,
+       .more = each_site_part(result) + curves_part(result) + attendance_part(result.status)});
 }
 
 }  // namespace frag::trainer

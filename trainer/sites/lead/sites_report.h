@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "trainer/automatic/choices.h"
+#include "trainer/settings/model_card.h"
 #include "trainer/sites/numbers/tally.h"
 
 namespace frag::trainer {
@@ -33,6 +34,6 @@ Json sites_json(const SitesResult& result);
 std::string format_sites_result(const SitesResult& result);
 
 // A page that loads no other files.
-std::string sites_report(const SitesResult& result, const Choices& choices);
+std::string sites_report(const SitesResult& result, const ModelCard& card, const Choices& choices);
 
 }  // namespace frag::trainer

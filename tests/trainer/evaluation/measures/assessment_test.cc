@@ -4,6 +4,7 @@
 #include <catch2/catch.hpp>
 
 #include "tests/support/support.h"
+#include "trainer/evaluation/measures/shares.h"
 
 using namespace frag;
 using namespace frag::trainer;
@@ -39,13 +40,10 @@ TEST_CASE("fragments and sources are measured by their own counts") {
   CHECK(all.majority_accuracy == 2.0 / 4);  // source 3 ties, one vote each, and goes to class 0
 }
 
-TEST_CASE("intervals span the accuracies of the two groups") {
-  const Assessment all = assess_four();
-  REQUIRE(all.fragments.accuracy.has_value());
-  CHECK(all.fragments.accuracy->low == 0.25);  // group 1 alone
-  CHECK(all.fragments.accuracy->high == 1.0);  // group 0 alone
-  CHECK(all.sources.accuracy->low == 0.5);
-  CHECK(all.sources.accuracy->high == 1.0);
+TEST_CASE("two groups tell less than their eight fragments would") {
+  const Interval interval = assess_four().fragments.accuracy.value();
+  CHECK(interval.low < wilson_interval(5.0 / 8, 8).low);
+  CHECK(interval.low >= wilson_interval(5.0 / 8, 2).low);
 }
 
 TEST_CASE("a single group has measures but no interval") {

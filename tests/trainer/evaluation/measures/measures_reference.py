@@ -54,8 +54,22 @@ def splitmix64(seed):
         yield z ^ (z >> 31)
 
 
+def wilson(hits, groups):
+    """[low, high] of the mean hit, for the effective count of the groups."""
+    own = [hits[groups == number] for number in np.unique(groups)]
+    mean = hits.mean()
+    several = [some for some in own if len(some) > 1]
+    evidence = min(sum(some.any() for some in several), sum(not some.all() for some in several))
+    pairs = sum(len(some) * (len(some) - 1) for some in own)
+    products = sum((some - mean).sum() ** 2 - ((some - mean) ** 2).sum() for some in own)
+    seen = np.clip(products / (pairs * mean * (1 - mean)), 0, 1) if evidence else 1
+    count = len(hits) ** 2 / (len(hits) + pairs * (evidence * seen + 2) / (evidence + 2))
+    pull = 1.959964**2 / count
+    return sorted(np.roots([1 + pull, -2 * mean - pull, mean**2]).real.tolist())
+
+
 def intervals(truth, predicted, groups, classes, seed):
-    """[low, high] of accuracy and of macro F1 over resamples of the groups.
+    """[low, high] of accuracy, and of macro F1 over resamples of the groups.
 
     (None, None) if there is only one group.
     """
@@ -69,9 +83,8 @@ def intervals(truth, predicted, groups, classes, seed):
     for _ in range(ROUNDS):
         drawn = [(next(words) * len(numbers)) >> 64 for _ in numbers]
         redrawn = scores_of(np.tensordot(np.bincount(drawn, minlength=len(numbers)), tables, 1))
-        values.append((redrawn["accuracy"], redrawn["macro"]["f1"]))
-    values = np.sort(values, axis=0)
-    return values[[25, 974], 0].tolist(), values[[25, 974], 1].tolist()
+        values.append(redrawn["macro"]["f1"])
+    return wilson(truth == predicted, groups), np.sort(values)[[25, 974]].tolist()
 
 
 def area_of(scores, positive):

@@ -77,7 +77,8 @@ TEST_CASE("colour that does as well as the model is a warning with few groups to
   trial.folds.clear();
   for (std::uint32_t& group : trial.groups) group %= 5;
   trial.probabilities = test::answers_of(trial, 0);
-  const Verdict verdict = judge(trial, trial.truth);
+  trial.baseline = trial.truth;
+  const Verdict verdict = judge(trial);
   REQUIRE(verdict.warnings.size() == 1);
   CHECK(verdict.warnings[0].kind == "colour");
 }

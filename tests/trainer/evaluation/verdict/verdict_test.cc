@@ -17,7 +17,8 @@ TEST_CASE("a verdict names recalls, mistakes, and classes without items") {
   std::vector<std::uint32_t> predicted = trial.truth;
   predicted[20] = predicted[21] = 0;
   trial.probabilities = one_hot(predicted, 3);
-  const Verdict verdict = judge(trial, trial.truth);
+  trial.baseline = trial.truth;
+  const Verdict verdict = judge(trial);
   const Json json = to_json(verdict);
   CHECK(json["balanced_accuracy"].get<double>() == Approx(0.9));
   CHECK(json["chance"] == 0.5);
@@ -107,12 +108,14 @@ TEST_CASE("the text stays short and narrow with many classes and odd names") {
 TEST_CASE("the table has a row per item, also without answers") {
   Trial trial = test::trial_of({10, 10});
   trial.names[0] = "a,b.png";
-  CHECK_THAT(held_out_csv(trial, judge(trial), {}), Contains("\n1.png,1,1,class0,,,,\n"));
+  CHECK_THAT(trial_csv(trial, judge(trial), FirstColumns::of_images),
+             Contains("\n1.png,1,1,class0,,,,,,1.png,class0\n"));
   trial.probabilities = test::answers_of(trial, 20);
-  const auto lines = split_text(held_out_csv(trial, judge(trial), {"first"}), '\n');
+  trial.group_names = {"first"};
+  const auto lines = split_text(trial_csv(trial, judge(trial), FirstColumns::of_images), '\n');
   REQUIRE(lines.size() == 22);
-  CHECK(lines[0] == "name,group,fold,class,predicted,doubtful,p_class0,p_class1");
-  CHECK(lines[1] == "\"a,b.png\",first,0,class0,class1,1,0,1");
+  CHECK(lines[0] == "name,group,fold,class,predicted,doubtful,p_class0,p_class1,id,source,truth");
+  CHECK(lines[1] == "\"a,b.png\",first,0,class0,class1,1,0,1,,\"a,b.png\",class0");
 }
 
 TEST_CASE("a trial whose parts differ in length is refused") {

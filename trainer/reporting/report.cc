@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/reporting/report.h"
+
+#include <algorithm>
+#include <numeric>
+
+#include "libfrag/base/text.h"
+#include "libfrag/pages/html.h"
+#include "trainer/predicting/class_map.h"
+#include "trainer/reporting/charts.h"
+#include "trainer/reporting/run_sections.h"
+#include "trainer/reporting/thumbnail.h"
+#include "trainer/reporting/verdict_section.h"
+
+namespace frag::trainer {
+namespace {
+
+constexpr std::size_t kHardest = 24;
+constexpr std::int64_t kHardestEdge = 160;  // longest edge of an image, pixels
+
+std::vector<HardFragment> hardest_of(const Measurement& measured, Network& network) {
+  const Trial& trial = measured.trial;
+  const std::vector<std::uint32_t> called =
+      most_probable(Probabilities(trial.probabilities, trial.classes.size()));
+  std::vector<HardFragment> hardest;
+  for (const std::size_t place : hardest_places(trial, kHardest)) {
+    HardFragment one{place, thumbnail(measured.image_of(place), kHardestEdge), {}};
+    const ActivationMaps maps = network.activation(
+        measured.fragments.value().subset(std::array{static_cast<std::uint32_t>(place)}),
+        std::array{called[place]});
+    if (maps.edge > 0)
+      one.evidence = with_evidence(one.pixels, maps, 0, class_colour(called[place]));
+    hardest.push_back(std::move(one));
+  }
+  return hardest;
+}
+
+std::string headline(const Report& report) {
+  std::string html = "<h1>" + html_text(report.title) + "</h1>\n<p class=\"soft\">Model <code>" +
+                     html_text(report.card.model) + "</code> for " +
+                     format_count(report.card.classes.size()) + " classes";
+  if (!report.record.history.empty())
+    html += ", " + count_of(report.record.history.front().values.size(), "epoch");
+  if (!report.record.day.empty()) html += ", trained on " + html_text(report.record.day);
+  html += "</p>\n";
+  if (report.verdict == nullptr) return html;
+  return html + html_verdict_summary(*report.verdict, report.evaluation != nullptr
+                                                          ? report.evaluation->warnings
+                                                          : std::vector<std::string>());
+}
+
+std::string warnings_section(const Report& report) {
+  std::string html = html_verdict_warnings(*report.verdict);
+  for (const std::string& warning : report.warnings) html += html_warning(warning);
+  return html.empty() ? "" : "<h2>Warnings</h2>\n" + html;
+}
+
+}  // namespace
+
+std::vector<std::size_t> hardest_places(const Trial& trial, std::size_t most) {
+  const Probabilities rows(trial.probabilities, trial.classes.size());
+  std::vector<std::size_t> places(rows.size());
+  std::iota(places.begin(), places.end(), std::size_t{0});
+  std::ranges::stable_sort(places, {}, [&](std::size_t i) { return rows.row(i)[trial.truth[i]]; });
+  places.resize(std::min(most, places.size()));
+  return places;
+}
+
+void add_measurement(Report& report, const Measurement& measured, Network& network,
+                     const Catalog& catalog) {
+  report.verdict = &measured.verdict;
+  report.trial = &measured.judged;
+  report.evaluation = &measured;
+  report.catalog = &catalog;
+  report.image_of = measured.image_of;
+  if (measured.fragments) report.hardest = hardest_of(measured, network);
+  if (measured.judged.unit == measured.trial.unit) return;
+  report.image_of = [&measured](std::size_t item) {  // a source's first fragment stands for it
+    const std::vector<std::uint32_t>& sources = measured.trial.sources;
+    return measured.image_of(static_cast<std::size_t>(
+        std::ranges::find(sources, measured.judged.sources[item]) - sources.begin()));
+  };
+}
+
+std::string measure_text(double value) {
+  return format_fixed(value, 3);
+}
+
+std::string with_interval(double value, const std::optional<Interval>& interval) {
+  if (!interval) return measure_text(value);
+  return measure_text(value) + " <span class=\"soft\">[" + measure_text(interval->low) + ",\u00a0" +
+         measure_text(interval->high) + "]</span>";
+}
+
+std::string write_report(const Report& report) {
+  std::string body =
+      report.verdict != nullptr
+          ? warnings_section(report) + item_sections(report)
+          : "<p>This page has no measurements. To measure, add a dataset or a mirror after the "
+            "run.</p>\n";
+  if (report.evaluation != nullptr) body += measured_sections(report);
+  body += report.more + curves_section(report.record) + settings_section(report);
+  return html_page(report.title, std::string(kChartStyle) + kRunStyle + kItemStyle,
+                   headline(report), body);
+}
+
+}  // namespace frag::trainer
