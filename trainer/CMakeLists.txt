@@ -150,7 +150,7 @@ if(FRAG_TRAINER)
     runs/fit.cc runs/fit_config.cc runs/fit_report.cc runs/fit_task.cc runs/fit_toml.cc
     runs/history.cc reporting/measured_sections.cc reporting/run_record.cc
     reporting/charts.cc reporting/item_sections.cc reporting/report.cc reporting/thumbnail.cc
-    reporting/verdict_section.cc reporting/settings_section.cc runs/run_folder.cc
+     reporting/settings_section.cc runs/run_folder.cc
     runs/sweeping/sweep.cc runs/sweeping/sweep_bag.cc runs/sweeping/sweep_file.cc
     runs/sweeping/sweep_plan.cc runs/sweeping/sweep_record.cc runs/sweeping/sweep_table.cc
     transfer/embedding/embed.cc transfer/embedding/encoder.cc transfer/embedding/selection.cc

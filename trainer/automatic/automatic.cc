@@ -185,12 +185,8 @@ class AutoRun {
         unit == Unit::image ? image_items(from_) : fragment_items(from_, kMostFragmentItems);
     if (can_be_measured(items)) items.folds = folds_of(items, kFoldsFromScratch, request_.seed);
     const auto access = open_access({data_.folder->path().string()});
-    FromScratch trained =
-        learn_from_scratch(*access, items, seconds - seconds_to_prepare(sizes_of(from_)),
-                           request_.seed, choices_, request_.model / kModelCurves);
-    return {{std::move(trained.network)},     std::move(items),
-            std::move(trained.probabilities), {},
-            std::move(trained.moments),       std::move(trained.map)};
+    return learn_from_scratch(*access, items, seconds - seconds_to_prepare(sizes_of(from_)),
+                              request_.seed, choices_, request_.model / kModelCurves);
   }
 
   Trial trial_of(const Learned& learned) const {

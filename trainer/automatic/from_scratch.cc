@@ -160,9 +160,8 @@ std::vector<float> scratch_map(Network& network, const ScratchFragments& fragmen
 
 }  // namespace
 
-FromScratch learn_from_scratch(Access& access, const Items& items, double seconds,
-                               std::uint64_t seed, Choices& choices,
-                               const std::filesystem::path& curves) {
+Learned learn_from_scratch(Access& access, const Items& items, double seconds, std::uint64_t seed,
+                           Choices& choices, const std::filesystem::path& curves) {
   const Catalog& catalog = access.catalog();
   const std::size_t classes = catalog.classes().size();
   const ScratchPlan plan = plan_scratch(catalog, items, seconds, seed);
@@ -189,7 +188,8 @@ FromScratch learn_from_scratch(Access& access, const Items& items, double second
     network.set_temperature(fitted_temperature(answers.logits, classes, answers.truth));
   std::vector<float> probabilities = answers.probabilities(network.card());
   std::vector<float> map = scratch_map(network, fragments);
-  return {std::move(network), std::move(probabilities), scratch_moments(fragments), std::move(map)};
+  return {{std::move(network)},       items,         std::move(probabilities), {},
+          scratch_moments(fragments), std::move(map)};
 }
 
 }  // namespace frag::trainer

@@ -33,14 +33,7 @@ std::vector<bool> sampled_items(const Items& items) {
 std::vector<std::uint64_t> upright_fragments(const Catalog& catalog, std::uint32_t source) {
   const auto upright = std::ranges::find(catalog.angles(), 0, &Angle::millidegrees);
   if (upright == catalog.angles().end()) return {};
-  const auto angle = static_cast<std::uint32_t>(upright - catalog.angles().begin());
-  const Tiling& tiling = catalog.tiling(source);
-  std::vector<std::uint64_t> kept;
-  for (std::uint64_t k = 0; k < tiling.grids()[angle].tiles(); ++k) {
-    const std::uint64_t number = tiling.number_of({angle, 0, 0}) + k;
-    if (catalog.class_of(catalog.sources().first_fragment(source) + number)) kept.push_back(number);
-  }
-  return kept;
+  return kept_tiles(catalog, source, static_cast<std::size_t>(upright - catalog.angles().begin()));
 }
 
 class ItemEmbedder {

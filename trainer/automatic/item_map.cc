@@ -9,6 +9,7 @@
 #include "libfrag/base/text.h"
 #include "libfrag/exporting/fragment_table.h"
 #include "libfrag/records/csv_text.h"
+#include "trainer/evaluation/verdict/wording.h"
 
 namespace frag::trainer {
 namespace {
@@ -44,7 +45,7 @@ std::string map_csv(const Learned& learned, const Trial& trial, const DatasetFol
         footprints[source] = dataset.open_source(source).footprint();
       box = box_text(dataset.catalog(), learned.items.all[i].fragment, footprints[source]);
     }
-    std::vector<std::string> cells{trial.names[i], format_fixed(learned.map[2 * i], 4),
+    std::vector<std::string> cells{item_name(trial, i), format_fixed(learned.map[2 * i], 4),
                                    format_fixed(learned.map[2 * i + 1], 4),
                                    std::string(dataset.catalog().sources().name(source)), box};
     for (const Column& column : trial.columns) cells.push_back(column.values[i]);

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "libfrag/base/random.h"
+#include "trainer/viewing/views.h"
 
 namespace frag::trainer {
 namespace {
@@ -13,21 +14,12 @@ constexpr std::uint64_t kMostUprightFragments = 32;  // of a source
 
 // The kept fragments at 0 degrees or, if there are none, at the first angle that has some.
 std::vector<FragmentId> kept_upright(const Catalog& catalog, std::uint32_t source) {
-  const std::vector<ClassRun> runs = catalog.runs(source);
   std::vector<FragmentId> kept;
-  if (runs.empty()) return kept;
-  FragmentId first = runs.front().first;
   for (std::size_t angle = 0; angle < catalog.angles().size(); ++angle) {
-    const FragmentId end = first + catalog.tiling(source).grids()[angle].tiles();
-    if (kept.empty() || catalog.angles()[angle].millidegrees == 0) {
-      std::vector<FragmentId> here;
-      for (FragmentId id = first; id < end; ++id) {
-        if (catalog.class_of(id)) here.push_back(id);
-      }
-      if (!here.empty()) kept = std::move(here);
-    }
-    first = end;
+    if (!kept.empty() && catalog.angles()[angle].millidegrees != 0) continue;
+    if (auto here = kept_tiles(catalog, source, angle); !here.empty()) kept = std::move(here);
   }
+  for (FragmentId& id : kept) id += catalog.sources().first_fragment(source);
   return kept;
 }
 

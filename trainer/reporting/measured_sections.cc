@@ -7,6 +7,7 @@
 #include "libfrag/base/text.h"
 #include "libfrag/exporting/fragment_table.h"
 #include "libfrag/pages/html.h"
+#include "trainer/evaluation/measures/assessment_report.h"
 #include "trainer/evaluation/measures/members.h"
 #include "trainer/evaluation/trials.h"
 #include "trainer/reporting/charts.h"
@@ -19,60 +20,17 @@ using Cells = std::vector<std::vector<std::string>>;
 
 constexpr std::size_t kMostSourcesShown = 300;
 
-std::string optional_text(const std::optional<double>& value) {
-  return value ? measure_text(*value) : "-";
+std::string measure_text(double value) {
+  return format_fixed(value, 3);
 }
 
-// The network compared with the baseline.
-std::string summary_table(const Evaluation& evaluation) {
-  const Assessment& network = evaluation.network;
-  Cells rows;
-  const auto add = [&](const std::string& name, double Measures::*field, const Scores& ours,
-                       const Scores* theirs) {
-    rows.push_back(
-        {name, with_interval(ours.measures.*field, ours.accuracy),
-         theirs == nullptr ? "" : with_interval(theirs->measures.*field, theirs->accuracy)});
-  };
-  const auto add_f1 = [&](const std::string& name, const Scores& ours, const Scores* theirs) {
-    rows.push_back(
-        {name, with_interval(ours.measures.macro.f1, ours.macro_f1),
-         theirs == nullptr ? "" : with_interval(theirs->measures.macro.f1, theirs->macro_f1)});
-  };
-  const Scores* fragments = evaluation.baseline ? &evaluation.baseline->fragments : nullptr;
-  const Scores* sources = evaluation.baseline ? &evaluation.baseline->sources : nullptr;
-  add("accuracy", &Measures::accuracy, network.fragments, fragments);
-  add_f1("macro F1", network.fragments, fragments);
-  const std::string& unit = evaluation.trial.unit;
-  if (unit == "fragment") {
-    add("accuracy of sources", &Measures::accuracy, network.sources, sources);
-    add_f1("macro F1 of sources", network.sources, sources);
-  }
-  for (const TopK& top : network.top_k)
-    rows.push_back({"top-" + std::to_string(top.k) + " accuracy", measure_text(top.accuracy), ""});
-  rows.push_back({"macro ROC AUC", optional_text(network.roc_auc.macro), ""});
-  rows.push_back({"calibration error", measure_text(network.calibration.error), ""});
-  rows.push_back({"chance", measure_text(network.fragments.measures.chance()), ""});
-  std::vector<std::string> headings{"Measure", "#Network"};
-  if (evaluation.baseline) headings.emplace_back("#Mean and variance");
-  for (std::vector<std::string>& row : rows) row.resize(headings.size());
-  return html_table(unit != "fragment"
-                        ? "Per " + unit
-                        : "Per fragment, and per source by the mean probabilities of its fragments",
-                    headings, rows);
-}
-
-std::string class_table(const Evaluation& evaluation) {
-  const auto& classes = evaluation.network.fragments.measures.classes;
-  Cells rows;
-  for (std::size_t c = 0; c < classes.size(); ++c) {
-    const ClassMeasures& one = classes[c];
-    const auto cell = [&](double value) { return one.support > 0 ? measure_text(value) : "-"; };
-    rows.push_back({html_text(evaluation.trial.classes[c]), cell(one.precision), cell(one.recall),
-                    cell(one.f1), optional_text(evaluation.network.roc_auc.classes[c]),
-                    format_count(one.support)});
-  }
-  return html_table("Per class, counted in " + evaluation.trial.unit + "s",
-                    {"Class", "#Precision", "#Recall", "#F1", "#ROC AUC", "#Count"}, rows);
+std::string html_rows(const std::string& caption, TextRows rows) {
+  std::vector<std::string> headings = rows.front();
+  for (std::string& heading : std::span(headings).subspan(1)) heading.insert(0, "#");
+  if (headings.front().empty()) headings.front() = "measure";
+  rows.erase(rows.begin());
+  for (auto& row : rows) row.front() = html_text(row.front());
+  return html_table(caption, headings, rows);
 }
 
 // Blue on the diagonal, orange elsewhere; opacity is the share of the row.
@@ -160,13 +118,11 @@ std::string measures_section(const Report& report) {
                      "images of one group resemble each other.</p>\n";
   for (const std::string& note : evaluation.notes)
     html += "<p class=\"soft\">Note: " + html_text(note) + "</p>\n";
-  if (evaluation.baseline && evaluation.baseline->fragments.measures.accuracy >=
-                                 evaluation.network.fragments.measures.accuracy) {
-    html +=
-        "<p class=\"verdict bad\">\u26a0 A baseline that sees only mean and variance does as well; "
-        "the network may have learned only brightness and colour.</p>\n";
-  }
-  return html + summary_table(evaluation) + class_table(evaluation) + "<h2>Calibration</h2>\n" +
+  const std::string& unit = evaluation.trial.unit;
+  return html +
+         html_rows("Per " + unit, summary_rows(evaluation.network, evaluation.baseline, unit)) +
+         html_rows("Per class", class_rows(evaluation.network, report.card.classes, unit)) +
+         "<h2>Calibration</h2>\n" +
          html_calibration_chart(
              "Accuracy by confidence; larger points stand for more items. On the dashed line, "
              "accuracy and confidence agree.",

@@ -6,11 +6,11 @@
 
 #include "libfrag/base/text.h"
 #include "libfrag/pages/html.h"
+#include "trainer/evaluation/verdict/wording.h"
 #include "trainer/predicting/class_map.h"
 #include "trainer/reporting/charts.h"
 #include "trainer/reporting/run_sections.h"
 #include "trainer/reporting/thumbnail.h"
-#include "trainer/reporting/verdict_section.h"
 
 namespace frag::trainer {
 namespace {
@@ -35,7 +35,43 @@ std::vector<HardFragment> hardest_of(const Measurement& measured, Network& netwo
   return hardest;
 }
 
-std::string headline(const Report& report) {
+// Keeps a number and its percent sign on one line.
+std::string html_sentences(const std::vector<std::string>& sentences) {
+  std::string html = html_text(join(sentences, " "));
+  for (std::size_t at = html.find(" %"); at != std::string::npos; at = html.find(" %", at))
+    html.replace(at, 1, "\u00a0");
+  return html;
+}
+
+std::string accuracy_chart(const Verdict& verdict) {
+  if (!verdict.accuracy) return "";
+  std::vector<ChartBar> bars{{"This model", verdict.accuracy->value, verdict.accuracy->interval}};
+  if (verdict.baseline)
+    bars.push_back({"Colour alone", verdict.baseline->value, verdict.baseline->interval});
+  bars.push_back({"Guessing", verdict.chance, std::nullopt});
+  return html_share_chart("Balanced accuracy. The lines are 95\u00a0% intervals.", bars);
+}
+
+// With `doubts`, which are warnings about the test itself, it calls no result good.
+std::string html_verdict_summary(const Verdict& verdict, const std::vector<std::string>& doubts) {
+  const std::vector<std::string> sentences = accuracy_sentences(verdict);
+  const Grade grade = grade_of(verdict);
+  const bool is_good = grade.name == std::string_view("good");
+  std::string headline;
+  if (!is_good || doubts.empty()) {
+    headline = std::string("<p class=\"verdict ") + (is_good ? "good" : "bad") + "\">" +
+               grade.sentence + "</p>\n";
+  }
+  for (const std::string& doubt : doubts)
+    headline += "<p class=\"verdict bad\">\u26a0 Warning: " + html_text(doubt) + "</p>\n";
+  const std::vector<std::string> outlook = outlook_sentences(verdict);
+  return headline + "<p class=\"verdict\">" + html_sentences({sentences.front()}) + "</p>\n<p>" +
+         html_sentences({sentences.begin() + 1, sentences.end()}) + "</p>\n" +
+         accuracy_chart(verdict) +
+         (outlook.empty() ? "" : "<p>" + html_sentences(outlook) + "</p>\n");
+}
+
+std::string page_header(const Report& report) {
   std::string html = "<h1>" + html_text(report.title) + "</h1>\n<p class=\"soft\">Model <code>" +
                      html_text(report.card.model) + "</code> for " +
                      format_count(report.card.classes.size()) + " classes";
@@ -50,8 +86,12 @@ std::string headline(const Report& report) {
 }
 
 std::string warnings_section(const Report& report) {
-  std::string html = html_verdict_warnings(*report.verdict);
-  for (const std::string& warning : report.warnings) html += html_warning(warning);
+  std::string html;
+  const auto add = [&](const std::string& text) {
+    html += "<p class=\"bad\">\u26a0 " + html_sentences({text}) + "</p>\n";
+  };
+  for (const VerdictWarning& warning : report.verdict->warnings) add(warning.text);
+  std::ranges::for_each(report.warnings, add);
   return html.empty() ? "" : "<h2>Warnings</h2>\n" + html;
 }
 
@@ -82,16 +122,6 @@ void add_measurement(Report& report, const Measurement& measured, Network& netwo
   };
 }
 
-std::string measure_text(double value) {
-  return format_fixed(value, 3);
-}
-
-std::string with_interval(double value, const std::optional<Interval>& interval) {
-  if (!interval) return measure_text(value);
-  return measure_text(value) + " <span class=\"soft\">[" + measure_text(interval->low) + ",\u00a0" +
-         measure_text(interval->high) + "]</span>";
-}
-
 std::string write_report(const Report& report) {
   std::string body =
       report.verdict != nullptr
@@ -101,7 +131,7 @@ std::string write_report(const Report& report) {
   if (report.evaluation != nullptr) body += measured_sections(report);
   body += report.more + curves_section(report.record) + settings_section(report);
   return html_page(report.title, std::string(kChartStyle) + kRunStyle + kItemStyle,
-                   headline(report), body);
+                   page_header(report), body);
 }
 
 }  // namespace frag::trainer

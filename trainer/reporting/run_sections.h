@@ -23,9 +23,4 @@ std::string item_sections(const Report& report);
 // Requires `report.evaluation` and `report.catalog`.
 std::string measured_sections(const Report& report);
 
-// A share or a mean as pages show it, with three decimals; with_interval adds the interval, if any,
-// in a lighter colour.
-std::string measure_text(double value);
-std::string with_interval(double value, const std::optional<Interval>& interval);
-
 }  // namespace frag::trainer

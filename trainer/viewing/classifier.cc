@@ -5,7 +5,6 @@
 #include <cmath>
 #include <utility>
 
-#include "libfrag/weights/optimiser_tensors.h"
 #include "trainer/network/view_tensors.h"
 
 namespace frag::trainer {
@@ -59,13 +58,6 @@ Classifier classifier_of(ModelCard card, rounds::ModelWeights weights, const std
     }
   });
   return {std::move(network), std::move(heads)};
-}
-
-Classifier classifier_of(const rounds::WeightsFile& file, const std::string& what,
-                         const ModuleFile* module) {
-  rounds::ModelWeights weights = rounds::trained_network(rounds::read_weights(file));
-  ModelCard card = model_card_from_json(weights.layout.card, what);
-  return classifier_of(std::move(card), std::move(weights), what, module);
 }
 
 }  // namespace frag::trainer

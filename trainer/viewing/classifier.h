@@ -26,7 +26,5 @@ struct Classifier {
 // `card` is that of `weights`, or a copy with fewer records. Errors as Network's constructors.
 Classifier classifier_of(ModelCard card, rounds::ModelWeights weights, const std::string& what,
                          const ModuleFile* module = nullptr);
-Classifier classifier_of(const rounds::WeightsFile& file, const std::string& what,
-                         const ModuleFile* module = nullptr);
 
 }  // namespace frag::trainer

@@ -42,6 +42,17 @@ Tiling view_grid(std::int64_t width, std::int64_t height, std::int64_t tile) {
   return {width, height, upright, spec};
 }
 
+std::vector<std::uint64_t> kept_tiles(const Catalog& catalog, std::uint32_t source,
+                                      std::size_t angle) {
+  const Tiling& tiling = catalog.tiling(source);
+  std::vector<std::uint64_t> tiles(tiling.grids()[angle].tiles());
+  std::iota(tiles.begin(), tiles.end(),
+            tiling.number_of({static_cast<std::uint32_t>(angle), 0, 0}));
+  const FragmentId first = catalog.sources().first_fragment(source);
+  std::erase_if(tiles, [&](std::uint64_t number) { return !catalog.class_of(first + number); });
+  return tiles;
+}
+
 std::vector<std::uint64_t> tiles_within(const Tiling& grid, const Tiling& fragments,
                                         std::span<const std::uint64_t> kept) {
   std::vector<std::uint64_t> all(grid.tiles());

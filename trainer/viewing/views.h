@@ -18,6 +18,10 @@ namespace frag::trainer {
 // and shrink to the shorter edge of a smaller image.
 Tiling view_grid(std::int64_t width, std::int64_t height, std::int64_t tile);
 
+// The numbers of a source's fragments that have a class, at the angle with that index.
+std::vector<std::uint64_t> kept_tiles(const Catalog& catalog, std::uint32_t source,
+                                      std::size_t angle);
+
 // The tiles of `grid` whose centre lies in one of the fragments `kept`, which are ascending numbers
 // in an upright grid of the same image. All tiles if none does, or if `kept` is a whole grid.
 std::vector<std::uint64_t> tiles_within(const Tiling& grid, const Tiling& fragments,

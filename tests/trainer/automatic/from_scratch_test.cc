@@ -43,7 +43,7 @@ class Stripes {
     set_compute_threads(1);
   }
 
-  FromScratch learn(std::uint64_t seed = 1) {
+  Learned learn(std::uint64_t seed = 1) {
     return learn_from_scratch(*access, items, 0, seed, choices);
   }
 
@@ -55,7 +55,7 @@ class Stripes {
   test::TempDir folder_;
 };
 
-std::vector<float> row_of(const FromScratch& learned, std::size_t item) {
+std::vector<float> row_of(const Learned& learned, std::size_t item) {
   const auto row = Probabilities(learned.probabilities, 3).row(item);
   return {row.begin(), row.end()};
 }
@@ -66,31 +66,32 @@ TEST_CASE("networks from scratch classify held-out images of all splits, repeata
   Stripes stripes;
   const Catalog& catalog = stripes.access->catalog();
   REQUIRE(catalog.splits().size() > 1);
-  const FromScratch learned = stripes.learn();
+  const Learned learned = stripes.learn();
   const auto called = most_probable(Probabilities(learned.probabilities, 3));
   REQUIRE(called.size() == kImages);
   int right = 0;
-  const SeenCheck seen(learned.network.card().seen, catalog);
+  const SeenCheck seen(learned.classifier.network.card().seen, catalog);
   for (std::uint32_t i = 0; i < kImages; ++i) {
     right += called[i] == stripes.items.all[i].label ? 1 : 0;
     CHECK(seen.trained(i) == Answer::yes);
     CHECK(learned.moments.at(2 * i) == Approx(120).margin(20));
   }
   CHECK(right >= 14);
-  CHECK(learned.network.card().input == 12);
+  CHECK(learned.classifier.network.card().input == 12);
   CHECK(stripes.choices.all().size() == 1);
-  CHECK(stripes.learn().network.weights() == learned.network.weights());
+  CHECK(stripes.learn().classifier.network.weights() == learned.classifier.network.weights());
 }
 
 TEST_CASE("the other images of a fold do not change what is said about one of them") {
   Stripes stripes;
-  const FromScratch before = stripes.learn();
+  const Learned before = stripes.learn();
   // Image 2 of fold 0 becomes image 8, which has another class.
   stripes.items.all[2] = stripes.items.all[8];
-  const FromScratch after = stripes.learn();
+  const Learned after = stripes.learn();
   CHECK(row_of(after, 0) == row_of(before, 0));
   CHECK(row_of(after, 1) != row_of(before, 1));
-  CHECK(SeenCheck(after.network.card().seen, stripes.access->catalog()).trained(2) == Answer::no);
+  CHECK(SeenCheck(after.classifier.network.card().seen, stripes.access->catalog()).trained(2) ==
+        Answer::no);
 }
 
 TEST_CASE("a class that only the held-out fold has is never the answer") {
@@ -103,10 +104,10 @@ TEST_CASE("a class that only the held-out fold has is never the answer") {
 TEST_CASE("without folds there is a network but no estimate") {
   Stripes stripes;
   stripes.items.folds.clear();
-  const FromScratch learned = stripes.learn();
+  const Learned learned = stripes.learn();
   CHECK(learned.probabilities.empty());
   CHECK(learned.moments.size() == 2 * kImages);
-  CHECK(learned.network.card().temperature == 1);
+  CHECK(learned.classifier.network.card().temperature == 1);
 }
 
 TEST_CASE("a group is classified by its upright fragments, and a fragment by itself") {

@@ -3,13 +3,12 @@
 
 #include <algorithm>
 
-#include "libfrag/base/file.h"
 #include "libfrag/base/random.h"
 #include "libfrag/base/text.h"
 #include "trainer/automatic/usual_encoder.h"
 #include "trainer/jobs/prepared_job.h"
+#include "trainer/runs/run_folder.h"
 #include "trainer/sites/numbers/summed_change.h"
-#include "trainer/viewing/classifier.h"
 
 namespace frag::trainer {
 namespace {
@@ -117,8 +116,7 @@ std::string encoder_of(const Study& study) {
 
 // Of a classifier with views for the same classes: the head whose views are most like fragments.
 Network with_head_of_views(const Study& study, const Pretrained& pretrained, std::size_t scale) {
-  const Classifier classifier =
-      classifier_of(rounds::parse_weights(read_file(pretrained.name)), pretrained.name);
+  const Classifier classifier = open_classifier(pretrained.name);
   const ModelCard& card = classifier.card();
   const std::int64_t input = study.input.value_or(card.views.scales[scale].input);
   Network network = network_from(pretrained, card_of_task(study.task, card.model, input), 0);
