@@ -13,7 +13,8 @@ frag_library(measures
 # What held-out predictions mean: in words.
 frag_library(verdict
   SOURCES evaluation/verdict/association.cc evaluation/verdict/estimate.cc
-          evaluation/verdict/giveaways.cc evaluation/verdict/verdict.cc
+          evaluation/verdict/class_rates.cc evaluation/verdict/giveaways.cc
+          evaluation/verdict/verdict_figures.cc evaluation/verdict/verdict.cc
           evaluation/verdict/verdict_records.cc evaluation/verdict/verdict_text.cc
           evaluation/verdict/wording.cc
   USES measures cli)
@@ -149,7 +150,9 @@ if(FRAG_TRAINER)
     predicting/predictor.cc ranks/neighbours.cc runs/checkpoint.cc runs/cross_validation.cc
     runs/fit.cc runs/fit_config.cc runs/fit_report.cc runs/fit_task.cc runs/fit_toml.cc
     runs/history.cc reporting/measured_sections.cc reporting/run_record.cc
-    reporting/charts.cc reporting/item_sections.cc reporting/report.cc reporting/thumbnail.cc
+    reporting/charts.cc reporting/figures.cc reporting/methods_section.cc
+    reporting/paper_sections.cc reporting/item_sections.cc reporting/report.cc
+    reporting/thumbnail.cc
      reporting/settings_section.cc runs/run_folder.cc
     runs/sweeping/sweep.cc runs/sweeping/sweep_bag.cc runs/sweeping/sweep_file.cc
     runs/sweeping/sweep_plan.cc runs/sweeping/sweep_record.cc runs/sweeping/sweep_table.cc

@@ -116,6 +116,10 @@ if(FRAG_TRAINER)
       SCRIPT fragtrain/embed_test.py)
     frag_script_test("fragtrain auto makes a classifier that other commands take" FULL
       SCRIPT fragtrain/auto_test.py)
+    frag_script_test("every kind of model goes through every command" FULL
+      SCRIPT fragtrain/every_model_test.py)
+    frag_script_test("eval and predict prepare images alike" FULL
+      SCRIPT fragtrain/preparation_test.py)
     frag_script_test("fragtrain auto learns real images with DINOv2-S" FULL
       SCRIPT fragtrain/auto_hub_test.py)
     frag_script_test("five channels are cut, served and learned" FULL

@@ -6,7 +6,7 @@ import html.parser
 VOID = set("area base br col embed hr img input link meta source track wbr".split())
 # Attributes that can load a file.
 LOADING = {"src", "href", "srcset", "data", "poster", "action", "xlink:href", "background"}
-EMBEDDED = "data:image/jpeg;base64,"
+EMBEDDED = "data:image/jpeg;base64,", "data:image/svg+xml;base64,"
 
 
 class Page(html.parser.HTMLParser):
@@ -47,7 +47,7 @@ def check(page):
     assert "script" not in tags and "link" not in tags and "iframe" not in tags
     for tag, attributes in page.tags:
         for name, value in attributes.items():
-            inside = value.startswith(("#", EMBEDDED)) if name in LOADING else True
+            inside = value.startswith(("#", *EMBEDDED)) if name in LOADING else True
             assert inside, (tag, name, value[:60])
             assert not name.startswith("on"), (tag, name)
         if tag == "img":
@@ -61,7 +61,7 @@ def check(page):
     for address in ("http:", "https:", "url(", "@import", "//"):
         outside = page.source if address != "//" else "".join(page.text)
         assert address not in outside, address
-    links = {attributes["href"][1:] for tag, attributes in page.tags if tag == "a"}
+    links = {one["href"][1:] for tag, one in page.tags if tag == "a" and "download" not in one}
     ids = [attributes["id"] for _, attributes in page.tags if "id" in attributes]
     assert links <= set(ids) and len(set(ids)) == len(ids), (links, ids)
     assert tags.count("h1") == 1 and tags.count("table") == tags.count("caption")

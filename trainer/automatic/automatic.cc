@@ -76,7 +76,8 @@ class AutoRun {
                       trial_csv(trial, verdict, FirstColumns::of_images));
     write_file_atomic(request_.model / kModelMap, map_csv(learned, trial, *data_.folder));
     write_file_atomic(request_.model / kModelReport, report);
-    write_file_atomic(request_.model / kModelWeights, learned.classifier.weights());
+    write_file_atomic(request_.model / kModelWeights,
+                      learned.classifier.weights(figures_of(verdict)));
     end_model(request_.model);
     return record;
   }

@@ -6,10 +6,13 @@
 #include <optional>
 
 #include "libfrag/base/file.h"
+#include "libfrag/base/note.h"
 #include "libfrag/base/text.h"
+#include "libfrag/base/unicode.h"
 #include "libfrag/cli/connection_options.h"
 #include "trainer/commands/commands.h"
 #include "trainer/network/compute.h"
+#include "trainer/reporting/figures.h"
 #include "trainer/reporting/leak_warning.h"
 #include "trainer/reporting/report.h"
 #include "trainer/runs/run_folder.h"
@@ -21,7 +24,8 @@ struct ReportArguments {
   std::string run;
   std::vector<std::string> places;
   std::string output;
-  std::string title;  // empty: the name of the run's folder
+  std::filesystem::path figures;  // empty: none
+  std::string title;              // empty: the name of the run's folder
   EvaluationRequest request;
   int threads = 0;
   std::string device = "auto";
@@ -31,6 +35,16 @@ std::string title_of(const ReportArguments& arguments) {
   if (!arguments.title.empty()) return arguments.title;
   const std::filesystem::path path = std::filesystem::path(arguments.run).lexically_normal();
   return (path.has_filename() ? path : path.parent_path()).filename().string();
+}
+
+void write_figures(const Report& report, const std::filesystem::path& folder) {
+  if (report.verdict == nullptr || !report.verdict->accuracy)
+    return print_note("there are no figures; they need a dataset with three groups in each class");
+  make_folders(folder);
+  for (const Figure& figure : draw_figures(*report.verdict, report.trial)) {
+    write_file_atomic(folder / figure.name, figure.file());
+    std::printf("%s: %s\n", (folder / figure.name).c_str(), printable(figure.caption).c_str());
+  }
 }
 
 void run(const ReportArguments& arguments) {
@@ -50,10 +64,15 @@ void run(const ReportArguments& arguments) {
     warn_of_leaks(arguments.places, access->catalog(), *measured);
     print_remarks(*measured);
   }
+  std::optional<Verdict> stored;
+  if (!measured && !report.card.verdict.is_null())
+    report.verdict = &stored.emplace(
+        verdict_of_figures(report.card.verdict, report.card.classes, arguments.run));
   const std::string page = write_report(report);
   file.write(page);
   file.commit();
   std::printf("%s: %s\n", arguments.output.c_str(), format_bytes(page.size()).c_str());
+  if (!arguments.figures.empty()) write_figures(report, arguments.figures);
 }
 
 }  // namespace
@@ -69,6 +88,10 @@ void add_report(cli::Command& program) {
   command.option("-o,--output", arguments->output, "HTML file to write")
       .value_name("FILE")
       .required();
+  command
+      .option("--figures", arguments->figures,
+              "Folder for the confusion matrix and the ROC curves as SVG files")
+      .value_name("DIR");
   command.option("--title", arguments->title, "Title of the page")
       .value_name("TEXT")
       .default_text("the name of the run's folder");
@@ -76,7 +99,7 @@ void add_report(cli::Command& program) {
   cli::add_connection_options(command);
   add_precision(command, arguments->request.precision);
   add_compute(command, arguments->threads, arguments->device);
-  command.main_options({"--output", "--split", "--count", "--title"});
+  command.main_options({"--output", "--figures", "--split", "--count", "--title"});
   set_action(command, [arguments] { run(*arguments); });
 }
 

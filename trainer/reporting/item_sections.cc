@@ -177,6 +177,10 @@ thead th { white-space: nowrap; }
 .confusions { display: grid; gap: 0 2rem;
   grid-template-columns: repeat(auto-fill, minmax(min(28rem, 100%), 1fr)); }
 main .zoom input:checked + img { width: 100vw; height: 100vh; max-height: none; }
+.drawn { display: flex; flex-wrap: wrap; gap: 1rem; align-items: flex-start; }
+.drawn figure { margin: 0; max-width: 100%; }
+.drawn svg { display: block; max-width: 100%; height: auto; }
+.drawn figcaption { width: 0; min-width: 100%; }
 .choices tbody th { white-space: nowrap; }
 @media (max-width: 40rem) {
   .classes .bar, .classes .zoom + .zoom { display: none; }

@@ -11,6 +11,7 @@
 #include "trainer/evaluation/measures/members.h"
 #include "trainer/evaluation/trials.h"
 #include "trainer/reporting/charts.h"
+#include "trainer/reporting/figures.h"
 #include "trainer/reporting/run_sections.h"
 
 namespace frag::trainer {
@@ -129,15 +130,23 @@ std::string measures_section(const Report& report) {
              evaluation.network.calibration);
 }
 
+// Those that are not among the figures of the verdict.
 std::string confusion_section(const Report& report) {
-  const Assessment& network = report.evaluation->network;
-  const std::string& unit = report.evaluation->trial.unit;
-  std::string html = "<h2>Confusion matrices</h2>\n" +
-                     matrix("Each " + unit + "; colours show shares of a row",
-                            network.fragments.measures.confusion, report.card.classes);
-  if (unit != "fragment") return html;
-  return html + matrix("Sources, by the sum of their fragments' probabilities",
-                       network.sources.measures.confusion, report.card.classes);
+  const Evaluation& evaluation = *report.evaluation;
+  const std::string& unit = evaluation.trial.unit;
+  const bool is_joined = unit != evaluation.judged.unit;
+  const bool is_drawn =
+      evaluation.verdict.accuracy && report.card.classes.size() <= kMostMatrixClasses;
+  std::string html;
+  if (is_joined || !is_drawn) {
+    html += matrix("Each " + unit + "; colours show shares of a row",
+                   evaluation.network.fragments.measures.confusion, report.card.classes);
+  }
+  if (is_joined && !is_drawn) {
+    html += matrix("Sources, by the sum of their fragments' probabilities",
+                   evaluation.network.sources.measures.confusion, report.card.classes);
+  }
+  return html.empty() ? "" : "<h2>Confusion of " + unit + "s</h2>\n" + html;
 }
 
 std::string hardest_section(const Report& report) {

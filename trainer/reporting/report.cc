@@ -71,6 +71,21 @@ std::string html_verdict_summary(const Verdict& verdict, const std::vector<std::
          (outlook.empty() ? "" : "<p>" + html_sentences(outlook) + "</p>\n");
 }
 
+// A classifier may have two sets of figures: those of its training, and those of a dataset.
+std::string origin_of_figures(const Report& report) {
+  if (report.card.verdict.is_null()) return "";
+  if (report.evaluation == nullptr)
+    return "<p class=\"soft\">These figures were measured when it was trained. To measure other "
+           "images, add a dataset.</p>\n";
+  const Verdict then = verdict_of_figures(report.card.verdict, report.card.classes, report.title);
+  std::string text = "These figures are of the split " + in_quotes(report.evaluation->split) +
+                     " of the given dataset.";
+  if (then.accuracy)
+    text += " When it was trained, its balanced accuracy on held-out groups was " +
+            percent_text(then.accuracy->value) + ".";
+  return "<p class=\"soft\">" + html_sentences({text}) + "</p>\n";
+}
+
 std::string page_header(const Report& report) {
   std::string html = "<h1>" + html_text(report.title) + "</h1>\n<p class=\"soft\">Model <code>" +
                      html_text(report.card.model) + "</code> for " +
@@ -78,8 +93,9 @@ std::string page_header(const Report& report) {
   if (!report.record.history.empty())
     html += ", " + count_of(report.record.history.front().values.size(), "epoch");
   if (!report.record.day.empty()) html += ", trained on " + html_text(report.record.day);
-  html += "</p>\n";
+  html += ". Report of " + day_of(std::time(nullptr)) + ", by libfrag " FRAG_VERSION ".</p>\n";
   if (report.verdict == nullptr) return html;
+  html += origin_of_figures(report);
   return html + html_verdict_summary(*report.verdict, report.evaluation != nullptr
                                                           ? report.evaluation->warnings
                                                           : std::vector<std::string>());
@@ -125,11 +141,12 @@ void add_measurement(Report& report, const Measurement& measured, Network& netwo
 std::string write_report(const Report& report) {
   std::string body =
       report.verdict != nullptr
-          ? warnings_section(report) + item_sections(report)
+          ? warnings_section(report) + item_sections(report) + paper_sections(report)
           : "<p>This page has no measurements. To measure, add a dataset or a mirror after the "
             "run.</p>\n";
   if (report.evaluation != nullptr) body += measured_sections(report);
-  body += report.more + curves_section(report.record) + settings_section(report);
+  body += report.more + curves_section(report.record) + methods_section(report) +
+          settings_section(report);
   return html_page(report.title, std::string(kChartStyle) + kRunStyle + kItemStyle,
                    page_header(report), body);
 }

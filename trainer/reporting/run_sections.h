@@ -20,6 +20,10 @@ std::string curves_section(const RunRecord& record);
 // The classes, with examples of them and of mistakes; requires `report.verdict`.
 std::string item_sections(const Report& report);
 
+// Rates with their intervals, and figures; requires `report.verdict`.
+std::string paper_sections(const Report& report);
+std::string methods_section(const Report& report);
+
 // Requires `report.evaluation` and `report.catalog`.
 std::string measured_sections(const Report& report);
 

@@ -74,6 +74,7 @@ std::string settings_section(const Report& report) {
   Json card = to_json_for_others(report.card);
   // Digests and hundreds of numbers, which only programs read.
   card.erase("textures");
+  card.erase("verdict");
   if (card.contains("sources")) card["sources"] = Json(card["sources"]["count"]);
   for (const char* key : {"program", "parameters", "places"}) {
     if (run.is_object() && run.contains(key)) card[key] = run[key];

@@ -32,8 +32,9 @@ void for_each_tensor(const Network& network, Heads& heads, const Visit& visit) {
 
 }  // namespace
 
-std::string Classifier::weights() const {
+std::string Classifier::weights(const Json& verdict) const {
   rounds::ModelWeights all = network.numbers();
+  if (!verdict.is_null()) all.layout.card["verdict"] = verdict;
   for_each_tensor(network, heads,
                   [&](const rounds::TensorInfo& tensor, const std::vector<float>& numbers) {
                     all.layout.tensors.push_back(tensor);

@@ -19,8 +19,8 @@ struct Classifier {
 
   const ModelCard& card() const { return network.card(); }
 
-  // A complete safetensors file.
-  std::string weights() const;
+  // A complete safetensors file. `verdict` is for the card, unless it is null.
+  std::string weights(const Json& verdict = {}) const;
 };
 
 // `card` is that of `weights`, or a copy with fewer records. Errors as Network's constructors.

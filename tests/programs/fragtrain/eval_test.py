@@ -43,7 +43,7 @@ def read_predictions(path, classes):
     with open(path, encoding="utf-8", newline="") as file:
         rows = list(csv.DictReader(file))
     columns = ["id", "source", "group", "truth", "predicted", *(f"p_{name}" for name in classes)]
-    assert list(rows[0]) == columns, rows[0]
+    assert list(rows[0]) == [*columns, "name", "fold", "class", "doubtful"], rows[0]
     return rows
 
 

@@ -264,7 +264,7 @@ def check_crop(folder):
     tables = [predict(folder, folder / place, run="cropping").stdout for place in places]
     assert len({tuple(sorted(table.splitlines())) for table in tables}) == 1, tables
     words = [folder / "cropping", folder / "whole.frag", "--count", 30]
-    assert "add --crop top=9,bottom=30" in program("fragtrain", "eval", *words).stderr
+    assert "add --crop top=9,bottom=30" in program("fragtrain", "eval", *words, "--as-cut").stderr
 
 
 def check_names(folder):

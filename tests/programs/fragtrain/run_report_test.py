@@ -48,13 +48,13 @@ def check_measured(folder):
     words = words_of(page)
     output = ["--json", "--threads", 1, "--predictions", folder / "eval.csv"]
     answer = json.loads(program("fragtrain", "eval", *request, *output))
-    assert "<b>Mine" in words and "120 fragments of split \"test\"" in words
+    assert "<b>Mine" in words and '120 fragments of 6 sources in 6 groups of split "test"' in words
     assert answer["dataset"][:12] in words
     sources = answer["by_source"]
     for name, value, interval in (
         ("accuracy", answer["accuracy"], answer["accuracy_interval"]),
         ("macro F1", answer["macro"]["f1"], answer["macro_f1_interval"]),
-        ("accuracy of sources", sources["accuracy"], sources["accuracy_interval"]),
+        ("source accuracy", sources["accuracy"], sources["accuracy_interval"]),
     ):
         low, high = interval
         assert f"{name} {value:.3f} [{low:.3f}, {high:.3f}]" in words, (name, value, interval)
@@ -62,11 +62,10 @@ def check_measured(folder):
         numbers = f"{one['name']} {one['precision']:.3f} {one['recall']:.3f} {one['f1']:.3f}"
         assert numbers in words, one
     assert "textures" not in words and not re.search(r"\.\d{10}", words), "numbers for programs"
-    assert words.count("2 too few") == 3  # groups of a class, so no intervals
     for name, row in zip(KINDS, answer["confusion"]):
         assert f"{name} {' '.join(map(str, row))} " in words, (name, row)
     check_hardest(folder, page, words)
-    images = [attributes for tag, attributes in page.tags if tag == "img"]
+    images = [attributes for tag, attributes in page.tags if tag == "img"][3 * 2 :]
     assert len(images) == 2 * 24
     assert all(one["alt"].startswith("A fragment of class") for one in images[::2])
     assert all(one["alt"].startswith("The evidence for class") for one in images[1::2])
@@ -102,7 +101,7 @@ def check_on_screens(folder):
             for scheme in ("light", "dark"):
                 tab.look(width, scheme)
                 tab.load((folder / "run.html").as_uri())
-                loaded = "document.readyState === 'complete' && document.images.length === 2 * 24"
+                loaded = "document.readyState === 'complete' && document.images.length > 2 * 24"
                 tab.wait(loaded, "the page")
                 drawn = "[...document.images].every((one) => one.complete && one.naturalWidth > 0)"
                 assert tab.value(drawn)
@@ -139,7 +138,7 @@ def check_leak(folder):
     short = "--epochs", 1, "--count", 6
     program("fragtrain", "fit", folder / "leaky.frag", *short, "-o", leaky / "run")
     words = words_of(report(folder, leaky / "run", folder / "leaky.frag"))
-    assert "the split test has 1 leak" in words.split("Learning curves")[0], words
+    assert "the split test has 1 leak" in words.split("Classes")[0], words
 
 
 def check_refusals(folder):

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "trainer/evaluation/verdict/class_rates.h"
 #include "trainer/evaluation/verdict/estimate.h"
 
 namespace frag::trainer {
@@ -23,8 +24,10 @@ struct Mistake {
 struct ClassVerdict {
   std::string name;
   std::size_t items = 0, groups = 0;
-  std::optional<double> recall{};   // absent without items or without an estimate
-  std::vector<Mistake> mistakes{};  // the most frequent first
+  std::optional<double> recall{};     // absent without items or without an estimate
+  std::vector<Mistake> mistakes{};    // the most frequent first
+  std::optional<Rates> rates{};       // as `recall`, which is their sensitivity
+  std::optional<Estimate> roc_auc{};  // absent also if only the answered classes are known
 };
 
 // An item whose label looks wrong.
@@ -52,6 +55,7 @@ struct Verdict {
   double chance = 0;
   std::optional<Estimate> accuracy;  // absent if it cannot be estimated
   std::optional<Estimate> baseline;  // from brightness and colour alone
+  std::optional<double> roc_auc;     // the mean over the classes that have one
   bool no_better_than_chance = false;
   MoreImages more_images = MoreImages::not_measured;
   std::optional<double> accuracy_with_half;

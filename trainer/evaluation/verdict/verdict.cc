@@ -8,6 +8,7 @@
 
 #include "trainer/evaluation/measures/members.h"
 #include "trainer/evaluation/measures/probabilities.h"
+#include "trainer/evaluation/measures/ranking.h"
 #include "trainer/evaluation/verdict/giveaways.h"
 #include "trainer/evaluation/verdict/wording.h"
 
@@ -57,6 +58,8 @@ void add_recalls(const Trial& trial, const std::vector<std::uint32_t>& predicted
     for (const std::uint32_t i : items) ++answers[predicted[i]];
     ClassVerdict& one = classes[number];
     one.recall = static_cast<double>(answers[number]) / static_cast<double>(items.size());
+    one.rates = rates_of(trial, number, predicted);
+    one.roc_auc = area_under_curve(trial, number);
     answers.erase(number);
     for (const auto& [other, count] : answers) one.mistakes.push_back({other, count});
     std::ranges::stable_sort(one.mistakes, std::greater{}, &Mistake::count);
@@ -102,6 +105,7 @@ void judge_predictions(const Trial& trial, Verdict& verdict) {
   verdict.accuracy = accuracy;
   verdict.no_better_than_chance = accuracy.interval.low <= verdict.chance;
   add_recalls(trial, predicted, verdict.classes);
+  verdict.roc_auc = roc_auc(trial.truth, Probabilities(trial.probabilities, classes)).macro;
   if (!trial.with_half.empty()) {
     const Gain gain =
         paired_gain(trial, most_probable(Probabilities(trial.with_half, classes)), predicted);

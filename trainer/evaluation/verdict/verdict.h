@@ -22,6 +22,13 @@ Verdict judge(const Trial& trial);
 std::string format_verdict(const Verdict& verdict);
 Json to_json(const Verdict& verdict);
 
+// What weights carry: numbers, class names and the kinds of warnings, but no name of an image,
+// group, site or column, and no cell of a table.
+Json figures_of(const Verdict& verdict);
+// As much of the verdict as these tell. Throws Errc::bad_input that begins with `what`.
+Verdict verdict_of_figures(const Json& figures, const std::vector<std::string>& classes,
+                           const std::string& what);
+
 // Which of the two released orders of columns comes first; the other columns follow.
 enum class FirstColumns { of_fragments, of_images };
 

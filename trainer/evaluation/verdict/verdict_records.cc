@@ -47,6 +47,15 @@ Json recalls_json(const Verdict& verdict) {
                        {"groups", one.groups},
                        {"recall", or_null(one.recall)},
                        {"mistaken_for", mistakes}});
+    const auto add = [&](const std::string& key, const Estimate* estimate) {
+      classes.back()[key] = estimate != nullptr ? Json(estimate->value) : Json();
+      classes.back()[key + "_interval"] =
+          estimate != nullptr ? Json::array({estimate->interval.low, estimate->interval.high})
+                              : Json();
+    };
+    add("sensitivity", one.rates ? &one.rates->sensitivity : nullptr);
+    add("specificity", one.rates ? &one.rates->specificity : nullptr);
+    add("roc_auc", one.roc_auc ? &*one.roc_auc : nullptr);
   }
   return classes;
 }
@@ -89,6 +98,7 @@ Json to_json(const Verdict& verdict) {
                {"cross_validated", verdict.cross_validated},
                {"estimated", verdict.accuracy.has_value()}};
   json.update(estimate_json(verdict.accuracy));
+  json["roc_auc"] = or_null(verdict.roc_auc);
   json["chance"] = verdict.chance;
   json["no_better_than_chance"] = verdict.no_better_than_chance;
   json["baseline"] = verdict.baseline ? estimate_json(verdict.baseline) : Json(nullptr);

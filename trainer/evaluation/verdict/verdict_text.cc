@@ -72,8 +72,11 @@ std::string format_verdict(const Verdict& verdict) {
   std::vector<std::string> warnings;
   for (const VerdictWarning& warning : verdict.warnings)
     warnings.push_back("Warning: " + warning.text);
+  const std::string area = verdict.roc_auc ? "The ROC AUC is " + format_fixed(*verdict.roc_auc, 3) +
+                                                 ", as the mean over the classes.\n"
+                                           : "";
   std::vector<std::string> parts{"Verdict\n" + lines_of(accuracy_sentences(verdict)),
-                                 recall_lines(verdict), lines_of(outlook_sentences(verdict)),
+                                 recall_lines(verdict) + area, lines_of(outlook_sentences(verdict)),
                                  doubt_lines(verdict), lines_of(warnings)};
   std::erase(parts, "");
   return join(parts, "\n");

@@ -172,7 +172,7 @@ Json lead_sites(const LeadRequest& request, Choices& choices) {
   write_file_atomic(request.model / kSitesRecord, json_text(record, 2) + "\n");
   write_file_atomic(request.model / kModelReport,
                     sites_report(result, model.classifier.card(), choices));
-  const std::string weights = model.classifier.weights();
+  const std::string weights = model.classifier.weights(figures_of(result.verdict));
   write_file_atomic(request.model / kModelWeights, weights);
   asker.end(weights, format_verdict(result.verdict));
   fs::remove_all(folder.progress());

@@ -141,6 +141,8 @@ Verdict verdict_of_tally(std::span<const std::int64_t> tally,
   verdict.groups = static_cast<std::size_t>(std::clamp<std::int64_t>(tally.back(), 0, groups));
   verdict.doubtful.clear();
   verdict.judges_labels = false;
+  verdict.roc_auc.reset();  // sites send no probabilities
+  for (ClassVerdict& one : verdict.classes) one.roc_auc.reset();
   return verdict;
 }
 

@@ -1,0 +1,136 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// A verdict as weights carry it.
+#include <algorithm>
+#include <array>
+#include <map>
+
+#include "libfrag/base/text.h"
+#include "trainer/evaluation/verdict/verdict.h"
+
+namespace frag::trainer {
+namespace {
+
+// Nothing else of the verdict's JSON may travel: its texts name images and columns.
+constexpr std::array kTravelling{"unit",      "items",
+                                 "groups",    "cross_validated",
+                                 "estimated", "balanced_accuracy",
+                                 "interval",  "effective_count",
+                                 "chance",    "no_better_than_chance",
+                                 "baseline",  "roc_auc",
+                                 "classes",   "grade"};
+
+std::string text_of_kind(const std::string& kind) {
+  const std::map<std::string, std::string> texts{
+      {"chance", "The result is no better than chance."},
+      {"colour", "Colour or brightness alone gave the class away."},
+      {"pixel_size", "The pixel size went with the class."},
+      {"image_size", "The size of the images went with the class."},
+      {"column", "A column of the table of labels went with the class."},
+      {"seen", "Training has used measured images, or may have."}};
+  return texts.contains(kind) ? texts.at(kind) : "There was a warning of the kind " + kind + ".";
+}
+
+class FiguresReader {
+ public:
+  FiguresReader(const std::vector<std::string>& classes, std::string what)
+      : classes_(classes), what_(std::move(what)) {}
+
+  template <class T>
+  T get(const Json& json, const char* key) const {
+    return json_get<T>(json, key, what_);
+  }
+
+  double share(const Json& json, const char* key) const {
+    return checked(get<double>(json, key), key);
+  }
+
+  // Absent if the value is null.
+  std::optional<Estimate> estimate(const Json& json, const char* value,
+                                   const char* interval) const {
+    if (!json.is_object() || json.value(value, Json()).is_null()) return std::nullopt;
+    const auto ends = get<std::vector<double>>(json, interval);
+    if (ends.size() != 2) refuse(interval);
+    return Estimate{share(json, value),
+                    {checked(ends[0], interval), checked(ends[1], interval)},
+                    json_get_or<double>(json, "effective_count", 0, what_)};
+  }
+
+  ClassVerdict of_class(const Json& json, const std::string& name, bool estimated) const {
+    ClassVerdict one{.name = name,
+                     .items = get<std::size_t>(json, "items"),
+                     .groups = get<std::size_t>(json, "groups")};
+    if (!estimated || one.items == 0) return one;
+    const auto sensitivity = estimate(json, "sensitivity", "sensitivity_interval");
+    const auto specificity = estimate(json, "specificity", "specificity_interval");
+    if (!sensitivity || !specificity) refuse("sensitivity");
+    one.recall = sensitivity->value;
+    one.rates = Rates{*sensitivity, *specificity};
+    one.roc_auc = estimate(json, "roc_auc", "roc_auc_interval");
+    std::size_t left = one.items;
+    for (const Json& mistake : get<Json>(json, "mistaken_for")) {
+      const auto other = std::ranges::find(classes_, get<std::string>(mistake, "class"));
+      const auto count = get<std::size_t>(mistake, "items");
+      if (other == classes_.end() || count > left) refuse("mistaken_for");
+      left -= count;
+      one.mistakes.push_back({static_cast<std::uint32_t>(other - classes_.begin()), count});
+    }
+    return one;
+  }
+
+  [[noreturn]] void refuse(const std::string& key) const {
+    throw Error(Errc::bad_input, what_ + ": key " + in_quotes(key) + " is out of range");
+  }
+
+ private:
+  double checked(double number, const char* key) const {
+    if (!(number >= 0 && number <= 1)) refuse(key);
+    return number;
+  }
+
+  const std::vector<std::string>& classes_;
+  const std::string what_;
+};
+
+}  // namespace
+
+Json figures_of(const Verdict& verdict) {
+  const Json all = to_json(verdict);
+  Json figures;
+  for (const char* key : kTravelling) figures[key] = all.at(key);
+  figures["warnings"] = Json::array();
+  for (const VerdictWarning& warning : verdict.warnings)
+    figures["warnings"].push_back(warning.kind);
+  figures["on_seen_items"] = verdict.on_seen_items;
+  figures["has_flawed_data"] = verdict.has_flawed_data;
+  return figures;
+}
+
+Verdict verdict_of_figures(const Json& figures, const std::vector<std::string>& classes,
+                           const std::string& what) {
+  const FiguresReader read(classes, what + ": key \"verdict\"");
+  Verdict verdict;
+  verdict.unit = read.get<std::string>(figures, "unit");
+  verdict.items = read.get<std::size_t>(figures, "items");
+  verdict.groups = read.get<std::size_t>(figures, "groups");
+  verdict.cross_validated = read.get<bool>(figures, "cross_validated");
+  verdict.chance = read.share(figures, "chance");
+  verdict.accuracy = read.estimate(figures, "balanced_accuracy", "interval");
+  verdict.baseline =
+      read.estimate(figures.value("baseline", Json()), "balanced_accuracy", "interval");
+  if (!figures.value("roc_auc", Json()).is_null()) verdict.roc_auc = read.share(figures, "roc_auc");
+  verdict.no_better_than_chance = read.get<bool>(figures, "no_better_than_chance");
+  verdict.on_seen_items = read.get<bool>(figures, "on_seen_items");
+  verdict.has_flawed_data = read.get<bool>(figures, "has_flawed_data");
+  verdict.judges_labels = false;
+  const auto of_classes = read.get<Json>(figures, "classes");
+  if (!of_classes.is_array() || of_classes.size() != classes.size()) read.refuse("classes");
+  for (std::size_t c = 0; c < classes.size(); ++c)
+    verdict.classes.push_back(
+        read.of_class(of_classes[c], classes[c], verdict.accuracy.has_value()));
+  for (const std::string& kind : read.get<std::vector<std::string>>(figures, "warnings"))
+    verdict.warnings.push_back({kind, text_of_kind(kind)});
+  return verdict;
+}
+
+}  // namespace frag::trainer

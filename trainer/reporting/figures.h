@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Figures for a paper: SVG that needs no style sheet, black on white. Pure functions.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "trainer/evaluation/verdict/verdict.h"
+
+namespace frag::trainer {
+
+inline constexpr std::size_t kMostMatrixClasses = 40, kMostCurves = 24;
+
+struct Figure {
+  std::string name;     // of its file: "confusion.svg", "roc-1.svg"
+  std::string caption;  // plain text
+  std::string svg;      // as an element of a page
+
+  std::string file() const;
+};
+
+// The confusion matrix, unless there are more than kMostMatrixClasses. With `trial`, the ROC curves
+// of up to kMostCurves classes with the least area, numbered from 1 as in the card. None if the
+// verdict has no accuracy.
+std::vector<Figure> draw_figures(const Verdict& verdict, const Trial* trial);
+
+}  // namespace frag::trainer
