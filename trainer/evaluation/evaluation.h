@@ -14,6 +14,8 @@
 
 namespace frag::trainer {
 
+inline constexpr std::uint64_t kEvaluationSeed = 1;
+
 struct Evaluation {
   std::string split;
   std::string dataset;  // its id

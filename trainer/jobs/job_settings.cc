@@ -161,8 +161,7 @@ void take_rule_settings(Json& json, const std::string& name, const Lines& lines)
 void fill_evaluation_seed(Json& json) {
   if (!json.contains("evaluation") || !json["evaluation"]["sample"].is_object()) return;
   Json& sample = json["evaluation"]["sample"];
-  if (!sample.contains("seed") && !sample.contains("holdout"))
-    sample["seed"] = EvaluationRequest{}.seed;
+  if (!sample.contains("seed") && !sample.contains("holdout")) sample["seed"] = kEvaluationSeed;
 }
 
 // An evaluation without its own sample uses the groups or the fold that the job holds out.

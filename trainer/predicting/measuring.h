@@ -16,7 +16,7 @@ namespace frag::trainer {
 struct EvaluationRequest {
   std::string split = "test";
   std::optional<std::uint64_t> count = {};  // default: as many as there are, at most 3000
-  std::uint64_t seed = 1;                   // for the sample and for the intervals' resampling
+  std::uint64_t seed = kEvaluationSeed;     // for the sample and for the intervals' resampling
   // by_class, or none: classes as frequent as in the split.
   Balance balance = Balance::by_class;
   int views = 1;        // of each fragment, as in Network::probabilities

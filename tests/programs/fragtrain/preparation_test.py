@@ -14,7 +14,10 @@ import tifffile
 from programs import fragd, program
 
 DYES = ["GFP", "mCherry"]
-GRAINS = {"a": (2, 8), "b": (8, 2)}  # of the two dyes, so another order would give the other class
+GRAINS = {
+    "a": (2, 8),
+    "b": (8, 2),
+}  # of the two dyes, so another order would give the other class
 random = np.random.default_rng(1)
 
 
@@ -29,32 +32,79 @@ def field(label):
 
 def save(path, planes, names=DYES, size=1.0):
     Path(path).parent.mkdir(parents=True, exist_ok=True)
-    about = {"axes": "CYX", "Channel": {"Name": names}, "PhysicalSizeX": size, "PhysicalSizeY": size}
+    about = {
+        "axes": "CYX",
+        "Channel": {"Name": names},
+        "PhysicalSizeX": size,
+        "PhysicalSizeY": size,
+    }
     tifffile.imwrite(path, planes, ome=True, metadata=about)
 
 
 def prepare():
     for label in GRAINS:
         for i in range(6):
-            save(f"images/{label}/{i}.ome.tif", field(label), size=0.5 if i == 0 else 1.0)
+            save(
+                f"images/{label}/{i}.ome.tif", field(label), size=0.5 if i == 0 else 1.0
+            )
         planes = field(label)
         save(f"new/{label}/plain.ome.tif", planes)
         save(f"new/{label}/swapped.ome.tif", planes[::-1], DYES[::-1])
         save(f"new/{label}/finer.ome.tif", field(label), size=0.4)
     recipe = "--channels", "0,1", "--crop", "bottom=16"
-    program("frag", "cut", "images", "images.frag", *recipe, "--tile", 16, "--split", "train")
-    program("fragtrain", "fit", "images.frag", "--input", 16, "--epochs", 2, "--count", 200, "-o", "run")
+    program(
+        "frag",
+        "cut",
+        "images",
+        "images.frag",
+        *recipe,
+        "--tile",
+        16,
+        "--split",
+        "train",
+    )
+    program(
+        "fragtrain",
+        "fit",
+        "images.frag",
+        "--input",
+        16,
+        "--epochs",
+        2,
+        "--count",
+        200,
+        "-o",
+        "run",
+    )
     fragtrain("auto", "images", *recipe, "--from", "run", "-o", "model")
-    program("frag", "cut", "new", "new.frag", "--channels", "0,1", "--tile", 16, "--split", "test")
+    program(
+        "frag",
+        "cut",
+        "new",
+        "new.frag",
+        "--channels",
+        "0,1",
+        "--tile",
+        16,
+        "--split",
+        "test",
+    )
 
 
 def first_class(model, place):
-    return {one["image"]: one["probabilities"]["a"] for one in fragtrain("predict", model, place)["images"]}
+    return {
+        one["image"]: one["probabilities"]["a"]
+        for one in fragtrain("predict", model, place)["images"]
+    }
 
 
 def check_alike(model):
     files = first_class(model, "new")
-    assert files["a/swapped.ome.tif"] == files["a/plain.ome.tif"] != files["b/plain.ome.tif"]
+    assert (
+        files["a/swapped.ome.tif"]
+        == files["a/plain.ome.tif"]
+        != files["b/plain.ome.tif"]
+    )
     assert first_class(model, "new.frag") == files
     with fragd("new.frag") as (_, url):
         for place in "new.frag", url:
@@ -62,10 +112,14 @@ def check_alike(model):
             with Path("eval.csv").open(encoding="utf-8") as file:
                 rows = list(csv.DictReader(file))
             for name, expected in files.items():
-                mean = np.mean([float(row["p_a"]) for row in rows if row["source"] == name])
+                mean = np.mean(
+                    [float(row["p_a"]) for row in rows if row["source"] == name]
+                )
                 assert abs(mean - expected) < 1e-5, (model, name, mean, expected)
     warnings = " ".join(fragtrain("eval", model, "new.frag", "--as-cut")["warnings"])
-    assert all(words in warnings for words in ("cropped", "mCherry, GFP", "pixel size")), warnings
+    assert all(
+        words in warnings for words in ("cropped", "mCherry, GFP", "pixel size")
+    ), warnings
 
 
 def check_scaling():
@@ -77,7 +131,9 @@ def check_scaling():
     weights = Path("run/weights.safetensors").read_bytes()
     assert weights.count(b"scaling") == 1
     Path("older.safetensors").write_bytes(weights.replace(b"scaling", b"unknown"))
-    assert "median pixel size" in " ".join(fragtrain("predict", "older.safetensors", name)["warnings"])
+    assert "median pixel size" in " ".join(
+        fragtrain("predict", "older.safetensors", name)["warnings"]
+    )
 
 
 def check_other_dyes():
@@ -88,7 +144,9 @@ def check_other_dyes():
 
 def check_asked_views():
     asked = "--channels", "0,1", "--tile", 24, "--angles", 0
-    choices = fragtrain("auto", "images", *asked, "--from", "run", "-o", "asked")["choices"]
+    choices = fragtrain("auto", "images", *asked, "--from", "run", "-o", "asked")[
+        "choices"
+    ]
     (views,) = (one["chosen"] for one in choices if one["topic"] == "embed")
     assert views == "the whole image, 9 fragments of 24 px", views
 
@@ -102,7 +160,10 @@ def check_features():
         {
             "type": "Feature",
             "properties": {"classification": {"name": name}},
-            "geometry": {"type": "Polygon", "coordinates": [[[x, 0], [x + 32, 0], [x + 32, 64], [x, 64], [x, 0]]]},
+            "geometry": {
+                "type": "Polygon",
+                "coordinates": [[[x, 0], [x + 32, 0], [x + 32, 64], [x, 64], [x, 0]]],
+            },
         }
         for name, x in (("a", 0), ("b", 32))
     ]
@@ -112,17 +173,37 @@ def check_features():
             save(f"slides/{i}.tif", field("a"))
             Path(f"slides/{i}.geojson").write_text(json.dumps(halves))
         recipe = "--labels", "{dir}/{stem}.geojson", "--channels", "0,1", "--tile", 16
-        fragtrain("auto", "slides", *recipe, "--from", "run", "--minutes", 0.01, "-o", "outlined", "--force")
+        fragtrain(
+            "auto",
+            "slides",
+            *recipe,
+            "--from",
+            "run",
+            "--minutes",
+            0.01,
+            "-o",
+            "outlined",
+            "--force",
+        )
         return cached()
 
     assert cached() > 0
     program("frag", "cache", "--clear")
     assert cached() == 0
     first = learn(range(8))
-    assert learn([8]) < 1.2 * first, "300 fragments are spread anew, but only the ninth image's are computed"
+    assert learn([8]) < 1.2 * first, (
+        "300 fragments are spread anew, but only the ninth image's are computed"
+    )
     for i, start in enumerate(("run", "outlined")):
         shutil.copytree("libfrag", f"copy{i}")
-        said = fragtrain("embed", "outlined/dataset.frag", "--from", start, "--features", f"copy{i}/features")
+        said = fragtrain(
+            "embed",
+            "outlined/dataset.frag",
+            "--from",
+            start,
+            "--features",
+            f"copy{i}/features",
+        )
         assert said["fragments"] - said["computed"] >= 300, said
 
 
@@ -134,11 +215,22 @@ def check_limit():
 
     named, usual = age("copy0"), age("libfrag")
     os.environ["FRAG_FEATURES_GIB"] = "0"
-    fragtrain("embed", "new.frag", "--from", "run", "--angles", 0, "--features", "copy0/features")
+    fragtrain(
+        "embed",
+        "new.frag",
+        "--from",
+        "run",
+        "--angles",
+        0,
+        "--features",
+        "copy0/features",
+    )
     assert all(file.exists() for file in named | usual)
     fragtrain("embed", "new.frag", "--from", "run", "--angles", 0)
     assert not any(file.exists() for file in usual)
-    assert fragtrain("embed", "new.frag", "--from", "run", "--angles", 0)["computed"] == 0
+    assert (
+        fragtrain("embed", "new.frag", "--from", "run", "--angles", 0)["computed"] == 0
+    )
 
 
 with tempfile.TemporaryDirectory() as work:
