@@ -95,14 +95,6 @@ int open_for_writing(const std::filesystem::path& path, bool empties) {
   }
 }
 
-void sync_file(const std::filesystem::path& path) {
-  const int fd = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
-  if (fd < 0) throw_errno("open", path);
-  const bool synced = ::fsync(fd) == 0 || errno == EINVAL || errno == EROFS;
-  ::close(fd);
-  if (!synced) throw_errno("sync", path);
-}
-
 }  // namespace
 
 std::string read_file(const std::filesystem::path& path, std::uint64_t limit) {
@@ -223,6 +215,14 @@ void FileWriter::start_writeback() {
   written_back_ = size_;
 }
 
+void FileWriter::close_as(const std::filesystem::path& name) {
+  flush();
+  if (::fsync(fd_) != 0 && errno != EINVAL && errno != EROFS) throw_errno("sync", path_);
+  if (::rename(path_.c_str(), name.c_str()) != 0) throw_errno("rename to", name);
+  close();
+  sync_directory(name.parent_path());
+}
+
 void FileWriter::close() {
   flush();
   // Pipes and terminals cannot be synced and need not be.
@@ -241,15 +241,9 @@ AtomicFile::~AtomicFile() {
   if (!committed_ && !in_place_) ::unlink(temporary_.c_str());
 }
 
-// The file is closed last, or another writer could empty it before it has its name.
 void AtomicFile::commit() {
-  if (in_place_) return writer_.close();
-  writer_.flush();
-  sync_file(temporary_);
-  if (::rename(temporary_.c_str(), path_.c_str()) != 0) throw_errno("rename to", path_);
+  in_place_ ? writer_.close() : writer_.close_as(path_);
   committed_ = true;
-  writer_.close();
-  sync_directory(path_.parent_path());
 }
 
 void require_writable(const std::filesystem::path& path) {

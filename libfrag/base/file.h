@@ -63,6 +63,8 @@ class FileWriter {
   void flush();
   // Flushes, syncs and closes; throws on the first failure.
   void close();
+  // The same, but it gets that name before another writer can have it.
+  void close_as(const std::filesystem::path& name);
 
  private:
   FileWriter(const std::filesystem::path& name, int fd);

@@ -61,8 +61,7 @@ void Anonymiser::save() const {
   create_private(temporary);
   FileWriter file(temporary);
   file.write(csv);
-  file.close();
-  rename_durable(temporary, key_file_);
+  file.close_as(key_file_);
 }
 
 }  // namespace frag

@@ -33,8 +33,7 @@ class TarOutput : public FetchOutput {
   void add(const EncodedFragment& fragment) override { add_fragment(tar_, fragment); }
   void finish() override {
     tar_.finish();
-    file_->close();
-    rename_durable(part_, path_);
+    file_->close_as(path_);
   }
 
  private:
@@ -123,10 +122,7 @@ class FolderOutput : public FetchOutput {
     lines_->write(line.dump() + "\n");
   }
 
-  void finish() override {
-    lines_->close();
-    rename_durable(lines_part_, folder_ / kLines);
-  }
+  void finish() override { lines_->close_as(folder_ / kLines); }
 
  private:
   static constexpr const char* kSample = "sample.json";

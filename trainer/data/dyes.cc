@@ -2,6 +2,8 @@
 #include "trainer/data/dyes.h"
 
 #include <algorithm>
+#include <cctype>
+#include <climits>
 #include <cstdio>
 #include <set>
 
@@ -15,7 +17,17 @@ namespace {
 
 std::vector<std::string> channel_names(const ImageFile& file, std::uint32_t page) {
   std::vector<std::string> names = file.info(page, {0}).names;
-  for (std::string& name : names) name = printable(name);
+  for (std::string& name : names) {
+    // Programs count from 0 or from 1, so "Channel 1" tells nothing.
+    std::string letters;
+    for (const unsigned char one : name) {
+      if (std::isalpha(one) != 0 || one > SCHAR_MAX)
+        letters += static_cast<char>(std::tolower(one));
+    }
+    name = letters == "c" || letters == "ch" || letters == "channel" || name.size() < 2
+               ? ""
+               : printable(name);
+  }
   return names;
 }
 

@@ -117,6 +117,11 @@ class Comparison {
       add(Aspect::crop, "the images are not cropped", "were cropped by " + crop_text(then.crop),
           "--crop " + crop_text(then.crop));
     }
+    if (then.leaves_out() && !now.leaves_out()) {
+      add(Aspect::crop, "blank fragments are kept", "were left out",
+          then.min_detail > 0 ? "--min-detail " + three_digits(then.min_detail)
+                              : "--min-foreground " + three_digits(then.min_foreground));
+    }
     if (then.contrast != now.contrast) {
       add(Aspect::contrast, std::string("the contrast correction is ") + name_of(now.contrast),
           name_of(then.contrast), std::string("--contrast ") + name_of(then.contrast));

@@ -58,11 +58,14 @@ Box box_at_level_0(const Source& row, const PageInfo& page) {
           (box.y + box.height) * page.height / level.height - y};
 }
 
-// Whether the labels gave the source a box: see source_name().
-bool is_region(const Source& row) {
+// Whether its box may leave out only a data bar. One from the labels ends its name, unless the
+// dataset is anonymous: see source_name().
+bool lacks_only_data_bar(const Source& row, const PageInfo& page) {
   const std::string last = row.name.substr(row.name.rfind('#') + 1);
-  return std::ranges::count(last, ',') == 3 &&
-         last.find_first_not_of("0123456789,") == std::string::npos;
+  const bool is_named = std::ranges::count(last, ',') == 3 &&
+                        last.find_first_not_of("0123456789,") == std::string::npos;
+  return !is_named && row.box && page.data_bar != 0 && row.box->x == 0 && row.box->y == 0 &&
+         row.box->width == page.levels[row.level].width;
 }
 
 // A stripped file no longer tells its picked channels apart.
@@ -149,7 +152,7 @@ class DatasetPictures : public PictureSource {
     if (row.page > 0) picture.slice.reset();
     for (const Difference& difference : differences) {
       if (rules_.for_views && difference.aspect == Aspect::tile) continue;
-      if (again && other_dyes && difference.aspect == Aspect::channels) continue;
+      if (!rules_.as_cut && other_dyes && difference.aspect == Aspect::channels) continue;
       if (!again || difference.aspect != Aspect::pixel_size)
         picture.remarks.push_back({difference.text, difference.severe});
     }
@@ -160,15 +163,16 @@ class DatasetPictures : public PictureSource {
     Recipe recipe = recipe_;
     if (!adds_crop_) recipe.crop = {};  // the box is already cropped
     recipe.level = row.level;
-    if (!row.picked.empty()) recipe.picked = row.picked;
+    if (!row.picked.empty() || catalog_.stripped()) recipe.picked = row.picked;
     LabelledFile entry;
     entry.box = row.box;
     if (row.level > catalog_.recipe().level) {  // chosen for its pixel size; another may suit now
       recipe.level = 0;
       entry.box = box_at_level_0(row, pixels.file().info(row.page, row.picked));
     }
-    // Such a box leaves out only the data bar, which the crop must not leave out again.
-    if (adds_crop_ && !is_region(row)) entry.box.reset();
+    // The crop must not leave it out again.
+    if (adds_crop_ && lacks_only_data_bar(row, pixels.file().info(row.page, row.picked)))
+      entry.box.reset();
     const Footprint& footprint = pixels.footprint();
     entry.micrometres_per_pixel = footprint.micrometres_per_pixel / footprint.pixel_width;
     return cut_page(pixels.file(), std::move(entry), row.page, std::move(recipe), rules_);
@@ -236,11 +240,13 @@ std::unique_ptr<PictureSource> open_dataset_pictures(std::shared_ptr<const Sourc
 bool is_cut_again(const Catalog& catalog, const InputFacts& trained, const InputFacts& given,
                   const std::vector<Difference>& differences) {
   const Recipe own = recipe_of_fragments(catalog.recipe());
-  if (is_fixed(catalog)) return false;
+  const bool lacks_size = trained.recipe.value().micrometres_per_pixel > 0 && !given.pixel_sizes;
+  if (is_fixed(catalog) || lacks_size) return false;
   const Recipe next =
       recipe_for(own, catalog.stripped(), {.recipe = trained.recipe.value(), .trained = trained});
   return differs_in(differences, Aspect::tile) || next.crop != own.crop ||
-         next.contrast != own.contrast || next.picked != own.picked ||
+         next.contrast != own.contrast || next.picked != own.picked || next.resize != own.resize ||
+         next.min_detail != own.min_detail || next.min_foreground != own.min_foreground ||
          (given.pixel_sizes && differs_in(differences, Aspect::pixel_size)) ||
          (!given.dyes.empty() && given.dyes != trained.dyes);
 }

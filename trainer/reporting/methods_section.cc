@@ -95,7 +95,7 @@ class Methods {
     if (recipe.contrast != Contrast::none)
       steps.push_back(std::string("the contrast was corrected (") + name_of(recipe.contrast) + ")");
     if (recipe.leaves_out()) steps.emplace_back("blank areas were left out");
-    if (!steps.empty()) sentences_.push_back("In each image, " + join(steps, "; ") + ".");
+    if (!steps.empty()) sentences_.push_back("In each training image, " + join(steps, "; ") + ".");
   }
 
   void describe_network() {
@@ -111,7 +111,9 @@ class Methods {
           "Several sites trained it by federated learning, without sharing images" +
           (sums == "secure" ? ", under secure aggregation" + cite(kBonawitz) : "") + ".");
     }
-    if (card_.temperature != 1)
+    const bool was_tested =
+        chosen("sums").empty() || (report_.verdict != nullptr && report_.verdict->accuracy);
+    if (card_.temperature != 1 && was_tested)
       sentences_.push_back("Probabilities were calibrated by temperature scaling" + cite(kGuo) +
                            ".");
   }
@@ -119,7 +121,7 @@ class Methods {
   void describe_fragments(const std::string& network) {
     const std::string what =
         card_.fragment == 0 ? "Whole images" : "Tiles of " + std::to_string(card_.fragment) + " px";
-    sentences_.push_back(what + " were classified at " + std::to_string(card_.input) + " px by " +
+    sentences_.push_back(what + " were learned at " + std::to_string(card_.input) + " px by " +
                          network + ".");
     if (chosen("head") == "ridge regression")
       sentences_.push_back("Only its last layer was fitted, by ridge regression" + cite(kHoerl) +
@@ -160,14 +162,15 @@ class Methods {
     if (std::ranges::count(verdict.warnings, std::string("seen"), &VerdictWarning::kind) > 0)
       sentences_.emplace_back("Training had used some of these images, or may have.");
     sentences_.push_back(
-        "The balanced accuracy is the mean sensitivity of the classes. Intervals are 95\u00a0% "
+        "The balanced accuracy is the mean sensitivity of the classes. Its interval and those of "
+        "sensitivity and specificity are 95\u00a0% "
         "score intervals" +
         cite(kWilson) +
         (verdict.roc_auc ? ", also for the area under the ROC curve" + cite(kNewcombe) : "") +
         ", with the design effect of groups" + cite(kKish) + ".");
     if (verdict.cross_validated)
       sentences_.push_back(
-          "They were widened by a factor of 1.3, because folds share their training data" +
+          "The intervals were widened by a factor of 1.3, because folds share their training data" +
           cite(kBates) + ".");
   }
 

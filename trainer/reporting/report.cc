@@ -83,6 +83,9 @@ std::string origin_of_figures(const Report& report) {
   if (then.accuracy)
     text += " When it was trained, its balanced accuracy on held-out groups was " +
             percent_text(then.accuracy->value) + ".";
+  for (const VerdictWarning& warning : then.warnings)
+    text += " A warning of that time: " + warning.text;
+  if (then.has_flawed_data) text += " Its training data had flaws.";
   return "<p class=\"soft\">" + html_sentences({text}) + "</p>\n";
 }
 
@@ -92,7 +95,7 @@ std::string page_header(const Report& report) {
                      format_count(report.card.classes.size()) + " classes";
   if (!report.record.history.empty())
     html += ", " + count_of(report.record.history.front().values.size(), "epoch");
-  if (!report.record.day.empty()) html += ", trained on " + html_text(report.record.day);
+  if (!report.record.day.empty()) html += ", weights written on " + html_text(report.record.day);
   html += ". Report of " + day_of(std::time(nullptr)) + ", by libfrag " FRAG_VERSION ".</p>\n";
   if (report.verdict == nullptr) return html;
   html += origin_of_figures(report);

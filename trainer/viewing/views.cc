@@ -8,6 +8,7 @@
 #include "libfrag/base/digest.h"
 #include "libfrag/base/scattered.h"
 #include "libfrag/image/bicubic.h"
+#include "libfrag/image/render.h"
 
 namespace frag::trainer {
 namespace {

@@ -142,6 +142,17 @@ def check_other_dyes():
     assert any("DAPI, GFP, but were GFP, mCherry" in one for one in warnings), warnings
 
 
+def check_other_datasets():
+    """Boxes without their names stay boxes, and a stripped channel can be cut again."""
+    rows = [f"{label}/plain.ome.tif,{label},{x},0,32,64" for label in GRAINS for x in (0, 32)]
+    Path("new/boxes.csv").write_text("\n".join(["path,class,x,y,width,height", *rows]))
+    boxes = "--labels", "boxes.csv", "--channels", "0,1", "--anonymous"
+    for name, options in ("boxes", boxes), ("stripped", ("--channels", 1, "--strip")):
+        program("frag", "cut", "new", f"{name}.frag", "--tile", 24, "--split", "test", *options)
+    assert len(set(first_class("run", "boxes.frag").values())) == 4
+    assert fragtrain("eval", "run", "stripped.frag")["sources"] == 6
+
+
 def check_asked_views():
     asked = "--channels", "0,1", "--tile", 24, "--angles", 0
     choices = fragtrain("auto", "images", *asked, "--from", "run", "-o", "asked")[
@@ -241,6 +252,7 @@ with tempfile.TemporaryDirectory() as work:
     check_alike("model")
     check_scaling()
     check_other_dyes()
+    check_other_datasets()
     check_asked_views()
     check_features()
     check_limit()

@@ -6,6 +6,7 @@
 
 #include "trainer/settings/class_weights.h"
 
+using namespace frag;
 using namespace frag::trainer;
 
 TEST_CASE("a constant rate stays constant") {

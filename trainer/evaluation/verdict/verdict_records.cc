@@ -127,8 +127,12 @@ std::string trial_csv(const Trial& trial, const Verdict& verdict, FirstColumns f
   }
   for (const std::string& name : trial.classes) header.push_back("p_" + name);
   header.insert(header.end(), later.begin(), later.end());
-  std::set<std::string> doubtful;
-  for (const DoubtfulLabel& one : verdict.doubtful) doubtful.insert(one.name);
+  const bool by_source = verdict.unit != trial.unit;
+  const std::set unique(trial.sources.begin(), trial.sources.end());
+  const std::vector sources(unique.begin(), unique.end());
+  std::set<std::size_t> doubtful;
+  for (const DoubtfulLabel& one : verdict.doubtful)
+    doubtful.insert(by_source ? sources.at(one.item) : one.item);
   const Probabilities rows(trial.probabilities, trial.classes.size());
   const std::vector<std::uint32_t> predicted = most_probable(rows);
   std::string text = csv_line(header);
@@ -142,8 +146,7 @@ std::string trial_csv(const Trial& trial, const Verdict& verdict, FirstColumns f
     if (!trial.folds.empty()) row["fold"] = std::to_string(trial.folds[i]);
     if (!predicted.empty()) {
       row["predicted"] = trial.classes[predicted[i]];
-      row["doubtful"] =
-          doubtful.contains(row["name"]) || doubtful.contains(row["source"]) ? "1" : "0";
+      row["doubtful"] = doubtful.contains(by_source ? trial.sources[i] : i) ? "1" : "0";
       for (std::size_t c = 0; c < rows.classes(); ++c)
         row["p_" + trial.classes[c]] = shortest_text(rows.row(i)[c]);
     }

@@ -142,7 +142,16 @@ Verdict verdict_of_tally(std::span<const std::int64_t> tally,
   verdict.doubtful.clear();
   verdict.judges_labels = false;
   verdict.roc_auc.reset();  // sites send no probabilities
-  for (ClassVerdict& one : verdict.classes) one.roc_auc.reset();
+  for (ClassVerdict& one : verdict.classes) {
+    one.roc_auc.reset();
+    if (!one.rates) continue;
+    // A group with several of the other classes still counts once.
+    Estimate& others = one.rates->specificity;
+    others.effective_count =
+        std::min(others.effective_count, std::max(1.0, static_cast<double>(verdict.groups)));
+    others.interval = wilson_interval(others.value, others.effective_count);
+    if (cross_validated) others = widened_for_folds(others);
+  }
   return verdict;
 }
 
