@@ -22,7 +22,7 @@ import numpy as np
 from html_page import check, parse
 from site_jobs import run_study
 
-from programs import program
+from programs import BIN, program
 
 STORED = Path(os.environ["FRAG_SOURCE_DIR"], "tests/compatibility/0.3.0/stored.tar.xz")
 ENCODER = "--from", "encoder"
@@ -272,7 +272,7 @@ def check_kind(kind):
 
 with tempfile.TemporaryDirectory() as work:
     os.chdir(work)
-    os.environ["XDG_CACHE_HOME"] = work
+    os.environ.update(XDG_CACHE_HOME=work, PATH=BIN + os.pathsep + os.environ["PATH"])
     shutil.unpack_archive(STORED)
     for one_kind in sys.argv[1:] or KINDS:
         check_kind(one_kind)

@@ -256,11 +256,11 @@ def check_stack(folder):
 def check_crop(folder):
     """A dataset without a crop gets that of training."""
     recipe = ["--tile", 64, "--angles", 0, "--split", "50/50"]
-    for name, crop in ("cropped", ["--crop", "top=9,bottom=30"]), ("whole", []):
+    for name, crop in ("trimmed", ["--crop", "top=9,bottom=30"]), ("whole", []):
         program("frag", "cut", folder / "images", folder / f"{name}.frag", *recipe, *crop)
     short = ["--epochs", 1, "--count", 30, "--threads", 1, "-o", folder / "cropping"]
-    program("fragtrain", "fit", folder / "cropped.frag", *short)
-    places = ("images", "whole.frag", "cropped.frag")
+    program("fragtrain", "fit", folder / "trimmed.frag", *short)
+    places = ("images", "whole.frag", "trimmed.frag")
     tables = [predict(folder, folder / place, run="cropping").stdout for place in places]
     assert len({tuple(sorted(table.splitlines())) for table in tables}) == 1, tables
     words = [folder / "cropping", folder / "whole.frag", "--count", 30]

@@ -145,7 +145,7 @@ def check_other_dyes():
 def check_other_datasets():
     """Boxes without their names stay boxes, and a stripped channel can be cut again."""
     rows = [f"{label}/plain.ome.tif,{label},{x},0,32,64" for label in GRAINS for x in (0, 32)]
-    Path("new/boxes.csv").write_text("\n".join(["path,class,x,y,width,height", *rows]))
+    Path("new/boxes.csv").write_text("\n".join(["path,class,x,y,w,h", *rows]))
     boxes = "--labels", "boxes.csv", "--channels", "0,1", "--anonymous"
     for name, options in ("boxes", boxes), ("stripped", ("--channels", 1, "--strip")):
         program("frag", "cut", "new", f"{name}.frag", "--tile", 24, "--split", "test", *options)

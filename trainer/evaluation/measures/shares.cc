@@ -55,14 +55,15 @@ Interval wilson_interval(double share, double count) {
 
 Estimate estimate_share(std::span<const double> hits, std::span<const std::uint32_t> groups,
                         std::span<const double> weights) {
-  const std::vector equal(hits.size(), 1 / static_cast<double>(hits.size()));
-  if (weights.empty()) weights = equal;
   double right = 0, wrong = 0;
   for (std::size_t i = 0; i < hits.size(); ++i) {
-    right += weights[i] * hits[i];
-    wrong += weights[i] * (1 - hits[i]);
+    const double weight = weights.empty() ? 1 : weights[i];
+    right += weight * hits[i];
+    wrong += weight * (1 - hits[i]);
   }
   const double value = right / (right + wrong);  // exactly 1 without misses
+  const std::vector equal(hits.size(), 1 / static_cast<double>(hits.size()));
+  if (weights.empty()) weights = equal;
   const double count = effective_count(hits, groups, weights, value);
   return {value, wilson_interval(value, count), count};
 }

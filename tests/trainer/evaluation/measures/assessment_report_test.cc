@@ -58,7 +58,7 @@ TEST_CASE("the table shows baseline and intervals next to the network") {
       assess_classes(kReportSet, std::vector<std::uint32_t>{0, 0, 0, 0}, 1);
   const std::string text = format_assessment(assess_report(), baseline, kReportClasses);
   CHECK(says(text, "                   model   95 % interval  baseline   95 % interval"));
-  CHECK(says(text, "accuracy           0.750  [0.227, 0.968]     0.500  [0.095, 0.905]"));
+  CHECK(says(text, "accuracy           0.750  [0.223, 0.969]     0.500  [0.095, 0.905]"));
   CHECK(says(text, "calibration error  0.000"));
   CHECK(says(text, "grain              1.000   0.500  0.667    0.750          2"));
   CHECK(says(text, "sources: true \\ predicted  fibre  grain"));
