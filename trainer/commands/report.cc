@@ -4,6 +4,7 @@
 #include <filesystem>
 #include <memory>
 #include <optional>
+#include <set>
 
 #include "libfrag/base/file.h"
 #include "libfrag/base/note.h"
@@ -40,10 +41,16 @@ std::string title_of(const ReportArguments& arguments) {
 void write_figures(const Report& report, const std::filesystem::path& folder) {
   if (report.verdict == nullptr || !report.verdict->accuracy)
     return print_note("there are no figures; they need a dataset with three groups in each class");
-  make_folders(folder);
+  std::set<std::string> written;
   for (const Figure& figure : draw_figures(*report.verdict, report.trial)) {
     write_file_atomic(folder / figure.name, figure.file());
+    written.insert(figure.name);
     std::printf("%s: %s\n", (folder / figure.name).c_str(), printable(figure.caption).c_str());
+  }
+  for (const auto& entry : std::filesystem::directory_iterator(folder)) {
+    const std::string name = entry.path().filename().string();
+    if ((name.starts_with("roc-") || name == "confusion.svg") && !written.contains(name))
+      print_note(entry.path().string() + " is not of this report; give each report its own folder");
   }
 }
 
@@ -52,6 +59,7 @@ void run(const ReportArguments& arguments) {
   Classifier classifier = open_classifier(arguments.run);
   Report report{title_of(arguments), classifier.card(), read_run_record(arguments.run)};
   AtomicFile file(arguments.output);
+  if (!arguments.figures.empty()) make_folders(arguments.figures);
   std::unique_ptr<Access> access;
   std::optional<Measurement> measured;
   if (!arguments.places.empty()) {

@@ -223,6 +223,8 @@ class Measurer {
     given.all_classes = members_of(set.labels()).size() == card_.classes.size();
     given.tile.reset();  // each picture has said how it was prepared
     given.recipe.reset();
+    given.channels = card_.channels;  // the levels tell whether they differ
+    given.bits = 0;
     for (const Difference& difference : compare_input(facts_of(card_), given))
       remarks_.add({difference.with_advice(), difference.severe});
     return set;

@@ -97,10 +97,11 @@ Figure confusion_figure(const Verdict& verdict) {
   const double bottom = top + edge + 34 + names * std::sqrt(0.5);
   drawing.text(16, top + edge / 2, "middle", "True class", -90);
   drawing.text(left + edge / 2, bottom, "middle", "Predicted class");
-  return drawing.finish("confusion.svg",
-                        "Confusion matrix of " + count_of(verdict.items, verdict.unit) +
-                            ". Colours show shares of a row.",
-                        left + edge + 8, bottom + 10);
+  return drawing.finish(
+      "confusion.svg",
+      "Confusion matrix of " + count_of(verdict.items, verdict.unit) +
+          ". Blue is right, orange wrong; the darker, the larger the share of its row.",
+      left + edge + 8, bottom + 10);
 }
 
 Figure roc_figure(const Trial& trial, std::uint32_t label, const Estimate& area) {
@@ -135,13 +136,14 @@ Figure roc_figure(const Trial& trial, std::uint32_t label, const Estimate& area)
   const double middle = kLeftEdge + kSide / 2;
   drawing.text(middle, 16, "middle", short_name(trial.classes[label], kNameWidth));
   drawing.text(middle, 34, "middle",
-               "AUC " + format_fixed(area.value, 3) + " (" + format_fixed(area.interval.low, 3) +
-                   " to " + format_fixed(area.interval.high, 3) + ")");
+               "AUC " + format_fixed(area.value, 3) + " (95\u00a0% CI " +
+                   format_fixed(area.interval.low, 3) + " to " +
+                   format_fixed(area.interval.high, 3) + ")");
   drawing.text(middle, kTopEdge + kSide + 36, "middle", "1 \u2212 specificity");
   drawing.text(16, kTopEdge + kSide / 2, "middle", "Sensitivity", -90);
   return drawing.finish("roc-" + std::to_string(label + 1) + ".svg",
-                        "ROC curve of " + trial.classes[label] + ".", kLeftEdge + kSide + 16,
-                        kTopEdge + kSide + 46);
+                        "ROC curve of " + trial.classes[label] + ", per " + trial.unit + ".",
+                        kLeftEdge + kSide + 16, kTopEdge + kSide + 46);
 }
 
 }  // namespace
@@ -161,6 +163,7 @@ std::vector<Figure> draw_figures(const Verdict& verdict, const Trial* trial) {
   }
   std::ranges::stable_sort(areas, {}, [](const auto& one) { return one.first.value; });
   areas.resize(std::min(areas.size(), kMostCurves));
+  std::ranges::sort(areas, {}, [](const auto& one) { return one.second; });
   for (const auto& [area, label] : areas) figures.push_back(roc_figure(*trial, label, area));
   return figures;
 }

@@ -58,6 +58,7 @@ class Methods {
                          " classes with libfrag " FRAG_VERSION ".");
     describe_preparation();
     describe_network();
+    describe_training();
     if (report_.verdict != nullptr && report_.verdict->accuracy) describe_test(*report_.verdict);
     std::string html = "<h2>Methods</h2>\n<p>" + html_text(join(sentences_, " ")) + "</p>\n";
     for (const std::string& reference : references_)
@@ -102,8 +103,9 @@ class Methods {
     std::string network = "the network " + card_.model;
     if (!card_.seen.published.empty()) {
       const std::string names = join(card_.seen.published, ", ");
-      network += ", which began with the weights of " + names +
-                 (names.find("dinov2") == std::string::npos ? "" : cite(kOquab));
+      network +=
+          (card_.views.empty() ? ", which began with the weights of " : ", with the weights of ") +
+          names + (names.find("dinov2") == std::string::npos ? "" : cite(kOquab));
     }
     card_.views.empty() ? describe_fragments(network) : describe_views(network);
     if (const std::string sums = chosen("sums"); !sums.empty()) {
@@ -135,16 +137,29 @@ class Methods {
     std::vector<std::string> views;
     std::set<std::string> heads;
     for (const ViewScale& scale : card_.views.scales) {
-      views.push_back((scale.tile > 0 ? "up to " : "") + describe(scale));
+      views.push_back((scale.tile > 0 ? "up to " : "") + describe(scale) + " (" +
+                      (scale.turned ? "by quarter turns, " : "") + "resized to " +
+                      std::to_string(scale.input) + " px)");
       heads.insert(scale.attention > 0 ? "gated attention" + cite(kIlse)
                                        : "ridge regression on the mean features" + cite(kHoerl));
     }
-    sentences_.push_back("Features of " + join(views, " and of ") + " were computed by " + network +
-                         ".");
+    sentences_.push_back("Features of " + join(views, " and of ") +
+                         " were computed, without fine-tuning, by " + network + ".");
     sentences_.push_back(
         std::string("Each ") + (card_.views.per_group ? "group of images" : "image") +
         " was classified by " + join({heads.begin(), heads.end()}, " and by ") +
         (views.size() > 1 ? ", with one head per scale and the mean of their logits." : "."));
+  }
+
+  void describe_training() {
+    if (!report_.record.history.empty()) {
+      sentences_.push_back("It was trained for " +
+                           count_of(report_.record.history.front().values.size(), "epoch") + ".");
+    }
+    if (report_.evaluation == nullptr || card_.dataset.empty()) return;
+    const bool is_same = card_.dataset == report_.evaluation->dataset;
+    sentences_.push_back("Its training images are of the dataset " + card_.dataset.substr(0, 12) +
+                         (is_same ? "." : ", which is not that of the test."));
   }
 
   void describe_test(const Verdict& verdict) {
@@ -159,6 +174,8 @@ class Methods {
       how = " of the split " + in_quotes(evaluation->split) + " of the dataset " +
             evaluation->dataset.substr(0, 12);
     sentences_.push_back("The classifier was tested on " + items + how + ".");
+    sentences_.emplace_back(
+        "A group is a set of images that were not taken as independent; by default, one image.");
     if (std::ranges::count(verdict.warnings, std::string("seen"), &VerdictWarning::kind) > 0)
       sentences_.emplace_back("Training had used some of these images, or may have.");
     sentences_.push_back(

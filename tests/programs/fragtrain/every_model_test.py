@@ -17,11 +17,11 @@ import warnings
 from pathlib import Path
 from xml.etree import ElementTree
 
-import libfrag
 import numpy as np
 from html_page import check, parse
 from site_jobs import run_study
 
+import libfrag
 from programs import BIN, program
 
 STORED = Path(os.environ["FRAG_SOURCE_DIR"], "tests/compatibility/0.3.0/stored.tar.xz")
@@ -50,22 +50,16 @@ def auto(images, *options):
 
 def sites(study):
     folders = {name: f"images/{name}" for name in ("north", "south", "east")}
-    return lambda model: run_study(
-        f"{model}.centre", study, model, folders, "--floor", 2
-    )
+    return lambda model: run_study(f"{model}.centre", study, model, folders, "--floor", 2)
 
 
 def job(model):
-    Path("short.toml").write_text(
-        "input = 16\nnodes = 2\nrounds = 2\nsample.count = 16\n"
-    )
+    Path("short.toml").write_text("input = 16\nnodes = 2\nrounds = 2\nsample.count = 16\n")
     program("fragtrain", "up", "short.toml", "--data", "gels.frag", "-o", model)
 
 
 KINDS = {
-    "fit": lambda model: fragtrain(
-        "fit", "gels.frag", "--input", 16, "--epochs", 2, "-o", model
-    ),
+    "fit": lambda model: fragtrain("fit", "gels.frag", "--input", 16, "--epochs", 2, "-o", model),
     "job": job,
     "probe": lambda model: fragtrain("probe", "gels.frag", *ENCODER, "-o", model),
     "views": auto("gels", *ENCODER, "--labels", "labels.csv"),
@@ -94,18 +88,13 @@ def check_predict(kind, images):
         assert len(list(Path(folder).glob(pattern))) == files
         shutil.rmtree(folder)
     assert len({row["image"] for row in table("tiles.csv")}) == files
-    said = fragtrain(
-        "predict", kind, images, "--shares", status=2 if kind == "groups" else 0
-    )
+    said = fragtrain("predict", kind, images, "--shares", status=2 if kind == "groups" else 0)
     assert ("no area" if kind == "groups" else "share_") in said
     with warnings.catch_warnings(action="ignore"):
         in_python = {
-            one.image: list(one.probabilities.values())
-            for one in libfrag.predict(kind, images)
+            one.image: list(one.probabilities.values()) for one in libfrag.predict(kind, images)
         }
-    assert all(
-        np.allclose(in_python[name], answers[name], atol=1e-5) for name in answers
-    )
+    assert all(np.allclose(in_python[name], answers[name], atol=1e-5) for name in answers)
     return answers
 
 
@@ -132,17 +121,13 @@ def mean_by_source(rows, classes):
     """The class number and the mean probabilities of each source."""
     names = sorted({row["source"] for row in rows})
     own = [[row for row in rows if row["source"] == name] for name in names]
-    cells = [
-        np.float32([[row[f"p_{c}"] for c in classes] for row in some]) for some in own
-    ]
+    cells = [np.float32([[row[f"p_{c}"] for c in classes] for row in some]) for some in own]
     means = np.float32([some.mean(0, np.float64) for some in cells])
     return names, np.array([classes.index(some[0]["truth"]) for some in own]), means
 
 
 def check_eval(kind, dataset, answers):
-    said = json.loads(
-        fragtrain("eval", kind, dataset, "--json", "--predictions", "eval.csv")
-    )
+    said = json.loads(fragtrain("eval", kind, dataset, "--json", "--predictions", "eval.csv"))
     rows, verdict = table("eval.csv"), said["verdict"]
     assert set(rows[0]) >= {
         "id",
@@ -155,21 +140,13 @@ def check_eval(kind, dataset, answers):
         "class",
     }
     assert next(iter(rows[0])) == ("name" if kind in WITH_VIEWS else "id")
-    names, truth, means = mean_by_source(
-        rows, [one["name"] for one in verdict["classes"]]
-    )
-    assert np.allclose(means, [answers[name] for name in names], atol=1e-5), (
-        "as predict"
-    )
+    names, truth, means = mean_by_source(rows, [one["name"] for one in verdict["classes"]])
+    assert np.allclose(means, [answers[name] for name in names], atol=1e-5), "as predict"
     check_rates(verdict, truth, means)
     assert np.allclose(said["by_source"]["accuracy_interval"], verdict["interval"])
     text = fragtrain("eval", kind, dataset)
-    assert all(
-        words in text for words in ("ROC AUC", "true \\ predicted", "Verdict")
-    ), text
-    said = fragtrain(
-        "eval", kind, dataset, "--views", 2, status=2 if kind in WITH_VIEWS else 0
-    )
+    assert all(words in text for words in ("ROC AUC", "true \\ predicted", "Verdict")), text
+    said = fragtrain("eval", kind, dataset, "--views", 2, status=2 if kind in WITH_VIEWS else 0)
     assert ("own views" if kind in WITH_VIEWS else "Verdict") in said
     return verdict
 
@@ -181,16 +158,12 @@ def page_of(path):
 
 
 def check_report(kind, dataset, verdict):
-    fragtrain(
-        "report", kind, dataset, "-o", "page.html", "--figures", f"{kind}.figures"
-    )
+    fragtrain("report", kind, dataset, "-o", "page.html", "--figures", f"{kind}.figures")
     words = page_of("page.html")
     for one in verdict["classes"]:
         low, high = one["specificity_interval"]
         assert f"{one['specificity']:.3f} [{low:.3f}, {high:.3f}]" in words, one
-    assert all(
-        part in words for part in ("by libfrag 0.", "Methods", "Wilson EB (1927)")
-    ), words
+    assert all(part in words for part in ("by libfrag 0.", "Methods", "Wilson EB (1927)")), words
     files = sorted(Path(f"{kind}.figures").iterdir())
     assert [file.name for file in files] == ["confusion.svg", "roc-1.svg", "roc-2.svg"]
     area = f"AUC {verdict['classes'][0]['roc_auc']:.3f}"
@@ -200,26 +173,17 @@ def check_report(kind, dataset, verdict):
 
 
 def check_carried_verdict(kind):
-    record = json.loads(
-        Path(kind, "sites.json" if "sites" in kind else "auto.json").read_text()
-    )
+    record = json.loads(Path(kind, "sites.json" if "sites" in kind else "auto.json").read_text())
     figures = card_of(kind)["verdict"]
     for key in "balanced_accuracy", "interval", "roc_auc", "classes", "grade":
         assert figures[key] == record["verdict"][key], key
-    assert not any(
-        name in json.dumps(figures) for name in (".png", "p00", "north", "scanner", "/")
-    )
+    assert not any(name in json.dumps(figures) for name in (".png", "p00", "north", "scanner", "/"))
     own, again = (page_of(page) for page in (f"{kind}/report.html", "page.html"))
-    assert all(
-        " ".join(record["verdict"]["summary"][0].split()) in page
-        for page in (own, again)
-    )
+    assert all(" ".join(record["verdict"]["summary"][0].split()) in page for page in (own, again))
     if "sites" not in kind:
         rows = table(f"{kind}/held-out.csv")
         truth = np.array([record["classes"].index(row["class"]) for row in rows])
-        cells = np.float32(
-            [[row[f"p_{name}"] for name in record["classes"]] for row in rows]
-        )
+        cells = np.float32([[row[f"p_{name}"] for name in record["classes"]] for row in rows])
         check_rates(record["verdict"], truth, cells)
 
 
@@ -234,9 +198,7 @@ def check_as_start(kind):
     fragtrain("fit", *start, "--epochs", 1, "--count", 8, "-o", f"{kind}.tuned")
     assert "verdict" not in card_of(f"{kind}.tuned")
     fragtrain("probe", *start, "--count", 8, "-o", "probed.safetensors")
-    fragtrain(
-        "auto", "images/new", "--from", kind, "--minutes", 0.01, "-o", f"{kind}.again"
-    )
+    fragtrain("auto", "images/new", "--from", kind, "--minutes", 0.01, "-o", f"{kind}.again")
     features = libfrag.embed("gels.frag", kind, angles="0", split="test", threads=1)
     assert np.isfinite(features[features.ids()]).all()
 

@@ -44,9 +44,7 @@ def save(path, planes, names=DYES, size=1.0):
 def prepare():
     for label in GRAINS:
         for i in range(6):
-            save(
-                f"images/{label}/{i}.ome.tif", field(label), size=0.5 if i == 0 else 1.0
-            )
+            save(f"images/{label}/{i}.ome.tif", field(label), size=0.5 if i == 0 else 1.0)
         planes = field(label)
         save(f"new/{label}/plain.ome.tif", planes)
         save(f"new/{label}/swapped.ome.tif", planes[::-1], DYES[::-1])
@@ -100,11 +98,7 @@ def first_class(model, place):
 
 def check_alike(model):
     files = first_class(model, "new")
-    assert (
-        files["a/swapped.ome.tif"]
-        == files["a/plain.ome.tif"]
-        != files["b/plain.ome.tif"]
-    )
+    assert files["a/swapped.ome.tif"] == files["a/plain.ome.tif"] != files["b/plain.ome.tif"]
     assert first_class(model, "new.frag") == files
     with fragd("new.frag") as (_, url):
         for place in "new.frag", url:
@@ -112,14 +106,10 @@ def check_alike(model):
             with Path("eval.csv").open(encoding="utf-8") as file:
                 rows = list(csv.DictReader(file))
             for name, expected in files.items():
-                mean = np.mean(
-                    [float(row["p_a"]) for row in rows if row["source"] == name]
-                )
+                mean = np.mean([float(row["p_a"]) for row in rows if row["source"] == name])
                 assert abs(mean - expected) < 1e-5, (model, name, mean, expected)
     warnings = " ".join(fragtrain("eval", model, "new.frag", "--as-cut")["warnings"])
-    assert all(
-        words in warnings for words in ("cropped", "mCherry, GFP", "pixel size")
-    ), warnings
+    assert all(words in warnings for words in ("cropped", "mCherry, GFP", "pixel size")), warnings
 
 
 def check_scaling():
@@ -155,9 +145,7 @@ def check_other_datasets():
 
 def check_asked_views():
     asked = "--channels", "0,1", "--tile", 24, "--angles", 0
-    choices = fragtrain("auto", "images", *asked, "--from", "run", "-o", "asked")[
-        "choices"
-    ]
+    choices = fragtrain("auto", "images", *asked, "--from", "run", "-o", "asked")["choices"]
     (views,) = (one["chosen"] for one in choices if one["topic"] == "embed")
     assert views == "the whole image, 9 fragments of 24 px", views
 
@@ -239,9 +227,7 @@ def check_limit():
     assert all(file.exists() for file in named | usual)
     fragtrain("embed", "new.frag", "--from", "run", "--angles", 0)
     assert not any(file.exists() for file in usual)
-    assert (
-        fragtrain("embed", "new.frag", "--from", "run", "--angles", 0)["computed"] == 0
-    )
+    assert fragtrain("embed", "new.frag", "--from", "run", "--angles", 0)["computed"] == 0
 
 
 with tempfile.TemporaryDirectory() as work:

@@ -72,7 +72,8 @@ std::string format_verdict(const Verdict& verdict) {
   std::vector<std::string> warnings;
   for (const VerdictWarning& warning : verdict.warnings)
     warnings.push_back("Warning: " + warning.text);
-  const std::string area = verdict.roc_auc ? "The ROC AUC is " + format_fixed(*verdict.roc_auc, 3) +
+  const std::string area = verdict.roc_auc ? "The ROC AUC per " + verdict.unit + " is " +
+                                                 format_fixed(*verdict.roc_auc, 3) +
                                                  ", as the mean over the classes.\n"
                                            : "";
   std::vector<std::string> parts{"Verdict\n" + lines_of(accuracy_sentences(verdict)),
