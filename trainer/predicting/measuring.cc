@@ -221,7 +221,7 @@ class Measurer {
     if (!remarks) return set;
     InputFacts given = facts_of(catalog_, set);
     given.all_classes = members_of(set.labels()).size() == card_.classes.size();
-    given.tile.reset();  // each picture has said how it was prepared
+    given.tile.reset();  // each image has said how it was prepared
     given.recipe.reset();
     given.channels = card_.channels;  // the levels tell whether they differ
     given.bits = 0;

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""eval and predict prepare a file alike, by the model's card; auto computes each feature once."""
+"""eval and predict prepare a file equally, by the card; auto computes each feature once."""
 
 import csv
 import json
@@ -191,7 +191,7 @@ def check_features():
     assert cached() == 0
     first = learn(range(8))
     assert learn([8]) < 1.2 * first, (
-        "300 fragments are spread anew, but only the ninth image's are computed"
+        "300 fragments are spread again, but only the ninth image's are computed"
     )
     for i, start in enumerate(("run", "outlined")):
         shutil.copytree("libfrag", f"copy{i}")

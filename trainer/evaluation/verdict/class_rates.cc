@@ -32,8 +32,8 @@ Rates rates_by(const Trial& trial, std::uint32_t label, const Hit& hit) {
 
 // The share of the ascending `scores` below this one; equal ones count half.
 double share_below(const std::vector<float>& scores, float score) {
-  const auto equal = std::ranges::equal_range(scores, score);
-  const auto halves = (equal.begin() - scores.begin()) + (equal.end() - scores.begin());
+  const auto [first, end] = std::equal_range(scores.begin(), scores.end(), score);
+  const auto halves = (first - scores.begin()) + (end - scores.begin());
   return static_cast<double>(halves) / static_cast<double>(2 * scores.size());
 }
 

@@ -21,7 +21,7 @@ struct Rates {
 Rates rates_of(const Trial& trial, std::uint32_t label, std::span<const std::uint32_t> predicted);
 
 // The area under the curve, with the score interval of Newcombe (2006, method 5) for the effective
-// counts of both sides. Unlike a bootstrap, it does not shrink to a point if all ranks are right.
+// counts of both sets. Unlike a bootstrap, it does not shrink to a point if all ranks are right.
 Estimate area_under_curve(const Trial& trial, std::uint32_t label);
 
 // The rates if items are called from each probability on, from (0, 1) to (1, 0). With more than
