@@ -179,14 +179,11 @@ def the_cache_hides_no_edit():
     git("restore", ".")
 
 
-def released_files_are_checked_as_a_unit():
+def committed_files_are_checked_as_a_unit():
     local = "namespace {\nint local() { return 1; }\n}\nint NAME() { return local(); }\n"
     write({"src/a.cc": local.replace("NAME", "a"), "src/b.cc": local.replace("NAME", "b")})
     write({"src/null.cc": FAULTY["clang-tidy"]["tests/in_no_target.cc"]})
     commit()
-    git(
-        "tag", re.findall(r'LAST_RELEASE = "(.*)"', Path("tools/lint/clang_tidy.py").read_text())[0]
-    )
     # First with two sources that do not compile as one unit.
     for removed in ("src/b.cc", "src/null.cc"):
         assert failures() == {"clang-tidy": {"src/null.cc"}}
@@ -194,7 +191,6 @@ def released_files_are_checked_as_a_unit():
     commit()
     lint(0)
     assert "src/new.cc" in Path("build/tidy/UnifiedSource-small.cc").read_text()
-    the_cache_hides_no_edit()
 
 
 def a_similar_file_is_new():
@@ -225,7 +221,7 @@ def main():
         named_old_files_are_checked()
         the_cache_hides_no_edit()
         each_fault_fails_by_name()
-        released_files_are_checked_as_a_unit()
+        committed_files_are_checked_as_a_unit()
         a_similar_file_is_new()
         missing_history_fails(folder / "shallow")
 

@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Runs clang-tidy on each source and header by itself, also if no target compiles it.
+"""Runs clang-tidy on sources and headers, also on those that no target compiles.
 
-Files that are as in the last release have passed that, and can gain a fault only through a header.
-They are checked as one unit per target, with the same checks but a shorter static analysis.
+Most of its time goes to the libraries' headers, so committed files are checked as one unit per
+target. A file with uncommitted changes is checked by itself, with a deeper static analysis.
 """
 
 import json
@@ -18,7 +18,6 @@ import history
 from jobs import Job, perform
 from project import PROCESSORS, ROOT, LintError, is_test, output_of, run
 
-LAST_RELEASE = "7ea351b1"
 COMPILER = "/usr/bin/clang++"
 # Every target, with a command for each source.
 CONFIGURE = "cmake --preset tidy"
@@ -73,7 +72,7 @@ def clang_tidy(files: list[Path], _everything: set[Path]) -> list[Job]:
     config = ROOT / ".clang-tidy"
     # --version also names the processor, and omits Debian's revision.
     version = output_of("dpkg-query", "--show", "clang-tidy-14")
-    released = history.unchanged_files(LAST_RELEASE)
+    committed = history.committed_files()
     jobs: list[Job] = []
     units: dict[str, list[TidyJob]] = defaultdict(list)
     for file in files:
@@ -82,7 +81,7 @@ def clang_tidy(files: list[Path], _everything: set[Path]) -> list[Job]:
         context = " ".join([version, *sorted(map(str, reported))])
         job = TidyJob([file], command_for(file, flags[file]), inputs, context, reported)
         # Highway includes such a file again for each instruction set.
-        if file in released and inputs and "HWY_TARGET" not in file.read_text():
+        if file in committed and inputs and "HWY_TARGET" not in file.read_text():
             units[targets[nearest_source(file, compiled)]].append(job)
         else:
             jobs.append(job)

@@ -47,12 +47,10 @@ def old_files(base: str) -> set[Path]:
     return {ROOT / name for name in follow(old_in(head), "--cached", head)}
 
 
-def unchanged_files(commit: str) -> set[Path]:
-    """The files that are as in `commit`; none if the history lacks it."""
-    if run("git", "merge-base", "--is-ancestor", commit, "HEAD").returncode != 0:
-        return set()
-    names = set(git_fields("ls-tree", "-r", "--name-only", commit))
-    names -= set(git_fields("diff", "--name-only", "--no-renames", commit, "--"))
+def committed_files() -> set[Path]:
+    """The files that are as in the last commit."""
+    names = set(git_fields("ls-tree", "-r", "--name-only", "HEAD"))
+    names -= set(git_fields("diff", "--name-only", "--no-renames", "HEAD", "--"))
     return {ROOT / name for name in names}
 
 
