@@ -99,7 +99,8 @@ frag_library(comparing
   SOURCES comparing/area_means.cc comparing/keypoints.cc comparing/outline.cc
           comparing/outline_index.cc comparing/placement.cc comparing/products.cc
           comparing/rotation_search.cc comparing/view.cc comparing/view_matcher.cc
-          comparing/view_search.cc
+          comparing/view_search.cc comparing/appearance.cc comparing/cohesion.cc
+          comparing/overlap_search.cc
   USES image
   LIBRARIES hwy::hwy TBB::tbb opencv_features2d opencv_flann)
 

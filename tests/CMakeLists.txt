@@ -40,7 +40,7 @@ if(FRAG_TESTS)
   frag_test(comparing
     SOURCES comparing/copies.cc comparing/outline_index_test.cc comparing/placement_test.cc
             comparing/products_test.cc comparing/rotation_search_test.cc
-            comparing/view_search_test.cc comparing/view_test.cc
+            comparing/view_search_test.cc comparing/view_test.cc comparing/cohesion_test.cc
     USES comparing test_support
     LIBRARIES hwy::hwy opencv_core opencv_imgproc)
   frag_test(dataset

@@ -13,6 +13,7 @@
 #include "libfrag/base/stop.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
+#include "libfrag/comparing/overlap_search.h"
 #include "libfrag/comparing/rotation_search.h"
 #include "libfrag/comparing/view_search.h"
 #include "libfrag/dataset/mixed_scales.h"
@@ -57,6 +58,25 @@ class Checker {
     return pairs;
   }
 
+  Resemblances resemblances(bool with_pairs) {
+    appearances_.resize(items_.size());
+    with_sketches_ = with_pairs;
+    Resemblances found{copies()};
+    rank_appearances(appearances_);
+    std::vector<SearchedImage> images;
+    for (std::size_t i = 0; i < sketched_.size(); ++i) {
+      images.push_back({sketches_[i].view, keypoints_[i], appearances_[sketched_[i]],
+                        folder_.catalog().sources().class_number(sketched_[i])});
+    }
+    const std::set known(found.copies.begin(), found.copies.end());
+    for (const auto& [first, second] : find_overlaps(images)) {
+      const SourcePair pair(sketched_[first], sketched_[second]);
+      if (!known.contains(pair)) found.overlaps.push_back(pair);
+    }
+    found.appearances = std::move(appearances_);
+    return found;
+  }
+
  private:
   // Empty if the fragments have several classes.
   std::string class_of(const Source& source) const {
@@ -75,7 +95,7 @@ class Checker {
     constexpr std::uint32_t kNone = ~0U;
     for (std::uint32_t i = 0; i < items_.size(); ++i) {
       first_in_file.push_back(with_metadata && files.insert(items_[i].sha256).second);
-      const bool is_new = pixels.insert(items_[i].pixels).second;
+      const bool is_new = with_sketches_ && pixels.insert(items_[i].pixels).second;
       sketch_of_source.push_back(is_new ? static_cast<std::uint32_t>(sketched_.size()) : kNone);
       if (is_new) sketched_.push_back(i);
     }
@@ -91,6 +111,7 @@ class Checker {
             sketches_[sketch] = sketch_of(image);
             if (options_.rotations) keypoints_[sketch] = keypoints_of(image);
           }
+          if (!appearances_.empty()) appearances_[i] = appearance_of(image);
           if (first_in_file[i]) metadata_[i] = read_metadata(folder_.read_source(i));
           progress.add(1);
         });
@@ -171,8 +192,10 @@ class Checker {
   std::vector<AuditItem> items_;
   std::vector<std::uint32_t> sketched_;  // the source of each sketch
   std::vector<Sketch> sketches_;
-  std::vector<Keypoints> keypoints_;    // of the same sources; empty without options_.rotations
-  std::vector<FileMetadata> metadata_;  // by source; empty for all but the first source of a file
+  std::vector<Keypoints> keypoints_;     // of the same sources; empty without options_.rotations
+  std::vector<FileMetadata> metadata_;   // by source; empty for all but the first source of a file
+  std::vector<Appearance> appearances_;  // by source; only for resemblances()
+  bool with_sketches_ = true;
 };
 
 }  // namespace
@@ -183,6 +206,12 @@ AuditReport check(const DatasetFolder& folder, const CheckOptions& options) {
 
 std::vector<SourcePair> find_copies(const DatasetFolder& folder) {
   return Checker(folder, {}).copies();
+}
+
+Resemblances find_resemblances(const DatasetFolder& folder, bool with_pairs) {
+  CheckOptions options;
+  options.rotations = true;
+  return Checker(folder, options).resemblances(with_pairs);
 }
 
 std::vector<SourcePair> find_equal_sources(const Catalog& catalog) {

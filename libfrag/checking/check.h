@@ -5,6 +5,7 @@
 
 #include <vector>
 
+#include "libfrag/comparing/appearance.h"
 #include "libfrag/dataset/folder.h"
 #include "libfrag/split/audit.h"
 #include "libfrag/split/united_groups.h"
@@ -20,5 +21,15 @@ AuditReport check(const DatasetFolder& folder, const CheckOptions& options = {})
 std::vector<SourcePair> find_copies(const DatasetFolder& folder);
 // Only the pairs with equal pixels, for which nothing is decoded.
 std::vector<SourcePair> find_equal_sources(const Catalog& catalog);
+
+// What the pixels of sources say about their groups.
+struct Resemblances {
+  std::vector<SourcePair> copies;         // as find_copies() gives them
+  std::vector<SourcePair> overlaps{};     // other pairs that show the same place, at any angle
+  std::vector<Appearance> appearances{};  // by source, ranked
+};
+// Keeps about 42 KB per source. Without `with_pairs`, it keeps next to nothing, and pairs only
+// sources with equal pixels.
+Resemblances find_resemblances(const DatasetFolder& folder, bool with_pairs);
 
 }  // namespace frag

@@ -35,13 +35,14 @@ Keypoints keypoints_of(const Image& image) {
   const std::complex<double> centre(static_cast<double>(small.width() - 1) / 2,
                                     static_cast<double>(small.height() - 1) / 2);
   Keypoints keypoints;
+  keypoints.width = static_cast<double>(small.width()) / edge;
+  keypoints.height = static_cast<double>(small.height()) / edge;
   for (const cv::KeyPoint& one : found) {
     const double angle = static_cast<double>(one.angle) * std::numbers::pi / 180;
     keypoints.points.push_back({(std::complex<double>(one.pt.x, one.pt.y) - centre) / edge,
                                 std::polar(static_cast<double>(one.size) / edge, angle)});
   }
-  if (!found.empty())
-    keypoints.descriptors.assign(descriptors.begin<float>(), descriptors.end<float>());
+  if (!found.empty()) descriptors.reshape(1, 1).convertTo(keypoints.descriptors, CV_8U);
   return keypoints;
 }
 
@@ -53,8 +54,8 @@ Keypoints mirror(const Keypoints& keypoints) {
   for (std::size_t i = 0; i < keypoints.points.size(); ++i) {
     const auto& [at, direction] = keypoints.points[i];
     mirrored.points[i] = {-std::conj(at), -std::conj(direction)};
-    const float* from = &keypoints.descriptors[i * Keypoints::kNumbers];
-    float* to = &mirrored.descriptors[i * Keypoints::kNumbers];
+    const std::uint8_t* from = &keypoints.descriptors[i * Keypoints::kNumbers];
+    std::uint8_t* to = &mirrored.descriptors[i * Keypoints::kNumbers];
     for (std::size_t row = 0; row < kRows; ++row) {
       for (std::size_t column = 0; column < kColumns; ++column) {
         for (std::size_t d = 0; d < kDirections; ++d)

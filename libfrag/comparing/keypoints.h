@@ -7,6 +7,7 @@
 #pragma once
 
 #include <complex>
+#include <cstdint>
 #include <vector>
 
 #include "libfrag/image/image.h"
@@ -22,7 +23,8 @@ struct Keypoints {
   static constexpr int kNumbers = 128;
 
   std::vector<Keypoint> points;
-  std::vector<float> descriptors;  // kNumbers for each point
+  std::vector<std::uint8_t> descriptors;  // kNumbers for each point
+  double width = 1, height = 1;           // of the image, in its longer edges
 };
 
 // The 150 strongest keypoints; fewer if the image has little detail. Takes about 15 ms.

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "libfrag/comparing/rotation_search.h"
 
+#include <oneapi/tbb/parallel_for.h>
+
 #include <algorithm>
 #include <array>
 #include <cmath>
@@ -16,7 +18,7 @@ namespace frag {
 namespace {
 
 constexpr int kFewestMatches = 8;
-constexpr std::size_t kFewestBlocks = 5;  // a small object on plain ground fits many others
+constexpr int kFewestBlocks = 5;  // a small object on plain ground fits many others
 constexpr int kLeastShare = 400;
 
 using Complex = std::complex<double>;
@@ -100,7 +102,8 @@ std::size_t blocks_with(const Points& points, const Place& place) {
 
 class RotationSearch {
  public:
-  explicit RotationSearch(std::span<const Keypoints> images) : images_(images) {
+  RotationSearch(std::span<const Keypoints> images, const OverlayTest& accepts)
+      : images_(images), accepts_(accepts) {
     for (std::uint32_t i = 0; i < images.size(); ++i) {
       for (std::uint32_t k = 0; k < images[i].points.size(); ++k) places_.emplace_back(i, k);
     }
@@ -110,18 +113,20 @@ class RotationSearch {
       to = std::copy(image.descriptors.begin(), image.descriptors.end(), to);
   }
 
-  std::vector<RotatedPair> run() {
+  std::vector<RotatedPair> run(Progress& progress) {
     std::vector<RotatedPair> pairs;
     if (places_.size() <= kNeighbours) return pairs;
-    Progress progress("rotate", images_.size(), "images");
-    progress.add(0);  // shows the phase while the index is built
+    progress.add(0);           // shows the phase while the index is built
+    cv::theRNG() = cv::RNG();  // the trees are random, and must not depend on earlier work
     cv::flann::Index index(all_, cv::flann::KDTreeIndexParams(4));
-    for (std::uint32_t i = 0; i < images_.size(); ++i) {
+    std::vector<std::vector<RotatedPair>> found(images_.size());
+    oneapi::tbb::parallel_for(0U, static_cast<std::uint32_t>(found.size()), [&](std::uint32_t i) {
       throw_if_stopped();
-      compare(index, i, images_[i], false, pairs);
-      compare(index, i, mirror(images_[i]), true, pairs);
+      compare(index, i, images_[i], false, found[i]);
+      compare(index, i, mirror(images_[i]), true, found[i]);
       progress.add(1);
-    }
+    });
+    for (const auto& some : found) pairs.insert(pairs.end(), some.begin(), some.end());
     // Both images of a pair may find each other: keep the better result.
     std::stable_sort(pairs.begin(), pairs.end(), [](const RotatedPair& a, const RotatedPair& b) {
       return std::tuple(a.first, a.second, -a.matches) < std::tuple(b.first, b.second, -b.matches);
@@ -140,9 +145,10 @@ class RotationSearch {
   void compare(cv::flann::Index& index, std::uint32_t image, const Keypoints& keypoints,
                bool mirrored, std::vector<RotatedPair>& pairs) const {
     if (keypoints.points.size() < kFewestMatches) return;
-    const cv::Mat queries(static_cast<int>(keypoints.points.size()), Keypoints::kNumbers, CV_32F,
-                          const_cast<float*>(keypoints.descriptors.data()));
-    cv::Mat found, distances;
+    cv::Mat queries, found, distances;
+    cv::Mat(keypoints.descriptors)
+        .reshape(1, static_cast<int>(keypoints.points.size()))
+        .convertTo(queries, CV_32F);
     index.knnSearch(queries, found, distances, kNeighbours, cv::flann::SearchParams(32));
     std::map<std::uint32_t, std::vector<Match>> by_image;
     for (int row = 0; row < found.rows; ++row) {
@@ -157,19 +163,22 @@ class RotationSearch {
     }
     const std::size_t blocks =
         blocks_with(keypoints.points, [](const Keypoint& point) { return point.at; });
-    if (blocks < kFewestBlocks) return;
     for (const auto& [other, matches] : by_image) {
+      if (matches.size() < kFewestMatches) continue;
       const std::vector<Match> agreed = largest_agreement(matches);
+      if (agreed.size() < kFewestMatches) continue;
       const std::size_t common =
           blocks_with(agreed, [](const Match& match) { return match.own.at; });
       const int share = static_cast<int>(1000 * common / blocks);
-      if (agreed.size() < kFewestMatches || share < kLeastShare) continue;
-      pairs.push_back({std::min(image, other), std::max(image, other), mirrored,
-                       static_cast<int>(agreed.size()), static_cast<int>(blocks), share});
+      const RotatedPair pair{std::min(image, other),          std::max(image, other),   mirrored,
+                             static_cast<int>(agreed.size()), static_cast<int>(blocks), share};
+      const auto [factor, move] = fit(agreed);
+      if (accepts_({image, other, mirrored, factor, move}, pair)) pairs.push_back(pair);
     }
   }
 
   const std::span<const Keypoints> images_;
+  const OverlayTest& accepts_;
   std::vector<std::pair<std::uint32_t, std::uint32_t>> places_;  // image and keypoint of each row
   cv::Mat all_;
 };
@@ -177,7 +186,17 @@ class RotationSearch {
 }  // namespace
 
 std::vector<RotatedPair> find_rotated_views(std::span<const Keypoints> images) {
-  return RotationSearch(images).run();
+  if (images.empty()) return {};
+  Progress progress("rotate", images.size(), "images");
+  const auto shares_most = [](const Overlay&, const RotatedPair& pair) {
+    return pair.blocks >= kFewestBlocks && pair.share >= kLeastShare;
+  };
+  return find_overlays(images, shares_most, progress);
+}
+
+std::vector<RotatedPair> find_overlays(std::span<const Keypoints> images,
+                                       const OverlayTest& accepts, Progress& progress) {
+  return RotationSearch(images, accepts).run(progress);
 }
 
 }  // namespace frag

@@ -4,10 +4,13 @@
 // and also mirrored. view_search.h is faster and finds more, but only turns by 90 degrees.
 #pragma once
 
+#include <complex>
 #include <cstdint>
+#include <functional>
 #include <span>
 #include <vector>
 
+#include "libfrag/base/progress.h"
 #include "libfrag/comparing/keypoints.h"
 
 namespace frag {
@@ -23,5 +26,19 @@ struct RotatedPair {
 // Pairs in order. Takes about 20 ms per image, and 80 KB of memory per image for an index.
 // Errc::interrupted after a stop signal.
 std::vector<RotatedPair> find_rotated_views(std::span<const Keypoints> images);
+
+// Where keypoints say that one image lies on another: its place z, after any mirroring, is the
+// other's place factor * z + move. Places are as in Keypoint.
+struct Overlay {
+  std::uint32_t image = 0, other = 0;  // positions
+  bool mirrored = false;
+  std::complex<double> factor{1}, move{0};
+};
+using OverlayTest = std::function<bool(const Overlay&, const RotatedPair&)>;
+
+// The same search, but `accepts` decides which pairs count. It is called on several threads.
+// Adds the images to `progress`.
+std::vector<RotatedPair> find_overlays(std::span<const Keypoints> images,
+                                       const OverlayTest& accepts, Progress& progress);
 
 }  // namespace frag

@@ -4,6 +4,10 @@
 #include <catch2/catch.hpp>
 #include <opencv2/imgproc.hpp>
 
+#include "libfrag/base/file.h"
+#include "libfrag/comparing/overlap_search.h"
+#include "libfrag/image/convert.h"
+#include "libfrag/image/formats/read.h"
 #include "tests/comparing/copies.h"
 #include "tests/support/support.h"
 
@@ -49,6 +53,24 @@ Found search_copies(const std::vector<Image>& images) {
   return found;
 }
 
+using ImagePairs = std::vector<std::pair<std::uint32_t, std::uint32_t>>;
+
+ImagePairs overlaps_among(const std::vector<Image>& images, std::size_t at_once) {
+  std::vector<View> views;
+  std::vector<Keypoints> keypoints;
+  std::vector<Appearance> appearances;
+  for (const Image& image : images) {
+    views.push_back(view_of(area_means(image)));
+    keypoints.push_back(keypoints_of(image));
+    appearances.push_back(appearance_of(image));
+  }
+  rank_appearances(appearances);
+  std::vector<SearchedImage> searched;
+  for (std::size_t i = 0; i < images.size(); ++i)
+    searched.push_back({views[i], keypoints[i], appearances[i]});
+  return find_overlaps(searched, at_once);
+}
+
 }  // namespace
 
 TEST_CASE("most copies that are turned by any angle are found, different images are not paired") {
@@ -77,4 +99,29 @@ TEST_CASE("images without keypoints are in no pair") {
   const std::vector<Keypoints> even{keypoints_of(Image(64, 64, 1)), keypoints_of(Image(1, 1, 1))};
   CHECK(find_rotated_views(even).empty());
   CHECK(find_rotated_views({}).empty());
+}
+
+TEST_CASE(
+    "overlapping and rotated crops are paired, also in parts, and neighbouring ones are not") {
+  std::vector<Image> images;
+  for (const char* name : {"ihc.png", "gravel.png"}) {
+    const Image whole = to_gray(decode_image(read_file(test::real_image(name))));
+    images.push_back(test::crop(whole, {0, 0, 240, 160}));
+    images.push_back(test::crop(whole, {120, 20, 240, 160}));
+    images.push_back(test::crop(whole, {0, 180, 256, 256}));
+    images.push_back(turned_by(images.back(), 37, 1, images.size() > 4));
+  }
+  CHECK(overlaps_among(images, GENERATE(4U, 100U)) == ImagePairs{{0, 1}, {2, 3}, {4, 5}, {6, 7}});
+}
+
+TEST_CASE("a burned-in text pairs no images, wherever it stands") {
+  const Image whole = to_gray(decode_image(read_file(test::real_image("ihc.png"))));
+  std::vector<Image> images;
+  for (int i = 0; i < 4; ++i) {
+    Image& image = images.emplace_back(test::crop(whole, {i % 2 * 256L, i / 2 * 256L, 256, 256}));
+    const cv::Mat pixels(256, 256, CV_8U, image.row(0), static_cast<std::size_t>(image.stride()));
+    cv::Mat bar = pixels({i / 2 * 30, 200, 220, 50});
+    cv::putText(bar.setTo(0), "25 um 4.8 kV", {5, 35}, cv::FONT_HERSHEY_SIMPLEX, 0.9, 255, 2);
+  }
+  CHECK(overlaps_among(images, 100).empty());
 }
