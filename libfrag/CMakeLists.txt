@@ -180,6 +180,12 @@ frag_library(cutting O1
   USES exporting labels split
   LIBRARIES TBB::tbb)
 
+frag_library(surveying O1
+  SOURCES surveying/group_candidates.cc surveying/group_series.cc surveying/hidden_groups.cc
+          surveying/partition.cc surveying/source_groups.cc
+  USES checking cutting
+  LIBRARIES PkgConfig::RE2)
+
 frag_library(pages O1
   SOURCES pages/html.cc pages/on_screen.cc pages/panels.cc pages/preview.cc pages/report.cc
           pages/report_audit.cc pages/report_files.cc pages/report_pictures.cc

@@ -37,6 +37,7 @@ if(FRAG_TESTS)
     SOURCES trainer/network/vectors/norm_test.cc trainer/network/vectors/winograd_test.cc
     USES vectors base
     LIBRARIES hwy::hwy)
+  frag_test(grouping SOURCES surveying/hidden_groups_test.cc USES surveying)
   frag_test(comparing
     SOURCES comparing/copies.cc comparing/outline_index_test.cc comparing/placement_test.cc
             comparing/products_test.cc comparing/rotation_search_test.cc
