@@ -104,7 +104,7 @@ frag_library(meeting O1
 frag_library(preparing O1
   SOURCES automatic/choices.cc automatic/preparing.cc automatic/preparing_groups.cc
           automatic/preparing_images.cc
-  USES checking cutting fetching)
+  USES fetching surveying)
 
 # Turns fragments into batches.
 frag_library(batches

@@ -166,7 +166,7 @@ PreparedData prepare_data(const DataRequest& request, const fs::path& model, Cho
     describe_given(data.folder->catalog(), choices, data);
   }
   choices.add(choice_of_labels(data.folder->catalog()));
-  find_groups(request.groups, keeps_splits, choices, data);
+  find_groups(request, keeps_splits, choices, data);
   const fs::path table = model / kModelGroups;
   if (is_own) store_groups(table, request, keeps_splits, data);
   const bool has_groups = lies_within(data.folder->path(), model) && fs::exists(table);

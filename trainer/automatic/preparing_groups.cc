@@ -7,55 +7,19 @@
 #include <string>
 #include <vector>
 
-#include "libfrag/base/csv_cell.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
-#include "libfrag/checking/check.h"
-#include "libfrag/cutting/group_table.h"
 #include "libfrag/cutting/splits.h"
+#include "libfrag/surveying/source_groups.h"
 
 namespace frag::trainer {
 namespace {
 
-// The audit keeps 18 KB per source, and its search grows with the square of their number.
-constexpr std::size_t kMostAudited = 50'000;
-
 using SourceNames = std::vector<std::string>;  // a text per source
 
-std::size_t count_distinct(const SourceNames& names) {
-  return std::set<std::string>(names.begin(), names.end()).size();
-}
-
-SourceNames given_groups(const DatasetFolder& folder, const std::filesystem::path& table) {
-  Tables tables = folder.read_tables();
-  if (!table.empty()) GroupTable(table).apply(tables);
-  SourceNames groups;
-  for (std::size_t i = 0; i < tables.sources.size(); ++i)
-    groups.push_back(normal_form(tables.sources.group(i)));
-  return groups;
-}
-
-// The groups that sources have if the user states none: the pages and boxes of a file.
-SourceNames plain_groups(const Catalog& catalog) {
-  SourceNames groups;
-  for (std::size_t i = 0; i < catalog.sources().size(); ++i) {
-    std::string name(catalog.sources().name(i));
-    const std::size_t end = name.find('#', name.find_last_not_of("#0123456789,"));
-    if (catalog.recipe().labels.from != LabelsFrom::set && end != std::string::npos)
-      name.resize(end);
-    groups.push_back(name);
-  }
-  return groups;
-}
-
-// Whether a group has sources that are neither copies nor parts of one file.
-bool joins_others(const SourceNames& groups, const SourceNames& plain) {
-  std::map<std::string, std::string> first_of;
-  for (std::size_t i = 0; i < groups.size(); ++i) {
-    if (first_of.emplace(groups[i], plain[i]).first->second != plain[i]) return true;
-  }
-  return false;
+std::string count_of_groups(const SourceNames& groups) {
+  return count_of(count_parts(partition_of(groups)), "group");
 }
 
 std::string origin_of_groups(const Recipe& recipe, bool has_table) {
@@ -65,13 +29,25 @@ std::string origin_of_groups(const Recipe& recipe, bool has_table) {
   return "from the labels or the dataset";
 }
 
-std::string advice_on_groups(const Catalog& catalog) {
-  bool nested = catalog.recipe().labels.from == LabelsFrom::folder;
-  for (std::size_t i = 0; nested && i < catalog.sources().size(); ++i)
-    nested = std::ranges::count(catalog.sources().name(i), '/') > 1;
-  return std::string("each image counts as independent; ") +
-         (nested ? "if each subfolder is one specimen or patient, give --group '([^/]+/[^/]+)/'"
-                 : "if several show one specimen or patient, give --group or --groups");
+Choice choice_of_groups(const Catalog& catalog, const SourceGroups& groups, bool has_table) {
+  if (!groups.hidden.taken.empty()) {
+    return {"groups", count_of_groups(groups.united),
+            evidence_for(groups.hidden) + "; if they are no specimens, give --independent"};
+  }
+  const std::string count = count_of_groups(groups.given);
+  if (groups.given_join) return {"groups", count, origin_of_groups(catalog.recipe(), has_table)};
+  const auto is_part_of_file = [&](const SourcePair& pair) {
+    return catalog.sources().name(pair.second).find('#') != std::string_view::npos;
+  };
+  if (std::ranges::any_of(pairs_of(partition_of(groups.given)), is_part_of_file)) {
+    return {"groups", count,
+            "the images of one file are one group; if they show separate specimens, give --group "
+            "'(.*)'"};
+  }
+  return {"groups", count,
+          std::string("each image counts as independent") +
+              (groups.inferred ? ", since no folder, name or column sorts them by likeness" : "") +
+              "; if several show one specimen or patient, give --group or --groups"};
 }
 
 void warn_of_classes(const Catalog& catalog, const std::vector<SourcePair>& copies,
@@ -95,66 +71,77 @@ void warn_of_classes(const Catalog& catalog, const std::vector<SourcePair>& copi
                      "; remove the copy with the wrong class");
 }
 
-void warn_of_splits(const SourceTable& sources, const std::vector<SourcePair>& copies,
+// `what` the pairs are, in the plural. Returns whether it has warned.
+bool warn_of_splits(const SourceTable& sources, const std::vector<SourcePair>& pairs,
+                    const std::string& what, const std::string& advice,
                     std::vector<std::string>& warnings) {
-  for (const auto& [one, other] : copies) {
+  for (const auto& [one, other] : pairs) {
     if (sources.split(one) == sources.split(other)) continue;
-    warnings.push_back("the dataset has copies in different splits, for example " +
+    warnings.push_back("the dataset has " + what + " in different splits, for example " +
                        std::string(sources.name(one)) + " and " + std::string(sources.name(other)) +
-                       "; the folds here keep them together, and frag check lists them");
-    return;
+                       "; the folds here keep them together, " + advice);
+    return true;
   }
+  return false;
 }
 
-Choice choice_of_copies(const SourceTable& sources, const std::vector<SourcePair>& copies,
-                        std::size_t groups) {
-  const std::string compared =
-      sources.size() > kMostAudited
-          ? "with over " + format_count(kMostAudited) +
-                " images, only equal pixels count; frag check also finds changed copies"
-          : "the audit also looks for mirrored and resized ones, and quarter turns";
-  if (copies.empty()) return {"copies", "none", compared};
+Choice choice_of_copies(const SourceTable& sources, const SourceGroups& groups) {
+  std::string compared =
+      groups.inferred ? "the audit also looks for mirrored, resized, rotated and overlapping ones"
+                      : "the audit also looks for mirrored and resized ones, and quarter turns";
+  if (sources.size() > kMostCompared) {
+    compared = "with over " + format_count(kMostCompared) +
+               " images, only equal pixels count; frag check also finds changed copies";
+  }
+  std::vector<SourcePair> pairs = groups.copies;
+  pairs.insert(pairs.end(), groups.overlaps.begin(), groups.overlaps.end());
+  if (pairs.empty()) return {"copies", "none", compared};
   std::set<std::uint32_t> involved;
-  for (const auto& [one, other] : copies) involved.insert({one, other});
+  for (const auto& [one, other] : pairs) involved.insert({one, other});
   return {"copies",
           count_of(involved.size(), "image") + " kept with their copies, which leaves " +
-              count_of(groups, "group"),
-          "for example " + std::string(sources.name(copies.front().first)) + " and " +
-              std::string(sources.name(copies.front().second)) + "; " + compared};
+              count_of_groups(groups.united),
+          "for example " + std::string(sources.name(pairs.front().first)) + " and " +
+              std::string(sources.name(pairs.front().second)) + "; " + compared};
 }
 
-std::string table_of_groups(const SourceTable& sources, const SourceNames& groups) {
-  std::map<std::string, std::uint32_t> members;
-  for (const std::string& group : groups) ++members[group];
-  std::string csv = "source,group\n";
-  for (std::size_t i = 0; i < sources.size(); ++i) {
-    if (members[groups[i]] > 1) csv += csv_cell(sources.name(i)) + "," + csv_cell(groups[i]) + "\n";
-  }
-  return csv;
+// From 0, in the order of their first sources.
+std::vector<std::uint32_t> numbers_of(const SourceNames& groups) {
+  std::map<std::string, std::uint32_t> number_of;
+  std::vector<std::uint32_t> numbers;
+  for (const std::string& name : groups)
+    numbers.push_back(number_of.emplace(name, number_of.size()).first->second);
+  return numbers;
 }
 
 }  // namespace
 
-void find_groups(const std::filesystem::path& table, bool keeps_splits, Choices& choices,
+void find_groups(const DataRequest& request, bool keeps_splits, Choices& choices,
                  PreparedData& data) {
   const Catalog& catalog = data.folder->catalog();
   const SourceTable& sources = catalog.sources();
-  const SourceNames& given = data.own_groups = given_groups(*data.folder, table);
-  const std::vector<SourcePair>& copies = data.copies =
-      sources.size() > kMostAudited ? find_equal_sources(catalog) : find_copies(*data.folder);
-  std::map<std::string, std::uint32_t> number_of;
-  for (const std::string& name : unite_groups(given, copies)) {
-    const auto [found, is_new] = number_of.emplace(name, number_of.size());
-    if (is_new) data.group_names.push_back(name);
-    data.groups.push_back(found->second);
+  GroupRequest asked{.table = request.groups, .infers = !request.independent};
+  for (const Column& column : data.columns) asked.columns.emplace_back(column.name, column.values);
+  const SourceGroups groups = survey_groups(*data.folder, asked);
+  data.own_groups = groups.given;
+  data.stated_groups = groups.given_join;
+  data.copies = groups.copies;
+  data.groups = numbers_of(groups.united);
+  for (std::size_t i = 0; i < sources.size(); ++i) {
+    if (data.groups[i] == data.group_names.size()) data.group_names.push_back(groups.united[i]);
   }
-  data.stated_groups = joins_others(given, unite_groups(plain_groups(catalog), copies));
-  choices.add({"groups", count_of(count_distinct(given), "group"),
-               data.stated_groups ? origin_of_groups(catalog.recipe(), !table.empty())
-                                  : advice_on_groups(catalog)});
-  choices.add(choice_of_copies(sources, copies, number_of.size()));
-  warn_of_classes(catalog, copies, data.warnings);
-  if (keeps_splits) warn_of_splits(sources, copies, data.warnings);
+  data.image_groups = numbers_of(unite_groups(groups.given, groups.copies));
+  if (data.image_groups == data.groups) data.image_groups.clear();
+
+  choices.add(choice_of_groups(catalog, groups, !request.groups.empty()));
+  choices.add(choice_of_copies(sources, groups));
+  for (std::string& doubt : doubts_about(groups.hidden)) data.notes.push_back(std::move(doubt));
+  warn_of_classes(catalog, groups.copies, data.warnings);
+  if (keeps_splits && !warn_of_splits(sources, groups.copies, "copies", "and frag check lists them",
+                                      data.warnings)) {
+    warn_of_splits(sources, pairs_of(groups.hidden.groups), "images of one group",
+                   "but a test on one of the splits will promise too much", data.warnings);
+  }
 }
 
 // resplit() would overrule stated splits, and give an id that no cut gives.

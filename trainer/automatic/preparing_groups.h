@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The part of prepare_data() that finds copies and unites their groups.
+// The part of prepare_data() that finds and stores the groups.
 #pragma once
 
 #include <filesystem>
@@ -10,9 +10,9 @@
 
 namespace frag::trainer {
 
-// Fills the groups of `data` from those of its dataset, a table of groups (empty: none) and the
-// audit. Warns of copies in two classes, and in two splits if those stay. Changes no file.
-void find_groups(const std::filesystem::path& table, bool keeps_splits, Choices& choices,
+// Fills the groups of `data` by survey_groups(). Warns of copies in two classes, and of groups in
+// two splits if those stay. Changes no file.
+void find_groups(const DataRequest& request, bool keeps_splits, Choices& choices,
                  PreparedData& data);
 
 // Gives the dataset of `data` these groups, and opens it again. It is then the one that a cut with

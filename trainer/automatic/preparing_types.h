@@ -36,11 +36,12 @@ struct DataRequest {
   bool keeps_groups = false;            // the dataset does not get the united groups of copies
   std::function<void()> before_writing = [] {};  // called once, when the images are accepted
   bool allows_one_class = false;
+  bool independent = false;  // do not look for overlaps and hidden specimens
 };
 
 struct PreparedData {
   std::unique_ptr<const DatasetFolder> folder;
-  std::vector<std::uint32_t> groups;     // per source, from 0, copies united
+  std::vector<std::uint32_t> groups;     // per source, from 0, with all that was found united
   std::vector<std::string> group_names;  // by number
   bool stated_groups = false;            // the user's own groups join several sources
   std::vector<Column> columns;           // values per source
@@ -48,6 +49,8 @@ struct PreparedData {
   std::vector<std::string> warnings, notes;
   std::vector<std::string> own_groups;  // per source, before copies are united
   std::vector<SourcePair> copies;
+  // As `groups`, but without overlaps and hidden specimens. Empty if there are none.
+  std::vector<std::uint32_t> image_groups;
   bool stated_tile = false, stated_angles = false;  // by the user, for the images that were cut
 };
 

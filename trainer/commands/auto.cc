@@ -87,6 +87,9 @@ void add_auto(cli::Command& program) {
       .option("--groups", request.data.groups,
               "Table of images that belong together, with the columns source and group")
       .value_name("FILE");
+  command.flag(
+      "--independent", request.data.independent,
+      "Do not look for images of one specimen; only copies and stated groups stay together");
   command.flag("--from-scratch", request.from_scratch,
                "Use no encoder, and train the model fast from random weights");
   command.flag("--force", request.data.force, "Replace the classifier in the folder");

@@ -58,6 +58,35 @@ TEST_CASE("copies among real images get one group, and the model's recipe repeat
             .id == id_of(data));
 }
 
+TEST_CASE("tiles of one photograph are one group, unless the user says otherwise") {
+  const TempDir dir;
+  const std::vector<std::string> names{"brick", "grass", "gravel", "moon"};
+  for (std::size_t k = 0; k < names.size(); ++k) {
+    const Image whole = decode_image(read_file(test::real_image(names[k] + ".png")));
+    for (std::int64_t i = 0; i < 6; ++i) {
+      test::write_png(
+          dir / "images" / (k < 2 ? "a" : "b") / (std::to_string(i) + "_" + names[k] + ".png"),
+          test::crop(whole, {80 * i, 100, 80, 80}));
+    }
+  }
+  DataRequest request{{dir / "images"}};
+  const PreparedData data = prepared(request, dir / "model");
+  CHECK(data.group_names == std::vector<std::string>{"a/0_brick.png", "a/0_grass.png",
+                                                     "b/0_gravel.png", "b/0_moon.png"});
+  CHECK(data.image_groups.back() == 23);
+  CHECK_FALSE(data.stated_groups);
+  CHECK(cut({.images = dir / "images",
+             .dataset = dir / "again",
+             .recipe = dir / "model" / kModelRecipe,
+             .groups = dir / "model" / kModelGroups})
+            .id == id_of(data));
+  CHECK(prepared(request, dir / "model").image_groups == data.image_groups);
+
+  request.independent = GENERATE(false, true);
+  if (!request.independent) request.keys = {{"group", "(.*)"}};
+  CHECK(prepared(request, dir / "model").group_names.size() == 24);
+}
+
 TEST_CASE("an image in two classes is a warning and one group") {
   const TempDir dir;
   test::write_image_set(dir / "images", 2, 4, 64, 64);
