@@ -16,7 +16,7 @@ constexpr std::size_t kSampledMembers = 1200, kSampledOfStratum = 48, kSampledOf
 constexpr int kRefutations = 10;
 // It also ends if the groups lie this many standard deviations above the first permutations.
 constexpr int kFirstPermutations = 200;
-constexpr double kBeyondDoubt = 12;
+constexpr double kBeyondDoubt = 10;
 
 template <class Value>
 void permute(std::vector<Value>& values, SplitMix64& random) {
@@ -99,12 +99,13 @@ double scatter_by_chance(const std::vector<Stratum>& strata) {
 
 }  // namespace
 
-Cohesion cohesion_of(std::span<const GroupMember> members, double level) {
+Cohesion cohesion_of(std::span<const GroupMember> members, double level, double least) {
   SplitMix64 random(1);
   std::vector<Stratum> strata = strata_of(members, random);
   const double by_chance = scatter_by_chance(strata), observed = scatter_within_groups(strata);
   if (by_chance <= 0) return {};
-  const double rounding = 1e-5 * by_chance;
+  const double correlation = 1 - observed / by_chance, rounding = 1e-5 * by_chance;
+  if (correlation < least) return {correlation, false};
   int refutations = 0;
   double squares = 0;
   for (int done = 1; done * level <= kRefutations && refutations < kRefutations; ++done) {
@@ -112,11 +113,11 @@ Cohesion cohesion_of(std::span<const GroupMember> members, double level) {
     const double scatter = scatter_within_groups(strata);
     refutations += scatter <= observed + rounding ? 1 : 0;
     squares += (scatter - by_chance) * (scatter - by_chance);
-    if (done == kFirstPermutations &&
+    if (done % kFirstPermutations == 0 &&
         by_chance - observed > kBeyondDoubt * std::sqrt(squares / done))
       break;
   }
-  return {1 - observed / by_chance, refutations < kRefutations};
+  return {correlation, refutations < kRefutations};
 }
 
 }  // namespace frag

@@ -22,7 +22,8 @@ struct Cohesion {
   bool is_significant = false;
 };
 
-// Random groups are significant with the probability `level`. Of many members, it takes a sample.
-Cohesion cohesion_of(std::span<const GroupMember> members, double level);
+// Random groups are significant with the probability `level`, and none with a correlation below
+// `least`. Of many members, it takes a sample.
+Cohesion cohesion_of(std::span<const GroupMember> members, double level, double least = 0);
 
 }  // namespace frag

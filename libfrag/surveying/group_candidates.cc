@@ -16,7 +16,7 @@ namespace frag {
 namespace {
 
 constexpr int kMostWords = 12;  // from each end of a path or name
-constexpr std::size_t kMostCategories = 4;
+constexpr std::size_t kMostCategories = 4, kMostSettings = 12;
 
 using Texts = std::vector<std::string_view>;
 
@@ -63,8 +63,7 @@ bool names_setting(std::string_view value) {
 
 class CandidateList {
  public:
-  explicit CandidateList(const NamedSources& sources)
-      : sources_(sources), known_{sources.classes} {}
+  explicit CandidateList(const NamedSources& sources) : sources_(sources) {}
 
   std::vector<GroupCandidate> all() && {
     for (const auto& [title, cells] : sources_.columns) add_column(title, cells);
@@ -91,12 +90,17 @@ class CandidateList {
     GroupCandidate* added = add({cells.begin(), cells.end()});
     if (added == nullptr) return;
     added->origin = "the column " + in_quotes(title);
+    if (are_few_and_shared({cells.begin(), cells.end()}, kMostCategories)) added->is_setting = true;
+  }
+
+  // Whether there are at most `most` values, of which most occur in several classes.
+  bool are_few_and_shared(const Texts& values, std::size_t most) const {
     std::map<std::string_view, std::set<std::uint32_t>> classes;
-    for (std::size_t i = 0; i < cells.size(); ++i) classes[cells[i]].insert(sources_.classes[i]);
+    for (std::size_t i = 0; i < values.size(); ++i) classes[values[i]].insert(sources_.classes[i]);
     classes.erase("");
     const auto is_shared = [](const auto& value) { return value.second.size() > 1; };
-    if (classes.size() <= kMostCategories && std::ranges::all_of(classes, is_shared))
-      added->is_setting = true;
+    return classes.size() <= most &&
+           2 * std::ranges::count_if(classes, is_shared) > std::ssize(classes);
   }
 
   // Up to three words in a row, and all words before or after a place. Names differ in length, so
@@ -156,14 +160,19 @@ class CandidateList {
       return std::pair(values[i], values[i].empty() ? i : 0);
     });
     Partition in_classes = intersected(groups, sources_.classes);
-    if (count_parts(in_classes) == values.size() || !known_.insert(std::move(in_classes)).second)
-      return nullptr;
-    found_.push_back({"", std::move(groups), std::ranges::all_of(values, names_setting)});
-    return &found_.back();
+    if (count_parts(in_classes) == values.size() || in_classes == sources_.classes) return nullptr;
+    const auto [known, is_new] = known_.emplace(std::move(in_classes), found_.size());
+    GroupCandidate& candidate = is_new ? found_.emplace_back() : found_[known->second];
+    // A patient with a slide in each class wins against the slides.
+    if (!is_new && count_parts(groups) >= count_parts(candidate.groups)) return nullptr;
+    candidate.groups = std::move(groups);
+    if (std::ranges::all_of(values, names_setting) && are_few_and_shared(values, kMostSettings))
+      candidate.is_setting = true;
+    return &candidate;
   }
 
   const NamedSources& sources_;
-  std::set<Partition> known_;  // within classes
+  std::map<Partition, std::size_t> known_;  // places in found_, by their groups within classes
   std::vector<GroupCandidate> found_;
 };
 

@@ -30,13 +30,10 @@ struct Confirmed : GroupCandidate {
   }
 };
 
-bool counts(const Cohesion& cohesion) {
-  return cohesion.is_significant && cohesion.correlation >= kLeastCorrelation;
-}
-
 // Each part of `units` is one member of its group, in each stratum.
 Cohesion cohesion_among(const Partition& groups, const Partition& units, const Partition& strata,
-                        std::span<const Appearance> appearances, double level) {
+                        std::span<const Appearance> appearances, double level,
+                        double least = kLeastCorrelation) {
   throw_if_stopped();
   const Partition parts = intersected(units, strata);
   const std::vector<Appearance> means = means_of(parts, appearances);
@@ -44,7 +41,7 @@ Cohesion cohesion_among(const Partition& groups, const Partition& units, const P
   for (std::uint32_t i = 0; i < parts.size(); ++i) {
     if (parts[i] == i) members.push_back({strata[i], groups[i], means[i]});
   }
-  return cohesion_of(members, level);
+  return cohesion_of(members, level, least);
 }
 
 // Without what each part of `factor` has in common.
@@ -78,7 +75,8 @@ class GroupFinder {
     for (const Confirmed& one : coarsest_of(standing)) {
       const Partition groups = united(found.groups, one.groups);
       if (!found.taken.empty() &&
-          !counts(cohesion_among(groups, found.groups, classes_, appearances_, kLevelOfGroups)))
+          !cohesion_among(groups, found.groups, classes_, appearances_, kLevelOfGroups)
+               .is_significant)
         continue;
       found.groups = groups;
       found.taken.push_back(one.evidence());
@@ -105,9 +103,9 @@ class GroupFinder {
   void confirm(std::vector<GroupCandidate>& candidates, const Partition& copies,
                std::span<const Appearance> appearances, double level, double least) {
     for (GroupCandidate& one : std::exchange(candidates, {})) {
-      if (confirmed_.size() == kMostConfirmed) return;
-      const Cohesion cohesion = cohesion_among(one.groups, copies, classes_, appearances, level);
-      if (!cohesion.is_significant || cohesion.correlation < least) {
+      const Cohesion cohesion =
+          cohesion_among(one.groups, copies, classes_, appearances, level, least);
+      if (!cohesion.is_significant) {
         candidates.push_back(std::move(one));
         continue;
       }
@@ -115,6 +113,8 @@ class GroupFinder {
       if (is_numbered_per_class(one.groups, cells)) one.groups = cells;
       confirmed_.push_back({std::move(one), std::move(cells), cohesion.correlation});
     }
+    while (confirmed_.size() > kMostConfirmed)
+      confirmed_.erase(std::ranges::min_element(confirmed_, {}, &Confirmed::correlation));
   }
 
   // Whether a/1 and b/1 are two specimens, and not one patient with images of both classes.
@@ -137,14 +137,15 @@ class GroupFinder {
   bool adds_to(const Confirmed& coarse, const Confirmed& fine) const {
     const Cohesion plain =
         cohesion_among(coarse.cells, fine.cells, classes_, appearances_, kLevelOfCoarser);
-    if (counts(plain)) return true;
-    // A few patients with two visits are too few for a test, and joining those costs little.
+    if (plain.is_significant) return true;
+    // Few patients with two slides each can pass no test, however alike those are.
     const bool differs_little = 3 * count_parts(coarse.cells) > 2 * count_parts(fine.cells);
-    if (differs_little && plain.correlation >= kClearCorrelation) return true;
+    if (plain.correlation >= (differs_little ? 1 : 2) * kClearCorrelation) return true;
     return std::ranges::any_of(confirmed_, [&](const Confirmed& factor) {
       return fine.is_finer_than(factor) && intersected(factor.cells, coarse.cells) == fine.cells &&
-             counts(cohesion_among(coarse.cells, fine.cells, classes_,
-                                   apart_from(factor.cells, appearances_), kLevelOfGroups));
+             cohesion_among(coarse.cells, fine.cells, classes_,
+                            apart_from(factor.cells, appearances_), kLevelOfGroups)
+                 .is_significant;
     });
   }
 

@@ -68,7 +68,7 @@ int times_grouped_by(const std::string& pattern, Study study) {
 TEST_CASE("patients are found wherever a path names them") {
   const std::string path =
       GENERATE("C/pP/H.png", "C/sob/tT/14-P/Mx/F.png", "C/H_caseP_2024-05-D.tif", "C/sPfH.png",
-               "C/D/H \u00e9P.png", "C/img_N.jpg");
+               "C/D/H \u00e9P.png", "C/img_N.jpg", "C/xP/H.png");
   INFO(path);
   CHECK(times_grouped_by("P", {path}) >= 8);
 }
@@ -106,7 +106,9 @@ TEST_CASE("if patients of one type are alike too, the types are taken and the pa
 
 TEST_CASE("a number in two classes is one patient only if its images are alike") {
   CHECK(times_grouped_by("Q", {.path = "C/Q/H.png", .patients_span_classes = true}) == 10);
-  CHECK(times_grouped_by("P", {"C/Q/H.png"}) >= 5);
+  CHECK(times_grouped_by("P", {"C/Q/H.png"}) >= 8);
+  CHECK(times_grouped_by(
+            "Q", {.path = "C/Q/H.png", .cell = "slide P", .patients_span_classes = true}) == 10);
 }
 
 TEST_CASE("counters, dates and folders do not join independent images") {

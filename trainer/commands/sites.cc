@@ -67,6 +67,9 @@ void add_site_labels(cli::Command& command, DataRequest& data) {
       .option("--groups", data.groups,
               "Table of images that belong together, with the columns source and group")
       .value_name("FILE");
+  command.flag(
+      "--independent", data.independent,
+      "Do not look for images of one specimen; only copies and stated groups stay together");
 }
 
 }  // namespace
