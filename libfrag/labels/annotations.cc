@@ -15,6 +15,13 @@ namespace {
 
 constexpr std::uint64_t kMaxBytes = std::uint64_t{1} << 30;
 
+// In any encoding, after blanks and a byte order mark.
+bool starts_like_xml(std::string_view start) {
+  using std::string_view_literals::operator""sv;
+  const std::size_t first = start.find_first_not_of(" \t\r\n\0\xef\xbb\xbf\xfe\xff"sv);
+  return first != std::string_view::npos && start[first] == '<';
+}
+
 void read_unpacked(std::string_view bytes, const std::string& name, OutlineList& list) {
   if (is_imagej_roi(bytes)) return read_imagej_outlines({{name, std::string(bytes)}}, list);
   if (bytes.starts_with("\xac\xed")) {
@@ -56,6 +63,10 @@ Annotations parse_annotations(std::string_view bytes, const std::string& name, D
 }
 
 Annotations read_annotations(const std::filesystem::path& path, Decoder decoder) {
+  if (const FileReader file(path); starts_like_xml(file.first(4096))) {
+    const std::string name = path.string();
+    require_xml_within_limit(file.size(), OutlineList(name, decoder));
+  }
   return parse_annotations(read_file(path, kMaxBytes), path.string(), decoder);
 }
 

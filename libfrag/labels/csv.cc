@@ -117,6 +117,10 @@ class Reading {
   }
 
   void add_field(std::string_view field) {
+    // An empty field takes one byte in the text, and 32 here.
+    constexpr std::size_t kMostFields = std::size_t{1} << 20;
+    if (used_ == kMostFields)
+      refuse_line(name_, line_, "the row has more than 2^20 fields; remove unused columns");
     if (used_ == fields_.size()) fields_.emplace_back();
     fields_[used_++].assign(plain_cell(field));
     lines_inside_ += std::count(field.begin(), field.end(), '\n');

@@ -4,6 +4,7 @@
 // through it. Private to libfrag/labels. Pure functions; thread-safe.
 #pragma once
 
+#include <cstdint>
 #include <string_view>
 #include <vector>
 
@@ -15,7 +16,9 @@ namespace frag {
 // GeoJSON and LabelMe, in UTF-8, nested at most kMostJsonDepth levels.
 void read_json_outlines(std::string_view text, OutlineList& list);
 
-// ASAP, Aperio ImageScope and LabelMe, in UTF-8, of at most 256 MiB.
+// Refuses more than 256 MiB.
+void require_xml_within_limit(std::uint64_t bytes, const OutlineList& list);
+// ASAP, Aperio ImageScope and LabelMe, in UTF-8, within that limit and that of xml_size.h.
 void read_xml_outlines(std::string_view text, OutlineList& list);
 
 bool is_imagej_roi(std::string_view bytes);

@@ -8,6 +8,7 @@
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
 #include "libfrag/labels/outline_readers.h"
+#include "libfrag/labels/xml_size.h"
 
 namespace frag {
 namespace {
@@ -160,9 +161,19 @@ void read_labelme_xml(const xml_node& root, OutlineList& list) {
 
 }  // namespace
 
+void require_xml_within_limit(std::uint64_t bytes, const OutlineList& list) {
+  constexpr std::uint64_t kMostBytes = std::uint64_t{256} << 20;
+  if (bytes > kMostBytes) list.refuse("more than 256 MiB of XML; simplify the outlines");
+}
+
 void read_xml_outlines(std::string_view text, OutlineList& list) {
-  constexpr std::size_t kMostBytes = std::size_t{256} << 20;
-  if (text.size() > kMostBytes) list.refuse("more than 256 MiB of XML; simplify the outlines");
+  require_xml_within_limit(text.size(), list);
+  XmlTreeSize tree;
+  tree.add(text);
+  if (tree.is_too_large()) {
+    list.refuse("its XML would need more than " + format_bytes(kMaxXmlTreeBytes) +
+                " of memory; simplify the outlines");
+  }
   pugi::xml_document document;
   const pugi::xml_parse_result parsed =
       document.load_buffer(text.data(), text.size(), pugi::parse_default, pugi::encoding_utf8);

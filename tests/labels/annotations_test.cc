@@ -195,3 +195,10 @@ TEST_CASE("every class can be the name of a folder") {
   CHECK_THAT(odd_reason(feature(area, R"({"classification": ".."})")),
              Catch::Contains("rename it"));
 }
+
+TEST_CASE("a file of XML is refused by its size, before it is read") {
+  const test::TempDir dir;
+  test::write_text(dir / "a.xml", "\xef\xbb\xbf <Annotations>");
+  std::filesystem::resize_file(dir / "a.xml", (std::uintmax_t{1} << 30) + 1);
+  CHECK_THROWS_WITH(read_annotations(dir / "a.xml"), Catch::Contains("256 MiB of XML"));
+}
