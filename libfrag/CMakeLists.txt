@@ -136,6 +136,7 @@ frag_library(labels
           labels/shown_outlines.cc labels/slices.cc labels/stored_mask.cc labels/table_cells.cc
           labels/table_columns.cc labels/table_file.cc labels/table_groups.cc labels/table_notes.cc
           labels/table_paths.cc labels/table_text.cc labels/xlsx.cc labels/xml_outlines.cc
+          labels/table_lines.cc labels/table_shapes.cc labels/table_specimens.cc
   USES dataset
   LIBRARIES PkgConfig::RE2 simdjson::simdjson frag_csv PkgConfig::LIBARCHIVE PkgConfig::LIBPNG
             PkgConfig::LIBTIFF pugixml::pugixml Iconv::Iconv)

@@ -23,6 +23,7 @@ struct LabelRow {
   std::int64_t line = 0;              // line number in the table
   bool says_no_group = false;         // the group's cell is not empty, but NA or similar
   std::vector<std::string> others{};  // cells of LabelTable::other_columns; empty: no value
+  std::string foreign_path{};         // as written, if it is absolute or has ".."
 };
 
 }  // namespace frag

@@ -15,10 +15,11 @@
 #include "libfrag/labels/csv.h"
 #include "libfrag/labels/table_cells.h"
 #include "libfrag/labels/table_columns.h"
-#include "libfrag/labels/table_file.h"
 #include "libfrag/labels/table_groups.h"
 #include "libfrag/labels/table_notes.h"
 #include "libfrag/labels/table_paths.h"
+#include "libfrag/labels/table_shapes.h"
+#include "libfrag/labels/table_specimens.h"
 #include "libfrag/recipe/label_rule.h"
 #include "libfrag/recipe/path_rule.h"
 
@@ -30,7 +31,7 @@ bool has_control(std::string_view text) {
                      [](char c) { return static_cast<unsigned char>(c) < 0x20 || c == 0x7f; });
 }
 
-// Receives header and rows from read_table().
+// Receives header and rows from read_shaped_table().
 class TableReader {
  public:
   TableReader(const std::string& name, const LabelRule& rule, const TableContext& context)
@@ -49,13 +50,12 @@ class TableReader {
     }
   }
 
-  int rate(std::span<const std::string> cells) const {
-    return TableColumns(cells, search_).rating();
-  }
+  const ColumnSearch& search() const { return search_; }
 
   void take(const CsvRow& row) {
     line_ = row.line;
     if (!columns_) return take_header(row);
+    columns_->require_results(row, name_);
     for (std::size_t i = 0; i < filled_.size(); ++i)
       filled_[i] = filled_[i] || !row.fields[i].empty();
     LabelRow label;
@@ -63,7 +63,7 @@ class TableReader {
     label.class_name = class_of(row);
     take_group(row, label);
     if (label.class_name.empty()) return take_unlabelled(row, std::move(label));
-    label.path = path_of(row);
+    take_path(row, label);
     const std::string problem = class_name_problem(label.class_name);
     if (!problem.empty())
       fail("the class " + in_quotes(printable(label.class_name)) + " of " + label.path + " " +
@@ -126,7 +126,7 @@ class TableReader {
   void take_unlabelled(const CsvRow& row, LabelRow label) {
     if (missing_class_.empty()) missing_class_ = tidy_cell(text(row, ColumnRole::class_name));
     try {
-      label.path = path_of(row);
+      take_path(row, label);
     } catch (const Error&) {
       label.path.clear();
     }
@@ -166,29 +166,15 @@ class TableReader {
     if (label.says_no_group) label.group.clear();
   }
 
-  // A normalized path inside the image folder: two spellings of one path give the same result.
-  std::string path_of(const CsvRow& row) const {
-    std::string path = text(row, ColumnRole::path);
-    std::replace(path.begin(), path.end(), '\\', '/');
-    if (path.empty()) fail("the path is empty");
-    if (has_control(path)) fail("the path has a control character");
-    const bool has_drive = path.size() > 2 && path.compare(1, 2, ":/") == 0;
-    if (path.front() == '/' || has_drive)
-      fail("the path " + in_quotes(path) + " is absolute; it must be relative to the image folder");
-    std::string clean;
-    std::size_t from = 0;
-    while (from <= path.size()) {
-      const std::size_t slash = std::min(path.find('/', from), path.size());
-      const std::string_view part(path.data() + from, slash - from);
-      if (part == "..") fail("the path " + in_quotes(path) + " leads out of the image folder");
-      if (!part.empty() && part != ".") {
-        if (!clean.empty()) clean += '/';
-        clean += part;
-      }
-      from = slash + 1;
-    }
-    if (clean.empty()) fail("the path " + in_quotes(path) + " names no file");
-    return as_on_disk(clean);
+  void take_path(const CsvRow& row, LabelRow& label) const {
+    const std::string& cell = text(row, ColumnRole::path);
+    if (cell.empty()) fail("the path is empty");
+    if (has_control(cell)) fail("the path has a control character");
+    set_path(label, cell);
+    if (label.path.empty()) fail("the path " + in_quotes(cell) + " names no file");
+    if (literal_ && !label.foreign_path.empty())
+      fail("the path " + in_quotes(cell) + " must be relative to the image folder, and within it");
+    label.path = as_on_disk(label.path);
   }
 
   std::string as_on_disk(const std::string& path) const {
@@ -314,24 +300,58 @@ std::string set_unlabelled_aside(LabelTable& table, const std::string& advice) {
          std::to_string(first) + advice;
 }
 
+bool names_a_file(const std::vector<LabelRow>& rows, std::span<const std::string> files) {
+  return std::ranges::any_of(
+      rows, [files](const LabelRow& row) { return std::ranges::binary_search(files, row.path); });
+}
+
+// For rows that name no files. `title` is that of their column, if it says so. Returns a note.
+std::string find_specimens(std::vector<LabelRow>& rows, const std::string& name,
+                           const std::string& title, const LabelRule& rule,
+                           const TableContext& context) {
+  for (const LabelRow& row : rows) {
+    if (row.foreign_path.empty() || row.class_name.empty()) continue;
+    refuse_line(name, row.line,
+                "no image in the folder fits the end of the path " + in_quotes(row.foreign_path) +
+                    ", and files outside it are not read; give the folder that has the images");
+  }
+  std::vector<std::string> images;
+  std::ranges::copy_if(context.files, std::back_inserter(images), [&](const std::string& file) {
+    return is_utf8(file) && context.is_image(file);
+  });
+  const auto stated = rule.columns.find("group");
+  const bool wants_none = stated != rule.columns.end() && stated->second.empty();
+  std::string note = expand_specimens(rows, name, images, !context.has_group_rule && !wants_none);
+  if (note.empty() && !title.empty()) {
+    throw Error(Errc::bad_input,
+                name + ": no column is named \"path\", and no name in the column " +
+                    in_quotes(one_line(title, 80)) +
+                    " is part of an image's path; choose a column with --columns path=NAME");
+  }
+  return note;
+}
+
 }  // namespace
 
 LabelTable parse_label_table(std::string_view bytes, const std::string& name, const LabelRule& rule,
                              const TableContext& context) {
   TableReader reader(name, rule, context);
-  const auto rate = [&reader](std::span<const std::string> cells) { return reader.rate(cells); };
+  const TableShape shape = read_shaped_table(bytes, name, reader.search(), rule.sheet,
+                                             [&reader](const CsvRow& row) { reader.take(row); });
   LabelTable table;
+  table.notes = shape.notes;
   std::vector<std::string>& notes = table.notes;
-  notes = read_table(bytes, name, {rate, rule.sheet},
-                     [&reader](const CsvRow& row) { reader.take(row); });
   table.rows = std::move(reader.rows);
   table.other_columns = std::move(reader.other_titles);
   table.guessed_group = reader.guessed_group();
   std::vector<std::string> on_groups = {reader.group_note()};
   const bool gives_groups = reader.has_groups() && !context.has_group_rule;
   if (context.decoder >= Decoder::v3) {
-    notes.push_back(complete_paths(table.rows, name, context.files, context.is_image));
+    if (shape.specimens.empty())
+      notes.push_back(complete_paths(table.rows, name, rule.file, context.files, context.is_image));
     if (gives_groups) on_groups.push_back(repeat_groups_downwards(table.rows));
+    if (!names_a_file(table.rows, context.files))
+      on_groups.push_back(find_specimens(table.rows, name, shape.specimens, rule, context));
   }
   std::erase(on_groups, "");
   table.about_groups = join(on_groups, "; ");

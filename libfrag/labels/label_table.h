@@ -6,10 +6,10 @@
 //   path,class,group,split,page,x,y,w,h,mpp
 //   2024/slide-07.png,gel,patient-3,train,,,,,,0.25
 //
-// path and class are required; table_columns.h finds the columns, and table_file.h reads the
-// file. Paths are relative to the image folder, with / or \ as separator. Pages count from 0. A
-// box is in pixels of the upright page; its four columns must all be present and filled, or all be
-// empty. mpp is micrometres per pixel. Pure functions.
+// path and class are required; table_columns.h finds the columns, table_shapes.h makes them from
+// others, and table_file.h reads the file. table_paths.h and table_specimens.h find the images that
+// a path means. Pages count from 0. A box is in pixels of the upright page; its four columns must
+// all be present and filled, or all be empty. mpp is micrometres per pixel. Pure functions.
 #pragma once
 
 #include <functional>
@@ -49,9 +49,9 @@ struct LabelTable {
 // (base/unicode.h). A path that means one of the context's files gets its spelling. Errc::bad_input
 // with `name` and the line for:
 //
-// - everything that read_table() refuses, a missing column, a class without a path, a path outside
-// the folder or with several meanings, an invalid split, and a number that is invalid or out of
-// range;
+// - everything that read_shaped_table() refuses, a missing column, a formula without a result, a
+// class without a path, a path with several meanings, absolute paths if no row fits an image, an
+// invalid split, and a number that is invalid or out of range;
 //
 // - the same path, page and box in two rows, a file listed both as a whole and by pages, and a file
 // with several groups and a row without one; the message names both lines.

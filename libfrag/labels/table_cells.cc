@@ -8,6 +8,8 @@
 
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
+#include "libfrag/image/formats/bio_formats.h"
+#include "libfrag/image/formats/formats.h"
 
 namespace frag {
 
@@ -38,12 +40,17 @@ bool is_missing_value(std::string_view cell) {
       {"",      "NA",     "na",      "N/A",     "n/a",    "N.A.",   "n.a.",    "<NA>",   "NaN",
        "nan",   "NAN",    "NULL",    "null",    "\\N",    "#N/A",   "#NA",     "#NV",    "#REF!",
        "#NUM!", "#NULL!", "#VALUE!", "#DIV/0!", "#NAME?", "#WERT!", "#BEZUG!", "#SPILL!"});
-  return std::find(kMissing.begin(), kMissing.end(), cell) != kMissing.end();
+  return cell == kFormulaWithoutResult ||
+         std::find(kMissing.begin(), kMissing.end(), cell) != kMissing.end();
 }
 
 std::string without_text_mark(const std::string& cell) {
   const bool is_marked = cell.size() > 1 && cell[0] == '\'' && is_missing_value(cell.substr(1));
   return is_marked ? cell.substr(1) : cell;
+}
+
+bool is_image_name(std::string_view cell) {
+  return looks_like_image(std::string(cell)) || vendor_format_of(cell) != nullptr;
 }
 
 std::optional<double> number_in_cell(std::string_view cell) {

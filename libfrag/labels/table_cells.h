@@ -9,6 +9,9 @@
 
 namespace frag {
 
+// Stands for a formula whose workbook does not store its result. It is a missing value.
+inline constexpr const char* kFormulaWithoutResult = "#FORMULA!";
+
 // `cell` as it looks: in normal form, without invisible characters and outer spaces, and with one
 // plain space for each run of spaces, no-break spaces, tabs and line ends.
 std::string tidy_cell(std::string_view cell);
@@ -21,6 +24,9 @@ bool is_missing_value(std::string_view cell);
 
 // "NA" for "'NA": an apostrophe before a missing value makes it a name. Other cells stay.
 std::string without_text_mark(const std::string& cell);
+
+// Whether the cell ends in the extension of an image.
+bool is_image_name(std::string_view cell);
 
 // A number with a decimal point or comma. nullopt also for "1,000", which has two meanings.
 std::optional<double> number_in_cell(std::string_view cell);

@@ -12,14 +12,6 @@
 namespace frag {
 namespace {
 
-// "Case ID" and "case_id" are "caseid".
-std::string column_key(const std::string& title) {
-  std::string key = without_case(tidy_cell(title));
-  std::erase_if(
-      key, [](char c) { return std::string_view(" _-.:#*'").find(c) != std::string_view::npos; });
-  return key;
-}
-
 std::vector<std::string> joined_titles(std::initializer_list<const char*> words,
                                        std::initializer_list<const char*> endings) {
   std::vector<std::string> titles;
@@ -37,7 +29,7 @@ const std::vector<std::string>& usual_titles(ColumnRole role) {
                     {"path", "filepath", "filename", "file", "name", "", "s", "id"});
   static const std::vector<std::string> kClasses =
       joined_titles({"class", "label", "category", "diagnosis", "dx", "target", "groundtruth",
-                     "klasse", "classe", "phenotype", "subtype", "grade", "condition"},
+                     "klasse", "classe", "phenotype", "subtype", "grade", "condition", "choice"},
                     {"name", "", "s", "es", "label", "id"});
   static const std::vector<std::string> kGroups = joined_titles(
       {"patient", "pat", "subject", "participant", "donor", "individual", "animal", "mouse", "rat",
@@ -53,6 +45,13 @@ const std::vector<std::string>& usual_titles(ColumnRole role) {
 }
 
 }  // namespace
+
+std::string column_key(const std::string& title) {
+  std::string key = without_case(tidy_cell(title));
+  std::erase_if(
+      key, [](char c) { return std::string_view(" _-.:#*'").find(c) != std::string_view::npos; });
+  return key;
+}
 
 TableColumns::TableColumns(std::span<const std::string> header, const ColumnSearch& search)
     : titles_(header.begin(), header.end()), not_groups_(search.not_groups) {
@@ -114,6 +113,17 @@ const std::string& TableColumns::cell(const CsvRow& row, ColumnRole role) const 
   static const std::string kNothing;
   const auto at = index_of(role);
   return at ? row.fields[*at] : kNothing;
+}
+
+void TableColumns::require_results(const CsvRow& row, const std::string& name) const {
+  if (cell(row, ColumnRole::path).empty()) return;  // a total
+  for (const std::optional<std::size_t>& at : at_) {
+    if (!at || row.fields[*at] != kFormulaWithoutResult) continue;
+    refuse_line(name, row.line,
+                "the column " + in_quotes(one_line(titles_[*at], 80)) +
+                    " has a formula without a stored result; recalculate and save the workbook in "
+                    "Excel or LibreOffice, or write values in place of formulas");
+  }
 }
 
 bool TableColumns::is_used(std::size_t index) const {

@@ -42,6 +42,8 @@ class TableColumns {
   }
   // Empty if no column has this role.
   const std::string& cell(const CsvRow& row, ColumnRole role) const;
+  // Errc::bad_input with `name` if a column with a role has kFormulaWithoutResult in this row.
+  void require_results(const CsvRow& row, const std::string& name) const;
   // Whether the column was found under another name than its role's, without being asked for.
   bool is_guessed(ColumnRole role) const { return guessed_.at(static_cast<std::size_t>(role)); }
   // Also true of ColumnSearch::not_groups, so that no role and no advice takes them.
@@ -60,6 +62,9 @@ class TableColumns {
   int rating_ = 0;
   std::string problem_;
 };
+
+// "Case ID" and "case_id" are "caseid".
+std::string column_key(const std::string& title);
 
 // Whether a column with this title usually names patients, animals or specimens.
 bool is_title_of_groups(const std::string& title);

@@ -7,6 +7,7 @@
 #include "libfrag/base/error.h"
 #include "libfrag/base/text.h"
 #include "libfrag/labels/table_cells.h"
+#include "libfrag/labels/table_lines.h"
 #include "libfrag/labels/table_text.h"
 #include "libfrag/labels/xlsx.h"
 
@@ -14,6 +15,8 @@ namespace frag {
 namespace {
 
 using TakeTableRow = std::function<void(const CsvRow&)>;
+
+constexpr std::string_view kTableSeparators = ",;\t|";
 
 bool is_filled_cell(const std::string& cell) {
   return !cell.empty() && !tidy_cell(cell).empty();
@@ -23,7 +26,27 @@ bool is_filled_cell(const std::string& cell) {
 using HeaderRank = std::pair<int, std::ptrdiff_t>;
 HeaderRank header_rank(std::span<const std::string> cells, const TableSearch& search) {
   const int rating = search.rate(cells);
-  return {rating, rating > 0 ? 0 : std::count_if(cells.begin(), cells.end(), is_filled_cell)};
+  if (rating < kCompleteHeader && std::ranges::any_of(cells, is_image_name)) return {};
+  const std::ptrdiff_t filled = std::ranges::count_if(cells, is_filled_cell);
+  if (rating > 0 || filled == 0) return {rating, 0};
+  // pandas and R give the first column no title.
+  return {0, filled + (cells.front().empty() ? 1 : 0)};
+}
+
+// The titles for a table that begins with the row `first`; none if that may be a header.
+std::vector<std::string> titles_in_place_of_header(std::span<const std::string> first) {
+  const bool is_pair = first.size() >= 2 && std::ranges::none_of(first.subspan(2), is_filled_cell);
+  const auto image = std::ranges::find_if(first, is_image_name);
+  if (image == first.end() || first.size() < 2) return {};
+  std::vector<std::string> titles;
+  for (std::size_t number = 1; number <= first.size(); ++number)
+    titles.push_back(is_pair && number <= 2 ? "class" : "column" + std::to_string(number));
+  titles[static_cast<std::size_t>(image - first.begin())] = "path";
+  return titles;
+}
+
+std::string note_on_given_titles(const std::vector<std::string>& titles) {
+  return "there is no header, so the columns are taken for " + one_line(join(titles, ", "), 200);
 }
 
 // Gives the rows the width of the first, and drops empty rows and repetitions of the header.
@@ -69,14 +92,9 @@ class EvenRows {
   std::size_t named_ = 0;  // columns up to the last with a name
 };
 
-std::string_view after_first_line(std::string_view text) {
-  const std::size_t end = std::min(text.find_first_of("\r\n"), text.size());
-  return text.substr(std::min(text.size(), end + (text.substr(end, 2) == "\r\n" ? 2 : 1)));
-}
-
 // The text from its header on.
 CsvText find_csv_header(std::string_view text, const TableSearch& search) {
-  std::string separators = ",;\t|";
+  std::string separators(kTableSeparators);
   if (text.starts_with("sep=") && text.size() > 4 && text[4] > 0) separators.insert(0, 1, text[4]);
   CsvText best{text, ',', 1};
   HeaderRank best_rank;
@@ -88,10 +106,49 @@ CsvText find_csv_header(std::string_view text, const TableSearch& search) {
       best = from_here;
       best_rank = rank;
     }
-    text = after_first_line(text);
+    take_first_line(text);
   }
   if (best_rank == HeaderRank()) best.text = {};
   return best;
+}
+
+// Returns the titles that it gave; none, and reads nothing, if the first row may be a header.
+std::vector<std::string> read_without_header(std::string_view text, const std::string& name,
+                                             EvenRows& rows) {
+  std::string_view start = trimmed(text);
+  for (const char separator : kTableSeparators) {
+    std::vector<std::string> titles = titles_in_place_of_header(first_csv_row({start, separator}));
+    if (titles.empty()) continue;
+    rows.add({1, titles});
+    read_csv_rows({text, separator}, name, [&rows](const CsvRow& row) { rows.add(row); });
+    return titles;
+  }
+  std::vector<std::string> titles =
+      titles_in_place_of_header(cells_of_list_line(take_first_line(start)));
+  if (titles.empty()) return titles;
+  rows.add({1, titles});
+  for (std::int64_t line = 1; !text.empty(); ++line)
+    rows.add({line, cells_of_list_line(take_first_line(text))});
+  return titles;
+}
+
+// Returns a note, or "".
+std::string read_text_rows(std::string_view text, const std::string& name,
+                           const TableSearch& search, const TakeTableRow& take) {
+  EvenRows rows(name, take);
+  const TakeTableRow add = [&rows](const CsvRow& row) { rows.add(row); };
+  const CsvText table = find_csv_header(text, search);
+  const bool has_header = search.rate(first_csv_row(table)) >= kCompleteHeader;
+  if (!has_header && starts_like_json_lines(text)) {
+    read_json_lines(text, name, add);
+    return {};
+  }
+  if (!has_header && search.may_lack_header) {
+    const std::vector<std::string> titles = read_without_header(text, name, rows);
+    if (!titles.empty()) return note_on_given_titles(titles);
+  }
+  read_csv_rows(table, name, add);
+  return {};
 }
 
 std::vector<std::string> read_text_table(std::string_view text, const std::string& name,
@@ -101,11 +158,7 @@ std::vector<std::string> read_text_table(std::string_view text, const std::strin
   const auto recoded = recode_table(text, name);
   if (recoded) text = recoded->text;
   if (text.starts_with("\xef\xbb\xbf")) text.remove_prefix(3);
-  const CsvText table = find_csv_header(text, search);
-  EvenRows rows(name, take);
-  read_csv_rows(table, name, [&rows](const CsvRow& row) { rows.add(row); });
-  if (!recoded || recoded->note.empty()) return {};
-  return {recoded->note};
+  return {recoded ? recoded->note : "", read_text_rows(text, name, search, take)};
 }
 
 struct SheetTable {
@@ -137,6 +190,16 @@ std::vector<SheetTable> find_sheet_tables(std::vector<Sheet>& sheets, const std:
   refuse_line(name, 1, "there is no header row; the sheet is empty or hidden");
 }
 
+// Puts a header above a sheet that has none. Returns a note on this, or "".
+std::string add_missing_header(SheetTable& table) {
+  std::vector<SheetRow>& rows = table.sheet->rows;
+  const std::vector<std::string> titles = titles_in_place_of_header(rows.front().cells);
+  if (table.is_complete() || titles.empty()) return {};
+  rows.insert(rows.begin(), {1, titles});
+  table.header = 0;
+  return note_on_given_titles(titles);
+}
+
 void take_sheet_rows(const SheetTable& table, const std::string& name, const TakeTableRow& take) {
   const auto rows = std::span(table.sheet->rows).subspan(table.header);
   std::size_t width = 0;
@@ -157,18 +220,19 @@ void take_sheet_rows(const SheetTable& table, const std::string& name, const Tak
 std::vector<std::string> read_sheet_table(std::string_view bytes, const std::string& name,
                                           const TableSearch& search, const TakeTableRow& take) {
   std::vector<Sheet> sheets = read_workbook(bytes, name);
-  const std::vector<SheetTable> tables = find_sheet_tables(sheets, name, search);
+  std::vector<SheetTable> tables = find_sheet_tables(sheets, name, search);
   const auto chosen = std::max_element(
       tables.begin(), tables.end(),
       [](const SheetTable& a, const SheetTable& b) { return !a.is_complete() && a.rank < b.rank; });
+  const std::string on_header = search.may_lack_header ? add_missing_header(*chosen) : "";
   take_sheet_rows(*chosen, name, take);
   std::vector<std::string> others;
   for (const SheetTable& table : tables) {
     if (table.sheet != chosen->sheet) others.push_back(in_quotes(table.sheet->name));
   }
-  if (others.empty()) return {};
-  return {"only the sheet " + in_quotes(chosen->sheet->name) + " is read, not " +
-          join(others, ", ") + "; labels.sheet in a recipe chooses another"};
+  if (others.empty()) return {on_header};
+  return {on_header, "only the sheet " + in_quotes(chosen->sheet->name) + " is read, not " +
+                         join(others, ", ") + "; labels.sheet in a recipe chooses another"};
 }
 
 }  // namespace
@@ -188,6 +252,7 @@ std::vector<std::string> read_table(std::string_view bytes, const std::string& n
   };
   const auto read = bytes.starts_with("PK\x03\x04") ? read_sheet_table : read_text_table;
   std::vector<std::string> notes = read(bytes, name, search, watch);
+  std::erase(notes, "");
   if (header_line > 1)
     notes.push_back("line " + std::to_string(header_line) +
                     " is the header; those above it are skipped");

@@ -65,7 +65,7 @@ std::string note_on_placeholders(const ClassCells& classes) {
   return {};
 }
 
-std::string note_on_measurements(const ClassCells& classes, std::size_t rows) {
+std::string note_on_numbers(const ClassCells& classes, std::size_t rows) {
   constexpr std::size_t kFewClasses = 4;
   constexpr std::size_t kManyFractions = 10;
   std::size_t numbers = 0;
@@ -76,9 +76,14 @@ std::string note_on_measurements(const ClassCells& classes, std::size_t rows) {
     if (!parse_integer(name)) ++fractions;
   }
   const bool rarely_repeated = numbers > kFewClasses && 2 * numbers > rows;
-  if (!rarely_repeated && fractions <= kManyFractions) return {};
-  return "the classes look like measurements: " + count_of(numbers, "different number") + " in " +
-         count_of(rows, "row") + "; each is its own class, so replace them by a few ranges";
+  if (rarely_repeated || fractions > kManyFractions) {
+    return "the classes look like measurements: " + count_of(numbers, "different number") + " in " +
+           count_of(rows, "row") + "; each is its own class, so replace them by a few ranges";
+  }
+  // Two classes have no order to lose.
+  if (numbers < classes.size() || numbers <= 2) return {};
+  return "the classes are numbers, but their order is not used: a neighbouring class counts as "
+         "just as wrong as a distant one";
 }
 
 std::string note_on_class_lists(const ClassCells& classes) {
@@ -153,7 +158,7 @@ std::vector<std::string> notes_on_columns(std::span<const std::string> header,
 std::vector<std::string> notes_on_class_cells(const std::vector<LabelRow>& rows) {
   ClassCells classes;
   for (const LabelRow& row : rows) classes.insert(row.class_name);
-  return {note_on_placeholders(classes), note_on_measurements(classes, rows.size()),
+  return {note_on_placeholders(classes), note_on_numbers(classes, rows.size()),
           note_on_class_lists(classes), note_on_spellings(classes)};
 }
 

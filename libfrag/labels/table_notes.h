@@ -20,7 +20,7 @@ std::vector<std::string> notes_on_columns(std::span<const std::string> header,
                                           const TableColumns& columns,
                                           const std::vector<bool>& filled);
 
-// Names classes that look like missing values, measurements, lists, or spellings of one another.
+// Names classes that look like missing values, numbers, lists, or spellings of one another.
 std::vector<std::string> notes_on_class_cells(const std::vector<LabelRow>& rows);
 
 }  // namespace frag

@@ -304,8 +304,8 @@ void set_key(LabelRule& rule, const std::string& key, const Json& value) {
 }
 
 bool is_table_name(std::string_view name) {
-  static const std::set<std::string> kEndings = {".txt", ".tab",  ".xlsx", ".xlsm",
-                                                 ".xls", ".xlsb", ".ods",  ".numbers"};
+  static const std::set<std::string> kEndings = {".txt",  ".tab", ".xlsx",    ".xlsm",  ".xls",
+                                                 ".xlsb", ".ods", ".numbers", ".jsonl", ".ndjson"};
   const std::string ending = lower_extension(name);
   return ending == ".csv" || ending == ".tsv" ||
          (kEndings.contains(ending) && name.find('{') == std::string_view::npos);

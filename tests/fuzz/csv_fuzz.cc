@@ -2,13 +2,16 @@
 //
 // A label table, as text or as a workbook. Its rows must be sorted and distinct, and their paths
 // must stay in the image folder.
+#include <string>
 #include <tuple>
+#include <vector>
 
 #include "libfrag/labels/label_table.h"
 #include "tests/fuzz/fuzz.h"
 
 FRAG_FUZZ(bytes) {
-  const auto rows = frag::parse_label_table(bytes, "labels.csv").rows;
+  static const std::vector<std::string> kFiles = {"7/1.png", "P1/a.png", "P1/b.png", "a.png"};
+  const auto rows = frag::parse_label_table(bytes, "labels.csv", {}, {.files = kFiles}).rows;
   for (std::size_t i = 0; i < rows.size(); ++i) {
     const std::string path = "/" + rows[i].path + "/";
     if (path.find("/../") != std::string::npos || path.find("//") != std::string::npos)

@@ -41,6 +41,19 @@ LabelTable table_with_classes(const std::string& cells, const LabelRule& rule = 
   return parse_label_table(csv, "l.csv", rule);
 }
 
+// The summary of a table in a folder with the images `names`, which are sorted.
+std::string read_among(const std::string& names, const std::string& text,
+                       const LabelRule& rule = {}) {
+  const std::vector<std::string> files = split_text(names, ' ');
+  return summary_of(parse_label_table(text, "l.csv", rule, {.files = files}));
+}
+
+LabelRule rule_with_columns(const std::string& columns) {
+  LabelRule rule;
+  set_key(rule, "columns", columns);
+  return rule;
+}
+
 }  // namespace
 
 TEST_CASE("columns may be in any order and case, others are ignored, and rows are sorted") {
@@ -89,12 +102,8 @@ TEST_CASE("a table written by Windows is understood") {
 
 TEST_CASE("a path that leads out of the image folder is refused") {
   const std::string head = "path,class\n";
-  CHECK(table_error(head + "../a.png,x\n") ==
-        "l.csv:2: the path \"../a.png\" leads out of the image folder");
-  CHECK(table_error(head + "a/../../b.png,x\n").find("leads out") != std::string::npos);
-  CHECK(table_error(head + "/etc/a.png,x\n").find("is absolute") != std::string::npos);
-  CHECK(table_error(head + "C:\\a.png,x\n").find("is absolute") != std::string::npos);
-  CHECK(table_error(head + "..\\a.png,x\n").find("leads out") != std::string::npos);
+  for (const char* path : {"../a.png", "a/../../b.png", "/etc/a.png", "C:\\a.png", "..\\a.png"})
+    CHECK_THAT(table_error(head + path + ",x\n"), Catch::StartsWith("l.csv:2: no image in the"));
   CHECK(table_error(head + "./,x\n").find("names no file") != std::string::npos);
   CHECK(table_error(head + ",x\n").find("the path is empty") != std::string::npos);
   CHECK(table_error(head + "\"a\nb.png\",x\n").find("control character") != std::string::npos);
@@ -260,4 +269,92 @@ TEST_CASE("an apostrophe makes NA and similar cells a class") {
   LabelRule rule;
   rule.classes = {"NA", "EU"};
   CHECK(summary_of(table_with_classes("'NA NA EU", rule)) == "0 NA |1 NA |2 EU ");
+}
+
+TEST_CASE("a path from another folder or machine means the image that fits its end") {
+  const std::string path =
+      GENERATE(as<std::string>{}, "/home/in/d/e/a.png", "in/d/e/a.png", "e/a.png", "../d/e/a.png",
+               "D:\\study\\raw\\A.PNG", "s3://bucket/e/a.png", "/data/upload/1/0a1b2c3d-a.png");
+  CHECK(read_among("d/e/a.png d/e/b.png", "path,class\n" + path + ",x\n") == "d/e/a.png x ");
+}
+
+TEST_CASE("the row of a missing image does not get its namesake") {
+  CHECK(read_among("p/1.png q/2.png", "path,class\n/d/p/1.png,x\n/d/p/2.png,y\n") ==
+        "d/p/2.png y |p/1.png x ");
+  CHECK(read_among("1.png 2.png", "path,class\n1.png,x\nq/2.png,y\n") == "1.png x |q/2.png y ");
+  CHECK(read_among("train/1.png", "path,class\ntest/1.png,x\n") == "test/1.png x ");
+  CHECK_THROWS_WITH(read_among("1.png", "path,class\np/1.png,x\nq/1.png,y\n"),
+                    Catch::Contains("both end like 1.png"));
+  CHECK_THROWS_WITH(read_among("p/1.png q/1.png", "path,class\n/r/1.png,x\n"),
+                    Catch::Contains("can mean p/1.png or q/1.png"));
+}
+
+TEST_CASE("paths may count from the folder of the table") {
+  LabelRule rule;
+  rule.file = "train/l.csv";
+  CHECK(read_among("test/1.png train/1.png", "path,class\n1.png,x\n", rule) == "train/1.png x ");
+}
+
+TEST_CASE("tables of other shapes give the same rows, with a note") {
+  const std::string text =
+      GENERATE(as<std::string>{}, "filename, cat, mouse\na 1.png, 1, 0\nb.png, 0, 1\n",
+               ",cat,mouse,dog\na 1.png,True,,0\nb.png,False,1e+00,0\n",
+               "a 1.png cat\r\n\r\nb.png  mouse\r\n", "cat;a 1.png;\nmouse;b.png;\n",
+               ",label\na 1,cat\nb,mouse\n", ",Foto,class\n0,a 1.png,cat\n1,b.png,mouse\n",
+               R"({"file_name": "a 1.png", "label": "cat"})"
+               "\n"
+               R"({"label": ["mouse"], "more": {"a": null}, "file_name": "b.png"})");
+  const std::vector<std::string> files = {"a 1.png", "b.png"};
+  const LabelTable table = parse_label_table(text, "l.csv", {}, {.files = files});
+  CHECK(summary_of(table) == "a 1.png cat |b.png mouse ");
+  CHECK_FALSE(table.notes.empty());
+}
+
+TEST_CASE("a shape with several meanings is refused until a column is chosen") {
+  const std::string marks = "path,a,b\n1.png,1,1\n";
+  CHECK_THAT(table_error(marks),
+             Catch::Contains("l.csv:2: the columns \"a\", \"b\" each have a 1"));
+  CHECK(read_among("1.png", marks, rule_with_columns("class=b")) == "1.png 1 ");
+  CHECK_THAT(table_error("path,a,b\n1,1,0\n2,0,1\n3,0,l\n"),
+             Catch::StartsWith("l.csv:4: the column \"b\" has \"l\" in place of 0 or 1"));
+  const std::string list = "1.png,P1,x\n";
+  CHECK_THAT(table_error(list), Catch::Contains("the columns are path, column2, column3"));
+  CHECK(read_among("1.png", list, rule_with_columns("class=column3,group=column2")) ==
+        "1.png x P1");
+  CHECK_THAT(table_error(",label\n0,a\n1,b\n"), Catch::Contains("named \"path\""));
+  CHECK_THAT(table_error("path,dark,torn\na,0,0\nb,0,1\n"), Catch::Contains("named \"class\""));
+  CHECK_THAT(table_error("{\"path\": 1}\n[]\n"), Catch::StartsWith("l.csv:2: the line is no"));
+}
+
+TEST_CASE("corners give boxes if an image has several, or on request") {
+  const std::string one = "file,class,xmin,ymin,xmax,ymax\na.png,a,10.5,20,40.2,60\n";
+  const Box box{10, 20, 31, 40};
+  CHECK(rows_of(one + "a.png,b,50,50,90,90\n")[0].box == box);
+  CHECK_FALSE(rows_of(one)[0].box);
+  CHECK(has_note(parse_label_table(one, "l.csv"), "--columns x=\"xmin\""));
+  CHECK(parse_label_table(one, "l.csv", rule_with_columns("x=xmin")).rows[0].box == box);
+  CHECK_THAT(table_error(one + "a.png,b,0.1,0.1,0.5,0.5\n"), Catch::Contains("in pixels"));
+}
+
+TEST_CASE("the row of a patient stands for all images with that name in their path") {
+  const std::string title = GENERATE(as<std::string>{}, "patient", "sample_id");
+  const std::string head = title + ",diagnosis\n";
+  CHECK(read_among("P1-b_1.png P1/1.png P12/1.png he_p1_2.png", head + "P1,a\nP1-b,b\n") ==
+        "P1-b_1.png b P1-b|P1/1.png a P1|he_p1_2.png a P1");
+  CHECK(read_among("p01_2.png p02_1.png p03_1.png", head + "1,a\n2,b\n") ==
+        "p01_2.png a 1|p02_1.png b 2");
+  CHECK(read_among("P1/1.png", head + "P1,a\n", rule_with_columns("group=")) == "P1/1.png a ");
+  CHECK_THROWS_WITH(read_among("P1/P2_a.png", head + "P1,a\nP2,b\n"),
+                    Catch::Contains("lines 2 and 3 both fit"));
+  CHECK_THROWS_WITH(read_among("day1/1/a.png day1/2/a.png", head + "1,a\n2,b\n"),
+                    Catch::Contains("unclear which number"));
+}
+
+TEST_CASE("patients that no path names are refused") {
+  CHECK_THROWS_WITH(read_among("a.png", "patient,class\nP1,a\n"), Catch::Contains("path=NAME"));
+}
+
+TEST_CASE("classes that are all numbers get a note on their order") {
+  CHECK(has_note(table_with_classes("1 2 3 1"), "their order is not used"));
+  CHECK(table_with_classes("0 1 0").notes.empty());
 }
