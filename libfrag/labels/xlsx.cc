@@ -9,6 +9,7 @@
 #include <array>
 #include <charconv>
 #include <filesystem>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -18,6 +19,8 @@
 #include "libfrag/base/error.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
+#include "libfrag/labels/table_cells.h"
+#include "libfrag/labels/xml_size.h"
 
 namespace frag {
 namespace {
@@ -55,6 +58,18 @@ std::string xlsx_number(const std::string& stored) {
           std::to_chars(first, first + digits.size(), *value, std::chars_format::general, 15).ptr};
 }
 
+bool has_formula(pugi::xml_node cell) {
+  return !xlsx_child(cell, "f").empty();
+}
+
+// XlsxWriter computes nothing and stores 0.
+bool all_formulas_give_zero(pugi::xml_node data) {
+  const auto gives_more = [](pugi::xml_node cell) {
+    return has_formula(cell) && std::string_view(xlsx_child(cell, "v").text().get()) != "0";
+  };
+  return data.find_node(gives_more).empty();
+}
+
 struct XlsxPlace {
   std::size_t column = 0;  // from 0
   std::int64_t line = 0;
@@ -74,7 +89,12 @@ std::optional<XlsxPlace> xlsx_place(std::string_view text) {
 class WorkbookReader {
  public:
   WorkbookReader(std::string_view bytes, std::string name) : name_(std::move(name)) {
-    unpack(bytes);
+    require_within_limits(bytes);
+    unpack(bytes, [this](const std::string& part) -> TakeBlock {
+      std::string& text = parts_[part];
+      text.clear();
+      return [&text](std::string_view block) { text += block; };
+    });
   }
 
   std::vector<Sheet> sheets() {
@@ -85,6 +105,8 @@ class WorkbookReader {
       if (link.type.ends_with("/worksheet")) sheet_parts[link.id] = link.part;
     }
     const pugi::xml_document xml = parse(book.string());
+    asks_to_recalculate_ =
+        xlsx_child(xml.document_element(), "calcPr").attribute("fullCalcOnLoad").as_bool();
     std::vector<Sheet> sheets;
     for (const pugi::xml_node tab : xlsx_child(xml.document_element(), "sheets").children()) {
       const auto id = tab.find_attribute(
@@ -100,6 +122,8 @@ class WorkbookReader {
   }
 
  private:
+  using TakeBlock = std::function<void(std::string_view)>;
+
   struct Link {
     std::string id, type, part;
   };
@@ -114,7 +138,24 @@ class WorkbookReader {
     fail("the workbook has more than " + limit);
   }
 
-  void unpack(std::string_view bytes) {
+  // Unpacks without keeping anything, because the sizes that a ZIP file states may be wrong.
+  void require_within_limits(std::string_view bytes) const {
+    std::size_t unpacked = 0;
+    unpack(bytes, [&](const std::string&) -> TakeBlock {
+      return [this, &unpacked, tree = XmlTreeSize()](std::string_view block) mutable {
+        unpacked += block.size();
+        tree.add(block);
+        if (unpacked > kMaxWorkbookBytes) too_large(format_bytes(kMaxWorkbookBytes) + " of XML");
+        if (tree.is_too_large())
+          fail("the workbook would need more than " + format_bytes(kMaxXmlTreeBytes) +
+               " of memory");
+      };
+    });
+  }
+
+  // `open` gets the name of each part with XML, and returns what takes its text.
+  void unpack(std::string_view bytes,
+              const std::function<TakeBlock(const std::string&)>& open) const {
     const std::unique_ptr<archive, decltype(&archive_read_free)> zip(archive_read_new(),
                                                                      &archive_read_free);
     archive_read_support_format_zip(zip.get());
@@ -125,20 +166,16 @@ class WorkbookReader {
       if (status < ARCHIVE_WARN) unpacking_failed(zip.get());
       const char* const path = archive_entry_pathname(entry);
       const std::string part = without_case(path != nullptr ? path : "");
-      if (part.ends_with(".xml") || part.ends_with(".rels")) parts_[part] = unpack_part(zip.get());
+      if (part.ends_with(".xml") || part.ends_with(".rels")) unpack_part(zip.get(), open(part));
     }
   }
 
-  std::string unpack_part(archive* zip) {
-    std::string text;
+  void unpack_part(archive* zip, const TakeBlock& take) const {
     std::array<char, 16384> block{};
     while (const la_ssize_t read = archive_read_data(zip, block.data(), block.size())) {
       if (read < 0) unpacking_failed(zip);
-      text.append(block.data(), static_cast<std::size_t>(read));
-      unpacked_ += static_cast<std::size_t>(read);
-      if (unpacked_ > kMaxWorkbookBytes) too_large(format_bytes(kMaxWorkbookBytes) + " of XML");
+      take({block.data(), static_cast<std::size_t>(read)});
     }
-    return text;
   }
 
   [[noreturn]] void unpacking_failed(archive* zip) const {
@@ -151,9 +188,9 @@ class WorkbookReader {
     const auto found = parts_.extract(without_case(part));
     if (found.empty()) damaged(part + " is missing");
     pugi::xml_document xml;
-    const pugi::xml_parse_result result =
-        xml.load_buffer(found.mapped().data(), found.mapped().size(),
-                        pugi::parse_default | pugi::parse_ws_pcdata_single);
+    const pugi::xml_parse_result result = xml.load_buffer(
+        found.mapped().data(), found.mapped().size(),
+        pugi::parse_default | pugi::parse_ws_pcdata_single | pugi::parse_embed_pcdata);
     if (!result) damaged(part + ": " + result.description());
     return xml;
   }
@@ -194,6 +231,9 @@ class WorkbookReader {
     const std::string_view type = cell.attribute("t").as_string("n");
     if (type == "inlineStr") return xlsx_text(xlsx_child(cell, "is"));
     std::string stored = xlsx_child(cell, "v").text().get();
+    // A formula may also give an empty text.
+    const bool has_result = !stored.empty() || (type == "str" && !xlsx_child(cell, "v").empty());
+    if ((!has_result || has_placeholders_) && has_formula(cell)) return kFormulaWithoutResult;
     if (stored.empty()) return stored;
     if (type == "n") return xlsx_number(stored);
     if (type == "b") return stored == "0" ? "FALSE" : "TRUE";
@@ -230,7 +270,9 @@ class WorkbookReader {
     const pugi::xml_document xml = parse(part);
     std::vector<SheetRow> rows;
     std::int64_t line = 0;
-    for (const pugi::xml_node node : xlsx_child(xml.document_element(), "sheetData").children()) {
+    const pugi::xml_node data = xlsx_child(xml.document_element(), "sheetData");
+    has_placeholders_ = asks_to_recalculate_ && all_formulas_give_zero(data);
+    for (const pugi::xml_node node : data.children()) {
       if (!has_xlsx_name(node.name(), "row")) continue;
       line = std::max<std::int64_t>(line + 1, node.attribute("r").as_int());
       if (SheetRow row = read_row(node, line); !row.cells.empty()) rows.push_back(std::move(row));
@@ -256,7 +298,8 @@ class WorkbookReader {
   std::string name_;
   std::map<std::string, std::string> parts_;  // by name, without letter case
   std::vector<std::string> strings_;
-  std::size_t unpacked_ = 0;
+  bool asks_to_recalculate_ = false;
+  bool has_placeholders_ = false;  // the current sheet, in place of the results of formulas
   std::size_t cells_ = 0;
   std::size_t text_ = 0;
 };

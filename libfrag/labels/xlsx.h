@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // The cells of an Excel workbook (Office Open XML), unpacked by libarchive and parsed by pugixml.
-// A formula gives its stored result, a number has at most 15 digits and ignores its display format,
-// and merged cells repeat their value downwards. Nothing here is recursive, so the depth of the XML
-// needs no limit. Pure functions.
+// A formula gives its stored result or kFormulaWithoutResult, a number has at most 15 digits and
+// ignores its display format, and merged cells repeat their value downwards. Nothing here is
+// recursive, so the depth of the XML needs no limit. Pure functions.
 #pragma once
 
 #include <cstddef>
@@ -15,7 +15,7 @@
 namespace frag {
 
 // Limits for a whole workbook: of its unpacked XML and of its cells' text, of its cells including
-// the empty ones left of a filled one, and of its sheets.
+// the empty ones left of a filled one, and of its sheets. xml_size.h limits each sheet.
 inline constexpr std::size_t kMaxWorkbookBytes = std::size_t{1} << 28;
 inline constexpr std::size_t kMaxWorkbookCells = std::size_t{1} << 24;
 inline constexpr std::size_t kMaxWorkbookSheets = 1024;

@@ -8,7 +8,9 @@
 #include <map>
 
 #include "libfrag/base/text.h"
+#include "libfrag/labels/label_table.h"
 #include "libfrag/labels/table_columns.h"
+#include "libfrag/labels/table_shapes.h"
 
 using namespace frag;
 
@@ -60,7 +62,7 @@ std::string workbook_with(const std::string& rows, const std::string& merged = "
         "Target='/xl/2.xml'/><R Id='c' Type='/sharedStrings' Target='s.xml'/></R>"},
        {"xl/workbook.xml",
         "<x:w><x:sheets><x:sheet name='Notes' r:id='a'/><x:sheet name='Data' r:id='b'/>"
-        "</x:sheets></x:w>"},
+        "</x:sheets><x:calcPr fullCalcOnLoad='1'/></x:w>"},
        {"xl/s.xml",
         "<sst><si><t>path</t></si><si><r><t>cl</t></r><r><t>ass</t></r><rPh><t>x</t></rPh></si>"
         "</sst>"},
@@ -123,4 +125,32 @@ TEST_CASE("workbooks that cannot be read are refused with the cause") {
   std::string rows = "<row><c r='XFD3'><v>1</v></c></row>";
   for (int i = 0; i < 2000; ++i) rows += "<row><c><v>1</v></c></row>";
   CHECK_THROWS_WITH(read_saved(workbook_with(rows)), Catch::Contains("16,777,216 cells"));
+}
+
+TEST_CASE("a formula without a stored result is refused if its column is used") {
+  const std::string formula = GENERATE(as<std::string>{}, "<c><f>X</f><v/></c>",
+                                       "<c t='str'><f>X</f></c>", "<c><f>X</f><v>0</v></c>");
+  const std::string value = "<c><v>1</v></c>";
+  const auto read = [&value](const std::string& cells) {
+    return parse_label_table(workbook_with("<row>" + value + cells + "</row>"), "t");
+  };
+  CHECK_THROWS_WITH(read(value + formula),
+                    Catch::StartsWith("t:3: the column \"class\" has a formula without"));
+  CHECK(read(formula + value).rows.size() == 1);
+  CHECK(read(value + "<c t='str'><f>X</f><v/></c>").unlabelled.size() == 1);
+  CHECK(read("<c><f>X</f><v>1</v></c><c><f>X</f><v>0</v></c>").rows.at(0).class_name == "0");
+}
+
+TEST_CASE("the titles of a table are those that its reader finds") {
+  const auto titles = [](const char* text) { return join(titles_of_table(text), "|"); };
+  CHECK(titles(",path,class\n0,a.png,b\n") == "|path|class");
+  CHECK(titles(",Foto,Befund\n0,a,b\n") == "|Foto|Befund");
+  CHECK(titles("a.png 0\n") == "path|class");
+  CHECK(titles("file,a,b\na.png,0,1\n") == "file|a|b|class");
+  CHECK(titles("").empty());
+}
+
+TEST_CASE("a small workbook that would need much memory is refused before it is parsed") {
+  const std::string attributes(std::size_t{26} << 20, '=');
+  CHECK_THROWS_WITH(read_saved(workbook_with(attributes)), Catch::Contains("GiB of memory"));
 }
