@@ -10,29 +10,21 @@
 #include "libfrag/cutting/group_rule.h"
 #include "libfrag/image/formats/formats.h"
 #include "libfrag/labels/file_walk.h"
-#include "libfrag/labels/table_file.h"
+#include "libfrag/labels/table_shapes.h"
 
 namespace frag::workbench {
 namespace {
 
 namespace fs = std::filesystem;
 
-// The titles in the fullest of its first rows; none if it is not a table.
+// None if it is not a table, is too large, or cannot be opened.
 std::vector<std::string> titles_in(const fs::path& table) {
   constexpr std::uint64_t kMostBytes = std::uint64_t{64} << 20;
-  const auto rate = [](std::span<const std::string> row) {
-    return static_cast<int>(
-        std::ranges::count_if(row, [](const std::string& cell) { return !cell.empty(); }));
-  };
-  std::vector<std::string> titles;
   try {
-    read_table(read_file(table, kMostBytes), table.string(), {rate}, [&](const CsvRow& row) {
-      if (titles.empty()) titles.assign(row.fields.begin(), row.fields.end());
-    });
+    return titles_of_table(read_file(table, kMostBytes));
   } catch (const Error&) {
-    return titles;  // if it is chosen, the scan says what is wrong
+    return {};
   }
-  return titles;
 }
 
 Json tables_among(const fs::path& images, std::vector<std::string> files) {
