@@ -8,6 +8,7 @@
 #include <type_traits>
 
 #include "libfrag/base/error.h"
+#include "libfrag/image/formats/jpeg_padding.h"
 
 namespace frag {
 namespace {
@@ -29,12 +30,20 @@ std::optional<Image> decode(std::string_view bytes, std::int64_t width, std::int
   }
   Image image((width + shrink - 1) / shrink, (height + shrink - 1) / shrink, channels);
   // Warnings are failures here too: libjpeg only warns about a truncated file.
-  const int result =
-      tjDecompress2(decoder.get(), in, size, image.row(0), static_cast<int>(image.width()),
-                    static_cast<int>(image.stride()), static_cast<int>(image.height()),
-                    channels == 1 ? TJPF_GRAY : TJPF_RGB, TJFLAG_ACCURATEDCT | TJFLAG_LIMITSCANS);
-  if (result == 0) return image;
-  const std::string why = tjGetErrorStr2(decoder.get());
+  const auto decodes = [&](std::string_view file) {
+    return tjDecompress2(decoder.get(), reinterpret_cast<const unsigned char*>(file.data()),
+                         file.size(), image.row(0), static_cast<int>(image.width()),
+                         static_cast<int>(image.stride()), static_cast<int>(image.height()),
+                         channels == 1 ? TJPF_GRAY : TJPF_RGB,
+                         TJFLAG_ACCURATEDCT | TJFLAG_LIMITSCANS) == 0;
+  };
+  if (decodes(bytes)) return image;
+  std::string why = tjGetErrorStr2(decoder.get());
+  if (const auto plain =
+          is_data_before_restart(why) ? without_restart_padding(bytes) : std::nullopt) {
+    if (decodes(*plain)) return image;
+    why = tjGetErrorStr2(decoder.get());
+  }
   if (version >= Decoder::v2 && why.starts_with("Corrupt JPEG data") && !is_extra_data(why))
     throw_damaged_jpeg(why);
   return std::nullopt;
@@ -44,6 +53,12 @@ std::optional<Image> decode(std::string_view bytes, std::int64_t width, std::int
 
 bool is_extra_data(std::string_view warning) {
   return warning.find("extraneous bytes before marker 0xd9") != std::string_view::npos;
+}
+
+bool is_data_before_restart(std::string_view warning) {
+  constexpr std::string_view kText = "extraneous bytes before marker 0xd";
+  const std::size_t at = warning.find(kText);
+  return at != std::string_view::npos && warning.substr(at + kText.size(), 1) < "8";
 }
 
 void throw_damaged_jpeg(const std::string& warning) {

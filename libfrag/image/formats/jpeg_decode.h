@@ -17,6 +17,10 @@ namespace frag {
 // these files are intact.
 bool is_extra_data(std::string_view warning);
 
+// True if it is about extra bytes before a restart marker. The functions below accept them if they
+// are padding (jpeg_padding.h).
+bool is_data_before_restart(std::string_view warning);
+
 // Errc::bad_input for corrupt data, with libjpeg's warning.
 [[noreturn]] void throw_damaged_jpeg(const std::string& warning);
 

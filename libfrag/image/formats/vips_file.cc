@@ -127,7 +127,8 @@ class VipsFile final : public PagedFile {
     const std::size_t at = warnings.find("Corrupt JPEG data");
     if (at == std::string::npos) return;
     const std::string why = warnings.substr(at, warnings.find('\n', at) - at);
-    if (is_extra_data(why)) {
+    // read() has refused a JPEG file in which such data is not padding.
+    if (is_extra_data(why) || (format() == ImageFormat::jpeg && is_data_before_restart(why))) {
       doubtful_ = true;
     } else if (input_.decoder >= Decoder::v2) {
       throw_damaged_jpeg(why);

@@ -89,6 +89,32 @@ TEST_CASE("a JPEG file with extra bytes before its end has all its pixels") {
   CHECK((decode_image(longer).packed() == decode_image(whole).packed()));
 }
 
+TEST_CASE("zeros before the restart markers of a JPEG file are accepted, but hide no damage") {
+  // Without colour, the coded blocks of some intervals end in a zero themselves.
+  const Image noise = noise_image(120, 96, 1, 1);
+  const vips::VImage grey = vips_of(noise);
+  const std::string whole = saved(
+      GENERATE(true, false) ? grey
+                            : grey.bandjoin(grey).bandjoin(grey).copy(vips::VImage::option()->set(
+                                  "interpretation", VIPS_INTERPRETATION_sRGB)),
+      ".jpg[restart-interval=2]");
+  std::string padded = whole;
+  const std::size_t scan = whole.rfind("\xff\xda");
+  for (std::size_t at = whole.size() - 2; at > scan; --at) {
+    if (whole[at] == '\xff' && (whole[at + 1] & 0xf8) == 0xd0) padded.insert(at, 12, '\0');
+  }
+  REQUIRE(padded.size() > whole.size());
+  for (const Box& box : {Box{8, 8, 50, 80}, Box{0, 0, 120, 96}}) {
+    const auto read = [&box](const std::string& bytes) {
+      return ImageFile::from_bytes(bytes).read_region(0, {}, box).packed();
+    };
+    CHECK((read(padded) == read(whole)));
+    const std::size_t late = padded.rfind("\xff\xd3") - 12;
+    CHECK_THROWS_WITH(read(std::string(padded).insert(late, 20, 'U')), Catch::Contains("damaged"));
+    CHECK_THROWS_WITH(read(std::string(padded).erase(late - 30, 30)), Catch::Contains("damaged"));
+  }
+}
+
 TEST_CASE("decoder 1 fills the missing pixels of a JPEG file with grey") {
   const std::string whole = saved(vips_of(noise_image(120, 96, 3, 1)), ".jpg");
   const Image image = ImageFile::from_bytes(shortened(whole), {}, Decoder::v1).read(0);
