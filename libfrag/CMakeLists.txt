@@ -85,7 +85,7 @@ frag_library(image
           image/png_filter.cc
           image/pyramid.cc image/render.cc image/resize.cc image/scaling.cc image/synth.cc
           image/turned_rows.cc image/vips_session.cc
-          image/formats/jpeg_padding.cc
+          image/formats/jpeg_padding.cc image/formats/vendor_input.cc
   USES geometry tiff
   LIBRARIES hwy::hwy PkgConfig::VIPS opencv_core opencv_imgproc PkgConfig::TURBOJPEG
             PkgConfig::LIBDEFLATE PkgConfig::LIBTIFF PkgConfig::OPENJPEG)

@@ -18,6 +18,7 @@
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
 #include "libfrag/image/formats/formats.h"
+#include "libfrag/image/formats/vendor_input.h"
 #include "libfrag/tiff/tags.h"
 
 namespace frag {
@@ -182,7 +183,9 @@ fs::path convert_vendor_file(const fs::path& file, const fs::path& folder) {
   if (const std::string obstacle = obstacle_to_converting(name); !obstacle.empty())
     throw Error(Errc::bad_input, obstacle);
   const ConverterTurn turn;
-  ChildProcess converter(ending_with_this_thread(conversion_command(file)), folder, folder / "log");
+  const fs::path input = input_for_converter(file, folder / "input");
+  ChildProcess converter(ending_with_this_thread(conversion_command(input)), folder,
+                         folder / "log");
   while (!converter.status()) {
     throw_if_stopped();
     std::this_thread::sleep_for(kConverterPoll);

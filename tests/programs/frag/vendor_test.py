@@ -42,13 +42,11 @@ def doctor() -> dict[str, str]:
     return next(one for one in findings if one["about"] == "Bio-Formats")
 
 
-def only_fragment(dataset: str) -> bytes:
+def fragments(dataset: str) -> list[bytes]:
     program("frag", "sample", dataset, "--format", "raw", "-o", "sample.tar")
     with tarfile.open("sample.tar") as tar:
-        (member,) = (one for one in tar if one.name.endswith(".raw"))
-        file = tar.extractfile(member)
-        assert file
-        return file.read()
+        files = [tar.extractfile(one) for one in tar if one.name.endswith(".raw")]
+        return [file.read() for file in files if file]
 
 
 def exports_stand_in() -> None:
@@ -103,7 +101,6 @@ def missing() -> None:
 
 
 def czi_keeps_channels_and_scale() -> None:
-    sys.path.append(str(OTHERS))
     from pylibCZIrw import czi
 
     Path("czi/a").mkdir(parents=True)
@@ -112,9 +109,36 @@ def czi_keeps_channels_and_scale() -> None:
             file.write(plane[..., None], plane={"C": channel})
         file.write_metadata(scale_x=0.25e-6, scale_y=0.25e-6)
     program("frag", "cut", "czi", "czi.frag", *WHOLE, "--channels", 1)
-    assert only_fragment("czi.frag") == PLANES[1].tobytes()
+    assert fragments("czi.frag") == [PLANES[1].tobytes()]
     row = json.loads(Path("czi.frag/sources.jsonl").read_text(encoding="utf-8"))
     assert abs(row["micrometres_per_pixel"] - 0.25) < 1e-6, row
+
+
+def czi_namesakes_keep_their_pixels() -> None:
+    from pylibCZIrw import czi
+
+    Path("snaps/a").mkdir(parents=True)
+    for name, plane in zip(("Snap", "Snap (1)"), PLANES, strict=True):
+        with czi.create_czi(f"snaps/a/{name}.czi") as file:
+            file.write(plane[..., None])
+    program("frag", "cut", "snaps", "snaps.frag", *WHOLE)
+    assert sorted(fragments("snaps.frag")) == sorted(plane.tobytes() for plane in PLANES)
+
+
+def mrc_bytes_keep_their_order() -> None:
+    """Ramps that are signed by their version, signed by their range, and unsigned by it."""
+    kinds = ("<", 20140, (0, -1), -32), (">", 0, (-20, 43), -20), ("<", 20140, (96, 159), 96)
+    for order, version, stated, first in kinds:
+        header = bytearray(1024)
+        struct.pack_into(order + "4i12x3i", header, 0, 64, 48, 1, 0, 64, 48, 1)
+        struct.pack_into(order + "3i2f24xi", header, 64, 1, 2, 3, *stated, version)
+        header[208:214] = b"MAP DD" if order == "<" else b"MAP \x11\x11"
+        ramp = bytes((first + x) % 256 for x in range(64))
+        write(f"ramps/a/from{first}.mrc", bytes(header) + ramp * 48)
+    program("frag", "cut", "ramps", "ramps.frag", *WHOLE[:4], "--contrast", "stretch")
+    rows = [list(one[:64]) for one in fragments("ramps.frag")]
+    assert len(rows) == len(kinds), rows
+    assert all(row == sorted(row) and row[0] < row[-1] for row in rows), rows
 
 
 def installed() -> None:
@@ -126,7 +150,10 @@ def installed() -> None:
         sys.exit(77)
     os.environ["FRAG_BIOFORMATS"] = str(JAR)
     assert not doctor()["advice"]
+    sys.path.append(str(OTHERS))
     czi_keeps_channels_and_scale()
+    czi_namesakes_keep_their_pixels()
+    mrc_bytes_keep_their_order()
     write_mrc("mrc/a/x.mrc")
     write("mrc/a/y.lif", b"")
     program("frag", "cut", "mrc", "jar.frag", *WHOLE, status=8)
@@ -141,7 +168,7 @@ def installed() -> None:
     assert Path("path.frag/dataset.json").read_bytes() == Path("jar.frag/dataset.json").read_bytes()
 
     os.environ["PATH"] = "/nowhere"  # readers need no Java
-    assert only_fragment("jar.frag") == PLANES[0][::-1].tobytes()  # MRC begins at the bottom
+    assert fragments("jar.frag") == [PLANES[0][::-1].tobytes()]  # MRC begins at the bottom
 
 
 os.environ.pop("FRAG_BIOFORMATS", None)

@@ -1,0 +1,15 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Keeps Bio-Formats from misreading a file. Private to libfrag/image. Thread-safe.
+#pragma once
+
+#include <filesystem>
+
+namespace frag {
+
+// The path to convert in place of `file`: itself, or a link or copy of the same name in `folder`,
+// which is created if needed. Errc::io.
+std::filesystem::path input_for_converter(const std::filesystem::path& file,
+                                          const std::filesystem::path& folder);
+
+}  // namespace frag
