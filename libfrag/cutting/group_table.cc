@@ -47,6 +47,7 @@ GroupTable::GroupTable(const std::filesystem::path& file) : file_(file.string())
       refuse_line(file_, row.line,
                   "the header must name the columns source and group: " + columns->problem());
     }
+    columns->require_results(row, file_);
     const std::string& name = columns->cell(row, ColumnRole::path);
     const std::string& wanted = columns->cell(row, ColumnRole::group);
     if (name.empty() || wanted.empty())
