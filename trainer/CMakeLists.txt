@@ -16,7 +16,8 @@ frag_library(verdict
           evaluation/verdict/class_rates.cc evaluation/verdict/giveaways.cc
           evaluation/verdict/verdict_figures.cc evaluation/verdict/verdict.cc
           evaluation/verdict/verdict_records.cc evaluation/verdict/verdict_text.cc
-          evaluation/verdict/wording.cc
+          evaluation/verdict/wording.cc evaluation/verdict/answerable.cc
+          evaluation/verdict/marks.cc evaluation/verdict/trial.cc
   USES measures cli)
 
 # Our own loops for training, without LibTorch.
@@ -172,7 +173,7 @@ if(FRAG_TRAINER)
             automatic/item_features.cc automatic/item_map.cc automatic/items.cc
             automatic/model_folder.cc
             automatic/scratch_fragments.cc automatic/scratch_plan.cc automatic/usual_encoder.cc
-            automatic/with_encoder.cc
+            automatic/with_encoder.cc automatic/sketches.cc
     USES training preparing recipe_options)
 
   frag_library(sites O1

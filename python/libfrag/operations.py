@@ -141,7 +141,8 @@ def undo_split(dataset: Path) -> str:
 class Prediction:
     """The class of an image; None, with the reason, if it could not be classified.
 
-    Above 1, `unfamiliar` says that the image is unlike the training images.
+    Above 1, `unfamiliar` says that the image is unlike the training images. `check` says whether
+    a person should check the class; None if the model cannot tell.
     """
 
     image: str
@@ -149,6 +150,7 @@ class Prediction:
     probabilities: dict[str, float]
     reason: str = ""
     unfamiliar: float | None = None
+    check: bool | None = None
 
 
 def predict(
@@ -172,7 +174,13 @@ def predict(
     for remark in answer.get("notes", []) + answer.get("warnings", []):
         warnings.warn(remark.replace("--pixel-size", "pixel_size"), stacklevel=2)
     classified = [
-        Prediction(one["image"], one["class"], one["probabilities"], "", one.get("unfamiliar"))
+        Prediction(
+            one["image"],
+            one["class"],
+            one["probabilities"],
+            unfamiliar=one.get("unfamiliar"),
+            check=one.get("check"),
+        )
         for one in answer["images"]
     ]
     left_out = [

@@ -16,6 +16,7 @@
 #include "trainer/automatic/item_map.h"
 #include "trainer/automatic/model_folder.h"
 #include "trainer/automatic/preparing.h"
+#include "trainer/automatic/sketches.h"
 #include "trainer/automatic/usual_encoder.h"
 #include "trainer/automatic/with_encoder.h"
 #include "trainer/evaluation/trials.h"
@@ -198,6 +199,7 @@ class AutoRun {
     trial.probabilities = learned.probabilities;
     trial.with_half = learned.with_half;
     trial.moments = learned.moments;
+    trial.target_accuracy = request_.target_accuracy;
     if (!trial.probabilities.empty()) trial.folds = learned.items.folds;
     for (const Item& item : items) {
       trial.sources.push_back(item.sources.front());
@@ -215,6 +217,7 @@ class AutoRun {
       for (const std::uint32_t source : trial.sources)
         trial.columns.back().values.push_back(column.values[source]);
     }
+    trial.sketches = sketch_items(trial, *data_.folder);
     return trial;
   }
 

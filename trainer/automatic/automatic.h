@@ -23,6 +23,7 @@ struct AutoRequest {
   bool per_group = false;     // a class belongs to all images of a group together
   std::string split = {};     // to learn from; empty: all
   bool from_scratch = false;  // without an encoder
+  double target_accuracy = kUsualTargetAccuracy;  // as in Trial
 };
 
 // Writes the model's folder, and returns the content of its auto.json. Notes, warnings and images

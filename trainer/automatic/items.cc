@@ -130,8 +130,9 @@ Items fragment_items(const ItemSources& from, std::uint64_t most) {
 }
 
 bool can_be_measured(const Items& items) {
-  return std::ranges::all_of(groups_by_class(items),
-                             [](const auto& count) { return count.second >= kGroupsForEstimate; });
+  return std::ranges::count_if(groups_by_class(items), [](const auto& count) {
+           return count.second >= kGroupsForEstimate;
+         }) >= 2;
 }
 
 std::vector<std::uint32_t> folds_of(const Items& items, std::size_t most, std::uint64_t seed) {

@@ -51,7 +51,7 @@ Items group_items(const ItemSources& from);
 // within a class over the sources.
 Items fragment_items(const ItemSources& from, std::uint64_t most);
 
-// Whether each class that occurs has enough groups to estimate the accuracy.
+// Whether at least two classes have enough groups to estimate the accuracy.
 bool can_be_measured(const Items& items);
 
 // At most `most` folds, which share each class as evenly as its groups allow.

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <iterator>
 #include <numeric>
 #include <set>
 #include <utility>
@@ -51,6 +52,20 @@ std::string group_expression(const Recipe& recipe) {
   return recipe.group.empty() && in_labels ? recipe.labels.expression : recipe.group;
 }
 
+// On the chosen scales, because predictions compute no others.
+std::optional<Familiarity> familiarity_of(const LearningSet& set, const Candidate& chosen) {
+  std::vector<std::vector<float>> joined(set.folds.size());
+  for (std::size_t i = 0; i < joined.size(); ++i) {
+    for (const Member& member : chosen.members)
+      std::ranges::copy(set.scales[member.scale].mean(i), std::back_inserter(joined[i]));
+  }
+  return fit_familiarity({.classes = set.labels.classes,
+                          .width = joined.front().size(),
+                          .features = {joined.begin(), joined.end()},
+                          .targets = set.labels.of_items},
+                         set.folds);
+}
+
 class EncoderLearner {
  public:
   EncoderLearner(Network network, FeatureHome home, const EncoderTask& task, Choices& choices)
@@ -71,7 +86,7 @@ class EncoderLearner {
     choices_.add(explain_heads(choice, budget_.scales));
     OuterFolds measured = can_be_measured(items_) ? measure(set) : OuterFolds();
     std::vector<float> map = neighbour_map(set.scales, all.size());
-    Classifier classifier = finish(std::move(choice), features.samples);
+    Classifier classifier = finish(set, std::move(choice), features.samples);
     return {std::move(classifier),
             std::move(items_),
             std::move(measured.probabilities),
@@ -140,8 +155,10 @@ class EncoderLearner {
     return plan;
   }
 
-  // Predictions compare their first scale with the card's levels and textures.
-  Classifier finish(HeadChoice choice, const std::vector<FragmentSet>& samples) {
+  // Predictions compare their first scale with the card's levels, and without a familiarity with
+  // its textures.
+  Classifier finish(const LearningSet& set, HeadChoice choice,
+                    const std::vector<FragmentSet>& samples) {
     const FragmentSet& sample = samples[choice.chosen.members.front().scale];
     LevelCounter levels;
     levels.add(sample);
@@ -153,7 +170,7 @@ class EncoderLearner {
     network_.set_textures(std::move(textures));
     network_.set_head(choice.heads.front().classes.weight, choice.heads.front().classes.bias);
     if (!has_views) choice.heads.clear();
-    return {std::move(network_), std::move(choice.heads)};
+    return {std::move(network_), std::move(choice.heads), familiarity_of(set, choice.chosen)};
   }
 
   Network network_;

@@ -90,6 +90,7 @@ void add_auto(cli::Command& program) {
   command.flag(
       "--independent", request.data.independent,
       "Do not look for images of one specimen; only copies and stated groups stay together");
+  add_target_accuracy(command, request.target_accuracy);
   command.flag("--from-scratch", request.from_scratch,
                "Use no encoder, and train the model fast from random weights");
   command.flag("--force", request.data.force, "Replace the classifier in the folder");

@@ -84,6 +84,7 @@ void add_precision(cli::Command& command, std::optional<Precision>& precision);
 
 // --views, as in Network::probabilities.
 void add_views(cli::Command& command, int& views);
+void add_target_accuracy(cli::Command& command, double& target);
 
 // --device.
 void add_device(cli::Command& command, std::string& device);

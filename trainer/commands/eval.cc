@@ -69,6 +69,13 @@ void add_views(cli::Command& command, int& views) {
       .default_text("1");
 }
 
+void add_target_accuracy(cli::Command& command, double& target) {
+  command
+      .option("--target-accuracy", target, "Share of right answers among those that need no check")
+      .value_name("SHARE")
+      .range(0.5, 0.9999);
+}
+
 void add_request(cli::Command& command, EvaluationRequest& request) {
   command.option("--split", request.split, "Split to evaluate on").value_name("SPLIT");
   command.option("--count", request.count, "Fragments to sample")
@@ -84,6 +91,7 @@ void add_request(cli::Command& command, EvaluationRequest& request) {
       .choices({"class", "none"})
       .default_text("class");
   command.option("--seed", request.seed, "Seed of the sample and of the confidence intervals");
+  add_target_accuracy(command, request.target_accuracy);
   command.flag("--as-cut", request.as_cut,
                "Measure the dataset as it is, even if training prepared images differently");
 }

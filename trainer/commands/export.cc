@@ -49,11 +49,12 @@ void print_view_inputs(const ViewPlan& plan) {
 
 void run(const ExportArguments& arguments) {
   use_compute(1);
-  const Classifier classifier = open_classifier(arguments.weights, [&](ModelCard& card) {
+  Classifier classifier = open_classifier(arguments.weights, [&](ModelCard& card) {
     if (!arguments.forget_sources) return;
     card.seen = {};
     card.sources = {};
   });
+  if (arguments.forget_sources) classifier.familiarity.reset();
   const ModelCard& card = classifier.card();
   const std::string file = exported(classifier, arguments.form);
   write_file_atomic(arguments.output, file);
@@ -91,7 +92,8 @@ void add_export(cli::Command& program) {
       .required();
   command.option("-o,--output", arguments->output, "File to write").value_name("FILE").required();
   command.flag("--forget-sources", arguments->forget_sources,
-               "Leave out the digests by which eval recognises training images");
+               "Leave out the digests by which eval recognises training images, and the summary "
+               "of their features");
   set_action(command, [arguments] { run(*arguments); });
 }
 

@@ -215,7 +215,7 @@ void Predict::record(const PicturePrediction& prediction, const PictureDetails& 
     if (!details.outlines.empty()) row["geojson"] = details.outlines.string();
   }
   ++called_[prediction.class_number];
-  if (prediction.unfamiliarity().value_or(0) > 1) ++unfamiliar_;
+  if (prediction.is_unfamiliar()) ++unfamiliar_;
   ++done_;
 }
 
@@ -254,7 +254,14 @@ void Predict::finish() {
     remarks_.add(
         {"these weights do not describe their training images, so none is marked as unfamiliar",
          false});
-  if (unfamiliar_ > 0) {
+  const bool is_foreign = is_foreign_batch(unfamiliar_, done_);
+  if (is_foreign) {
+    remarks_.add({"the verdict does not hold for this batch: " + format_count(unfamiliar_) +
+                      " of " + count_of(done_, group_rule_ ? "group" : "image") +
+                      " are unlike the training images, so trust none of its classes. Label some, "
+                      "and train again with them",
+                  true});
+  } else if (unfamiliar_ > 0) {
     remarks_.add({count_of(unfamiliar_, "image") + (unfamiliar_ == 1 ? " is" : " are") +
                       " unlike the training images, so do not trust the class (\"unfamiliar\" is "
                       "above 1)",
@@ -267,7 +274,8 @@ void Predict::finish() {
     const Json json{{"model", network_.card().model}, {"classes", classes},
                     {"images", std::move(pictures_)}, {"left_out", std::move(left_out)},
                     {"ignored", std::move(ignored)},  {"warnings", remarks_.lines(true)},
-                    {"notes", remarks_.lines(false)}, {"device", compute_device()}};
+                    {"notes", remarks_.lines(false)}, {"device", compute_device()},
+                    {"unfamiliar_batch", is_foreign}};
     std::printf("%s\n", json_text(json, 2).c_str());
   } else if (!arguments_.output.empty()) {
     print_device();

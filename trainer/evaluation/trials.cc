@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "trainer/evaluation/trials.h"
 
+#include <filesystem>
 #include <map>
 
 #include "libfrag/base/text.h"
+#include "libfrag/base/unicode.h"
 #include "libfrag/exporting/fragment_table.h"
 #include "trainer/evaluation/measures/members.h"
 
@@ -18,6 +20,14 @@ std::string place_text(const Catalog& catalog, FragmentId id) {
          std::to_string(centre.y / kPositionUnit) + ", id " + std::to_string(id);
 }
 
+// A stored copy is named after its content; a file in place has its user's spelling.
+std::string format_of_file(const SourceFile& file) {
+  const std::string ending = without_case(std::filesystem::path(file.name).extension().string());
+  if (ending == ".jpeg") return "jpg";
+  if (ending == ".tiff") return "tif";
+  return ending.empty() ? "" : ending.substr(1);
+}
+
 }  // namespace
 
 void describe_sources(Trial& trial, const Catalog& catalog) {
@@ -28,6 +38,7 @@ void describe_sources(Trial& trial, const Catalog& catalog) {
   trial.widths.resize(items);
   trial.heights.resize(items);
   trial.pixel_sizes.resize(items);
+  trial.formats.resize(items);
   std::map<std::string_view, std::uint32_t> numbers;
   for (std::size_t i = 0; i < items; ++i) {
     const std::uint32_t source = trial.sources[i];
@@ -42,6 +53,7 @@ void describe_sources(Trial& trial, const Catalog& catalog) {
     trial.widths[i] = table.width(source);
     trial.heights[i] = table.height(source);
     trial.pixel_sizes[i] = table.micrometres_per_pixel(source);
+    trial.formats[i] = format_of_file(table[source].file);
   }
 }
 
@@ -56,6 +68,8 @@ Trial by_source(const Trial& trial) {
   Trial joined;
   joined.classes = trial.classes;
   joined.group_names = trial.group_names;
+  joined.target_accuracy = trial.target_accuracy;
+  joined.mostly_unfamiliar = trial.mostly_unfamiliar;
   for (const auto& [source, fragments] : members_of(set.sources)) {
     const std::uint32_t first = fragments.front();
     joined.sources.push_back(source);
@@ -65,6 +79,7 @@ Trial by_source(const Trial& trial) {
     joined.widths.push_back(trial.widths[first]);
     joined.heights.push_back(trial.heights[first]);
     joined.pixel_sizes.push_back(trial.pixel_sizes[first]);
+    if (!trial.formats.empty()) joined.formats.push_back(trial.formats[first]);
     for (std::size_t c = 0; c < set.classes; ++c) {
       double sum = 0;
       for (const std::uint32_t i : fragments) sum += static_cast<double>(rows.row(i)[c]);
@@ -87,6 +102,7 @@ void warn_if_seen(Verdict& verdict, const SeenCounts& seen) {
       " of the " + count_of(seen.all(), "measured image") +
       ". The accuracy on new images may be lower.";
   verdict.on_seen_items = surely > 0;
+  if (verdict.on_seen_items) verdict.answerable.reset();
   verdict.warnings.insert(verdict.warnings.begin(), {"seen", text});
 }
 

@@ -15,7 +15,7 @@
 
 namespace frag::trainer {
 
-// Fills in the trial's names, places, groups, widths, heights and pixel sizes from its `sources`
+// Fills in the trial's names, places, groups, sizes, pixel sizes and formats from its `sources`
 // and `ids`. Groups are numbered by first appearance.
 void describe_sources(Trial& trial, const Catalog& catalog);
 

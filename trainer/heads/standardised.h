@@ -21,6 +21,7 @@ class Standardised {
   // Without rows.
   Standardised(at::Tensor mean, const at::Tensor& variance);
 
+  const at::Tensor& mean() const { return mean_; }
   const at::Tensor& deviation() const { return deviation_; }
   const at::Tensor& rows() const { return rows_; }
 

@@ -327,6 +327,15 @@ std::int64_t Network::operations(std::int64_t edge) const {
   return measure(kind_of(card(), "model card"), shape).operations;
 }
 
+std::vector<float> Network::logits_of(std::span<const float> features) const {
+  const c10::NoGradGuard no_grad;
+  const models::Head head = impl_->model->head();
+  const at::Tensor rows = at::tensor(at::ArrayRef<float>(features.data(), features.size()));
+  const at::Tensor outputs =
+      at::linear(rows.view({-1, feature_count()}), head.weight.cpu().flatten(1), head.bias.cpu());
+  return {outputs.data_ptr<float>(), outputs.data_ptr<float>() + outputs.numel()};
+}
+
 void Network::set_head(std::span<const float> weight, std::span<const float> bias) {
   const c10::NoGradGuard no_grad;
   const auto replace = [](const at::Tensor& tensor, std::span<const float> numbers) {

@@ -152,6 +152,8 @@ class Network {
   std::int64_t input_near(std::int64_t wanted) const;
   // Their multiply-adds for one input of such an edge.
   std::int64_t operations(std::int64_t edge) const;
+  // What the last layer makes of the rows of features().
+  std::vector<float> logits_of(std::span<const float> features) const;
   // Replaces that layer: `weight` is [classes, feature_count()] row by row, `bias` [classes].
   void set_head(std::span<const float> weight, std::span<const float> bias);
 

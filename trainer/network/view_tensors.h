@@ -1,19 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The tensors that a weights file has for the heads of its views, in addition to its network.
+// The tensors that a weights file has in addition to its network: the heads of its views, and the
+// summary of its training features.
 #pragma once
 
 #include <utility>
 
 #include "libfrag/weights/model_weights.h"
+#include "trainer/settings/model_card.h"
 
 namespace frag::trainer {
 
 // What their names begin with.
 inline constexpr const char* kViewTensors = "views.";
+inline constexpr const char* kFamiliarMean = "views.familiar.mean";
+inline constexpr const char* kFamiliarScale = "views.familiar.scale";
+inline constexpr const char* kFamiliarDirections = "views.familiar.directions";
 
-// Moves them out of `weights`.
-inline rounds::ModelWeights take_view_heads(rounds::ModelWeights& weights) {
+// Moves them out of `weights`. A user's module keeps its own tensors of such names.
+inline rounds::ModelWeights take_view_tensors(rounds::ModelWeights& weights,
+                                              const ModelCard& card) {
+  if (card.views.empty() && weights.layout.find(kFamiliarDirections) == nullptr) return {};
   rounds::ModelWeights network{.layout = {.tensors = {}, .card = weights.layout.card, .report = {}},
                                .numbers = {}};
   rounds::ModelWeights heads;

@@ -55,11 +55,13 @@ class Measurer {
       remarks_.add({"the network began with the weights of " + join(card_.seen.published, ", ") +
                     ", whose images are not listed"});
     }
-    if (unfamiliar_ > 0 && (trial_.unit != "fragment" || 2 * unfamiliar_ > trial_.truth.size())) {
+    trial_.target_accuracy = request_.target_accuracy;
+    trial_.mostly_unfamiliar = 2 * unfamiliar_ > trial_.truth.size();
+    if (unfamiliar_ > 0 && (trial_.unit != "fragment" || trial_.mostly_unfamiliar)) {
       remarks_.add({format_count(unfamiliar_) + " of " +
                         count_of(trial_.truth.size(), trial_.unit) +
                         " do not look like those that the network was trained on",
-                    2 * unfamiliar_ > trial_.truth.size()});
+                    trial_.mostly_unfamiliar});
     }
     Measurement result{
         evaluate(std::move(trial_), count_seen(measured_, card_, catalog_), request_.seed),
@@ -116,7 +118,7 @@ class Measurer {
       for (const double share : prediction.mean)
         trial_.probabilities.push_back(static_cast<float>(share));
       std::ranges::copy(viewed.moments, std::back_inserter(trial_.moments));
-      if (prediction.unfamiliarity().value_or(0) > 1) ++unfamiliar_;
+      if (prediction.is_unfamiliar()) ++unfamiliar_;
     };
     for_each_picture({}, [&](const Picture& picture) {
       const std::uint32_t source = picture.source.value();
@@ -139,12 +141,11 @@ class Measurer {
   }
 
   void try_fragments() {
-    Network& network = classifier_.network;
     SampleSpec spec{
         .split = request_.split, .count = {}, .seed = request_.seed, .balance = request_.balance};
     // Also checks that the split exists.
     spec.count = request_.count.value_or(usual_count(catalog_, spec, kUsualFragments));
-    FragmentSet test = read_fragments(access_, spec, network.input(), request_.split);
+    FragmentSet test = read_fragments(access_, spec, classifier_.network.input(), request_.split);
     const bool again = needs_cutting(test);
     if (again) test = cut_as_trained(test, request_.count.value_or(kUsualFragments), true);
     test.renumber(numbers_);
@@ -153,11 +154,12 @@ class Measurer {
     for (const std::uint32_t source : test.sources())
       trial_.sources.push_back(image_of(catalog_, source));
     measured_ = trial_.sources;
-    trial_.probabilities = network.probabilities(test, request_.views);
-    if (card_.textures) {
-      unfamiliar_ = static_cast<std::uint64_t>(std::ranges::count_if(
-          unfamiliarity(*card_.textures, test), [](double distance) { return distance > 1; }));
-    }
+    FragmentAnswers answers = classifier_.classify(test, request_.views);
+    trial_.probabilities = std::move(answers.probabilities);
+    if (card_.textures && !classifier_.familiarity)
+      answers.unfamiliar = unfamiliarity(*card_.textures, test);
+    unfamiliar_ = static_cast<std::uint64_t>(
+        std::ranges::count_if(answers.unfamiliar, [](double distance) { return distance > 1; }));
     if (std::optional<SampleSpec> pool = training_pool(catalog_, request_.split)) {
       pool->seed = request_.seed;
       pool->count = usual_count(catalog_, *pool, test.size());

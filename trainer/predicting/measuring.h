@@ -22,6 +22,7 @@ struct EvaluationRequest {
   int views = 1;        // of each fragment, as in Network::probabilities
   bool as_cut = false;  // the dataset keeps its own preparation
   std::optional<Precision> precision = {};
+  double target_accuracy = kUsualTargetAccuracy;  // as in Trial
 };
 
 struct Measurement : Evaluation {

@@ -5,6 +5,8 @@
 #include <iterator>
 #include <span>
 
+#include "trainer/evaluation/measures/shares.h"
+
 namespace frag::trainer {
 namespace {
 
@@ -21,6 +23,13 @@ std::optional<double> PicturePrediction::unfamiliarity() const {
   const auto middle = sorted.begin() + static_cast<std::ptrdiff_t>(sorted.size() / 2);
   std::nth_element(sorted.begin(), middle, sorted.end());
   return *middle;
+}
+
+bool is_foreign_batch(std::uint64_t unfamiliar, std::uint64_t all) {
+  constexpr double kMostShare = 0.25;  // leaves room for a limit that comes from few images
+  const auto count = static_cast<double>(all);
+  return unfamiliar > 0 &&
+         wilson_interval(static_cast<double>(unfamiliar) / count, count).low > kMostShare;
 }
 
 // The text has no figures, so that images with the same difference can be counted.

@@ -20,15 +20,21 @@ struct PicturePrediction {
   std::vector<std::uint64_t> votes;   // per class: number of fragments predicted as that class
   std::vector<std::uint32_t> called;  // predicted class per fragment, in order of Picture::tiles
   std::vector<float> probabilities;   // [fragments, classes] row by row
-  // Per fragment, its distance from the training fragments (trainer/data/texture.h); empty if the
-  // network does not know them.
+  // The distance from the training items (heads/familiarity.h, or data/texture.h): per fragment, or
+  // one for all views. Empty if the network does not know them.
   std::vector<double> unfamiliar;
   std::vector<PictureRemark> remarks;  // those of the image, and what its fragments show
+  std::optional<bool> check;           // whether a person should check the class; absent if unknown
+  std::vector<bool> check_fragments;   // the same per fragment; empty if unknown
 
   std::uint64_t fragments() const { return called.size(); }
   // The median over the fragments.
   std::optional<double> unfamiliarity() const;
+  bool is_unfamiliar() const { return unfamiliarity().value_or(0) > 1; }
 };
+
+// Whether far more of a batch is unfamiliar than the one in twenty of a model's own new images.
+bool is_foreign_batch(std::uint64_t unfamiliar, std::uint64_t all);
 
 // Adds the image's remarks, and how its channels and levels differ from those in training.
 void compare_pixels(const ModelCard& card, const Picture& picture, const LevelCounter& counter,

@@ -9,9 +9,18 @@
 namespace frag::trainer {
 namespace {
 
-std::string header_with_classes(std::vector<std::string> columns, const ModelCard& card) {
+std::string header_with_classes(std::vector<std::string> columns, const ModelCard& card,
+                                bool with_shares = false) {
   for (const std::string& name : card.classes) columns.push_back("p_" + name);
+  if (with_shares) {
+    for (const std::string& name : card.classes) columns.push_back("share_" + name);
+  }
+  columns.emplace_back("check");
   return csv_line(columns);
+}
+
+std::string check_text(bool check) {
+  return check ? "1" : "0";
 }
 
 std::string unfamiliar_text(std::optional<double> distance) {
@@ -26,12 +35,8 @@ std::optional<double> distance_of(const PicturePrediction& prediction, std::size
 }  // namespace
 
 std::string picture_header(const ModelCard& card, bool with_shares) {
-  std::vector<std::string> columns{"image", "class",     "probability",
-                                   "votes", "fragments", "unfamiliar"};
-  for (const std::string& name : card.classes) columns.push_back("p_" + name);
-  if (!with_shares) return csv_line(columns);
-  for (const std::string& name : card.classes) columns.push_back("share_" + name);
-  return csv_line(columns);
+  return header_with_classes({"image", "class", "probability", "votes", "fragments", "unfamiliar"},
+                             card, with_shares);
 }
 
 std::string picture_line(const PicturePrediction& prediction, const ModelCard& card,
@@ -45,6 +50,7 @@ std::string picture_line(const PicturePrediction& prediction, const ModelCard& c
                                  unfamiliar_text(prediction.unfamiliarity())};
   for (const double mean : prediction.mean) cells.push_back(format_fixed(mean, 4));
   for (const double share : shares) cells.push_back(format_fixed(share, 4));
+  cells.push_back(prediction.check ? check_text(*prediction.check) : "");
   return csv_line(cells);
 }
 
@@ -62,7 +68,8 @@ Json to_json(const PicturePrediction& prediction, const ModelCard& card) {
           {"fragments", prediction.fragments()},
           {"unfamiliar", distance ? Json(*distance) : Json(nullptr)},
           {"probabilities", std::move(means)},
-          {"votes", std::move(votes)}};
+          {"votes", std::move(votes)},
+          {"check", prediction.check ? Json(*prediction.check) : Json(nullptr)}};
 }
 
 std::string fragment_header(const ModelCard& card) {
@@ -91,6 +98,8 @@ std::string fragment_lines(const Picture& picture, const PicturePrediction& pred
                                    card.classes[prediction.called[i]],
                                    unfamiliar_text(distance_of(prediction, i))};
     for (const float value : rows.row(i)) cells.push_back(format_fixed(value, 4));
+    cells.push_back(prediction.check_fragments.empty() ? ""
+                                                       : check_text(prediction.check_fragments[i]));
     lines += csv_line(cells);
   }
   return lines;

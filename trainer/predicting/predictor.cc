@@ -9,6 +9,7 @@
 #include "libfrag/base/text.h"
 #include "trainer/data/texture.h"
 #include "trainer/evaluation/measures/probabilities.h"
+#include "trainer/evaluation/verdict/verdict.h"
 #include "trainer/viewing/views.h"
 
 namespace frag::trainer {
@@ -39,6 +40,21 @@ void take_fragments(std::vector<float> probabilities, std::size_t classes,
   for (const std::uint32_t called : prediction.called) ++prediction.votes[called];
 }
 
+std::optional<Verdict> verdict_in(const ModelCard& card) {
+  if (card.verdict.is_null()) return std::nullopt;
+  return verdict_of_figures(card.verdict, card.classes, "the model card");
+}
+
+std::vector<float> mean_features(const Viewed& viewed) {
+  std::vector<float> means(viewed.feature_sums.size());
+  const std::size_t width = means.size() / viewed.scales.size();
+  for (std::size_t i = 0; i < means.size(); ++i) {
+    const auto views = static_cast<double>(viewed.scales[i / width].attention.size());
+    means[i] = static_cast<float>(viewed.feature_sums[i] / views);
+  }
+  return means;
+}
+
 }  // namespace
 
 PictureRules rules_of(const ModelCard& card, RemarkList& remarks) {
@@ -67,6 +83,8 @@ void Viewed::append(const Viewed& more) {
   std::ranges::copy(more.probabilities, std::back_inserter(probabilities));
   std::ranges::copy(more.unfamiliar, std::back_inserter(unfamiliar));
   if (moments.empty()) moments = more.moments;
+  feature_sums.resize(more.feature_sums.size());
+  std::ranges::transform(feature_sums, more.feature_sums, feature_sums.begin(), std::plus());
 }
 
 Predictor::Predictor(Classifier& classifier, int symmetries, const std::optional<FeatureHome>& home)
@@ -75,6 +93,7 @@ Predictor::Predictor(Classifier& classifier, int symmetries, const std::optional
       scales_(card_.views.scales),
       shown_(card_.views.shown()),
       symmetries_(symmetries),
+      verdict_(verdict_in(card_)),
       keeper_(classifier.network, home) {}
 
 // With all tiles of the scale that the recipe does not leave out.
@@ -109,7 +128,7 @@ void Predictor::answer(const Picture& scaled, std::size_t scale, Viewed& viewed,
     FragmentSet set = render(scaled, tiles, scale);
     if (levels == nullptr) return set;
     levels->add(set);
-    if (card_.textures)
+    if (card_.textures && !classifier_.familiarity)
       std::ranges::copy(unfamiliarity(*card_.textures, set), std::back_inserter(viewed.unfamiliar));
     if (viewed.moments.empty())
       std::copy_n(set.moments().begin(), 2 * card_.channels, std::back_inserter(viewed.moments));
@@ -118,12 +137,18 @@ void Predictor::answer(const Picture& scaled, std::size_t scale, Viewed& viewed,
   in_batches(scaled.tiles, prepare, [&](std::span<const std::uint64_t> tiles, const auto& set) {
     std::vector<float> rows;
     if (scales_.empty()) {
-      rows = classifier_.network.probabilities(set, symmetries_);
+      FragmentAnswers answers = classifier_.classify(set, symmetries_);
+      rows = std::move(answers.probabilities);
+      std::ranges::copy(answers.unfamiliar, std::back_inserter(viewed.unfamiliar));
     } else {
       const std::string& key = scaled.pixels_key;
-      const ViewOutputs outputs = apply_head(
-          classifier_.heads[scale],
-          keeper_.of_views(set, key.empty() ? key : series_of_views(key, scales_[scale]), tiles));
+      const std::vector<float> features =
+          keeper_.of_views(set, key.empty() ? key : series_of_views(key, scales_[scale]), tiles);
+      const std::size_t width = features.size() / set.size();
+      viewed.feature_sums.resize(scales_.size() * width);
+      for (std::size_t i = 0; i < features.size(); ++i)
+        viewed.feature_sums[scale * width + i % width] += features[i];
+      const ViewOutputs outputs = apply_head(classifier_.heads[scale], features);
       viewed.scales[scale].append(outputs);
       if (scale == shown_) rows = softmax(outputs.logits, card_.classes.size(), card_.temperature);
     }
@@ -151,6 +176,8 @@ PicturePrediction Predictor::predict(const std::string& name, const Viewed& view
   PicturePrediction prediction;
   prediction.name = name;
   prediction.unfamiliar = viewed.unfamiliar;
+  if (classifier_.familiarity && !scales_.empty())
+    prediction.unfamiliar = {classifier_.familiarity->distance(mean_features(viewed))};
   prediction.remarks = viewed.remarks;
   take_fragments(viewed.probabilities, classes, prediction);
   std::vector<double>& mean = prediction.mean;
@@ -163,7 +190,26 @@ PicturePrediction Predictor::predict(const std::string& name, const Viewed& view
   for (double& one : mean) one /= static_cast<double>(rows);
   prediction.class_number =
       static_cast<std::uint32_t>(std::ranges::max_element(mean) - mean.begin());
+  mark_for_checking(prediction);
   return prediction;
+}
+
+// A verdict on fragments says nothing about their mean, and one on images nothing about fragments.
+void Predictor::mark_for_checking(PicturePrediction& prediction) const {
+  if (prediction.is_unfamiliar()) prediction.check = true;
+  if (!verdict_ || !verdict_->answerable) return;
+  const Answerable& answerable = *verdict_->answerable;
+  if (verdict_->unit != "fragment" || !scales_.empty()) {
+    prediction.check =
+        prediction.is_unfamiliar() || !answerable.covers(prediction.mean[prediction.class_number]);
+    return;
+  }
+  const Probabilities rows(prediction.probabilities, card_.classes.size());
+  for (std::size_t i = 0; i < rows.size(); ++i) {
+    const bool is_unfamiliar = !prediction.unfamiliar.empty() && prediction.unfamiliar[i] > 1;
+    prediction.check_fragments.push_back(is_unfamiliar ||
+                                         !answerable.covers(rows.row(i)[prediction.called[i]]));
+  }
 }
 
 Predictor::Map Predictor::map(const Picture& picture, const Viewed& viewed, const Done& done) {

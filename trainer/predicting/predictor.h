@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "trainer/data/input_match.h"
+#include "trainer/evaluation/verdict/findings.h"
 #include "trainer/predicting/prediction.h"
 #include "trainer/predicting/remark_list.h"
 #include "trainer/transfer/embedding/feature_keeper.h"
@@ -24,9 +25,10 @@ PictureRules rules_of(const ModelCard& card, RemarkList& remarks);
 struct Viewed {
   std::vector<ViewOutputs> scales;   // if their logits are pooled
   std::vector<float> probabilities;  // [views of the shown scale, classes]
-  std::vector<double> unfamiliar;    // per view of the first scale; empty if unknown
+  std::vector<double> unfamiliar;    // per view of the first scale, if each has its own
   std::vector<float> moments;        // of the first of these views, as in FragmentSet
   std::vector<PictureRemark> remarks;
+  std::vector<double> feature_sums;  // over the views: [scales, features]
 
   void append(const Viewed& more);
 };
@@ -64,12 +66,14 @@ class Predictor {
                      std::size_t scale) const;
   void answer(const Picture& scaled, std::size_t scale, Viewed& viewed, LevelCounter* levels,
               const Done& done);
+  void mark_for_checking(PicturePrediction& prediction) const;
 
   Classifier& classifier_;
   const ModelCard& card_;
   const std::vector<ViewScale>& scales_;  // empty: the fragments
   const std::size_t shown_;
   const int symmetries_;
+  const std::optional<Verdict> verdict_;  // of its training
   FeatureKeeper keeper_;
 };
 

@@ -60,14 +60,21 @@ std::string examples_cell(const std::vector<std::uint32_t>& items, std::size_t m
   return html + "</div>";
 }
 
+std::string recall_cell(const ClassVerdict& one) {
+  if (!one.rates) return "untested";
+  const Estimate& recall = one.rates->sensitivity;
+  return percent_text(recall.value) + " <span class=\"soft\">(" + percent_range(recall.interval) +
+         ")</span>" + html_bar(recall.value);
+}
+
 // `thumbnails` is null if the items are unknown.
 std::string classes_part(const Report& report, const std::vector<std::uint32_t>& predicted,
                          Thumbnails* thumbnails) {
   const Verdict& verdict = *report.verdict;
   const Members members = thumbnails != nullptr ? members_of(report.trial->truth) : Members();
   std::vector<std::uint32_t> order = classes_by_recall(verdict);
-  for (std::uint32_t c = 0; !verdict.accuracy && c < verdict.classes.size(); ++c) {
-    if (verdict.classes[c].items > 0) order.push_back(c);
+  for (std::uint32_t c = 0; c < verdict.classes.size(); ++c) {
+    if (verdict.classes[c].items > 0 && !verdict.classes[c].recall) order.push_back(c);
   }
   if (order.empty()) return "";
   const std::size_t each =
@@ -78,8 +85,8 @@ std::string classes_part(const Report& report, const std::vector<std::uint32_t>&
     const std::size_t most = rows.size() < kExampleImages ? each : 0;
     std::vector<std::string> row{html_text(one.name), format_count(one.items),
                                  format_count(one.groups)};
-    if (one.recall) {
-      row.push_back(percent_text(*one.recall) + html_bar(*one.recall));
+    if (verdict.accuracy) {
+      row.push_back(recall_cell(one));
       row.push_back(html_text(mistakes_text(verdict, one, 40)));
     }
     if (thumbnails != nullptr)

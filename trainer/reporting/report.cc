@@ -104,12 +104,23 @@ std::string page_header(const Report& report) {
                                                           : std::vector<std::string>());
 }
 
+std::string place_figure(const Report& report, const WarningPlace& place) {
+  constexpr std::int64_t kPlaceEdge = 384;
+  const Image image = outlined(thumbnail(report.image_of(place.item), kPlaceEdge), place.box);
+  return "<div class=\"cards large\"><figure>" + html_zoomable(image, place.name) +
+         "<figcaption>The red line shows the place in " + html_text(place.name) +
+         "</figcaption></figure></div>\n";
+}
+
 std::string warnings_section(const Report& report) {
   std::string html;
   const auto add = [&](const std::string& text) {
     html += "<p class=\"bad\">\u26a0 " + html_sentences({text}) + "</p>\n";
   };
-  for (const VerdictWarning& warning : report.verdict->warnings) add(warning.text);
+  for (const VerdictWarning& warning : report.verdict->warnings) {
+    add(warning.text);
+    if (warning.place) html += place_figure(report, *warning.place);
+  }
   std::ranges::for_each(report.warnings, add);
   return html.empty() ? "" : "<h2>Warnings</h2>\n" + html;
 }

@@ -10,9 +10,12 @@
 namespace frag::trainer {
 namespace {
 
-// Calls visit(tensor, numbers) for all tensors of the heads, which may be const.
-template <class Heads, class Visit>
-void for_each_tensor(const Network& network, Heads& heads, const Visit& visit) {
+// Calls visit(tensor, numbers) for all tensors besides the network; `classifier` may be const.
+// `rank` is that of its familiarity.
+template <class Owner, class Visit>
+void for_each_tensor(Owner& classifier, std::int64_t rank, const Visit& visit) {
+  const Network& network = classifier.network;
+  auto& heads = classifier.heads;
   const ModelCard& card = network.card();
   for (std::size_t i = 0; i < heads.size(); ++i) {
     const std::string scale = kViewTensors + std::to_string(i) + ".";
@@ -28,14 +31,37 @@ void for_each_tensor(const Network& network, Heads& heads, const Visit& visit) {
     visit_layer("gate", heads[i].attention.gate, width);
     visit({.name = scale + "score", .shape = {width}}, heads[i].attention.score);
   }
+  if (auto& familiarity = classifier.familiarity) {
+    const std::int64_t width =
+        network.feature_count() * std::max<std::int64_t>(1, std::ssize(heads));
+    visit({.name = kFamiliarMean, .shape = {width}}, familiarity->mean);
+    visit({.name = kFamiliarScale, .shape = {width}}, familiarity->scale);
+    visit({.name = kFamiliarDirections, .shape = {rank, width}}, familiarity->directions);
+  }
 }
 
 }  // namespace
 
+FragmentAnswers Classifier::classify(const FragmentSet& set, int symmetries) {
+  if (!familiarity) return {network.probabilities(set, symmetries), {}};
+  const std::vector<float> features = network.features(set);
+  const std::size_t width = familiarity->mean.size();
+  FragmentAnswers answers;
+  for (std::size_t i = 0; i < set.size(); ++i)
+    answers.unfamiliar.push_back(
+        familiarity->distance(std::span(features).subspan(i * width, width)));
+  answers.probabilities = symmetries > 1 ? network.probabilities(set, symmetries)
+                                         : softmax(network.logits_of(features),
+                                                   card().classes.size(), card().temperature);
+  return answers;
+}
+
 std::string Classifier::weights(const Json& verdict) const {
   rounds::ModelWeights all = network.numbers();
   if (!verdict.is_null()) all.layout.card["verdict"] = verdict;
-  for_each_tensor(network, heads,
+  const std::int64_t rank =
+      familiarity ? std::ssize(familiarity->directions) / std::ssize(familiarity->mean) : 0;
+  for_each_tensor(*this, rank,
                   [&](const rounds::TensorInfo& tensor, const std::vector<float>& numbers) {
                     all.layout.tensors.push_back(tensor);
                     all.numbers.push_back({.floats = numbers, .integers = {}});
@@ -45,11 +71,15 @@ std::string Classifier::weights(const Json& verdict) const {
 
 Classifier classifier_of(ModelCard card, rounds::ModelWeights weights, const std::string& what,
                          const ModuleFile* module) {
-  std::vector<ViewHead> heads(card.views.scales.size());
-  if (heads.empty()) return {Network(std::move(card), weights, what, module)};
-  const rounds::ModelWeights stored = take_view_heads(weights);
-  Network network(std::move(card), weights, what, module);
-  for_each_tensor(network, heads, [&](const rounds::TensorInfo& tensor, std::vector<float>& to) {
+  const rounds::ModelWeights stored = take_view_tensors(weights, card);
+  Classifier classifier{Network(std::move(card), weights, what, module)};
+  classifier.heads.resize(classifier.card().views.scales.size());
+  std::int64_t rank = 1;
+  if (const rounds::TensorInfo* directions = stored.layout.find(kFamiliarDirections)) {
+    classifier.familiarity.emplace();
+    if (!directions->shape.empty()) rank = directions->shape.front();
+  }
+  for_each_tensor(classifier, rank, [&](const rounds::TensorInfo& tensor, std::vector<float>& to) {
     const rounds::TensorInfo* found = stored.layout.find(tensor.name);
     if (found != nullptr && found->shape == tensor.shape && found->dtype == tensor.dtype)
       to = stored.of(*found).floats;
@@ -58,7 +88,7 @@ Classifier classifier_of(ModelCard card, rounds::ModelWeights weights, const std
                                        rounds::shape_text(tensor.shape) + " finite numbers");
     }
   });
-  return {std::move(network), std::move(heads)};
+  return classifier;
 }
 
 }  // namespace frag::trainer

@@ -3,21 +3,34 @@
 // The content of any weights file: a network and, if its card has views, a head for each scale.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "libfrag/weights/model_weights.h"
+#include "trainer/heads/familiarity.h"
 #include "trainer/heads/view_head.h"
 #include "trainer/network/network.h"
 
 namespace frag::trainer {
 
+struct FragmentAnswers {
+  std::vector<float> probabilities;  // [fragments, classes]
+  std::vector<double> unfamiliar;    // per fragment; empty without a Familiarity
+};
+
 struct Classifier {
   // With views, its own last layer is that of the first scale.
   Network network;
   std::vector<ViewHead> heads = {};  // in the order of the card's scales
+  // Of a fragment's features, or of the mean features of each scale, joined. If it is absent, the
+  // card's textures tell what is unfamiliar.
+  std::optional<Familiarity> familiarity = {};
 
   const ModelCard& card() const { return network.card(); }
+
+  // Only without views. `symmetries` are the `views` of Network::probabilities().
+  FragmentAnswers classify(const FragmentSet& set, int symmetries);
 
   // A complete safetensors file. `verdict` is for the card, unless it is null.
   std::string weights(const Json& verdict = {}) const;

@@ -230,6 +230,44 @@ def check_interruption():
     assert table("stopped/held-out.csv") == table("whole/held-out.csv")
 
 
+def check_limits():
+    """With the models of check_interruption() and check_masks()."""
+    for i in range(8):
+        squares = np.random.default_rng(i).integers(0, 2, (24, 32), np.uint8) * 255
+        save(squares.repeat(4, 0).repeat(4, 1), f"foreign/{'down' if i % 2 else 'across'}/{i}.png")
+    for model in "whole", "by-mask":
+        own, foreign = (
+            json.loads(program("fragtrain", "predict", model, images, "--json"))
+            for images in ("slides/0.png" if model == "by-mask" else "new", "foreign")
+        )
+        assert not own["unfamiliar_batch"], own
+        assert not all(one["check"] for one in own["images"]), own
+        assert any("verdict does not hold" in one for one in foreign["warnings"]), foreign
+        assert all(one["check"] and one["unfamiliar"] > 1 for one in foreign["images"]), foreign
+    program("fragtrain", "predict", "whole", "new", "--shares", "-o", "new.csv")
+    assert ("check", "0") in [row.popitem() for row in table("new.csv")]
+    program("frag", "cut", "foreign", "foreign.frag", "--tile", 32, "--split", "test")
+    verdict = json.loads(program("fragtrain", "eval", "whole", "foreign.frag", "--json"))["verdict"]
+    assert verdict["warnings"][0]["kind"] == "unfamiliar", verdict
+
+
+def check_faults():
+    """One class has a scale bar and its own format, and one is rare."""
+    for i in range(8):
+        save(stripes(False, 4000 + i), f"faulty/plain/{i}.png")
+        pixels = stripes(False, 4100 + i)
+        pixels[85:88, 80:120] = 255
+        save(pixels, f"faulty/marked/{i}.tif")
+    save(stripes(True, 4200), "faulty/rare/0.png")
+    verdict = auto("faulty", "misled", "--target-accuracy", 0.8)["verdict"]
+    assert verdict["estimated"] and verdict["too_few_groups"] == ["rare"], verdict
+    assert verdict["answerable"]["target_accuracy"] == 0.8
+    warning = verdict["warnings"][-1]
+    assert warning["kind"] == "mark" and "format" in warning["also"], warning
+    page = Path("misled/report.html").read_text()
+    assert "shows the place in marked/" in page and "untested</td>" in page
+
+
 def check_without_hub():
     os.environ.update(HF_HUB_OFFLINE="1", HF_HOME=str(Path("no-cache").resolve()))
     words = ["auto", "images", "-o", "small", "--minutes", 0.1, "--threads", 1, "--json"]
@@ -256,4 +294,6 @@ with tempfile.TemporaryDirectory() as work:
     check_masks()
     check_little()
     check_interruption()
+    check_limits()
+    check_faults()
     check_without_hub()

@@ -42,6 +42,7 @@ TEST_CASE("folds keep groups whole and spread every class") {
 
 TEST_CASE("a class with two groups cannot be measured, and one group gives one fold") {
   CHECK(can_be_measured(items_in_groups({3, 3})));
+  CHECK(can_be_measured(items_in_groups({3, 3, 1})));
   CHECK_FALSE(can_be_measured(items_in_groups({30, 2})));
   CHECK(folds_of(items_in_groups({1, 1}), 10, 1) == std::vector<std::uint32_t>(4));
 }

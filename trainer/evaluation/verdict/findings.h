@@ -3,17 +3,19 @@
 // What a verdict consists of. Values.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <optional>
 #include <string>
 #include <vector>
 
+#include "trainer/evaluation/verdict/answerable.h"
 #include "trainer/evaluation/verdict/class_rates.h"
 #include "trainer/evaluation/verdict/estimate.h"
 
 namespace frag::trainer {
 
-// With fewer groups in a class, the accuracy is not estimated.
+// A class with fewer groups is untested: it has no recall, and does not count in the accuracy.
 inline constexpr std::size_t kGroupsForEstimate = 3;
 
 struct Mistake {
@@ -24,7 +26,7 @@ struct Mistake {
 struct ClassVerdict {
   std::string name;
   std::size_t items = 0, groups = 0;
-  std::optional<double> recall{};     // absent without items or without an estimate
+  std::optional<double> recall{};     // absent if untested, or without an estimate
   std::vector<Mistake> mistakes{};    // the most frequent first
   std::optional<Rates> rates{};       // as `recall`, which is their sensitivity
   std::optional<Estimate> roc_auc{};  // absent also if only the answered classes are known
@@ -38,10 +40,19 @@ struct DoubtfulLabel {
   float of_label = 0, of_predicted = 0;  // probabilities
 };
 
+// Where a warning can be seen.
+struct WarningPlace {
+  std::size_t item = 0;
+  std::string name;
+  std::array<double, 4> box{};  // left, top, right and bottom, as shares of the image's edges
+};
+
 struct VerdictWarning {
-  std::string kind;  // "chance", "colour", "pixel_size", "image_size", "column" or "seen"
+  std::string kind;  // docs/reference/evaluation.md lists them
   std::string text;  // sentences
   std::string column{};
+  std::vector<std::string> also{};  // the kinds of further signs of the same cause
+  std::optional<WarningPlace> place{};
 };
 
 // Whether more images will help.
@@ -62,9 +73,10 @@ struct Verdict {
   std::vector<std::uint32_t> weakest;   // the classes that need more images most, in that order
   std::vector<DoubtfulLabel> doubtful;  // the most doubtful first
   std::vector<VerdictWarning> warnings;
-  bool on_seen_items = false;    // training has used some, so the accuracy promises nothing
-  bool has_flawed_data = false;  // an image is in two classes, or a class has none
-  bool judges_labels = true;     // else `doubtful` is empty because the items are unknown
+  bool on_seen_items = false;            // training has used some, so the accuracy promises nothing
+  bool has_flawed_data = false;          // an image is in two classes, or a class has none
+  bool judges_labels = true;             // else `doubtful` is empty because the items are unknown
+  std::optional<Answerable> answerable;  // absent without probabilities of new items
 };
 
 }  // namespace frag::trainer

@@ -14,7 +14,8 @@ namespace frag::trainer {
 // without moments, or if there is nothing to hold out.
 std::optional<Estimate> brightness_baseline(const Trial& trial);
 
-// Adds the warnings about colour, sizes and columns. `verdict` has its accuracy and baseline.
+// Marks, margins, columns, sizes, formats and colour are signs of one cause: the classes were
+// imaged differently. Adds one warning for all. `verdict` has its classes, accuracy and baseline.
 void warn_of_giveaways(const Trial& trial, Verdict& verdict);
 
 }  // namespace frag::trainer

@@ -10,11 +10,17 @@
 
 namespace frag::trainer {
 
+inline constexpr double kUsualTargetAccuracy = 0.95;
+
 // A column of the table of labels that is neither path, class nor group.
 struct Column {
   std::string name;
   std::vector<std::string> values;  // empty text: unknown
 };
+
+// A whole image in grey, resized to a square: [kSketchEdge, kSketchEdge] row by row.
+using Sketch = std::vector<std::uint8_t>;
+inline constexpr std::size_t kSketchEdge = 128;
 
 // Each vector below `classes` has one entry or row per item, or is empty if it is unknown.
 struct Trial {
@@ -38,6 +44,8 @@ struct Trial {
   std::vector<double> pixel_sizes;  // micrometres; 0: unknown
   std::vector<std::int64_t> widths, heights;
   std::vector<Column> columns;
+  std::vector<std::string> formats;  // of the files, as "png"
+  std::vector<Sketch> sketches;      // empty but for at most one item of each group and class
   // The baseline's classes. Empty: they follow from the moments.
   std::vector<std::uint32_t> baseline;
 
@@ -45,6 +53,22 @@ struct Trial {
   std::vector<std::uint64_t> ids;
   std::vector<std::string> places;
   std::vector<std::string> group_names;  // by the numbers in `groups`; may end early
+
+  double target_accuracy = kUsualTargetAccuracy;  // of the answers that need no check
+  bool mostly_unfamiliar = false;                 // most items are unlike those in training
 };
+
+// The rows of these items, of `width` entries each.
+template <class T>
+std::vector<T> rows_at(const std::vector<T>& all, std::size_t width,
+                       const std::vector<std::uint32_t>& items) {
+  std::vector<T> rows;
+  for (const std::uint32_t i : items)
+    rows.insert(rows.end(), all.data() + i * width, all.data() + (i + 1) * width);
+  return rows;
+}
+
+// The trial of these items alone, which are at least one.
+Trial part_of(const Trial& trial, const std::vector<std::uint32_t>& items);
 
 }  // namespace frag::trainer

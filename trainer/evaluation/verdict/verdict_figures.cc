@@ -18,7 +18,8 @@ constexpr std::array kTravelling{"unit",      "items",
                                  "interval",  "effective_count",
                                  "chance",    "no_better_than_chance",
                                  "baseline",  "roc_auc",
-                                 "classes",   "grade"};
+                                 "classes",   "grade",
+                                 "answerable"};
 
 std::string text_of_kind(const std::string& kind) {
   const std::map<std::string, std::string> texts{
@@ -26,6 +27,9 @@ std::string text_of_kind(const std::string& kind) {
       {"colour", "Colour or brightness alone gave the class away."},
       {"pixel_size", "The pixel size went with the class."},
       {"image_size", "The size of the images went with the class."},
+      {"format", "The file format went with the class."},
+      {"mark", "A mark in a fixed place of the images went with the class."},
+      {"margin", "The margin of the images alone gave the class away."},
       {"column", "A column of the table of labels went with the class."},
       {"seen", "Training has used measured images, or may have."}};
   return texts.contains(kind) ? texts.at(kind) : "There was a warning of the kind " + kind + ".";
@@ -56,6 +60,13 @@ class FiguresReader {
                     json_get_or<double>(json, "effective_count", 0, what_)};
   }
 
+  std::optional<Answerable> answerable(const Json& json) const {
+    if (json.is_null()) return std::nullopt;
+    Answerable found{share(json, "target_accuracy"), share(json, "share")};
+    if (found.share > 0) found.least_probability = share(json, "least_probability");
+    return found;
+  }
+
   ClassVerdict of_class(const Json& json, const std::string& name, bool estimated) const {
     ClassVerdict one{.name = name,
                      .items = get<std::size_t>(json, "items"),
@@ -63,10 +74,12 @@ class FiguresReader {
     if (!estimated || one.items == 0) return one;
     const auto sensitivity = estimate(json, "sensitivity", "sensitivity_interval");
     const auto specificity = estimate(json, "specificity", "specificity_interval");
-    if (!sensitivity || !specificity) refuse("sensitivity");
-    one.recall = sensitivity->value;
-    one.rates = Rates{*sensitivity, *specificity};
-    one.roc_auc = estimate(json, "roc_auc", "roc_auc_interval");
+    if (one.groups >= kGroupsForEstimate) {
+      if (!sensitivity || !specificity) refuse("sensitivity");
+      one.recall = sensitivity->value;
+      one.rates = Rates{*sensitivity, *specificity};
+      one.roc_auc = estimate(json, "roc_auc", "roc_auc_interval");
+    }
     std::size_t left = one.items;
     for (const Json& mistake : get<Json>(json, "mistaken_for")) {
       const auto other = std::ranges::find(classes_, get<std::string>(mistake, "class"));
@@ -122,6 +135,7 @@ Verdict verdict_of_figures(const Json& figures, const std::vector<std::string>& 
   verdict.no_better_than_chance = read.get<bool>(figures, "no_better_than_chance");
   verdict.on_seen_items = read.get<bool>(figures, "on_seen_items");
   verdict.has_flawed_data = read.get<bool>(figures, "has_flawed_data");
+  verdict.answerable = read.answerable(figures.value("answerable", Json()));
   verdict.judges_labels = false;
   const auto of_classes = read.get<Json>(figures, "classes");
   if (!of_classes.is_array() || of_classes.size() != classes.size()) read.refuse("classes");

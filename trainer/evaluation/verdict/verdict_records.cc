@@ -70,6 +70,13 @@ Json outlook_json(const Verdict& verdict) {
           {"classes", class_names_json(verdict, verdict.weakest)}};
 }
 
+Json answerable_json(const std::optional<Answerable>& answerable) {
+  if (!answerable) return nullptr;
+  return {{"target_accuracy", answerable->target_accuracy},
+          {"share", answerable->share},
+          {"least_probability", or_null(answerable->least_probability)}};
+}
+
 Json doubts_json(const Verdict& verdict) {
   Json doubts = Json::array();
   for (const DoubtfulLabel& one : verdict.doubtful) {
@@ -80,6 +87,14 @@ Json doubts_json(const Verdict& verdict) {
                       {"p_predicted", one.of_predicted}});
   }
   return doubts;
+}
+
+Json warning_json(const VerdictWarning& warning) {
+  Json json{{"kind", warning.kind}, {"text", warning.text}};
+  if (warning.kind == "column") json["column"] = warning.column;
+  if (!warning.also.empty()) json["also"] = warning.also;
+  if (warning.place) json["place"] = {{"name", warning.place->name}, {"box", warning.place->box}};
+  return json;
 }
 
 std::string group_cell(const Trial& trial, std::size_t item) {
@@ -104,13 +119,12 @@ Json to_json(const Verdict& verdict) {
   json["baseline"] = verdict.baseline ? estimate_json(verdict.baseline) : Json(nullptr);
   json["classes"] = recalls_json(verdict);
   json["too_few_groups"] = class_names_json(verdict, scarce_classes(verdict));
+  json["answerable"] = answerable_json(verdict.answerable);
   json["more_images"] = outlook_json(verdict);
   json["doubtful"] = doubts_json(verdict);
   json["warnings"] = Json::array();
-  for (const VerdictWarning& warning : verdict.warnings) {
-    json["warnings"].push_back({{"kind", warning.kind}, {"text", warning.text}});
-    if (warning.kind == "column") json["warnings"].back()["column"] = warning.column;
-  }
+  for (const VerdictWarning& warning : verdict.warnings)
+    json["warnings"].push_back(warning_json(warning));
   json["summary"] = accuracy_sentences(verdict);
   json["grade"] = grade_of(verdict).name;
   json["headline"] = grade_of(verdict).sentence;

@@ -12,7 +12,7 @@
 namespace frag::trainer {
 namespace {
 
-constexpr std::size_t kPrintedClasses = 20, kPrintedDoubts = 25, kClassWidth = 24;
+constexpr std::size_t kPrintedClasses = 20, kPrintedDoubts = 25, kClassWidth = 22;
 
 std::string lines_of(const std::vector<std::string>& sentences) {
   std::string text;
@@ -25,12 +25,13 @@ std::string recall_lines(const Verdict& verdict) {
   const std::vector<std::uint32_t> order = classes_by_recall(verdict);
   if (order.empty()) return "";
   const std::size_t shown = std::min(order.size(), kPrintedClasses);
-  TextTable table({"class", verdict.unit + "s", "recall"});
+  TextTable table({"class", verdict.unit + "s", "recall", "interval"});
   std::vector<std::string> mistakes{"mistaken for"};
   for (std::size_t i = 0; i < shown; ++i) {
     const ClassVerdict& one = verdict.classes[order[i]];
     table.add({short_name(one.name, kClassWidth), format_count(one.items),
-               percent_text(one.recall.value_or(0))});
+               percent_text(one.recall.value_or(0)),
+               one.rates ? percent_range(one.rates->sensitivity.interval) : ""});
     mistakes.push_back(mistakes_text(verdict, one, kClassWidth));
   }
   std::string text = "Recall is the share of a class that the model recognises.\n";

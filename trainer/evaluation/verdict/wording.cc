@@ -5,6 +5,7 @@
 
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
+#include "libfrag/records/csv_text.h"
 #include "libfrag/records/text_table.h"
 
 namespace frag::trainer {
@@ -38,12 +39,13 @@ std::vector<std::string> estimate_sentences(const Verdict& verdict, const Estima
   const std::string items = count_of(verdict.items, verdict.unit);
   const std::string groups =
       verdict.groups < verdict.items ? " in " + count_of(verdict.groups, "group") : "";
-  const std::string value = percent_text(accuracy.value), units = verdict.unit + "s";
+  const std::string value =
+      percent_text(accuracy.value) + " (" + percent_range(accuracy.interval) + ")";
+  const std::string units = verdict.unit + "s";
   return {verdict.on_seen_items
               ? "The balanced accuracy is " + value + ", but not on new " + units + "."
               : "Expect a balanced accuracy of " + value + " on new " + units + " like these.",
-          "It is probably between " + percent_text(accuracy.interval.low) + " and " +
-              percent_text(accuracy.interval.high) + " (95 % interval over groups).",
+          "The range is a 95 % interval over groups.",
           "Guessing scores " + percent_text(verdict.chance) + "." +
               (verdict.baseline ? " Brightness and colour alone score " +
                                       percent_text(verdict.baseline->value) + "."
@@ -51,6 +53,17 @@ std::vector<std::string> estimate_sentences(const Verdict& verdict, const Estima
           "Balanced means that every class counts equally.",
           "This was measured on " + items + groups +
               (verdict.cross_validated ? ", each held out once." : ".")};
+}
+
+std::string answerable_sentence(const Answerable& answerable, const std::string& unit) {
+  const std::string right =
+      shortest_text(static_cast<float>(100 * answerable.target_accuracy)) + " % right";
+  if (!answerable.least_probability)
+    return "This test shows no share of " + unit + "s that it can answer with " + right +
+           ", so check every answer.";
+  return "It can answer " + percent_text(answerable.share) + " of such " + unit + "s with " +
+         right + ". Check answers whose probability is below " +
+         format_fixed(*answerable.least_probability, 4) + ".";
 }
 
 std::vector<std::string> no_estimate_sentences(const Verdict& verdict) {
@@ -66,8 +79,6 @@ std::vector<std::string> no_estimate_sentences(const Verdict& verdict) {
   }
   sentences.push_back("Each class needs at least " + count_of(kGroupsForEstimate, "group") +
                       ": images of separate samples, slides or patients.");
-  if (!scarce.empty() && scarce.size() + 2 <= verdict.classes.size())
-    sentences.emplace_back("To measure the other classes, leave these out.");
   return sentences;
 }
 
@@ -77,6 +88,11 @@ std::string percent_text(double share) {
   const double percent = 100 * share;
   if (percent >= 99.5 && percent < 100) return format_fixed(std::min(percent, 99.9), 1) + " %";
   return format_fixed(percent, percent > 0 && percent < 0.95 ? 1 : 0) + " %";
+}
+
+std::string percent_range(const Interval& interval) {
+  const std::string low = percent_text(interval.low);
+  return low.substr(0, low.find(' ')) + " to " + percent_text(interval.high);
 }
 
 std::string short_name(const std::string& name, std::size_t width) {
@@ -119,6 +135,8 @@ Grade grade_of(const Verdict& verdict) {
   if (verdict.accuracy->interval.low < (1 + verdict.chance) / 2)
     return {"doubtful",
             "This classifier looks good, but it was tested on too few images to be sure."};
+  if (!scarce_classes(verdict).empty())
+    return {"doubtful", "This classifier looks good, but not every class could be tested."};
   return {"good", "This classifier works well."};
 }
 
@@ -126,12 +144,19 @@ std::vector<std::string> accuracy_sentences(const Verdict& verdict) {
   std::vector<std::string> sentences = verdict.accuracy
                                            ? estimate_sentences(verdict, *verdict.accuracy)
                                            : no_estimate_sentences(verdict);
+  if (const auto scarce = scarce_classes(verdict); verdict.accuracy && !scarce.empty()) {
+    sentences.push_back(
+        "These classes are untested and do not count: " + class_list(verdict, scarce, true) +
+        ". Give each at least " + count_of(kGroupsForEstimate, "group") + ".");
+  }
   const std::vector<std::uint32_t> absent =
       classes_that(verdict, [](const ClassVerdict& one) { return one.items == 0; });
   if (!absent.empty()) {
     sentences.push_back("Classes without " + verdict.unit +
                         "s here do not count: " + class_list(verdict, absent) + ".");
   }
+  if (verdict.accuracy && verdict.answerable)
+    sentences.push_back(answerable_sentence(*verdict.answerable, verdict.unit));
   return sentences;
 }
 

@@ -13,6 +13,8 @@ namespace frag::trainer {
 
 // "85 %"; a decimal is added if rounding would give 0 or 100 wrongly.
 std::string percent_text(double share);
+// "66 to 89 %"
+std::string percent_range(const Interval& interval);
 // A user's text on one line, with at most `width` characters.
 std::string short_name(const std::string& name, std::size_t width = 40);
 // Its name, or its unit and number from 1.

@@ -142,6 +142,7 @@ Verdict verdict_of_tally(std::span<const std::int64_t> tally,
   verdict.doubtful.clear();
   verdict.judges_labels = false;
   verdict.roc_auc.reset();  // sites send no probabilities
+  verdict.answerable.reset();
   for (ClassVerdict& one : verdict.classes) {
     one.roc_auc.reset();
     if (!one.rates) continue;

@@ -139,7 +139,7 @@ void adopt_own(Pretrained& pretrained) {
   const ModelCard card = model_card_from_json(pretrained.weights.layout.card, "model card");
   pretrained.card = card;
   pretrained.weights = rounds::trained_network(std::move(pretrained.weights));
-  if (!card.views.empty()) take_view_heads(pretrained.weights);
+  take_view_tensors(pretrained.weights, card);
   pretrained.mean = card.mean;
   pretrained.deviation = card.deviation;
   pretrained.norm_epsilon = card.norm_epsilon;

@@ -26,8 +26,8 @@ TEST_CASE("a verdict names recalls, mistakes, and classes without items") {
   CHECK(json["classes"][1]["mistaken_for"].dump() == R"([{"class":"class0","items":2}])");
   CHECK(json["classes"][2]["recall"].is_null());
   CHECK(json["more_images"]["classes"].dump() == R"(["class1"])");
-  CHECK_THAT(format_verdict(verdict), Contains("accuracy of 90 % on new images") &&
-                                          Contains("80 %  class0 (2)") &&
+  CHECK_THAT(format_verdict(verdict), Contains("accuracy of 90 % (68 to 99 %) on new images") &&
+                                          Contains("80 %   40 to 99 %  class0 (2)") &&
                                           Contains("do not count: class2"));
 }
 
@@ -68,6 +68,34 @@ TEST_CASE("without answers or with few groups the accuracy is not estimated") {
                                           Contains("at least 3 groups"));
   CHECK_THAT(format_verdict(judge(test::trial_of({9, 0}))), Contains("at least two classes"));
   CHECK_FALSE(judge(Trial{}).accuracy);
+}
+
+TEST_CASE("a rare class is named as untested, and the others are measured") {
+  Trial trial = test::trial_of({2, 20, 20});
+  std::vector<std::uint32_t> predicted = trial.truth;
+  predicted[0] = predicted[1] = 1;
+  predicted[2] = 0;
+  trial.with_half = trial.probabilities = one_hot(predicted, 3);
+  const Verdict verdict = judge(trial);
+  const Json json = to_json(verdict);
+  CHECK(json["balanced_accuracy"].get<double>() == Approx(0.975));
+  CHECK(json["chance"] == 0.5);
+  CHECK(json["classes"][0]["recall"].is_null());
+  CHECK(json["grade"] == "doubtful");
+  CHECK(verdict.doubtful.size() == 1);
+  CHECK_THAT(format_verdict(verdict), Contains("untested and do not count: class0 (2 groups)"));
+  const Json figures = figures_of(verdict);
+  CHECK(figures_of(verdict_of_figures(figures, trial.classes, "weights")) == figures);
+}
+
+TEST_CASE("mistakes on unfamiliar images are not blamed on their labels") {
+  Trial trial = test::trial_of({20, 20});
+  trial.probabilities = test::answers_of(trial, GENERATE(2, 10));
+  trial.mostly_unfamiliar = true;
+  const Verdict verdict = judge(trial);
+  REQUIRE(verdict.warnings.size() == 1);
+  CHECK(verdict.warnings[0].kind == "unfamiliar");
+  CHECK_THAT(format_verdict(verdict), !Contains("label"));
 }
 
 TEST_CASE("more images are likely to help if half of them do worse") {

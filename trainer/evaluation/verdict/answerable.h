@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Which answers are sure enough to need no check (selective classification). A pure function.
+#pragma once
+
+#include <optional>
+
+#include "trainer/evaluation/verdict/trial.h"
+
+namespace frag::trainer {
+
+struct Answerable {
+  double target_accuracy = kUsualTargetAccuracy;
+  double share = 0;                           // of the items
+  std::optional<double> least_probability{};  // absent if the share is 0
+
+  bool covers(double probability) const {
+    return least_probability && probability >= *least_probability;
+  }
+};
+
+// The most answers, from the surest on, that reach the trial's target even with one more mistake.
+// `trial` has items, groups and answers.
+Answerable find_answerable(const Trial& trial);
+
+}  // namespace frag::trainer
