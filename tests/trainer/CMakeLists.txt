@@ -35,5 +35,6 @@ frag_test(automatic
   SOURCES automatic/budget_test.cc automatic/from_scratch_test.cc automatic/heads/selection_test.cc
           automatic/heads/neighbour_map_test.cc automatic/items_test.cc
           sites/lead/study_file_test.cc sites/numbers/summed_ridge_test.cc viewing/views_test.cc
+          heads/familiarity_test.cc
   USES sites test_support)
 add_subdirectory(../gpu gpu)
