@@ -150,7 +150,7 @@ frag_library(sampling
 frag_library(archive O1
   SOURCES archive/brace_pattern.cc archive/sample_tar.cc archive/shard_check.cc
           archive/shard_index.cc archive/shard_writer.cc archive/tar.cc archive/tar_header.cc
-          archive/webdataset.cc archive/zip.cc
+          archive/webdataset.cc archive/zip.cc archive/unpack.cc
   USES dataset
   LIBRARIES PkgConfig::LIBARCHIVE)
 
@@ -213,7 +213,7 @@ frag_library(fetching O1
 frag_library(api O1
   SOURCES api/batches.cc api/dataset.cc api/fetch.cc api/operations.cc api/pixels.cc
           api/split_counts.cc
-  USES checking cutting fetching
+  USES checking cutting fetching surveying
   LIBRARIES TBB::tbb)
 
 frag_library(weights

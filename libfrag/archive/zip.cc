@@ -4,35 +4,15 @@
 #include <archive.h>
 #include <archive_entry.h>
 
-#include <clocale>
 #include <memory>
 #include <string>
 #include <utility>
 
+#include "libfrag/archive/utf8_locale.h"
 #include "libfrag/base/error.h"
 #include "libfrag/base/file.h"
 
 namespace frag {
-
-namespace {
-
-// libarchive marks names as UTF-8 only if that is the encoding of the thread's locale.
-class Utf8Locale {
- public:
-  Utf8Locale()
-      : utf8_(::newlocale(LC_CTYPE_MASK, "C.UTF-8", nullptr)), before_(::uselocale(utf8_)) {}
-  ~Utf8Locale() {
-    ::uselocale(before_);
-    if (utf8_ != nullptr) ::freelocale(utf8_);
-  }
-  Utf8Locale(const Utf8Locale&) = delete;
-  Utf8Locale& operator=(const Utf8Locale&) = delete;
-
- private:
-  locale_t utf8_, before_;
-};
-
-}  // namespace
 
 void write_zip(std::span<const std::filesystem::path> files, const ByteSink& sink) {
   const Utf8Locale locale;

@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// libarchive reads and writes names as UTF-8 only if that is the encoding of the thread's locale.
+#pragma once
+
+#include <clocale>
+
+namespace frag {
+
+class Utf8Locale {
+ public:
+  Utf8Locale()
+      : utf8_(::newlocale(LC_CTYPE_MASK, "C.UTF-8", nullptr)), before_(::uselocale(utf8_)) {}
+  ~Utf8Locale() {
+    ::uselocale(before_);
+    if (utf8_ != nullptr) ::freelocale(utf8_);
+  }
+  Utf8Locale(const Utf8Locale&) = delete;
+  Utf8Locale& operator=(const Utf8Locale&) = delete;
+
+ private:
+  locale_t utf8_, before_;
+};
+
+}  // namespace frag
