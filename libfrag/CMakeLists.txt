@@ -113,7 +113,7 @@ frag_library(split
 frag_library(recipe
   SOURCES recipe/about.cc recipe/asked_recipe.cc recipe/cell_grid.cc recipe/detail_map.cc
           recipe/label_rule.cc recipe/path_rule.cc recipe/recipe.cc recipe/recipe_keys.cc
-          recipe/recipe_toml.cc recipe/unscanned.cc
+          recipe/recipe_toml.cc recipe/unscanned.cc recipe/round_field.cc
   USES image split toml
   LIBRARIES PkgConfig::RE2)
 

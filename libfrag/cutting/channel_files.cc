@@ -195,7 +195,8 @@ ChannelFields find_channel_fields(const std::vector<std::string>& names,
 SourceScan scan_for_recipe(const fs::path& images, const Recipe& recipe, Decoder decoder,
                            bool other_columns, const std::vector<std::string>& not_groups) {
   SourceScan scan = scan_sources(images, recipe.labels,
-                                 {decoder, !recipe.group.empty(), other_columns, not_groups});
+                                 {decoder, !recipe.group.empty(), other_columns, not_groups,
+                                  recipe.exclude, recipe.links == FolderLinks::all});
   if (recipe.channel_files.empty()) return scan;
   return FieldJoiner(images, std::move(scan)).run(recipe.channel_files);
 }

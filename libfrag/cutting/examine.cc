@@ -276,8 +276,8 @@ class FileExaminer {
     const SourcePixels pixels(*file_, row, recipe, settings_.whole_bytes);
     PixelDigest digest(row.width, row.height, row.channels, row.bits);
     std::uint8_t brightest = 0;
-    const bool reduced = recipe.contrast == Contrast::none && row.bits == 8 &&
-                         file_->info(row.page, row.picked).bits == 16;
+    const bool reduced = recipe.contrast == Contrast::none && recipe.range.empty() &&
+                         row.bits == 8 && file_->info(row.page, row.picked).bits == 16;
     const auto take = [&](std::int64_t top, const Image& band) {
       digest.add(band);
       classes.add_rows(top, band);
@@ -301,7 +301,7 @@ class FileExaminer {
                   "too large for --strip; choose a smaller level of its pyramid, crop it, or cut "
                   "without --strip");
     }
-    if (row.channels > 3) {
+    if (row.picked.size() > 3) {
       throw Error(Errc::bad_input,
                   "--strip stores at most three channels; pick fewer, or cut without --strip");
     }

@@ -196,7 +196,7 @@ Plan plan_size(std::int64_t width, std::int64_t height, std::uint64_t sources,
   row.width = width;
   row.height = height;
   row.channels = recipe.channels == Channels::rgb ? 3 : 1;
-  if (!recipe.picked.empty()) row.channels = channels_of_picked(recipe.picked);
+  if (!recipe.picked.empty()) row.channels = recipe.picked_channels();
   row.bits = static_cast<int>(recipe.bits);
   Planner planner(recipe);
   const std::string problem = planner.add(row, sources);

@@ -21,7 +21,8 @@ constexpr std::size_t kPixelKeyDigits = 12;
 // False for keys that do not affect a fragment's pixels.
 bool is_of_fragments(const RecipeKey& key) {
   const std::string_view name = key.name;
-  return name != "labels" && name != "group" && name != "split" && name != "seed";
+  return name != "labels" && name != "group" && name != "split" && name != "seed" &&
+         name != "exclude" && name != "links";
 }
 
 std::optional<std::uint64_t> parse_key(std::string_view digits) {
@@ -59,6 +60,8 @@ Recipe recipe_of_fragments(Recipe recipe) {
   recipe.group = plain.group;
   recipe.split = plain.split;
   recipe.seed = plain.seed;
+  recipe.exclude = plain.exclude;
+  recipe.links = plain.links;
   recipe.about = plain.about;
   return recipe;
 }
@@ -66,9 +69,8 @@ Recipe recipe_of_fragments(Recipe recipe) {
 Json fragment_recipe_json(const Recipe& recipe) {
   Json json = Json::object();
   for (const RecipeKey& key : recipe_keys()) {
-    if (is_of_fragments(key)) json[key.name] = key.get(recipe);
+    if (is_of_fragments(key) && key.is_stored(recipe)) json[key.name] = key.get(recipe);
   }
-  if (recipe.channel_files.empty()) json.erase("channel_files");  // so that digests stay the same
   return json;
 }
 

@@ -12,6 +12,7 @@
 #include "libfrag/image/pixel_digest.h"
 #include "libfrag/image/resize.h"
 #include "libfrag/image/scaling.h"
+#include "libfrag/recipe/round_field.h"
 
 namespace frag {
 namespace {
@@ -65,6 +66,14 @@ Crop margins_of(const PageInfo& page, const Recipe& recipe, const Source& row, D
   const double rows = static_cast<double>(page.data_bar) / level_of(page, row.level).downsample;
   crop.bottom = std::max(crop.bottom, static_cast<std::int64_t>(std::ceil(rows)));
   return crop;
+}
+
+// The part of `box` that lies within a round field of view; all of it if there is none.
+Box within_field(const ImageFile& file, const Source& row, const Box& box) {
+  if (box.width * box.height > kMostFieldPixels) return box;
+  const ReadOptions options{.bits = 16, .level = static_cast<int>(row.level), .picked = row.picked};
+  const std::optional<Box> inner = box_in_round_field(file.read_region(row.page, options, box));
+  return inner ? Box{box.x + inner->x, box.y + inner->y, inner->width, inner->height} : box;
 }
 
 // Moves a source of level 0 to the coarsest level whose pixels are at most `most` times as large.
@@ -128,7 +137,8 @@ void lay_out_source(const ImageFile& file, const Recipe& recipe, Source& row, St
   const Box all = {0, 0, level.width, level.height};
   const Box asked = row.box.value_or(all);
   require_inside(asked, level);
-  const Box box = cropped(asked, margins_of(page, recipe, row, file.decoder()));
+  Box box = cropped(asked, margins_of(page, recipe, row, file.decoder()));
+  if (recipe.field == FieldOfView::round) box = within_field(file, row, box);
   row.box = box == all ? std::nullopt : std::optional(box);
   row.width = box.width;
   row.height = box.height;
@@ -154,6 +164,7 @@ void lay_out_source(const ImageFile& file, const Recipe& recipe, Source& row, St
   row.channels = recipe.channels == Channels::gray  ? 1
                  : recipe.channels == Channels::rgb ? 3
                                                     : page.channels;
+  if (recipe.dyes == ManyDyes::blend) row.channels = std::min<std::int64_t>(row.channels, 3);
   row.bits =
       recipe.bits == 16 && page.bits == 16 && (row.channels == 1 || !row.picked.empty()) ? 16 : 8;
   if (row.width > kMaxEdge || row.height > kMaxEdge)
@@ -180,6 +191,11 @@ SourcePixels::SourcePixels(ImageFile file, const Source& row, const Recipe& reci
   footprint_ = footprint_of(page, box_, row, recipe);
   // Decoder 1 reduces samples to 8 bits before it corrects their contrast.
   options_.bits = contrast_ != Contrast::none && file_.decoder() >= Decoder::v2 ? 16 : row.bits;
+  if (!recipe.range.empty() && page.bits == 16) {
+    options_.bits = 16;
+    stretch_ = recipe.range;
+    if (stretch_.size() == 1) separate_ = 0;
+  }
   if (!stretch_.empty() && stretch_.size() != std::max<std::size_t>(1, separate_))
     throw Error(Errc::bad_input, "its \"stretch\" does not have one pair of levels per channel");
   options_.level = static_cast<int>(row.level);
@@ -234,8 +250,9 @@ void SourcePixels::correct(Image& pixels, std::size_t channel) const {
 }
 
 Image SourcePixels::corrected(Image pixels) const {
-  if (contrast_ != Contrast::none && separate_ == 0) correct(pixels, 0);
-  if (contrast_ != Contrast::none && separate_ > 0) {
+  const bool corrects = contrast_ != Contrast::none || !stretch_.empty();
+  if (corrects && separate_ == 0) correct(pixels, 0);
+  if (corrects && separate_ > 0) {
     std::vector<Image> channels;
     for (std::size_t i = 0; i < separate_; ++i) {
       channels.push_back(channel_of(pixels, static_cast<int>(i)));
@@ -244,7 +261,7 @@ Image SourcePixels::corrected(Image pixels) const {
     pixels = join_channels(channels);
   }
   if (pixels.bits() > bits_) pixels = to_8_bit(pixels);
-  if (channels_ == 3 && pixels.channels() == 1) return to_rgb(pixels);
+  if (channels_ == 3 && pixels.channels() != 3) return to_rgb(pixels);
   return pixels;
 }
 

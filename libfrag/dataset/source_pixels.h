@@ -100,7 +100,7 @@ void require_white(const ImageFile& file, std::uint32_t page, const Recipe& reci
 // Fills in the box, size, channels, bits and pixel size of `row` from its page, its box (if given)
 // and the recipe. Errc::bad_input with the reason if the page cannot become a source. From
 // decoder 3 on, it leaves out a data bar, and a source of level 0 that is scaled gets the nearest
-// finer level.
+// finer level. It reads pixels only to find a round field of view.
 void lay_out_source(const ImageFile& file, const Recipe& recipe, Source& row,
                     StatedScale stated = {});
 

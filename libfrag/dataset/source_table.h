@@ -18,6 +18,7 @@
 #include "frag/render.h"
 #include "libfrag/geometry/box.h"
 #include "libfrag/image/page.h"
+#include "libfrag/recipe/recipe.h"
 
 namespace frag {
 
@@ -33,13 +34,6 @@ struct KeptClass {
   std::uint64_t count = 0;
   std::uint64_t offset = 0;  // in bytes
   bool operator==(const KeptClass&) const = default;
-};
-
-// The grey levels that become black and white.
-struct Stretch {
-  std::uint16_t low = 0;
-  std::uint16_t high = 0;
-  bool operator==(const Stretch&) const = default;
 };
 
 // A file of images.

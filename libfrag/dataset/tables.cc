@@ -72,10 +72,18 @@ Version version_from(const Json& json, const char* key, Version newest) {
                                    std::to_string(static_cast<int>(newest)));
 }
 
+// Readers of format 1 would ignore the keys `range` and `dyes`, and render other pixels.
+constexpr int kFormatWithLevels = 2;
+
+int format_for(const Recipe& recipe) {
+  return recipe.range.empty() && recipe.dyes == ManyDyes::keep ? kFormatVersion : kFormatWithLevels;
+}
+
 // Reads dataset.json itself; the tables it names are read later.
 Tables read_dataset(const Json& json) {
   const std::string what = kDatasetFile;
-  require_version(json, "format", kFormatVersion, "reads");
+  if (json_get<int>(json, "format", what) != kFormatVersion)
+    require_version(json, "format", kFormatWithLevels, "reads");
   require_version(json, "renderer", kRendererVersion, "renders");
   Tables tables;
   const auto parent = json_get<Json>(json, "parent", what);
@@ -137,7 +145,7 @@ std::string encode_dataset(const Tables& tables, const TableDigest& sources,
   Json digests = {{kSourcesFile, digest_json(sources)}};
   if (!tables.labels->empty()) digests[kLabelsFile] = digest_json(labels);
   Json dataset = {
-      {"format", kFormatVersion},
+      {"format", format_for(tables.recipe)},
       {"renderer", kRendererVersion},
       {"parent", tables.parent.empty() ? Json(nullptr) : Json(tables.parent)},
       {"recipe", to_json(tables.recipe)},

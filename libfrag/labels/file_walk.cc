@@ -10,7 +10,9 @@
 #include <array>
 #include <cerrno>
 #include <memory>
+#include <set>
 #include <string_view>
+#include <utility>
 
 #include "libfrag/base/error.h"
 #include "libfrag/labels/image_files.h"
@@ -33,7 +35,7 @@ bool is_zarr(DIR* folder) {
 // plain text: for a million files std::filesystem's iterator takes several times as long.
 class Walker {
  public:
-  explicit Walker(std::string root) : root_(std::move(root)) {}
+  Walker(std::string root, bool skips_loops) : root_(std::move(root)), skips_loops_(skips_loops) {}
 
   // `below` is empty or ends in a slash.
   void walk(const std::string& below, Links links) {
@@ -48,6 +50,10 @@ class Walker {
       result.passed.push_back({below.empty() ? "./" : below, Passed::zarr});
       return;
     }
+    if (!is_new(open.get()) && skips_walked_) {
+      result.passed.push_back({below, Passed::repeated});
+      return;
+    }
     std::vector<std::string> folders;
     for (;;) {
       errno = 0;
@@ -59,12 +65,53 @@ class Walker {
     }
     if (errno != 0) throw_errno("list", folder);
     if (below.empty()) result.folders = folders;
-    for (const std::string& name : folders) walk(name, Links::files_only);
+    for (const std::string& name : folders) {
+      if (below.empty() && skips_loops_ && leads_up(name.substr(0, name.size() - 1))) {
+        result.passed.push_back({name, Passed::repeated});
+      } else {
+        walk(name, Links::files_only);
+      }
+    }
+  }
+
+  // Walks the linked folders that walk() has passed, and then those in them. Links come last and
+  // in order, so that a folder has the same name on every machine.
+  void follow_links() {
+    for (;;) {
+      std::set<std::string> links;
+      std::erase_if(result.passed, [&links](const Passed& entry) {
+        return entry.why == Passed::linked_folder && links.insert(entry.name).second;
+      });
+      if (links.empty()) return;
+      skips_walked_ = true;
+      for (const std::string& name : links) {
+        if (leads_up(name)) {
+          result.passed.push_back({name, Passed::repeated});
+        } else {
+          walk(name + "/", Links::files_only);
+        }
+      }
+    }
   }
 
   FolderWalk result;
 
  private:
+  bool leads_up(const std::string& link) const {
+    const auto real = [](const std::filesystem::path& path) {
+      std::error_code gone;
+      return (std::filesystem::canonical(path, gone) / "").string();
+    };
+    const std::filesystem::path path = root_ + "/" + link;
+    return real(root_).starts_with(real(path)) || real(path.parent_path()).starts_with(real(path));
+  }
+
+  // Remembers the folder.
+  bool is_new(DIR* folder) {
+    struct stat own {};
+    return fstat(dirfd(folder), &own) != 0 || walked_.emplace(own.st_dev, own.st_ino).second;
+  }
+
   // Records one entry; true if it is a folder to walk.
   bool take(const dirent& entry, const std::string& below, Links links) {
     const std::string name = below + entry.d_name;
@@ -95,19 +142,26 @@ class Walker {
   }
 
   const std::string root_;
+  const bool skips_loops_;
+  bool skips_walked_ = false;
+  std::set<std::pair<dev_t, ino_t>> walked_;
 };
 
 }  // namespace
 
-FolderWalk walk_folder(const std::filesystem::path& folder, const std::string& mask) {
+FolderWalk walk_folder(const std::filesystem::path& folder, const std::string& mask,
+                       bool all_links) {
   if (!std::filesystem::is_directory(folder)) {
     const bool is_file = std::filesystem::exists(folder);
+    if (const std::string advice = advice_on_container(folder.string()); is_file && !advice.empty())
+      throw Error(Errc::not_found, folder.string() + ": is " + advice);
     throw Error(Errc::not_found,
                 folder.string() + (is_file ? ": is a file; give the folder that contains it"
                                            : ": the folder does not exist"));
   }
-  Walker walker(folder.string());
+  Walker walker(folder.string(), all_links);
   walker.walk("", Links::follow);
+  if (all_links) walker.follow_links();
   FolderWalk result = std::move(walker.result);
   std::sort(result.files.begin(), result.files.end());
   const auto replaced = replaced_by_exports(folder, result.files, mask);

@@ -15,6 +15,7 @@ struct Passed {
     hidden,         // a name that begins with a dot
     dead_link,      // a symbolic link to a missing target
     linked_folder,  // a link to a folder, below the top level of `folder`
+    repeated,       // a link to a folder that is walked anyway, or that contains the link
     special,        // a device, a pipe, a socket
     unreadable,     // a folder without read permission
     zarr,           // a folder that is a Zarr store; "./" if it is the walked one
@@ -35,8 +36,9 @@ struct FolderWalk {
 
 // The regular files below `folder`. Names that begin with a dot are skipped, including everything
 // below them. Links to files count as files; links to folders are followed only directly in
-// `folder`, so that no cycle can arise. Errc::not_found if `folder` is not a folder; Errc::io.
+// `folder`, unless `all_links` is set. Errc::not_found if `folder` is not a folder; Errc::io.
 // `mask` is the pattern of masks, which do not count as exported images.
-FolderWalk walk_folder(const std::filesystem::path& folder, const std::string& mask = {});
+FolderWalk walk_folder(const std::filesystem::path& folder, const std::string& mask = {},
+                       bool all_links = false);
 
 }  // namespace frag

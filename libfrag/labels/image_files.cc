@@ -23,6 +23,19 @@ bool names_another_image(const std::string& rest) {
 
 }  // namespace
 
+bool named_like_archive(const std::string& name) {
+  static const RE2 kArchive(R"((?i)\.(zip|tgz|txz|tbz2?|tar(\.(gz|bz2|xz|zst))?)$)");
+  return RE2::PartialMatch(name, kArchive);
+}
+
+std::string advice_on_container(const std::string& name) {
+  static const RE2 kArrays(R"((?i)\.(np[yz]|h5|hdf5?|mat|pkl|pickle|parquet|arrow|tfrecords?)$)");
+  if (named_like_archive(name)) return "an archive; unpack it, or cut it in place of the folder";
+  if (!RE2::PartialMatch(name, kArrays)) return {};
+  return "a file of arrays, as from NumPy or HDF5; save each image as CLASS/NAME.tif, for example "
+         "with tifffile.imwrite() in Python";
+}
+
 FileKind kind_of_file(const std::filesystem::path& folder, const std::string& name) {
   if (looks_like_image(name) || vendor_format_of(name) != nullptr) return {};
   if (named_like_side_file(name)) {
@@ -43,7 +56,8 @@ FileKind kind_of_file(const std::filesystem::path& folder, const std::string& na
     return {FileKind::side_file, "part of a whole slide"};
   }
   if (is_plain_text(start)) return {FileKind::side_file, "a text file"};
-  return {FileKind::other, unknown_format(start)};
+  const std::string advice = advice_on_container(name);
+  return {FileKind::other, advice.empty() ? unknown_format(start) : advice};
 }
 
 std::map<std::string, std::string> replaced_by_exports(const std::filesystem::path& folder,

@@ -25,6 +25,13 @@ struct FileKind {
 // says enough. Errc::not_found; Errc::io.
 FileKind kind_of_file(const std::filesystem::path& folder, const std::string& name);
 
+// Whether the name is that of a zip or tar archive, which may be compressed.
+bool named_like_archive(const std::string& name);
+
+// What a file with this name is and how to get at its images, if it is an archive or holds arrays;
+// else empty.
+std::string advice_on_container(const std::string& name);
+
 // If Bio-Formats is missing: the vendor files among `names` in `folder`, each with its first
 // exported image. For a/x.czi, that is a/x.png, a/x_c1.tif or a/x/1.tif, but not a/x-2.png,
 // a/x_label.png, or a mask by the pattern `mask`.

@@ -75,10 +75,11 @@ class Scanner {
       : images_(images), rule_(rule), options_(options) {
     for (const std::string& name : rule.classes) classes_.insert(normal_form(name));
     if (!rule.expression.empty()) expression_ = std::make_unique<PathRule>(rule.expression);
+    if (!options.exclude.empty()) exclude_.emplace(normal_form(options.exclude));
   }
 
   SourceScan run() {
-    const FolderWalk walk = walk_folder(images_, rule_.mask);
+    const FolderWalk walk = walk_folder(images_, rule_.mask, options_.all_links);
     take_passed(walk.passed);
     if (rule_.from == LabelsFrom::csv) {
       take_table(walk.files);
@@ -90,12 +91,20 @@ class Scanner {
     std::stable_sort(scan_.left_out.begin(), scan_.left_out.end(),
                      [](const LeftOut& a, const LeftOut& b) { return a.name < b.name; });
     require_some();
-    for (std::string& note : notes_on_folders(images_, rule_, walk, scan_))
+    for (std::string& note : notes_on_folders(rule_, walk, scan_))
       scan_.notes.push_back(std::move(note));
     return std::move(scan_);
   }
 
+  bool can_be_source(const std::string& name, const std::vector<std::string>& names) const {
+    return is_utf8(name) && kind_of(name, names).is == FileKind::image;
+  }
+
  private:
+  bool is_excluded(const std::string& name) const {
+    return exclude_ && RE2::PartialMatch(normal_form(name), *exclude_);
+  }
+
   void leave_out(const std::string& name, LeftOutFor reason, const std::string& text) {
     scan_.left_out.push_back({printable(name), reason, text});
   }
@@ -103,18 +112,22 @@ class Scanner {
   void take_passed(const std::vector<Passed>& passed) {
     for (const Passed& entry : passed) {
       const auto& [name, why, exported_as] = entry;
-      if (why == Passed::unreadable || why == Passed::zarr) {
+      if (is_excluded(name)) {
+        scan_.passed.push_back({printable(name), kExcluded});
+      } else if (why == Passed::unreadable || why == Passed::zarr) {
         leave_out(name, LeftOutFor::unreadable, text_of(entry));
       } else if (why == Passed::dead_link && looks_like_image(name)) {
         leave_out(name, LeftOutFor::dead_link, "a link to a missing file");
       } else {
-        scan_.passed.push_back({printable(name), text_of(entry), why == Passed::exported});
+        scan_.passed.push_back(
+            {printable(name), text_of(entry), why == Passed::exported || why == Passed::repeated});
       }
     }
   }
 
   // `names` are those of all files.
   FileKind kind_of(const std::string& name, const std::vector<std::string>& names) const {
+    if (is_excluded(name)) return {FileKind::side_file, kExcluded};
     if (rule_.from == LabelsFrom::set) {
       if (is_set_file(name)) return {};
       return {FileKind::side_file, "not the name of an image set"};
@@ -228,7 +241,8 @@ class Scanner {
     }
     while (next != names.end()) pass();
     std::erase_if(scan_.passed, [&rows](const PassedOver& file) {
-      return std::ranges::binary_search(rows, file.name, {}, &LabelRow::path);
+      return file.text != kExcluded &&
+             std::ranges::binary_search(rows, file.name, {}, &LabelRow::path);
     });
   }
 
@@ -256,6 +270,7 @@ class Scanner {
   // Adds a source, or a page or box of one, from its path and its row in the table (an empty row
   // without a table).
   void add(const std::string& name, const LabelRow& row, fs::path labels = {}) {
+    if (is_excluded(name)) return pass_over(name, {FileKind::side_file, kExcluded});
     PathParts parts;
     if (expression_) {
       const auto match = expression_->match(name);
@@ -332,6 +347,10 @@ class Scanner {
       why += " (" + std::to_string(scan_.left_out.size()) + " left out, for example " +
              scan_.left_out.front().name + ": " + scan_.left_out.front().text + ")";
     }
+    const auto ignored = std::ranges::find_if(scan_.passed, [](const PassedOver& file) {
+      return file.unexpected || file.text == kExcluded;
+    });
+    if (ignored != scan_.passed.end()) why += " (" + ignored->name + ": " + ignored->text + ")";
     throw Error(Errc::bad_input, why);
   }
 
@@ -340,6 +359,7 @@ class Scanner {
   const ScanOptions options_;
   std::set<std::string> classes_;  // in normal form
   std::unique_ptr<const PathRule> expression_;
+  std::optional<RE2> exclude_;
   std::set<std::string> sidecars_;  // masks and annotations
   SourceScan scan_;
 };
@@ -355,6 +375,17 @@ const char* name_of(LeftOutFor reason) {
 
 SourceScan scan_sources(const fs::path& images, const LabelRule& rule, const ScanOptions& options) {
   return Scanner(images, rule, options).run();
+}
+
+std::vector<std::string> images_among(const fs::path& images, const std::vector<std::string>& files,
+                                      const std::string& exclude) {
+  const LabelRule rule;
+  const Scanner scanner(images, rule, {.exclude = exclude});
+  std::vector<std::string> names;
+  for (const std::string& name : files) {
+    if (scanner.can_be_source(name, files)) names.push_back(name);
+  }
+  return names;
 }
 
 std::vector<LabelledFile> scan_class_folders(const fs::path& images) {

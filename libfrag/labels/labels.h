@@ -83,18 +83,25 @@ struct ScanOptions {
   bool has_group_rule = false;            // the recipe has a group expression
   bool other_columns = false;             // keep a table's columns that have a title and no role
   std::vector<std::string> not_groups{};  // titles that are not guessed to be the group
+  std::string exclude{};                  // as in a recipe
+  bool all_links = false;                 // as for walk_folder()
 };
 
 // The sources in the folder `images` under `rule`, which must be valid. Hidden files and folders
 // and files that are not images (see image_files.h) are passed over, and masks are not sources;
 // with a table, exactly the files that it lists are sources. Symbolic links to folders are followed
-// only directly in `images`.
+// as `options` say.
 //
 // Errc::not_found if `images` is not a folder or the table is missing; Errc::bad_input if no source
 // remains, the table is malformed, a path captures an invalid class or split, or two sources would
 // share a mask; Errc::io.
 SourceScan scan_sources(const std::filesystem::path& images, const LabelRule& rule,
                         const ScanOptions& options = {});
+
+// Those of `files`, the sorted names of a walk, that are images and can be sources.
+std::vector<std::string> images_among(const std::filesystem::path& images,
+                                      const std::vector<std::string>& files,
+                                      const std::string& exclude);
 
 // scan_sources() with the default rule: all image files in the folders of `images`, each of which
 // is a class. Sorted by name, so that every machine gives them the same numbers. Errc::bad_input if

@@ -6,51 +6,16 @@
 
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
-#include "libfrag/recipe/path_rule.h"
 
 namespace frag {
 namespace {
 
-namespace fs = std::filesystem;
-
-// The first few of many names.
-std::string some_of(const std::set<std::string>& names) {
-  constexpr std::size_t kShown = 4;
-  std::vector<std::string> shown(names.begin(), names.end());
-  if (shown.size() <= kShown) return join(shown, ", ");
-  const std::size_t more = shown.size() - kShown;
-  shown.resize(kShown);
-  return join(shown, ", ") + " and " + std::to_string(more) + " more";
-}
-
-// A note if there is only one class folder and all its images are in subfolders, which may be the
-// actual classes.
-std::string note_on_level(const fs::path& images, const SourceScan& scan) {
-  std::set<std::string> classes, below;
-  for (const LabelledFile& file : scan.files) {
-    const std::vector<std::string> parts = split_text(file.name, '/');
-    classes.insert(parts.front());
-    if (classes.size() > 1) return {};
-    below.insert(parts.size() > 2 ? parts[1] : "");
-  }
-  const std::string one = "all images are of one class, \"" + *classes.begin() + "\"";
-  if (below.size() < 2 || below.contains("")) return one;
-  return one + ", and are in its subfolders (" + some_of(below) +
-         "); if those are the classes, cut " + (images / *classes.begin()).string();
-}
-
-// A note if the class folders are named like splits, and the classes may be one level deeper.
-std::string note_on_split_folders(const SourceScan& scan) {
-  std::set<std::string> folders;
-  for (const LabelledFile& file : scan.files) {
-    const std::vector<std::string> parts = split_text(file.name, '/');
-    if (parts.size() < 3 || !split_named(parts.front())) return {};
-    folders.insert(parts.front());
-  }
-  if (folders.size() < 2) return {};
-  return "the folders " + some_of(folders) +
-         " are classes, but are named like splits; to take splits from them and classes from their "
-         "subfolders, give --labels '(?P<split>[^/]+)/(?P<class>[^/]+)/'";
+std::string note_on_single_class(const SourceScan& scan) {
+  const std::string& first = scan.files.front().class_name;
+  const auto is_same = [&first](const LabelledFile& file) { return file.class_name == first; };
+  return std::ranges::all_of(scan.files, is_same)
+             ? "all images are of one class, " + in_quotes(first)
+             : "";
 }
 
 // A note on folders next to the class folders that gave no source and are not reported otherwise.
@@ -62,6 +27,9 @@ std::string note_on_empty(const FolderWalk& walk, const SourceScan& scan) {
   };
   for (const LabelledFile& file : scan.files) remove(file.name);
   for (const LeftOut& left : scan.left_out) remove(left.name);
+  for (const PassedOver& file : scan.passed) {
+    if (file.text == kExcluded) remove(file.name);
+  }
   if (empty.empty()) return {};
   return std::string("there is no image in ") +
          (empty.size() == 1 ? "the folder " : "the folders ") + some_of(empty) +
@@ -80,6 +48,15 @@ std::string note_on_formats(const SourceScan& scan) {
 
 }  // namespace
 
+std::string some_of(const std::set<std::string>& names) {
+  constexpr std::size_t kShown = 4;
+  std::vector<std::string> shown(names.begin(), names.end());
+  if (shown.size() <= kShown) return join(shown, ", ");
+  const std::size_t more = shown.size() - kShown;
+  shown.resize(kShown);
+  return join(shown, ", ") + " and " + std::to_string(more) + " more";
+}
+
 std::string text_of(const Passed& entry) {
   switch (entry.why) {
     case Passed::hidden:
@@ -88,6 +65,8 @@ std::string text_of(const Passed& entry) {
       return "a link to a missing file";
     case Passed::linked_folder:
       return "a link to a folder; such links are followed only directly in the image folder";
+    case Passed::repeated:
+      return "a link to a folder that is read under another name, or that contains the link";
     case Passed::special:
       return "not a regular file";
     case Passed::unreadable:
@@ -103,11 +82,11 @@ std::string text_of(const Passed& entry) {
   return "";
 }
 
-std::vector<std::string> notes_on_folders(const fs::path& images, const LabelRule& rule,
-                                          const FolderWalk& walk, const SourceScan& scan) {
+std::vector<std::string> notes_on_folders(const LabelRule& rule, const FolderWalk& walk,
+                                          const SourceScan& scan) {
   std::vector<std::string> notes;
   if (rule.from == LabelsFrom::folder)
-    notes = {note_on_level(images, scan), note_on_split_folders(scan), note_on_empty(walk, scan)};
+    notes = {note_on_single_class(scan), note_on_empty(walk, scan)};
   notes.push_back(note_on_formats(scan));
   std::erase(notes, "");
   return notes;

@@ -4,7 +4,7 @@
 // thread-safe.
 #pragma once
 
-#include <filesystem>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -13,13 +13,17 @@
 
 namespace frag {
 
+inline constexpr const char* kExcluded = "the recipe's exclude matches its path";
+
+// The first few of many names: "a, b, c, d and 3 more".
+std::string some_of(const std::set<std::string>& names);
+
 // Why a walk skips an entry.
 std::string text_of(const Passed& entry);
 
-// Notes on possible mistakes: class folders one level too deep or named like splits, folders
-// without an image, and files in formats that frag does not read.
-std::vector<std::string> notes_on_folders(const std::filesystem::path& images,
-                                          const LabelRule& rule, const FolderWalk& walk,
+// Notes on possible mistakes: a single class, folders without an image, and files in formats that
+// frag does not read.
+std::vector<std::string> notes_on_folders(const LabelRule& rule, const FolderWalk& walk,
                                           const SourceScan& scan);
 
 }  // namespace frag

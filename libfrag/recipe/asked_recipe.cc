@@ -23,9 +23,22 @@ AskedRecipe::AskedRecipe(const std::filesystem::path& file, std::vector<KeyText>
   provisional();  // throws if it is invalid
 }
 
+AskedRecipe AskedRecipe::of_toml(std::string_view toml) {
+  AskedRecipe asked({}, {});
+  asked.name_ = "the recipe";
+  asked.file_ = parse_toml(toml, asked.name_);
+  return asked;
+}
+
 bool AskedRecipe::states(std::string_view key) const {
   return file_.find(key) != nullptr ||
          std::ranges::any_of(keys_, [key](const KeyText& one) { return one.first == key; });
+}
+
+AskedRecipe AskedRecipe::with(std::span<const KeyText> keys) const {
+  AskedRecipe more = *this;
+  more.keys_.insert(more.keys_.begin(), keys.begin(), keys.end());
+  return more;
 }
 
 bool AskedRecipe::has_auto_tile() const {

@@ -22,9 +22,13 @@ class AskedRecipe {
  public:
   // Arguments and errors as make_recipe().
   AskedRecipe(const std::filesystem::path& file, std::vector<KeyText> keys);
+  // Of the text of a file.
+  static AskedRecipe of_toml(std::string_view toml);
 
   // Whether the file or the keys set this key.
   bool states(std::string_view key) const;
+  // The same with more keys, which overrule the file but not the other keys.
+  AskedRecipe with(std::span<const KeyText> keys) const;
   bool has_auto_tile() const;
   // The recipe as if the user had written `tile` for "auto". Errors as make_recipe().
   Recipe with_tile(std::int64_t tile) const;

@@ -81,6 +81,31 @@ void check_pixels(const Recipe& recipe) {
   if (recipe.bits == 16 && recipe.channels == Channels::rgb)
     throw Error(Errc::usage,
                 "bits 16 requires channels gray, keep or numbers, because RGB has 8 bits");
+  if (recipe.bits == 16 && recipe.dyes == ManyDyes::blend)
+    throw Error(Errc::usage, "bits 16 requires dyes keep, because RGB has 8 bits");
+}
+
+void check_levels(const Recipe& recipe) {
+  if (!recipe.range.empty() && recipe.contrast != Contrast::none) {
+    throw Error(
+        Errc::usage,
+        "range treats all sources equally, and contrast each by itself; give only one of them");
+  }
+  const std::size_t channels =
+      recipe.picked.empty() ? recipe.channel_files.size() : recipe.picked.size();
+  if (recipe.range.size() > 1 && recipe.range.size() != channels) {
+    throw Error(Errc::usage,
+                "range " + range_text(recipe.range) +
+                    " must have one pair of levels, or one for each number in channels");
+  }
+}
+
+void check_exclude(const std::string& exclude) {
+  if (exclude.empty()) return;
+  if (const RE2 expression(exclude, RE2::Quiet); !expression.ok()) {
+    throw Error(Errc::usage, "exclude " + in_quotes(exclude) +
+                                 " is not a regular expression: " + expression.error());
+  }
 }
 
 }  // namespace
@@ -97,6 +122,12 @@ void Recipe::validate() const {
                  "it must be a share of the tile from 0 to 1");
   labels.validate();
   check_group(group);
+  check_levels(*this);
+  check_exclude(exclude);
+}
+
+std::int64_t Recipe::picked_channels() const {
+  return dyes == ManyDyes::blend && picked.size() > 3 ? 3 : channels_of_picked(picked);
 }
 
 TilingSpec Recipe::tiling() const {
@@ -123,8 +154,9 @@ DetailRule Recipe::detail_rule() const {
 
 Json to_json(const Recipe& recipe) {
   Json json = Json::object();
-  for (const RecipeKey& key : recipe_keys()) json[key.name] = key.get(recipe);
-  if (recipe.channel_files.empty()) json.erase("channel_files");  // so that ids stay the same
+  for (const RecipeKey& key : recipe_keys()) {
+    if (key.is_stored(recipe)) json[key.name] = key.get(recipe);
+  }
   if (!recipe.about.empty()) json["about"] = to_json(recipe.about);
   return json;
 }
@@ -133,7 +165,7 @@ Recipe recipe_from_json(const Json& json) {
   const std::string what = "dataset.json: recipe";
   Recipe recipe;
   for (const RecipeKey& key : recipe_keys()) {
-    if (key.name == std::string_view("channel_files")) continue;
+    if (key.is_optional) continue;
     if (!json.is_object() || !json.contains(key.name))
       throw Error(Errc::bad_input, what + ": key \"" + key.name + "\" is missing");
   }

@@ -42,6 +42,15 @@ enum class Contrast {
   // equalisation in tiles with limited contrast (OpenCV's CLAHE, clip limit 2, 8x8 tiles)
   clahe,
 };
+// Which links to folders are followed: those directly in the image folder, or all.
+enum class FolderLinks { top, all };
+// What becomes of more than three channels: they stay, or are blended into RGB, in a colour each.
+enum class ManyDyes { keep, blend };
+// `round`: a source is the largest upright box within its round field of view, if it has one.
+enum class FieldOfView { all, round };
+const char* name_of(FolderLinks links);
+const char* name_of(ManyDyes dyes);
+const char* name_of(FieldOfView field);
 const char* name_of(Channels channels);
 const char* name_of(Contrast contrast);
 
@@ -61,6 +70,13 @@ struct Crop {
 struct PixelSize {
   std::int64_t width = 0, height = 0;
   bool operator==(const PixelSize&) const = default;
+};
+
+// The levels that become black and white.
+struct Stretch {
+  std::uint16_t low = 0;
+  std::uint16_t high = 0;
+  bool operator==(const Stretch&) const = default;
 };
 
 struct Recipe {
@@ -83,11 +99,18 @@ struct Recipe {
   PickedChannels picked;  // instead of `channels`, for files with several
   std::int64_t bits = 8;  // 16 keeps 16 bits of grey sources
   Contrast contrast = Contrast::none;
+  std::vector<Stretch> range;  // of 16-bit samples: one, or one per picked channel; empty: full
+  ManyDyes dyes = ManyDyes::keep;
+  FieldOfView field = FieldOfView::all;
 
   // Which fragments are left out.
   double min_detail = 0;      // least standard deviation in grey levels (0 to 255)
   double min_foreground = 0;  // least share of the tile that is not background
   Background background = Background::bright;
+
+  // Which files are read.
+  std::string exclude;  // RE2 syntax; paths that match are no sources
+  FolderLinks links = FolderLinks::top;
 
   // Where the classes and groups of sources come from.
   LabelRule labels;
@@ -107,6 +130,8 @@ struct Recipe {
   std::vector<Angle> make_angles() const;
   // True if fragments can be left out, so that the number kept depends on a source's pixels.
   bool leaves_out() const { return min_detail > 0 || min_foreground > 0; }
+  // The channels of a source; at least one must be picked.
+  std::int64_t picked_channels() const;
   // min_detail, min_foreground and background as integers.
   DetailRule detail_rule() const;
 
@@ -126,6 +151,10 @@ struct RecipeKey {
   // with the value.
   void (*set)(Recipe& recipe, const Json& value);
   Json (*get)(const Recipe& recipe);
+  // Its default is not stored, so that ids and digests from before the key stay the same.
+  bool is_optional = false;
+
+  bool is_stored(const Recipe& recipe) const { return !is_optional || get(recipe) != get({}); }
 };
 std::span<const RecipeKey> recipe_keys();
 // A key's name and its value as text.
@@ -152,6 +181,8 @@ std::vector<std::string> channel_marks_of(const Json& value);
 
 // The value of the key `channels` for people: "keep", "0, 2".
 std::string channels_text(const Recipe& recipe);
+// The value of the key `range`: "full", "100:4095,90:800".
+std::string range_text(std::span<const Stretch> range);
 
 Json to_json(const Recipe& recipe);
 Recipe recipe_from_json(const Json& json);

@@ -29,6 +29,10 @@ constexpr EnumName<Contrast> kContrasts[] = {{Contrast::none, "none"},
                                              {Contrast::stretch, "stretch"},
                                              {Contrast::equalise, "equalise"},
                                              {Contrast::clahe, "clahe"}};
+constexpr EnumName<FolderLinks> kLinks[] = {{FolderLinks::top, "top"}, {FolderLinks::all, "all"}};
+constexpr EnumName<ManyDyes> kDyes[] = {{ManyDyes::keep, "keep"}, {ManyDyes::blend, "blend"}};
+constexpr EnumName<FieldOfView> kFields[] = {{FieldOfView::all, "all"},
+                                             {FieldOfView::round, "round"}};
 
 template <class Enum, std::size_t kCount>
 const char* find_name(const EnumName<Enum> (&names)[kCount], Enum value) {
@@ -95,6 +99,30 @@ void read(const Json& value, Contrast& out) {
 }
 void read(const Json& value, Background& out) {
   out = parse_background(text_of(value));
+}
+void read(const Json& value, FolderLinks& out) {
+  out = find_value(kLinks, text_of(value));
+}
+void read(const Json& value, ManyDyes& out) {
+  out = find_value(kDyes, text_of(value));
+}
+void read(const Json& value, FieldOfView& out) {
+  out = find_value(kFields, text_of(value));
+}
+
+// "full", "100:4095", or "100:4095,90:800".
+void read(const Json& value, std::vector<Stretch>& out) {
+  static constexpr const char* kExpected =
+      "full, or ascending levels from 0 to 65535 such as \"100:4095\"";
+  out.clear();
+  if (value == "full") return;
+  if (!value.is_string()) must_be(kExpected);
+  for (const std::string& part : split_text(text_of(value), ',')) {
+    Stretch& levels = out.emplace_back();
+    if (!RE2::FullMatch(part, R"(\s*(\d+):(\d+)\s*)", &levels.low, &levels.high) ||
+        levels.low >= levels.high)
+      must_be(kExpected);
+  }
 }
 
 // 0.5, or "128px".
@@ -206,6 +234,9 @@ requires std::is_enum_v<T> Json write(const T& value) {
 Json write(const LabelRule& value) {
   return to_json(value);
 }
+Json write(const std::vector<Stretch>& value) {
+  return range_text(value);
+}
 Json write(const Overlap& value) {
   return value.pixels ? Json(std::to_string(*value.pixels) + "px") : Json(value.share);
 }
@@ -224,6 +255,13 @@ template <auto kMember>
 constexpr RecipeKey key(const char* name, const char* help) {
   return {name, help, [](Recipe& recipe, const Json& value) { read(value, recipe.*kMember); },
           [](const Recipe& recipe) { return write(recipe.*kMember); }};
+}
+
+template <auto kMember>
+constexpr RecipeKey optional_key(const char* name, const char* help) {
+  RecipeKey made = key<kMember>(name, help);
+  made.is_optional = true;
+  return made;
 }
 
 // The shortest text that reads as this number.
@@ -356,7 +394,19 @@ constexpr RecipeKey kKeys[] = {
     {"channel_files",
      "Join one file per channel: what marks the path of each channel, as in _w1,_w2,_w3",
      [](Recipe& recipe, const Json& value) { recipe.channel_files = channel_marks_of(value); },
-     [](const Recipe& recipe) { return Json(recipe.channel_files); }},
+     [](const Recipe& recipe) { return Json(recipe.channel_files); }, true},
+    optional_key<&Recipe::range>("range",
+                                 "Levels of 16-bit images that become black and white, as in "
+                                 "100:4095, or one such pair per channel"),
+    optional_key<&Recipe::dyes>(
+        "dyes", "Treatment of more than three channels: keep, or blend them into RGB"),
+    optional_key<&Recipe::field>(
+        "field",
+        "Part of an image to use: all, or round for the largest box within a round field of view"),
+    optional_key<&Recipe::exclude>(
+        "exclude", "Regular expression for the paths of files that are no sources, as in _mask"),
+    optional_key<&Recipe::links>(
+        "links", "Links to folders to follow: top (directly in the image folder) or all"),
 };
 
 const RecipeKey& key_named(const std::string& name) {
@@ -387,6 +437,22 @@ const char* name_of(Channels channels) {
 }
 const char* name_of(Contrast contrast) {
   return find_name(kContrasts, contrast);
+}
+const char* name_of(FolderLinks links) {
+  return find_name(kLinks, links);
+}
+const char* name_of(ManyDyes dyes) {
+  return find_name(kDyes, dyes);
+}
+const char* name_of(FieldOfView field) {
+  return find_name(kFields, field);
+}
+
+std::string range_text(std::span<const Stretch> range) {
+  std::vector<std::string> pairs;
+  for (const Stretch& levels : range)
+    pairs.push_back(std::to_string(levels.low) + ":" + std::to_string(levels.high));
+  return pairs.empty() ? "full" : join(pairs, ",");
 }
 
 std::string channels_text(const Recipe& recipe) {

@@ -107,6 +107,8 @@ std::string toml_lines(const Json& table) {
 std::string to_toml(const Recipe& recipe) {
   Json keys = to_json(recipe);
   if (recipe.stride == 0) keys.erase("stride");  // so that it follows an edited tile
+  // Otherwise a cut would choose it.
+  if (recipe.detail_rule().seeks_dark_foreground()) keys["field"] = name_of(recipe.field);
   return keys_to_toml(std::move(keys));
 }
 

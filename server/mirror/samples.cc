@@ -95,7 +95,7 @@ struct SampleBody {
                    : std::nullopt) {
     if (layout || served.catalog().recipe().picked.empty()) return;
     require_three_channels(name_of(asked.settings.format),
-                           channels_of_picked(served.catalog().recipe().picked));
+                           served.catalog().recipe().picked_channels());
   }
 
   SampleBody(const SampleBody&) = delete;

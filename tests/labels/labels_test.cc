@@ -129,17 +129,13 @@ TEST_CASE("a table may list a file with any name, which is then not passed over"
   CHECK(scan.passed[0].name == "other.x");
 }
 
-TEST_CASE("folders that are named like splits give a note, and splits on request") {
+TEST_CASE("folders that are named like splits give splits on request") {
   const TempDir dir;
   write_files(dir, {"train_set/gel/1.png", "train_set/sol/1.png", "Validation_Images/gel/2.png",
                     "test/sol/3.png"});
-  const auto notes = scan_sources(dir.path(), {}).notes;
-  REQUIRE(notes.size() == 1);
-  CHECK(notes[0].find("the folders Validation_Images, test, train_set are classes") == 0);
   LabelRule rule;
   rule.from = LabelsFrom::path;
   rule.expression = "(?P<split>[^/]+)/(?P<class>[^/]+)/";
-  CHECK(notes[0].find("--labels '" + rule.expression + "'") != std::string::npos);
   const SourceScan scan = scan_sources(dir.path(), rule);
   CHECK(scan.notes.empty());
   CHECK(sources_of(scan) == Lines{"Validation_Images/gel/2.png gel - val",
@@ -158,16 +154,12 @@ TEST_CASE("the usual names of splits are understood, and no others") {
     CHECK_FALSE(split_named(name));
 }
 
-TEST_CASE("class folders one level too deep and folders without images give notes") {
+TEST_CASE("a single class and folders without images give notes") {
   const TempDir dir;
   write_files(dir, {"smears/blast/1.png", "smears/lymph/1.png", "smears/lymph/2.png"});
   const auto notes = scan_sources(dir.path(), {}).notes;
   REQUIRE(notes.size() == 1);
-  CHECK(notes[0] ==
-        "all images are of one class, \"smears\", and are in its subfolders (blast, lymph); if "
-        "those are "
-        "the classes, cut " +
-            (dir / "smears").string());
+  CHECK(notes[0] == "all images are of one class, \"smears\"");
   CHECK(scan_sources(dir / "smears", {}).notes.empty());
   std::filesystem::create_directory(dir / "smears" / "none");
   write_files(dir, {"smears/texts/a.txt"});
@@ -329,6 +321,33 @@ TEST_CASE("links to class folders are followed, deeper links to folders are not"
   std::filesystem::create_symlink(dir / "store/gel/1.png", dir / "images/sol/3.png");
   CHECK(sources_of(scan_sources(dir / "images", {})) ==
         Lines{"gel/1.png gel - -", "sol/2.png sol - -", "sol/3.png sol - -"});
+}
+
+TEST_CASE("all links are followed on request, each folder once, and loops never") {
+  const TempDir dir;
+  write_files(dir, {"store/day/1.png", "more/3.png", "images/sol/2.png"});
+  for (const auto& [link, target] : {std::pair{"images/sol/a", "store"},
+                                     {"images/sol/b", "store/day"},
+                                     {"store/next", "more"},
+                                     {"more/back", "store"},
+                                     {"images/sol/up", "."},
+                                     {"images/self", "images"}})
+    std::filesystem::create_directory_symlink(dir / target, dir / link);
+  const SourceScan scan = scan_sources(dir / "images", {}, {.all_links = true});
+  CHECK(sources_of(scan) ==
+        Lines{"sol/2.png sol - -", "sol/a/day/1.png sol - -", "sol/a/next/3.png sol - -"});
+  CHECK_THAT(scan.notes.back(), Catch::Contains("4 files are ignored"));
+}
+
+TEST_CASE("a refusal names files of arrays and archives") {
+  const TempDir dir;
+  const std::string name = GENERATE("a/1.npy", "set.npz", "set.h5", "set.zip");
+  write_text(dir / name, std::string(8, '\0'));
+  for (const auto& place : {dir.path(), dir / name}) {
+    CHECK_THROWS_WITH(
+        scan_sources(place, {}),
+        Catch::Contains(name) && Catch::Contains(name == "set.zip" ? "unpack" : "NumPy"));
+  }
 }
 
 TEST_CASE("a name that is not UTF-8 is left out and can be reported") {
