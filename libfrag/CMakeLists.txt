@@ -185,6 +185,9 @@ frag_library(cutting O1
 frag_library(surveying O1
   SOURCES surveying/group_candidates.cc surveying/group_series.cc surveying/hidden_groups.cc
           surveying/partition.cc surveying/source_groups.cc
+          surveying/companions.cc surveying/folder_levels.cc surveying/folder_survey.cc
+          surveying/given_images.cc surveying/glance.cc surveying/pixel_survey.cc
+          surveying/surveyed_cut.cc
   USES checking cutting
   LIBRARIES PkgConfig::RE2)
 

@@ -107,7 +107,7 @@ void add_cut(cli::Command& program) {
                       "  frag cut new/ new.frag --split test    make a test set from new images");
   command
       .argument("images", arguments->cut.images,
-                "Folder of images, with a subfolder for each class (see --labels)")
+                "Folder or archive of images, with a subfolder for each class (see --labels)")
       .required();
   command
       .argument("dataset", arguments->cut.dataset,
@@ -115,6 +115,8 @@ void add_cut(cli::Command& program) {
       .required();
   command.explain_surplus("give one folder of images that has a subfolder for each class");
   command.flag("--force", arguments->force, "Replace the dataset if it was cut from these images");
+  command.flag("--survey", arguments->cut.survey,
+               "Choose classes, splits, files, channels and range by a survey of the images");
   command.flag("--strict", arguments->strict,
                "Stop at the first unusable image instead of leaving it out");
   command.flag("--skip-bad", arguments->skip_bad, "Exit with 0 although images were left out");

@@ -18,6 +18,7 @@
 #include "libfrag/base/text.h"
 #include "libfrag/cutting/auto_tile.h"
 #include "libfrag/recipe_options/recipe_options.h"
+#include "libfrag/surveying/surveyed_cut.h"
 #include "tools/commands.h"
 #include "tools/split_table.h"
 
@@ -28,6 +29,7 @@ struct PlanOptions {
   std::string input;
   std::string size;
   std::uint64_t sources = 1;
+  bool survey = false;
   bool skip_bad = false;
   bool json = false;
   RecipeOptions recipe;
@@ -218,14 +220,20 @@ void run(PlanOptions& options) {
     throw Error(Errc::usage,
                 "give either a folder of images, or --size WIDTHxHEIGHT and --sources N");
   }
-  const AskedRecipe asked(options.recipe.file, options.recipe.keys);
   SettledRecipe settled;
   const Recipe& recipe = settled.recipe;
   Plan plan;
   if (has_folder) {
-    settled = settle_recipe(asked, options.input);
-    plan = plan_folder(options.input, recipe);
+    const SurveyedCut surveyed({.images = options.input,
+                                .dataset = {},
+                                .recipe = options.recipe.file,
+                                .keys = options.recipe.keys,
+                                .survey = options.survey});
+    settled = settle_recipe(surveyed.recipe(), surveyed.images());
+    plan = plan_folder(surveyed.images(), recipe);
+    plan.notes.insert(plan.notes.end(), surveyed.notes().begin(), surveyed.notes().end());
   } else {
+    const AskedRecipe asked(options.recipe.file, options.recipe.keys);
     const auto [width, height] = parse_size(options.size);
     settled = settle_recipe(asked, width, height);
     plan = plan_size(width, height, options.sources, recipe);
@@ -256,10 +264,12 @@ void add_plan(cli::Command& program) {
       program.command("plan", "Estimate fragments, disk space and time before a cut",
                       "frag plan --size 2272x1704 --sources 654 --fit inscribed");
   command.argument("input", options->input,
-                   "Folder of images, or a recipe file if you give --size");
+                   "Folder or archive of images, or a recipe file if you give --size");
   command.option("--size", options->size, "Size of each image in pixels, as in 2272x1704")
       .value_name("WxH");
   command.option("--sources", options->sources, "Number of images of that size").positive();
+  command.flag("--survey", options->survey,
+               "Choose classes, splits, files, channels and range by a survey of the images");
   command.flag("--skip-bad", options->skip_bad, "Exit with 0 although images were left out");
   command.flag("--json", options->json, "Print JSON");
   options->recipe.add_to(command);

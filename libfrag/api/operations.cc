@@ -4,11 +4,14 @@
 #include "frag/check.h"
 #include "frag/cut.h"
 #include "frag/plan.h"
+#include "libfrag/base/error.h"
+#include "libfrag/base/text.h"
 #include "libfrag/checking/check.h"
 #include "libfrag/cutting/auto_tile.h"
 #include "libfrag/cutting/cut.h"
 #include "libfrag/cutting/plan.h"
 #include "libfrag/exporting/threads.h"
+#include "libfrag/surveying/surveyed_cut.h"
 
 namespace frag {
 namespace {
@@ -21,14 +24,11 @@ std::optional<std::vector<std::string>> asked_keys(const CutRequest& request) {
   return keys;
 }
 
-}  // namespace
-
-CutResult cut(const CutRequest& request) {
-  const ThreadLimit threads(0);
+CutResult cut_surveyed(const CutRequest& request, const SurveyedCut& surveyed) {
   const bool adds = request.on_existing == OnExisting::add;
-  const SettledRecipe settled = settle_recipe(AskedRecipe(request.recipe, request.keys),
-                                              request.images, adds ? request.dataset : "");
-  CutResult result = cut(CutOptions{.images = request.images,
+  const SettledRecipe settled =
+      settle_recipe(surveyed.recipe(), surveyed.images(), adds ? request.dataset : "");
+  CutResult result = cut(CutOptions{.images = surveyed.images(),
                                     .dataset = request.dataset,
                                     .recipe = settled.recipe,
                                     .asked_keys = asked_keys(request),
@@ -38,14 +38,33 @@ CutResult cut(const CutRequest& request) {
                                     .anonymous = request.anonymous,
                                     .groups = request.groups});
   settled.explain(result.notes);
+  result.notes.insert(result.notes.end(), surveyed.notes().begin(), surveyed.notes().end());
   return result;
+}
+
+}  // namespace
+
+CutResult cut(const CutRequest& request) {
+  const ThreadLimit threads(0);
+  const SurveyedCut surveyed(request);
+  try {
+    return cut_surveyed(request, surveyed);
+  } catch (const Error& error) {
+    if (error.code() != Errc::bad_input || surveyed.notes().empty()) throw;
+    throw Error(error.code(), error.what() + ("\n  " + join(surveyed.notes(), "\n  ")));
+  }
 }
 
 CutPlan plan(const CutRequest& request) {
   const ThreadLimit threads(0);
-  const SettledRecipe settled =
-      settle_recipe(AskedRecipe(request.recipe, request.keys), request.images);
-  Plan found = plan_folder(request.images, settled.recipe);
+  const SurveyedCut surveyed({.images = request.images,
+                              .dataset = {},
+                              .recipe = request.recipe,
+                              .keys = request.keys,
+                              .survey = request.survey});
+  const SettledRecipe settled = settle_recipe(surveyed.recipe(), surveyed.images());
+  Plan found = plan_folder(surveyed.images(), settled.recipe);
+  found.notes.insert(found.notes.end(), surveyed.notes().begin(), surveyed.notes().end());
   settled.explain(found.notes);
   CutPlan plan{.sources = found.sources,
                .fragments = found.fragments,

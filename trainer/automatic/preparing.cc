@@ -15,6 +15,7 @@
 #include "libfrag/fetching/places.h"
 #include "libfrag/recipe/recipe_toml.h"
 #include "libfrag/shards/local_shards.h"
+#include "libfrag/surveying/given_images.h"
 #include "trainer/automatic/preparing_groups.h"
 #include "trainer/automatic/preparing_images.h"
 
@@ -27,13 +28,15 @@ enum class DataKind { images, dataset, mirrors };
 
 [[noreturn]] void refuse_tars(const std::string& place) {
   throw Error(Errc::usage, place +
-                               ": auto needs whole images and does not read tars; give the folder "
+                               ": auto needs whole images and does not read tars of samples; give "
+                               "one archive, the folder "
                                "of the unpacked images, or the dataset that the tars were packed "
                                "from; fragtrain fit and probe take WebDataset tars");
 }
 
 DataKind kind_of_places(const std::vector<std::string>& places) {
   if (!places.empty() && std::ranges::all_of(places, is_mirror)) return DataKind::mirrors;
+  if (places.size() == 1 && is_image_archive(places.front())) return DataKind::images;
   for (const std::string& place : places) {
     if (!is_mirror(place) && !fs::is_directory(place) && names_shards(place)) refuse_tars(place);
   }

@@ -10,12 +10,14 @@
 
 namespace frag::trainer {
 
-// Cuts images, or copies the dataset of mirrors, into MODEL/dataset.frag; a dataset folder is only
-// read. Then looks for copies, and writes MODEL/recipe.toml. Images are cut again by every call; an
-// interrupted cut resumes. The dataset has at least two classes, and may have several splits.
+// Surveys and cuts images, or copies the dataset of mirrors, into MODEL/dataset.frag; a dataset
+// folder is only read. Then looks for copies, and writes MODEL/recipe.toml. Images are cut again by
+// every call; an interrupted cut resumes. The dataset has at least two classes, and may have
+// several splits.
 //
-// Errc::usage for tars, for a recipe with a dataset, and if `model` is among the images or in the
-// dataset; Errc::bad_input with fewer than two classes; others as cut() and copy_dataset().
+// Errc::usage for several tars, for a recipe with a dataset, and if `model` is among the images or
+// in the dataset; Errc::bad_input with fewer than two classes, or ambiguous ones; others as cut()
+// and copy_dataset().
 PreparedData prepare_data(const DataRequest& request, const std::filesystem::path& model,
                           Choices& choices);
 

@@ -16,6 +16,8 @@
 #include "libfrag/cutting/existing.h"
 #include "libfrag/dataset/layout.h"
 #include "libfrag/image/formats/formats.h"
+#include "libfrag/surveying/folder_survey.h"
+#include "libfrag/surveying/given_images.h"
 
 namespace frag::trainer {
 namespace {
@@ -65,6 +67,27 @@ AskedRecipe with_auto_defaults(const DataRequest& request, bool of_slides) {
     by_default("min_detail", kGlassDetail);
   keys.insert(keys.end(), request.keys.begin(), request.keys.end());
   return {request.recipe, std::move(keys)};
+}
+
+// The request with the keys that the survey proposes.
+DataRequest with_proposals(DataRequest request, const fs::path& images, const fs::path& model,
+                           Choices& choices, PreparedData& data) {
+  SurveyScope scope{.classes = request.classes};
+  if (request.surveys_pixels) scope.pixels = {.blends_dyes = request.blends_dyes};
+  const FolderSurvey survey = survey_folder(images, {request.recipe, request.keys}, scope);
+  std::string command = "fragtrain auto " + shell_word(request.places.front()) + " -o " +
+                        shell_word(model.string()) + options_text(request.recipe, request.keys);
+  if (!request.groups.empty()) command += " --groups " + shell_word(request.groups.string());
+  if (request.force) command += " --force";
+  if (!survey.learned_splits.empty()) command += " --only-split " + survey.learned_splits;
+  survey.require_clear(command);
+  for (const Proposal& proposal : survey.proposals) {
+    choices.add({"survey", proposal.option(), proposal.evidence});
+    request.keys.emplace_back(proposal.key, proposal.value);
+  }
+  data.notes.insert(data.notes.end(), survey.notes.begin(), survey.notes.end());
+  data.learned_splits = survey.learned_splits;
+  return request;
 }
 
 Survey survey_for_model(const fs::path& images, const Recipe& recipe) {
@@ -215,9 +238,12 @@ void require_two_classes(const std::vector<std::string>& classes, const LabelRul
   throw Error(Errc::bad_input, text);
 }
 
-bool cut_for_model(const DataRequest& request, const fs::path& model, Choices& choices,
+bool cut_for_model(const DataRequest& asked, const fs::path& model, Choices& choices,
                    PreparedData& data) {
-  const fs::path images = request.places.front();
+  const GivenImages given(asked.places.front());
+  const fs::path& images = given.folder();
+  data.notes = given.notes();
+  const DataRequest request = with_proposals(asked, images, model, choices, data);
   const Recipe provisional = with_auto_defaults(request, false).provisional();
   const Survey survey = survey_for_model(images, provisional);
   require_apart(images, fs::absolute(model), survey.scan);
@@ -230,7 +256,8 @@ bool cut_for_model(const DataRequest& request, const fs::path& model, Choices& c
   options.dataset = model / kModelDataset;
   options.recipe = settled.recipe;
   options.on_existing = OnExisting::replace;
-  if (slides.slides > 0 && !slides.needs_storing) options.storage = Storage::in_place;
+  if (slides.slides > 0 && !slides.needs_storing && !is_image_archive(asked.places.front()))
+    options.storage = Storage::in_place;
   options.groups = request.groups;
   const bool is_renamed = holds_renamed(options.dataset, survey.scan, request.force);
   data.stated_tile = settled.reason.empty() && settled.recipe.fit != Fit::whole;
@@ -253,7 +280,7 @@ bool cut_for_model(const DataRequest& request, const fs::path& model, Choices& c
     require_two_classes(catalog.classes(), options.recipe.labels, hints);
   data.columns = columns_by_source(survey, catalog.sources());
   data.skipped = std::move(result.skipped);
-  data.notes = std::move(result.notes);
+  data.notes.insert(data.notes.end(), result.notes.begin(), result.notes.end());
   warn_of_unlisted(survey.scan, data.warnings);
   return states_splits(survey);
 }

@@ -37,6 +37,9 @@ struct DataRequest {
   std::function<void()> before_writing = [] {};  // called once, when the images are accepted
   bool allows_one_class = false;
   bool independent = false;  // do not look for overlaps and hidden specimens
+  std::vector<std::string> classes{};  // if they are known, they tell the survey their level
+  bool surveys_pixels = true;
+  bool blends_dyes = false;  // an encoder takes at most three channels
 };
 
 struct PreparedData {
@@ -52,6 +55,8 @@ struct PreparedData {
   // As `groups`, but without overlaps and hidden specimens. Empty if there are none.
   std::vector<std::uint32_t> image_groups;
   bool stated_tile = false, stated_angles = false;  // by the user, for the images that were cut
+  // If the survey has found a test folder: the other splits, as in "train,val".
+  std::string learned_splits;
 };
 
 }  // namespace frag::trainer

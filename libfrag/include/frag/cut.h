@@ -49,6 +49,9 @@ struct CutRequest {
   // A CSV file of images that belong together, as in ResplitOptions (frag/split.h). Images that the
   // dataset already has keep their groups.
   std::filesystem::path groups{};
+  // A survey of the images chooses the keys that are not given: classes and splits, files to leave
+  // out, channels, range and field of view. Otherwise notes say what it found.
+  bool survey = false;
 };
 
 struct SkippedImage {

@@ -111,6 +111,29 @@ TEST_CASE("splits that the labels state are kept, and copies across them are a w
   CHECK_THAT(join(data.warnings, "\n"), Contains("different splits"));
 }
 
+TEST_CASE("the survey finds the test folder, and the model's recipe repeats its cut") {
+  const TempDir dir;
+  std::uint64_t seed = 0;
+  for (const char* folder : {"train/a", "train/b", "valid/a", "test/b", "train/a/@eaDir"})
+    test::write_png(dir / "images/set" / folder / "1.png", test::noise_image(64, 64, 1, ++seed));
+  const PreparedData data = prepared({{dir / "images"}}, dir / "model");
+  CHECK(join(data.folder->catalog().classes(), " ") == "a b");
+  CHECK(data.learned_splits == "train,val");
+  CHECK(data.groups.size() == 4);
+  CHECK(cut({dir / "images", dir / "again", dir / "model" / kModelRecipe}).id == id_of(data));
+}
+
+TEST_CASE("ambiguous classes are refused with both commands, unless the classes are known") {
+  const TempDir dir;
+  test::write_image_set(dir / "images/north", 2, 1, 64, 64);
+  test::write_image_set(dir / "images/south", 2, 1, 64, 64, 50);
+  CHECK_THAT(refusal({{dir / "images"}}, dir / "model"),
+             Contains("model --labels folder") && Contains("model --labels '^[^/]+/(?P<class>"));
+  CHECK_FALSE(fs::exists(dir / "model"));
+  const DataRequest known{.places = {dir / "images"}, .classes = {"class0", "class1"}};
+  CHECK(prepared(known, dir / "model").folder->catalog().classes() == known.classes);
+}
+
 TEST_CASE("another run gives the dataset of the images as they are now") {
   const TempDir dir;
   const fs::path images = dir / "images";
@@ -207,7 +230,7 @@ TEST_CASE("input that cannot give a classifier is refused with the way out") {
   CHECK_THAT(refusal({{dir / "one", dir / "empty"}}, model), Contains("one folder"));
   test::write_text(dir / "tars/0.tar", "");
   CHECK_THAT(refusal({{dir / "tars"}}, model), Contains("does not read tars"));
-  CHECK_THAT(refusal({{dir / "tars/0.tar"}}, model), Contains("does not read tars"));
+  CHECK_THAT(refusal({{dir / "tars/0.tar"}}, model), Contains("cannot be unpacked"));
   CHECK_FALSE(fs::exists(model));
   test::write_image_set(dir / "two", 2, 2, 64, 64);
   for (const char* inside : {"two", "two/", "two/class1", "two/class1/"})

@@ -1,0 +1,148 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "libfrag/surveying/folder_survey.h"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "libfrag/base/error.h"
+#include "libfrag/base/text.h"
+#include "libfrag/base/unicode.h"
+#include "libfrag/cutting/channel_files.h"
+#include "libfrag/labels/file_walk.h"
+#include "libfrag/labels/scan_notes.h"
+#include "libfrag/surveying/companions.h"
+#include "libfrag/surveying/folder_levels.h"
+
+namespace frag {
+namespace {
+
+class FolderSurveyor {
+ public:
+  FolderSurveyor(const std::filesystem::path& images, const AskedRecipe& asked,
+                 const SurveyScope& scope)
+      : images_(images), asked_(asked), scope_(scope), recipe_(asked.provisional()) {}
+
+  FolderSurvey run() {
+    const LabelsFrom from = recipe_.labels.from;
+    if (from == LabelsFrom::set) return {};
+    // A table says itself which files are images.
+    if (from != LabelsFrom::csv) read_layout();
+    if (scope_.pixels) read_pixels(*scope_.pixels);
+    return std::move(found_);
+  }
+
+ private:
+  void read_layout() {
+    const FolderWalk walk = walk_with_links();
+    if (recipe_.labels.within_sources()) return;
+    std::vector<std::string> names = images_among(images_, walk.files, recipe_.exclude);
+    // The channels of a field would pass for companions, and their folders for classes.
+    if (!recipe_.channel_files.empty()) names = first_files_of_fields(names);
+    const bool excludes = !asked_.states("exclude");
+    if (excludes)
+      excluded_ = remove_companions(
+          images_, names, scope_.classes.empty() ? recipe_.labels.classes : scope_.classes);
+    if (!asked_.states("labels")) read_levels(names);
+    if (!excludes || excluded_.empty()) return;
+    Proposal& all = found_.proposals.emplace_back(excluded_.front());
+    for (std::size_t i = 1; i < excluded_.size(); ++i) {
+      all.value += "|" + excluded_[i].value;
+      all.evidence += "; " + excluded_[i].evidence;
+    }
+  }
+
+  FolderWalk walk_with_links() {
+    FolderWalk walk = walk_folder(images_, recipe_.labels.mask, recipe_.links == FolderLinks::all);
+    std::set<std::string> links;
+    for (const Passed& entry : walk.passed) {
+      if (entry.why == Passed::linked_folder) links.insert(printable(entry.name));
+    }
+    if (links.empty() || asked_.states("links")) return walk;
+    found_.proposals.push_back(
+        {"links", "all",
+         "there are links to folders below the first level (" + some_of(links) + ")"});
+    return walk_folder(images_, recipe_.labels.mask, true);
+  }
+
+  std::vector<std::string> first_files_of_fields(const std::vector<std::string>& names) const {
+    std::vector<std::string> first;
+    for (const ChannelField& field : find_channel_fields(names, recipe_.channel_files).fields) {
+      if (field.problem.empty()) first.push_back(field.files.front());
+    }
+    return first;
+  }
+
+  void read_levels(const std::vector<std::string>& names) {
+    FolderLevels levels = find_folder_levels(names, scope_.classes, !asked_.states("split"));
+    excluded_.insert(excluded_.end(), levels.unlabelled.begin(), levels.unlabelled.end());
+    if (!levels.doubt.empty()) found_.notes.push_back(levels.doubt);
+    if (levels.readings.empty()) {
+      if (!levels.splits.empty())
+        found_.problem = "the folders are splits (" + join(levels.splits, ", ") +
+                         "), and there are no folders of classes; give --labels a table, or an "
+                         "expression for the file names";
+      return;
+    }
+    if (std::erase(levels.splits, "test") > 0) found_.learned_splits = join(levels.splits, ",");
+    if (levels.readings.size() > 1) {
+      found_.problem = "two levels of folders can be the classes";
+      found_.readings = std::move(levels.readings);
+    } else if (levels.readings.front().value != name_of(LabelsFrom::folder)) {
+      found_.proposals.push_back(levels.readings.front());
+    }
+  }
+
+  void read_pixels(const PixelScope& scope) {
+    std::vector<LabelledFile> files;
+    try {
+      files = scan_for_recipe(images_, asked_.with(found_.keys()).provisional()).files;
+    } catch (const Error& error) {  // the cut reports it
+      if (error.code() == Errc::interrupted) throw;
+    }
+    if (!found_.learned_splits.empty())
+      std::erase_if(files, [](const LabelledFile& file) { return file.split == "test"; });
+    for (Proposal& proposal : survey_pixels(files, asked_, scope))
+      found_.proposals.push_back(std::move(proposal));
+  }
+
+  const std::filesystem::path& images_;
+  const AskedRecipe& asked_;
+  const SurveyScope& scope_;
+  const Recipe recipe_;
+  std::vector<Proposal> excluded_;
+  FolderSurvey found_;
+};
+
+}  // namespace
+
+std::vector<KeyText> FolderSurvey::keys() const {
+  std::vector<KeyText> texts;
+  texts.reserve(proposals.size());
+  for (const Proposal& proposal : proposals) texts.emplace_back(proposal.key, proposal.value);
+  return texts;
+}
+
+void FolderSurvey::require_clear(const std::string& command) const {
+  if (problem.empty()) return;
+  std::string text = problem;
+  for (const Proposal& reading : readings)
+    text += "\n  if " + reading.evidence + ":\n    " + command + " " + reading.option();
+  throw Error(Errc::bad_input, text);
+}
+
+FolderSurvey survey_folder(const std::filesystem::path& images, const AskedRecipe& asked,
+                           const SurveyScope& scope) {
+  return FolderSurveyor(images, asked, scope).run();
+}
+
+std::string options_text(const std::filesystem::path& recipe, std::span<const KeyText> keys) {
+  std::string text = recipe.empty() ? "" : " --recipe " + shell_word(recipe.string());
+  for (auto [name, value] : keys) {
+    std::ranges::replace(name, '_', '-');
+    text += " --" + name + " " + shell_word(value);
+  }
+  return text;
+}
+
+}  // namespace frag

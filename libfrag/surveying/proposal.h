@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// What the parts of a survey share. Values and pure functions.
+#pragma once
+
+#include <algorithm>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "libfrag/base/shell_word.h"
+
+namespace frag {
+
+// A line of a recipe.
+struct Proposal {
+  std::string key;
+  std::string value;  // as on a command line
+  std::string evidence;
+
+  std::string option() const { return "--" + key + " " + shell_word(value); }
+};
+
+// A regular expression for exactly this text. People can read it, unlike that of RE2::QuoteMeta().
+inline std::string literal_expression(std::string_view text) {
+  constexpr std::string_view kSpecial = R"(\^$.|?*+()[]{})";
+  std::string expression;
+  for (const char letter : text) {
+    if (kSpecial.find(letter) != std::string_view::npos) expression += '\\';
+    expression += letter;
+  }
+  return expression;
+}
+
+// Up to `most` of them, evenly spaced.
+template <class Item>
+std::vector<Item> evenly_chosen(const std::vector<Item>& all, std::size_t most) {
+  const std::size_t count = std::min(most, all.size());
+  std::vector<Item> chosen;
+  chosen.reserve(count);
+  for (std::size_t i = 0; i < count; ++i) chosen.push_back(all[i * all.size() / count]);
+  return chosen;
+}
+
+}  // namespace frag

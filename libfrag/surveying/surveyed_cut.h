@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The survey for `frag cut` and `frag plan`, which apply it only on request.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "frag/cut.h"
+#include "libfrag/recipe/asked_recipe.h"
+#include "libfrag/surveying/given_images.h"
+
+namespace frag {
+
+class SurveyedCut {
+ public:
+  // `request.dataset` is empty for a plan. Errors as AskedRecipe, GivenImages, survey_folder() and,
+  // with `request.survey`, FolderSurvey::require_clear().
+  explicit SurveyedCut(const CutRequest& request);
+
+  const std::filesystem::path& images() const { return images_.folder(); }
+  const AskedRecipe& recipe() const { return recipe_; }
+  // What was applied, and what was only found.
+  const std::vector<std::string>& notes() const { return notes_; }
+
+ private:
+  void survey_new(const CutRequest& request);
+  void follow_dataset(const CutRequest& request);
+
+  AskedRecipe recipe_;
+  GivenImages images_;
+  std::vector<std::string> notes_;
+};
+
+}  // namespace frag

@@ -1,0 +1,167 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "libfrag/surveying/folder_survey.h"
+
+#include <catch2/catch.hpp>
+#include <cmath>
+
+#include "frag/cut.h"
+#include "libfrag/base/text.h"
+#include "libfrag/dataset/folder.h"
+#include "libfrag/image/resize.h"
+#include "libfrag/recipe/recipe_toml.h"
+#include "libfrag/recipe/round_field.h"
+#include "tests/support/support.h"
+
+using namespace frag;
+using namespace frag::test;
+using Catch::Contains;
+
+namespace {
+
+template <class Level>
+Image repainted(Image image, const Level& level) {
+  for (int y = 0; y < image.height(); ++y) {
+    for (int x = 0; x < image.width(); ++x)
+      image.row(y)[x] = static_cast<std::uint8_t>(level(x, y, image.row(y)[x]));
+  }
+  return image;
+}
+
+Image mask_of(Image image) {
+  return repainted(std::move(image), [](int, int, int level) { return level > 128 ? 255 : 0; });
+}
+
+Image through_eyepiece(int radius) {
+  return repainted(noise_image(320, 240, 1, 1), [radius](int x, int y, int level) {
+    return std::hypot(x - 150, y - 125) < radius ? 140 + level / 4 : 8 + level / 64;
+  });
+}
+
+// Channel c has `low` + 1000 c in its first pixel, and 100 more in the others.
+std::string deep_dyes(int dyes, int low) {
+  std::vector<TiffPage> pages;
+  for (int c = 0; c < dyes; ++c) {
+    Image image(8, 8, 1, 16);
+    for (int i = 0; i < 64; ++i)
+      image.row16(i / 8)[i % 8] = static_cast<std::uint16_t>(low + 1000 * c + (i > 0 ? 100 : 0));
+    pages.push_back({.width = 8, .height = 8, .pixels = image.packed(), .bits = 16});
+  }
+  pages[0].description =
+      "<OME><Image><Pixels SizeC=\"" + std::to_string(dyes) + "\"/></Image></OME>";
+  return tiff_of(pages);
+}
+
+CutRequest surveyed_whole(const TempDir& dir) {
+  return {.images = dir / "images",
+          .dataset = dir / "set",
+          .keys = {{"fit", "whole"}, {"split", "train"}},
+          .survey = true};
+}
+
+std::string proposed(const TempDir& dir, const std::string& stated = "") {
+  return options_text({}, survey_folder(dir / "images", AskedRecipe::of_toml(stated),
+                                        {.pixels = PixelScope{.blends_dyes = true}})
+                              .keys());
+}
+
+}  // namespace
+
+TEST_CASE("masks and thumbnails are left out on request, whatever they are called") {
+  using Layout = std::tuple<std::string, std::string, bool>;
+  const auto [image, other, is_mask] =
+      GENERATE(Layout{"{dir}/{name}", "{dir}/{stem}_mask.png", true},
+               Layout{"images/{dir}/{name}", "gt/{dir}/{name}", true},
+               Layout{"{dir}/raw_{name}", "{dir}/umriss_{name}", true},
+               Layout{"{dir}/{stem}/{name}", "{dir}/{stem}/masks/x99.png", true},
+               Layout{"{dir}/{name}", "{dir}/klein/{name}", false},
+               Layout{"{dir}/{name}", "thumbs/{dir}_{name}", false},
+               Layout{"{dir}/{name}", "maps/{dir}{name}.map.png", false});
+  CAPTURE(other);
+  const TempDir dir;
+  std::uint64_t seed = 0;
+  for (const char* name : {"a/1.png", "a/2.png", "b/1.png", "b/2.png"}) {
+    const Image pixels = noise_image(64, 64, 1, ++seed);
+    write_png(dir / "images" / sidecar_name(image, name), pixels);
+    write_png(dir / "images" / sidecar_name(other, name),
+              is_mask ? mask_of(pixels.clone()) : resize_area(pixels, 32, 32));
+  }
+  CutRequest request = surveyed_whole(dir);
+  CHECK(cut(request).sources == 4);
+  CHECK(join(DatasetFolder(request.dataset).catalog().classes(), " ") == "a b");
+  request.survey = false;
+  request.dataset = dir / "plain";
+  const CutResult plain = cut(request);
+  CHECK(plain.sources == 8);
+  CHECK_THAT(join(plain.notes, "\n"), Contains("4 files") && Contains("--exclude"));
+  CHECK(proposed(dir, "exclude = ''\nlabels = 'folder'").empty());
+}
+
+TEST_CASE("a name alone makes no mask, and pixels alone make none either") {
+  const TempDir dir;
+  std::uint64_t seed = 0;
+  for (const char* name : {"1.png", "2.png", "3.png"}) {
+    for (const char* folder : {"mask", "thumb", "plain"})
+      write_png(dir / "images/set" / folder / name, noise_image(64, 64, 1, ++seed));
+    write_png(dir / "images/set/print" / name, mask_of(noise_image(64, 64, 1, ++seed)));
+  }
+  CHECK(cut(surveyed_whole(dir)).sources == 12);
+}
+
+TEST_CASE("all images get one range, which added images keep") {
+  const TempDir dir;
+  write_text(dir / "images/a/1.tif", deep_dyes(1, 33000));
+  write_text(dir / "images/b/1.tif", deep_dyes(1, 33155));
+  CHECK(proposed(dir) == " --range 33000:33255");
+  CHECK(proposed(dir, "contrast = 'stretch'").empty());
+  CutRequest request = surveyed_whole(dir);
+  request.storage = GENERATE(Storage::copy, Storage::strip);
+  write_text(request.recipe = dir / "recipe.toml", "seed = 2");
+  cut(request);
+  write_text(dir / "images/b/2.tif", deep_dyes(1, 33200));
+  cut(request);
+  const DatasetFolder folder(request.dataset);
+  CHECK(folder.open_source(0).whole().row(0)[1] == 100);
+  CHECK(folder.open_source(1).whole().row(0)[0] == 155);
+  CHECK(folder.open_source(2).whole().row(0)[0] == 200);
+  CHECK(parse_recipe(to_toml(folder.catalog().recipe()), "") == folder.catalog().recipe());
+}
+
+TEST_CASE("all dyes are used, each with its range, and more than three are blended") {
+  const TempDir dir;
+  write_text(dir / "images/a/1.tif", deep_dyes(2, 0));
+  CHECK(proposed(dir) == " --channels 0,1 --range 0:100,1000:1100");
+  write_text(dir / "images/a/1.tif", deep_dyes(4, 0));
+  CHECK_THAT(proposed(dir), Contains("--channels 0,1,2,3 --dyes blend"));
+  CutRequest request = surveyed_whole(dir);
+  request.keys.insert(request.keys.end(), {{"dyes", "blend"}, {"range", "3000:3100"}});
+  cut(request);
+  const Image blend = DatasetFolder(request.dataset).open_source(0).whole();
+  CHECK(std::vector<int>(blend.row(0), blend.row(0) + 6) == std::vector{0, 0, 0, 255, 0, 255});
+}
+
+TEST_CASE("values of the survey's keys that cannot be meant are refused") {
+  for (const char* toml :
+       {"range = '9:3'", "range = '0:70000'", "range = '0:1,0:2'",
+        "range = '0:9'\ncontrast = 'clahe'", "dyes = 'blend'\nbits = 16", "exclude = '('"})
+    CHECK_THROWS_AS(parse_recipe(toml, "recipe"), Error);
+}
+
+TEST_CASE("the surround of a round field is not taken for the foreground") {
+  const TempDir dir;
+  const int radius = GENERATE(80, 110, 140, 175);
+  write_png(dir / "images/a/1.png", through_eyepiece(radius));
+  CutRequest request = surveyed_whole(dir);
+  request.survey = false;
+  request.keys.emplace_back("min_foreground", "0.1");
+  cut(request);
+  const std::string pixels = DatasetFolder(request.dataset).open_source(0).whole().packed();
+  CHECK(std::ranges::all_of(pixels, [](unsigned char level) { return level >= 140; }));
+  CHECK(std::ssize(pixels) > radius * radius * 3 / 2);
+}
+
+TEST_CASE("other shapes are no round field") {
+  CHECK_FALSE(box_in_round_field(through_eyepiece(40)));
+  CHECK_FALSE(box_in_round_field(noise_image(320, 240, 1, 1)));
+  CHECK_FALSE(box_in_round_field(
+      repainted(Image(320, 240, 1), [](int x, int, int) { return x > 40 && x < 280 ? 200 : 0; })));
+}
