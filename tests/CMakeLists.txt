@@ -89,6 +89,10 @@ if(FRAG_TESTS)
             cutting/plan_test.cc cutting/remarks_test.cc cutting/resplit_test.cc
             cutting/store_writer_test.cc cutting/tile_classes_test.cc
     USES cutting test_support)
+  frag_test(surveying
+    SOURCES archive/unpack_test.cc surveying/folder_levels_test.cc surveying/folder_survey_test.cc
+    USES api surveying test_support
+    LIBRARIES PkgConfig::LIBARCHIVE)
   frag_test(pages
     SOURCES pages/on_screen_test.cc pages/preview_test.cc pages/report_test.cc
     USES pages test_support)

@@ -3,7 +3,8 @@ frag_library(workbench O1
   SOURCES corrections.cc label_sheet.cc listing.cc models.cc overlays.cc project.cc
           project_routes.cc query.cc results.cc runs.cc settings.cc shown_image.cc steps.cc
           tasks.cc tile_view.cc uploads.cc view_routes.cc work_folder.cc workbench.cc
-  USES archive cutting pages records http_server)
+          surveyed.cc
+  USES archive cutting pages records surveying http_server)
 set(FRAG_LEAFLET /usr/share/javascript/leaflet
     CACHE STRING "Folder of Leaflet at run time; a relative one starts at the helpers' folder")
 target_compile_definitions(frag_workbench PRIVATE FRAG_LEAFLET="${FRAG_LEAFLET}")

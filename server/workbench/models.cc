@@ -12,6 +12,7 @@
 #include "libfrag/labels/csv.h"
 #include "libfrag/recipe/recipe_toml.h"
 #include "server/workbench/label_sheet.h"
+#include "server/workbench/surveyed.h"
 
 namespace frag::workbench {
 namespace {
@@ -56,10 +57,14 @@ void keep_model(const fs::path& work, int number, Json made) {
 Task prepare_training(const Project& project, int used) {
   const Settings settings = project.settings();
   const Corrections corrections = project.corrections();
+  const Surveyed surveyed(below(project.root(), settings.folder), settings);
+  if (!surveyed.survey.problem.empty())
+    throw Error(Errc::bad_input, "it is unclear where the classes are; choose that under Images");
   write_file_atomic(project.work() / "recipe.toml",
-                    keys_to_toml(keys_for_training(project, settings, corrections)));
-  write_json(project.work() / kMade,
-             {{"settings", to_json(settings)}, {"corrections", corrections}});
+                    keys_to_toml(keys_for_training(project, surveyed.settings, corrections)));
+  write_json(project.work() / kMade, {{"settings", to_json(settings)},
+                                      {"corrections", corrections},
+                                      {"splits", surveyed.survey.learned_splits}});
   fs::remove(project.work() / kTraining / "curves.csv");
   return {"train", next_number_in(project.work() / kModels, kMade, used)};
 }
@@ -70,6 +75,8 @@ TaskPlan plan_training(const Project& project, int number) {
   std::vector<std::string> command{"fragtrain",   "auto",    below(project.root(), settings.folder),
                                    "-o",          kTraining, "--recipe",
                                    "recipe.toml", "--force", "--skip-bad"};
+  if (const std::string splits = json_get_or(made, "splits", std::string(), kMade); !splits.empty())
+    command.push_back("--only-split=" + splits);
   if (settings.minutes != Settings().minutes)
     command.insert(command.end(), {"--minutes", Json(settings.minutes).dump()});
   if (settings.from_scratch) {

@@ -10,6 +10,7 @@
 #include "server/workbench/models.h"
 #include "server/workbench/query.h"
 #include "server/workbench/results.h"
+#include "server/workbench/surveyed.h"
 #include "server/workbench/uploads.h"
 
 namespace frag::workbench {
@@ -96,7 +97,10 @@ void add_project_routes(http::Router& router, Project& project, Tasks& tasks,
   });
   add("GET", "/v1/images", [&project](Asked) {
     const Settings settings = project.settings();
-    Json list = list_images(below(project.root(), settings.folder), settings);
+    const std::filesystem::path images = below(project.root(), settings.folder);
+    const Surveyed surveyed(images, settings);
+    Json list = list_images(images, surveyed.settings);
+    surveyed.explain(list);
     list["corrections"] = project.corrections();
     return list;
   });

@@ -8,6 +8,7 @@
 
 #include "libfrag/base/file.h"
 #include "libfrag/base/note.h"
+#include "libfrag/base/shell_word.h"
 #include "libfrag/base/text.h"
 #include "libfrag/dataset/renderer.h"
 #include "libfrag/recipe_options/recipe_options.h"
@@ -29,9 +30,10 @@ namespace {
 constexpr std::size_t kFoldsFromScratch = 3;  // each trains a network
 constexpr std::uint64_t kMostFragmentItems = 3000;
 
-DataRequest data_request(const AutoRequest& request) {
+DataRequest data_request(const AutoRequest& request, const std::optional<Pretrained>& named) {
   DataRequest data = request.data;
   data.keeps_groups = request.per_group;
+  data.blends_dyes = !request.from_scratch && (!named || named->mean.size() <= 3);
   data.before_writing = [model = request.model] { begin_model(model); };
   return data;
 }
@@ -44,9 +46,11 @@ class AutoRun {
         choices_(choices),
         named_(request.encoder.from.empty() ? std::nullopt
                                             : std::optional(read_encoder(request.encoder))),
-        data_(prepare_data(data_request(request), request.model, choices)),
+        data_(prepare_data(data_request(request, named_), request.model, choices)),
         catalog_(data_.folder->catalog()),
-        from_{catalog_, data_.groups, sources_in(catalog_, request.split), data_.own_groups} {
+        from_{catalog_, data_.groups,
+              sources_in(catalog_, request.split.empty() ? data_.learned_splits : request.split),
+              data_.own_groups} {
     print_skipped(data_.skipped);
     print_notes(data_.notes);
     for (std::string& warning : std::exchange(data_.warnings, {})) warn(std::move(warning));
@@ -113,6 +117,11 @@ class AutoRun {
   Unit choose_unit() {
     if (!request_.split.empty()) {
       choices_.add({"split", request_.split, "as --only-split says"});
+    } else if (!data_.learned_splits.empty()) {
+      choices_.add({"split", data_.learned_splits,
+                    "the test folder is kept for: fragtrain eval " +
+                        shell_word(request_.model.string()) + " " +
+                        shell_word(data_.folder->path().string()) + " --split test"});
     } else if (catalog_.splits().size() > 1) {
       choices_.add({"split", join(catalog_.splits(), ", "),
                     "it learns from all images; --only-split keeps the others for a test"});

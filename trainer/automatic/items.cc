@@ -59,13 +59,18 @@ const char* name_of(Unit unit) {
 }
 
 std::vector<std::uint32_t> sources_in(const Catalog& catalog, const std::string& split) {
+  const std::vector<std::string> splits = split_text(split, ',');
+  for (const std::string& one : splits) {
+    if (split.empty() || std::ranges::count(catalog.splits(), one) > 0) continue;
+    throw Error(Errc::not_found, "the dataset has no split " + in_quotes(one) +
+                                     "; its splits are " + join(catalog.splits(), ", "));
+  }
   std::vector<std::uint32_t> sources;
   for (std::uint32_t i = 0; i < catalog.sources().size(); ++i) {
-    if (split.empty() || catalog.sources().split(i) == split) sources.push_back(i);
+    if (split.empty() || std::ranges::count(splits, catalog.sources().split(i)) > 0)
+      sources.push_back(i);
   }
-  if (!sources.empty()) return sources;
-  throw Error(Errc::not_found, "the dataset has no split " + in_quotes(split) +
-                                   "; its splits are " + join(catalog.splits(), ", "));
+  return sources;
 }
 
 std::vector<ImageSize> sizes_of(const ItemSources& from) {

@@ -80,9 +80,9 @@ void add_auto(cli::Command& program) {
               "What has a class: each image, or all images of a group (a patient) together")
       .value_name("UNIT")
       .choices({"image", "group"});
-  command.option("--only-split", request.split, "Learn from this split alone")
+  command.option("--only-split", request.split, "Learn from these splits alone, as in train,val")
       .value_name("SPLIT")
-      .default_text("all images");
+      .default_text("all but a test folder");
   command
       .option("--groups", request.data.groups,
               "Table of images that belong together, with the columns source and group")

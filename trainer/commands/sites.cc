@@ -61,6 +61,10 @@ void add_site_labels(cli::Command& command, DataRequest& data) {
   };
   add_key("labels", "Where classes come from, as for frag cut (default: the names of the folders)");
   add_key("columns", "Columns of the table of --labels, as in path=File,class=Grade,group=Patient");
+  add_key("exclude",
+          "Regular expression for the paths of files that take no part (default: masks and "
+          "thumbnails)");
+  add_key("links", "Links to folders to follow: top or all (default: all)");
   add_key("group",
           "Regular expression that finds an image's group, such as its patient, in its path");
   command

@@ -126,6 +126,14 @@ class Comparison {
       add(Aspect::contrast, std::string("the contrast correction is ") + name_of(now.contrast),
           name_of(then.contrast), std::string("--contrast ") + name_of(then.contrast));
     }
+    if (then.range != now.range) {
+      add(Aspect::contrast, "the range of 16 bits is " + range_text(now.range),
+          range_text(then.range), "--range " + range_text(then.range));
+    }
+    if (then.field == FieldOfView::round && now.field != then.field)
+      add(Aspect::crop, "the surround of a round field is kept", "was left out", "--field round");
+    if (then.dyes == ManyDyes::blend && now.dyes != then.dyes)
+      add(Aspect::channels, "the dyes are separate", "were blended", "--dyes blend");
     if (!trained_.dyes.empty() && !given_.dyes.empty()) {
       if (trained_.dyes != given_.dyes)
         add(Aspect::channels, "the channels are " + join(given_.dyes, ", "),

@@ -246,6 +246,7 @@ bool is_cut_again(const Catalog& catalog, const InputFacts& trained, const Input
       recipe_for(own, catalog.stripped(), {.recipe = trained.recipe.value(), .trained = trained});
   return differs_in(differences, Aspect::tile) || next.crop != own.crop ||
          next.contrast != own.contrast || next.picked != own.picked || next.resize != own.resize ||
+         next.range != own.range || next.dyes != own.dyes || next.field != own.field ||
          next.min_detail != own.min_detail || next.min_foreground != own.min_foreground ||
          (given.pixel_sizes && differs_in(differences, Aspect::pixel_size)) ||
          (!given.dyes.empty() && given.dyes != trained.dyes);

@@ -95,6 +95,12 @@ class Methods {
       steps.push_back("pixels were scaled to " + pixel_size_text(recipe.micrometres_per_pixel));
     if (recipe.contrast != Contrast::none)
       steps.push_back(std::string("the contrast was corrected (") + name_of(recipe.contrast) + ")");
+    if (!recipe.range.empty())
+      steps.push_back("the 16-bit levels " + range_text(recipe.range) +
+                      " were spread from black to white");
+    if (recipe.dyes == ManyDyes::blend) steps.emplace_back("the channels were blended into RGB");
+    if (recipe.field == FieldOfView::round)
+      steps.emplace_back("round fields of view were cropped to their largest rectangle");
     if (recipe.leaves_out()) steps.emplace_back("blank areas were left out");
     if (!steps.empty()) sentences_.push_back("In each training image, " + join(steps, "; ") + ".");
   }

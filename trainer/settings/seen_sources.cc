@@ -79,6 +79,9 @@ std::string preparation_of(const Recipe& recipe, Decoder decoder) {
   for (const char* key :
        {"level", "crop", "micrometres_per_pixel", "resize", "channels", "bits", "contrast"})
     facts.push_back(all.at(key));
+  for (const char* key : {"range", "dyes", "field"}) {
+    if (all.contains(key)) facts.push_back(all.at(key));
+  }
   return sha256_hex(facts.dump()).substr(0, 12);
 }
 

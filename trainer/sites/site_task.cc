@@ -14,9 +14,16 @@ namespace frag::trainer {
 namespace {
 
 // Changes with the folds, the views, and the meaning of the integers.
-constexpr int kSiteTaskVersion = 1;
+constexpr int kSiteTaskVersion = 1, kSiteTaskWithLevels = 2;
 constexpr const char* kStepNames[] = {"features", "round", "test"};
 constexpr std::int64_t kWidestFeatures = 8192;
+
+// Sites of the first version would ignore these keys, and send sums of other pixels.
+int task_version_for(const Recipe& recipe) {
+  const bool is_known =
+      recipe.range.empty() && recipe.dyes == ManyDyes::keep && recipe.field == FieldOfView::all;
+  return is_known ? kSiteTaskVersion : kSiteTaskWithLevels;
+}
 
 void read_exchange(const Fields& fields, const Json& json, SiteTask& task) {
   task.moments = {.classes = task.classes.size(),
@@ -32,7 +39,7 @@ void read_exchange(const Fields& fields, const Json& json, SiteTask& task) {
 }  // namespace
 
 Json to_json(const SiteTask& task) {
-  Json json{{"version", kSiteTaskVersion},
+  Json json{{"version", task_version_for(task.recipe)},
             {"classes", task.classes},
             {"recipe", fragment_recipe_json(task.recipe)},
             {"decoder", static_cast<int>(task.decoder)},
@@ -52,7 +59,8 @@ Json to_json(const SiteTask& task) {
 
 SiteTask site_task_from_json(const Json& json) {
   const Fields fields(json, "the job's task");
-  if (fields.count("version") != kSiteTaskVersion ||
+  if ((fields.count("version") != kSiteTaskVersion &&
+       fields.count("version") != kSiteTaskWithLevels) ||
       fields.count("decoder") != static_cast<int>(kNewestDecoder))
     throw sums::Refusal("it has another release of libfrag, " FRAG_VERSION, "install the lead's");
   SiteTask task{.classes = fields.texts("classes"),

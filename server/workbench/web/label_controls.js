@@ -27,7 +27,9 @@ function offer(select, choices, current, key, otherwise, take) {
 function offer_classes(names, labels) {
   const key = ({ from, expression, file, mask, annotations, columns }) =>
     JSON.stringify([from, expression, file, mask, annotations, columns?.class]);
-  const otherwise = labels.from === "folder" ? "Folder 1" : "As settings.json says";
+  let otherwise = labels.from === "folder" ? "Folder 1" : "As settings.json says";
+  if (labels === project.listing.proposed?.labels)
+    otherwise = labels.from ? "As the folders suggest" : "Choose one";
   offer(
     $("class-from"),
     class_choices(names, project.listing),
@@ -88,7 +90,7 @@ function show_controls() {
     settings: { recipe, folder },
     folders,
   } = project;
-  const labels = recipe.labels ?? { from: "folder" };
+  const labels = recipe.labels ?? listing.proposed?.labels ?? { from: "folder" };
   const images = listing.images.map((row) => row.file);
   const names = [...new Set([...images, ...listing.left_out.map((one) => one.name)])];
   const columns = listing.tables

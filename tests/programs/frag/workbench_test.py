@@ -251,10 +251,24 @@ def check_marks(chromium):
         page.close()
 
 
+def check_survey(chromium):
+    trained = synth("divided/train", 3, 21)
+    synth("divided/test", 1, 22)
+    with workbench("divided") as bench:
+        page = Page(chromium, bench)
+        page.wait_for("#class-from", "As the folders suggest")
+        page.close()
+        bench.ask("/v1/settings", {"encoder": "../encoder", "ignored": [trained[0].parent.name]})
+        bench.train()
+    record = json.loads(next(Path("divided.workbench").glob("*/1/auto.json")).read_text())
+    assert record["verdict"]["items"] == len(trained) - 3
+
+
 def labels(chromium):
     train_encoder()
     check_names_and_tables(chromium)
     check_marks(chromium)
+    check_survey(chromium)
 
 
 if shutil.which("chromium") is None:

@@ -191,6 +191,18 @@ def check_masks():
             assert row["class"] == ("down" if float(row["x"]) < 128 else "across"), row
 
 
+def check_survey():
+    for seed, split in enumerate(["train", "valid", "test"]):
+        for i in range(6):
+            deep = 33000 + stripes(i % 2, 900 + 10 * seed + i).astype(np.uint16)
+            save(deep, f"deep/set/{split}/{'ab'[i % 2]}/{i}.tif")
+    auto(shutil.make_archive("deep", "zip", "deep"), "surveyed")
+    assert len(table("surveyed/held-out.csv")) == 12
+    program("fragtrain", "eval", "surveyed", "surveyed/dataset.frag", "--split", "test")
+    program("fragtrain", "predict", "surveyed", "deep/set/test", "-o", "deep.csv")
+    assert [row["class"] for row in table("deep.csv")] == list("aaabbb")
+
+
 def check_little():
     Path("empty").mkdir()
     assert "empty" in refusal("empty", "--force", status=3)
@@ -292,6 +304,7 @@ with tempfile.TemporaryDirectory() as work:
     check_datasets()
     check_groups()
     check_masks()
+    check_survey()
     check_little()
     check_interruption()
     check_limits()

@@ -123,6 +123,10 @@ def check_dry_run(stack, classes):
     assert listed["leaves"][0]["masked"] and listed["leaves"][0]["bytes"] > 1000
     assert any("no other site" in warning for warning in listed["warnings"])
     assert set(status_of("centre")["sums"][0]["sites"].values()) == {"awaited"}
+    shutil.copytree("few", "divided/train", symlinks=True)
+    shutil.copytree("south", "divided/test", symlinks=True)
+    divided = json.loads(start_site(stack, "centre", "north", "divided", *options).output())
+    assert divided["classes"] == listed["classes"]
 
 
 def check_refusals(stack, lead):

@@ -21,7 +21,7 @@ TrainingRecord training_at_sites() {
 }
 
 std::int64_t channels_of(const Recipe& recipe) {
-  if (!recipe.picked.empty()) return channels_of_picked(recipe.picked);
+  if (!recipe.picked.empty()) return recipe.picked_channels();
   if (!recipe.channel_files.empty())
     return channels_of_picked(PickedChannels(recipe.channel_files.size()));
   return recipe.channels == Channels::gray ? 1 : 3;

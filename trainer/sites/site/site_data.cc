@@ -38,11 +38,11 @@ void require_recipe_of_job(const Catalog& catalog, const SiteTask& task) {
 PreparedData prepare_site(DataRequest request, const SiteTask& task,
                           const std::filesystem::path& work, Choices& told) {
   request.allows_one_class = true;
+  request.classes = task.classes;
+  request.surveys_pixels = false;
   if (!std::filesystem::exists(std::filesystem::path(request.places.at(0)) / kDatasetFile)) {
-    Recipe recipe = task.recipe;
-    recipe.split = "train";
     request.recipe = work / "job-recipe.toml";
-    write_file_atomic(request.recipe, to_toml(recipe));
+    write_file_atomic(request.recipe, keys_to_toml(fragment_recipe_json(task.recipe)));
   }
   PreparedData data = prepare_data(request, work, told);
   const Catalog& catalog = data.folder->catalog();
@@ -91,6 +91,13 @@ SiteData::SiteData(const SiteChoices& choices, const SiteTask& task,
   const SourceTable& sources = prepared_.folder->catalog().sources();
   for (std::size_t i = 0; i < sources.size(); ++i)
     images_.push_back({classes_.at(sources.class_number(i)).label, prepared_.groups[i]});
+  if (!prepared_.learned_splits.empty()) {
+    told.add({"split", prepared_.learned_splits,
+              "the test folder takes no part, so fragtrain eval can test on it"});
+    for (std::size_t i = 0; i < sources.size(); ++i) {
+      if (sources.split(i) == "test") images_[i].label = kWithheld;
+    }
+  }
   folds_ = make_folds();
   for (std::size_t i = 0; i < images_.size(); ++i) {
     if (folds_[i] == kWithheld) images_[i].label = kWithheld;
@@ -130,6 +137,7 @@ void SiteData::count_classes() {
   const SourceTable& sources = prepared_.folder->catalog().sources();
   std::vector<std::set<std::uint32_t>> groups(classes_.size()), folds(classes_.size());
   for (std::size_t i = 0; i < sources.size(); ++i) {
+    if (!prepared_.learned_splits.empty() && sources.split(i) == "test") continue;
     const std::uint32_t own = sources.class_number(i);
     ++classes_[own].images;
     groups[own].insert(images_[i].group);

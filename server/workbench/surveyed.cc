@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "server/workbench/surveyed.h"
+
+#include <utility>
+
+#include "libfrag/base/error.h"
+#include "libfrag/recipe/recipe_toml.h"
+
+namespace frag::workbench {
+
+Surveyed::Surveyed(const std::filesystem::path& images, Settings chosen)
+    : settings(std::move(chosen)) {
+  const AskedRecipe asked = AskedRecipe::of_toml(keys_to_toml(settings.keys));
+  try {
+    survey = survey_folder(images, asked);
+  } catch (const Error&) {
+    return;  // the scan says what is wrong
+  }
+  const Json all = to_json(asked.with(survey.keys()).provisional());
+  for (const Proposal& proposal : survey.proposals)
+    settings.keys[proposal.key] = all.at(proposal.key);
+}
+
+void Surveyed::explain(Json& list) const {
+  Json proposed = Json::object();
+  for (const Proposal& proposal : survey.proposals) {
+    proposed[proposal.key] = settings.keys.at(proposal.key);
+    list["notes"].push_back(proposal.evidence +
+                            (proposal.key == "exclude" ? "; they are left out" : ""));
+  }
+  for (const std::string& note : survey.notes) list["notes"].push_back(note);
+  if (!survey.learned_splits.empty())
+    list["notes"].push_back("the classifier does not learn from the test folder");
+  if (!survey.problem.empty()) {
+    proposed["labels"] = Json::object();
+    list["notes"].push_back(survey.problem);
+  }
+  list["proposed"] = std::move(proposed);
+}
+
+}  // namespace frag::workbench

@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The user's settings, completed by a survey of the folder's layout. `fragtrain auto` surveys the
+// pixels itself.
+#pragma once
+
+#include <filesystem>
+
+#include "libfrag/surveying/folder_survey.h"
+#include "server/workbench/settings.h"
+
+namespace frag::workbench {
+
+struct Surveyed {
+  // A folder that cannot be read gives no proposals.
+  Surveyed(const std::filesystem::path& images, Settings chosen);
+
+  // Adds the evidence to an answer of list_images().
+  void explain(Json& list) const;
+
+  Settings settings;
+  FolderSurvey survey;
+};
+
+}  // namespace frag::workbench
