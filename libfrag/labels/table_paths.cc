@@ -189,7 +189,8 @@ std::string complete_paths(std::vector<LabelRow>& rows, const std::string& name,
   paths.search([&](const LabelRow& row) {
     LooseNames::Found found = names.at(row.path);
     if (found.empty()) found = names.at((folder / row.path).lexically_normal().string());
-    return found.empty() ? names.ending_in(row.path) : found;
+    const bool is_missing = has_exact && row.path.find('/') != std::string::npos;
+    return found.empty() && !is_missing ? names.ending_in(row.path) : found;
   });
   // If other rows fit better, these name missing files, and must not get their namesakes.
   const bool is_from_above = none_fits();
@@ -202,7 +203,8 @@ std::string complete_paths(std::vector<LabelRow>& rows, const std::string& name,
     const LooseNames::Found found = is_rearranged && !row.foreign_path.empty()
                                         ? names.ending_like(row.path)
                                         : LooseNames::Found();
-    return found.empty() ? names.ending_in(without_upload_mark(row.path)) : found;
+    const std::string unmarked = without_upload_mark(row.path);
+    return found.empty() && unmarked != row.path ? names.ending_in(unmarked) : found;
   });
   return paths.note();
 }

@@ -57,7 +57,10 @@ class SpecimenFinder {
   const LabelRow* row_of(const std::string& image) {
     const std::string stem = without_image_extension(image);
     Rows found = by_words(words_of_name(stem));
-    if (found.empty()) found = by_numbers(numbers_of_name(stem));
+    if (found.empty()) {
+      const std::size_t in_folders = numbers_of_name(stem.substr(0, stem.rfind('/') + 1)).size();
+      found = by_numbers(numbers_of_name(stem), in_folders);
+    }
     for (const LabelRow* other : found) {
       if (other == found.front()) continue;
       refuse_line(name_, other->line,
@@ -70,7 +73,7 @@ class SpecimenFinder {
   void require_first_number_fits_best() {
     const std::size_t by_first = fitted_[0].size();
     for (const auto& [place, lines] : fitted_) {
-      if (lines.size() <= by_first) continue;
+      if (lines.size() < by_first + (rivals_.contains(place) ? 0 : 1)) continue;
       refuse_line(
           name_, *lines.begin(),
           std::string("it is unclear which number in the paths of the images this row means") +
@@ -101,13 +104,14 @@ class SpecimenFinder {
     return found;
   }
 
-  Rows by_numbers(const std::vector<std::string>& numbers) {
+  Rows by_numbers(const std::vector<std::string>& numbers, std::size_t in_folders) {
     Rows found;
     for (std::size_t place = 0; place < numbers.size(); ++place) {
       const auto rows = by_number_.find(numbers[place]);
       if (rows == by_number_.end()) continue;
       fitted_[place].insert(rows->second.front()->line);
       if (place == 0) found = rows->second;
+      if (place < in_folders && numbers[place] != numbers[0]) rivals_.insert(place);
     }
     return found;
   }
@@ -116,6 +120,7 @@ class SpecimenFinder {
   std::map<std::string, Rows> by_words_;
   std::map<std::string, Rows> by_number_;
   std::map<std::size_t, std::set<std::int64_t>> fitted_;  // lines, by the place of their number
+  std::set<std::size_t> rivals_;  // places in folders that name another row than the first
 };
 
 }  // namespace

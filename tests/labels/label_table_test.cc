@@ -348,6 +348,13 @@ TEST_CASE("the row of a patient stands for all images with that name in their pa
                     Catch::Contains("lines 2 and 3 both fit"));
   CHECK_THROWS_WITH(read_among("day1/1/a.png day1/2/a.png", head + "1,a\n2,b\n"),
                     Catch::Contains("unclear which number"));
+  CHECK_THROWS_WITH(read_among("day1/m1/a.png day1/m2/a.png day2/m1/a.png", head + "1,a\n2,b\n"),
+                    Catch::Contains("unclear which number"));
+}
+
+TEST_CASE("a missing file does not get a namesake from another folder") {
+  CHECK_THAT(read_among("gel/1.png masks/gel/7.png", "path,class\ngel/1.png,a\ngel/7.png,b\n"),
+             !Catch::Contains("masks"));
 }
 
 TEST_CASE("patients that no path names are refused") {
