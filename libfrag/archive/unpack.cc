@@ -20,7 +20,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr std::size_t kUnpackBlock = 1 << 16;
+constexpr std::size_t kUnpackBlock = 1 << 16, kBytesOfFolder = 4096;
 constexpr std::ptrdiff_t kDeepestMember = 32;
 
 class Unpacker {
@@ -93,6 +93,10 @@ class Unpacker {
     const std::string name = in_quotes(archive_entry_pathname(entry));
     std::error_code error;
     if (fs::exists(path, error)) refuse("it has " + name + " twice");
+    // Each new folder takes a block of the disk.
+    for (fs::path above = path.parent_path(); !fs::exists(above, error) && !error;
+         above = above.parent_path())
+      spend(kBytesOfFolder);
     make_folders(path.parent_path());
     if (const char* earlier = archive_entry_hardlink(entry)) {
       fs::create_hard_link(place_of(earlier), path, error);

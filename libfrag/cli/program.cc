@@ -8,6 +8,7 @@
 #include "libfrag/base/environment.h"
 #include "libfrag/base/progress.h"
 #include "libfrag/base/progress_log.h"
+#include "libfrag/base/shell_word.h"
 #include "libfrag/base/stop.h"
 #include "libfrag/base/text.h"
 #include "libfrag/cli/complete.h"
@@ -66,8 +67,12 @@ void log_progress_if_asked() {
   log_progress(std::chrono::milliseconds(*pause));
 }
 
+std::string g_typed_command;
+
 int run(Command& command, const std::vector<std::string>& arguments, SafeOutput& output) {
   CommandSpec& program = command.spec();
+  g_typed_command = program.name;
+  for (const std::string& word : arguments) g_typed_command += " " + shell_word(word);
   bool quiet = false;
   command.flag("-q,--quiet", quiet, "Print only errors, warnings and data such as JSON");
   if (!arguments.empty() && arguments.front() == "--complete") {
@@ -98,6 +103,10 @@ int run(Command& command, const std::vector<std::string>& arguments, SafeOutput&
 }
 
 }  // namespace
+
+const std::string& typed_command() {
+  return g_typed_command;
+}
 
 int run_program(Command& program, int argc, char** argv) {
   install_stop_handler();

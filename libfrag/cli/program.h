@@ -3,6 +3,8 @@
 // Runs a program: from its arguments to its exit status.
 #pragma once
 
+#include <string>
+
 #include "libfrag/cli/command.h"
 
 namespace frag::cli {
@@ -12,5 +14,8 @@ namespace frag::cli {
 // errors to standard error as "PROGRAM: message". Returns the exit status
 // (docs/reference/errors.md).
 int run_program(Command& program, int argc, char** argv);
+
+// The command that run_program() runs, quoted for a shell.
+const std::string& typed_command();
 
 }  // namespace frag::cli

@@ -49,6 +49,13 @@ std::uint8_t brightest_of(const Image& band) {
   return brightest;
 }
 
+std::int64_t count_white(const Image& band) {
+  std::int64_t count = 0;
+  for (std::int64_t y = 0; y < band.height(); ++y)
+    count += std::count(band.row(y), band.row(y) + band.width() * band.channels(), UINT8_MAX);
+  return count;
+}
+
 // Finds the grey levels that become black and white, of all channels or of each picked one.
 class StretchFinder {
  public:
@@ -278,7 +285,11 @@ class FileExaminer {
     std::uint8_t brightest = 0;
     const bool reduced = recipe.contrast == Contrast::none && recipe.range.empty() &&
                          row.bits == 8 && file_->info(row.page, row.picked).bits == 16;
+    std::int64_t white = 0;
+    const bool may_clip =
+        !recipe.range.empty() && row.bits == 8 && file_->info(row.page, row.picked).bits == 16;
     const auto take = [&](std::int64_t top, const Image& band) {
+      if (may_clip) white += count_white(band);
       digest.add(band);
       classes.add_rows(top, band);
       if (reduced) brightest = std::max(brightest, brightest_of(band));
@@ -290,6 +301,7 @@ class FileExaminer {
     }
     row.pixels = digest.hex();
     if (reduced && brightest < kDark) remark(Remark::dark, 1);
+    if (white > row.width * row.height * row.channels / 100) remark(Remark::clipped, 1);
   }
 
   // Stores the cropped pixels as a PNG; scale and contrast are applied when it is read, as for a

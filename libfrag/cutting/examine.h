@@ -52,6 +52,7 @@ enum class Remark {
   overruling,    // the same in a dataset of an earlier decoder, in which the file's counts
   converted,     // a file in a vendor format
   coloured,      // a field with a channel whose file is in colour
+  clipped,       // sources with many samples above the recipe's `range`
 };
 
 struct Examination {

@@ -18,6 +18,10 @@ std::string sentence(Remark remark, std::uint64_t count) {
              "nearly black, because 16-bit samples that use few grey levels were reduced to 8 "
              "bits; "
              "cut with --contrast stretch or --bits 16";
+    case Remark::clipped:
+      return count_of(count, "image") + are +
+             "partly white, because over 1 % of the samples reach the end of the range; if the "
+             "camera was not saturated, give a wider --range";
     case Remark::doubtful:
       return count_of(count, "file") + (count == 1 ? " has" : " have") +
              " extra bytes after the JPEG data, which can be a sign of damage; look at the pixels";

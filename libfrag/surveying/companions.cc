@@ -29,7 +29,7 @@ constexpr std::array kLeftovers{
     Leftover{"(^|/)(@eaDir|__MACOSX)/", "thumbnails that a system keeps"},
     Leftover{R"((^|/)(\$RECYCLE\.BIN|#recycle|@Recycle)/)", "deleted files"}};
 
-constexpr std::size_t kMostMarks = 32, kGlancesPerMark = 8;
+constexpr std::size_t kMostMarks = 32, kGlancesPerMark = 8, kGlancedFolders = 64;
 constexpr std::int64_t kThumbnailEdge = 512;
 constexpr double kSamePicture = 0.9, kSameShapes = 0.4;  // correlations
 
@@ -153,6 +153,17 @@ class CompanionFinder {
     return name.substr(0, name.rfind('/') + 1) == mark.text;
   }
 
+  // Also some of each folder, because a small class may have the extension of others' thumbnails.
+  std::vector<std::size_t> examined_of(const PathMark& mark) const {
+    std::vector<std::size_t> files = evenly_chosen(mark.files, kGlancesPerMark);
+    const auto folder_of = [this](std::size_t file) {
+      return names_[file].substr(0, names_[file].rfind('/') + 1);
+    };
+    for (const std::size_t file : chosen_from_each(mark.files, kGlancedFolders, folder_of, 1))
+      files.push_back(file);
+    return files;
+  }
+
   const Glance& glance(std::size_t file) {
     throw_if_stopped();
     const auto [found, is_new] = glances_.try_emplace(file);
@@ -198,7 +209,7 @@ class CompanionFinder {
   // also follow the shapes of their sources.
   bool are_masks(const PathMark& mark) {
     const bool is_named = names_mask(mark.text);
-    const std::vector<std::size_t> files = evenly_chosen(mark.files, kGlancesPerMark);
+    const std::vector<std::size_t> files = examined_of(mark);
     std::size_t confirmed = 0;
     for (const std::size_t file : files) {
       std::optional<std::size_t> original = original_of(file, mark);
@@ -213,7 +224,7 @@ class CompanionFinder {
 
   // Each has two of three signs: its name, its size, and the content of its original.
   bool are_previews(const PathMark& mark) {
-    return std::ranges::all_of(evenly_chosen(mark.files, kGlancesPerMark), [&](std::size_t file) {
+    return std::ranges::all_of(examined_of(mark), [&](std::size_t file) {
       const std::optional<std::size_t> original = original_of(file, mark);
       if (!original) return false;
       const Glance& own = glance(file);
@@ -221,6 +232,7 @@ class CompanionFinder {
       if (own.edge == 0 || (!is_named && own.edge > kThumbnailEdge)) return false;
       const bool is_small = 3 * own.edge <= 2 * glance(*original).edge;
       const bool is_same = likeness(own, glance(*original)) > kSamePicture;
+      if (is_plain_class(mark)) return is_same;
       return is_named ? is_small || is_same : is_small && is_same;
     });
   }

@@ -206,16 +206,18 @@ class LevelReader {
       if (i == split_ || lower.are_splits() || !are_crossed(depth, i)) continue;
       const bool is_much_coarser = 2 * lower.names.size() < upper.names.size();
       const bool is_series = upper.are_counted() && (!upper.are_numbers() || is_much_coarser);
-      if (lower.are_counted() && !(is_series && lower.are_numbers() && is_much_coarser)) continue;
+      const bool is_counter =
+          lower.are_counted() && !(is_series && lower.are_numbers() && is_much_coarser);
+      if (is_counter && !is_series) continue;
       const bool is_only_other = dividing == (divides(i) ? 1U : 0U);
       const Proposal rival = reading_at(i);
-      if (is_series || is_only_other || lower.are_called_classes()) {
+      if (!is_counter && (is_series || is_only_other || lower.are_called_classes())) {
         found_.readings.push_back(rival);
       } else {
         found_.doubt = "several classes have the folders " + some_of(lower.names) +
                        "; if those are the classes, give " + rival.option();
       }
-      return;
+      if (!is_counter) return;
     }
   }
 

@@ -85,7 +85,8 @@ class PixelSurveyor {
       : asked_(asked), scope_(scope), recipe_(asked.provisional()) {}
 
   std::vector<Proposal> run(const std::vector<LabelledFile>& files) {
-    read(evenly_chosen(files, scope_.images));
+    read(chosen_from_each(files, scope_.images,
+                          [](const LabelledFile& file) { return file.class_name; }));
     if (facts_.empty()) return {};
     if (recipe_.picked.empty() && !asked_.states("channels")) propose_channels();
     if (scope_.blends_dyes && recipe_.picked.size() > 3 && recipe_.bits == 8 &&
@@ -109,7 +110,9 @@ class PixelSurveyor {
       try {
         if (!scope_.converts && needs_preparing(files[i])) continue;
         facts_.push_back(read_pixel_facts(files[i], recipe_, seeks_field && i % step == 0));
-        if (i % step == 0) ++searched_;
+        if (i % step != 0) continue;
+        ++searched_;
+        has_fields_[files[i].class_name] |= facts_.back().round_edge.has_value();
       } catch (const Error& error) {  // the cut reports it
         if (error.code() == Errc::interrupted) throw;
       }
@@ -154,14 +157,16 @@ class PixelSurveyor {
                               in_some(deep, facts_.size())});
   }
 
-  // A camera's images have one size; crops around round objects do not.
+  // A camera's images have one size; crops around round objects do not. If a class has no round
+  // fields, the roundness may be what tells the classes apart.
   void propose_field() {
     std::map<std::int64_t, std::size_t> by_edge;
     std::size_t most = 0;
     for (const PixelFacts& facts : facts_) {
       if (facts.round_edge) most = std::max(most, ++by_edge[*facts.round_edge]);
     }
-    if (4 * most > searched_)
+    if (4 * most > searched_ &&
+        std::ranges::all_of(has_fields_, [](const auto& one) { return one.second; }))
       proposals_.push_back(
           {"field", "round",
            "a round field of view has a dark surround" + in_some(most, searched_)});
@@ -171,7 +176,8 @@ class PixelSurveyor {
   const PixelScope& scope_;
   Recipe recipe_;
   std::vector<PixelFacts> facts_;
-  std::size_t searched_ = 0;  // images, for a round field
+  std::size_t searched_ = 0;                // images, for a round field
+  std::map<std::string, bool> has_fields_;  // by class
   std::vector<Proposal> proposals_;
 };
 

@@ -4,6 +4,8 @@
 #pragma once
 
 #include <algorithm>
+#include <cstdint>
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -40,6 +42,21 @@ std::vector<Item> evenly_chosen(const std::vector<Item>& all, std::size_t most) 
   chosen.reserve(count);
   for (std::size_t i = 0; i < count; ++i) chosen.push_back(all[i * all.size() / count]);
   return chosen;
+}
+
+// Up to `most` of them: equally many for each key_of(item), but not above `of_each`.
+template <class Item, class KeyOf>
+std::vector<Item> chosen_from_each(const std::vector<Item>& all, std::size_t most,
+                                   const KeyOf& key_of, std::size_t of_each = SIZE_MAX) {
+  std::map<std::string, std::vector<const Item*>> by_key;
+  for (const Item& item : all) by_key[key_of(item)].push_back(&item);
+  std::vector<Item> chosen;
+  for (const auto& [key, items] : by_key) {
+    for (const Item* item :
+         evenly_chosen(items, std::clamp<std::size_t>(most / by_key.size(), 1, of_each)))
+      chosen.push_back(*item);
+  }
+  return evenly_chosen(chosen, most);
 }
 
 }  // namespace frag

@@ -72,6 +72,8 @@ TEST_CASE("an archive beyond the limits, with a name twice, or cut short is refu
                     Contains("1 member"));
   CHECK_THROWS_WITH(pack_and_unpack(dir, "a.zip", {{"x"}, {"y"}}, {.bytes = 1, .ratio = 0}),
                     Contains("more than 1 B"));
+  CHECK_THROWS_WITH(pack_and_unpack(dir, "a.zip", {{"a/b/c/x"}}, {.bytes = 8192, .ratio = 0}),
+                    Contains("more than 8"));
   CHECK_THROWS_WITH(pack_and_unpack(dir, "a.zip", {{"x"}, {"x"}}), Contains("twice"));
   std::filesystem::resize_file(dir / "a.zip", 100);
   CHECK_THROWS_WITH(unpack_archive(dir / "a.zip", dir / "out"), Contains("cannot be unpacked"));

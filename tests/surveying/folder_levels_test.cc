@@ -86,6 +86,11 @@ TEST_CASE("two levels that cross are ambiguous") {
   CHECK(read_tree("p1,p2/a p3,p4/b") == "p1,p2,p3,p4 or a,b");
 }
 
+TEST_CASE("two counted levels that cross get a note") {
+  CHECK_THAT(find_folder_levels(images_in_tree("lab1,lab2/0,1")).doubt,
+             Catch::Contains("--labels"));
+}
+
 TEST_CASE("a wrapper with a neighbour is ambiguous") {
   CHECK(read_tree("data/a,b,c figures") == "data,figures or a,b,c");
 }

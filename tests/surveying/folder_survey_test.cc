@@ -107,6 +107,38 @@ TEST_CASE("a name alone makes no mask, and pixels alone make none either") {
   CHECK(cut(surveyed_whole(dir)).sources == 12);
 }
 
+TEST_CASE("a small class is no thumbnail for having their word, nor for its name and size") {
+  const TempDir dir;
+  for (std::uint64_t i = 0; i < 10; ++i) {
+    const std::string name = std::to_string(i);
+    const Image pixels = noise_image(64, 64, 1, i);
+    write_png(dir / "images/a" / (name + ".png"), pixels);
+    write_png(dir / "images/a" / (name + "_s.png"), resize_area(pixels, 32, 32));
+  }
+  write_png(dir / "images/z/99_s.png", noise_image(32, 32, 1, 99));
+  write_png(dir / "images/overview/1.png", noise_image(32, 32, 1, 98));
+  cut(surveyed_whole(dir));
+  CHECK(join(DatasetFolder(dir / "set").catalog().classes(), " ") == "a overview z");
+}
+
+TEST_CASE("the range holds a small, bright class, and a cut names images beyond it") {
+  const TempDir dir;
+  for (int i = 0; i < 130; ++i)
+    write_text(dir / "images/a" / (std::to_string(i) + ".tif"), deep_dyes(1, 100));
+  write_text(dir / "images/z/1.tif", deep_dyes(1, 3000));
+  CHECK(proposed(dir) == " --range 100:3100");
+  CutRequest request = surveyed_whole(dir);
+  request.keys.emplace_back("range", "0:1000");
+  CHECK_THAT(join(cut(request).notes, "\n"), Contains("1 image is partly white"));
+}
+
+TEST_CASE("round shapes in one class only are no field of view") {
+  const TempDir dir;
+  write_png(dir / "images/a/1.png", through_eyepiece(110));
+  write_png(dir / "images/b/1.png", noise_image(320, 240, 1, 2));
+  CHECK(proposed(dir).empty());
+}
+
 TEST_CASE("all images get one range, which added images keep") {
   const TempDir dir;
   write_text(dir / "images/a/1.tif", deep_dyes(1, 33000));

@@ -13,6 +13,7 @@
 #include "libfrag/exporting/threads.h"
 #include "libfrag/fetching/mirror_copy.h"
 #include "libfrag/fetching/places.h"
+#include "libfrag/recipe/asked_recipe.h"
 #include "libfrag/recipe/recipe_toml.h"
 #include "libfrag/shards/local_shards.h"
 #include "libfrag/surveying/given_images.h"
@@ -142,11 +143,20 @@ Choice choice_of_labels(const Catalog& catalog) {
           origin_of_labels(catalog.recipe().labels)};
 }
 
-void write_model_recipe(const fs::path& model, const Catalog& catalog, bool has_groups) {
+void write_model_recipe(const DataRequest& request, const fs::path& model, const Catalog& catalog,
+                        bool has_groups) {
   std::string command = kRecipeTitle;
   if (!catalog.in_place().empty()) command += " --in-place";
   if (has_groups) command += std::string(" --groups ") + kModelGroups;
-  write_file_atomic(model / kModelRecipe, command + "\n" + to_toml(catalog.recipe()));
+  const std::string text = to_toml(catalog.recipe());
+  // A refused proposal leaves a default, which to_toml() omits and the next survey would replace.
+  Json refused = Json::object();
+  const AskedRecipe asked(request.recipe, request.keys), written = AskedRecipe::of_toml(text);
+  for (const auto& [key, plain] : std::vector<KeyText>{
+           {"exclude", ""}, {"links", "top"}, {"dyes", "keep"}, {"field", "all"}}) {
+    if (asked.states(key) && !written.states(key)) refused[key] = plain;
+  }
+  write_file_atomic(model / kModelRecipe, command + "\n" + keys_to_toml(refused) + text);
 }
 
 }  // namespace
@@ -173,7 +183,7 @@ PreparedData prepare_data(const DataRequest& request, const fs::path& model, Cho
   const fs::path table = model / kModelGroups;
   if (is_own) store_groups(table, request, keeps_splits, data);
   const bool has_groups = lies_within(data.folder->path(), model) && fs::exists(table);
-  write_model_recipe(model, data.folder->catalog(), has_groups);
+  write_model_recipe(request, model, data.folder->catalog(), has_groups);
   return data;
 }
 

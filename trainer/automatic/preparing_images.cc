@@ -70,16 +70,15 @@ AskedRecipe with_auto_defaults(const DataRequest& request, bool of_slides) {
 }
 
 // The request with the keys that the survey proposes.
-DataRequest with_proposals(DataRequest request, const fs::path& images, const fs::path& model,
-                           Choices& choices, PreparedData& data) {
+DataRequest with_proposals(DataRequest request, const fs::path& images, Choices& choices,
+                           PreparedData& data) {
+  if (!request.surveys_layout) return request;
   SurveyScope scope{.classes = request.classes};
   if (request.surveys_pixels) scope.pixels = {.blends_dyes = request.blends_dyes};
   const FolderSurvey survey = survey_folder(images, {request.recipe, request.keys}, scope);
-  std::string command = "fragtrain auto " + shell_word(request.places.front()) + " -o " +
-                        shell_word(model.string()) + options_text(request.recipe, request.keys);
-  if (!request.groups.empty()) command += " --groups " + shell_word(request.groups.string());
-  if (request.force) command += " --force";
-  if (!survey.learned_splits.empty()) command += " --only-split " + survey.learned_splits;
+  std::string command = request.command;
+  if (!survey.learned_splits.empty() && command.find(" --only-split") == std::string::npos)
+    command += " --only-split " + survey.learned_splits;
   survey.require_clear(command);
   for (const Proposal& proposal : survey.proposals) {
     choices.add({"survey", proposal.option(), proposal.evidence});
@@ -243,7 +242,7 @@ bool cut_for_model(const DataRequest& asked, const fs::path& model, Choices& cho
   const GivenImages given(asked.places.front());
   const fs::path& images = given.folder();
   data.notes = given.notes();
-  const DataRequest request = with_proposals(asked, images, model, choices, data);
+  const DataRequest request = with_proposals(asked, images, choices, data);
   const Recipe provisional = with_auto_defaults(request, false).provisional();
   const Survey survey = survey_for_model(images, provisional);
   require_apart(images, fs::absolute(model), survey.scan);

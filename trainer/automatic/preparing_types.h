@@ -36,9 +36,10 @@ struct DataRequest {
   bool keeps_groups = false;            // the dataset does not get the united groups of copies
   std::function<void()> before_writing = [] {};  // called once, when the images are accepted
   bool allows_one_class = false;
-  bool independent = false;  // do not look for overlaps and hidden specimens
+  bool independent = false;            // do not look for overlaps and hidden specimens
   std::vector<std::string> classes{};  // if they are known, they tell the survey their level
-  bool surveys_pixels = true;
+  bool surveys_layout = true, surveys_pixels = true;  // the second needs the first
+  std::string command{};     // as the user typed it, for a refusal to complete
   bool blends_dyes = false;  // an encoder takes at most three channels
 };
 

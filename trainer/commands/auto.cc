@@ -4,6 +4,7 @@
 
 #include "libfrag/base/text.h"
 #include "libfrag/cli/connection_options.h"
+#include "libfrag/cli/program.h"
 #include "libfrag/recipe_options/recipe_options.h"
 #include "trainer/automatic/automatic.h"
 #include "trainer/commands/commands.h"
@@ -28,6 +29,7 @@ AutoRequest auto_request(const AutoArguments& arguments) {
     throw Error(Errc::usage,
                 "--from names an encoder, and --from-scratch uses none; give one of them");
   request.per_group = arguments.per == "group";
+  request.data.command = cli::typed_command();
   request.data.recipe = arguments.recipe.file;
   for (const KeyText& key : arguments.recipe.keys) {
     if (key.first == "seed") {

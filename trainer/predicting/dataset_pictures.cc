@@ -144,6 +144,13 @@ class DatasetPictures : public PictureSource {
     const std::vector<std::string>& dyes = rules_.trained.dyes;
     if (!dyes.empty() && !catalog_.stripped() && recipe_.channel_files.empty())
       facts.dyes = dyes_of(pixels.file(), row.page, recipe_.picked);
+    if (catalog_.stripped() && !recipe_.range.empty() && catalog_.recipe().range.empty() &&
+        pixels.file().info(row.page, row.picked).bits == 8) {
+      throw Error(Errc::bad_input,
+                  "--strip has kept 8 bits, but the model needs 16 for its range; give the images, "
+                  "or cut them with --range " +
+                      range_text(recipe_.range));
+    }
     const std::vector<Difference> differences = compare_input(rules_.trained, facts);
     const bool other_dyes = !facts.dyes.empty() && facts.dyes != dyes;
     const bool again = cuts_again_ || (!rules_.as_cut &&

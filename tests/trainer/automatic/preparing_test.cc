@@ -127,7 +127,7 @@ TEST_CASE("ambiguous classes are refused with both commands, unless the classes 
   const TempDir dir;
   test::write_image_set(dir / "images/north", 2, 1, 64, 64);
   test::write_image_set(dir / "images/south", 2, 1, 64, 64, 50);
-  CHECK_THAT(refusal({{dir / "images"}}, dir / "model"),
+  CHECK_THAT(refusal({.places = {dir / "images"}, .command = "auto -o model"}, dir / "model"),
              Contains("model --labels folder") && Contains("model --labels '^[^/]+/(?P<class>"));
   CHECK_FALSE(fs::exists(dir / "model"));
   const DataRequest known{.places = {dir / "images"}, .classes = {"class0", "class1"}};

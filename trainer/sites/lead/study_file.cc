@@ -99,7 +99,7 @@ Recipe recipe_of_study(const TomlValue& file, const std::string& name) {
                     ": a job has no images to choose a tile by; add a table [recipe] with tile "
                     "= PIXELS (half of the images' shorter edge is good), or fit = \"whole\"");
   }
-  for (const char* key : {"labels", "group", "split", "seed"}) {
+  for (const char* key : {"labels", "group", "split", "seed", "exclude", "links"}) {
     if (const TomlEntry* entry = table->value.find(key))
       refuse_entry(*entry, "each site decides on \"" + entry->key + "\"; remove it from [recipe]");
   }
