@@ -187,7 +187,7 @@ class AutoRun {
                                            choices_, problem)) {
       return learn_with_encoder(std::move(encoder),
                                 {*data_.folder, from_, unit, seconds, request_.seed,
-                                 request_.encoder.features, asked_views(unit)},
+                                 request_.encoder.features, asked_views(unit), data_.image_groups},
                                 choices_);
     }
     if (unit == Unit::group) throw Error(Errc::usage, "--per group needs an encoder; " + problem);
@@ -207,6 +207,8 @@ class AutoRun {
     trial.classes = catalog_.classes();
     trial.probabilities = learned.probabilities;
     trial.with_half = learned.with_half;
+    trial.by_image = learned.by_image;
+    trial.found_groups = !data_.image_groups.empty();
     trial.moments = learned.moments;
     trial.target_accuracy = request_.target_accuracy;
     if (!trial.probabilities.empty()) trial.folds = learned.items.folds;

@@ -15,7 +15,8 @@ struct Learned {
   Items items;
   // As in Trial.
   std::vector<float> probabilities, with_half, moments;
-  std::vector<float> map;  // as neighbour_map() gives it
+  std::vector<float> map;         // as neighbour_map() gives it
+  std::vector<float> by_image{};  // as in Trial
 };
 
 }  // namespace frag::trainer

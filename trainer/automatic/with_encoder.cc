@@ -28,6 +28,11 @@ constexpr std::size_t kViewsForAttention = 12;    // per item, on average
 constexpr std::size_t kClassesForAttention = 20;  // its time grows with their number
 // The limit of textures is for the median of several fragments. One view exceeds it by chance.
 constexpr double kLimitOfOneView = 1.5;
+constexpr double kHardlyFewerGroups = 0.95;
+
+std::size_t count_groups(const LearningSet& set) {
+  return std::set(set.groups.begin(), set.groups.end()).size();
+}
 
 Network network_for(const Encoder& encoder, const EncoderTask& task) {
   const Catalog& catalog = task.from.catalog;
@@ -53,7 +58,11 @@ std::string group_expression(const Recipe& recipe) {
 }
 
 // On the chosen scales, because predictions compute no others.
-std::optional<Familiarity> familiarity_of(const LearningSet& set, const Candidate& chosen) {
+std::optional<Familiarity> familiarity_of(const LearningSet& set, const Candidate& chosen,
+                                          Unit unit) {
+  // The images of a group may be copies, and a direction for each group would reveal them.
+  const std::size_t most_directions =
+      unit == Unit::fragment ? set.groups.size() : count_groups(set) / 2;
   std::vector<std::vector<float>> joined(set.folds.size());
   for (std::size_t i = 0; i < joined.size(); ++i) {
     for (const Member& member : chosen.members)
@@ -63,7 +72,7 @@ std::optional<Familiarity> familiarity_of(const LearningSet& set, const Candidat
                           .width = joined.front().size(),
                           .features = {joined.begin(), joined.end()},
                           .targets = set.labels.of_items},
-                         set.folds);
+                         set.folds, most_directions);
 }
 
 class EncoderLearner {
@@ -73,11 +82,10 @@ class EncoderLearner {
 
   Learned run() && {
     plan();
-    items_.folds =
-        folds_of(items_, items_.all.size() <= kFewItems ? kFoldsOfFew : kFoldsOfMany, task_.seed);
+    items_.folds = folds_for(items_);
     FeatureKeeper keeper(network_, home_);
     ItemFeatures features = embed_items(task_.dataset, items_, budget_.scales, network_, keeper);
-    const LearningSet set = learning_set(std::move(features.scales));
+    LearningSet set = learning_set(std::move(features.scales));
 
     ItemRows all(items_.all.size());
     std::iota(all.begin(), all.end(), 0);
@@ -87,12 +95,14 @@ class EncoderLearner {
     OuterFolds measured = can_be_measured(items_) ? measure(set) : OuterFolds();
     std::vector<float> map = neighbour_map(set.scales, all.size());
     Classifier classifier = finish(set, std::move(choice), features.samples);
+    std::vector<float> by_image = measure_by_image(std::move(set));
     return {std::move(classifier),
             std::move(items_),
             std::move(measured.probabilities),
             std::move(measured.with_half),
             std::move(features.moments),
-            std::move(map)};
+            std::move(map),
+            std::move(by_image)};
   }
 
  private:
@@ -117,6 +127,10 @@ class EncoderLearner {
                       " on two cores"});
   }
 
+  std::vector<std::uint32_t> folds_for(const Items& items) const {
+    return folds_of(items, items.all.size() <= kFewItems ? kFoldsOfFew : kFoldsOfMany, task_.seed);
+  }
+
   LearningSet learning_set(std::vector<Bags> scales) const {
     LearningSet set{.scales = std::move(scales),
                     .labels = {network_.card().classes.size(), {}},
@@ -139,6 +153,21 @@ class EncoderLearner {
                       " is tested once, by views and heads that were chosen without its group"});
     Progress progress("measure", folds, "folds");
     return measure_choice(set, [&] { progress.add(1); });
+  }
+
+  // Empty if the groups that were found join too few images to matter.
+  std::vector<float> measure_by_image(LearningSet set) const {
+    if (task_.image_groups.empty()) return {};
+    const auto found = static_cast<double>(count_groups(set));
+    Items items = items_;
+    for (std::size_t i = 0; i < items.all.size(); ++i)
+      set.groups[i] = items.all[i].group = task_.image_groups[items.all[i].sources.front()];
+    if (found > kHardlyFewerGroups * static_cast<double>(count_groups(set)) ||
+        !can_be_measured(items))
+      return {};
+    set.folds = folds_for(items);
+    Progress progress("by image", std::ranges::max(set.folds) + 1, "folds");
+    return measure_choice(set, [&] { progress.add(1); }).probabilities;
   }
 
   ViewPlan view_plan(const HeadChoice& choice) const {
@@ -170,7 +199,8 @@ class EncoderLearner {
     network_.set_textures(std::move(textures));
     network_.set_head(choice.heads.front().classes.weight, choice.heads.front().classes.bias);
     if (!has_views) choice.heads.clear();
-    return {std::move(network_), std::move(choice.heads), familiarity_of(set, choice.chosen)};
+    return {std::move(network_), std::move(choice.heads),
+            familiarity_of(set, choice.chosen, task_.unit)};
   }
 
   Network network_;

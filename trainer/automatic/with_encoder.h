@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <span>
 #include <string>
 
 #include "libfrag/dataset/folder.h"
@@ -22,6 +23,7 @@ struct EncoderTask {
   std::uint64_t seed = 1;
   std::string features;  // as in EncoderRequest
   AskedViews asked;
+  std::span<const std::uint32_t> image_groups{};  // as in PreparedData
 };
 
 Learned learn_with_encoder(std::unique_ptr<Encoder> encoder, const EncoderTask& task,

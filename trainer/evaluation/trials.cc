@@ -69,7 +69,7 @@ Trial by_source(const Trial& trial) {
   joined.classes = trial.classes;
   joined.group_names = trial.group_names;
   joined.target_accuracy = trial.target_accuracy;
-  joined.mostly_unfamiliar = trial.mostly_unfamiliar;
+  joined.is_foreign = trial.is_foreign;
   for (const auto& [source, fragments] : members_of(set.sources)) {
     const std::uint32_t first = fragments.front();
     joined.sources.push_back(source);
@@ -95,6 +95,13 @@ Trial by_source(const Trial& trial) {
 
 void warn_if_seen(Verdict& verdict, const SeenCounts& seen) {
   const std::uint64_t surely = seen.trained + seen.validated;
+  if (verdict.accuracy && surely + seen.cannot_tell == 0 && seen.related > 0) {
+    verdict.warnings.insert(
+        verdict.warnings.begin(),
+        {"seen", "Training has used the groups of " + format_count(seen.related) + " of the " +
+                     count_of(seen.all(), "measured image") +
+                     ". The accuracy on new specimens may be lower; test on other groups."});
+  }
   if (!verdict.accuracy || surely + seen.cannot_tell == 0) return;
   const std::string text =
       (surely > 0 ? "Training has used " + format_count(surely)

@@ -77,11 +77,22 @@ SeenCounts count_seen(const std::vector<std::uint32_t>& sources, const ModelCard
   const SeenSources seen = seen_by(card);
   const SeenCheck check(seen, catalog);
   SeenCounts counts{.doubt = check.doubt(), .only_files = check.compares_only_files()};
-  for (const std::uint32_t source : std::set(sources.begin(), sources.end())) {
+  const std::set measured(sources.begin(), sources.end());
+  const SourceTable& table = catalog.sources();
+  std::set<std::string> groups, trained_groups;
+  for (const std::uint32_t source : measured) groups.emplace(table.group(source));
+  for (std::uint32_t i = 0; i < table.size(); ++i) {
+    const std::string group(table.group(i));
+    if (!measured.contains(i) && groups.contains(group) && check.trained(i) == Answer::yes)
+      trained_groups.insert(group);
+  }
+  for (const std::uint32_t source : measured) {
     const Answer trained = check.trained(source);
     counts.trained += trained == Answer::yes ? 1 : 0;
     counts.cannot_tell += trained == Answer::cannot_tell ? 1 : 0;
     counts.not_trained += trained == Answer::no ? 1 : 0;
+    counts.related +=
+        trained == Answer::no ? trained_groups.count(std::string(table.group(source))) : 0;
     counts.validated += trained != Answer::yes && check.validated(source) ? 1 : 0;
   }
   return counts;

@@ -23,15 +23,18 @@ constexpr std::size_t kLeastHeldOut = 8;
 constexpr double kDirectionPenalty = 0.1;  // per feature
 constexpr double kFamiliarShare = 0.95;
 
-Familiarity summary_of(const std::vector<std::span<const float>>& rows, std::size_t width) {
+Familiarity summary_of(const std::vector<std::span<const float>>& rows, std::size_t width,
+                       std::size_t most_directions) {
   throw_if_stopped();
   std::vector<std::span<const float>> some(std::min(rows.size(), kMostSummarised));
   for (std::size_t i = 0; i < some.size(); ++i) some[i] = rows[i * rows.size() / some.size()];
   const Standardised features(some, width, at::ones({std::ssize(some)}, at::kDouble));
   const at::Tensor& z = features.rows();
   // Most of the features' space must stay outside, also that of a narrow encoder.
-  const std::int64_t rank = std::clamp<std::int64_t>(
-      std::min(z.size(0), z.size(1)) / kExamplesPerDirection, 1, kMostDirections);
+  const std::int64_t rank =
+      std::clamp<std::int64_t>(std::min(std::min(z.size(0), z.size(1)) / kExamplesPerDirection,
+                                        static_cast<std::int64_t>(most_directions)),
+                               1, kMostDirections);
   const auto [values, vectors] = at::linalg_eigh(z.mm(z.t()));  // ascending
   const at::Tensor lengths =
       (values.slice(0, -rank) + kDirectionPenalty * static_cast<double>(width)).sqrt();
@@ -42,7 +45,8 @@ Familiarity summary_of(const std::vector<std::span<const float>>& rows, std::siz
 
 // Without examples whose class is in no other fold: they would count as a new class.
 std::vector<double> held_out_distances(const Examples& examples,
-                                       std::span<const std::uint32_t> folds) {
+                                       std::span<const std::uint32_t> folds,
+                                       std::size_t most_directions) {
   std::vector<double> distances;
   for (const auto& [fold, held] : members_of(folds)) {
     std::vector<std::span<const float>> others;
@@ -53,7 +57,7 @@ std::vector<double> held_out_distances(const Examples& examples,
       known.insert(examples.targets[i]);
     }
     if (std::ssize(others) < kExamplesPerDirection) continue;
-    const Familiarity summary = summary_of(others, examples.width);
+    const Familiarity summary = summary_of(others, examples.width, most_directions);
     for (const std::uint32_t i : held) {
       if (known.contains(examples.targets[i]))
         distances.push_back(summary.distance(examples.features[i]));
@@ -77,14 +81,15 @@ double Familiarity::distance(std::span<const float> features) const {
 }
 
 std::optional<Familiarity> fit_familiarity(const Examples& examples,
-                                           std::span<const std::uint32_t> folds) {
-  std::vector<double> distances = held_out_distances(examples, folds);
+                                           std::span<const std::uint32_t> folds,
+                                           std::size_t most_directions) {
+  std::vector<double> distances = held_out_distances(examples, folds, most_directions);
   if (distances.size() < kLeastHeldOut) return std::nullopt;
   std::ranges::sort(distances);
   const double limit =
       distances[static_cast<std::size_t>(kFamiliarShare * static_cast<double>(distances.size()))];
   if (limit == 0) return std::nullopt;
-  Familiarity all = summary_of(examples.features, examples.width);
+  Familiarity all = summary_of(examples.features, examples.width, most_directions);
   for (float& factor : all.scale) factor /= static_cast<float>(std::sqrt(limit));
   return all;
 }

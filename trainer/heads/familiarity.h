@@ -26,6 +26,7 @@ struct Familiarity {
 // One in twenty examples exceeds 1 if its fold is held out. `folds` has a number per example.
 // Absent if too few can be held out, or if they are all equal.
 std::optional<Familiarity> fit_familiarity(const Examples& examples,
-                                           std::span<const std::uint32_t> folds);
+                                           std::span<const std::uint32_t> folds,
+                                           std::size_t most_directions = INT32_MAX);
 
 }  // namespace frag::trainer

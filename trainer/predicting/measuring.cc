@@ -56,12 +56,14 @@ class Measurer {
                     ", whose images are not listed"});
     }
     trial_.target_accuracy = request_.target_accuracy;
-    trial_.mostly_unfamiliar = 2 * unfamiliar_ > trial_.truth.size();
-    if (unfamiliar_ > 0 && (trial_.unit != "fragment" || trial_.mostly_unfamiliar)) {
+    trial_.is_foreign =
+        2 * unfamiliar_ > trial_.truth.size() ||
+        (trial_.unit != "fragment" && is_foreign_batch(unfamiliar_, trial_.truth.size()));
+    if (unfamiliar_ > 0 && (trial_.unit != "fragment" || trial_.is_foreign)) {
       remarks_.add({format_count(unfamiliar_) + " of " +
                         count_of(trial_.truth.size(), trial_.unit) +
                         " do not look like those that the network was trained on",
-                    trial_.mostly_unfamiliar});
+                    trial_.is_foreign});
     }
     Measurement result{
         evaluate(std::move(trial_), count_seen(measured_, card_, catalog_), request_.seed),

@@ -182,6 +182,11 @@ class Methods {
     sentences_.push_back("The classifier was tested on " + items + how + ".");
     sentences_.emplace_back(
         "A group is a set of images that were not taken as independent; by default, one image.");
+    if (verdict.found_groups) {
+      sentences_.emplace_back(
+          "Groups were inferred from overlaps between images, and from names or columns whose "
+          "images were more alike than others of their class.");
+    }
     if (std::ranges::count(verdict.warnings, std::string("seen"), &VerdictWarning::kind) > 0)
       sentences_.emplace_back("Training had used some of these images, or may have.");
     sentences_.push_back(

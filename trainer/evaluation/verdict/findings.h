@@ -77,6 +77,8 @@ struct Verdict {
   bool has_flawed_data = false;          // an image is in two classes, or a class has none
   bool judges_labels = true;             // else `doubtful` is empty because the items are unknown
   std::optional<Answerable> answerable;  // absent without probabilities of new items
+  bool found_groups = false;             // the user has not stated them
+  std::optional<double> accuracy_by_image;  // what a test that divides them would promise
 };
 
 }  // namespace frag::trainer

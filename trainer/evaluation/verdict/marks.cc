@@ -11,11 +11,11 @@ namespace {
 
 constexpr std::size_t kWindow = 8, kWindowStep = 4;  // pixels
 constexpr std::size_t kDeepestMark = kSketchEdge / 3;
-constexpr std::size_t kLeastSketches = 5;  // of a class
+constexpr std::size_t kLeastSketches = 3;  // of a class
 constexpr double kFaintDetail = 2;         // levels
 // The mean correlation of a class's pairs must reach the first, and the second divided by the root
-// of their number.
-constexpr double kLeastAgreement = 0.3, kChanceAgreement = 2;
+// of their number; the third is always enough.
+constexpr double kLeastAgreement = 0.3, kChanceAgreement = 2, kSureAgreement = 0.85;
 constexpr double kSamePattern = 0.5;  // a cosine
 
 // The steps in brightness to the right and down.
@@ -57,7 +57,8 @@ class ClassPattern {
 
   const Detail& sum() const { return sum_; }
   bool is_shared() const {
-    return agreement_ / pairs_ >= std::max(kLeastAgreement, kChanceAgreement / std::sqrt(pairs_));
+    return agreement_ / pairs_ >=
+           std::clamp(kChanceAgreement / std::sqrt(pairs_), kLeastAgreement, kSureAgreement);
   }
   bool differs_from(const ClassPattern& other) const {
     return product_of(sum_, other.sum_) <=

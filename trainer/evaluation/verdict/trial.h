@@ -38,6 +38,9 @@ struct Trial {
   std::vector<float> probabilities;
   // The same from classifiers that learned from half of the groups of each class.
   std::vector<float> with_half;
+  // The same from folds that divide the groups which were found, and not stated.
+  std::vector<float> by_image;
+  bool found_groups = false;
 
   // What could give the class away. `moments` is [items, 2 * channels], as in FragmentSet.
   std::vector<float> moments;
@@ -55,7 +58,7 @@ struct Trial {
   std::vector<std::string> group_names;  // by the numbers in `groups`; may end early
 
   double target_accuracy = kUsualTargetAccuracy;  // of the answers that need no check
-  bool mostly_unfamiliar = false;                 // most items are unlike those in training
+  bool is_foreign = false;                        // far too many items are unlike those in training
 };
 
 // The rows of these items, of `width` entries each.

@@ -30,7 +30,8 @@ void check_trial(const Trial& trial) {
         trial.widths.size(), trial.baseline.size(), trial.ids.size(), trial.places.size(),
         trial.formats.size(), trial.sketches.size()})
     require(size == 0 || size == items);
-  for (const std::size_t size : {trial.probabilities.size(), trial.with_half.size()})
+  for (const std::size_t size :
+       {trial.probabilities.size(), trial.with_half.size(), trial.by_image.size()})
     require(size == 0 || size == items * classes);
   for (const Column& column : trial.columns)
     require(column.values.empty() || column.values.size() == items);
@@ -152,11 +153,11 @@ void judge_predictions(const Trial& trial, const Trial& counted, Verdict& verdic
 
 // Unfamiliar images explain a result at chance, so they get the only warning.
 void warn_of_failure(const Trial& trial, Verdict& verdict) {
-  if (trial.mostly_unfamiliar) {
+  if (trial.is_foreign) {
     verdict.warnings.push_back(
         {"unfamiliar",
          std::string(verdict.no_better_than_chance ? "The result is no better than chance. " : "") +
-             "Most of these images are unlike the training images, so the verdict of the training "
+             "Many of these images are unlike the training images, so the verdict of the training "
              "does not hold for them. Train again with some like these."});
   } else if (verdict.accuracy && verdict.no_better_than_chance) {
     const bool looks_good = verdict.accuracy->value > (1 + verdict.chance) / 2;
@@ -178,9 +179,14 @@ Verdict judge_grouped(const Trial& trial) {
   const Trial counted = tested.empty() ? trial : part_of(trial, tested);
   const std::size_t present = members_of(counted.truth).size();
   verdict.chance = 1 / static_cast<double>(std::max<std::size_t>(1, present));
-  verdict.judges_labels = !trial.mostly_unfamiliar;
+  verdict.judges_labels = !trial.is_foreign;
   verdict.answerable = Answerable{.target_accuracy = trial.target_accuracy};
   if (!tested.empty() && !trial.probabilities.empty()) judge_predictions(trial, counted, verdict);
+  verdict.found_groups = trial.found_groups;
+  if (!trial.by_image.empty()) {
+    const Probabilities by_image(counted.by_image, trial.classes.size());
+    verdict.accuracy_by_image = estimate_accuracy(counted, most_probable(by_image), true).value;
+  }
   warn_of_failure(trial, verdict);
   if (present < 2) return verdict;
   verdict.baseline = trial.baseline.empty()

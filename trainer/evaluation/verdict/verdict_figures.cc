@@ -12,14 +12,23 @@ namespace frag::trainer {
 namespace {
 
 // Nothing else of the verdict's JSON may travel: its texts name images and columns.
-constexpr std::array kTravelling{"unit",      "items",
-                                 "groups",    "cross_validated",
-                                 "estimated", "balanced_accuracy",
-                                 "interval",  "effective_count",
-                                 "chance",    "no_better_than_chance",
-                                 "baseline",  "roc_auc",
-                                 "classes",   "grade",
-                                 "answerable"};
+constexpr std::array kTravelling{"unit",
+                                 "items",
+                                 "groups",
+                                 "cross_validated",
+                                 "estimated",
+                                 "balanced_accuracy",
+                                 "interval",
+                                 "effective_count",
+                                 "chance",
+                                 "no_better_than_chance",
+                                 "baseline",
+                                 "roc_auc",
+                                 "classes",
+                                 "grade",
+                                 "answerable",
+                                 "found_groups",
+                                 "accuracy_by_image"};
 
 std::string text_of_kind(const std::string& kind) {
   const std::map<std::string, std::string> texts{
@@ -136,6 +145,9 @@ Verdict verdict_of_figures(const Json& figures, const std::vector<std::string>& 
   verdict.on_seen_items = read.get<bool>(figures, "on_seen_items");
   verdict.has_flawed_data = read.get<bool>(figures, "has_flawed_data");
   verdict.answerable = read.answerable(figures.value("answerable", Json()));
+  verdict.found_groups = json_get_or(figures, "found_groups", false, what);
+  if (!figures.value("accuracy_by_image", Json()).is_null())
+    verdict.accuracy_by_image = read.share(figures, "accuracy_by_image");
   verdict.judges_labels = false;
   const auto of_classes = read.get<Json>(figures, "classes");
   if (!of_classes.is_array() || of_classes.size() != classes.size()) read.refuse("classes");

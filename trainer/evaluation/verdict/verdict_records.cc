@@ -125,6 +125,8 @@ Json to_json(const Verdict& verdict) {
   json["warnings"] = Json::array();
   for (const VerdictWarning& warning : verdict.warnings)
     json["warnings"].push_back(warning_json(warning));
+  json["found_groups"] = verdict.found_groups;
+  json["accuracy_by_image"] = or_null(verdict.accuracy_by_image);
   json["summary"] = accuracy_sentences(verdict);
   json["grade"] = grade_of(verdict).name;
   json["headline"] = grade_of(verdict).sentence;

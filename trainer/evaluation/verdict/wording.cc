@@ -55,6 +55,21 @@ std::vector<std::string> estimate_sentences(const Verdict& verdict, const Estima
               (verdict.cross_validated ? ", each held out once." : ".")};
 }
 
+std::string found_groups_sentence(const Verdict& verdict) {
+  std::string text = "The groups were found from the images and their names.";
+  if (!verdict.accuracy_by_image) return text;
+  const std::string by_image = percent_text(*verdict.accuracy_by_image);
+  if (verdict.accuracy && by_image == percent_text(verdict.accuracy->value)) return text;
+  return text + " A test by image, which learns from the specimens that it tests, scores " +
+         by_image + ".";
+}
+
+std::size_t count_mistakes(const ClassVerdict& one) {
+  std::size_t count = 0;
+  for (const Mistake& mistake : one.mistakes) count += mistake.count;
+  return count;
+}
+
 std::string answerable_sentence(const Answerable& answerable, const std::string& unit) {
   const std::string right =
       shortest_text(static_cast<float>(100 * answerable.target_accuracy)) + " % right";
@@ -67,7 +82,9 @@ std::string answerable_sentence(const Answerable& answerable, const std::string&
 }
 
 std::vector<std::string> no_estimate_sentences(const Verdict& verdict) {
-  std::vector<std::string> sentences{"The accuracy cannot be estimated."};
+  std::vector<std::string> sentences{verdict.found_groups
+                                         ? "The accuracy on a new specimen is unknown."
+                                         : "The accuracy cannot be estimated."};
   const std::vector<std::uint32_t> scarce = scarce_classes(verdict);
   if (!scarce.empty())
     sentences.push_back("These classes have too few groups: " + class_list(verdict, scarce, true) +
@@ -127,8 +144,10 @@ Grade grade_of(const Verdict& verdict) {
     return {"doubtful", "This result may mislead; read the warnings."};
   if (verdict.accuracy->value < kGoodAccuracy)
     return {"weak", "This classifier makes many mistakes."};
-  const auto is_missed = [](const ClassVerdict& one) {
-    return one.recall.value_or(1) < kLeastRecall;
+  // Folds leave a scarce class next to nothing to learn from; a separate test does not.
+  const auto is_missed = [&](const ClassVerdict& one) {
+    if (one.recall) return *one.recall < kLeastRecall;
+    return !verdict.cross_validated && 2 * count_mistakes(one) > one.items;
   };
   if (std::ranges::any_of(verdict.classes, is_missed))
     return {"weak", "This classifier misses most of one class or more."};
@@ -144,10 +163,21 @@ std::vector<std::string> accuracy_sentences(const Verdict& verdict) {
   std::vector<std::string> sentences = verdict.accuracy
                                            ? estimate_sentences(verdict, *verdict.accuracy)
                                            : no_estimate_sentences(verdict);
+  if (verdict.found_groups)
+    sentences.insert(sentences.begin() + (verdict.accuracy ? 2 : 1),
+                     found_groups_sentence(verdict));
   if (const auto scarce = scarce_classes(verdict); verdict.accuracy && !scarce.empty()) {
     sentences.push_back(
         "These classes are untested and do not count: " + class_list(verdict, scarce, true) +
         ". Give each at least " + count_of(kGroupsForEstimate, "group") + ".");
+    std::size_t items = 0, wrong = 0;
+    for (const std::uint32_t c : scarce) {
+      items += verdict.classes[c].items;
+      wrong += count_mistakes(verdict.classes[c]);
+    }
+    if (wrong > 0)
+      sentences.push_back("It has missed " + format_count(wrong) + " of their " +
+                          count_of(items, verdict.unit) + ".");
   }
   const std::vector<std::uint32_t> absent =
       classes_that(verdict, [](const ClassVerdict& one) { return one.items == 0; });

@@ -91,7 +91,7 @@ TEST_CASE("a rare class is named as untested, and the others are measured") {
 TEST_CASE("mistakes on unfamiliar images are not blamed on their labels") {
   Trial trial = test::trial_of({20, 20});
   trial.probabilities = test::answers_of(trial, GENERATE(2, 10));
-  trial.mostly_unfamiliar = true;
+  trial.is_foreign = true;
   const Verdict verdict = judge(trial);
   REQUIRE(verdict.warnings.size() == 1);
   CHECK(verdict.warnings[0].kind == "unfamiliar");
