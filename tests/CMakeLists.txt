@@ -37,7 +37,6 @@ if(FRAG_TESTS)
     SOURCES trainer/network/vectors/norm_test.cc trainer/network/vectors/winograd_test.cc
     USES vectors base
     LIBRARIES hwy::hwy)
-  frag_test(grouping SOURCES surveying/hidden_groups_test.cc USES surveying)
   frag_test(comparing
     SOURCES comparing/copies.cc comparing/outline_index_test.cc comparing/placement_test.cc
             comparing/products_test.cc comparing/rotation_search_test.cc
@@ -91,6 +90,7 @@ if(FRAG_TESTS)
     USES cutting test_support)
   frag_test(surveying
     SOURCES archive/unpack_test.cc surveying/folder_levels_test.cc surveying/folder_survey_test.cc
+            surveying/hidden_groups_test.cc
     USES api surveying test_support
     LIBRARIES PkgConfig::LIBARCHIVE)
   frag_test(pages

@@ -116,7 +116,7 @@ void add_cut(cli::Command& program) {
   command.explain_surplus("give one folder of images that has a subfolder for each class");
   command.flag("--force", arguments->force, "Replace the dataset if it was cut from these images");
   command.flag("--survey", arguments->cut.survey,
-               "Choose classes, splits, files, channels and range by a survey of the images");
+               "Choose classes, splits, groups, files and pixels by a survey of the images");
   command.flag("--strict", arguments->strict,
                "Stop at the first unusable image instead of leaving it out");
   command.flag("--skip-bad", arguments->skip_bad, "Exit with 0 although images were left out");

@@ -39,6 +39,7 @@ CutResult cut_surveyed(const CutRequest& request, const SurveyedCut& surveyed) {
                                     .groups = request.groups});
   settled.explain(result.notes);
   result.notes.insert(result.notes.end(), surveyed.notes().begin(), surveyed.notes().end());
+  surveyed.group_sources(request, result);
   return result;
 }
 

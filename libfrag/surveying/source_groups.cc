@@ -10,6 +10,7 @@
 #include "libfrag/base/unicode.h"
 #include "libfrag/checking/check.h"
 #include "libfrag/cutting/group_table.h"
+#include "libfrag/cutting/splits.h"
 
 namespace frag {
 namespace {
@@ -114,6 +115,20 @@ std::vector<std::string> doubts_about(const HiddenGroups& hidden) {
         "; tests do not keep those apart, unless you state them with --group or --groups");
   }
   return doubts;
+}
+
+// resplit() would overrule stated splits, and give an id that no cut gives.
+std::string regroup(const DatasetFolder& folder, const SourceNames& groups, bool keeps_splits) {
+  Tables tables = folder.read_tables();
+  bool changed = false;
+  for (std::size_t i = 0; i < groups.size(); ++i) {
+    if (normal_form(tables.sources.group(i)) == groups[i]) continue;
+    tables.sources.set_group(i, groups[i]);
+    changed = true;
+  }
+  if (!changed) return folder.catalog().id();
+  if (!keeps_splits) assign_splits(tables, parse_split(tables.recipe.split), tables.recipe.seed);
+  return replace_metadata(folder.path(), tables);
 }
 
 std::string table_of_groups(const SourceTable& sources, const SourceNames& groups) {

@@ -39,6 +39,11 @@ std::string evidence_for(const HiddenGroups& hidden);
 // Sentences on what else the specimens could be.
 std::vector<std::string> doubts_about(const HiddenGroups& hidden);
 
+// Gives the sources of a dataset these groups, and new splits unless it `keeps_splits`, as a cut
+// with table_of_groups() would. Returns its id. Errors as assign_splits().
+std::string regroup(const DatasetFolder& folder, const std::vector<std::string>& groups,
+                    bool keeps_splits);
+
 // The table, for GroupTable, of the groups with several sources.
 std::string table_of_groups(const SourceTable& sources, const std::vector<std::string>& groups);
 

@@ -1,14 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "libfrag/surveying/surveyed_cut.h"
 
+#include <algorithm>
+#include <map>
 #include <set>
 #include <string_view>
 
 #include "libfrag/base/error.h"
+#include "libfrag/base/text.h"
+#include "libfrag/cutting/early_split.h"
+#include "libfrag/cutting/group_notes.h"
+#include "libfrag/cutting/splits.h"
 #include "libfrag/dataset/folder.h"
 #include "libfrag/dataset/layout.h"
 #include "libfrag/recipe/recipe_toml.h"
 #include "libfrag/surveying/folder_survey.h"
+#include "libfrag/surveying/source_groups.h"
 
 namespace frag {
 namespace {
@@ -38,6 +45,27 @@ std::string command_of_request(const CutRequest& request) {
   return command + options_text(request.recipe, request.keys) + " --survey";
 }
 
+// Pages and boxes are one group anyway, so the first row of their file stands for them.
+NamedColumns columns_of_files(const SourceScan& scan, const SourceTable& sources) {
+  std::map<std::string_view, const LabelledFile*> entry_of;
+  for (const LabelledFile& file : scan.files) entry_of.emplace(file.name, &file);
+  NamedColumns columns;
+  for (const std::string& title : scan.other_columns) columns.emplace_back(title, sources.size());
+  for (std::size_t i = 0; i < sources.size(); ++i) {
+    const auto entry = entry_of.find(sources.group(i));
+    for (std::size_t k = 0; k < columns.size() && entry != entry_of.end(); ++k)
+      columns[k].second[i] = entry->second->others[k];
+  }
+  return columns;
+}
+
+std::vector<std::string> notes_on_division(const Catalog& catalog) {
+  std::vector<std::string> notes = notes_on_groups(catalog);
+  notes.push_back(note_on_splits(catalog));
+  std::erase(notes, "");
+  return notes;
+}
+
 }  // namespace
 
 SurveyedCut::SurveyedCut(const CutRequest& request)
@@ -46,6 +74,7 @@ SurveyedCut::SurveyedCut(const CutRequest& request)
       notes_(images_.notes()) {
   if (request.on_existing == OnExisting::add && !request.dataset.empty() &&
       std::filesystem::exists(request.dataset / kDatasetFile)) {
+    is_new_ = false;
     follow_dataset(request);
   } else {
     survey_new(request);
@@ -72,6 +101,51 @@ void SurveyedCut::survey_new(const CutRequest& request) {
   if (!survey.problem.empty()) notes_.push_back(survey.problem);
   for (const Proposal& reading : survey.readings)
     notes_.back() += "; if " + reading.evidence + ", give " + reading.option();
+}
+
+void SurveyedCut::group_sources(const CutRequest& request, CutResult& result) const {
+  if (!request.survey) return;
+  std::vector<std::string>& notes = result.notes;
+  if (!is_new_ || request.anonymous) {
+    notes.emplace_back(
+        "groups are searched only in a new dataset that is not anonymous; state them with --group "
+        "or --groups");
+    return;
+  }
+  const DatasetFolder folder(request.dataset);
+  const SourceTable& sources = folder.catalog().sources();
+  const SourceScan scan = scan_for_split(images(), folder.catalog().recipe(), nullptr, true);
+  const SourceGroups groups =
+      survey_groups(folder, {request.groups, columns_of_files(scan, sources)});
+  for (std::string& doubt : doubts_about(groups.hidden)) notes.push_back(std::move(doubt));
+  if (groups.united == groups.given) return;
+  const Partition parts = partition_of(groups.united);
+  const std::string found =
+      "the survey has found " + count_of(count_parts(parts), "group") + ", " +
+      (groups.hidden.taken.empty() ? "from copies and overlaps" : evidence_for(groups.hidden)) +
+      "; if each image is a specimen, give --group '(.*)'";
+  notes.push_back(found);
+  if (std::ranges::any_of(scan.files,
+                          [](const LabelledFile& file) { return file.split.has_value(); })) {
+    const auto split_of = [&](std::uint32_t source) { return sources.split(source); };
+    if (!refines(parts, partition_by(parts.size(), split_of)))
+      notes.emplace_back(
+          "the stated splits divide some of these groups, so a test will promise too much; frag "
+          "split divides the dataset anew");
+    result.id = regroup(folder, groups.united, true);
+    return;
+  }
+  try {
+    result.id = regroup(folder, groups.united, false);
+  } catch (const Error& error) {
+    if (error.code() != Errc::bad_input) throw;
+    throw Error(error.code(),
+                error.what() + ("\n  " + found) +
+                    "\n  the dataset is split by image until you cut it again with --force");
+  }
+  for (const std::string& note : notes_on_division(folder.catalog())) std::erase(notes, note);
+  for (std::string& note : notes_on_division(DatasetFolder(request.dataset).catalog()))
+    notes.push_back(std::move(note));
 }
 
 // A dataset keeps what the survey of its first images has chosen.

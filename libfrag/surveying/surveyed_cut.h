@@ -23,6 +23,10 @@ class SurveyedCut {
   // What was applied, and what was only found.
   const std::vector<std::string>& notes() const { return notes_; }
 
+  // With `request.survey`, gives the new dataset the groups of survey_groups(), and updates
+  // `result`. Errc::bad_input if they are too few for its splits.
+  void group_sources(const CutRequest& request, CutResult& result) const;
+
  private:
   void survey_new(const CutRequest& request);
   void follow_dataset(const CutRequest& request);
@@ -30,6 +34,7 @@ class SurveyedCut {
   AskedRecipe recipe_;
   GivenImages images_;
   std::vector<std::string> notes_;
+  bool is_new_ = true;
 };
 
 }  // namespace frag

@@ -3,6 +3,7 @@
 
 #include <catch2/catch.hpp>
 #include <cmath>
+#include <set>
 
 #include "frag/cut.h"
 #include "libfrag/base/text.h"
@@ -137,6 +138,28 @@ TEST_CASE("round shapes in one class only are no field of view") {
   write_png(dir / "images/a/1.png", through_eyepiece(110));
   write_png(dir / "images/b/1.png", noise_image(320, 240, 1, 2));
   CHECK(proposed(dir).empty());
+}
+
+TEST_CASE("a surveyed cut keeps the specimens that a column names in one split") {
+  const TempDir dir;
+  std::string table = "path,class,remark\n";
+  for (int i = 0; i < 36; ++i) {
+    const std::string name = std::to_string(i) + ".png";
+    const auto lit = [i](int, int, int level) { return i % 6 * 20 + level / (2 + i % 6); };
+    write_png(dir / "images" / name, repainted(noise_image(32, 32, 1, i), lit));
+    table += name + "," + "ab"[i % 2] + "," + "uvwxyz"[i % 6] + "\n";
+  }
+  write_text(dir / "images/labels.csv", table);
+  CutRequest request = surveyed_whole(dir);
+  request.keys = {{"fit", "whole"}, {"split", "3 folds"}, {"labels", "labels.csv"}};
+  const CutResult result = cut(request);
+  CHECK_THAT(join(result.notes, "\n"), Contains("6 groups, from the column \"remark\""));
+  const DatasetFolder folder(request.dataset);
+  CHECK(folder.catalog().id() == result.id);
+  std::set<std::pair<int, std::string>> places;
+  for (const Source& source : folder.catalog().sources())
+    places.emplace(std::stoi(source.name) % 6, source.split);
+  CHECK(places.size() == 6);
 }
 
 TEST_CASE("all images get one range, which added images keep") {

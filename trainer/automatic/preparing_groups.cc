@@ -9,8 +9,6 @@
 
 #include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
-#include "libfrag/base/unicode.h"
-#include "libfrag/cutting/splits.h"
 #include "libfrag/surveying/source_groups.h"
 
 namespace frag::trainer {
@@ -144,28 +142,18 @@ void find_groups(const DataRequest& request, bool keeps_splits, Choices& choices
   }
 }
 
-// resplit() would overrule stated splits, and give an id that no cut gives.
 void store_groups(const std::filesystem::path& file, const DataRequest& request, bool keeps_splits,
                   PreparedData& data) {
-  Tables tables = data.folder->read_tables();
   SourceNames groups = data.own_groups;
-  bool changed = false;
-  for (std::size_t i = 0; i < groups.size(); ++i) {
-    if (!request.keeps_groups) groups[i] = data.group_names[data.groups[i]];
-    if (normal_form(tables.sources.group(i)) == groups[i]) continue;
-    tables.sources.set_group(i, groups[i]);
-    changed = true;
-  }
-  if (changed || !request.groups.empty()) {
-    write_file_atomic(file, table_of_groups(tables.sources, groups));
+  for (std::size_t i = 0; i < groups.size() && !request.keeps_groups; ++i)
+    groups[i] = data.group_names[data.groups[i]];
+  if (groups != data.own_groups || !request.groups.empty()) {
+    write_file_atomic(file, table_of_groups(data.folder->catalog().sources(), groups));
   } else {
     std::filesystem::remove(file);
   }
-  if (!changed) return;
-  if (!keeps_splits) assign_splits(tables, parse_split(tables.recipe.split), tables.recipe.seed);
-  const std::filesystem::path path = data.folder->path();
-  replace_metadata(path, tables);
-  data.folder = std::make_unique<const DatasetFolder>(path);
+  if (regroup(*data.folder, groups, keeps_splits) != data.folder->catalog().id())
+    data.folder = std::make_unique<const DatasetFolder>(data.folder->path());
 }
 
 }  // namespace frag::trainer
