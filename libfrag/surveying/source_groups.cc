@@ -91,7 +91,7 @@ SourceGroups survey_groups(const DatasetFolder& folder, const GroupRequest& requ
 }
 
 std::string evidence_for(const HiddenGroups& hidden) {
-  if (hidden.taken.empty()) return "";
+  if (hidden.taken.empty()) return "from images that show the same place";
   std::vector<std::string> origins, correlations;
   for (const GroupEvidence& one : hidden.taken) {
     origins.push_back(one.origin);

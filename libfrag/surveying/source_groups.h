@@ -34,7 +34,7 @@ struct SourceGroups {
 // Decodes every source once, on all cores. Errors as check().
 SourceGroups survey_groups(const DatasetFolder& folder, const GroupRequest& request);
 
-// Why the hidden groups were taken. Empty if there are none.
+// Where groups that were found come from: "from folders like ...".
 std::string evidence_for(const HiddenGroups& hidden);
 // Sentences on what else the specimens could be.
 std::vector<std::string> doubts_about(const HiddenGroups& hidden);

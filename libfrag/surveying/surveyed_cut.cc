@@ -120,10 +120,9 @@ void SurveyedCut::group_sources(const CutRequest& request, CutResult& result) co
   for (std::string& doubt : doubts_about(groups.hidden)) notes.push_back(std::move(doubt));
   if (groups.united == groups.given) return;
   const Partition parts = partition_of(groups.united);
-  const std::string found =
-      "the survey has found " + count_of(count_parts(parts), "group") + ", " +
-      (groups.hidden.taken.empty() ? "from copies and overlaps" : evidence_for(groups.hidden)) +
-      "; if each image is a specimen, give --group '(.*)'";
+  const std::string found = "the survey has found " + count_of(count_parts(parts), "group") + ", " +
+                            evidence_for(groups.hidden) +
+                            "; if each image is a specimen, give --group '(.*)'";
   notes.push_back(found);
   if (std::ranges::any_of(scan.files,
                           [](const LabelledFile& file) { return file.split.has_value(); })) {

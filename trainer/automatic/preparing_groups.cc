@@ -28,7 +28,7 @@ std::string origin_of_groups(const Recipe& recipe, bool has_table) {
 }
 
 Choice choice_of_groups(const Catalog& catalog, const SourceGroups& groups, bool has_table) {
-  if (!groups.hidden.taken.empty()) {
+  if (!groups.hidden.taken.empty() || !groups.overlaps.empty()) {
     return {"groups", count_of_groups(groups.united),
             evidence_for(groups.hidden) + "; if they are no specimens, give --independent"};
   }

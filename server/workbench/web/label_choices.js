@@ -113,14 +113,19 @@ export function class_choices(names, { files, tables }) {
 
 // The value has the `expression` or the `column`. `columns` are those of the table of classes.
 export function group_choices(names, columns) {
-  const none = { text: "Nowhere: all are separate", value: columns ? { column: "" } : {} };
+  const none = { text: "Unknown: look for it", value: columns ? { column: "" } : {} };
+  const separate = {
+    text: "Nowhere: all are separate",
+    value: { ...none.value, expression: "(.*?)(?:#[#0-9,]*)?$" },
+  };
   const by_path = path_choices(names, "group", names.length - 1)
     .filter(({ missed }) => missed < names.length / 2)
     .map((choice) => ({ ...choice, value: { ...none.value, expression: choice.expression } }));
-  if (!columns) return [none, ...by_path];
+  if (!columns) return [none, separate, ...by_path];
   return [
     { text: "A column such as patient, if any", value: {} },
     none,
+    separate,
     ...by_path,
     ...columns.map((column) => ({
       heading: "Columns",

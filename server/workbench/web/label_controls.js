@@ -65,7 +65,7 @@ function offer_groups(names, { group, labels }, columns) {
   const groups = new Set(project.listing.images.map((row) => row.group).filter((one) => one));
   $("groups-note").textContent = groups.size
     ? `${count_of(groups.size, "group")}: ${some_of(groups)}. Each is tested as a whole.`
-    : "If several images show one specimen, say so. Otherwise the test promises too much.";
+    : "If several images show one specimen, say so. Otherwise the training looks for them.";
 }
 
 function offer_table_and_masks(labels, columns) {

@@ -48,7 +48,7 @@ function show_list() {
   $("train").textContent = lines.length ? "Train again" : "Train a model";
 }
 
-function show_verdict({ verdict, warnings, notes, copies, skipped }) {
+function show_verdict({ verdict, warnings, notes, copies, skipped, choices }) {
   const unbroken = (text) => text.replaceAll(" %", "\u00a0%");
   const [lead, ...rest] = verdict.summary.map(unbroken);
   const asides = [
@@ -56,6 +56,9 @@ function show_verdict({ verdict, warnings, notes, copies, skipped }) {
     skipped.length > 0 && `Left out: ${count_of(skipped.length, "image")}.`,
   ].filter((text) => text);
   const cautions = [...verdict.warnings.map(({ text }) => text), ...warnings];
+  const found = choices
+    .filter(({ topic }) => verdict.found_groups && topic === "groups")
+    .map(({ chosen, reason }) => `${chosen}; ${reason}`);
   $("verdict").dataset.grade = verdict.grade;
   $("verdict").replaceChildren(
     make("h2", {}, verdict.headline),
@@ -64,7 +67,7 @@ function show_verdict({ verdict, warnings, notes, copies, skipped }) {
     make("p", { class: "soft" }, rest.join(" ")),
     make("p", {}, verdict.outlook.map(unbroken).join(" ")),
     asides.length ? make("p", {}, `${asides.join(" ")} They are listed under Images.`) : "",
-    make("ul", { class: "notes" }, ...note_items([], notes)),
+    make("ul", { class: "notes" }, ...note_items([], [...found, ...notes])),
   );
 }
 

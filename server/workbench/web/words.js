@@ -29,7 +29,7 @@ const CONTROLS = [
   [/--contrast/, "Fragments and pixels, Contrast"],
   [/--channels|channels = /, "Fragments and pixels, Channels"],
   [/--tile|a tile of/, "Fragments and pixels, Edge of a fragment"],
-  [/--group|group=/, "The patient or specimen is in"],
+  [/--group|group=|--independent/, "The patient or specimen is in"],
   [/--labels|--columns/, "The class is in"],
   [/--crop/, "any image, Crop all images"],
 ];

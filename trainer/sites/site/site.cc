@@ -28,6 +28,7 @@ constexpr const char* kEndedFile = "ended";
 constexpr const char* kAgainFile = "again";
 // The id of the last job that this site has answered in, and then the identity of its images.
 constexpr const char* kJoinedFile = "joined";
+constexpr const char* kSurveyedFile = "surveyed";
 
 std::string text_if_any(const fs::path& file) {
   return fs::exists(file) ? read_file(file) : "";
@@ -110,12 +111,28 @@ class SiteRun {
     if (!request_.json) std::fputs(printable(text).c_str(), stdout);
   }
 
+  // Other images or folds would end a running job, and the totals of two jobs would show the
+  // change.
+  SiteChoices choices_for_folder() const {
+    SiteChoices choices = request_.choices;
+    const fs::path mark = request_.work / kSurveyedFile;
+    if (!fs::exists(request_.work / kJoinedFile)) write_file_atomic(mark, "");
+    if (fs::exists(mark)) return choices;
+    print_notes(
+        {"this site has taken part without a survey of its images, so it keeps its layout and "
+         "groups; to use the survey, create the file " +
+         mark.string() + " between two jobs"});
+    choices.data.surveys_layout = false;
+    choices.data.independent = true;
+    return choices;
+  }
+
   void prepare(const sums::Job& job) {
     if (request_.only_secure && !job.terms.secure)
       throw sums::Refusal("it takes part only in secure sums", "ask the lead for secure = true");
     task_ = site_task_from_json(job.task);
     Choices choices(request_.json ? stderr : stdout);
-    const SiteData& data = data_.emplace(request_.choices, task_, request_.work, choices);
+    const SiteData& data = data_.emplace(choices_for_folder(), task_, request_.work, choices);
     print_skipped(data.prepared().skipped);
     for (const std::string& note : data.prepared().notes) {
       if (!note.starts_with("all images are of one class")) print_notes({note});
