@@ -10,6 +10,7 @@
 #include <set>
 #include <utility>
 
+#include "libfrag/base/day.h"
 #include "libfrag/base/text.h"
 #include "libfrag/checking/check.h"
 #include "libfrag/cutting/group_notes.h"
@@ -97,12 +98,8 @@ std::string recipe_words(const Catalog& catalog) {
 // The local date on which the dataset's table was written.
 std::string day_of(const DatasetFolder& folder) {
   struct stat status {};
-  struct tm day {};
   if (::stat((folder.path() / kDatasetFile).c_str(), &status) != 0) return "";
-  ::localtime_r(&status.st_mtim.tv_sec, &day);
-  std::array<char, 16> text{};
-  std::strftime(text.data(), text.size(), "%Y-%m-%d", &day);
-  return text.data();
+  return frag::day_of(status.st_mtim.tv_sec);
 }
 
 // The description, and the terms on which others may use the dataset.

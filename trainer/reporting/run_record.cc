@@ -3,8 +3,6 @@
 
 #include <sys/stat.h>
 
-#include <array>
-
 #include "libfrag/base/error.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
@@ -56,14 +54,6 @@ RunRecord read_run_record(const fs::path& path) {
   if (::stat((fs::is_directory(path) ? path / "weights.safetensors" : path).c_str(), &status) == 0)
     record.day = day_of(status.st_mtime);
   return record;
-}
-
-std::string day_of(std::time_t time) {
-  struct tm day {};
-  ::localtime_r(&time, &day);
-  std::array<char, 16> text{};
-  std::strftime(text.data(), text.size(), "%Y-%m-%d", &day);
-  return text.data();
 }
 
 }  // namespace frag::trainer

@@ -3,12 +3,12 @@
 // What a run recorded: settings, results and the values of every epoch.
 #pragma once
 
-#include <ctime>
 #include <filesystem>
 #include <optional>
 #include <string>
 #include <vector>
 
+#include "libfrag/base/day.h"
 #include "libfrag/base/json.h"
 
 namespace frag::trainer {
@@ -32,8 +32,5 @@ struct RunRecord {
 // `path` is a run folder or a weights file, which has no record of its own. Throws Errc::bad_input
 // that names the file if it is not what `fragtrain fit` writes.
 RunRecord read_run_record(const std::filesystem::path& path);
-
-// The local date, as 2026-12-31.
-std::string day_of(std::time_t time);
 
 }  // namespace frag::trainer
