@@ -37,7 +37,9 @@ def run(*command, env=None):
 
 
 def auto(images, model, *options):
-    return json.loads(run("fragtrain", "auto", images, "-o", model, "--json", *options))
+    """By image, as the draws are: KTH-TIPS has one specimen per class."""
+    words = "fragtrain", "auto", images, "-o", model, "--independent", "--json"
+    return json.loads(run(*words, *options))
 
 
 def accuracy_on(classes, model, folder):

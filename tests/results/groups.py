@@ -11,6 +11,7 @@ import tempfile
 from pathlib import Path
 
 import specimen_folders
+from auto_images import Sets, link
 
 
 def auto(images, *options):
@@ -63,8 +64,19 @@ def independent(data, work):
     print(f"of 20 folders, {harmed} are stopped or lose more than 0.05")
 
 
+def scaling(data, work):
+    classes = Sets(data, work).by_class("plankton")
+    for step in 10, 1:
+        some = {name: files[::step] for name, files in classes.items()}
+        images, before = link(some, work / str(step)), sum(os.times()[2:4])
+        options = ["--survey", "--fit", "whole", "--split", "train", "--quiet"]
+        subprocess.run(["frag", "cut", images, images.with_suffix(".frag"), *options], check=True)
+        seconds = sum(os.times()[2:4]) - before
+        print(f"{sum(map(len, some.values()))} images: {seconds:.1f} s of processor", flush=True)
+
+
 def main():
-    parts = {part.__name__: part for part in (hidden, independent)}
+    parts = {part.__name__: part for part in (hidden, independent, scaling)}
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("parts", nargs="+", choices=parts)
     parser.add_argument("--work", type=Path, required=True, help="a folder for images and models")

@@ -57,7 +57,8 @@ def one_draw(folder, train, test, recipe):
     dataset = folder / "test.frag"
     images = link_images(folder / "test", test)
     program("frag", "cut", images, dataset, "--tile", "auto", "--split", "test")
-    program("fragtrain", "auto", link_images(folder / "all", train), "-o", folder / "auto")
+    together = link_images(folder / "all", train)
+    program("fragtrain", "auto", together, "-o", folder / "auto", "--independent")
     rows, pooled = {"auto": (accuracy_on(dataset, folder / "auto"), True, 0)}, {}
     for count, how in DIVISIONS:
         parts = divided(train, count, how)

@@ -203,6 +203,22 @@ def check_survey():
     assert [row["class"] for row in table("deep.csv")] == list("aaabbb")
 
 
+def check_hidden_groups():
+    """Each mouse has its own light, and is in both folders."""
+    for mouse in range(8):
+        for i in range(6):
+            pixels = stripes(mouse % 2, 5000 + 10 * mouse + i) // (2 + mouse // 2) + 16 * mouse
+            save(pixels, f"mice/{'train' if i else 'test'}/{'ab'[mouse % 2]}/{i}_m{mouse}.png")
+    made = auto("mice", "by-mouse")
+    assert made["verdict"]["groups"] == 8 and made["verdict"]["accuracy_by_image"] > 0.8, made
+    assert len({(row["name"][-5], row["fold"]) for row in table("by-mouse/held-out.csv")}) == 8
+    assert "one group in different splits" in made["warnings"][0]
+    dataset = ["by-mouse", "by-mouse/dataset.frag", "--json"]
+    assert "has used the groups of 8" in program("fragtrain", "eval", *dataset)
+    assert len(json.loads(program("fragtrain", "predict", *dataset))["images"]) == 48
+    assert auto("mice", "by-image", "--independent")["verdict"]["groups"] == 40
+
+
 def check_little():
     Path("empty").mkdir()
     assert "empty" in refusal("empty", "--force", status=3)
@@ -305,6 +321,7 @@ with tempfile.TemporaryDirectory() as work:
     check_groups()
     check_masks()
     check_survey()
+    check_hidden_groups()
     check_little()
     check_interruption()
     check_limits()

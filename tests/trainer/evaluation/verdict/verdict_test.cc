@@ -75,6 +75,7 @@ TEST_CASE("a rare class is named as untested, and the others are measured") {
   std::vector<std::uint32_t> predicted = trial.truth;
   predicted[0] = predicted[1] = 1;
   predicted[2] = 0;
+  trial.folds.resize(predicted.size());
   trial.with_half = trial.probabilities = one_hot(predicted, 3);
   const Verdict verdict = judge(trial);
   const Json json = to_json(verdict);
@@ -86,6 +87,27 @@ TEST_CASE("a rare class is named as untested, and the others are measured") {
   CHECK_THAT(format_verdict(verdict), Contains("untested and do not count: class0 (2 groups)"));
   const Json figures = figures_of(verdict);
   CHECK(figures_of(verdict_of_figures(figures, trial.classes, "weights")) == figures);
+}
+
+TEST_CASE("a separate test counts it against a model that it misses a class of few groups") {
+  Trial trial = test::trial_of({2, 20, 20});
+  std::vector<std::uint32_t> predicted = trial.truth;
+  predicted[0] = predicted[1] = 1;
+  trial.probabilities = one_hot(predicted, 3);
+  trial.folds.clear();
+  CHECK(to_json(judge(trial))["grade"] == "weak");
+  CHECK_THAT(format_verdict(judge(trial)), Contains("missed 2 of their 2 images"));
+}
+
+TEST_CASE("with too few groups found, only the figure by image is known") {
+  Trial trial = test::trial_of({20, 20});
+  trial.groups = trial.truth;
+  trial.found_groups = true;
+  trial.by_image = test::answers_of(trial, 10);
+  const Json json = to_json(verdict_of_figures(figures_of(judge(trial)), trial.classes, "weights"));
+  CHECK(json["grade"] == "unknown");
+  CHECK(json["summary"][0] == "The accuracy on a new specimen is unknown.");
+  CHECK_THAT(json["summary"][1].get<std::string>(), Contains("by image") && Contains("90 %"));
 }
 
 TEST_CASE("mistakes on unfamiliar images are not blamed on their labels") {
