@@ -33,7 +33,7 @@ def study_of(folder, parts, text, *options):
     folders = {f"s{i}": link_images(folder / f"s{i}", part) for i, part in enumerate(parts)}
     classes = sorted({name for part in parts for name in part})
     study = write_study(folder / "study.toml", list(folders), classes, text)
-    made = run_study(folder / "centre", study, folder / "model", folders, *options)
+    made = run_study(folder / "centre", study, folder / "model", folders, "--independent", *options)
     shutil.rmtree(folder / "centre")  # it has gigabytes
     return made
 
