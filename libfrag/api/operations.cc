@@ -24,6 +24,15 @@ std::optional<std::vector<std::string>> asked_keys(const CutRequest& request) {
   return keys;
 }
 
+SurveyedCut survey_for_cut(const CutRequest& request) {
+  try {
+    return SurveyedCut(request);
+  } catch (const Error& error) {
+    if (error.code() != Errc::interrupted) throw;
+    throw Error(error.code(), error.what() + std::string("; run the same command again to resume"));
+  }
+}
+
 CutResult cut_surveyed(const CutRequest& request, const SurveyedCut& surveyed) {
   const bool adds = request.on_existing == OnExisting::add;
   const SettledRecipe settled =
@@ -47,7 +56,7 @@ CutResult cut_surveyed(const CutRequest& request, const SurveyedCut& surveyed) {
 
 CutResult cut(const CutRequest& request) {
   const ThreadLimit threads(0);
-  const SurveyedCut surveyed(request);
+  const SurveyedCut surveyed = survey_for_cut(request);
   try {
     return cut_surveyed(request, surveyed);
   } catch (const Error& error) {
