@@ -254,6 +254,9 @@ void Predict::finish() {
     remarks_.add(
         {"these weights do not describe their training images, so none is marked as unfamiliar",
          false});
+  if (const Json& verdict = network_.card().verdict;
+      verdict.is_object() && verdict.value("no_better_than_chance", false))
+    remarks_.add({"in its test, this model was no better than chance; do not rely on it", true});
   const bool is_foreign = is_foreign_batch(unfamiliar_, done_);
   if (is_foreign) {
     remarks_.add({"the verdict does not hold for this batch: " + format_count(unfamiliar_) +
