@@ -138,6 +138,7 @@ frag_library(labels
           labels/table_columns.cc labels/table_file.cc labels/table_groups.cc labels/table_notes.cc
           labels/table_paths.cc labels/table_text.cc labels/xlsx.cc labels/xml_outlines.cc
           labels/table_lines.cc labels/table_shapes.cc labels/table_specimens.cc
+          labels/folder_tables.cc
   USES dataset
   LIBRARIES PkgConfig::RE2 simdjson::simdjson frag_csv PkgConfig::LIBARCHIVE PkgConfig::LIBPNG
             PkgConfig::LIBTIFF pugixml::pugixml Iconv::Iconv)

@@ -31,6 +31,7 @@
 #include "libfrag/dataset/layout.h"
 #include "libfrag/dataset/mixed_scales.h"
 #include "libfrag/labels/labels.h"
+#include "libfrag/labels/scan_notes.h"
 
 namespace frag {
 namespace {
@@ -68,6 +69,7 @@ class Cutter {
         scan_(scan_for_split(options.images, recipe_, old)),
         builder_(recipe_, angles_, options, old) {
     result_.notes = scan_.notes;
+    note(note_on_unlisted(scan_));
     if (old == nullptr) require_replaceable(options.dataset, scan_.files);
     for (const PassedOver& passed : scan_.passed) report_.add_left_out(passed.name, passed.text);
     for (const LeftOut& left : scan_.left_out) {

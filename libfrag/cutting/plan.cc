@@ -18,6 +18,7 @@
 #include "libfrag/cutting/tile_notes.h"
 #include "libfrag/dataset/mixed_scales.h"
 #include "libfrag/labels/labels.h"
+#include "libfrag/labels/scan_notes.h"
 
 namespace frag {
 namespace {
@@ -210,6 +211,7 @@ Plan plan_folder(const std::filesystem::path& images, const Recipe& recipe) {
   const SourceScan& scan = survey.scan;
   Planner planner(recipe);
   for (const std::string& text : scan.notes) planner.note(text);
+  planner.note(note_on_unlisted(scan));
   planner.note(note_on_shares(recipe.split));
   for (const LeftOut& left : scan.left_out) {
     if (left.reason != LeftOutFor::unlisted) planner.skip(left.name, left.text);

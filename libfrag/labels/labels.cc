@@ -15,6 +15,7 @@
 #include "libfrag/dataset/layout.h"
 #include "libfrag/image/formats/formats.h"
 #include "libfrag/labels/file_walk.h"
+#include "libfrag/labels/folder_tables.h"
 #include "libfrag/labels/image_files.h"
 #include "libfrag/labels/label_table.h"
 #include "libfrag/labels/scan_notes.h"
@@ -171,8 +172,14 @@ class Scanner {
     for (const auto& [name, kind] : others) pass_over(name, kind);
   }
 
-  LabelTable read_label_table(const std::vector<std::string>& names) {
-    const fs::path path = images_ / rule_.file;
+  // Its paths count from `folder`, which is empty or ends with a slash.
+  LabelTable read_label_table(const std::string& folder, const std::string& file,
+                              const std::vector<std::string>& names) {
+    std::vector<std::string> within;
+    for (auto at = std::ranges::lower_bound(names, folder);
+         at != names.end() && at->starts_with(folder); ++at)
+      within.push_back(at->substr(folder.size()));
+    const fs::path path = images_ / file;
     if (!fs::exists(path) && fs::is_regular_file(rule_.file)) {
       throw Error(
           Errc::not_found,
@@ -183,12 +190,22 @@ class Scanner {
     const TableContext context{
         options_.decoder,
         options_.has_group_rule || rule_.expression.find("(?P<group>") != std::string::npos,
-        names,
-        [&](const std::string& name) { return kind_of(name, names).is == FileKind::image; },
+        within,
+        [&](const std::string& name) {
+          return kind_of(folder + name, names).is == FileKind::image;
+        },
         options_.other_columns,
         options_.not_groups};
-    LabelTable table =
-        parse_label_table(read_file(path, kMaxTableBytes), path.string(), rule_, context);
+    return parse_label_table(read_file(path, kMaxTableBytes), path.string(), rule_, context);
+  }
+
+  LabelTable read_label_tables(const std::vector<std::string>& names) {
+    const auto read = [&](const std::string& folder, const std::string& file) {
+      return read_label_table(folder, file, names);
+    };
+    LabelTable table = rule_.file.starts_with(kInEachFolder)
+                           ? join_folder_tables(rule_.file, names, read)
+                           : read("", rule_.file);
     for (const std::string& note : table.notes) scan_.notes.push_back(rule_.file + ": " + note);
     if (!table.about_groups.empty()) scan_.about_groups = rule_.file + ": " + table.about_groups;
     scan_.other_columns = table.other_columns;
@@ -209,7 +226,7 @@ class Scanner {
 
   // `names` and rows are both sorted, so one pass over the two finds missing and unlisted files.
   void take_table(const std::vector<std::string>& names) {
-    const LabelTable table = read_label_table(names);
+    const LabelTable table = read_label_tables(names);
     const std::vector<LabelRow>& rows = table.rows;
     scan_.files.reserve(rows.size());
     auto next = names.begin();

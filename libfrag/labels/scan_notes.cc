@@ -82,6 +82,14 @@ std::string text_of(const Passed& entry) {
   return "";
 }
 
+std::string note_on_unlisted(const SourceScan& scan) {
+  const auto first = std::ranges::find(scan.left_out, LeftOutFor::unlisted, &LeftOut::reason);
+  if (first == scan.left_out.end()) return {};
+  const auto count = std::ranges::count(scan.left_out, LeftOutFor::unlisted, &LeftOut::reason);
+  return "the table gives no class to " + count_of(static_cast<std::uint64_t>(count), "image") +
+         ", for example " + first->name;
+}
+
 std::vector<std::string> notes_on_folders(const LabelRule& rule, const FolderWalk& walk,
                                           const SourceScan& scan) {
   std::vector<std::string> notes;

@@ -26,4 +26,7 @@ std::string text_of(const Passed& entry);
 std::vector<std::string> notes_on_folders(const LabelRule& rule, const FolderWalk& walk,
                                           const SourceScan& scan);
 
+// Empty if a table gives every image a class.
+std::string note_on_unlisted(const SourceScan& scan);
+
 }  // namespace frag

@@ -16,6 +16,7 @@
 #include "libfrag/cutting/existing.h"
 #include "libfrag/dataset/layout.h"
 #include "libfrag/image/formats/formats.h"
+#include "libfrag/labels/scan_notes.h"
 #include "libfrag/surveying/folder_survey.h"
 #include "libfrag/surveying/given_images.h"
 
@@ -197,15 +198,6 @@ std::vector<Column> columns_by_source(const Survey& survey, const SourceTable& s
   return columns;
 }
 
-void warn_of_unlisted(const SourceScan& scan, std::vector<std::string>& warnings) {
-  const auto first = std::ranges::find(scan.left_out, LeftOutFor::unlisted, &LeftOut::reason);
-  if (first == scan.left_out.end()) return;
-  const auto count = std::ranges::count(scan.left_out, LeftOutFor::unlisted, &LeftOut::reason);
-  warnings.push_back("the table gives no class to " +
-                     count_of(static_cast<std::uint64_t>(count), "image") + ", for example " +
-                     first->name + "; the classifier does not learn from those");
-}
-
 bool states_splits(const Survey& survey) {
   return std::ranges::any_of(survey.headers, [](const Headers& headers) {
     return !headers.sources.empty() && headers.sources.front().split.has_value();
@@ -280,7 +272,8 @@ bool cut_for_model(const DataRequest& asked, const fs::path& model, Choices& cho
   data.columns = columns_by_source(survey, catalog.sources());
   data.skipped = std::move(result.skipped);
   data.notes.insert(data.notes.end(), result.notes.begin(), result.notes.end());
-  warn_of_unlisted(survey.scan, data.warnings);
+  if (const std::string note = note_on_unlisted(survey.scan); std::erase(data.notes, note) > 0)
+    data.warnings.push_back(note + "; the classifier does not learn from those");
   return states_splits(survey);
 }
 
