@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+//
+// Dates for reports. Thread-safe.
 #pragma once
 
 #include <array>

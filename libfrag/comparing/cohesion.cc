@@ -12,7 +12,7 @@ namespace frag {
 namespace {
 
 constexpr std::size_t kSampledMembers = 1200, kSampledOfStratum = 48, kSampledOfGroup = 16;
-// The test ends when so many permutations were as cohesive (Besag and Clifford 1991).
+// The test ends when this many permutations were as cohesive (Besag and Clifford 1991).
 constexpr int kRefutations = 10;
 // It also ends if the groups lie this many standard deviations above the first permutations.
 constexpr int kFirstPermutations = 200;

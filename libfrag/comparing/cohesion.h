@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Whether the members of groups are more alike than others: an analysis of variance with
+// Whether the members of groups are more similar than others: an analysis of variance with
 // permutations within strata (PERMANOVA, Anderson 2001). Pure functions; thread-safe.
 #pragma once
 

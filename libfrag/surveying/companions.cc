@@ -14,6 +14,7 @@
 #include "libfrag/base/stop.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
+#include "libfrag/labels/table_paths.h"
 #include "libfrag/surveying/glance.h"
 
 namespace frag {
@@ -206,7 +207,7 @@ class CompanionFinder {
   }
 
   // All are drawn, and most of their sources are not. Unless they are called masks, they must
-  // also follow the shapes of their sources.
+  // also follow the shapes of their sources, or differ from them only by extension.
   bool are_masks(const PathMark& mark) {
     const bool is_named = names_mask(mark.text);
     const std::vector<std::size_t> files = examined_of(mark);
@@ -216,7 +217,11 @@ class CompanionFinder {
       if (!original && is_named) original = next_unmarked(file, mark);
       if (!original || !glance(file).is_drawn) return false;
       const Glance& image = glance(*original);
-      if (!image.is_drawn && (is_named || std::abs(likeness(glance(file), image)) > kSameShapes))
+      const bool is_twin =
+          image.edge == glance(file).edge &&
+          without_image_extension(names_[file]) == without_image_extension(names_[*original]);
+      if (!image.is_drawn &&
+          (is_named || is_twin || std::abs(likeness(glance(file), image)) > kSameShapes))
         ++confirmed;
     }
     return 2 * confirmed > files.size();

@@ -10,6 +10,7 @@
 #include "libfrag/base/unicode.h"
 #include "libfrag/cutting/channel_files.h"
 #include "libfrag/labels/file_walk.h"
+#include "libfrag/labels/folder_tables.h"
 #include "libfrag/labels/scan_notes.h"
 #include "libfrag/surveying/companions.h"
 #include "libfrag/surveying/folder_levels.h"
@@ -43,7 +44,7 @@ class FolderSurveyor {
     if (excludes)
       excluded_ = remove_companions(
           images_, names, scope_.classes.empty() ? recipe_.labels.classes : scope_.classes);
-    if (!asked_.states("labels")) read_levels(names);
+    if (!asked_.states("labels")) read_levels(names, pattern_of_split_tables(walk.files));
     if (!excludes || excluded_.empty()) return;
     Proposal& all = found_.proposals.emplace_back(excluded_.front());
     for (std::size_t i = 1; i < excluded_.size(); ++i) {
@@ -73,10 +74,13 @@ class FolderSurveyor {
     return first;
   }
 
-  void read_levels(const std::vector<std::string>& names) {
+  void read_levels(const std::vector<std::string>& names, const std::string& tables) {
     FolderLevels levels = find_folder_levels(names, scope_.classes, !asked_.states("split"));
     excluded_.insert(excluded_.end(), levels.unlabelled.begin(), levels.unlabelled.end());
     if (!levels.doubt.empty()) found_.notes.push_back(levels.doubt);
+    if (levels.readings.empty() && !levels.splits.empty() && !tables.empty())
+      levels.readings.push_back(
+          {"labels", tables, "the folders are splits, and tables in them give the classes"});
     if (levels.readings.empty()) {
       if (!levels.splits.empty())
         found_.problem = "the folders are splits (" + join(levels.splits, ", ") +
@@ -93,6 +97,19 @@ class FolderSurveyor {
     }
   }
 
+  void note_unused_splits(const std::vector<LabelledFile>& files) {
+    std::vector<std::string> names;
+    for (const LabelledFile& file : files) {
+      if (file.split) return;
+      names.push_back(file.name);
+    }
+    const std::vector<std::string> splits = find_folder_levels(names).splits;
+    if (splits.size() < 2) return;
+    found_.notes.push_back("the folders look like splits (" + join(splits, ", ") +
+                           "), but your labels state none, so their images are mixed; to keep them "
+                           "apart, add a column split or a capture (?P<split>...)");
+  }
+
   void read_pixels(const PixelScope& scope) {
     std::vector<LabelledFile> files;
     try {
@@ -100,6 +117,7 @@ class FolderSurveyor {
     } catch (const Error& error) {  // the cut reports it
       if (error.code() == Errc::interrupted) throw;
     }
+    if (asked_.states("labels") && !asked_.states("split")) note_unused_splits(files);
     if (!found_.learned_splits.empty())
       std::erase_if(files, [](const LabelledFile& file) { return file.split == "test"; });
     for (Proposal& proposal : survey_pixels(files, asked_, scope))

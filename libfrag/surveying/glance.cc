@@ -31,6 +31,11 @@ bool looks_drawn(const Image& gray) {
     }
   }
   if (std::ssize(counts) - std::ranges::count(counts, 0) <= 2) return true;
+  // Small regions with soft edges, on black.
+  if (50 * std::reduce(repeats.begin(), repeats.end()) >
+          49 * std::reduce(counts.begin(), counts.end()) &&
+      repeats.front() > 0)
+    return true;
   // JPEG blurs black and white a little.
   const auto grey = counts.begin() + kDeepLevels / 8, white = counts.end() - kDeepLevels / 8;
   if (8 * std::reduce(grey, white) <

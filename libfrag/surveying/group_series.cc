@@ -7,7 +7,9 @@
 #include <map>
 #include <set>
 
+#include "libfrag/base/text.h"
 #include "libfrag/comparing/cohesion.h"
+#include "libfrag/recipe/path_rule.h"
 
 namespace frag {
 namespace {
@@ -16,7 +18,14 @@ constexpr double kLevelOfSeries = 0.001, kCorrelationOfSeries = 0.25;
 
 using SourceRow = std::vector<std::uint32_t>;
 
-// Joins neighbouring stretches of `row`, the most alike first, while their members have a mean
+// A series continues across the folders of splits.
+std::string without_splits(const std::string& path) {
+  std::vector<std::string> parts = split_text(path, '/');
+  std::erase_if(parts, [](const std::string& part) { return split_named(part).has_value(); });
+  return join(parts, "/");
+}
+
+// Joins neighbouring stretches of `row`, the most similar first, while their members have a mean
 // correlation of `least`.
 void join_stretches(const SourceRow& row, const std::vector<Appearance>& means, double least,
                     Partition& series) {
@@ -72,10 +81,12 @@ std::optional<ImageSeries> find_series(const NamedSources& sources, const Partit
   for (std::uint32_t i = 0; i < units.size(); ++i) {
     if (units[i] == i) rows[sources.classes[i]].push_back(i);
   }
+  std::vector<std::string> names(units.size());
+  std::ranges::transform(sources.names, names.begin(), without_splits);
   std::vector<GroupMember> couples;
   for (auto& [label, row] : rows) {
-    std::ranges::sort(row, [&](std::uint32_t a, std::uint32_t b) {
-      return ::strverscmp(sources.names[a].c_str(), sources.names[b].c_str()) < 0;
+    std::ranges::stable_sort(row, [&](std::uint32_t a, std::uint32_t b) {
+      return ::strverscmp(names[a].c_str(), names[b].c_str()) < 0;
     });
     for (std::uint32_t i = 0; i < row.size(); ++i) couples.push_back({label, i / 2, means[row[i]]});
   }

@@ -20,7 +20,7 @@ struct ImageSeries {
   double correlation = 0;  // of neighbours, as in Cohesion
 };
 
-// Orders the `groups` of each class by name. If neighbours are much more alike than others, it
+// Orders the `groups` of each class by name. If neighbours are much more similar than others, it
 // joins them up to where their appearance changes.
 std::optional<ImageSeries> find_series(const NamedSources& sources, const Partition& groups,
                                        std::span<const Appearance> appearances);

@@ -14,7 +14,7 @@ namespace {
 
 // How often independent images may get groups, over all candidates.
 constexpr double kLevelOfGroups = 0.01;
-// Less evidence makes groups coarser, since that errs on the safe side.
+// Less evidence makes groups coarser, since that cannot flatter a test.
 constexpr double kLevelOfCoarser = 0.05;
 constexpr double kLeastCorrelation = 0.04, kCorrelationAcrossClasses = 0.1, kClearCorrelation = 0.2;
 constexpr std::size_t kMostConfirmed = 48, kMostValuesOfFactor = 6, kProbedSources = 400;
@@ -138,7 +138,7 @@ class GroupFinder {
     const Cohesion plain =
         cohesion_among(coarse.cells, fine.cells, classes_, appearances_, kLevelOfCoarser);
     if (plain.is_significant) return true;
-    // Few patients with two slides each can pass no test, however alike those are.
+    // Few patients with two slides each can pass no test, however similar those are.
     const bool differs_little = 3 * count_parts(coarse.cells) > 2 * count_parts(fine.cells);
     if (plain.correlation >= (differs_little ? 1 : 2) * kClearCorrelation) return true;
     return std::ranges::any_of(confirmed_, [&](const Confirmed& factor) {

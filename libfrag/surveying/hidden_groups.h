@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Finds the specimens that nobody has stated. Names and columns propose groups, and the images
-// decide: within a class, members must be more alike than others. docs/reference/groups.md has the
-// rules. Pure functions; thread-safe.
+// Finds the specimens that the user has not stated. Names and columns propose groups, and the
+// images decide: within a class, members must be more similar than others. docs/reference/groups.md
+// has the rules. Pure functions; thread-safe.
 #pragma once
 
 #include <span>
@@ -23,7 +23,7 @@ struct GroupEvidence {
 struct HiddenGroups {
   Partition groups;                    // with the known ones united
   std::vector<GroupEvidence> taken{};  // empty if only the known ones were found
-  // Groups of alike images that were not taken: finer ones, and those that cut across them.
+  // Groups of similar images that were not taken: finer ones, and those that cut across them.
   std::vector<GroupEvidence> finer{}, across{};
 };
 

@@ -72,19 +72,19 @@ SourceGroups survey_groups(const DatasetFolder& folder, const GroupRequest& requ
   groups.given = given_groups(folder, request.table);
   groups.inferred =
       request.infers && request.table.empty() && !are_stated(catalog, groups.given, plain);
-  Resemblances alike =
+  Resemblances similar =
       groups.inferred ? find_resemblances(folder, compares)
                       : Resemblances{compares ? find_copies(folder) : find_equal_sources(catalog)};
-  groups.copies = std::move(alike.copies);
+  groups.copies = std::move(similar.copies);
   groups.united = unite_groups(groups.given, groups.copies);
   groups.given_join =
       !refines(partition_of(groups.given), partition_of(unite_groups(plain, groups.copies)));
   if (groups.given_join) groups.inferred = false;
   if (!groups.inferred) return groups;
 
-  groups.overlaps = std::move(alike.overlaps);
+  groups.overlaps = std::move(similar.overlaps);
   groups.hidden = find_hidden_groups({plain, classes_of_sources(catalog), request.columns},
-                                     alike.appearances, partition_of(groups.united),
+                                     similar.appearances, partition_of(groups.united),
                                      partition_of(unite_groups(groups.united, groups.overlaps)));
   groups.united = unite_groups(groups.given, pairs_of(groups.hidden.groups));
   return groups;
@@ -98,7 +98,7 @@ std::string evidence_for(const HiddenGroups& hidden) {
     correlations.push_back(format_fixed(one.correlation, 2));
   }
   return "from " + join(origins, ", and ") +
-         ": their images are more alike than others of their class (correlation " +
+         ": their images are more similar than others of their class (correlation " +
          join(correlations, " and ") + ")";
 }
 
@@ -111,7 +111,7 @@ std::vector<std::string> doubts_about(const HiddenGroups& hidden) {
   }
   if (!hidden.across.empty()) {
     doubts.push_back(
-        "images are also alike by " + with_count(hidden.across.front()) +
+        "images are also similar by " + with_count(hidden.across.front()) +
         "; tests do not keep those apart, unless you state them with --group or --groups");
   }
   return doubts;

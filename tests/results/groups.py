@@ -34,12 +34,12 @@ def hidden(data, work):
         made = specimen_folders.hidden(data, work / str(seed), seed)
         verdict, groups = auto(work / str(seed), *made.options)
         specimens = len(set(made.specimens.values()))
-        pieces = len({(made.specimens[name], group) for name, group in groups.items()})
+        parts = len({(made.specimens[name], group) for name, group in groups.items()})
         good += verdict.get("grade") == "good"
         stopped += not verdict
-        kept += pieces == specimens
+        kept += parts == specimens
         print(
-            f"{seed} {made.layout}: {specimens} specimens in {pieces} pieces and",
+            f"{seed} {made.layout}: {specimens} specimens in {parts} parts and",
             f"{verdict.get('groups')} groups; {verdict.get('grade')},",
             f"{verdict.get('balanced_accuracy')}, by image {verdict.get('accuracy_by_image')}",
             flush=True,

@@ -162,6 +162,43 @@ TEST_CASE("a surveyed cut keeps the specimens that a column names in one split")
   CHECK(places.size() == 6);
 }
 
+TEST_CASE("a mask of a small, soft spot is known by being the twin of a photograph") {
+  const TempDir dir;
+  const auto spot = [](int x, int y, int) {
+    return std::max(0.0, 255 - 80 * std::hypot(x - 9, y - 9));
+  };
+  std::uint64_t seed = 0;
+  for (const std::string name : {"a/1", "a/2", "b/1", "b/2"}) {
+    write_text(
+        dir / "images" / (name + ".tif"),
+        tiff_of({{.width = 64, .height = 64, .pixels = noise_image(64, 64, 1, ++seed).packed()}}));
+    write_png(dir / "images" / (name + ".png"), repainted(Image(64, 64, 1), spot));
+  }
+  CHECK(cut(surveyed_whole(dir)).sources == 4);
+}
+
+TEST_CASE("a table in each folder of a split gives the classes") {
+  const TempDir dir;
+  std::uint64_t seed = 0;
+  for (const char* name : {"test/1.png", "test/2.png", "train/1.png", "train/2.png"})
+    write_png(dir / "images" / name, noise_image(16, 16, 1, ++seed));
+  write_text(dir / "images/test/_classes.csv", "filename,class\n1.png,b\n");
+  write_text(dir / "images/train/_classes.csv", "filename,class\n1.png,a\n2.png,b\n");
+  CutRequest request = surveyed_whole(dir);
+  request.keys.pop_back();
+  CHECK_THAT(join(cut(request).notes, "\n"), Contains("no class to 1 image, for example test/2"));
+  const DatasetFolder folder(request.dataset);
+  std::string seen;
+  for (const Source& source : folder.catalog().sources())
+    seen += source.split + std::to_string(source.class_number) + " ";
+  CHECK(seen == "test1 train0 train1 ");
+
+  write_text(dir / "images/all.csv", "path,class\ntest/1.png,a\ntrain/1.png,b\n");
+  const FolderSurvey survey =
+      survey_folder(dir / "images", AskedRecipe({}, {{"labels", "all.csv"}}), {PixelScope()});
+  CHECK_THAT(survey.notes.at(0), Contains("their images are mixed"));
+}
+
 TEST_CASE("all images get one range, which added images keep") {
   const TempDir dir;
   write_text(dir / "images/a/1.tif", deep_dyes(1, 33000));

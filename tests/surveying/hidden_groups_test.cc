@@ -98,13 +98,14 @@ TEST_CASE("magnifications and a column's few categories are no specimens") {
   }
 }
 
-TEST_CASE("if patients of one type are alike too, the types are taken and the patients are named") {
+TEST_CASE(
+    "if patients of one type are similar too, the types are taken and the patients are named") {
   const Study study{.path = "C/tT/pP/H.png", .of_type = 1};
   CHECK(study.found().groups == study.by("T"));
   CHECK(study.found().finer.at(0).groups == 12);
 }
 
-TEST_CASE("a number in two classes is one patient only if its images are alike") {
+TEST_CASE("a number in two classes is one patient only if its images are similar") {
   CHECK(times_grouped_by("Q", {.path = "C/Q/H.png", .patients_span_classes = true}) == 10);
   CHECK(times_grouped_by("P", {"C/Q/H.png"}) >= 8);
   CHECK(times_grouped_by(

@@ -30,7 +30,8 @@ std::string origin_of_groups(const Recipe& recipe, bool has_table) {
 Choice choice_of_groups(const Catalog& catalog, const SourceGroups& groups, bool has_table) {
   if (!groups.hidden.taken.empty() || !groups.overlaps.empty()) {
     return {"groups", count_of_groups(groups.united),
-            evidence_for(groups.hidden) + "; if they are no specimens, give --independent"};
+            evidence_for(groups.hidden) +
+                "; if each image is a specimen of its own, give --independent"};
   }
   const std::string count = count_of_groups(groups.given);
   if (groups.given_join) return {"groups", count, origin_of_groups(catalog.recipe(), has_table)};

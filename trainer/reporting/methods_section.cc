@@ -185,7 +185,7 @@ class Methods {
     if (verdict.found_groups) {
       sentences_.emplace_back(
           "Groups were inferred from overlaps between images, and from names or columns whose "
-          "images were more alike than others of their class.");
+          "images were more similar than others of their class.");
     }
     if (std::ranges::count(verdict.warnings, std::string("seen"), &VerdictWarning::kind) > 0)
       sentences_.emplace_back("Training had used some of these images, or may have.");
