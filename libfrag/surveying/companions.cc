@@ -134,35 +134,44 @@ class CompanionFinder {
   }
 
   // What the marked files are; null if they are images in their own right, or are known already.
-  const char* identify(PathMark mark) {
+  // If only some are, it adds to `doubts`.
+  const char* identify(PathMark mark, std::vector<std::string>& doubts) {
     std::erase_if(mark.files, [this](std::size_t file) { return is_companion_[file]; });
     if (mark.files.empty() || (!mark.is_telling() && is_plain_class(mark))) return nullptr;
-    const char* what = nullptr;
-    if (are_masks(mark)) {
-      what = "masks";
-    } else if (are_previews(mark)) {
-      what = "thumbnails or previews";
+    // A figure next to the folders of classes says nothing about their files.
+    std::vector<std::size_t> files = mark.files;
+    std::erase_if(files, [this](std::size_t file) { return folder_of(file).empty(); });
+    if (2 * files.size() < mark.files.size()) files = mark.files;
+    std::vector<std::size_t> examined = evenly_chosen(files, kGlancesPerMark);
+    const char* what = kind_of(mark, examined);
+    if (what == nullptr) return nullptr;
+    // A small class may have the extension of the others' thumbnails.
+    const auto by_folder = [this](std::size_t file) { return folder_of(file); };
+    for (const std::size_t file : chosen_from_each(files, kGlancedFolders, by_folder, 1))
+      examined.push_back(file);
+    if (kind_of(mark, examined) == nullptr) {
+      doubts.push_back(
+          "files like " + names_[examined.front()] + " are " + what +
+          ", but not in every folder, so all count as images; leave them out with --exclude");
+      return nullptr;
     }
-    for (const std::size_t file : mark.files) is_companion_[file] = what != nullptr;
+    for (const std::size_t file : mark.files) is_companion_[file] = true;
     return what;
   }
 
  private:
-  // As in CLASS/1.png.
-  bool is_plain_class(const PathMark& mark) const {
-    const std::string& name = names_[mark.files.front()];
-    return name.substr(0, name.rfind('/') + 1) == mark.text;
+  std::string folder_of(std::size_t file) const {
+    return names_[file].substr(0, names_[file].rfind('/') + 1);
   }
 
-  // Also some of each folder, because a small class may have the extension of others' thumbnails.
-  std::vector<std::size_t> examined_of(const PathMark& mark) const {
-    std::vector<std::size_t> files = evenly_chosen(mark.files, kGlancesPerMark);
-    const auto folder_of = [this](std::size_t file) {
-      return names_[file].substr(0, names_[file].rfind('/') + 1);
-    };
-    for (const std::size_t file : chosen_from_each(mark.files, kGlancedFolders, folder_of, 1))
-      files.push_back(file);
-    return files;
+  // As in CLASS/1.png.
+  bool is_plain_class(const PathMark& mark) const {
+    return folder_of(mark.files.front()) == mark.text;
+  }
+
+  const char* kind_of(const PathMark& mark, const std::vector<std::size_t>& files) {
+    if (are_masks(mark, files)) return "masks";
+    return are_previews(mark, files) ? "thumbnails or previews" : nullptr;
   }
 
   const Glance& glance(std::size_t file) {
@@ -208,9 +217,8 @@ class CompanionFinder {
 
   // All are drawn, and most of their sources are not. Unless they are called masks, they must
   // also follow the shapes of their sources, or differ from them only by extension.
-  bool are_masks(const PathMark& mark) {
+  bool are_masks(const PathMark& mark, const std::vector<std::size_t>& files) {
     const bool is_named = names_mask(mark.text);
-    const std::vector<std::size_t> files = examined_of(mark);
     std::size_t confirmed = 0;
     for (const std::size_t file : files) {
       std::optional<std::size_t> original = original_of(file, mark);
@@ -228,8 +236,8 @@ class CompanionFinder {
   }
 
   // Each has two of three signs: its name, its size, and the content of its original.
-  bool are_previews(const PathMark& mark) {
-    return std::ranges::all_of(examined_of(mark), [&](std::size_t file) {
+  bool are_previews(const PathMark& mark, const std::vector<std::size_t>& files) {
+    return std::ranges::all_of(files, [&](std::size_t file) {
       const std::optional<std::size_t> original = original_of(file, mark);
       if (!original) return false;
       const Glance& own = glance(file);
@@ -255,7 +263,8 @@ class CompanionFinder {
 
 std::vector<Proposal> remove_companions(const std::filesystem::path& folder,
                                         std::vector<std::string>& names,
-                                        const std::vector<std::string>& classes) {
+                                        const std::vector<std::string>& classes,
+                                        std::vector<std::string>& doubts) {
   std::vector<Proposal> proposals;
   const auto remove = [&](const std::string& text, const std::string& what) {
     const RE2 expression(text);
@@ -276,7 +285,7 @@ std::vector<Proposal> remove_companions(const std::filesystem::path& folder,
     if (std::ranges::any_of(classes,
                             [&](const std::string& name) { return name + "/" == mark.text; }))
       continue;
-    if (const char* what = finder.identify(mark)) remove(mark.expression(), what);
+    if (const char* what = finder.identify(mark, doubts)) remove(mark.expression(), what);
   }
   return proposals;
 }

@@ -14,8 +14,10 @@ namespace frag {
 
 // Removes them from `names`, the sorted paths of the images in `folder`. Returns a proposal for the
 // key `exclude` for each kind. No folder that is named like one of `classes` is removed.
+// Adds to `doubts` if a kind cannot be told from images by its names.
 std::vector<Proposal> remove_companions(const std::filesystem::path& folder,
                                         std::vector<std::string>& names,
-                                        const std::vector<std::string>& classes = {});
+                                        const std::vector<std::string>& classes,
+                                        std::vector<std::string>& doubts);
 
 }  // namespace frag

@@ -43,7 +43,8 @@ class FolderSurveyor {
     const bool excludes = !asked_.states("exclude");
     if (excludes)
       excluded_ = remove_companions(
-          images_, names, scope_.classes.empty() ? recipe_.labels.classes : scope_.classes);
+          images_, names, scope_.classes.empty() ? recipe_.labels.classes : scope_.classes,
+          found_.notes);
     if (!asked_.states("labels")) read_levels(names, pattern_of_split_tables(walk.files));
     if (!excludes || excluded_.empty()) return;
     Proposal& all = found_.proposals.emplace_back(excluded_.front());

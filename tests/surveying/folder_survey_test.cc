@@ -118,7 +118,7 @@ TEST_CASE("a small class is no thumbnail for having their word, nor for its name
   }
   write_png(dir / "images/z/99_s.png", noise_image(32, 32, 1, 99));
   write_png(dir / "images/overview/1.png", noise_image(32, 32, 1, 98));
-  cut(surveyed_whole(dir));
+  CHECK_THAT(join(cut(surveyed_whole(dir)).notes, "\n"), Contains("not in every folder"));
   CHECK(join(DatasetFolder(dir / "set").catalog().classes(), " ") == "a overview z");
 }
 
@@ -174,6 +174,7 @@ TEST_CASE("a mask of a small, soft spot is known by being the twin of a photogra
         tiff_of({{.width = 64, .height = 64, .pixels = noise_image(64, 64, 1, ++seed).packed()}}));
     write_png(dir / "images" / (name + ".png"), repainted(Image(64, 64, 1), spot));
   }
+  write_png(dir / "images/figure.png", noise_image(64, 64, 1, 9));
   CHECK(cut(surveyed_whole(dir)).sources == 4);
 }
 
