@@ -80,12 +80,16 @@ def clang_tidy(files: list[Path], _everything: set[Path]) -> list[Job]:
         reported = frozenset(files).intersection(inputs or files) | {file}
         context = " ".join([version, *sorted(map(str, reported))])
         job = TidyJob([file], command_for(file, flags[file]), inputs, context, reported)
-        # Highway includes such a file again for each instruction set.
-        if file in committed and inputs and "HWY_TARGET" not in file.read_text():
+        if file in committed and inputs and fits_a_unit(file, compiled):
             units[targets[nearest_source(file, compiled)]].append(job)
         else:
             jobs.append(job)
     return [*(unit_of(target, parts, compiled) for target, parts in units.items()), *jobs]
+
+
+def fits_a_unit(file: Path, compiled: dict[Path, list[str]]) -> bool:
+    # A source in no target may replace another. Highway includes a file for each instruction set.
+    return (file.suffix == ".h" or file in compiled) and "HWY_TARGET" not in file.read_text()
 
 
 def command_for(file: Path, flags: list[str]) -> list[str]:
