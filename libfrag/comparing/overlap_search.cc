@@ -51,10 +51,26 @@ bool stays_in_place(const Overlay& overlay) {
          std::abs(overlay.move) < kSlight;
 }
 
+// Straight stripes fit any others of their width, so their agreement proves nothing.
+// Products of the slopes of both cells give a structure tensor without their noise.
+bool share_stripes(const cv::Mat& a, const cv::Mat& b) {
+  constexpr double kCoherence = 0.9;
+  const auto slopes_of = [](const cv::Mat& cell) {
+    std::array<cv::Mat, 2> slopes;
+    cv::Scharr(cell, slopes[0], CV_32F, 1, 0);
+    cv::Scharr(cell, slopes[1], CV_32F, 0, 1);
+    return slopes;
+  };
+  const auto [ax, ay] = slopes_of(a);
+  const auto [bx, by] = slopes_of(b);
+  const double xx = ax.dot(bx), yy = ay.dot(by);
+  return std::hypot(xx - yy, ax.dot(by) + ay.dot(bx)) > kCoherence * (xx + yy);
+}
+
 bool shares_detail(const SearchedImage& image, const SearchedImage& other, const Overlay& overlay) {
   constexpr double kLeastSquares = View::kCell * View::kCell * kLeastDetail * kLeastDetail;
   const cv::Mat own = detail_of(image.view), laid = laid_on(image, other, overlay);
-  int compared = 0, agreed = 0;
+  int compared = 0, agreed = 0, striped = 0;
   for (int y = 0; y < View::kEdge; y += View::kCell) {
     for (int x = 0; x < View::kEdge; x += View::kCell) {
       const cv::Rect cell(x, y, View::kCell, View::kCell);
@@ -62,10 +78,12 @@ bool shares_detail(const SearchedImage& image, const SearchedImage& other, const
       const double aa = a.dot(a), bb = b.dot(b);
       if (std::min(aa, bb) < kLeastSquares) continue;
       ++compared;
-      agreed += a.dot(b) >= kCorrelationOfCells * std::sqrt(aa * bb) ? 1 : 0;
+      if (a.dot(b) < kCorrelationOfCells * std::sqrt(aa * bb)) continue;
+      ++agreed;
+      striped += share_stripes(a, b) ? 1 : 0;
     }
   }
-  return agreed >= kFewestSharedCells && agreed >= kShareOfCells * compared;
+  return agreed >= kFewestSharedCells && agreed >= kShareOfCells * compared && 2 * striped < agreed;
 }
 
 // The classes of `part`; of one class, its halves along the first principal component.
