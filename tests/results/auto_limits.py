@@ -19,7 +19,7 @@ from auto import run
 from auto_images import Sets, link, shuffled
 
 Classes = dict[str, list[Path]]
-DRAWS = {"pollen": 7, "Herlev": 7, "white cells": 6, "smears": 3}
+DRAWS = {"pollen": 7, "Herlev": 7, "white cells": 6, "smears": 6}
 
 
 def fragtrain(*words: object) -> dict[str, Any]:
