@@ -43,6 +43,7 @@ enum class Precision {
   full,       // 32 bits
   mixed,      // convolutions and matrix products in bfloat16, weights and sums in 32 bits
   automatic,  // `mixed` if the processor has bfloat16 in hardware
+  int8,       // matrix products of 8-bit integers; not for training, so it has no name below
 };
 inline constexpr const char* kPrecisionNames[] = {"full", "mixed", "auto"};
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // The options that choose a pretrained network and how it computes.
-#include <algorithm>
 #include <functional>
+#include <map>
 
 #include "trainer/commands/commands.h"
 #include "trainer/transfer/embedding/encoder.h"
@@ -11,15 +11,21 @@ namespace frag::trainer {
 namespace {
 
 cli::Option precision_option(cli::Command& command, std::function<void(Precision)> take) {
-  const auto read = [take = std::move(take)](const std::string& name) {
-    take(static_cast<Precision>(std::ranges::find(kPrecisionNames, name) - kPrecisionNames));
+  std::map<std::string, Precision> by_name;
+  std::vector<std::string> names;
+  for (const Precision one :
+       {Precision::full, Precision::mixed, Precision::automatic, Precision::int8})
+    by_name[names.emplace_back(name_of(one))] = one;
+  const auto read = [by_name, take = std::move(take)](const std::string& name) {
+    take(by_name.at(name));
   };
   return command
       .on("--precision", read,
-          "full: 32 bits; mixed: bfloat16 for convolutions and matrix products; auto: mixed if the "
-          "processor has bfloat16 in hardware")
+          "full: 32 bits; mixed: bfloat16 for convolutions and matrix products; int8: 8 bits for "
+          "the matrix products of a transformer; auto: mixed if the processor has bfloat16 in "
+          "hardware, and in fragtrain auto int8 if that is faster and agrees")
       .value_name("NAME")
-      .choices({std::begin(kPrecisionNames), std::end(kPrecisionNames)});
+      .choices(names);
 }
 
 }  // namespace
@@ -27,7 +33,7 @@ cli::Option precision_option(cli::Command& command, std::function<void(Precision
 void add_precision(cli::Command& command, std::optional<Precision>& precision) {
   precision_option(command, [&precision](Precision chosen) {
     precision = chosen;
-  }).default_text("auto if the weights were fitted in bfloat16, otherwise full");
+  }).default_text("as the weights were fitted, if the processor can; otherwise full");
 }
 
 void add_pooling(cli::Command& command, std::string& pooling, const std::string& usual) {

@@ -37,7 +37,7 @@ Network first_network(const JobFile& file, const JobData& data) {
     std::fprintf(stderr, "fragtrain: note: %s\n", note.c_str());
   record_dyes(card, *data.access, fragments);
   card.seen.trainings = {data.record()};
-  card.mixed_precision = file.job.local.precision != Precision::full;
+  card.precision = file.job.local.precision == Precision::full ? Precision::full : Precision::mixed;
   if (file.module) card.seen.published = {published_name(*file.module)};
   const std::uint64_t seed = file.job.sample.seed;
   if (file.pretrained) return begin_with(*file.pretrained, std::move(card), seed, fragments);

@@ -45,8 +45,8 @@ void require_finite(const models::Model& model) {
 }  // namespace
 
 Precision Network::pack(std::optional<Precision> precision) {
-  const Precision wanted =
-      precision.value_or(card().mixed_precision ? Precision::automatic : Precision::full);
+  const Precision wanted = precision.value_or(
+      card().precision == Precision::mixed ? Precision::automatic : Precision::full);
   const bool packs = impl_->device.is_cpu() && card().model != kTorchScript;
   const bool may_mix = packs && kernels::bfloat16_support() != kernels::Bfloat16::absent;
   if (wanted == Precision::mixed && !may_mix)

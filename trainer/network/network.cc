@@ -386,8 +386,8 @@ void Network::set_temperature(double temperature) {
   impl_->card.temperature = temperature;
 }
 
-void Network::set_mixed_precision(bool mixed) {
-  impl_->card.mixed_precision = mixed;
+void Network::set_precision(Precision precision) {
+  impl_->card.precision = precision;
 }
 
 void Network::set_textures(std::optional<TextureDistribution> textures) {

@@ -168,7 +168,7 @@ class Network {
 
   // These change the card. See fitted_temperature() in measures/calibration.h, and data/texture.h.
   void set_temperature(double temperature);
-  void set_mixed_precision(bool mixed);
+  void set_precision(Precision precision);
   void set_textures(std::optional<TextureDistribution> textures);
   void set_views(ViewPlan views, std::optional<Levels> levels);
 

@@ -48,8 +48,8 @@ class Measurer {
   }
 
   Measurement run() && {
-    const bool mixed = classifier_.network.pack(request_.precision) == Precision::mixed;
-    card_.views.empty() ? try_fragments() : try_images(mixed);
+    const Precision precision = classifier_.network.pack(request_.precision);
+    card_.views.empty() ? try_fragments() : try_images(precision);
     describe_sources(trial_, catalog_);
     if (!card_.seen.published.empty()) {
       remarks_.add({"the network began with the weights of " + join(card_.seen.published, ", ") +
@@ -98,7 +98,7 @@ class Measurer {
     return numbers_[catalog_.sources().class_number(source)];
   }
 
-  void try_images(bool mixed) {
+  void try_images(Precision precision) {
     if (request_.views != 1 || request_.count) {
       throw Error(Errc::usage,
                   "this classifier chooses its own views, and is measured on all images of the "
@@ -111,7 +111,7 @@ class Measurer {
           "not tars or classes from masks or outlines");
     }
     trial_.unit = card_.views.per_group ? "group" : "image";
-    Predictor predictor(classifier_, 1, home_of_layers(classifier_.network, mixed, ""));
+    Predictor predictor(classifier_, 1, home_of_layers(classifier_.network, precision, ""));
     std::map<std::string, std::pair<std::uint32_t, Viewed>> groups;  // with their first source
     const auto add_item = [&](std::uint32_t source, const Viewed& viewed) {
       const PicturePrediction prediction = predictor.predict("", viewed);

@@ -146,7 +146,7 @@ Network FitTask::new_network() const {
   record_training(card, catalog, plan_.training,
                   watch_ != Watch::nothing ? plan_.validation : std::nullopt);
   record_dyes(card, access_, sample);
-  card.mixed_precision = settings_.precision == Precision::mixed;
+  card.precision = settings_.precision == Precision::mixed ? Precision::mixed : Precision::full;
   if (module_) card.seen.published = {published_name(*module_)};
   if (pretrained_) return begin_with(*pretrained_, std::move(card), config_.seed, sample);
   Network network(std::move(card), config_.seed, module_pointer());

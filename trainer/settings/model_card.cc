@@ -43,7 +43,8 @@ Json to_json_for_others(const ModelCard& card) {
   if (card.temperature != 1) json["temperature"] = card.temperature;
   if (card.norm_epsilon) json["norm_epsilon"] = *card.norm_epsilon;
   if (card.model == kTransformer) json["transformer"] = to_json(card.transformer);
-  if (card.mixed_precision) json["precision"] = "mixed";
+  if (card.precision != Precision::full) json["precision"] = name_of(card.precision);
+  if (!card.depths.empty()) json["depths"] = card.depths;
   if (!card.views.empty()) json["views"] = to_json(card.views);
   if (card.pixel_sizes) json["pixel_sizes"] = to_json(*card.pixel_sizes);
   if (card.scales_to_nearest) json["scaling"] = "nearest";
@@ -121,7 +122,14 @@ ModelCard model_card_from_json(const Json& json, const std::string& what) {
   require(card.dyes.empty() || (card.recipe && card.dyes.size() == card.recipe->picked.size()),
           what, "key \"dyes\" must name each picked channel");
   card.verdict = json.value("verdict", Json());
-  card.mixed_precision = json_get_or<std::string>(json, "precision", "", what) == "mixed";
+  for (const Precision one : {Precision::mixed, Precision::int8}) {
+    if (json_get_or<std::string>(json, "precision", "", what) == name_of(one)) card.precision = one;
+  }
+  for (const Json& depth : json.value("depths", Json::array())) {
+    require(depth.is_number_integer() && depth > (card.depths.empty() ? 0 : card.depths.back()),
+            what, "key \"depths\" must list ascending whole numbers from 1");
+    card.depths.push_back(depth.get<std::int64_t>());
+  }
   card.temperature = json_get_or<double>(json, "temperature", 1, what);
   if (json.contains("norm_epsilon")) {
     card.norm_epsilon = json_get<double>(json, "norm_epsilon", what);

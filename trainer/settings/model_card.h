@@ -19,7 +19,8 @@
 //   "temperature"   logits are divided by it before they become probabilities; absent: 1
 //   "norm_epsilon"  what batch norms add to the variance; absent: the model's own
 //   "transformer"   the options of the model "vit" (transformer_shape.h)
-//   "precision"     "mixed": it was fitted in bfloat16, and computes so on processors that have it
+//   "precision"     "mixed" or "int8": it was fitted so, and computes so on processors that can
+//   "depths"        its last layer reads these blocks or stages, counted from 1
 //   "views"         it classifies an image from several views (view_plan.h)
 //   "scaling"       "nearest": other pixel sizes become the nearest trained one; absent: the median
 //   "dyes"          the names that its training files give to the picked channels
@@ -38,6 +39,7 @@
 #include "libfrag/dataset/origin.h"
 #include "libfrag/image/page.h"
 #include "libfrag/recipe/recipe.h"
+#include "libfrag/train_spec/train_spec.h"
 #include "trainer/settings/seen_sources.h"
 #include "trainer/settings/texture_distribution.h"
 #include "trainer/settings/training_sources.h"
@@ -85,11 +87,12 @@ struct ModelCard {
   std::optional<PixelSizes> pixel_sizes = {};        // absent if unknown
   std::optional<Levels> levels = {};                 // absent if unknown
   TransformerShape transformer = {};                 // used only if `model` is kTransformer
-  bool mixed_precision = false;
+  Precision precision = Precision::full;             // never `automatic`
   ViewPlan views = {};
   bool scales_to_nearest = false;
-  std::vector<std::string> dyes = {};  // empty if unknown
-  Json verdict = {};                   // null if unknown
+  std::vector<std::string> dyes = {};     // empty if unknown
+  Json verdict = {};                      // null if unknown
+  std::vector<std::int64_t> depths = {};  // ascending; empty: the model's own features
 
   bool operator==(const ModelCard&) const = default;
 };
@@ -98,6 +101,10 @@ struct ModelCard {
 // can be measured on datasets of other bits.
 constexpr double levels_per_unit(int bits) {
   return bits == 16 ? 257.0 : 1.0;
+}
+
+inline const char* name_of(Precision precision) {
+  return precision == Precision::int8 ? "int8" : kPrecisionNames[static_cast<int>(precision)];
 }
 
 inline const char* resizing_of(const ModelCard& card) {

@@ -159,7 +159,8 @@ std::string starting_weights(Study& study) {
   if (!study.task.in_rounds) return encoder_of(study);
   const rounds::JobSpec& job = *study.task.in_rounds;
   Network network = network_of_rounds(study, job);
-  network.set_mixed_precision(job.local.precision != Precision::full);
+  network.set_precision(job.local.precision == Precision::full ? Precision::full
+                                                               : Precision::mixed);
   return first_weights(network, job);
 }
 

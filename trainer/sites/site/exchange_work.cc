@@ -59,7 +59,7 @@ class ExchangeWork : public SiteWork {
     if (scales.empty() || network.feature_count() == 0)
       throw Error(Errc::bad_input, what + " has no views or no features");
     network.pack(Precision::full);
-    FeatureKeeper keeper(network, home_of_layers(network, false, scene_.features));
+    FeatureKeeper keeper(network, home_of_layers(network, Precision::full, scene_.features));
     const ItemFeatures bags =
         embed_items(*scene_.data.prepared().folder, items_, scales, network, keeper);
     features_.assign(items_.all.size(), {});

@@ -25,17 +25,17 @@ Network Encoder::network(ModelCard card, std::uint64_t seed) const {
   Network network = network_from(pretrained_, std::move(card), seed);
   if (network.feature_count() == 0)
     throw Error(Errc::usage, model_ + " does not have one last linear layer");
-  network.set_mixed_precision(network.pack(request_.precision) == Precision::mixed);
+  network.set_precision(network.pack(request_.precision));
   return network;
 }
 
 FeatureHome Encoder::home(const Network& network) const {
   const ModelCard& card = network.card();
-  Json facts = facts_of_features(card, card.mixed_precision);
+  Json facts = facts_of_features(card, card.precision);
   facts["weights"] = pretrained_.digest;
   facts["std_of_weights"] = pretrained_.deviation;  // a grey network's first layer depends on each
   return {request_.features, facts, request_.from,
-          home_of_layers(network, card.mixed_precision, "").facts};
+          home_of_layers(network, card.precision, "").facts};
 }
 
 }  // namespace frag::trainer

@@ -27,20 +27,21 @@ std::vector<float> kept_by_pixels(const EncoderFolder& folder, const FragmentSet
 
 }  // namespace
 
-Json facts_of_features(const ModelCard& card, bool mixed) {
+Json facts_of_features(const ModelCard& card, Precision precision) {
   Json facts{{"model", card.model},
              {"input", card.input},
              {"channels", card.channels},
              {"bits", card.bits},
              {"mean", card.mean},
              {"std", card.deviation},
-             {"precision", mixed ? "mixed" : "full"}};
+             {"precision", name_of(precision)}};
+  if (!card.depths.empty()) facts["depths"] = card.depths;
   if (card.norm_epsilon) facts["norm_epsilon"] = *card.norm_epsilon;
   if (card.model == kTransformer) facts["transformer"] = to_json(card.transformer);
   return facts;
 }
 
-FeatureHome home_of_layers(const Network& network, bool mixed, const std::string& root) {
+FeatureHome home_of_layers(const Network& network, Precision precision, const std::string& root) {
   const ModelCard& card = network.card();
   const rounds::ModelWeights weights = network.numbers();
   const std::set<std::string> head = head_tensors(card);
@@ -49,7 +50,7 @@ FeatureHome home_of_layers(const Network& network, bool mixed, const std::string
     if (!head.contains(weights.layout.tensors[i].name))
       digest.update(rounds::bytes_of(weights.numbers[i]));
   }
-  Json facts = facts_of_features(card, mixed);
+  Json facts = facts_of_features(card, precision);
   facts["layers"] = digest.hex();
   return {root, facts, "views: " + join(card.seen.published, ", ")};
 }

@@ -25,10 +25,10 @@ struct FeatureHome {
 };
 
 // All that decides the features of a network, apart from its weights and the pixels.
-Json facts_of_features(const ModelCard& card, bool mixed);
+Json facts_of_features(const ModelCard& card, Precision precision);
 
 // Known by the numbers of its layers, whichever file they came from.
-FeatureHome home_of_layers(const Network& network, bool mixed, const std::string& root);
+FeatureHome home_of_layers(const Network& network, Precision precision, const std::string& root);
 
 class FeatureKeeper {
  public:
