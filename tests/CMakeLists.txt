@@ -35,6 +35,7 @@ if(FRAG_TESTS)
               PkgConfig::LIBDEFLATE)
   frag_test(vectors
     SOURCES trainer/network/vectors/norm_test.cc trainer/network/vectors/winograd_test.cc
+            trainer/network/vectors/token_loops_test.cc
     USES vectors base
     LIBRARIES hwy::hwy)
   frag_test(comparing

@@ -22,7 +22,8 @@ frag_library(verdict
 
 # Our own loops for training, without LibTorch.
 set(per_instruction_set
-    network/vectors/norm_loops.cc network/vectors/pooling.cc network/vectors/winograd_loops.cc)
+    network/vectors/norm_loops.cc network/vectors/pooling.cc network/vectors/winograd_loops.cc
+    network/vectors/token_loops.cc)
 set_source_files_properties(${per_instruction_set} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 frag_library(vectors
   SOURCES ${per_instruction_set} network/vectors/filter_order.cc network/vectors/norm.cc

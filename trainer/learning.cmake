@@ -12,6 +12,7 @@ else()
   add_library(frag_blas OBJECT network/kernels/blas.cc)
   target_link_libraries(frag_blas PUBLIC frag_dnnl PRIVATE frag_options)
 endif()
+list(APPEND kernels network/kernels/tokens.cc)
 
 add_library(frag_learning STATIC
   heads/attention.cc heads/bags.cc heads/ridge.cc

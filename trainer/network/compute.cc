@@ -18,6 +18,8 @@
 #include "trainer/network/compute_impl.h"
 #include "trainer/network/devices.h"
 #include "trainer/network/kernels/processor.h"
+#include "trainer/network/vectors/token_loops.h"
+#include "trainer/settings/model_card.h"
 #include "trainer/settings/module_file.h"
 
 namespace frag::trainer {
@@ -119,6 +121,21 @@ Precision precision_for(Precision wanted, const std::string& model) {
   }
   if (wanted != Precision::automatic) return wanted;
   return g_device.is_cpu() && fast && model != kTorchScript ? Precision::mixed : Precision::full;
+}
+
+std::string lacking_for_int8(const ModelCard& card) {
+  using vectors::kTokenStep;
+  if (card.model != kTransformer) return "a built-in transformer";
+  if (card.transformer.width % kTokenStep != 0 || card.transformer.hidden % kTokenStep != 0)
+    return "layers whose widths are multiples of " + std::to_string(kTokenStep);
+  if (!g_device.is_cpu()) return "--device cpu";
+  return kernels::int8_support() == kernels::Int8::absent ? "AVX2, and oneDNN or torch 2.16" : "";
+}
+
+bool int8_is_faster(const ModelCard& card) {
+  constexpr std::int64_t kLeastWidth = 256;  // narrower layers are a small part of the time
+  return lacking_for_int8(card).empty() && card.transformer.width >= kLeastWidth &&
+         kernels::int8_support() == kernels::Int8::fastest;
 }
 
 std::string describe_precision() {

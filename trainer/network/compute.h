@@ -10,6 +10,8 @@
 
 namespace frag::trainer {
 
+struct ModelCard;
+
 // Sets the threads of LibTorch and its BLAS; 0: one per core.
 void set_compute_threads(int threads);
 int compute_threads();
@@ -30,9 +32,14 @@ std::string reason_for_device();
 // Prints both as a line on standard output.
 void print_device();
 
-// `full` or `mixed`. `automatic` is the latter if a built-in model computes on a processor that has
-// bfloat16 in hardware. Notes once that `mixed` is slow on other processors.
+// Resolves `automatic`: `mixed` if a built-in model computes on a processor that has bfloat16 in
+// hardware, otherwise `full`. Notes once that `mixed` is slow on other processors.
 Precision precision_for(Precision wanted, const std::string& model);
+
+// What this network lacks here to compute in 8 bits, such as "--device cpu". Empty if nothing.
+std::string lacking_for_int8(const ModelCard& card);
+// Whether `int8` beats `automatic` here. It follows from the processor's instructions, not a clock.
+bool int8_is_faster(const ModelCard& card);
 
 // "cpu, 2 threads, LibTorch 1.13.1"
 std::string describe_compute();

@@ -14,6 +14,7 @@
 #include "trainer/network/devices.h"
 #include "trainer/network/kernels/processor.h"
 #include "trainer/network/models/layers.h"
+#include "trainer/network/models/transformer_block.h"
 #include "trainer/network/network_impl.h"
 #include "trainer/ranks/group.h"
 
@@ -42,11 +43,21 @@ void require_finite(const models::Model& model) {
   }
 }
 
+void pack_blocks_in_int8(models::Model& model) {
+  const c10::NoGradGuard no_grad;
+  for (const auto& module : model.modules()) {
+    if (auto* block = dynamic_cast<models::TransformerBlock*>(module.get())) block->pack(at::kChar);
+  }
+}
+
 }  // namespace
 
 Precision Network::pack(std::optional<Precision> precision) {
   const Precision wanted = precision.value_or(
-      card().precision == Precision::mixed ? Precision::automatic : Precision::full);
+      card().precision == Precision::mixed ? Precision::automatic : card().precision);
+  const std::string lacking = lacking_for_int8(card());
+  if (precision == Precision::int8 && !lacking.empty())
+    print_note("int8 needs " + lacking + "; using 32 bits");
   const bool packs = impl_->device.is_cpu() && card().model != kTorchScript;
   const bool may_mix = packs && kernels::bfloat16_support() != kernels::Bfloat16::absent;
   if (wanted == Precision::mixed && !may_mix)
@@ -54,9 +65,11 @@ Precision Network::pack(std::optional<Precision> precision) {
                    ? "bfloat16 needs AVX-512 and a built-in model on the processor; using 32 bits"
                    : "on a GPU, only training can use bfloat16; using 32 bits");
   if (!packs) return Precision::full;
-  const Precision chosen = may_mix ? precision_for(wanted, card().model) : Precision::full;
+  const bool possible = wanted == Precision::int8 ? lacking.empty() : may_mix;
+  const Precision chosen = possible ? precision_for(wanted, card().model) : Precision::full;
   require_finite(*impl_->model);
   models::pack_layers(*impl_->model, chosen == Precision::mixed ? at::kBFloat16 : at::kFloat);
+  if (chosen == Precision::int8) pack_blocks_in_int8(*impl_->model);
   impl_->packed = true;
   return chosen;
 }

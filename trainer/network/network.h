@@ -130,7 +130,7 @@ class Network {
 
   // Makes the next calls faster, until weights are loaded or trained: norms are folded into
   // convolutions, which oneDNN computes with their activations. Needs memory for up to two more
-  // copies of the weights. Default precision: 32 bits, or `automatic` if the card says "mixed".
+  // copies of the weights. Default precision: the card's, with `automatic` for "mixed".
   // Returns the precision that it computes in; on a GPU and for a TorchScript module, it changes
   // nothing. Throws NoNumbers if a weight is not finite.
   Precision pack(std::optional<Precision> precision = {});

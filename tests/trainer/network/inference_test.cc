@@ -7,6 +7,7 @@
 
 #include "tests/support/support.h"
 #include "tests/trainer/learning_sets.h"
+#include "trainer/network/compute.h"
 #include "trainer/training/training.h"
 
 using namespace frag;
@@ -15,13 +16,15 @@ using namespace frag::trainer;
 namespace {
 
 // Norms, biases and scales differ from their first values, so that folding them has an effect.
-Network unusual_network(const FragmentSet& set, const std::string& model) {
+Network unusual_network(const FragmentSet& set, const std::string& model, std::int64_t hidden = 40,
+                        bool swiglu = false) {
   ModelCard card = test::striped_card(set, model);
   card.transformer = {.patch = 8,
                       .width = 48,
                       .depth = 2,
                       .heads = 3,
-                      .hidden = 40,
+                      .hidden = hidden,
+                      .swiglu = swiglu,
                       .layer_scale = true,
                       .registers = 2};
   Network network(card, 1);
@@ -82,6 +85,37 @@ TEST_CASE("bfloat16 is right for any number of tokens") {
   const std::vector<float> expected = network.features(set);
   if (!packs_in_bfloat16(network)) return;
   CHECK(relative_distance(network.features(set), expected) < 0.03);
+}
+
+TEST_CASE("8 bits are near 32, follow the card, and do not depend on the other fragments") {
+  const FragmentSet set = test::striped_set(5, 1, GENERATE(8, 40));
+  Network network = unusual_network(set, "vit", 128, GENERATE(false, true));
+  const std::vector<float> expected = network.features(set);
+  CHECK(network.pack() == Precision::full);
+  CHECK(relative_distance(network.features(set), expected) < 2e-5);
+  CHECK_FALSE(int8_is_faster(network.card()));
+  network.set_precision(Precision::int8);
+  CHECK(network.pack(Precision::automatic) != Precision::int8);
+  if (!lacking_for_int8(network.card()).empty()) {
+    WARN("SKIPPED: int8 needs " << lacking_for_int8(network.card()));
+    return;
+  }
+  CHECK(network.pack() == Precision::int8);
+  const std::vector<float> all = network.features(set);
+  CHECK(relative_distance(all, expected) > 2e-5);
+  CHECK(relative_distance(all, expected) < 0.01);
+  const std::uint32_t last = 4;
+  const std::vector<float> alone = network.features(set.subset({&last, 1}));
+  CHECK(std::equal(alone.begin(), alone.end(), all.begin() + last * network.feature_count()));
+}
+
+TEST_CASE("networks that cannot compute in 8 bits use 32") {
+  const FragmentSet set = test::striped_set(3);
+  Network network = unusual_network(set, GENERATE("small", "vit"));
+  const std::vector<float> expected = network.logits(set);
+  CHECK_FALSE(int8_is_faster(network.card()));
+  CHECK(network.pack(Precision::int8) == Precision::full);
+  CHECK(relative_distance(network.logits(set), expected) < 2e-5);
 }
 
 TEST_CASE("a network for one class is refused before it is trained") {

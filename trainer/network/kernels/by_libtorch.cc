@@ -4,10 +4,13 @@
 // hides its functions but exports some of its templates, so a second oneDNN cannot share a process
 // with it.
 #include <ATen/Functions.h>
+#include <ATen/core/dispatch/Dispatcher.h>
 #include <torch/version.h>
 
 #include <cmath>
+#include <map>
 #include <utility>
+#include <vector>
 
 #include "trainer/network/kernels/kernels.h"
 #include "trainer/network/kernels/processor.h"
@@ -34,28 +37,88 @@ void activate(at::Tensor& x, Activation activation) {
   }
 }
 
+// torch's compiler has operators for packed weights. They have no functions in C++, and their
+// arguments change between versions, so older versions do without.
+#if defined(__x86_64__) && \
+    (TORCH_VERSION_MAJOR > 2 || (TORCH_VERSION_MAJOR == 2 && TORCH_VERSION_MINOR >= 16))
+constexpr bool kPacksWeights = true;
+#else
+constexpr bool kPacksWeights = false;
+#endif
+
+c10::IValue no_scalars() {
+  return c10::impl::GenericList(c10::OptionalType::create(c10::NumberType::get()));
+}
+
+at::Tensor call_operator(const char* name, std::vector<c10::IValue> stack) {
+  c10::Dispatcher::singleton().findSchemaOrThrow(name, "").callBoxed(&stack);
+  return stack.front().toTensor();
+}
+
 }  // namespace
 
 struct PackedConvolution::Impl {
-  Convolution convolution;
+  Convolution own;
+  at::Tensor packed{};  // the weights, from the first call on
+
+  // [rows, in] -> [rows, out]
+  at::Tensor multiply_bytes(const at::Tensor& rows) {
+    if (!packed.defined())
+      packed = call_operator("onednn::qlinear_prepack", {own.weight.flatten(1), {}});
+    const std::int64_t out = own.weight.size(0);
+    return call_operator("onednn::qlinear_pointwise",
+                         {rows, 1.0, 0, packed, at::ones(out), at::zeros(out, at::kLong), own.bias,
+                          1.0, 0, at::kFloat, "none", no_scalars(), ""});
+  }
+
+  // Floats give the same sums, only slower. A transformer repeats its sizes, so each is tried once.
+  at::Tensor checked_product(const at::Tensor& rows) {
+    const auto in_floats = [&] {
+      return at::linear(rows.to(at::kFloat), own.weight.flatten(1).to(at::kFloat), own.bias);
+    };
+    thread_local std::map<std::array<std::int64_t, 3>, bool> trusted;
+    const auto [entry, is_new] =
+        trusted.try_emplace({rows.size(0), rows.size(1), own.weight.size(0)}, false);
+    if (is_new) entry->second = at::allclose(multiply_bytes(rows), in_floats(), 1e-5, 1);
+    return entry->second ? multiply_bytes(rows) : in_floats();
+  }
+
+  // at::conv2d would choose its code by the size of the batch.
+  at::Tensor convolve(const at::Tensor& in) {
+    const std::vector<std::int64_t> padding(own.padding.begin(), own.padding.end());
+    const std::vector<std::int64_t> stride(2, own.stride), dilation(2, 1);
+    if (!kPacksWeights || in.scalar_type() != at::kFloat)
+      return at::mkldnn_convolution(in, own.weight, own.bias, padding, stride, dilation,
+                                    own.groups);
+    // If a later size needs another order, torch converts the weights in each call.
+    if (!packed.defined())
+      packed = call_operator("mkldnn::_reorder_convolution_weight",
+                             {own.weight, padding, stride, dilation, own.groups, in.sizes()});
+    return call_operator(
+        "mkldnn::_convolution_pointwise",
+        {in, packed, own.bias, padding, stride, dilation, own.groups, "none", no_scalars(), {}});
+  }
 };
 
 PackedConvolution::PackedConvolution(Convolution convolution, at::ScalarType type)
     : impl_(new Impl{std::move(convolution)}) {
-  Convolution& own = impl_->convolution;
+  if (type == at::kChar) return;
+  Convolution& own = impl_->own;
   own.weight = own.weight.to(type).contiguous(at::MemoryFormat::ChannelsLast);
   own.bias = own.bias.to(type);
 }
 
 PackedConvolution::~PackedConvolution() = default;
 
-// at::conv2d would choose its code by the size of the batch.
 at::Tensor PackedConvolution::operator()(const at::Tensor& x, const at::Tensor& added) {
-  const Convolution& own = impl_->convolution;
+  const Convolution& own = impl_->own;
   TORCH_CHECK(added.defined() == own.adds);
-  const at::Tensor in = x.to(own.weight.scalar_type()).contiguous(at::MemoryFormat::ChannelsLast);
-  at::Tensor out = at::mkldnn_convolution(in, own.weight, own.bias, own.padding,
-                                          {own.stride, own.stride}, {1, 1}, own.groups);
+  if (own.weight.scalar_type() == at::kChar) {
+    const at::Tensor sums = impl_->checked_product(x.permute({0, 2, 3, 1}).flatten(0, 2));
+    return sums.view({x.size(0), x.size(2), x.size(3), -1}).permute({0, 3, 1, 2});
+  }
+  at::Tensor out =
+      impl_->convolve(x.to(own.weight.scalar_type()).contiguous(at::MemoryFormat::ChannelsLast));
   if (own.adds) out = out.to(added.scalar_type()).add_(added);
   activate(out, own.activation);
   return out.contiguous(at::MemoryFormat::ChannelsLast);
@@ -84,6 +147,19 @@ Bfloat16 bfloat16_support() {
   if (__builtin_cpu_supports("avx512bw")) return Bfloat16::emulated;
 #endif
   return Bfloat16::absent;
+}
+
+Int8 int8_support() {
+#ifdef __x86_64__
+  if (kPacksWeights && __builtin_cpu_supports("avx2")) {
+    const bool lacks_vnni =
+        __builtin_cpu_supports("avx512bw") && !__builtin_cpu_supports("avx512vnni");
+    // Clang 14 cannot ask for AMX. Intel's processors with bfloat16 have it, except Cooper Lake.
+    const bool has_amx = __builtin_cpu_is("intel") && __builtin_cpu_supports("avx512bf16");
+    return lacks_vnni || has_amx ? Int8::possible : Int8::fastest;
+  }
+#endif
+  return Int8::absent;
 }
 
 std::string describe_kernels() {

@@ -2,6 +2,7 @@
 #include <ATen/Functions.h>
 
 #include <map>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -52,7 +53,7 @@ struct PackedConvolution::Impl {
     dnnl::convolution_forward::primitive_desc layouts;
     dnnl::convolution_forward primitive;
     dnnl::memory weights;
-    at::ScalarType products, result;
+    at::ScalarType input, result;
   };
 
   const Convolution convolution;
@@ -69,7 +70,7 @@ struct PackedConvolution::Impl {
   }
 
   dnnl::memory weights_in(const dnnl::memory::desc& layout) const {
-    for (const auto& [input, plan] : plans) {
+    for (const auto& [key, plan] : plans) {
       if (plan.weights.get_desc() == layout) return plan.weights;
     }
     const at::Tensor plain = convolution.weight.contiguous().view(grouped_sizes());
@@ -87,16 +88,17 @@ struct PackedConvolution::Impl {
                     places_in(in[3], kernel[3], stride, padding[1])};
     const dnnl::memory::desc weights(grouped_sizes(), data_type(products),
                                      dnnl::memory::format_tag::any);
+    const at::ScalarType input = products == at::kChar ? at::kByte : products;
     const auto layouts = choose_code<dnnl::convolution_forward>(
         steps_after(convolution), kInference, dnnl::algorithm::convolution_direct,
-        layout_of_maps(in, products), weights, layout_of(convolution.bias),
+        layout_of_maps(in, input), weights, layout_of(convolution.bias),
         layout_of_maps(out, result), Sizes{stride, stride}, padding, padding);
-    return {layouts, dnnl::convolution_forward(layouts), weights_in(layouts.weights_desc()),
-            products, result};
+    return {layouts, dnnl::convolution_forward(layouts), weights_in(layouts.weights_desc()), input,
+            result};
   }
 
   at::Tensor run(const Plan& plan, const at::Tensor& x, const at::Tensor& added) const {
-    const at::Tensor in = x.to(plan.products).contiguous(kChannelsLast);
+    const at::Tensor in = x.to(plan.input).contiguous(kChannelsLast);
     const Sizes sizes = sizes_of(plan.layouts.dst_desc());
     at::Tensor out = added.defined() ? added.to(plan.result).contiguous(kChannelsLast)
                                      : at::empty(sizes, plan.result, kChannelsLast);
@@ -108,7 +110,21 @@ struct PackedConvolution::Impl {
     return out;
   }
 
+  // Floats give the same sums, only slower. A transformer repeats its sizes, so each is tried once.
+  Plan checked_plan_of_bytes(const Sizes& in) const {
+    thread_local std::set<std::pair<Sizes, Sizes>> trusted;
+    const std::pair key(in, grouped_sizes());
+    Plan whole = new_plan(in, at::kChar, at::kFloat);
+    if (trusted.contains(key)) return whole;
+    Plan exact = new_plan(in, at::kFloat, at::kFloat);
+    const at::Tensor x = trial_bytes(in);
+    if (!agree(run(whole, x, {}), run(exact, x, {}), 1e-5F)) return exact;
+    trusted.insert(key);
+    return whole;
+  }
+
   Plan checked_plan(const Sizes& in, at::ScalarType result) const {
+    if (type == at::kChar) return checked_plan_of_bytes(in);
     Plan exact = new_plan(in, at::kFloat, at::kFloat);
     if (type == at::kFloat) return exact;
     const Plan rounded = new_plan(in, type, result);
@@ -127,7 +143,8 @@ PackedConvolution::PackedConvolution(Convolution convolution, at::ScalarType typ
 PackedConvolution::~PackedConvolution() = default;
 
 at::Tensor PackedConvolution::operator()(const at::Tensor& x, const at::Tensor& added) {
-  const at::ScalarType result = added.defined() ? added.scalar_type() : impl_->type;
+  const at::ScalarType usual = impl_->type == at::kChar ? at::kFloat : impl_->type;
+  const at::ScalarType result = added.defined() ? added.scalar_type() : usual;
   const std::pair key(x.sizes().vec(), result);
   auto plan = impl_->plans.find(key);
   if (plan == impl_->plans.end())

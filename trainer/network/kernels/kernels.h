@@ -39,7 +39,9 @@ struct Convolution {
 // Brings its weights once into the order in which the processor reads them.
 class PackedConvolution {
  public:
-  // Products are of numbers of `type`, and sums have 32 bits.
+  // Products are of numbers of `type`, and sums have 32 bits. at::kChar is for linear 1x1
+  // convolutions with weights of that type; they take at::kByte and give floats. See PackedLinear
+  // in tokens.h.
   PackedConvolution(Convolution convolution, at::ScalarType type);
   ~PackedConvolution();
 

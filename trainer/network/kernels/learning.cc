@@ -2,11 +2,10 @@
 #include "trainer/network/kernels/learning.h"
 
 #include <ATen/Functions.h>
-#include <ATen/Parallel.h>
-#include <ATen/TensorIterator.h>
 #include <c10/core/impl/LocalDispatchKeySet.h>
 #include <torch/csrc/autograd/custom_function.h>
 
+#include "trainer/network/kernels/threads.h"
 #include "trainer/network/vectors/winograd.h"
 #include "trainer/network/vectors/winograd_loops.h"
 
@@ -16,21 +15,6 @@ namespace {
 using torch::autograd::AutogradContext;
 using torch::autograd::variable_list;
 constexpr auto kByPixel = at::MemoryFormat::ChannelsLast;
-
-// at::parallel_for would need this file to be built with the OpenMP of LibTorch.
-vectors::Threads threads_of_libtorch() {
-  if (at::get_num_threads() == 1) return {};
-  return {at::get_num_threads(), [](std::int64_t size, const vectors::Threads::Work& work) {
-            const at::Tensor numbers = at::arange(size, at::kLong);
-            // The loop of two dimensions: g++ warns about LibTorch's adapter for those of one.
-            const auto range = [&work](char** first, const std::int64_t*, std::int64_t count,
-                                       std::int64_t /*rows, always 1*/) {
-              const std::int64_t begin = *reinterpret_cast<const std::int64_t*>(*first);
-              work(begin, begin + count);
-            };
-            at::TensorIteratorConfig().add_input(numbers).build().for_each(range, 1);
-          }};
-}
 
 bool is_by_pixel(const at::Tensor& maps) {
   return maps.is_cpu() && maps.dim() == 4 && maps.suggest_memory_format() == kByPixel;

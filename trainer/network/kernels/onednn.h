@@ -19,6 +19,8 @@ inline const dnnl::engine& engine() {
 }
 
 inline dnnl::memory::data_type data_type(at::ScalarType type) {
+  if (type == at::kChar) return dnnl::memory::data_type::s8;
+  if (type == at::kByte) return dnnl::memory::data_type::u8;
   return type == at::kBFloat16 ? dnnl::memory::data_type::bf16 : dnnl::memory::data_type::f32;
 }
 
@@ -120,10 +122,18 @@ inline at::Tensor trial_numbers(at::IntArrayRef sizes) {
   return ((places * places + places).remainder(1021) - 510).div(256).to(at::kBFloat16).view(sizes);
 }
 
-inline bool agree(const at::Tensor& rounded, const at::Tensor& exact) {
-  constexpr float kTolerance = 0.03F;  // of the largest number
-  return (rounded - exact).abs().max().item<float>() <=
-         kTolerance * exact.abs().max().item<float>();
+// The same for 8 bits: bytes of any size, repeated with a period that is prime.
+inline at::Tensor trial_bytes(const dnnl::memory::dims& maps) {
+  constexpr std::int64_t kPeriod = 1021;
+  const std::int64_t count = c10::multiply_integers(maps);
+  const at::Tensor period = at::arange(kPeriod, at::kLong).pow(3).remainder(kPeriod).remainder(256);
+  const at::Tensor all = period.to(at::kByte).repeat(count / kPeriod + 1).slice(0, 0, count);
+  return all.view({maps[0], maps[2], maps[3], maps[1]}).permute({0, 3, 1, 2});
+}
+
+// The tolerance is a share of the largest number.
+inline bool agree(const at::Tensor& rounded, const at::Tensor& exact, float tolerance = 0.03F) {
+  return (rounded - exact).abs().max().item<float>() <= tolerance * exact.abs().max().item<float>();
 }
 
 }  // namespace frag::kernels

@@ -26,6 +26,17 @@ Bfloat16 bfloat16_support() {
   return has_instructions(dnnl::cpu_isa::avx512_core) ? Bfloat16::emulated : Bfloat16::absent;
 }
 
+Int8 int8_support() {
+  using Set = dnnl::cpu_isa;
+#ifndef __x86_64__
+  return Int8::absent;
+#endif
+  if (!has_instructions(Set::avx2)) return Int8::absent;
+  const bool lacks_vnni =
+      has_instructions(Set::avx512_core) && !has_instructions(Set::avx512_core_vnni);
+  return lacks_vnni || has_instructions(Set::avx512_core_amx) ? Int8::possible : Int8::fastest;
+}
+
 std::string describe_kernels() {
   const dnnl::version_t& version = *dnnl::version();
   return "oneDNN " + std::to_string(version.major) + "." + std::to_string(version.minor) + "." +

@@ -15,6 +15,14 @@ enum class Bfloat16 {
 
 Bfloat16 bfloat16_support();
 
+enum class Int8 {
+  absent,
+  possible,  // AVX-512 without VNNI gains little, and with AMX, bfloat16 also speeds up attention
+  fastest,
+};
+
+Int8 int8_support();
+
 // "oneDNN 2.6.3 with AVX-512"
 std::string describe_kernels();
 

@@ -7,6 +7,7 @@
 #include <cmath>
 #include <utility>
 
+#include "trainer/network/kernels/tokens.h"
 #include "trainer/network/models/script_body.h"
 
 namespace frag::models {
@@ -22,8 +23,13 @@ class TokenNorm : public Layer {
         epsilon_(epsilon) {}
 
   at::Tensor forward(const at::Tensor& x) override {
-    return x.is_meta() ? x : at::layer_norm(x, weight_.sizes(), weight_, bias_, epsilon_);
+    if (x.is_meta()) return x;
+    if (packed_ && !c10::GradMode::is_enabled())
+      return kernels::normalise_tokens(x, weight_, bias_, epsilon_);
+    return at::layer_norm(x, weight_.sizes(), weight_, bias_, epsilon_);
   }
+
+  void pack(std::optional<at::ScalarType> type) override { packed_ = type.has_value(); }
 
   std::string script(ScriptBody& body, const std::string& x) const override {
     return body.add("layer_norm", {x, Integers{weight_.size(0)}, body.tensor("weight", weight_),
@@ -33,6 +39,7 @@ class TokenNorm : public Layer {
  private:
   at::Tensor weight_, bias_;
   double epsilon_;
+  bool packed_ = false;
 };
 
 // Part `index` of the last dimension, which has parts of `width`.
@@ -109,14 +116,6 @@ kernels::Convolution along_tokens(const Weighted& linear) {
   return {.weight = linear.weight.view({linear.weight.size(0), -1, 1, 1}), .bias = linear.bias};
 }
 
-at::Tensor on_tokens(kernels::PackedConvolution& kernel, const at::Tensor& x,
-                     const at::Tensor& added = {}) {
-  const auto as_row = [](const at::Tensor& tokens) {
-    return tokens.defined() ? tokens.unsqueeze(1).permute({0, 3, 1, 2}) : tokens;
-  };
-  return kernel(as_row(x), as_row(added)).permute({0, 2, 3, 1}).squeeze(1);
-}
-
 }  // namespace
 
 LayerPtr token_norm(const trainer::TransformerShape& shape) {
@@ -168,7 +167,7 @@ class TransformerBlock::Scale : public Layer {
 };
 
 struct TransformerBlock::Packed {
-  kernels::PackedConvolution qkv, proj, fc1, fc2;
+  kernels::PackedLinear qkv, proj, fc1, fc2;
 };
 
 TransformerBlock::TransformerBlock(const trainer::TransformerShape& shape) : shape_(shape) {
@@ -189,10 +188,10 @@ TransformerBlock::TransformerBlock(const trainer::TransformerShape& shape) : sha
 
 at::Tensor TransformerBlock::finish(const at::Tensor& x, const at::Tensor& normal) {
   if (packed_ && !c10::GradMode::is_enabled()) {
-    const at::Tensor mixed = kernels::attention(on_tokens(packed_->qkv, normal), shape_.heads);
-    const at::Tensor y = on_tokens(packed_->proj, mixed, x);
-    const at::Tensor hidden = on_tokens(packed_->fc1, norm2_->forward(y));
-    return on_tokens(packed_->fc2, shape_.swiglu ? mlp_->between->forward(hidden) : hidden, y);
+    const at::Tensor mixed = kernels::attention(packed_->qkv(normal), shape_.heads);
+    const at::Tensor y = packed_->proj(mixed, x);
+    const at::Tensor hidden = packed_->fc1(norm2_->forward(y));
+    return packed_->fc2(shape_.swiglu ? mlp_->between->forward(hidden) : hidden, y);
   }
   const auto add = [](const at::Tensor& to, const at::Tensor& more) {
     return to.is_meta() ? to : to + more;

@@ -22,6 +22,7 @@ class TransformerBlock : public Layer {
 
   at::Tensor forward(const at::Tensor& x) override { return finish(x, normalised(x)); }
   std::string script(ScriptBody& body, const std::string& x) const override;
+  // Also takes at::kChar: its linear layers then multiply in 8 bits.
   void pack(std::optional<at::ScalarType> type) override;
 
   // forward() in two steps: what the attention reads, and the rest.
