@@ -29,7 +29,7 @@ add_library(frag_learning STATIC
   network/models/transformer.cc network/models/transformer_block.cc network/models/vgg.cc
   network/named_tensors.cc network/network.cc ranks/gradient_sums.cc ranks/group.cc
   training/joint_training.cc training/mixing.cc training/optimiser.cc training/training.cc
-  training/tuning.cc heads/logistic.cc heads/familiarity.cc)
+  training/tuning.cc heads/logistic.cc heads/familiarity.cc network/models/depths.cc)
 target_link_libraries(frag_learning PUBLIC frag_batches frag_measures frag_rounds
                                     PRIVATE frag_options frag_vectors ${TORCH_LIBRARIES} onnx_proto
                                             protobuf::libprotobuf frag_dnnl ${CMAKE_DL_LIBS})

@@ -62,6 +62,13 @@ void add_encoder(cli::Command& command, EncoderRequest& request, const std::stri
       .range(1, 4096)
       .default_text("that of the weights, or the model's");
   add_pooling(command, request.pooling, request.joins_mean ? "class-mean" : "that of the weights");
+  command
+      .option(
+          "--depths", request.depths,
+          "Blocks or stages that give the features: a list such as 3,6,9,12; usual: up to four, "
+          "evenly spaced; none: the model's own features")
+      .value_name("LIST")
+      .default_text(usual.empty() ? "none" : "chosen");
   precision_option(command, [&request](Precision chosen) {
     request.precision = chosen;
   }).default_text("auto");

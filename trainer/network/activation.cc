@@ -14,11 +14,14 @@ namespace {
 
 constexpr std::size_t kBatch = 16;
 
-// [n, edge, edge]: the maps, weighted by the mean gradient of the class's logit.
+// [n, edge, edge]: the maps, weighted by the mean gradient of the class's logit. The mean gradient
+// of a deviation is 0, so with depths it is by how much the class is above the mean at each place.
 at::Tensor evidence(models::Model& model, const at::Tensor& pixels, const at::Tensor& classes) {
   at::Tensor maps;
   {
     const c10::NoGradGuard no_grad;
+    if (const at::Tensor all = model.logit_maps(pixels); all.defined())
+      return (all.take_along_dim(classes.view({-1, 1, 1, 1}), 1).squeeze(1) - all.mean(1)).relu();
     maps = model.maps(pixels);
   }
   if (!maps.defined()) return {};

@@ -39,23 +39,6 @@ std::size_t taps_in(const TensorInfo& info) {
   return static_cast<std::size_t>(info.shape[2] * info.shape[3]);
 }
 
-TensorNumbers numbers_of_tensor(const NamedTensor& named) {
-  TensorNumbers numbers;
-  const std::uint64_t count = named.info.elements();
-  if (has_channels_last(named.tensor)) {
-    numbers.floats = vectors::with_taps_last({named.tensor.data_ptr<float>(), count},
-                                             channels_in(named.info), taps_in(named.info));
-    return numbers;
-  }
-  if (named.info.dtype == DType::i64) {
-    numbers.integers.resize(count);
-  } else {
-    numbers.floats.resize(count);
-  }
-  if (count > 0) view_of(numbers, named.info).copy_(named.tensor);
-  return numbers;
-}
-
 std::size_t expect_tensor(const rounds::TensorLayout& layout, const TensorInfo& wanted,
                           const std::string& what) {
   const TensorInfo* found = layout.find(wanted.name);
@@ -81,8 +64,25 @@ NamedTensor named_tensor(const std::string& name, const at::Tensor& tensor, Tens
   return {{.name = name, .dtype = dtype, .kind = kind, .shape = tensor.sizes().vec()}, tensor};
 }
 
-ModelWeights numbers_of(const std::vector<NamedTensor>& tensors, const Json& card) {
+TensorNumbers numbers_of_tensor(const NamedTensor& named) {
   const c10::NoGradGuard no_grad;
+  TensorNumbers numbers;
+  const std::uint64_t count = named.info.elements();
+  if (has_channels_last(named.tensor)) {
+    numbers.floats = vectors::with_taps_last({named.tensor.data_ptr<float>(), count},
+                                             channels_in(named.info), taps_in(named.info));
+    return numbers;
+  }
+  if (named.info.dtype == DType::i64) {
+    numbers.integers.resize(count);
+  } else {
+    numbers.floats.resize(count);
+  }
+  if (count > 0) view_of(numbers, named.info).copy_(named.tensor);
+  return numbers;
+}
+
+ModelWeights numbers_of(const std::vector<NamedTensor>& tensors, const Json& card) {
   ModelWeights weights;
   weights.layout.card = card;
   for (const NamedTensor& named : tensors) {
@@ -92,21 +92,24 @@ ModelWeights numbers_of(const std::vector<NamedTensor>& tensors, const Json& car
   return weights;
 }
 
+void load_tensor(const NamedTensor& named, const TensorNumbers& numbers) {
+  const c10::NoGradGuard no_grad;
+  const auto& [info, tensor] = named;
+  if (has_channels_last(tensor)) {
+    vectors::copy_with_channels_last(numbers.floats, channels_in(info), taps_in(info),
+                                     tensor.data_ptr<float>());
+  } else if (info.elements() > 0) {
+    // LibTorch has no views of constant numbers; this one is only read.
+    tensor.copy_(view_of(const_cast<TensorNumbers&>(numbers), info));
+  }
+}
+
 void load_tensors(const std::vector<NamedTensor>& tensors, const ModelWeights& weights,
                   const std::string& what) {
-  const c10::NoGradGuard no_grad;
   std::set<std::string> names;
-  for (const auto& [info, tensor] : tensors) {
-    // LibTorch has no views of constant numbers; this one is only read.
-    auto& numbers =
-        const_cast<TensorNumbers&>(weights.numbers.at(expect_tensor(weights.layout, info, what)));
-    if (has_channels_last(tensor)) {
-      vectors::copy_with_channels_last(numbers.floats, channels_in(info), taps_in(info),
-                                       tensor.data_ptr<float>());
-    } else if (info.elements() > 0) {
-      at::Tensor(tensor).copy_(view_of(numbers, info));
-    }
-    names.insert(info.name);
+  for (const NamedTensor& named : tensors) {
+    load_tensor(named, weights.numbers.at(expect_tensor(weights.layout, named.info, what)));
+    names.insert(named.info.name);
   }
   for (const TensorInfo& info : weights.layout.tensors) {
     if (!names.contains(info.name) && !rounds::is_of_optimiser(info.name)) {

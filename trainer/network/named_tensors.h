@@ -22,7 +22,11 @@ struct NamedTensor {
 NamedTensor named_tensor(const std::string& name, const at::Tensor& tensor,
                          rounds::TensorKind kind);
 
+rounds::TensorNumbers numbers_of_tensor(const NamedTensor& named);
 rounds::ModelWeights numbers_of(const std::vector<NamedTensor>& tensors, const Json& card);
+
+// `numbers` must be as many as the tensor has.
+void load_tensor(const NamedTensor& named, const rounds::TensorNumbers& numbers);
 
 // Copies the weights into all `tensors`. Throws Errc::bad_input that begins with `what` if a tensor
 // is missing, has another shape or type, or if the weights contain other tensors than these

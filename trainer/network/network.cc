@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <stdexcept>
 
+#include "libfrag/base/digest.h"
 #include "libfrag/base/text.h"
 #include "libfrag/weights/optimiser_tensors.h"
 #include "trainer/data/data_card.h"
@@ -29,6 +30,12 @@ using rounds::TensorKind;
 // The usual deviation of 8-bit photographs, which models that subtract only the mean expect. Images
 // of 16 bits often fill a small part of their range, so they are scaled to it.
 constexpr double kUsualDeviation = 64;
+
+void require_two_classes(const ModelCard& card) {
+  if (card.classes.size() < 2)
+    throw Error(Errc::bad_input,
+                "a network needs at least two classes; give each class a folder of images");
+}
 
 // The rest of each edge would go unseen.
 void check_patches(std::int64_t input, std::int64_t patch) {
@@ -95,6 +102,21 @@ std::shared_ptr<models::Model> build(const ModelCard& card, const std::string& w
       parameter.set_data(parameter.contiguous(at::MemoryFormat::ChannelsLast));
   }
   return model;
+}
+
+// Empty if the model can read these depths.
+std::string problem_of_depths(const models::Depths& depths, const models::Model& model,
+                              const std::string& name) {
+  const std::int64_t deepest = model.deepest();
+  for (std::int64_t before = 0; const std::int64_t depth : depths) {
+    if (deepest == 0) return name + " has no depths to choose from; leave them out";
+    if (depth < 1 || depth > deepest) {
+      return name + " has no depth " + std::to_string(depth) + "; choose among its " +
+             (name == kTransformer ? "blocks" : "stages") + " 1 to " + std::to_string(deepest);
+    }
+    if (depth <= std::exchange(before, depth)) return "name each depth once, in ascending order";
+  }
+  return "";
 }
 
 ModelCard card_without_views(const rounds::ModelWeights& weights, const std::string& what) {
@@ -236,13 +258,15 @@ Network::Impl::Impl(ModelCard card_in, const std::string& what, const ModuleFile
       normaliser(card),
       model(build(card, what, module)),
       device(device_of_networks()) {
+  if (const auto problem = problem_of_depths(card.depths, *model, card.model); !problem.empty())
+    throw Error(Errc::bad_input, what + ": " + problem);
+  if (!card.depths.empty())
+    model = with_depths(model, kind_of(card, what), model_shape(card), card.depths);
   if (!device.is_cpu()) model->to(device);
 }
 
 Network::Network(ModelCard card, std::uint64_t seed, const ModuleFile* module) {
-  if (card.classes.size() < 2)
-    throw Error(Errc::bad_input,
-                "a network needs at least two classes; give each class a folder of images");
+  require_two_classes(card);
   at::manual_seed(seed);
   impl_ = std::make_unique<Impl>(std::move(card), "model card", module);
 }
@@ -261,6 +285,16 @@ Network::Network(const rounds::ModelWeights& weights, const std::string& what,
 Network::Network(const rounds::WeightsFile& file, const std::string& what, const ModuleFile* module)
     : Network(rounds::trained_network(rounds::read_weights(file)), what, module) {}
 
+Network Network::unfilled(ModelCard card) {
+  require_two_classes(card);
+  const models::Undrawn undrawn;
+  Network network;
+  network.impl_ = std::make_unique<Impl>(std::move(card), "model card", nullptr);
+  network.set_depths(network.card().depths);
+  return network;
+}
+
+Network::Network() = default;
 Network::~Network() = default;
 Network::Network(Network&&) noexcept = default;
 Network& Network::operator=(Network&&) noexcept = default;
@@ -287,6 +321,23 @@ void Network::fit_to(const FragmentSet& sample) {
 void Network::load(const rounds::ModelWeights& weights, const std::string& what) {
   impl_->unpack();
   load_tensors(tensors_of(*impl_->model), weights, what);
+}
+
+void Network::fill(
+    const std::function<const rounds::TensorNumbers*(const rounds::TensorInfo&)>& numbers_for) {
+  impl_->unpack();
+  for (const NamedTensor& named : tensors_of(*impl_->model)) {
+    if (const rounds::TensorNumbers* given = numbers_for(named.info)) load_tensor(named, *given);
+  }
+}
+
+std::string Network::digest_of_layers() const {
+  const std::set<std::string> head = models::head_parameters(*impl_->model);
+  Xxh3 digest;
+  for (const NamedTensor& named : tensors_of(*impl_->model)) {
+    if (!head.contains(named.info.name)) digest.update(rounds::bytes_of(numbers_of_tensor(named)));
+  }
+  return digest.hex();
 }
 
 rounds::ModelWeights Network::numbers() const {
@@ -324,7 +375,7 @@ std::int64_t Network::input_near(std::int64_t wanted) const {
 std::int64_t Network::operations(std::int64_t edge) const {
   models::Shape shape = model_shape(card());
   shape.input = edge;
-  return measure(kind_of(card(), "model card"), shape).operations;
+  return measure(kind_of(card(), "model card"), shape, card().depths).operations;
 }
 
 std::vector<float> Network::logits_of(std::span<const float> features) const {
@@ -344,6 +395,28 @@ void Network::set_head(std::span<const float> weight, std::span<const float> bia
   const models::Head head = impl_->model->head();
   replace(head.weight, weight);
   replace(head.bias, bias);
+}
+
+std::vector<std::int64_t> Network::depth_widths() const {
+  if (card().depths.empty()) return {feature_count()};
+  return feature_widths(kind_of(card(), "model card"), model_shape(card()), card().depths);
+}
+
+void Network::set_depths(std::vector<std::int64_t> depths) {
+  if (const auto problem = problem_of_depths(depths, *impl_->model, card().model); !problem.empty())
+    throw Error(Errc::usage, problem);
+  if (card().model == kTorchScript) return;
+  impl_->model =
+      with_depths(impl_->model, kind_of(card(), "model card"), model_shape(card()), depths);
+  impl_->card.depths = std::move(depths);
+}
+
+std::vector<std::int64_t> Network::usual_depths() const {
+  constexpr std::int64_t kUsualDepths = 4;
+  const std::int64_t deepest = impl_->model->deepest(), count = std::min(deepest, kUsualDepths);
+  std::vector<std::int64_t> depths;
+  for (std::int64_t i = 1; i <= count; ++i) depths.push_back((i * deepest + count / 2) / count);
+  return depths;
 }
 
 std::vector<float> resized_positions(std::vector<float> positions, std::int64_t from,

@@ -8,6 +8,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <set>
 #include <span>
@@ -99,6 +100,10 @@ class Network {
   Network(const rounds::WeightsFile& file, const std::string& what,
           const ModuleFile* module = nullptr);
 
+  // Draws nothing: its last layer is zeros, and the other weights are undefined until fill(). Not
+  // for a TorchScript module.
+  static Network unfilled(ModelCard card);
+
   ~Network();
   Network(Network&&) noexcept;
   Network& operator=(Network&&) noexcept;
@@ -115,6 +120,13 @@ class Network {
   // Replaces the weights; errors as above.
   void load(const rounds::ModelWeights& weights, const std::string& what);
 
+  // Replaces each tensor for which `numbers_for` returns numbers, as many as it has. They must last
+  // until its next call.
+  void fill(
+      const std::function<const rounds::TensorNumbers*(const rounds::TensorInfo&)>& numbers_for);
+
+  // XXH3 of all tensors but head_tensors().
+  std::string digest_of_layers() const;
   // The current weights with the card: in memory, and as a complete safetensors file.
   rounds::ModelWeights numbers() const;
   std::string weights() const;
@@ -157,6 +169,17 @@ class Network {
   // Replaces that layer: `weight` is [classes, feature_count()] row by row, `bias` [classes].
   void set_head(std::span<const float> weight, std::span<const float> bias);
 
+  // Depths are blocks of a transformer, or stages after the first. Each gives the class token if
+  // there is one, then the mean of every map, then its standard deviation.
+  //
+  // The features of each of the card's depths; {feature_count()} if it has none.
+  std::vector<std::int64_t> depth_widths() const;
+  // Changes the card, and the last layer to zeros; the other layers stay packed. Empty: the model's
+  // own features. Throws Errc::usage unless the depths exist and ascend. Not during a Training.
+  void set_depths(std::vector<std::int64_t> depths);
+  // Up to four, evenly spaced and ending with the last; empty if the model offers none.
+  std::vector<std::int64_t> usual_depths() const;
+
   // The softmax of logits() / temperature; each row sums to 1. With several views, the mean over
   // the fragment and its mirror image (2), these also moved by a pixel up and down a diagonal (6),
   // or all its quarter turns and mirror images (8).
@@ -176,6 +199,8 @@ class Network {
   std::vector<std::uint32_t> predict(const FragmentSet& set);
 
  private:
+  Network();
+
   // `symmetry` as in settings/augmentation.h.
   std::vector<float> logits(const FragmentSet& set, std::uint8_t symmetry);
 

@@ -27,6 +27,8 @@ from safetensors_file import read_safetensors
 ARCHITECTURES = ("efficientnet_lite0", "mobilenetv3_small_100", "mobilenetv3_large_100",
                  "convnext_tiny")
 CLASSES, EDGE = 3, 64
+DEPTHS = {"efficientnet_lite0": ("blocks.1", "blocks.3", "blocks.5", "bn2"),
+          "convnext_tiny": (*(f"stages.{i}.downsample" for i in (1, 2, 3)), "stages.3")}
 
 
 def publish(architecture, hub):
@@ -72,6 +74,29 @@ def check(folder, hub):
     assert difference < 1e-4
 
 
+@torch.no_grad()
+def check_depths(folder, hub, layers):
+    """`layers` are timm's names of those that end the usual depths."""
+    weights, module = folder / "depths.safetensors", folder / "depths.pt"
+    words = ["--from", hub, "--depths", "usual", "--input", EDGE, "--count", 12, "--threads", 1]
+    program("fragtrain", "probe", folder / "gels.frag", *words, "-o", weights)
+    program("fragtrain", "export", weights, "--to", "torchscript", "-o", module)
+    ours, card = read_safetensors(weights)
+    model = timm.create_model(hub.name, checkpoint_path=str(hub / "pytorch_model.bin")).eval()
+    parts = []
+    for name in layers:
+        model.get_submodule(name).register_forward_hook(
+            lambda _, __, maps: parts.extend([maps.mean((2, 3)), maps.std((2, 3), unbiased=False)]))
+    pixels = torch.randint(0, 256, (2, 3, EDGE, EDGE), dtype=torch.uint8)
+    mean, deviation = (torch.tensor(card[key]).view(3, 1, 1) for key in ("mean", "std"))
+    model((pixels - mean) / deviation)
+    bias, weight = (ours[name] for name in sorted(ours) if ours[name].shape[:1] == (CLASSES,))
+    expected = torch.nn.functional.linear(torch.cat(parts, 1), weight, bias)
+    difference = (torch.jit.load(str(module))(pixels) - expected).abs().max() / expected.abs().max()
+    print(f"{hub.name} with depths: logits differ by {difference:.1e} of the largest")
+    assert difference < 1e-4
+
+
 def main():
     torch.manual_seed(1)
     torch.set_num_threads(1)
@@ -83,6 +108,8 @@ def main():
         hubs = [*map(Path, sys.argv[1:])] or [publish(one, folder / one) for one in ARCHITECTURES]
         for hub in hubs:
             check(folder, hub)
+            if hub.name in DEPTHS:
+                check_depths(folder, hub, DEPTHS[hub.name])
 
 
 main()

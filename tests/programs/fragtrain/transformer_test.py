@@ -70,6 +70,15 @@ def timm_config(edge=EDGE, **arguments):
     }
 
 
+def features_of_depths(model, x, depths):
+    blocks, parts = [depth - 1 for depth in depths], []
+    for patches, leading in model.get_intermediate_layers(
+        x, blocks, return_prefix_tokens=True, norm=True
+    ):
+        parts += [leading[:, 0], patches.mean(1), patches.std(1, unbiased=False)]
+    return torch.cat(parts, 1)
+
+
 class Lab:
     def __init__(self, folder):
         self.folder, self.count = folder, 0
@@ -106,6 +115,8 @@ class Lab:
         features = tokens[:, 0]
         if ours["head.weight"].shape[1] == 2 * WIDTH:
             features = torch.cat([features, tokens[:, model.num_prefix_tokens :].mean(1)], 1)
+        if "depths" in card:
+            features = features_of_depths(model, (pixels / 255 - mean) / deviation, card["depths"])
         expected = features @ ours["head.weight"].T + ours["head.bias"]
         for form in ("torchscript", "onnx"):
             self.run("fragtrain", "export", self.weights, "--to", form, "-o", form)
@@ -134,6 +145,20 @@ def check_options_of_timm(lab):
         config = timm_config(global_pool="" if "init_values" in options else "token")
         shape = lab.expect(model, lab.publish(model.state_dict(), config=config))
         assert shape["pooling"] == ("class-mean" if "init_values" in options else "class")
+
+
+def check_depths(lab):
+    model = random_model(reg_tokens=4)
+    hub = lab.publish(model.state_dict(), config=timm_config())
+    lab.expect(model, hub, "--depths", 1)
+    exported = torch.jit.load(str(lab.folder / "torchscript")).network.state_dict()
+    assert "blocks.0.norm1.weight" in exported and "blocks.1.norm1.weight" not in exported
+    shallow = lab.weights.rename(lab.folder / "shallow.safetensors")
+    lab.expect(model, shallow, "--depths", "usual")
+    assert read_safetensors(lab.weights)[1]["depths"] == [1, 2]
+    assert "blocks 1 to 2" in lab.probe(hub, "--depths", "1,3", status=2)
+    assert "names no depths" in lab.probe(hub, "--depths", "deep", status=2)
+    assert "one of the two" in lab.probe(hub, "--depths", 1, "--pooling", "class", status=2)
 
 
 def check_resized_positions(lab):
@@ -238,6 +263,7 @@ def main():
     with tempfile.TemporaryDirectory() as name:
         lab = Lab(Path(name))
         check_options_of_timm(lab)
+        check_depths(lab)
         check_resized_positions(lab)
         check_names_of_meta(lab)
         check_names_of_transformers(lab)

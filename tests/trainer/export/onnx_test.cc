@@ -45,3 +45,19 @@ TEST_CASE("OpenCV reads every convolutional network as ONNX and computes the sam
       CHECK(std::abs(2 * found[i] - expected[i]) < 1e-4F * largest);
   }
 }
+
+TEST_CASE("OpenCV reads networks with depths, whose files lack the later layers") {
+  const FragmentSet set = frag::test::striped_set(GENERATE(1U, 3U));
+  Network network(frag::test::striped_card(set, GENERATE("resnet18", "mobilenet_v3_small")), 1);
+  std::vector<std::size_t> sizes;
+  for (const auto& depths : {network.usual_depths(), std::vector<std::int64_t>{2}}) {
+    network.set_depths(depths);
+    std::vector<float> weight(3 * static_cast<std::size_t>(network.feature_count()));
+    for (std::size_t i = 0; i < weight.size(); ++i) weight[i] = static_cast<float>(i % 7);
+    network.set_head(weight, std::vector<float>(3));
+    const std::string file = to_onnx({Network(network.numbers(), "copy")});
+    CHECK_THAT(by_opencv(file, set), Catch::Approx(network.logits(set)).epsilon(1e-4F));
+    sizes.push_back(file.size());
+  }
+  CHECK(sizes[1] < sizes[0] / 10);
+}

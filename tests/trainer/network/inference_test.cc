@@ -3,6 +3,7 @@
 #include <catch2/catch.hpp>
 #include <cmath>
 #include <limits>
+#include <numeric>
 #include <utility>
 
 #include "tests/support/support.h"
@@ -75,6 +76,77 @@ TEST_CASE("packed networks of every family compute the same logits") {
   if (!packs_in_bfloat16(network)) return;
   CHECK(relative_distance(network.logits(set), expected) < 0.05);
   CHECK(network.activation(set, set.labels()).edge == evidence.edge);
+}
+
+TEST_CASE("the features of several depths are those of each, packed or not") {
+  const std::string model = GENERATE("small", "tcnn3", "vgg11_small", "resnet18", "fast",
+                                     "mobilenet_v3_small", "efficientnet_lite0", "vit");
+  INFO(model);
+  const FragmentSet set = test::striped_set(1, 1, 40);
+  Network network = unusual_network(set, model);
+  const std::vector<float> own = network.features(set);
+  std::vector<float> joined;
+  std::vector<std::int64_t> widths;
+  for (std::int64_t operations = 0; const std::int64_t depth : network.usual_depths()) {
+    network.set_depths({depth});
+    std::ranges::copy(network.features(set), std::back_inserter(joined));
+    widths.push_back(network.feature_count());
+    const std::int64_t before = std::exchange(operations, network.operations(40));
+    CHECK(operations > before);
+  }
+  network.pack(Precision::full);
+  network.set_depths(network.usual_depths());
+  CHECK(network.depth_widths() == widths);
+  CHECK(relative_distance(network.view_features(set), joined) < 2e-5);
+  CHECK(Network(network.numbers(), "w").features(set) == joined);
+  network.set_depths({});
+  CHECK(relative_distance(network.view_features(set), own) < 2e-5);
+  if (!packs_in_bfloat16(network)) return;
+  network.set_depths(network.usual_depths());
+  CHECK(relative_distance(network.view_features(set), joined) < 0.05);
+}
+
+TEST_CASE("the usual depths are evenly spaced, and others are refused with those that exist") {
+  using Depths = std::vector<std::int64_t>;
+  const auto network_of = [](const std::string& model) {
+    return Network::unfilled(test::striped_card(test::striped_set(1), model));
+  };
+  CHECK(network_of("vit").usual_depths() == Depths{3, 6, 9, 12});
+  CHECK(network_of("mlp").usual_depths().empty());
+  CHECK_THROWS_WITH(network_of("mlp").set_depths({1}), Catch::Contains("no depths"));
+  Network network = network_of("resnet18");
+  network.set_depths(network.usual_depths());
+  CHECK_THROWS_WITH(network.set_depths({2, 5}), Catch::Contains("stages 1 to 4"));
+  CHECK_THROWS_WITH(network.set_depths({2, 2}), Catch::Contains("once"));
+  CHECK(network.depth_widths() == Depths{128, 256, 512, 1024});
+}
+
+TEST_CASE("a program that ignores the depths cannot load the weights, even if all shapes fit") {
+  const ModelCard plain = test::striped_card(test::striped_set(1));
+  Network network(plain, 1);
+  const std::int64_t own = network.feature_count();
+  network.set_depths({1});
+  REQUIRE(network.feature_count() == own);
+  CHECK_THROWS_WITH(Network(plain, network.numbers(), "w"), Catch::Contains("\"depths\""));
+}
+
+TEST_CASE("a network with depths learns, even from one place, and its evidence adds up") {
+  const FragmentSet set = test::striped_set(6, 1, GENERATE(8, 16));
+  Network network = unusual_network(set, GENERATE("small", "vit"));
+  network.set_depths(GENERATE(std::vector<std::int64_t>{1}, std::vector<std::int64_t>{1, 2}));
+  Training training(network, {{.epochs = 3, .batch = 6, .learning_rate = 0.001}});
+  const double first = training.epoch(set, 0).loss;
+  training.epoch(set, 1);
+  CHECK(training.epoch(set, 2).loss < first);
+
+  // Only class 0 has weights, and its bias keeps every place above 0.
+  std::vector<float> weight(3 * static_cast<std::size_t>(network.feature_count()));
+  for (std::size_t i = 0; i < weight.size() / 3; ++i) weight[i] = static_cast<float>(i % 7) / 100;
+  network.set_head(weight, std::vector<float>{10, 0, 0});
+  const ActivationMaps maps = network.activation(set, set.labels());
+  const std::int64_t places = maps.edge * maps.edge;
+  const double sum = std::accumulate(maps.values.begin(), maps.values.begin() + places, 0.0);
+  CHECK(sum / static_cast<double>(places) == Approx(network.logits(set)[0] * 2 / 3).epsilon(1e-4));
 }
 
 TEST_CASE("bfloat16 is right for any number of tokens") {

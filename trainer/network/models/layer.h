@@ -72,6 +72,17 @@ struct MuonRates {
   double head = 1, vectors = 1, decay = 1;
 };
 
+// Numbers of stages, ascending. The first stage (a stem, or the embedding of patches) is number 0.
+using Depths = std::vector<std::int64_t>;
+
+// What a network has computed after a stage: tensors, or their names in a ScriptBody.
+template <class Value>
+struct AtDepth {
+  Value maps;                       // [N, C, h, w]
+  std::optional<Value> token = {};  // [N, C]: the class token of a transformer
+};
+using DepthVisitor = std::function<void(const AtDepth<at::Tensor>&)>;
+
 // A whole network. forward: [N, channels, S, S] normalised pixels -> [N, classes] logits; S is at
 // least the kind's smallest input.
 class Model : public Layer {
@@ -94,6 +105,19 @@ class Model : public Layer {
   // network has no maps, or hides them.
   virtual at::Tensor maps(const at::Tensor&) { return {}; }
   virtual at::Tensor logits_of(const at::Tensor&) { return {}; }
+  // Instead of these two: [N, classes, h, w], whose means are the logits.
+  virtual at::Tensor logit_maps(const at::Tensor&) { return {}; }
+
+  // The last stage that gives maps; 0 if none can be read.
+  virtual std::int64_t deepest() const { return 0; }
+  // Computes no further than the last of the depths, which are from 1 to deepest(). Packed layers
+  // may overwrite the maps after the visit.
+  virtual void visit_depths(const at::Tensor&, const Depths&, const DepthVisitor&) {}
+  // The same for exports.
+  virtual std::vector<AtDepth<std::string>> script_depths(ScriptBody&, const std::string&,
+                                                          const Depths&) const {
+    return {};
+  }
 
   // Before a new network trains: fits the layers that follow from the data, if it has any.
   // `next_batch` gives inputs, and then an undefined tensor.

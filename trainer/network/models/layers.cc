@@ -5,6 +5,7 @@
 #include <c10/core/GradMode.h>
 #include <torch/nn/functional/normalization.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "trainer/network/kernels/learning.h"
@@ -401,7 +402,7 @@ Chain::Chain(const std::vector<Named>& layers) : layers_(layers) {
   while (maps_end_ < layers_.size() && !layers_[maps_end_].layer->ends_maps()) ++maps_end_;
 }
 
-at::Tensor Chain::run(at::Tensor x, std::size_t first, std::size_t end) {
+at::Tensor Chain::run(at::Tensor x, std::size_t first, std::size_t end) const {
   const std::vector<Step>& steps = is_packed() ? packed_ : plain_;
   for (std::size_t i = first; i < end; ++i) {
     const Follower next = i + 1 < end ? layers_[i + 1].layer->as_follower() : Follower::none;
@@ -492,6 +493,53 @@ at::Tensor Chain::maps(const at::Tensor& x) {
 
 at::Tensor Chain::logits_of(const at::Tensor& maps) {
   return run(maps, maps_end_, layers_.size());
+}
+
+std::vector<Chain::StagedLayer> Chain::staged_layers() const {
+  std::vector<StagedLayer> all;
+  std::int64_t number = -1;
+  const auto add = [&](const Chain* owner, std::size_t i, const std::string& prefix) {
+    if (owner->layers_[i].begins_stage) ++number;
+    all.push_back({owner, i, prefix + owner->layers_[i].name, std::max<std::int64_t>(number, 0)});
+  };
+  for (std::size_t i = 0; i < maps_end_; ++i) {
+    const auto* inner = dynamic_cast<const Chain*>(layers_[i].layer.get());
+    if (inner != nullptr && std::ranges::any_of(inner->layers_, &Named::begins_stage)) {
+      for (std::size_t k = 0; k < inner->layers_.size(); ++k) add(inner, k, layers_[i].name + ".");
+    } else {
+      add(this, i, "");
+    }
+  }
+  return all;
+}
+
+std::int64_t Chain::deepest() const {
+  return maps_end_ == 0 || auxiliary_head().weight.defined() ? 0 : staged_layers().back().stage;
+}
+
+void Chain::visit_depths(const at::Tensor& x, const Depths& depths, const DepthVisitor& visit) {
+  const std::vector<StagedLayer> all = staged_layers();
+  auto next = all.begin();
+  at::Tensor y = x;
+  for (const std::int64_t depth : depths) {
+    for (; next != all.end() && next->stage <= depth; ++next)
+      y = next->owner->run(y, next->index, next->index + 1);
+    visit({y});
+  }
+}
+
+std::vector<AtDepth<std::string>> Chain::script_depths(ScriptBody& body, const std::string& x,
+                                                       const Depths& depths) const {
+  const std::vector<StagedLayer> all = staged_layers();
+  auto next = all.begin();
+  std::string y = x;
+  std::vector<AtDepth<std::string>> results;
+  for (const std::int64_t depth : depths) {
+    for (; next != all.end() && next->stage <= depth; ++next)
+      y = body.call(next->name, *next->owner->layers_[next->index].layer, y);
+    results.push_back({y});
+  }
+  return results;
 }
 
 std::string Chain::script(ScriptBody& body, const std::string& x) const {

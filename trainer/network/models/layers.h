@@ -142,6 +142,10 @@ class Chain : public Model {
   std::vector<Stage> stages() const override;
   at::Tensor maps(const at::Tensor& x) override;
   at::Tensor logits_of(const at::Tensor& maps) override;
+  std::int64_t deepest() const override;
+  void visit_depths(const at::Tensor& x, const Depths& depths, const DepthVisitor& visit) override;
+  std::vector<AtDepth<std::string>> script_depths(ScriptBody& body, const std::string& x,
+                                                  const Depths& depths) const override;
   void pack(std::optional<at::ScalarType> type) override;
 
  protected:
@@ -157,7 +161,16 @@ class Chain : public Model {
  private:
   using Step = std::function<at::Tensor(const at::Tensor&)>;
 
-  at::Tensor run(at::Tensor x, std::size_t first, std::size_t end);
+  // A layer that gives maps, in this chain or in one within it that has stages.
+  struct StagedLayer {
+    const Chain* owner;
+    std::size_t index;
+    std::string name;  // in the whole network
+    std::int64_t stage;
+  };
+
+  at::Tensor run(at::Tensor x, std::size_t first, std::size_t end) const;
+  std::vector<StagedLayer> staged_layers() const;
   void add_stages(const std::string& prefix, std::vector<Stage>& stages) const;
 
   std::vector<Named> layers_;  // each with a name

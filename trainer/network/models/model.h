@@ -74,7 +74,15 @@ struct Size {
 
 // Measured by a shape-only pass (layers.h), without weights, so it is fast for every kind. Throws
 // c10::Error if the input is too small.
-Size measure(const Kind& kind, const Shape& shape);
+Size measure(const Kind& kind, const Shape& shape, const Depths& depths = {});
+
+// The number of features of each depth; without depths, that of the network's own.
+std::vector<std::int64_t> feature_widths(const Kind& kind, const Shape& shape,
+                                         const Depths& depths);
+// The replacement for `model`, which is of that kind: it has the same layers, and a head of zeros
+// that reads these depths (depths.cc), or else the network's own features.
+std::shared_ptr<Model> with_depths(const std::shared_ptr<Model>& model, const Kind& kind,
+                                   const Shape& shape, const Depths& depths);
 
 std::vector<Kind> small_kinds();         // small.cc
 std::vector<Kind> fast_kinds();          // fast.cc

@@ -41,10 +41,11 @@ std::set<std::string> head_parameters(const Model& model) {
   return names;
 }
 
-Size measure(const Kind& kind, const Shape& shape) {
+Size measure(const Kind& kind, const Shape& shape, const Depths& depths) {
   const ShapeOnly shape_only;
   const c10::NoGradGuard no_grad;
-  const std::shared_ptr<Model> model = kind.build(shape);
+  std::shared_ptr<Model> model = kind.build(shape);
+  if (!depths.empty()) model = with_depths(model, kind, shape, depths);
   model->eval();
   model->forward(at::empty({1, shape.channels, shape.input, shape.input}, at::device(at::kMeta)));
   Size size{.parameters = parameter_count(*model)};

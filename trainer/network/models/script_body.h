@@ -38,7 +38,7 @@ class ScriptBody {
   // The layer's own tensor, by name; kNoTensor if it is not defined.
   virtual std::string tensor(const std::string& name, const at::Tensor& value) = 0;
 
-  // The result of the child of that name for `x`.
+  // The result of the child of that name for `x`; "blocks.0" is a child's child.
   virtual std::string call(const std::string& name, const Layer& child, const std::string& x) = 0;
 };
 

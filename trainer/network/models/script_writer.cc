@@ -65,8 +65,16 @@ std::string ScriptWriter::call(const std::string& name, const Layer& child, cons
 // A child may be named "0", which only getattr accepts.
 std::string ScriptWriter::call_module(const std::string& name, const torch::jit::Module& child,
                                       const std::string& x) {
-  module_.register_module(name, child);
-  return assign("getattr(self, \"" + name + "\").forward(" + x + ")");
+  const std::vector<std::string> path = split_text(name, '.');
+  torch::jit::Module parent = module_;
+  std::string place = "self";
+  for (const std::string& step : path) {
+    if (!parent.hasattr(step))
+      parent.register_module(step, &step == &path.back() ? child : ScriptWriter(unit_).module_);
+    parent = parent.attr(step).toModule();
+    place.insert(0, "getattr(").append(", \"" + step + "\")");
+  }
+  return assign(place + ".forward(" + x + ")");
 }
 
 std::string ScriptWriter::assign(const std::string& expression) {

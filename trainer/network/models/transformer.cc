@@ -3,8 +3,10 @@
 // The vision transformer (Dosovitskiy et al., "An image is worth 16x16 words", 2021), with the
 // options of DINOv2 and timm's names. Only patches have positions, as with timm's `no_embed_class`.
 #include <ATen/Functions.h>
+#include <c10/core/GradMode.h>
 
 #include <cmath>
+#include <map>
 
 #include "trainer/network/models/initial.h"
 #include "trainer/network/models/model.h"
@@ -83,17 +85,46 @@ class Transformer : public Model {
     return head_->forward(norm_->forward(last.select(1, 0)));
   }
 
-  // Zeros hold the places of the leading tokens, so that nothing depends on the number of images.
+  std::int64_t deepest() const override { return shape_.depth; }
+
+  void visit_depths(const at::Tensor& x, const Depths& depths, const DepthVisitor& visit) override {
+    const std::int64_t grid = x.size(2) / shape_.patch;
+    at::Tensor y = embedded(x);
+    std::size_t next = 0;
+    for (const std::int64_t depth : depths) {
+      for (; next < static_cast<std::size_t>(depth); ++next) y = blocks_[next]->forward(y);
+      const at::Tensor all = norm_->forward(y);
+      const at::Tensor patches = all.slice(1, leading()).transpose(1, 2);
+      visit({patches.view({x.size(0), shape_.width, grid, grid}), all.select(1, 0)});
+    }
+  }
+
+  std::vector<AtDepth<std::string>> script_depths(ScriptBody& body, const std::string& x,
+                                                  const Depths& depths) const override {
+    std::string y = script_embedded(body, x);
+    std::size_t next = 0;
+    std::vector<AtDepth<std::string>> results;
+    for (const std::int64_t depth : depths) {
+      for (; next < static_cast<std::size_t>(depth); ++next)
+        y = body.call("blocks." + std::to_string(next), *blocks_[next], y);
+      const std::string all = body.call("norm", *norm_, y);
+      const std::string patches =
+          body.add("transpose.int", {body.add("slice.Tensor", {all, 1, leading()}), 1, 2});
+      results.push_back({body.add("unflatten.int", {patches, 2, Integers{grid_, grid_}}),
+                         script_class_token(body, all)});
+    }
+    return results;
+  }
+
+  void pack(std::optional<at::ScalarType> type) override {
+    packed_ = type.has_value();
+    resized_.clear();
+  }
+
   std::string script(ScriptBody& body, const std::string& x) const override {
-    std::string y = body.add("flatten.using_ints", {body.call("patch_embed", *patches_, x), 2});
-    y = body.add("transpose.int", {y, 1, 2});
-    y = body.add("constant_pad_nd", {y, Integers{0, 0, leading(), 0}, 0});
-    Variables learned = {body.tensor("cls_token", class_token_)};
-    if (registers_.defined()) learned.push_back(body.tensor("reg_token", registers_));
-    learned.push_back(body.tensor("pos_embed", positions_));
-    y = body.add("add.Tensor", {y, body.add("cat", {learned, 1})});
+    std::string y = script_embedded(body, x);
     const std::string last = body.call("norm", *norm_, body.call("blocks", *body_, y));
-    y = body.add("flatten.using_ints", {body.add("slice.Tensor", {last, 1, 0, 1}), 1});
+    y = script_class_token(body, last);
     if (joins_mean()) {
       const std::string patches = body.add("slice.Tensor", {last, 1, leading()});
       y = body.add("cat", {Variables{y, body.add("mean.dim", {patches, Integers{1}})}, 1});
@@ -111,6 +142,29 @@ class Transformer : public Model {
                               numbers.is_meta() ? numbers : numbers.normal_(0, kTokenDeviation));
   }
 
+  // Zeros hold the places of the leading tokens, so that nothing depends on the number of images.
+  std::string script_embedded(ScriptBody& body, const std::string& x) const {
+    std::string y = body.add("flatten.using_ints", {body.call("patch_embed", *patches_, x), 2});
+    y = body.add("transpose.int", {y, 1, 2});
+    y = body.add("constant_pad_nd", {y, Integers{0, 0, leading(), 0}, 0});
+    Variables learned = {body.tensor("cls_token", class_token_)};
+    if (registers_.defined()) learned.push_back(body.tensor("reg_token", registers_));
+    learned.push_back(body.tensor("pos_embed", positions_));
+    return body.add("add.Tensor", {y, body.add("cat", {learned, 1})});
+  }
+
+  static std::string script_class_token(ScriptBody& body, const std::string& all) {
+    return body.add("flatten.using_ints", {body.add("slice.Tensor", {all, 1, 0, 1}), 1});
+  }
+
+  at::Tensor positions_for(std::int64_t grid) {
+    if (!packed_ || c10::GradMode::is_enabled())
+      return resize_positions(positions_, grid, shape_.resizing);
+    at::Tensor& kept = resized_[grid];
+    if (!kept.defined()) kept = resize_positions(positions_, grid, shape_.resizing);
+    return kept;
+  }
+
   at::Tensor embedded(const at::Tensor& x) {
     const at::Tensor maps = patches_->forward(x);
     const std::int64_t images = x.size(0);
@@ -118,8 +172,7 @@ class Transformer : public Model {
       return at::empty({images, leading() + grid_ * grid_, shape_.width}, x.options());
     std::vector<at::Tensor> parts{class_token_.expand({images, -1, -1})};
     if (registers_.defined()) parts.push_back(registers_.expand({images, -1, -1}));
-    parts.push_back(maps.flatten(2).transpose(1, 2) +
-                    resize_positions(positions_, maps.size(2), shape_.resizing));
+    parts.push_back(maps.flatten(2).transpose(1, 2) + positions_for(maps.size(2)));
     return at::cat(parts, 1);
   }
 
@@ -131,6 +184,8 @@ class Transformer : public Model {
   LayerPtr norm_;
   std::shared_ptr<Weighted> head_;
   at::Tensor before_last_, unmapped_;  // from maps() to logits_of()
+  bool packed_ = false;
+  std::map<std::int64_t, at::Tensor> resized_;  // positions by grid, while it is packed
 };
 
 }  // namespace

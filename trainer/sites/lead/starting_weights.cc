@@ -120,6 +120,7 @@ Network with_head_of_views(const Study& study, const Pretrained& pretrained, std
   const ModelCard& card = classifier.card();
   const std::int64_t input = study.input.value_or(card.views.scales[scale].input);
   Network network = network_from(pretrained, card_of_task(study.task, card.model, input), 0);
+  network.set_depths(card.depths);
   LinearHead head = classifier.heads[scale].classes;
   for (float& one : head.weight) one /= static_cast<float>(card.temperature);
   for (float& one : head.bias) one /= static_cast<float>(card.temperature);
@@ -150,7 +151,11 @@ Network network_of_rounds(Study& study, const rounds::JobSpec& job) {
   if (const auto scale = scale_like_fragments(pretrained, study.task))
     return with_head_of_views(study, pretrained, *scale);
   const std::int64_t input = study.input.value_or(input_of(pretrained, job.model));
-  return network_from(pretrained, card_of_task(study.task, job.model, input), seed);
+  ModelCard card = card_of_task(study.task, job.model, input);
+  // The lead has no images to fit a new last layer to, so one that serves keeps its depths.
+  if (pretrained.card) card.depths = pretrained.card->depths;
+  if (!pretrained.has_head_for(card)) card.depths.clear();
+  return network_from(pretrained, std::move(card), seed);
 }
 
 }  // namespace

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "trainer/transfer/embedding/feature_keeper.h"
 #include "trainer/transfer/pretrained/pretrained.h"
@@ -20,9 +21,14 @@ struct EncoderRequest {
   Precision precision = Precision::automatic;
   std::string features = {};  // folder; default: usual_features_folder()
   bool joins_mean = false;    // published transformers default to TokenPooling::class_and_mean
+  std::string depths = {};    // as named_depths() takes them; empty: the default of the command
 };
 
-// Errors as read_pretrained.
+// For Network::set_depths(). `text` is a list such as "3,6,9,12", "usual", or "none" or empty for
+// the model's own features. Throws Errc::usage for any other text.
+std::vector<std::int64_t> named_depths(const std::string& text, const Network& network);
+
+// Errors as read_pretrained; Errc::usage if the request has both a pooling and depths.
 Pretrained read_encoder(const EncoderRequest& request);
 
 // Reads the weights, and settles the model and its input for a dataset.
@@ -36,8 +42,8 @@ class Encoder {
   const std::string& model() const { return model_; }
   InputShape shape() const { return shape_; }
 
-  // As network_from, and packed; its card states the precision. Throws Errc::usage if the model has
-  // no features.
+  // As network_from, but packed, and its last layer is zeros. Its card states the precision and the
+  // depths. Throws Errc::usage if the model has no features, or not these depths.
   Network network(ModelCard card, std::uint64_t seed) const;
 
   // For such a network, by the file of its weights. Its twin is home_of_layers().

@@ -177,9 +177,9 @@ void adopt_published(Pretrained& pretrained, const HubSettings& hub) {
 
 }  // namespace
 
-bool Pretrained::has_head_for(const std::vector<std::string>& classes) const {
-  return card && card->views.empty() && card->classes == classes &&
-         (!transformer || *transformer == card->transformer);
+bool Pretrained::has_head_for(const ModelCard& other) const {
+  return card && card->views.empty() && card->classes == other.classes &&
+         card->depths == other.depths && (!transformer || *transformer == card->transformer);
 }
 
 SeenSources Pretrained::seen() const {
@@ -265,10 +265,9 @@ bool is_in_body(const TensorInfo& unknown, const rounds::TensorLayout& ours,
 }
 
 // Each colour also had its own mean. Patches have no padding, so their bias can make up for that.
-void shift_bias_for_grey(const Pretrained& pretrained, double mean, ModelWeights& ours) {
+void shift_bias_for_grey(const Pretrained& pretrained, double mean, std::vector<float>& bias) {
   const std::vector<float>& weights =
       pretrained.weights.of(*pretrained.weights.layout.find(kPatches)).floats;
-  std::vector<float>& bias = ours.of(*ours.layout.find("patch_embed.proj.bias")).floats;
   const std::size_t kernel = weights.size() / bias.size() / 3;
   for (std::size_t i = 0; i < weights.size(); ++i) {
     const std::size_t colour = i / kernel % 3;
@@ -277,47 +276,60 @@ void shift_bias_for_grey(const Pretrained& pretrained, double mean, ModelWeights
   }
 }
 
-// `fresh` with the numbers of `pretrained`, except for the tensors in `head`.
-ModelWeights begun_with(const Pretrained& pretrained, const ModelCard& card, ModelWeights fresh,
-                        const std::set<std::string>& head) {
-  const bool keeps_head = pretrained.has_head_for(card.classes);
+// The numbers of `found` for another grid of patches, or for the other of grey and colour. Empty if
+// it differs from `wanted` otherwise.
+std::vector<float> adapted_numbers(const Pretrained& pretrained, const ModelCard& card,
+                                   const TensorInfo& found, const TensorInfo& wanted) {
+  const std::vector<float>& numbers = pretrained.weights.of(found).floats;
+  if (wanted.name == kPositions && differ_in_grid(found, wanted)) {
+    return resized_positions(numbers, grid_of(found.shape[1]), grid_of(wanted.shape[1]),
+                             card.transformer.resizing);
+  }
+  if (!differ_in_colour(found, wanted)) return {};
+  const auto kernel = static_cast<std::size_t>(wanted.shape[2] * wanted.shape[3]);
+  return wanted.shape[1] == 1
+             ? summed_colours(numbers, kernel, pretrained.deviation, card.deviation[0])
+             : spread_grey(numbers, kernel);
+}
+
+// Gives `network` the numbers of `pretrained`; those of the head only if they serve for `card`.
+void fill_from(const Pretrained& pretrained, const ModelCard& card, Network& network) {
+  const std::set<std::string> head = head_tensors(card);
+  const bool keeps_head = pretrained.has_head_for(card);
   const rounds::TensorLayout& theirs = pretrained.weights.layout;
+  rounds::TensorLayout ours;
   std::vector<std::string> problems;
-  const auto shape_of = [](const TensorInfo& tensor) { return rounds::shape_text(tensor.shape); };
-  for (std::size_t i = 0; i < fresh.layout.tensors.size(); ++i) {
-    const TensorInfo& wanted = fresh.layout.tensors[i];
-    if (head.contains(wanted.name) && !keeps_head) continue;
+  TensorNumbers adapted;
+  network.fill([&](const TensorInfo& wanted) -> const TensorNumbers* {
+    ours.tensors.push_back(wanted);
+    if (wanted.name == kDepthsTensor || (head.contains(wanted.name) && !keeps_head)) return nullptr;
     const TensorInfo* found = theirs.find(wanted.name);
     if (found == nullptr) {
       // Counts of batches, which some files leave out.
       if (wanted.kind != rounds::TensorKind::counter)
         problems.push_back(wanted.name + " is missing");
-      continue;
+      return nullptr;
     }
-    const TensorNumbers& numbers =
-        pretrained.weights.numbers[static_cast<std::size_t>(found - theirs.tensors.data())];
-    if (found->dtype == wanted.dtype && found->shape == wanted.shape) {
-      fresh.numbers[i] = numbers;
-    } else if (wanted.name == kPositions && differ_in_grid(*found, wanted)) {
-      fresh.numbers[i].floats =
-          resized_positions(numbers.floats, grid_of(found->shape[1]), grid_of(wanted.shape[1]),
-                            card.transformer.resizing);
-    } else if (differ_in_colour(*found, wanted)) {
-      const auto kernel = static_cast<std::size_t>(wanted.shape[2] * wanted.shape[3]);
-      fresh.numbers[i].floats =
-          wanted.shape[1] == 1
-              ? summed_colours(numbers.floats, kernel, pretrained.deviation, card.deviation[0])
-              : spread_grey(numbers.floats, kernel);
-    } else {
-      problems.push_back(wanted.name + " is " + shape_of(*found) + " instead of " +
-                         shape_of(wanted));
+    if (found->dtype != wanted.dtype || found->shape != wanted.shape) {
+      adapted.floats = adapted_numbers(pretrained, card, *found, wanted);
+      if (!adapted.floats.empty()) return &adapted;
+      problems.push_back(wanted.name + " is " + rounds::shape_text(found->shape) + " instead of " +
+                         rounds::shape_text(wanted.shape));
+      return nullptr;
     }
-  }
+    // The weights of the patches come before their bias, so they fit if there is no problem.
+    const bool shifts = wanted.name == "patch_embed.proj.bias" && problems.empty() &&
+                        card.channels == 1 && theirs.find(kPatches)->shape[1] == 3;
+    if (!shifts) return &pretrained.weights.of(*found);
+    adapted = pretrained.weights.of(*found);
+    shift_bias_for_grey(pretrained, card.mean[0], adapted.floats);
+    return &adapted;
+  });
   std::vector<std::string> unused;
   for (const std::string& name : pretrained.dropped) unused.push_back(printable(name));
   for (const TensorInfo& tensor : theirs.tensors) {
-    if (fresh.layout.find(tensor.name) != nullptr) continue;
-    if (pretrained.card || is_in_body(tensor, fresh.layout, head)) {
+    if (ours.find(tensor.name) != nullptr || tensor.name == kDepthsTensor) continue;
+    if (pretrained.card || is_in_body(tensor, ours, head)) {
       problems.push_back(printable(tensor.name) + " is unknown");
     } else {
       unused.push_back(printable(tensor.name));
@@ -326,15 +338,12 @@ ModelWeights begun_with(const Pretrained& pretrained, const ModelCard& card, Mod
   if (!problems.empty())
     refuse(pretrained.name + " does not fit the model " + card.model + ": " +
            some_tensors(problems));
-  if (card.model == kTransformer && card.channels == 1 && theirs.find(kPatches)->shape[1] == 3)
-    shift_bias_for_grey(pretrained, card.mean[0], fresh);
   if (!unused.empty()) {
     std::fprintf(stderr,
                  "fragtrain: note: the model %s does not use %s; that is right for a head, but not "
                  "for layers before it\n",
                  card.model.c_str(), some_tensors(unused).c_str());
   }
-  return fresh;
 }
 
 // Another network may have the same tensors.
@@ -383,7 +392,8 @@ double compare_with_weights(const Pretrained& pretrained, const ModelCard& card)
 
 }  // namespace
 
-Network network_from(const Pretrained& pretrained, ModelCard card, std::uint64_t seed) {
+Network network_from(const Pretrained& pretrained, ModelCard card,
+                     std::optional<std::uint64_t> seed) {
   compare_architecture(pretrained, card.model);
   if (const std::int64_t theirs = std::ssize(pretrained.mean);
       theirs != card.channels && std::max(theirs, card.channels) > 3) {
@@ -410,9 +420,8 @@ Network network_from(const Pretrained& pretrained, ModelCard card, std::uint64_t
   ModelCard scaled = card;
   for (double& mean : scaled.mean) mean *= gain;
   for (double& deviation : scaled.deviation) deviation *= gain;
-  Network network(std::move(scaled), seed);
-  network.load(begun_with(pretrained, card, network.numbers(), head_tensors(card)),
-               pretrained.name);
+  Network network = seed ? Network(std::move(scaled), *seed) : Network::unfilled(std::move(scaled));
+  fill_from(pretrained, card, network);
   return network;
 }
 

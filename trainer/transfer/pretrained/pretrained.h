@@ -31,8 +31,8 @@ struct Pretrained {
   std::optional<TransformerShape> transformer = {};
   std::string hub_name = {};  // OWNER/NAME, if they are from the hub
 
-  // Whether their last layer serves for these classes.
-  bool has_head_for(const std::vector<std::string>& classes) const;
+  // Whether their last layer serves for the classes and depths of that card.
+  bool has_head_for(const ModelCard& other) const;
 
   // Published weights are only named.
   SeenSources seen() const;
@@ -56,6 +56,9 @@ std::int64_t input_of(const Pretrained& pretrained, const std::string& model);
 // Differences of the input are named on standard error. The last layer is random, unless the
 // weights are for the same classes. Weights for colour are summed for grey, and those for grey are
 // spread over the colours. Throws Errc::bad_input that lists the tensors that do not fit.
-Network network_from(const Pretrained& pretrained, ModelCard card, std::uint64_t seed);
+// The depths are those of `card`, not those of the weights. Without a seed, a new last layer is
+// zeros, which saves drawing all layers.
+Network network_from(const Pretrained& pretrained, ModelCard card,
+                     std::optional<std::uint64_t> seed);
 
 }  // namespace frag::trainer

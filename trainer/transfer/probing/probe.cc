@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <numeric>
 
+#include "libfrag/base/note.h"
 #include "libfrag/base/progress.h"
 #include "trainer/data/dyes.h"
 #include "trainer/evaluation/measures/calibration.h"
@@ -123,7 +124,11 @@ Probe probe(const ProbeRequest& request, Access& access) {
 
 Network begin_with(const Pretrained& pretrained, ModelCard card, std::uint64_t seed,
                    const FragmentSet& sample) {
-  const bool knows_classes = pretrained.has_head_for(card.classes);
+  const bool knows_classes = pretrained.has_head_for(card);
+  if (pretrained.card && pretrained.card->depths != card.depths) {
+    print_note("the last layer of " + pretrained.name +
+               " reads chosen depths; training begins with the whole encoder and a new last layer");
+  }
   const std::size_t classes = card.classes.size();
   Network network = network_from(pretrained, std::move(card), seed);
   if (knows_classes || network.feature_count() == 0) return network;

@@ -76,6 +76,19 @@ TEST_CASE("the last layer is new if the classes are") {
   CHECK(numbers(next, "conv3.weight") == numbers(first, "conv3.weight"));
 }
 
+TEST_CASE("weights with depths give the whole encoder, and not their last layer") {
+  const ModelCard card = card_of("small", 1, kMaterials);
+  Network first(card, 1);
+  const std::vector<float> own = first.features(grey_fragments(1));
+  first.set_depths({1});
+  first.set_head(std::vector<float>(256, 1), std::vector<float>(2, 1));
+  Network next = network_from(pretrained_of(first), card, std::nullopt);
+  CHECK(next.features(grey_fragments(1)) == own);
+  CHECK(next.logits(grey_fragments(1)) == std::vector<float>(8));
+  CHECK(network_from(pretrained_of(first), first.card(), 9).logits(grey_fragments(1)) ==
+        first.logits(grey_fragments(1)));
+}
+
 TEST_CASE("the head of every model is its last linear layer") {
   const auto [model, head] = GENERATE(table<std::string, std::set<std::string>>(
       {{"resnet18", {"fc.weight", "fc.bias"}},
