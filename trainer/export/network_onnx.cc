@@ -14,12 +14,16 @@
 namespace frag::trainer {
 namespace {
 
+// As a batch norm: with Sub and Div, OpenCV 4.6 gets a batch of coloured fragments wrong.
 std::string add_normalising(onnx::Graph& graph, const std::string& pixels, const ModelCard& card) {
   const auto by_channel = [&](const std::vector<double>& numbers) {
-    return at::tensor(numbers, at::kDouble).mul_(levels_per_unit(card.bits)).view({1, -1, 1, 1});
+    return at::tensor(numbers, at::kDouble).mul_(levels_per_unit(card.bits));
   };
-  const std::string centred = graph.add("Sub", {pixels, graph.constant(by_channel(card.mean))});
-  return graph.add("Div", {centred, graph.constant(by_channel(card.deviation))});
+  return graph.add(
+      "BatchNormalization",
+      {pixels, graph.constant(at::ones(card.channels)), graph.constant(at::zeros(card.channels)),
+       graph.constant(by_channel(card.mean)), graph.constant(by_channel(card.deviation).square())},
+      {{"epsilon", 0.0}});
 }
 
 // Names in the graph.

@@ -16,11 +16,12 @@ namespace {
 std::vector<float> by_opencv(const std::string& file, const FragmentSet& set) {
   cv::dnn::Net net = cv::dnn::readNetFromONNX(file.data(), file.size());
   const int edge = static_cast<int>(set.shape().edge);
-  const int sizes[] = {static_cast<int>(set.size()), 1, edge, edge};
-  cv::Mat pixels(4, sizes, CV_32F);
+  const int channels = static_cast<int>(set.shape().channels);
+  std::vector<cv::Mat> images;
   for (std::size_t i = 0; i < set.size(); ++i)
-    std::copy_n(set.pixels(i), set.values(), pixels.ptr<float>() + i * set.values());
-  net.setInput(pixels);
+    std::copy_n(set.pixels(i), set.values(),
+                images.emplace_back(edge, edge, CV_8UC(channels)).data);
+  net.setInput(cv::dnn::blobFromImages(images));
   const cv::Mat logits = net.forward();
   return {logits.begin<float>(), logits.end<float>()};
 }
@@ -60,4 +61,15 @@ TEST_CASE("OpenCV reads networks with depths, whose files lack the later layers"
     sizes.push_back(file.size());
   }
   CHECK(sizes[1] < sizes[0] / 10);
+}
+
+TEST_CASE("OpenCV scales each colour of each fragment of a batch") {
+  FragmentSet set({.edge = 32, .channels = 3});
+  for (std::uint32_t i = 0; i < 3; ++i) set.add(frag::test::striped_image(i, i), i, i);
+  ModelCard card = frag::test::striped_card(set);
+  card.channels = 3;
+  card.mean = {60, 100, 140};
+  card.deviation = {30, 50, 70};
+  CHECK_THAT(by_opencv(to_onnx({Network(card, 1)}), set),
+             Catch::Approx(Network(card, 1).logits(set)).margin(1e-4F));
 }

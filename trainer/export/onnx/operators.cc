@@ -235,11 +235,23 @@ std::string slice(const Call& call) {
                    one(call.has(3) ? call.whole(3) : size), one(axis), one(call.whole(4))});
 }
 
+// Argument `i`, repeated at every place of the result if it is one computed number per map. OpenCV
+// 4.6 gets wrong results if it has to repeat them.
+std::string at_every_place(const Call& call, std::size_t i) {
+  const Numbers sizes = call.example.sizes().vec();
+  if (call.names(i).empty() || sizes.size() != 4 || sizes[2] * sizes[3] == 1 ||
+      !call.at(i).isTensor() || !call.at(i).toTensor().sizes().equals({sizes[0], sizes[1], 1, 1}))
+    return call[i];
+  const std::string ones = call.graph.constant(at::ones({1, sizes[2] * sizes[3]}));
+  return reshape_to(call, call.add("MatMul", {call[i], ones}), sizes);
+}
+
 // x + factor * y and x - factor * y.
 Converter sum(const char* type) {
   return [type](const Call& call) {
     const bool scaled = call.has(2) && call.number(2) != 1;
-    const std::string y = scaled ? call.add("Mul", {call[1], call[2]}) : call[1];
+    std::string y = at_every_place(call, 1);
+    if (scaled) y = call.add("Mul", {y, call[2]});
     return call.add(type, {call[0], y});
   };
 }
@@ -249,8 +261,8 @@ std::string product(const Call& call) {
   const auto numbers = [&](std::size_t i) {
     return call.at(i).isTensor() ? call.at(i).toTensor().numel() : 1;
   };
-  if (numbers(0) < numbers(1)) return call.add("Mul", {call[1], call[0]});
-  return call.add("Mul", {call[0], call[1]});
+  if (numbers(0) < numbers(1)) return call.add("Mul", {call[1], at_every_place(call, 0)});
+  return call.add("Mul", {call[0], at_every_place(call, 1)});
 }
 
 std::string divide(const Call& call) {
