@@ -11,10 +11,6 @@
 
 namespace frag::trainer {
 
-// Repeats the card's depths, if it has any. The last layer may have its usual shape by chance, so
-// programs that do not know that key must stumble over this tensor.
-inline constexpr char kDepthsTensor[] = "depths";
-
 // What their names begin with.
 inline constexpr const char* kViewTensors = "views.";
 inline constexpr const char* kFamiliarMean = "views.familiar.mean";

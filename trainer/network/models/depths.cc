@@ -8,10 +8,10 @@
 #include <numeric>
 #include <utility>
 
+#include "trainer/network/models/depths_tensor.h"
 #include "trainer/network/models/layers.h"
 #include "trainer/network/models/model.h"
 #include "trainer/network/models/script_body.h"
-#include "trainer/network/view_tensors.h"
 
 namespace frag::models {
 namespace {
@@ -41,7 +41,7 @@ class DepthReader : public Model {
     for (const auto& own : whole_->named_parameters(false))
       register_parameter(own.key(), own.value());
     for (const auto& child : whole_->named_children()) register_module(child.key(), child.value());
-    register_buffer(trainer::kDepthsTensor, at::tensor(depths_).to(head_.weight.options()));
+    register_buffer(kDepthsTensor, at::tensor(depths_).to(head_.weight.options()));
   }
 
   std::shared_ptr<Model> whole() const { return whole_; }

@@ -13,6 +13,7 @@
 #include "libfrag/base/unicode.h"
 #include "libfrag/weights/optimiser_tensors.h"
 #include "trainer/data/input_match.h"
+#include "trainer/network/models/depths_tensor.h"
 #include "trainer/network/view_tensors.h"
 #include "trainer/settings/module_file.h"
 #include "trainer/transfer/hub/hub.h"
@@ -28,6 +29,7 @@ namespace frag::trainer {
 namespace {
 
 namespace fs = std::filesystem;
+using models::kDepthsTensor;
 using rounds::ModelWeights;
 using rounds::TensorInfo;
 using rounds::TensorNumbers;
