@@ -14,24 +14,41 @@ namespace frag::trainer {
 namespace {
 
 // Changes with the folds, the views, and the meaning of the integers.
-constexpr int kSiteTaskVersion = 1, kSiteTaskWithLevels = 2;
+constexpr int kSiteTaskVersion = 1, kSiteTaskWithLevels = 2, kSiteTaskWithDepths = 3;
 constexpr const char* kStepNames[] = {"features", "round", "test"};
-constexpr std::int64_t kWidestFeatures = 8192;
+constexpr std::int64_t kWidestFeatures = 8192;  // of a scale, or of each depth
 
-// Sites of the first version would ignore these keys, and send sums of other pixels.
-int task_version_for(const Recipe& recipe) {
+// Earlier sites would ignore what they do not know, and send sums of other features or pixels.
+int task_version_for(const SiteTask& task) {
+  if (task.has_depths) return kSiteTaskWithDepths;
+  const Recipe& recipe = task.recipe;
   const bool is_known =
       recipe.range.empty() && recipe.dyes == ManyDyes::keep && recipe.field == FieldOfView::all;
   return is_known ? kSiteTaskVersion : kSiteTaskWithLevels;
 }
 
+void read_widths(const Fields& fields, bool has_depths, MomentShape& shape) {
+  if (!has_depths) {
+    shape.width = static_cast<std::size_t>(fields.integer("width", 1, kWidestFeatures));
+    return;
+  }
+  for (const Json& width : fields.at("depth_widths")) {
+    if (!width.is_number_integer() || width < 1 || width > kWidestFeatures)
+      fields.fail("depth_widths", "must hold whole numbers from 1 to 8,192");
+    shape.width += shape.depth_widths.emplace_back(width.get<std::size_t>());
+  }
+  if (shape.width == 0 || shape.length() > sums::kMostNumbers)
+    fields.fail("depth_widths", "has no features, or too many");
+}
+
 void read_exchange(const Fields& fields, const Json& json, SiteTask& task) {
   task.moments = {.classes = task.classes.size(),
                   .scales = static_cast<std::size_t>(fields.integer("scales", 1, 2)),
-                  .width = static_cast<std::size_t>(fields.integer("width", 1, kWidestFeatures)),
                   .folds = static_cast<std::uint32_t>(fields.integer("folds", 2, kMostSiteFolds))};
+  read_widths(fields, task.has_depths, task.moments);
   task.ridge = {.penalties = json_get<std::vector<double>>(json, "penalties", "the job's task"),
-                .may_drop_scale = fields.truth("may_drop_scale")};
+                .may_drop_scale = fields.truth("may_drop_scale"),
+                .may_drop_depths = task.has_depths && fields.truth("may_drop_depths")};
   if (task.ridge.penalties.empty() || !(std::ranges::min(task.ridge.penalties) > 0))
     fields.fail("penalties", "must hold numbers above 0");
 }
@@ -39,7 +56,7 @@ void read_exchange(const Fields& fields, const Json& json, SiteTask& task) {
 }  // namespace
 
 Json to_json(const SiteTask& task) {
-  Json json{{"version", task_version_for(task.recipe)},
+  Json json{{"version", task_version_for(task)},
             {"classes", task.classes},
             {"recipe", fragment_recipe_json(task.recipe)},
             {"decoder", static_cast<int>(task.decoder)},
@@ -54,19 +71,23 @@ Json to_json(const SiteTask& task) {
   json["folds"] = task.moments.folds;
   json["penalties"] = task.ridge.penalties;
   json["may_drop_scale"] = task.ridge.may_drop_scale;
+  if (!task.has_depths) return json;
+  json["depth_widths"] = task.moments.depth_widths;
+  json["may_drop_depths"] = task.ridge.may_drop_depths;
   return json;
 }
 
 SiteTask site_task_from_json(const Json& json) {
   const Fields fields(json, "the job's task");
-  if ((fields.count("version") != kSiteTaskVersion &&
-       fields.count("version") != kSiteTaskWithLevels) ||
+  const auto version = fields.count("version");
+  if (version < kSiteTaskVersion || version > kSiteTaskWithDepths ||
       fields.count("decoder") != static_cast<int>(kNewestDecoder))
     throw sums::Refusal("it has another release of libfrag, " FRAG_VERSION, "install the lead's");
   SiteTask task{.classes = fields.texts("classes"),
                 .recipe = fragment_recipe_from_json(fields.at("recipe"), "the job's recipe"),
                 .trains_alone = fields.truth("alone"),
-                .length = static_cast<std::uint64_t>(fields.count("length"))};
+                .length = static_cast<std::uint64_t>(fields.count("length")),
+                .has_depths = version == kSiteTaskWithDepths};
   if (task.classes.size() < 2 || task.classes.size() > kMostSiteClasses)
     fields.fail("classes", "must name 2 to 1,000 classes");
   if (fields.has("rounds")) {

@@ -25,6 +25,7 @@ struct SiteTask {
   std::optional<rounds::JobSpec> in_rounds{};
   bool trains_alone = true;  // each site also makes the model that it would have had alone
   std::uint64_t length = 0;  // of the sum of features, or of each round
+  bool has_depths = false;   // the card of the first weights has some
   // Only for one exchange.
   MomentShape moments{};
   RidgeOptions ridge{};

@@ -30,7 +30,7 @@ from programs import program
 
 SITES = ["north", "south", "east"]
 RECIPE = '[recipe]\ntile = 48\nangles = "0:270:90"\nchannels = "gray"\n'
-FIXED = 'from = "encoder"\npenalty = 0.5\nviews = "both"\n'
+FIXED = 'from = "encoder"\npenalty = 0.5\nviews = "both"\ndepths = "usual"\n'
 
 
 def draw_sites():

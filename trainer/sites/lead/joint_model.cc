@@ -102,6 +102,11 @@ JointModel by_one_exchange(Asker& asker, const SiteTask& task, const std::string
   card.temperature =
       temperature_of_tally(test.numbers, task.classes.size()).value_or(kUsualRidgeTemperature);
   Classifier classifier{Network(std::move(card), weights, "the encoder")};
+  if (ridge.last_depth_only) {
+    const std::int64_t last = classifier.card().depths.back();
+    classifier.network.set_depths({last});
+    choices.add({"depths", std::to_string(last), "alone, it has a smaller held-out squared error"});
+  }
   classifier.network.set_head(ridge.heads.front().weight, ridge.heads.front().bias);
   for (const LinearHead& head : ridge.heads) classifier.heads.push_back({head});
   return {std::move(classifier), std::move(test), warnings};

@@ -161,6 +161,7 @@ Json lead_sites(const LeadRequest& request, Choices& choices) {
   choices.add({"sums", study.terms.secure ? "secure" : "plain",
                "each needs " + format_count(study.terms.quorum) + " of " +
                    count_of(study.terms.sites.size(), "site")});
+  if (!task.in_rounds) choices.add(choice_of_depths(study, first));
   const JointModel model = task.in_rounds
                                ? by_rounds(asker, task, first, folder.progress(), choices)
                                : by_one_exchange(asker, task, first, choices);

@@ -9,11 +9,13 @@
 #include "trainer/jobs/prepared_job.h"
 #include "trainer/runs/run_folder.h"
 #include "trainer/sites/numbers/summed_change.h"
+#include "trainer/sites/numbers/tally.h"
 
 namespace frag::trainer {
 namespace {
 
 constexpr double kMiddleLevel = 127.5, kLevelDeviation = 64;
+constexpr std::uint64_t kUsualBytesPerSite = 100'000'000;
 
 // No list can say which images the sites have.
 TrainingRecord training_at_sites() {
@@ -83,15 +85,59 @@ FragmentSet smooth_noise(InputShape shape) {
 }
 
 Pretrained read_encoder_of(const Study& study) {
-  EncoderRequest request{.from = study.from, .pooling = study.pooling, .joins_mean = true};
+  EncoderRequest request{
+      .from = study.from, .pooling = study.pooling, .joins_mean = true, .depths = study.depths};
   if (!study.from.empty()) return read_encoder(request);
   try {
     return read_usual_encoder(request);
   } catch (const Error& error) {
+    if (error.code() == Errc::usage) throw;
     throw Error(error.code(),
                 error.what() +
                     std::string("; or name an encoder in the job file, as in from = \"FOLDER\""));
   }
+}
+
+MomentShape moments_for(const SiteTask& task, const Network& encoder) {
+  MomentShape shape{.classes = task.classes.size(),
+                    .scales = encoder.card().views.scales.size(),
+                    .width = static_cast<std::size_t>(encoder.feature_count()),
+                    .folds = task.moments.folds};
+  if (encoder.card().depths.empty()) return shape;
+  for (const std::int64_t width : encoder.depth_widths())
+    shape.depth_widths.push_back(static_cast<std::size_t>(width));
+  return shape;
+}
+
+std::uint64_t bytes_per_site(const MomentShape& shape) {
+  return (shape.length() + tally_length(shape.classes)) * sizeof(std::int64_t);
+}
+
+bool names_features(const Study& study) {
+  return !study.depths.empty() || !study.pooling.empty();
+}
+
+// Those that the job names, or as many of the usual ones as fit: evenly spaced, and with the last.
+void choose_depths(const Study& study, Network& encoder) {
+  if (names_features(study)) return encoder.set_depths(named_depths(study.depths, encoder));
+  const std::vector<std::int64_t> usual = encoder.usual_depths();
+  for (std::size_t count = usual.size(); count > 0; --count) {
+    std::vector<std::int64_t> some;
+    for (std::size_t i = 1; i <= count; ++i) some.push_back(usual[(i * usual.size() - 1) / count]);
+    encoder.set_depths(some);
+    if (bytes_per_site(moments_for(study.task, encoder)) <= kUsualBytesPerSite) return;
+  }
+  encoder.set_depths({});
+}
+
+std::string reason_of_depths(const Study& study, const ModelCard& card) {
+  if (names_features(study)) return "as the job says";
+  Network encoder = Network::unfilled(card);
+  if (encoder.usual_depths().empty()) return card.model + " offers none";
+  choose_depths(study, encoder);
+  if (encoder.card().depths != card.depths) return "as when the job began";
+  if (card.depths == encoder.usual_depths()) return "early ones see texture, and late ones objects";
+  return std::string(card.depths.empty() ? "even one" : "more") + " would take over 100 MB";
 }
 
 std::string encoder_of(const Study& study) {
@@ -99,7 +145,7 @@ std::string encoder_of(const Study& study) {
   forget_images(pretrained);
   const std::string model = model_of(pretrained, {});
   const std::int64_t input = input_of(pretrained, model), tile = study.task.recipe.tile;
-  Network network = network_from(pretrained, card_of_task(study.task, model, input), 0);
+  Network network = network_from(pretrained, card_of_task(study.task, model, input), std::nullopt);
   if (network.feature_count() == 0)
     throw Error(Errc::usage, model + " does not have one last linear layer; name another encoder");
   ViewPlan plan{.scales = {}, .least_edge = 1, .most_edge = kMaxEdge};
@@ -111,6 +157,7 @@ std::string encoder_of(const Study& study) {
                            .turned = true});
   }
   network.set_views(std::move(plan), std::nullopt);
+  choose_depths(study, network);
   return network.weights();
 }
 
@@ -119,7 +166,8 @@ Network with_head_of_views(const Study& study, const Pretrained& pretrained, std
   const Classifier classifier = open_classifier(pretrained.name);
   const ModelCard& card = classifier.card();
   const std::int64_t input = study.input.value_or(card.views.scales[scale].input);
-  Network network = network_from(pretrained, card_of_task(study.task, card.model, input), 0);
+  Network network =
+      network_from(pretrained, card_of_task(study.task, card.model, input), std::nullopt);
   network.set_depths(card.depths);
   LinearHead head = classifier.heads[scale].classes;
   for (float& one : head.weight) one /= static_cast<float>(card.temperature);
@@ -171,22 +219,29 @@ std::string starting_weights(Study& study) {
 
 void complete_task(SiteTask& task, const std::string& weights) {
   const rounds::WeightsFile file = rounds::parse_weights(weights);
+  const std::string what = task.in_rounds ? "the first weights" : "the encoder";
+  const ModelCard card = model_card_from_json(file.layout.card, what);
+  task.has_depths = !card.depths.empty();
   if (task.in_rounds) {
     task.length = change_length(file.layout);
   } else {
-    const std::string what = "the encoder";
-    const Network network(model_card_from_json(file.layout.card, what), rounds::read_weights(file),
-                          what);
-    task.moments = {.classes = task.classes.size(),
-                    .scales = network.card().views.scales.size(),
-                    .width = static_cast<std::size_t>(network.feature_count()),
-                    .folds = task.moments.folds};
+    task.moments = moments_for(task, Network(card, rounds::read_weights(file), what));
     task.length = task.moments.length();
   }
   if (task.length <= sums::kMostNumbers) return;
   throw Error(Errc::usage, "each site would send " +
                                format_bytes(task.length * sizeof(std::int64_t)) +
                                " at once, and the limit is 4 GiB; use a smaller model");
+}
+
+Choice choice_of_depths(const Study& study, const std::string& encoder) {
+  const ModelCard card =
+      model_card_from_json(rounds::parse_weights(encoder).layout.card, "the encoder");
+  std::vector<std::string> numbers;
+  for (const std::int64_t depth : card.depths) numbers.push_back(std::to_string(depth));
+  return {"depths", numbers.empty() ? "none" : join(numbers, ", "),
+          reason_of_depths(study, card) + "; each site sends " +
+              format_bytes(bytes_per_site(study.task.moments))};
 }
 
 }  // namespace frag::trainer

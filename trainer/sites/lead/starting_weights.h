@@ -6,6 +6,7 @@
 
 #include <string>
 
+#include "trainer/automatic/choices.h"
 #include "trainer/sites/lead/study_file.h"
 
 namespace frag::trainer {
@@ -16,5 +17,8 @@ std::string starting_weights(Study& study);
 
 // Sets what the task says about these weights. Errc::usage if a sum would be too long.
 void complete_task(SiteTask& task, const std::string& weights);
+
+// Which depths the encoder of one exchange has, and why. The study's task is complete.
+Choice choice_of_depths(const Study& study, const std::string& encoder);
 
 }  // namespace frag::trainer

@@ -22,7 +22,7 @@ using KeyNames = std::vector<std::string>;
 
 const KeyNames kStudyKeys{"name",   "classes",    "sites", "secure", "quorum",
                           "wait_s", "deadline_s", "alone", "recipe"};
-const KeyNames kExchangeKeys{"from", "pooling", "views", "tiles", "penalty", "folds"};
+const KeyNames kExchangeKeys{"from", "pooling", "depths", "views", "tiles", "penalty", "folds"};
 // Those of an ordinary job file.
 const KeyNames kRoundsKeys{"rounds", "model", "from",   "pooling",    "input",
                            "local",  "rule",  "sample", "compression"};
@@ -110,9 +110,20 @@ Recipe recipe_of_study(const TomlValue& file, const std::string& name) {
   return recipe_of_fragments(recipe);
 }
 
+std::string depths_in(const Fields& fields) {
+  const Json& given = fields.at("depths");
+  if (given == "usual" || given == "none") return given;
+  if (!given.is_array() || given.empty() || !std::ranges::all_of(given, &Json::is_number_integer))
+    fields.fail("depths", R"(must be a list such as [6, 12], "usual" or "none")");
+  std::vector<std::string> numbers;
+  for (const Json& depth : given) numbers.push_back(depth.dump());
+  return join(numbers, ",");
+}
+
 void read_exchange_keys(const Fields& fields, Study& study) {
   if (fields.has("from")) study.from = fields.filled_text("from");
   if (fields.has("pooling")) study.pooling = fields.text("pooling");
+  if (fields.has("depths")) study.depths = depths_in(fields);
   if (fields.has("views")) study.views = fields.word<StudyViews>("views", kViewNames);
   if (fields.has("folds"))
     study.task.moments.folds =
@@ -120,6 +131,7 @@ void read_exchange_keys(const Fields& fields, Study& study) {
   if (fields.has("tiles")) study.tiles = fields.integer("tiles", 1, 512);
   if (fields.has("penalty")) study.task.ridge.penalties = {fields.number("penalty", 1e-4, 1e4)};
   study.task.ridge.may_drop_scale = study.views == StudyViews::automatic;
+  study.task.ridge.may_drop_depths = study.depths.empty();
   if (study.task.recipe.fit != Fit::whole) return;
   if (study.views == StudyViews::both || study.views == StudyViews::tiles)
     fields.fail("views", "needs a tile in [recipe]");
@@ -157,6 +169,18 @@ void refuse_beyond_sums(const TomlValue& file) {
   }
 }
 
+// Early features vary little, so a last layer that reads them has large weights. At the usual rate,
+// their gradients undo what it has learned within a few steps.
+void slow_down_for_depths(const TomlValue& file, const Study& study, TrainSpec& local) {
+  constexpr double kShare = 0.1;
+  const TomlEntry* given = file.find("local");
+  if (!study.pretrained || (given != nullptr && given->value.find("learning_rate") != nullptr))
+    return;
+  const std::optional<ModelCard>& card = study.pretrained->card;
+  if (card && !card->depths.empty() && card->classes == study.task.classes)
+    local.learning_rate *= kShare;
+}
+
 void read_rounds_keys(TomlValue file, const std::string& name, Study& study) {
   refuse_beyond_sums(file);
   std::erase_if(file.table,
@@ -176,6 +200,7 @@ void read_rounds_keys(TomlValue file, const std::string& name, Study& study) {
   if (read.usual_schedule) set_usual_schedule(job, length_of_task(job.local, count).steps);
   study.input = read.input;
   study.pretrained = std::move(read.pretrained);
+  slow_down_for_depths(file, study, job.local);
 }
 
 }  // namespace

@@ -21,6 +21,7 @@ struct Study {
   SiteTask task;  // the first weights complete it
   // For one exchange.
   std::string from = {}, pooling = {};  // of the encoder; empty: the usual one
+  std::string depths = {};              // as named_depths() takes them; empty: as many as fit
   StudyViews views = StudyViews::automatic;
   std::int64_t tiles = 6;  // per image
   // For rounds.

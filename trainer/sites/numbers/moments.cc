@@ -9,8 +9,22 @@
 
 namespace frag::trainer {
 
+std::vector<std::size_t> MomentShape::triangles() const {
+  if (depth_widths.empty()) return {features()};
+  std::vector<std::size_t> all;
+  for (std::size_t scale = 0; scale < scales; ++scale)
+    all.insert(all.end(), depth_widths.begin(), depth_widths.end());
+  return all;
+}
+
+std::size_t MomentShape::per_fold() const {
+  std::size_t count = classes * (1 + features());
+  for (const std::size_t edge : triangles()) count += edge * (edge + 1) / 2;
+  return count;
+}
+
 Moments::Moments(MomentShape shape, std::vector<std::int64_t> numbers)
-    : shape_(shape), numbers_(std::move(numbers)) {
+    : shape_(std::move(shape)), numbers_(std::move(numbers)) {
   bool fits = numbers_.size() == shape_.length();
   for (std::uint32_t fold = 0; fits && fold < shape_.folds; ++fold)
     fits = std::ranges::min(of_fold(fold).first(shape_.classes)) >= 0;
@@ -37,10 +51,12 @@ void Moments::add(std::span<const float> features, std::uint32_t label, std::uin
   std::int64_t* const of_class = counts + shape_.classes + label * size;
   std::int64_t* products = counts + shape_.classes * (1 + size);
   ++counts[label];
-  for (std::size_t i = 0; i < size; ++i) {
-    const std::int64_t factor = rounded[i];
-    of_class[i] += factor;
-    for (std::size_t j = i; j < size; ++j) *products++ += factor * rounded[j];
+  for (std::size_t i = 0; const std::size_t edge : shape_.triangles()) {
+    for (const std::size_t end = i + edge; i < end; ++i) {
+      const std::int64_t factor = rounded[i];
+      of_class[i] += factor;
+      for (std::size_t j = i; j < end; ++j) *products++ += factor * rounded[j];
+    }
   }
 }
 

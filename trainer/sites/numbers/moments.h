@@ -5,7 +5,8 @@
 // "Accelerating heterogeneous federated learning with closed-form classifiers", 2024). A value.
 //
 // Each fold has: the count of each class; the sum of each class's features; and the upper triangle
-// of the sum of their products, row by row.
+// of the sum of their products, row by row. With depths, products would be too many, so there is a
+// triangle for each depth of each scale, and none between them.
 #pragma once
 
 #include <cstdint>
@@ -20,17 +21,18 @@ inline constexpr double kFeatureUnit = 4096;
 struct MomentShape {
   std::size_t classes = 0, scales = 0, width = 0;  // `width` features per scale
   std::uint32_t folds = 2;
+  std::vector<std::size_t> depth_widths{};  // they add up to `width`; empty without depths
 
   std::size_t features() const { return scales * width; }
-  std::size_t per_fold() const {
-    return classes * (1 + features()) + features() * (features() + 1) / 2;
-  }
+  // How many features each triangle of products covers, in their order.
+  std::vector<std::size_t> triangles() const;
+  std::size_t per_fold() const;
   std::size_t length() const { return folds * per_fold(); }
 };
 
 class Moments {
  public:
-  explicit Moments(MomentShape shape) : shape_(shape), numbers_(shape.length()) {}
+  explicit Moments(const MomentShape& shape) : shape_(shape), numbers_(shape.length()) {}
   // Errc::bad_input unless the numbers fit the shape and counts are not negative.
   Moments(MomentShape shape, std::vector<std::int64_t> numbers);
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Ridge regression from moments alone, with a head per scale as in `fragtrain auto`. Pure
-// functions.
+// functions. With depths, a scale's head is the mean of one for each depth.
 //
 // All classes count equally. For that, each is taken to scatter as all do together: the products of
 // each class by itself would be too many numbers. It is exact for classes of one size.
@@ -20,14 +20,16 @@ struct RidgeOptions {
   std::vector<double> penalties{0.5, 0.1,
                                 3};  // per standardised feature; the first is the usual one
   bool may_drop_scale = true;
+  bool may_drop_depths = false;  // all but the last, which alone is better for objects
 };
 
 struct SummedRidge {
   double penalty = 0;
   std::vector<std::size_t> scales{};  // the chosen ones
+  bool last_depth_only = false;       // `heads` then read only its features
   // The held-out squared error, as a share of that of guessing. Absent if no fold can be held out.
   std::optional<double> error{};
-  // Per chosen scale. They depend on the folds only through `penalty` and `scales`.
+  // Per chosen scale. They depend on the folds only through these choices.
   std::vector<LinearHead> heads{};
   // Per fold, from the other folds: the mean of the chosen heads, over the features of all scales.
   std::vector<LinearHead> without_fold{};

@@ -30,7 +30,7 @@ Json leaving_items(const SiteTask& task, bool secure) {
         leaving_item("the accuracy on its held-out groups in up to 20 rounds", 0, 1, false));
   } else {
     items.push_back(leaving_item(
-        "per fold: each class's number of images and sum of features, and the sum of all products "
+        "per fold: each class's number of images and sum of features, and the sums of products "
         "of features",
         task.length, 1, secure));
   }

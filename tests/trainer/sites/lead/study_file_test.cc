@@ -5,6 +5,8 @@
 
 #include "libfrag/base/file.h"
 #include "tests/support/source_file.h"
+#include "tests/support/support.h"
+#include "tests/trainer/learning_sets.h"
 #include "trainer/sites/lead/starting_weights.h"
 
 namespace frag::trainer {
@@ -52,6 +54,7 @@ TEST_CASE("what cannot work with sums is refused by name") {
            {rounds + "sample.split = 'test'", "[sample] has only"},
            {rounds + "penalty = 1", "is for one exchange"},
            {"secure = true\nquorum = 2", "at least 3"},
+           {"depths = [1.5]", "a list such as [6, 12]"},
            {"model = 'fast'", "is for rounds"},
            {"secur = true", "did you mean secure"}}) {
     CHECK_THROWS_WITH(study_with(keys), Catch::Contains(problem));
@@ -60,6 +63,52 @@ TEST_CASE("what cannot work with sums is refused by name") {
   CHECK_THROWS_WITH(study_with("", "[recipe]\ntile = 'auto'"), Catch::Contains("tile = PIXELS"));
   CHECK_THROWS_WITH(study_with("", "[recipe]\ntile = 32\ngroup = 'x'"),
                     Catch::Contains("each site"));
+}
+
+TEST_CASE("one exchange takes as many depths as fit, which earlier sites must refuse") {
+  const test::TempDir folder;
+  ModelCard card = test::striped_card(test::striped_set(1), "vit");
+  card.transformer = {.patch = 8, .depth = 4, .hidden = 8};
+  write_file_atomic(folder / "encoder", Network(card, 1).weights());
+  const std::string from = "from = '" + (folder / "encoder").string() + "'\n";
+  std::string weights;
+  for (const auto& [keys, depths] :
+       std::vector<std::pair<std::string, std::string>>{{"", "1, 2, 3, 4"},
+                                                        {"folds = 3", "2, 3, 4"},
+                                                        {"folds = 4", "2, 4"},
+                                                        {"depths = [1, 3]", "1, 3"},
+                                                        {"pooling = 'class'", "none"},
+                                                        {"depths = 'none'", "none"}}) {
+    Study study = study_with(from + keys);
+    weights = starting_weights(study);
+    complete_task(study.task, weights);
+    CHECK(choice_of_depths(study, weights).chosen == depths);
+    CHECK(study.task.length * 8 < 100'000'000);
+    const Json task = to_json(study.task);
+    CHECK(task["version"] == (depths == "none" ? 1 : 3));
+    CHECK(to_json(site_task_from_json(task)) == task);
+  }
+  Study resumed = study_with(from);
+  complete_task(resumed.task, weights);
+  CHECK(to_json(resumed.task)["version"] == 1);
+  CHECK_THAT(choice_of_depths(resumed, weights).reason, Catch::Contains("began"));
+}
+
+TEST_CASE("rounds keep a last layer with depths, at a lower rate unless the job names one") {
+  const test::TempDir folder;
+  ModelCard card = test::striped_card(test::striped_set(1));
+  card.classes = {"oak", "pine"};
+  card.depths = {1};
+  write_file_atomic(folder / "head", Network(card, 1).weights());
+  const std::string keys = "rounds = 1\nfrom = '" + (folder / "head").string() + "'\n";
+  const auto rate_of = [](const Study& one) {
+    return one.task.in_rounds.value_or(rounds::JobSpec{}).local.learning_rate;
+  };
+  Study study = study_with(keys);
+  CHECK(rate_of(study) == Approx(model_info("small").learning_rate / 100));
+  CHECK(rate_of(study_with(keys + "local.learning_rate = 0.5")) == 0.5);
+  complete_task(study.task, starting_weights(study));
+  CHECK(to_json(study.task)["version"] == 3);
 }
 
 TEST_CASE("first weights need no images, and sites read the task as the lead wrote it") {

@@ -10,7 +10,7 @@
 namespace frag::trainer {
 namespace {
 
-constexpr MomentShape kThreeClasses{.classes = 3, .scales = 2, .width = 6, .folds = 5};
+const MomentShape kThreeClasses{.classes = 3, .scales = 2, .width = 6, .folds = 5};
 
 struct Example {
   std::vector<float> features;
@@ -35,8 +35,8 @@ std::vector<Example> examples(const std::vector<int>& counts, std::size_t tellin
   return all;
 }
 
-Moments moments_of(const std::vector<Example>& some) {
-  Moments moments(kThreeClasses);
+Moments moments_of(const std::vector<Example>& some, const MomentShape& shape = kThreeClasses) {
+  Moments moments(shape);
   for (const Example& one : some) moments.add(one.features, one.label, one.fold);
   return moments;
 }
@@ -88,6 +88,44 @@ TEST_CASE("for classes of one size, a head is that of ridge regression on standa
       CHECK(gradient == Approx(-0.5 * 6 * variance * head.weight[6 + j]).margin(0.01));
     }
   }
+}
+
+TEST_CASE("with depths, a scale's head is the mean of the heads of each depth alone") {
+  MomentShape shape = kThreeClasses;
+  shape.depth_widths = {2, 4};
+  CHECK(shape.per_fold() == 3 * 13 + 2 * (3 + 10));
+  const std::vector<Example> all = examples({15, 20, 10}, 12, 2);
+  const LinearHead head = fit_summed_ridge(moments_of(all, shape), {{0.5}, false}).heads.at(1);
+  std::vector<float> scores, alone;
+  head.apply(std::span(all[0].features).subspan(6), scores);
+  for (std::size_t first = 6; const std::size_t width : shape.depth_widths) {
+    Moments own({.classes = 3, .scales = 1, .width = width, .folds = 5});
+    for (const Example& one : all)
+      own.add(std::span(one.features).subspan(first, width), one.label, one.fold);
+    const SummedRidge ridge = fit_summed_ridge(own, {{0.5}, false});
+    ridge.heads[0].apply(std::span(all[0].features).subspan(first, width), alone);
+    first += width;
+  }
+  for (std::size_t c = 0; c < 3; ++c)
+    CHECK(scores[c] == Approx((alone[c] + alone[3 + c]) / 2).margin(1e-5));
+
+  CHECK(fit_summed_ridge(moments_of(examples({30, 30, 30}, 6, 5), shape), {}).scales.size() == 1);
+  CHECK(fit_summed_ridge(moments_of(examples({30, 30, 30}, 12, 5), shape), {}).scales.size() == 2);
+}
+
+TEST_CASE("early depths of noise are dropped, unless the job names them") {
+  const MomentShape shape{
+      .classes = 3, .scales = 1, .width = 12, .folds = 5, .depth_widths = {3, 3, 6}};
+  const RidgeOptions choosing{.may_drop_depths = true};
+  std::vector<Example> all = examples({10, 10, 10}, 6, 5);
+  CHECK(!fit_summed_ridge(moments_of(all, shape), choosing).last_depth_only);
+  for (Example& one : all) std::ranges::reverse(one.features);
+  CHECK(!fit_summed_ridge(moments_of(all, shape), {}).last_depth_only);
+  const SummedRidge ridge = fit_summed_ridge(moments_of(all, shape), choosing);
+  REQUIRE(ridge.last_depth_only);
+  Moments last({.classes = 3, .scales = 1, .width = 6, .folds = 5});
+  for (const Example& one : all) last.add(std::span(one.features).last(6), one.label, one.fold);
+  CHECK_THAT(ridge.heads[0].weight, Catch::Approx(fit_summed_ridge(last, {}).heads[0].weight));
 }
 
 TEST_CASE("a rare class counts as much as a frequent one, and an absent one never wins") {
