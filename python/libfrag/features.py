@@ -83,7 +83,7 @@ def embed(
     """Computes the features that are not kept yet, with `fragtrain`, which must be installed.
 
     encoder: OWNER/NAME on the Hugging Face hub, a run, or published weights.
-    options: those of `fragtrain embed`, such as angles="0", split="test" or input=168.
+    options: those of `fragtrain embed`, such as angles="0", split="test" or depths=[6, 12].
     """
     given = _fragtrain.options({"from": encoder, "features": folder, **options})
     answer = _fragtrain.run("embed", [*given, *_texts(places)])

@@ -89,6 +89,13 @@ def check_probe():
     assert files == {file: file.stat().st_mtime_ns for file in Path("whole").rglob("*.safetensors")}
 
 
+def check_depths(whole):
+    """This model's own features are the means of its last stage."""
+    features = libfrag.embed("gels.frag", "run", folder="deep", depths=[1, 2], threads=1)
+    assert (features.encoder["depths"], features.width) == ([1, 2], 2 * 64 + 2 * 128)
+    assert np.allclose(features[features.ids()][:, 128:256], whole, rtol=1e-4, atol=1e-5)
+
+
 def check_other_places(first):
     assert embed("whole", "--input", 24)["digest"] != first["digest"]
     with fragd("gels.frag") as (_, mirror):
@@ -137,6 +144,7 @@ def main():
         check_kills(whole)
         check_full_disk()
         check_probe()
+        check_depths(whole)
         check_hdf5()
         check_other_places(first)
 
