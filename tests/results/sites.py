@@ -49,7 +49,8 @@ def choice_of(made):
     chosen = {one["topic"]: one["chosen"] for one in made["choices"]}
     views = "both" if " and " in chosen["views"] else "whole"
     views = views if "whole" in chosen["views"] else "tiles"
-    return f'views = "{views}"\npenalty = {chosen["heads"].split()[-1]}\n'
+    penalty = chosen["heads"].split()[-1]
+    return f'views = "{views}"\ndepths = [{chosen["depths"]}]\npenalty = {penalty}\n'
 
 
 def one_draw(folder, train, test, recipe):

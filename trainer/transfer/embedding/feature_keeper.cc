@@ -43,15 +43,8 @@ Json facts_of_features(const ModelCard& card, Precision precision) {
 
 FeatureHome home_of_layers(const Network& network, Precision precision, const std::string& root) {
   const ModelCard& card = network.card();
-  const rounds::ModelWeights weights = network.numbers();
-  const std::set<std::string> head = head_tensors(card);
-  Xxh3 digest;
-  for (std::size_t i = 0; i < weights.numbers.size(); ++i) {
-    if (!head.contains(weights.layout.tensors[i].name))
-      digest.update(rounds::bytes_of(weights.numbers[i]));
-  }
   Json facts = facts_of_features(card, precision);
-  facts["layers"] = digest.hex();
+  facts["layers"] = network.digest_of_layers();
   return {root, facts, "views: " + join(card.seen.published, ", ")};
 }
 
