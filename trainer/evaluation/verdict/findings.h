@@ -79,6 +79,7 @@ struct Verdict {
   std::optional<Answerable> answerable;  // absent without probabilities of new items
   bool found_groups = false;             // the user has not stated them
   std::optional<double> accuracy_by_image;  // what a test that divides them would promise
+  std::optional<double> seconds_per_image;  // of the encoder, by the costs of automatic/budget.h
 };
 
 }  // namespace frag::trainer

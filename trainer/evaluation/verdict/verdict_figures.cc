@@ -28,7 +28,8 @@ constexpr std::array kTravelling{"unit",
                                  "grade",
                                  "answerable",
                                  "found_groups",
-                                 "accuracy_by_image"};
+                                 "accuracy_by_image",
+                                 "seconds_per_image"};
 
 std::string text_of_kind(const std::string& kind) {
   const std::map<std::string, std::string> texts{
@@ -148,6 +149,8 @@ Verdict verdict_of_figures(const Json& figures, const std::vector<std::string>& 
   verdict.found_groups = json_get_or(figures, "found_groups", false, what);
   if (!figures.value("accuracy_by_image", Json()).is_null())
     verdict.accuracy_by_image = read.share(figures, "accuracy_by_image");
+  if (!figures.value("seconds_per_image", Json()).is_null())
+    verdict.seconds_per_image = read.get<double>(figures, "seconds_per_image");
   verdict.judges_labels = false;
   const auto of_classes = read.get<Json>(figures, "classes");
   if (!of_classes.is_array() || of_classes.size() != classes.size()) read.refuse("classes");

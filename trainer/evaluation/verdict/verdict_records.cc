@@ -113,6 +113,8 @@ Json to_json(const Verdict& verdict) {
                {"cross_validated", verdict.cross_validated},
                {"estimated", verdict.accuracy.has_value()}};
   json.update(estimate_json(verdict.accuracy));
+  json["accuracy"] = or_null(plain_accuracy(verdict));
+  json["seconds_per_image"] = or_null(verdict.seconds_per_image);
   json["roc_auc"] = or_null(verdict.roc_auc);
   json["chance"] = verdict.chance;
   json["no_better_than_chance"] = verdict.no_better_than_chance;

@@ -42,6 +42,7 @@ std::vector<std::string> estimate_sentences(const Verdict& verdict, const Estima
   const std::string value =
       percent_text(accuracy.value) + " (" + percent_range(accuracy.interval) + ")";
   const std::string units = verdict.unit + "s";
+  const std::string plain = percent_text(plain_accuracy(verdict).value_or(accuracy.value));
   return {verdict.on_seen_items
               ? "The balanced accuracy is " + value + ", but not on new " + units + "."
               : "Expect a balanced accuracy of " + value + " on new " + units + " like these.",
@@ -50,7 +51,10 @@ std::vector<std::string> estimate_sentences(const Verdict& verdict, const Estima
               (verdict.baseline ? " Brightness and colour alone score " +
                                       percent_text(verdict.baseline->value) + "."
                                 : ""),
-          "Balanced means that every class counts equally.",
+          "Balanced means that every class counts equally." +
+              (plain == percent_text(accuracy.value)
+                   ? ""
+                   : " Of the tested " + units + ", " + plain + " are right."),
           "This was measured on " + items + groups +
               (verdict.cross_validated ? ", each held out once." : ".")};
 }
@@ -159,6 +163,16 @@ Grade grade_of(const Verdict& verdict) {
   return {"good", "This classifier works well."};
 }
 
+std::optional<double> plain_accuracy(const Verdict& verdict) {
+  std::size_t items = 0, wrong = 0;
+  for (const ClassVerdict& one : verdict.classes) {
+    items += one.items;
+    wrong += count_mistakes(one);
+  }
+  if (!verdict.accuracy || items == 0) return std::nullopt;
+  return static_cast<double>(items - wrong) / static_cast<double>(items);
+}
+
 std::vector<std::string> accuracy_sentences(const Verdict& verdict) {
   std::vector<std::string> sentences = verdict.accuracy
                                            ? estimate_sentences(verdict, *verdict.accuracy)
@@ -187,6 +201,11 @@ std::vector<std::string> accuracy_sentences(const Verdict& verdict) {
   }
   if (verdict.accuracy && verdict.answerable)
     sentences.push_back(answerable_sentence(*verdict.answerable, verdict.unit));
+  if (verdict.seconds_per_image) {
+    sentences.push_back("An image takes an estimated " +
+                        format_fixed(std::max(0.01, *verdict.seconds_per_image), 2) +
+                        " s on two cores in 32 bits, once it is read.");
+  }
   return sentences;
 }
 

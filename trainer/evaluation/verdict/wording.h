@@ -24,6 +24,8 @@ std::string item_name(const Trial& trial, std::size_t item);
 std::vector<std::uint32_t> classes_by_recall(const Verdict& verdict);
 // The classes that have items, but in fewer than kGroupsForEstimate groups.
 std::vector<std::uint32_t> scarce_classes(const Verdict& verdict);
+// The share of right answers among all items, also those of untested classes.
+std::optional<double> plain_accuracy(const Verdict& verdict);
 
 // The verdict in one word and one sentence. docs/reference/evaluation.md states the rule.
 struct Grade {
