@@ -82,9 +82,14 @@ class Script:
         return head.fit(*self.rows(train)).score(*self.rows(test))
 
 
+def named_tasks(sets, options):
+    known = sets.tasks()
+    return [(name, known[name]) for name in options.tasks or known]
+
+
 def tasks(sets, work, options):
     script = Script(options.script, work)
-    for name, pools in sets.tasks().items():
+    for name, pools in named_tasks(sets, options):
         ours, theirs, views = [], [], []
         for seed in range(1, 6):
             folder = work / f"{name}-{seed}"
@@ -102,7 +107,7 @@ def seconds_of(*command, env=None):
 
 
 def times(sets, work, options):
-    for name, pools in sets.tasks().items():
+    for name, pools in named_tasks(sets, options):
         task, (train, test) = work / name, pools.draw(1)
         link(train, task / "train")
         link(test, task / "test")
@@ -234,6 +239,7 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("parts", nargs="+", choices=PARTS)
     parser.add_argument("--script", default=str(PEER))
+    parser.add_argument("--tasks", nargs="+", help="of the parts tasks and time; default: all")
     parser.add_argument("--work", type=Path, required=True, help="a folder for images and models")
     options = parser.parse_args()
     options.work.mkdir(exist_ok=True)

@@ -63,6 +63,10 @@ class Sets:
     def photographs(self, name, test):
         return Pools(self.some(f"{name}/train", 30), self.some(f"{name}/{test}", 15), 6)
 
+    def frequent_plankton(self):
+        frequent = [one for one in self.by_class("plankton").items() if len(one[1]) >= 150]
+        return {name: shuffled(files, 1)[:16] for name, files in frequent[::3]}
+
     def tasks(self):
         near = self.some("kth-tips-gray", 27, "*scale_[1-3]_*")
         return {
@@ -72,6 +76,8 @@ class Sets:
             "pollen": Pools(self.some("pollen", 30), None, 10),
             "cifar": self.photographs("cifar-10", "test"),
             "objects": self.photographs("tiny-imagenet-20", "val"),
+            "herlev": Pools(self.some("herlev", 35), None, 15),
+            "plankton": Pools(self.frequent_plankton(), None, 8),
         }
 
     def halves(self, folder, tested, per_class):
