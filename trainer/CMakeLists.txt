@@ -174,7 +174,8 @@ if(FRAG_TRAINER)
             automatic/item_features.cc automatic/item_map.cc automatic/items.cc
             automatic/model_folder.cc
             automatic/scratch_fragments.cc automatic/scratch_plan.cc automatic/usual_encoder.cc
-            automatic/with_encoder.cc automatic/sketches.cc
+            automatic/with_encoder.cc automatic/sketches.cc automatic/heads/candidate.cc
+            automatic/eight_bits.cc
     USES training preparing recipe_options)
 
   frag_library(sites O1

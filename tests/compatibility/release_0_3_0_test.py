@@ -103,7 +103,7 @@ def features():
     kept = *ENCODER, "--features", "features"
     embedded = fragtrain("embed", "gels.frag", *kept)
     program("fragtrain", "probe", "gels.frag", "--threads", 1, *kept, "-o", "probe.safetensors")
-    fragtrain("auto", "models/views/dataset.frag", *kept, "-o", "again")
+    fragtrain("auto", "models/views/dataset.frag", *kept, "--depths", "none", "-o", "again")
     assert files() == before, "kept features were computed again"
     return {
         "digest": embedded["digest"],

@@ -64,6 +64,7 @@ class AutoRun {
     choices_.add({"device", compute_device(), reason_for_device()});
     const Trial trial = trial_of(learned);
     Verdict verdict = judge(trial);
+    verdict.seconds_per_image = learned.seconds_per_image;
     warn_if_seen(verdict, seen);
     verdict.has_flawed_data = !has_all_classes || has_image_in_two_classes();
     const Json record = record_of(learned.classifier.card(), verdict);
@@ -133,6 +134,11 @@ class AutoRun {
                          : "--per group needs groups of several images; name them with --group or "
                            "with a column of the table of labels");
     }
+    if (within && request_.natural_frequencies) {
+      throw Error(Errc::usage,
+                  "fragments of masks and outlines are drawn evenly over the classes; leave out "
+                  "--frequencies");
+    }
     if (within) return Unit::fragment;
     if (request_.per_group) {
       choices_.add({"unit", "one class per group", "as --per says"});
@@ -185,12 +191,19 @@ class AutoRun {
       choices_.add({"encoder", "none", "as --from-scratch says"});
     } else if (auto encoder = open_encoder(request_.encoder, std::exchange(named_, {}), catalog_,
                                            choices_, problem)) {
-      return learn_with_encoder(std::move(encoder),
-                                {*data_.folder, from_, unit, seconds, request_.seed,
-                                 request_.encoder.features, asked_views(unit), data_.image_groups},
-                                choices_);
+      if (request_.natural_frequencies)
+        choices_.add({"expect", "classes as frequent as here", "as --frequencies says"});
+      return learn_with_encoder(
+          std::move(encoder),
+          {*data_.folder, from_, unit, seconds, request_.seed, request_.encoder, asked_views(unit),
+           data_.image_groups, request_.natural_frequencies},
+          choices_);
     }
     if (unit == Unit::group) throw Error(Errc::usage, "--per group needs an encoder; " + problem);
+    if (request_.natural_frequencies)
+      throw Error(Errc::usage, "--frequencies natural needs an encoder; " + problem);
+    if (!request_.encoder.depths.empty() || request_.encoder.precision == Precision::int8)
+      warn("--depths and --precision int8 have no effect without an encoder");
     if (!request_.from_scratch) warn(problem);
     Items items =
         unit == Unit::image ? image_items(from_) : fragment_items(from_, kMostFragmentItems);

@@ -24,6 +24,7 @@ struct AutoRequest {
   std::string split = {};     // to learn from; empty: all
   bool from_scratch = false;  // without an encoder
   double target_accuracy = kUsualTargetAccuracy;  // as in Trial
+  bool natural_frequencies = false;               // it expects classes as frequent as in training
 };
 
 // Writes the model's folder, and returns the content of its auto.json. Notes, warnings and images

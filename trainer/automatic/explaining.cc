@@ -47,12 +47,25 @@ Choice explain_scales(const HeadChoice& choice, const std::vector<ViewScale>& sc
   return {"views", describe_members(choice.chosen, scales), reason};
 }
 
+Choice explain_depths(const HeadChoice& choice, const LearningSet& set, const ModelCard& card) {
+  const DepthRange depths = choice.chosen.depths();
+  std::string reason = "earlier ones are not clearly better";
+  if (depths.first + 1 < set.depths()) reason = "early ones show texture, which helps here";
+  if (depths.end < set.depths()) reason = "later ones add nothing, so they are not computed";
+  if (!choice.chosen.loss) reason = "the usual choice; no image can be held out to try others";
+  return {"depths", describe_depths(card), set.chooses_depths ? reason : "as --depths says"};
+}
+
 Choice explain_heads(const HeadChoice& choice, const std::vector<ViewScale>& scales) {
   for (const Member& member : choice.chosen.members) {
-    if (member.penalty) continue;
+    if (member.kind != HeadKind::attention) continue;
     return {"head", "attention over " + describe(scales[member.scale]),
             "a small region decides the class"};
   }
+  if (std::ranges::count(choice.chosen.members, HeadKind::logistic, &Member::kind) > 0)
+    return {"head", "logistic regression", "its held-out loss is below that of ridge regression"};
+  if (choice.tried_logistic)
+    return {"head", "ridge regression", "logistic regression is no better"};
   return {"head", "ridge regression",
           choice.tried_attention ? "attention to small regions is not clearly better"
                                  : "it learns from few images; attention is not tried"};

@@ -3,6 +3,7 @@
 // What `fragtrain auto` has learned, with or without an encoder. A value.
 #pragma once
 
+#include <optional>
 #include <vector>
 
 #include "trainer/automatic/items.h"
@@ -15,8 +16,9 @@ struct Learned {
   Items items;
   // As in Trial.
   std::vector<float> probabilities, with_half, moments;
-  std::vector<float> map;         // as neighbour_map() gives it
-  std::vector<float> by_image{};  // as in Trial
+  std::vector<float> map;                     // as neighbour_map() gives it
+  std::vector<float> by_image{};              // as in Trial
+  std::optional<double> seconds_per_image{};  // as in Verdict
 };
 
 }  // namespace frag::trainer

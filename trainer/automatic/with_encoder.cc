@@ -11,6 +11,7 @@
 #include "libfrag/base/progress.h"
 #include "libfrag/base/text.h"
 #include "trainer/automatic/budget.h"
+#include "trainer/automatic/eight_bits.h"
 #include "trainer/automatic/explaining.h"
 #include "trainer/automatic/heads/neighbour_map.h"
 #include "trainer/automatic/heads/selection.h"
@@ -29,6 +30,7 @@ constexpr std::size_t kClassesForAttention = 20;  // its time grows with their n
 // The limit of textures is for the median of several fragments. One view exceeds it by chance.
 constexpr double kLimitOfOneView = 1.5;
 constexpr double kHardlyFewerGroups = 0.95;
+constexpr std::uint64_t kMostBytesOfDepths = std::uint64_t{1} << 30;  // of all views
 
 std::size_t count_groups(const LearningSet& set) {
   return std::set(set.groups.begin(), set.groups.end()).size();
@@ -41,7 +43,7 @@ Network network_for(const Encoder& encoder, const EncoderTask& task) {
   std::vector<bool> trained(catalog.sources().size());
   for (const std::uint32_t source : task.from.sources) trained[source] = true;
   record_training(card, catalog, trained);
-  return encoder.network(std::move(card), task.seed);
+  return encoder.network(std::move(card));
 }
 
 // The scale with the most views, if they are many.
@@ -57,16 +59,17 @@ std::string group_expression(const Recipe& recipe) {
   return recipe.group.empty() && in_labels ? recipe.labels.expression : recipe.group;
 }
 
-// On the chosen scales, because predictions compute no others.
+// On the chosen scales and depths, because predictions compute no others.
 std::optional<Familiarity> familiarity_of(const LearningSet& set, const Candidate& chosen,
                                           Unit unit) {
   // The images of a group may be copies, and a direction for each group would reveal them.
   const std::size_t most_directions =
       unit == Unit::fragment ? set.groups.size() : count_groups(set) / 2;
+  const FeatureRange range = set.features_of(chosen.depths());
   std::vector<std::vector<float>> joined(set.folds.size());
   for (std::size_t i = 0; i < joined.size(); ++i) {
     for (const Member& member : chosen.members)
-      std::ranges::copy(set.scales[member.scale].mean(i), std::back_inserter(joined[i]));
+      std::ranges::copy(range.of(set.scales[member.scale].mean(i)), std::back_inserter(joined[i]));
   }
   return fit_familiarity({.classes = set.labels.classes,
                           .width = joined.front().size(),
@@ -77,11 +80,19 @@ std::optional<Familiarity> familiarity_of(const LearningSet& set, const Candidat
 
 class EncoderLearner {
  public:
-  EncoderLearner(Network network, FeatureHome home, const EncoderTask& task, Choices& choices)
-      : network_(std::move(network)), home_(std::move(home)), task_(task), choices_(choices) {}
+  EncoderLearner(std::unique_ptr<Encoder> encoder, const EncoderTask& task, Choices& choices)
+      : network_(network_for(*encoder, task)), task_(task), choices_(choices) {
+    plan();
+    if (task.encoder.depths.empty() && task.encoder.pooling.empty()) read_usual_depths();
+    if (task.encoder.precision == Precision::automatic && int8_is_faster(network_.card()))
+      choices.add(try_eight_bits(network_, task.dataset, items_, budget_.scales.front()));
+    // Under its layers, where `eval` of the classifier looks too.
+    home_ = encoder->home(network_);
+    std::swap(home_.facts, home_.twin);
+    encoder.reset();  // frees a copy of the weights
+  }
 
   Learned run() && {
-    plan();
     items_.folds = folds_for(items_);
     FeatureKeeper keeper(network_, home_);
     ItemFeatures features = embed_items(task_.dataset, items_, budget_.scales, network_, keeper);
@@ -90,6 +101,8 @@ class EncoderLearner {
     ItemRows all(items_.all.size());
     std::iota(all.begin(), all.end(), 0);
     HeadChoice choice = choose_heads(set, all);
+    if (!network_.card().depths.empty()) keep_depths(choice, set);
+    const std::optional<double> seconds = seconds_per_image(choice.chosen);
     if (task_.unit != Unit::fragment) choices_.add(explain_scales(choice, budget_.scales));
     choices_.add(explain_heads(choice, budget_.scales));
     OuterFolds measured = can_be_measured(items_) ? measure(set) : OuterFolds();
@@ -102,15 +115,19 @@ class EncoderLearner {
             std::move(measured.with_half),
             std::move(features.moments),
             std::move(map),
-            std::move(by_image)};
+            std::move(by_image),
+            seconds};
   }
 
  private:
+  EncoderCosts encoder_costs() const {
+    return {.input = network_.card().input,
+            .input_near = [this](std::int64_t wanted) { return network_.input_near(wanted); },
+            .operations = [this](std::int64_t edge) { return network_.operations(edge); }};
+  }
+
   void plan() {
-    const EncoderCosts costs{
-        .input = network_.card().input,
-        .input_near = [this](std::int64_t wanted) { return network_.input_near(wanted); },
-        .operations = [this](std::int64_t edge) { return network_.operations(edge); }};
+    const EncoderCosts costs = encoder_costs();
     const std::vector<ImageSize> sizes = sizes_of(task_.from);
     if (task_.unit != Unit::fragment) {
       items_ = task_.unit == Unit::group ? group_items(task_.from) : image_items(task_.from);
@@ -127,16 +144,49 @@ class EncoderLearner {
                       " on two cores"});
   }
 
+  void read_usual_depths() {
+    network_.set_depths(network_.usual_depths());
+    std::uint64_t bytes = 0;
+    for (const Item& item : items_.all) {
+      for (const ViewScale& scale : budget_.scales)
+        bytes += item.sources.size() * sizeof(float) *
+                 static_cast<std::uint64_t>(scale.most * network_.feature_count());
+    }
+    if (bytes <= kMostBytesOfDepths) return;
+    network_.set_depths({});
+    choices_.add({"depths", "none",
+                  "their features would need " + format_bytes(bytes) +
+                      " of memory; --depths usual takes them"});
+  }
+
+  void keep_depths(const HeadChoice& choice, const LearningSet& set) {
+    const DepthRange range = choice.chosen.depths();
+    const std::int64_t* all = network_.card().depths.data();
+    network_.set_depths({all + range.first, all + range.end});
+    choices_.add(explain_depths(choice, set, network_.card()));
+  }
+
+  std::optional<double> seconds_per_image(const Candidate& chosen) const {
+    if (task_.unit == Unit::fragment) return std::nullopt;
+    double seconds = 0;
+    for (const Member& member : chosen.members)
+      seconds += seconds_of(budget_.scales[member.scale], encoder_costs());
+    return seconds;
+  }
+
   std::vector<std::uint32_t> folds_for(const Items& items) const {
     return folds_of(items, items.all.size() <= kFewItems ? kFoldsOfFew : kFoldsOfMany, task_.seed);
   }
 
   LearningSet learning_set(std::vector<Bags> scales) const {
     LearningSet set{.scales = std::move(scales),
-                    .labels = {network_.card().classes.size(), {}},
+                    .labels = {network_.card().classes.size(), {}, task_.natural_frequencies},
                     .groups = {},
                     .folds = items_.folds,
-                    .usual_scales = budget_.usual_scales};
+                    .usual_scales = budget_.usual_scales,
+                    .chooses_depths = task_.encoder.depths.empty()};
+    for (const std::int64_t width : network_.depth_widths())
+      set.depth_widths.push_back(static_cast<std::size_t>(width));
     if (set.labels.classes <= kClassesForAttention)
       set.attended = scale_to_attend(set.scales, items_.all.size());
     for (const Item& item : items_.all) {
@@ -180,6 +230,7 @@ class EncoderLearner {
     for (std::size_t i = 0; i < choice.heads.size(); ++i) {
       plan.scales.push_back(budget_.scales[choice.chosen.members[i].scale]);
       plan.scales.back().attention = std::ssize(choice.heads[i].attention.score);
+      plan.scales.back().logistic = choice.chosen.members[i].kind == HeadKind::logistic;
     }
     return plan;
   }
@@ -204,7 +255,7 @@ class EncoderLearner {
   }
 
   Network network_;
-  const FeatureHome home_;
+  FeatureHome home_;
   const EncoderTask& task_;
   Choices& choices_;
   Items items_;
@@ -215,12 +266,7 @@ class EncoderLearner {
 
 Learned learn_with_encoder(std::unique_ptr<Encoder> encoder, const EncoderTask& task,
                            Choices& choices) {
-  Network network = network_for(*encoder, task);
-  // Under its layers, where `eval` of the classifier looks too.
-  FeatureHome home = encoder->home(network);
-  std::swap(home.facts, home.twin);
-  encoder.reset();  // frees a copy of the weights
-  return EncoderLearner(std::move(network), std::move(home), task, choices).run();
+  return EncoderLearner(std::move(encoder), task, choices).run();
 }
 
 }  // namespace frag::trainer

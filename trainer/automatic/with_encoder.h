@@ -21,9 +21,10 @@ struct EncoderTask {
   Unit unit = Unit::image;
   double seconds = 0;
   std::uint64_t seed = 1;
-  std::string features;  // as in EncoderRequest
+  const EncoderRequest& encoder;
   AskedViews asked;
   std::span<const std::uint32_t> image_groups{};  // as in PreparedData
+  bool natural_frequencies = false;
 };
 
 Learned learn_with_encoder(std::unique_ptr<Encoder> encoder, const EncoderTask& task,

@@ -16,6 +16,7 @@ struct AutoArguments {
   AutoRequest request;
   RecipeOptions recipe;
   std::string per = "image";
+  std::string frequencies = "equal";
   int threads = 0;
   std::string device = "auto";
   bool skip_bad = false;
@@ -29,6 +30,7 @@ AutoRequest auto_request(const AutoArguments& arguments) {
     throw Error(Errc::usage,
                 "--from names an encoder, and --from-scratch uses none; give one of them");
   request.per_group = arguments.per == "group";
+  request.natural_frequencies = arguments.frequencies == "natural";
   request.data.command = cli::typed_command();
   request.data.recipe = arguments.recipe.file;
   for (const KeyText& key : arguments.recipe.keys) {
@@ -92,6 +94,11 @@ void add_auto(cli::Command& program) {
   command.flag(
       "--independent", request.data.independent,
       "Do not look for images of one specimen; only copies and stated groups stay together");
+  command
+      .option("--frequencies", arguments->frequencies,
+              "How frequent the classes are in new images: equal, or natural, as in these")
+      .value_name("NAME")
+      .choices({"equal", "natural"});
   add_target_accuracy(command, request.target_accuracy);
   command.flag("--from-scratch", request.from_scratch,
                "Use no encoder, and train the model fast from random weights");

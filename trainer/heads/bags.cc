@@ -1,28 +1,60 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "trainer/heads/bags.h"
 
+#include <algorithm>
+#include <iterator>
 #include <map>
 
 namespace frag::trainer {
 
-std::vector<float> Labels::balancing_weights(const ItemRows& rows) const {
-  std::map<std::uint32_t, std::size_t> counts;
-  for (const std::uint32_t row : rows) ++counts[of_items[row]];
-  std::vector<float> weights;
-  weights.reserve(rows.size());
-  for (const std::uint32_t row : rows) {
-    weights.push_back(static_cast<float>(rows.size()) /
-                      static_cast<float>(counts.size() * counts[of_items[row]]));
+void Bags::add(std::span<const float> views) {
+  const std::size_t count = views.size() / width_;
+  all_views_ += count;
+  views_.emplace_back(views.begin(), views.end());
+  std::vector<float>& sum = means_.emplace_back(count > 1 ? width_ : 0);
+  for (std::size_t view = 0; view < count; ++view) {
+    for (std::size_t i = 0; i < sum.size(); ++i)
+      sum[i] += views[view * width_ + i] / static_cast<float>(count);
   }
-  return weights;
 }
 
-Examples Labels::examples(const Bags& bags, const ItemRows& rows, bool all_views) const {
-  Examples some{.classes = classes, .width = bags.width(), .weights = balancing_weights(rows)};
+Bags Bags::narrowed(FeatureRange range) const {
+  Bags narrow(std::min(range.count, width_ - range.first));
+  for (const std::vector<float>& all : views_) {
+    std::vector<float> some;
+    for (std::size_t first = 0; first < all.size(); first += width_)
+      std::ranges::copy(range.of({&all[first], width_}), std::back_inserter(some));
+    narrow.add(some);
+  }
+  return narrow;
+}
+
+std::vector<float> Labels::weights(const ItemRows& rows) const {
+  std::vector<float> all(rows.size(), 1);
+  if (natural) return all;
+  std::map<std::uint32_t, std::size_t> counts;
+  for (const std::uint32_t row : rows) ++counts[of_items[row]];
+  std::ranges::transform(rows, all.begin(), [&](std::uint32_t row) {
+    return static_cast<float>(rows.size()) /
+           static_cast<float>(counts.size() * counts[of_items[row]]);
+  });
+  return all;
+}
+
+Examples Labels::examples(const Bags& bags, const ItemRows& rows, FeatureRange range) const {
+  Examples some{.classes = classes,
+                .width = std::min(range.count, bags.width() - range.first),
+                .weights = weights(rows)};
   for (const std::uint32_t row : rows) {
-    some.features.push_back(all_views ? bags.views(row) : bags.mean(row));
+    some.features.push_back(range.of(bags.mean(row)));
     some.targets.push_back(of_items[row]);
   }
+  return some;
+}
+
+Examples Labels::examples_of_views(const Bags& bags, const ItemRows& rows) const {
+  Examples some = examples(bags, rows);
+  for (std::size_t i = 0; i < rows.size(); ++i) some.features[i] = bags.views(rows[i]);
   return some;
 }
 

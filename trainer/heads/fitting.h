@@ -35,8 +35,10 @@ std::vector<LinearHead> fit_ridge(const Examples& examples, std::span<const doub
 std::vector<LinearHead> fit_ridge(const ExampleSums& sums, std::span<const double> penalties);
 
 // Multinomial logistic regression: the least mean cross entropy plus decay / 2 times the squared
-// weights. The minimum is unique, so there are no further settings.
-LinearHead fit_logistic(const Examples& examples, double decay);
+// weights. `rough` takes fewer steps in 32 bits, for many examples.
+enum class Convergence { exact, rough };
+LinearHead fit_logistic(const Examples& examples, double decay,
+                        Convergence convergence = Convergence::exact);
 
 // Gated attention, for a class that a few views decide. Its width is the number of classes.
 ViewHead fit_attention(const Examples& examples);

@@ -12,16 +12,19 @@
 
 namespace frag::trainer {
 
-LinearHead fit_logistic(const Examples& examples, double decay) {
-  constexpr int kMostSteps = 200;
-  const at::Tensor weights = weights_of(examples).to(at::kDouble), labels = targets_of(examples);
+LinearHead fit_logistic(const Examples& examples, double decay, Convergence convergence) {
+  const bool exact = convergence == Convergence::exact;
+  const at::ScalarType type = exact ? at::kDouble : at::kFloat;
+  const at::Tensor weights = weights_of(examples).to(type), labels = targets_of(examples);
   const Standardised features(examples.features, examples.width, weights);
   const auto classes = static_cast<std::int64_t>(examples.classes);
-  at::Tensor weight = at::zeros({classes, features.rows().size(1)}, at::kDouble).requires_grad_();
-  at::Tensor bias = at::zeros({classes}, at::kDouble).requires_grad_();
-  torch::optim::LBFGS optimiser(
-      std::vector<at::Tensor>{weight, bias},
-      torch::optim::LBFGSOptions(1).max_iter(kMostSteps).line_search_fn("strong_wolfe"));
+  at::Tensor weight = at::zeros({classes, features.rows().size(1)}, type).requires_grad_();
+  at::Tensor bias = at::zeros({classes}, type).requires_grad_();
+  torch::optim::LBFGS optimiser(std::vector<at::Tensor>{weight, bias},
+                                torch::optim::LBFGSOptions(1)
+                                    .max_iter(exact ? 200 : 50)
+                                    .history_size(exact ? 100 : 10)
+                                    .line_search_fn("strong_wolfe"));
   optimiser.step([&] {
     throw_if_stopped();
     optimiser.zero_grad();

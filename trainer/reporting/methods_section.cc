@@ -114,6 +114,12 @@ class Methods {
           names + (names.find("dinov2") == std::string::npos ? "" : cite(kOquab));
     }
     card_.views.empty() ? describe_fragments(network) : describe_views(network);
+    if (!card_.depths.empty())
+      sentences_.push_back("Features were pooled after " + describe_depths(card_) + ".");
+    if (!chosen("expect").empty())
+      sentences_.emplace_back("Classes were weighted by their frequency in training.");
+    if (card_.precision == Precision::int8)
+      sentences_.emplace_back("The encoder's linear layers were quantised to 8 bits.");
     if (const std::string sums = chosen("sums"); !sums.empty()) {
       sentences_.push_back(
           "Several sites trained it by federated learning, without sharing images" +
@@ -134,6 +140,8 @@ class Methods {
     if (chosen("head") == "ridge regression")
       sentences_.push_back("Only its last layer was fitted, by ridge regression" + cite(kHoerl) +
                            ".");
+    if (chosen("head") == "logistic regression")
+      sentences_.emplace_back("Only its last layer was fitted, by logistic regression.");
     const Evaluation* evaluation = report_.evaluation;
     if (card_.fragment > 0 && evaluation != nullptr && evaluation->judged.unit == "image")
       sentences_.emplace_back("An image got the mean probabilities of its sampled tiles.");
@@ -146,8 +154,12 @@ class Methods {
       views.push_back((scale.tile > 0 ? "up to " : "") + describe(scale) + " (" +
                       (scale.turned ? "by quarter turns, " : "") + "resized to " +
                       std::to_string(scale.input) + " px)");
-      heads.insert(scale.attention > 0 ? "gated attention" + cite(kIlse)
-                                       : "ridge regression on the mean features" + cite(kHoerl));
+      if (scale.attention > 0) {
+        heads.insert("gated attention" + cite(kIlse));
+      } else {
+        heads.insert(scale.logistic ? "logistic regression on the mean features"
+                                    : "ridge regression on the mean features" + cite(kHoerl));
+      }
     }
     sentences_.push_back("Features of " + join(views, " and of ") +
                          " were computed, without fine-tuning, by " + network + ".");

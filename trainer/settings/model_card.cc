@@ -30,6 +30,14 @@ Levels levels_from_json(const Json& json, const std::string& what) {
 
 }  // namespace
 
+std::string describe_depths(const ModelCard& card) {
+  std::vector<std::string> numbers;
+  numbers.reserve(card.depths.size());
+  for (const std::int64_t depth : card.depths) numbers.push_back(std::to_string(depth));
+  return std::string(card.model == kTransformer ? "block" : "stage") +
+         (numbers.size() > 1 ? "s " : " ") + join(numbers, ", ");
+}
+
 Json to_json_for_others(const ModelCard& card) {
   Json json{{"model", card.model},     {"classes", card.classes},  {"channels", card.channels},
             {"input", card.input},     {"mean", card.mean},        {"std", card.deviation},

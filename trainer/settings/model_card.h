@@ -111,6 +111,9 @@ inline const char* resizing_of(const ModelCard& card) {
   return card.views.empty() ? kResizing : kViewResizing;
 }
 
+// "blocks 3, 6", "stage 4". The card has depths.
+std::string describe_depths(const ModelCard& card);
+
 Json to_json(const ModelCard& card);
 
 // The same without "seen", which may be long and which only this program reads.

@@ -28,11 +28,13 @@ std::size_t ViewPlan::shown() const {
 }
 
 Json to_json(const ViewScale& scale) {
-  return {{"tile", scale.tile},
-          {"input", scale.input},
-          {"most", scale.most},
-          {"attention", scale.attention},
-          {"turned", scale.turned}};
+  Json json{{"tile", scale.tile},
+            {"input", scale.input},
+            {"most", scale.most},
+            {"attention", scale.attention},
+            {"turned", scale.turned}};
+  if (scale.logistic) json["logistic"] = true;
+  return json;
 }
 
 Json to_json(const ViewPlan& plan) {
@@ -59,7 +61,8 @@ ViewPlan view_plan_from_json(const Json& json, const std::string& what) {
                            .input = view_number(scale, "input", 1, kMostViewInput, what),
                            .most = view_number(scale, "most", 1, kMostViews, what),
                            .attention = view_number(scale, "attention", 0, kWidestAttention, what),
-                           .turned = json_get<bool>(scale, "turned", what)});
+                           .turned = json_get<bool>(scale, "turned", what),
+                           .logistic = json_get_or(scale, "logistic", false, what)});
   }
   return plan;
 }

@@ -23,7 +23,8 @@ struct ViewScale {
   std::int64_t most = 1;   // views per image
   // Width of the gated attention that weighs the views; 0: they count equally.
   std::int64_t attention = 0;
-  bool turned = false;  // tile number k is rotated by k quarter turns
+  bool turned = false;    // tile number k is rotated by k quarter turns
+  bool logistic = false;  // its head was fitted by logistic regression
 
   bool operator==(const ViewScale&) const = default;
 };

@@ -69,6 +69,17 @@ def check_images():
     assert "but not on new images" in made["verdict_text"]
 
 
+def check_options():
+    made = auto("images", "stated", "--depths", "1,2", "--frequencies", "natural")
+    chosen = {one["topic"]: one["chosen"] for one in made["choices"]}
+    assert chosen["depths"] == "stages 1, 2" and "expect" in chosen, chosen
+    hits = [row["class"] == row["predicted"] for row in table("stated/held-out.csv")]
+    assert made["verdict"]["accuracy"] == np.mean(hits)
+    assert made["verdict"]["seconds_per_image"] > 0
+    program("fragtrain", "predict", "stated", "new", "-o", "new.csv")
+    assert all(row["image"].startswith(row["class"]) for row in table("new.csv"))
+
+
 def check_folder():
     weights = Path("model/weights.safetensors").read_bytes()
     again = ["auto", "images", "-o", "model", "--force"]
@@ -313,6 +324,7 @@ with tempfile.TemporaryDirectory() as work:
     program("frag", "cut", "images", "first.frag", "--tile", 64, "--angles", 0, "--split", "75/25")
     program("fragtrain", "fit", "first.frag", "--epochs", 3, "--threads", 1, "-o", "run")
     check_images()
+    check_options()
     check_folder()
     check_table()
     check_other_commands()

@@ -7,7 +7,7 @@
 namespace frag::trainer {
 
 HeldOut::HeldOut(const Labels& labels, const ItemRows& rows)
-    : classes_(labels.classes), weights_(labels.balancing_weights(rows)) {
+    : classes_(labels.classes), weights_(labels.weights(rows)) {
   for (const std::uint32_t row : rows) truth_.push_back(labels.of_items[row]);
 }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Scores of items from heads that have not seen them, and how to turn those into probabilities.
-// Pure functions. All classes count equally.
+// Pure functions. Items count as Labels::weights() says.
 #pragma once
 
 #include <span>

@@ -24,11 +24,9 @@ constexpr float kUsualFactor = 5;  // of ridge scores, if no item can be held ou
 constexpr double kGainToDrop = 1, kGainToAdd = 3;
 constexpr std::uint32_t kAttentionFolds = 4;   // it takes much longer than ridge regression
 constexpr std::size_t kItemsForAttention = 5;  // per class
-
-std::vector<float> scores_of(const ViewHead& head, const Bags& bags, std::uint32_t item) {
-  const bool attends = !head.attention.score.empty();
-  return pooled_logits(std::array{apply_head(head, attends ? bags.views(item) : bags.mean(item))});
-}
+// From this many items on, logistic regression is tried, and not every fold is held out.
+constexpr std::size_t kManyItems = 1000, kEnoughTestedGroups = 300;
+constexpr std::uint32_t kDepthFolds = 5;
 
 template <class Test>
 ItemRows rows_where(const ItemRows& rows, const Test& test) {
@@ -37,28 +35,48 @@ ItemRows rows_where(const ItemRows& rows, const Test& test) {
   return some;
 }
 
-ViewHead fit_member(const LearningSet& set, const Member& member, const ItemRows& rows) {
-  const Bags& bags = set.scales[member.scale];
-  const Examples examples = set.labels.examples(bags, rows, !member.penalty);
-  ViewHead head = member.penalty ? ViewHead{fit_ridge(examples, std::array{*member.penalty})[0]}
-                                 : fit_attention(examples);
-  for (std::size_t c = 0; c < member.shifts.size(); ++c) head.classes.bias[c] += member.shifts[c];
-  for (float& number : head.classes.weight) number *= member.factor;
-  for (float& number : head.classes.bias) number *= member.factor;
-  return head;
+// About kManyItems, at equal distances within each class, and at least one of each.
+ItemRows some_of_each_class(const Labels& labels, const ItemRows& rows) {
+  std::vector<std::size_t> met(labels.classes);
+  return rows_where(rows, [&](std::uint32_t row) {
+    return met[labels.of_items[row]]++ * kManyItems % rows.size() < kManyItems;
+  });
 }
 
-std::vector<ViewHead> fit_members(const LearningSet& set, const Candidate& candidate,
-                                  const ItemRows& rows) {
-  std::vector<ViewHead> heads;
-  heads.reserve(candidate.members.size());
-  for (const Member& member : candidate.members) heads.push_back(fit_member(set, member, rows));
-  return heads;
+// Those whose class is also in another fold, if such classes are at least two. Of many rows, only
+// the first folds, until these have all such classes and enough groups.
+ItemRows tested_rows(const LearningSet& set, const ItemRows& rows) {
+  std::map<std::uint32_t, std::set<std::uint32_t>> folds;  // by class
+  for (const std::uint32_t row : rows) folds[set.labels.of_items[row]].insert(set.folds[row]);
+  std::erase_if(folds, [](const auto& of_class) { return of_class.second.size() < 2; });
+  if (folds.size() < 2) return {};
+  ItemRows tested =
+      rows_where(rows, [&](std::uint32_t row) { return folds.contains(set.labels.of_items[row]); });
+  if (rows.size() < kManyItems) return tested;
+  std::map<std::uint32_t, std::set<std::uint32_t>> groups;  // by fold
+  for (const std::uint32_t row : tested) groups[set.folds[row]].insert(set.groups[row]);
+  std::uint32_t last = 0;
+  for (std::size_t count = 0; const auto& [fold, some] : groups) {
+    if (count < kEnoughTestedGroups) last = fold;
+    count += some.size();
+  }
+  for (const auto& [label, some] : folds) last = std::max(last, *some.begin());
+  return rows_where(tested, [&](std::uint32_t row) { return set.folds[row] <= last; });
+}
+
+// The last depth comes first: it describes objects, and changes least with the magnification. Then
+// all depths, and fewer and fewer, which saves the last blocks.
+std::vector<DepthRange> depths_to_try(const LearningSet& set) {
+  const std::size_t all = set.depths();
+  if (!set.chooses_depths) return {{0, all}};
+  std::vector<DepthRange> ranges{{all - 1, all}};
+  for (std::size_t end = all; end > 1; --end) ranges.push_back({0, end});
+  return ranges;
 }
 
 class Chooser {
  public:
-  // `tested` are those of `rows` whose class is also in another fold.
+  // `tested` is what tested_rows() gives.
   Chooser(const LearningSet& set, const ItemRows& rows, ItemRows tested)
       : set_(set), rows_(rows), tested_(std::move(tested)), held_out_(set.labels, tested_) {
     std::set<std::uint32_t> groups;
@@ -67,8 +85,10 @@ class Chooser {
   }
 
   HeadChoice choose() {
-    for (std::size_t scale = 0; scale < set_.scales.size(); ++scale) add_ridge(scale);
+    const DepthRange depths = choose_depths();
+    for (std::size_t scale = 0; scale < set_.scales.size(); ++scale) add_linear(scale, depths);
     HeadChoice choice{.chosen = {}, .usual = candidate((1U << set_.usual_scales) - 1)};
+    choice.tried_logistic = tries_logistic();
     // No candidate can gain more than the whole loss.
     choice.tried_attention = may_attend() && *choice.usual.loss * groups_ > kGainToAdd;
     if (choice.tried_attention) add_attention();
@@ -95,12 +115,14 @@ class Chooser {
 
   // The held-out scores of each head that `fit` gives, with the folds joined to at most `most`.
   template <class Fit>
-  std::vector<std::vector<float>> cross_validate(const Bags& bags, std::uint32_t most,
+  std::vector<std::vector<float>> cross_validate(const Member& member, std::uint32_t most,
                                                  const Fit& fit) const {
     std::map<std::uint32_t, std::uint32_t> part_of;  // by fold
     for (const std::uint32_t row : tested_) part_of[set_.folds[row]] = 0;
     for (std::uint32_t i = 0; auto& [fold, part] : part_of) part = i++ % most;
     const std::size_t classes = set_.labels.classes;
+    const Bags& bags = set_.scales[member.scale];
+    const FeatureRange range = set_.features_of(member.depths);
     std::vector<std::vector<float>> scores;
     for (std::uint32_t part = 0; part < std::min<std::size_t>(most, part_of.size()); ++part) {
       const auto is_held = [&](std::uint32_t row) {
@@ -111,33 +133,80 @@ class Chooser {
       scores.resize(heads.size(), std::vector<float>(tested_.size() * classes));
       for (std::size_t i = 0; i < tested_.size(); ++i) {
         for (std::size_t h = 0; h < heads.size() && is_held(tested_[i]); ++h)
-          std::ranges::copy(scores_of(heads[h], bags, tested_[i]), &scores[h][i * classes]);
+          std::ranges::copy(
+              pooled_logits(std::array{outputs_of(heads[h], bags, range, tested_[i])}),
+              &scores[h][i * classes]);
       }
     }
     return scores;
   }
 
   Tried calibrated(Member member, std::vector<float> scores) const {
-    member.shifts = held_out_.shifts(scores);
-    for (std::size_t i = 0; i < scores.size(); ++i)
-      scores[i] += member.shifts[i % member.shifts.size()];
+    if (member.kind != HeadKind::logistic && !set_.labels.natural) {
+      member.shifts = held_out_.shifts(scores);
+      for (std::size_t i = 0; i < scores.size(); ++i)
+        scores[i] += member.shifts[i % member.shifts.size()];
+    }
     const HeldOut::Scaling scaling = held_out_.scaling(scores);
     member.factor = scaling.factor;
     for (float& score : scores) score *= scaling.factor;
     return {std::move(member), std::move(scores), scaling.loss};
   }
 
-  void add_ridge(std::size_t scale) {
-    const Bags& bags = set_.scales[scale];
-    const auto scores = cross_validate(bags, UINT32_MAX, [&](const ItemRows& rows) {
+  Tried try_member(const Member& member, std::uint32_t most_folds) const {
+    const auto fit = [&](const ItemRows& rows) {
+      return std::vector{fit_member(set_, member, rows)};
+    };
+    return calibrated(member, cross_validate(member, most_folds, fit)[0]);
+  }
+
+  // Of ridge regression on the usual scales, summed over groups. Its time grows with the cube of
+  // the items, so it learns from a part of many.
+  double loss_of_depths(DepthRange depths) const {
+    std::vector<float> sums(tested_.size() * set_.labels.classes);
+    for (std::size_t scale = 0; scale < set_.usual_scales; ++scale) {
+      const Member member{.scale = scale, .depths = depths, .penalty = kPenalties[0]};
+      const auto fit = [&](const ItemRows& rows) {
+        return std::vector{fit_member(set_, member, some_of_each_class(set_.labels, rows))};
+      };
+      const Tried tried = calibrated(member, cross_validate(member, kDepthFolds, fit)[0]);
+      std::ranges::transform(sums, tried.logits, sums.begin(), std::plus());
+    }
+    return held_out_.scaling(sums).loss * groups_;
+  }
+
+  DepthRange choose_depths() const {
+    const std::vector<DepthRange> ranges = depths_to_try(set_);
+    DepthRange best = ranges.front();
+    double least = ranges.size() > 1 ? loss_of_depths(best) - kGainToAdd : 0;
+    for (std::size_t i = 1; i < ranges.size() && least > 0; ++i) {
+      const double loss = loss_of_depths(ranges[i]);
+      if (loss >= least) continue;
+      least = loss;
+      best = ranges[i];
+    }
+    return best;
+  }
+
+  // The scores of ridge regression grow with the frequency of a class, not with its logarithm.
+  bool tries_logistic() const { return rows_.size() >= kManyItems || set_.labels.natural; }
+
+  void add_linear(std::size_t scale, DepthRange depths) {
+    Member member{.scale = scale, .depths = depths};
+    const auto scores = cross_validate(member, UINT32_MAX, [&](const ItemRows& rows) {
+      const Examples examples =
+          set_.labels.examples(set_.scales[scale], rows, set_.features_of(depths));
       std::vector<ViewHead> heads;
-      for (LinearHead& head : fit_ridge(set_.labels.examples(bags, rows), kPenalties))
-        heads.push_back({std::move(head)});
+      for (LinearHead& head : fit_ridge(examples, kPenalties)) heads.push_back({std::move(head)});
       return heads;
     });
     std::vector<Tried> all;
-    for (std::size_t i = 0; i < kPenalties.size(); ++i)
-      all.push_back(calibrated({.scale = scale, .penalty = kPenalties[i]}, scores[i]));
+    for (std::size_t i = 0; i < kPenalties.size(); ++i) {
+      member.penalty = kPenalties[i];
+      all.push_back(calibrated(member, scores[i]));
+    }
+    if (tries_logistic())
+      all.push_back(try_member({scale, HeadKind::logistic, depths}, UINT32_MAX));
     tried_.push_back(*std::ranges::min_element(all, {}, &Tried::loss));
   }
 
@@ -149,12 +218,10 @@ class Chooser {
            });
   }
 
+  // On the last depth alone, because it inverts the covariance of the features.
   void add_attention() {
-    const Bags& bags = set_.scales[*set_.attended];
-    const auto scores = cross_validate(bags, kAttentionFolds, [&](const ItemRows& rows) {
-      return std::vector{fit_attention(set_.labels.examples(bags, rows, true))};
-    });
-    tried_.push_back(calibrated({.scale = *set_.attended}, scores[0]));
+    const DepthRange last{set_.depths() - 1, set_.depths()};
+    tried_.push_back(try_member({*set_.attended, HeadKind::attention, last}, kAttentionFolds));
   }
 
   // `taken` has a bit for each of tried_.
@@ -187,13 +254,16 @@ class Chooser {
   const ItemRows tested_;
   const HeldOut held_out_;
   double groups_ = 0;
-  std::vector<Tried> tried_;  // ridge regression on each scale, then attention
+  std::vector<Tried> tried_;  // a linear head on each scale, then attention
 };
 
 HeadChoice without_trial(const LearningSet& set) {
   Candidate usual;
   for (std::size_t scale = 0; scale < set.usual_scales; ++scale)
-    usual.members.push_back({.scale = scale, .penalty = kPenalties[0], .factor = kUsualFactor});
+    usual.members.push_back({.scale = scale,
+                             .depths = depths_to_try(set).front(),
+                             .penalty = kPenalties[0],
+                             .factor = kUsualFactor});
   return {.chosen = usual, .usual = usual};
 }
 
@@ -216,7 +286,8 @@ void predict_rows(const LearningSet& set, const Candidate& candidate,
   for (const std::uint32_t row : rows) {
     std::vector<ViewOutputs> scales;
     for (std::size_t i = 0; i < heads.size(); ++i)
-      scales.push_back(apply_head(heads[i], set.scales[candidate.members[i].scale].views(row)));
+      scales.push_back(outputs_of(heads[i], set.scales[candidate.members[i].scale],
+                                  set.features_of(candidate.depths()), row));
     std::ranges::copy(softmax(pooled_logits(scales), classes), &all[row * classes]);
   }
 }
@@ -224,13 +295,9 @@ void predict_rows(const LearningSet& set, const Candidate& candidate,
 }  // namespace
 
 HeadChoice choose_heads(const LearningSet& set, const ItemRows& rows) {
-  std::map<std::uint32_t, std::set<std::uint32_t>> folds;  // by class
-  for (const std::uint32_t row : rows) folds[set.labels.of_items[row]].insert(set.folds[row]);
-  std::erase_if(folds, [](const auto& of_class) { return of_class.second.size() < 2; });
-  ItemRows tested =
-      rows_where(rows, [&](std::uint32_t row) { return folds.contains(set.labels.of_items[row]); });
+  ItemRows tested = tested_rows(set, rows);
   HeadChoice choice =
-      folds.size() < 2 ? without_trial(set) : Chooser(set, rows, std::move(tested)).choose();
+      tested.empty() ? without_trial(set) : Chooser(set, rows, std::move(tested)).choose();
   choice.heads = fit_members(set, choice.chosen, rows);
   return choice;
 }

@@ -48,7 +48,7 @@ ModelCard card_for(const Encoder& encoder, Access& access) {
 Embedded embed(const EncoderRequest& request, const SelectionRequest& selected, Access& access) {
   Selection selection(access.catalog(), selected);
   std::optional<Encoder> encoder(std::in_place, request, access.catalog());
-  Network network = encoder->network(card_for(*encoder, access), 0);
+  Network network = encoder->network(card_for(*encoder, access));
   FeatureHome home = encoder->home(network);
   home.required = true;
   encoder.reset();  // frees a copy of the weights

@@ -40,7 +40,7 @@ Encoder::Encoder(EncoderRequest request, Pretrained pretrained, const Catalog& c
       model_(model_of(pretrained_, request_.model)),
       shape_(natural_shape(catalog, request_.input.value_or(input_of(pretrained_, model_)))) {}
 
-Network Encoder::network(ModelCard card, std::uint64_t /*seed*/) const {
+Network Encoder::network(ModelCard card) const {
   Network network = network_from(pretrained_, std::move(card), std::nullopt);
   if (network.feature_count() == 0)
     throw Error(Errc::usage, model_ + " does not have one last linear layer");

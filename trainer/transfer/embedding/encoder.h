@@ -44,7 +44,7 @@ class Encoder {
 
   // As network_from, but packed, and its last layer is zeros. Its card states the precision and the
   // depths. Throws Errc::usage if the model has no features, or not these depths.
-  Network network(ModelCard card, std::uint64_t seed) const;
+  Network network(ModelCard card) const;
 
   // For such a network, by the file of its weights. Its twin is home_of_layers().
   FeatureHome home(const Network& network) const;

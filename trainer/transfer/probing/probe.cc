@@ -92,7 +92,7 @@ Probe probe(const ProbeRequest& request, Access& access) {
   ModelCard card = make_card(encoder.model(), catalog, fragments);
   record_dyes(card, access, fragments);
   record_training(card, catalog, training, validation);
-  Network network = encoder.network(std::move(card), request.seed);
+  Network network = encoder.network(std::move(card));
 
   const std::size_t classes = catalog.classes().size();
   FeatureKeeper keeper(network, encoder.home(network));

@@ -7,6 +7,7 @@
 #include <numeric>
 
 #include "libfrag/base/random.h"
+#include "trainer/automatic/eight_bits.h"
 #include "trainer/evaluation/measures/probabilities.h"
 #include "trainer/evaluation/measures/scores.h"
 #include "trainer/heads/fitting.h"
@@ -104,7 +105,7 @@ TEST_CASE("attention is chosen if one view of many decides, and it finds that vi
   LearningSet set = noisy_set({30, 30}, {{}, {}, {.views = 40, .strength = 7}});
   set.attended = 2;
   const HeadChoice choice = choose_heads(set, all_of(set));
-  REQUIRE_FALSE(choice.chosen.members.back().penalty);
+  REQUIRE(choice.chosen.members.back().kind == HeadKind::attention);
   std::size_t found = 0;
   for (const std::uint32_t row : all_of(set)) {
     const auto shares = view_shares(apply_head(choice.heads.back(), set.scales[2].views(row)));
@@ -117,6 +118,7 @@ TEST_CASE("attention is chosen if one view of many decides, and it finds that vi
 TEST_CASE("the labels of a fold do not change its predictions") {
   LearningSet set = noisy_set({15, 15}, {{.strength = 1}, {.strength = 2}, {12, 1, 5}});
   set.attended = 2;
+  if (GENERATE(false, true)) set.depth_widths = {10, 10, 20};
   const OuterFolds before = outer_folds(set);
   for (const std::uint32_t row : all_of(set)) {
     if (set.folds[row] == 0) set.labels.of_items[row] ^= 1U;
@@ -145,4 +147,49 @@ TEST_CASE("a class with one item is learned, and one with none is never predicte
     const std::vector<float> logits = apply_head(head, set.scales[0].mean(row)).logits;
     CHECK(std::ranges::max_element(logits) - logits.begin() == set.labels.of_items[row]);
   }
+}
+
+TEST_CASE("the last depths are left out if they add only noise, unless they are stated") {
+  LearningSet set = noisy_set({25, 25}, {{.strength = 2.5}});
+  set.depth_widths = {2, 2, 36};
+  const HeadChoice choice = choose_heads(set, all_of(set));
+  CHECK(choice.chosen.depths() == DepthRange{0, 2});
+  CHECK(choice.heads[0].classes.weight.size() == 8);
+  CHECK(measured(set, outer_folds(set).probabilities).accuracy > 0.85);
+  set.chooses_depths = false;
+  CHECK(choose_heads(set, all_of(set)).chosen.depths() == DepthRange{0, 3});
+}
+
+TEST_CASE("a head keeps its answers next to one that reads more depths") {
+  LearningSet set = noisy_set({8, 8}, {{.strength = 2}, {12, 1, 5}});
+  set.depth_widths = {10, 30};
+  const Member narrow{1, HeadKind::attention, {1, 2}};
+  const Candidate both{{{0, HeadKind::ridge, {0, 1}, 0.1}, narrow}};
+  const ViewOutputs alone =
+      outputs_of(fit_member(set, narrow, all_of(set)), set.scales[1], {10, 30}, 3);
+  const ViewOutputs wide =
+      apply_head(fit_members(set, both, all_of(set))[1], set.scales[1].views(3));
+  CHECK_THAT(wide.logits, Catch::Approx(alone.logits).margin(1e-3F));
+  CHECK_THAT(wide.attention, Catch::Approx(alone.attention).margin(1e-3F));
+}
+
+TEST_CASE("with many items, natural frequencies trade the rare class for right answers") {
+  LearningSet set = noisy_set({1500, 200, 100}, {{.strength = 1.5}});
+  set.depth_widths = {20, 20};
+  const Measures equal = measured(set, outer_folds(set).probabilities);
+  set.labels.natural = true;
+  const Measures natural = measured(set, outer_folds(set).probabilities);
+  CHECK(natural.accuracy > equal.accuracy + 0.05);
+  CHECK(natural.classes[2].recall < equal.classes[2].recall);
+  CHECK(choose_heads(set, all_of(set)).chosen.members[0].kind == HeadKind::logistic);
+}
+
+TEST_CASE("rounding errors count against the differences between items") {
+  Bags exact(2), rounded(2);
+  for (const float value : {98.0F, 102.0F}) {
+    exact.add(std::array{value, 5.0F});
+    rounded.add(std::array{value + 1, 5.0F});
+  }
+  CHECK(rounding_error(exact, rounded, 2) == Approx(0.5));
+  CHECK(rounding_error(exact, rounded, 1) > 1e9);
 }
