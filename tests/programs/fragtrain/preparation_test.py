@@ -200,6 +200,8 @@ def check_features():
             "outlined/dataset.frag",
             "--from",
             start,
+            "--depths",
+            "usual",
             "--features",
             f"copy{i}/features",
         )
