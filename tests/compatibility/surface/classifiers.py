@@ -28,7 +28,9 @@ def auto(seen):
         {"--per": "group image", "--pooling": "class class-mean", "--precision": "auto full"},
     )
     seen.run(f"fragtrain auto IMAGES=copied -o copies2 --skip-bad {ENCODER}")
-    seen.run(f"fragtrain auto IMAGES=stored/images/gels --labels labels.csv -o auto {ENCODER}")
+    # With the last block alone it makes mistakes, whose keys are part of the surface.
+    line = "fragtrain auto IMAGES=stored/images/gels --labels labels.csv --pooling class-mean"
+    seen.run(f"{line} -o auto {ENCODER}")
     for name in "auto.json", "held-out.csv", "map.csv":
         seen.file(f"fragtrain auto {name}", f"auto/{name}")
     seen.file("fragtrain auto dataset.frag.groups.csv", "copies2/dataset.frag.groups.csv")
