@@ -16,7 +16,7 @@
 namespace frag::models {
 namespace {
 
-constexpr double kLeastVariance = 1e-20;  // the root has no gradient at 0
+constexpr double kLeastPooledVariance = 1e-20;  // the root has no gradient at 0
 
 // In 32 bits. Two means are several times faster than at::std() of LibTorch 1.13.
 struct MapStatistics {
@@ -24,7 +24,7 @@ struct MapStatistics {
       : maps(maps_in.to(at::kFloat)),
         mean(mean_of(maps)),
         squares((maps - mean).square_()),
-        deviation(mean_of(squares).clamp_min(kLeastVariance).sqrt()) {}
+        deviation(mean_of(squares).clamp_min(kLeastPooledVariance).sqrt()) {}
 
   static at::Tensor mean_of(const at::Tensor& x) {
     return x.permute({0, 2, 3, 1}).flatten(1, 2).mean(1).view({x.size(0), -1, 1, 1});
