@@ -82,7 +82,11 @@ HWY_INLINE Vector spread_in_lanes(Vector values) {
 
 // The fast Walsh-Hadamard transform. Its bits do not depend on the number of lanes.
 template <std::int64_t Size>
-HWY_INLINE void spread_part(const float* HWY_RESTRICT part, float* HWY_RESTRICT to) {
+#ifndef FRAG_SANITIZED  // inlined with their checks, it takes many minutes to compile
+HWY_INLINE
+#endif
+    void
+    spread_part(const float* HWY_RESTRICT part, float* HWY_RESTRICT to) {
   if constexpr (Size == kLanes) {
     store(spread_in_lanes(load(part)), to);
   } else {
