@@ -175,7 +175,7 @@ if(FRAG_TRAINER)
             automatic/model_folder.cc
             automatic/scratch_fragments.cc automatic/scratch_plan.cc automatic/usual_encoder.cc
             automatic/with_encoder.cc automatic/sketches.cc automatic/heads/candidate.cc
-            automatic/eight_bits.cc
+            automatic/eight_bits.cc automatic/heads/chooser.cc
     USES training preparing recipe_options)
 
   frag_library(sites O1

@@ -13,6 +13,7 @@
 #include "libfrag/dataset/renderer.h"
 #include "libfrag/recipe_options/recipe_options.h"
 #include "trainer/automatic/budget.h"
+#include "trainer/automatic/explaining.h"
 #include "trainer/automatic/from_scratch.h"
 #include "trainer/automatic/item_map.h"
 #include "trainer/automatic/model_folder.h"
@@ -30,11 +31,28 @@ namespace {
 constexpr std::size_t kFoldsFromScratch = 3;  // each trains a network
 constexpr std::uint64_t kMostFragmentItems = 3000;
 
-DataRequest data_request(const AutoRequest& request, const std::optional<Pretrained>& named) {
+// Cutting and grouping many images takes minutes, so this comes before them. Of another encoder or
+// of fragments, only that time is known.
+void tell_time(const AutoRequest& request, const Workload& work, const Recipe& recipe,
+               Choices& choices) {
+  if (work.images.empty()) return;
+  const double seconds = 60 * request.minutes;
+  const bool is_known = request.encoder.from.empty() && !request.from_scratch &&
+                        !request.encoder.input && !recipe.labels.within_sources();
+  const double needed = is_known ? plan_views(work, usual_encoder_costs(), seconds).seconds
+                                 : seconds_to_prepare(work);
+  if (const auto choice = explain_overtime(work, needed, seconds, is_known)) choices.add(*choice);
+}
+
+DataRequest data_request(const AutoRequest& request, const std::optional<Pretrained>& named,
+                         Choices& choices) {
   DataRequest data = request.data;
   data.keeps_groups = request.per_group;
   data.blends_dyes = !request.from_scratch && (!named || named->mean.size() <= 3);
   data.before_writing = [model = request.model] { begin_model(model); };
+  data.before_working = [&](const Workload& work, const Recipe& recipe) {
+    tell_time(request, work, recipe, choices);
+  };
   return data;
 }
 
@@ -46,7 +64,7 @@ class AutoRun {
         choices_(choices),
         named_(request.encoder.from.empty() ? std::nullopt
                                             : std::optional(read_encoder(request.encoder))),
-        data_(prepare_data(data_request(request, named_), request.model, choices)),
+        data_(prepare_data(data_request(request, named_, choices), request.model, choices)),
         catalog_(data_.folder->catalog()),
         from_{catalog_, data_.groups,
               sources_in(catalog_, request.split.empty() ? data_.learned_splits : request.split),
@@ -181,11 +199,13 @@ class AutoRun {
           "views are rotated by quarter turns; other --angles shape only the dataset");
       print_note(data_.notes.back());
     }
-    return {data_.stated_tile ? catalog_.recipe().tile : 0, data_.stated_angles && upright};
+    return {data_.stated_tile ? catalog_.recipe().tile : 0, data_.stated_angles && upright,
+            request_.encoder.input.has_value()};
   }
 
   Learned learn(Unit unit) {
     const double seconds = 60 * request_.minutes;
+    const Workload work{sizes_of(from_), catalog_.classes().size(), data_.searched_groups};
     std::string problem = "leave out --from-scratch";
     if (request_.from_scratch) {
       choices_.add({"encoder", "none", "as --from-scratch says"});
@@ -195,8 +215,8 @@ class AutoRun {
         choices_.add({"expect", "classes as frequent as here", "as --frequencies says"});
       return learn_with_encoder(
           std::move(encoder),
-          {*data_.folder, from_, unit, seconds, request_.seed, request_.encoder, asked_views(unit),
-           data_.image_groups, request_.natural_frequencies},
+          {*data_.folder, from_, work, unit, seconds, request_.seed, request_.encoder,
+           asked_views(unit), data_.image_groups, request_.natural_frequencies},
           choices_);
     }
     if (unit == Unit::group) throw Error(Errc::usage, "--per group needs an encoder; " + problem);
@@ -209,8 +229,8 @@ class AutoRun {
         unit == Unit::image ? image_items(from_) : fragment_items(from_, kMostFragmentItems);
     if (can_be_measured(items)) items.folds = folds_of(items, kFoldsFromScratch, request_.seed);
     const auto access = open_access({data_.folder->path().string()});
-    return learn_from_scratch(*access, items, seconds - seconds_to_prepare(sizes_of(from_)),
-                              request_.seed, choices_, request_.model / kModelCurves);
+    return learn_from_scratch(*access, items, seconds - seconds_to_prepare(work), request_.seed,
+                              choices_, request_.model / kModelCurves);
   }
 
   Trial trial_of(const Learned& learned) const {

@@ -40,7 +40,7 @@ Choice try_eight_bits(Network& network, const SourceStore& store, const Items& i
     sample.all.emplace_back(items.all[i]).sources.resize(1);
   const auto features = [&] {
     FeatureKeeper keeper(network);
-    return embed_items(store, sample, {scale}, network, keeper).scales.front();
+    return embed_items(store, sample, {scale}, network, keeper).front();
   };
   const Bags exact = features();
   network.pack(Precision::int8);

@@ -5,6 +5,7 @@
 #include <future>
 #include <iterator>
 #include <map>
+#include <numeric>
 
 #include "libfrag/base/progress.h"
 #include "libfrag/base/stop.h"
@@ -36,111 +37,127 @@ std::vector<std::uint64_t> upright_fragments(const Catalog& catalog, std::uint32
   return kept_tiles(catalog, source, static_cast<std::size_t>(upright - catalog.angles().begin()));
 }
 
-class ItemEmbedder {
- public:
-  ItemEmbedder(const SourceStore& store, const Items& items, const std::vector<ViewScale>& scales,
-               const Network& network, FeatureKeeper& keeper)
-      : store_(store),
-        items_(items.all),
-        scales_(scales),
-        keeper_(keeper),
-        shape_(network.input()),
-        sampled_(sampled_items(items)) {
-    for (const ViewScale& scale : scales) {
-      result_.scales.emplace_back(static_cast<std::size_t>(network.feature_count()));
-      result_.samples.emplace_back(InputShape{scale.input, shape_.channels, shape_.bits});
-    }
-  }
-
-  // Decodes the next image while the network computes.
-  ItemFeatures of_images() {
-    std::vector<std::uint32_t> order;
-    for (const Item& item : items_) std::ranges::copy(item.sources, std::back_inserter(order));
-    auto coming = order.begin();
-    const auto read_next = [&] {
-      return std::async(std::launch::async, read_source, std::cref(store_), *coming++);
-    };
-    Progress progress("embed", order.size(), "images");
-    auto next = read_next();
-    for (std::size_t i = 0; i < items_.size(); ++i) {
-      std::vector<std::vector<float>> bags(scales_.size());
-      for (const std::uint32_t source : items_[i].sources) {
-        throw_if_stopped();
-        const auto pixels = next.get();
-        if (coming != order.end()) next = read_next();
-        add_image(i, source, *pixels, bags);
-        progress.add(1);
-      }
-      for (std::size_t s = 0; s < bags.size(); ++s) result_.scales[s].add(bags[s]);
-    }
-    return std::move(result_);
-  }
-
-  ItemFeatures of_fragments() {
-    FragmentRenderer renderer(store_, 0);  // they come source by source
-    Progress progress("embed", items_.size(), "fragments");
-    Bags& bags = result_.scales.front();
-    for (std::size_t from = 0; from < items_.size(); from += kOwnFragmentsAtOnce) {
-      FragmentSet set(shape_);
-      for (std::size_t i = from; i < std::min(from + kOwnFragmentsAtOnce, items_.size()); ++i)
-        set.add(renderer.render(items_[i].fragment), items_[i].label, items_[i].sources.front(),
-                items_[i].fragment);
-      const std::vector<float> features = keeper_.of_fragments(set, store_.catalog());
-      for (std::size_t i = 0; i < set.size(); ++i) {
-        bags.add(std::span(features).subspan(i * bags.width(), bags.width()));
-        if (sampled_[from + i]) result_.samples.front().add(set, i);
-      }
-      std::ranges::copy(set.moments(), std::back_inserter(result_.moments));
-      progress.add(set.size());
-    }
-    return std::move(result_);
-  }
-
- private:
-  void add_image(std::size_t item, std::uint32_t source, const DecodedSource& pixels,
-                 std::vector<std::vector<float>>& bags) {
-    const Tiling& fragments = store_.catalog().tiling(source);
-    const std::vector<std::uint64_t> kept = upright_fragments(store_.catalog(), source);
-    const std::string key = pixels_key(store_.catalog().sources()[source]);
-    for (std::size_t s = 0; s < scales_.size(); ++s) {
-      const Tiling grid = view_grid(fragments.width(), fragments.height(), scales_[s].tile);
-      const auto tiles = some_tiles(tiles_within(grid, fragments, kept), scales_[s].most);
-      const std::string series = series_of_views(key, scales_[s]);
-      const auto render = [&](std::span<const std::uint64_t> some) {
-        FragmentSet views(result_.samples[s].shape());
-        for (const std::uint64_t tile : some)
-          views.add(render_view(pixels, grid, tile, scales_[s]), items_[item].label, source);
-        return views;
-      };
-      const auto take = [&](std::span<const std::uint64_t> some, const FragmentSet& views) {
-        if (bags[s].empty() && s == 0)
-          std::ranges::copy(views.moments(), std::back_inserter(result_.moments));
-        if (bags[s].empty() && sampled_[item]) result_.samples[s].add(views, item % views.size());
-        std::ranges::copy(keeper_.of_views(views, series, some), std::back_inserter(bags[s]));
-      };
-      in_batches(tiles, render, take);
-    }
-  }
-
-  const SourceStore& store_;
-  const std::vector<Item>& items_;
-  const std::vector<ViewScale>& scales_;
-  FeatureKeeper& keeper_;
-  const InputShape shape_;
-  const std::vector<bool> sampled_;
-  ItemFeatures result_;
-};
+std::vector<std::uint64_t> tiles_to_view(const Catalog& catalog, std::uint32_t source,
+                                         const Tiling& grid, const ViewScale& scale) {
+  if (scale.tile == 0) return {scale.turned ? 1U : 0U};
+  return some_tiles(tiles_within(grid, catalog.tiling(source), upright_fragments(catalog, source)),
+                    scale.most);
+}
 
 }  // namespace
 
-ItemFeatures embed_items(const SourceStore& store, const Items& items,
-                         const std::vector<ViewScale>& scales, const Network& network,
-                         FeatureKeeper& keeper) {
-  ItemEmbedder embedder(store, items, scales, network, keeper);
-  ItemFeatures features =
-      items.unit == Unit::fragment ? embedder.of_fragments() : embedder.of_images();
+ItemEmbedder::ItemEmbedder(const SourceStore& store, const Items& items,
+                           const std::vector<ViewScale>& scales, const Network& network,
+                           FeatureKeeper& keeper)
+    : store_(store),
+      items_(items),
+      scales_(scales),
+      keeper_(keeper),
+      shape_(network.input()),
+      sampled_(sampled_items(items)),
+      moments_(scales.size(), std::vector<std::vector<float>>(items.all.size())) {
+  for (const ViewScale& scale : scales)
+    samples_.emplace_back(InputShape{scale.input, shape_.channels, shape_.bits});
+}
+
+void ItemEmbedder::embed(const ScaleList& scales, const ItemRows& rows, std::vector<Bags>& bags) {
+  const ItemRows lacking = rows_where(rows, [&](std::uint32_t row) {
+    return std::ranges::any_of(scales, [&](std::size_t scale) { return !bags[scale].has(row); });
+  });
+  if (lacking.empty()) return;
+  items_.unit == Unit::fragment ? embed_fragments(lacking, bags.front())
+                                : embed_images(scales, lacking, bags);
+}
+
+std::vector<float> ItemEmbedder::moments(std::size_t scale) const {
+  std::vector<float> all;
+  for (const std::vector<float>& of_item : moments_[scale])
+    std::ranges::copy(of_item, std::back_inserter(all));
+  return all;
+}
+
+// Decodes the next image while the network computes.
+void ItemEmbedder::embed_images(const ScaleList& scales, const ItemRows& rows,
+                                std::vector<Bags>& bags) {
+  std::vector<std::uint32_t> order;
+  for (const std::uint32_t row : rows)
+    std::ranges::copy(items_.all[row].sources, std::back_inserter(order));
+  auto coming = order.begin();
+  const auto read_next = [&] {
+    return std::async(std::launch::async, read_source, std::cref(store_), *coming++);
+  };
+  Progress progress("embed", order.size(), "images");
+  auto next = read_next();
+  for (const std::uint32_t row : rows) {
+    std::map<std::size_t, std::vector<float>> views;  // by scale
+    for (const std::uint32_t source : items_.all[row].sources) {
+      throw_if_stopped();
+      const auto pixels = next.get();
+      if (coming != order.end()) next = read_next();
+      for (const std::size_t scale : scales) {
+        if (!bags[scale].has(row)) add_views(row, source, *pixels, scale, views[scale]);
+      }
+      progress.add(1);
+    }
+    for (const auto& [scale, features] : views) bags[scale].set(row, features);
+  }
+}
+
+void ItemEmbedder::embed_fragments(const ItemRows& rows, Bags& bags) {
+  FragmentRenderer renderer(store_, 0);  // they come source by source
+  Progress progress("embed", rows.size(), "fragments");
+  for (std::size_t from = 0; from < rows.size(); from += kOwnFragmentsAtOnce) {
+    const auto some =
+        std::span(rows).subspan(from, std::min(kOwnFragmentsAtOnce, rows.size() - from));
+    FragmentSet set(shape_);
+    for (const std::uint32_t row : some) {
+      const Item& item = items_.all[row];
+      set.add(renderer.render(item.fragment), item.label, item.sources.front(), item.fragment);
+    }
+    const std::vector<float> features = keeper_.of_fragments(set, store_.catalog());
+    const std::vector<float>& moments = set.moments();
+    const std::size_t of_one = moments.size() / set.size();
+    for (std::size_t i = 0; i < set.size(); ++i) {
+      bags.set(some[i], std::span(features).subspan(i * bags.width(), bags.width()));
+      moments_.front()[some[i]].assign(&moments[i * of_one], &moments[i * of_one] + of_one);
+      if (sampled_[some[i]]) samples_.front().add(set, i);
+    }
+    progress.add(set.size());
+  }
+}
+
+void ItemEmbedder::add_views(std::size_t item, std::uint32_t source, const DecodedSource& pixels,
+                             std::size_t scale, std::vector<float>& bag) {
+  const Catalog& catalog = store_.catalog();
+  const ViewScale& shown = scales_[scale];
+  const Tiling& fragments = catalog.tiling(source);
+  const Tiling grid = view_grid(fragments.width(), fragments.height(), shown.tile);
+  const std::string series = series_of_views(pixels_key(catalog.sources()[source]), shown);
+  const auto render = [&](std::span<const std::uint64_t> some) {
+    FragmentSet views(samples_[scale].shape());
+    for (const std::uint64_t tile : some)
+      views.add(render_view(pixels, grid, tile, shown), items_.all[item].label, source);
+    return views;
+  };
+  const auto take = [&](std::span<const std::uint64_t> some, const FragmentSet& views) {
+    if (bag.empty() && shown.tile == 0) moments_[scale][item] = views.moments();
+    if (bag.empty() && sampled_[item]) samples_[scale].add(views, item % views.size());
+    std::ranges::copy(keeper_.of_views(views, series, some), std::back_inserter(bag));
+  };
+  in_batches(tiles_to_view(catalog, source, grid, shown), render, take);
+}
+
+std::vector<Bags> embed_items(const SourceStore& store, const Items& items,
+                              const std::vector<ViewScale>& scales, const Network& network,
+                              FeatureKeeper& keeper) {
+  std::vector bags(scales.size(),
+                   Bags(static_cast<std::size_t>(network.feature_count()), Bags::Keeping::means));
+  ScaleList all_scales(scales.size());
+  std::iota(all_scales.begin(), all_scales.end(), 0);
+  ItemEmbedder(store, items, scales, network, keeper)
+      .embed(all_scales, all_rows(items.all.size()), bags);
   keeper.finish();
-  return features;
+  return bags;
 }
 
 }  // namespace frag::trainer

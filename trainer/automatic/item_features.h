@@ -1,27 +1,51 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Computes the features of all items.
+// Computes the features of items, at the scales and for the items that are asked for.
 #pragma once
 
 #include <vector>
 
 #include "libfrag/dataset/source_store.h"
+#include "trainer/automatic/heads/candidate.h"
 #include "trainer/automatic/items.h"
-#include "trainer/heads/bags.h"
 #include "trainer/transfer/embedding/feature_keeper.h"
 
 namespace frag::trainer {
 
-struct ItemFeatures {
-  std::vector<Bags> scales;
-  std::vector<FragmentSet> samples;  // per scale: views of some items of each class
-  std::vector<float> moments;        // as in Trial
+class ItemEmbedder {
+ public:
+  // All must outlive it; `network` is that of `keeper`. Items of Unit::fragment have one scale,
+  // which is themselves. A scale of the whole image that is `turned` shows it after a quarter turn.
+  ItemEmbedder(const SourceStore& store, const Items& items, const std::vector<ViewScale>& scales,
+               const Network& network, FeatureKeeper& keeper);
+
+  // As LearningSet::embed. Shows progress. Errors as read_source() and FeatureKeeper.
+  void embed(const ScaleList& scales, const ItemRows& rows, std::vector<Bags>& bags);
+
+  // Of the items that are computed at that scale: views of some of each class.
+  const FragmentSet& sample(std::size_t scale) const { return samples_[scale]; }
+  // As in Trial, once all items are computed at that scale.
+  std::vector<float> moments(std::size_t scale) const;
+
+ private:
+  void embed_images(const ScaleList& scales, const ItemRows& rows, std::vector<Bags>& bags);
+  void embed_fragments(const ItemRows& rows, Bags& bags);
+  void add_views(std::size_t item, std::uint32_t source, const DecodedSource& pixels,
+                 std::size_t scale, std::vector<float>& bag);
+
+  const SourceStore& store_;
+  const Items& items_;
+  const std::vector<ViewScale>& scales_;
+  FeatureKeeper& keeper_;
+  const InputShape shape_;
+  const std::vector<bool> sampled_;  // per item
+  std::vector<FragmentSet> samples_;
+  std::vector<std::vector<std::vector<float>>> moments_;  // by scale and item
 };
 
-// `network` is that of `keeper`. Items of Unit::fragment have one scale, which is themselves.
-// Shows progress. Errors as read_source() and FeatureKeeper.
-ItemFeatures embed_items(const SourceStore& store, const Items& items,
-                         const std::vector<ViewScale>& scales, const Network& network,
-                         FeatureKeeper& keeper);
+// The mean features of all items at all scales. Arguments and errors as above.
+std::vector<Bags> embed_items(const SourceStore& store, const Items& items,
+                              const std::vector<ViewScale>& scales, const Network& network,
+                              FeatureKeeper& keeper);
 
 }  // namespace frag::trainer

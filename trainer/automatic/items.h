@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "libfrag/dataset/catalog.h"
-#include "trainer/automatic/budget.h"
+#include "trainer/automatic/workload.h"
 
 namespace frag::trainer {
 

@@ -118,6 +118,15 @@ void describe_given(const Catalog& catalog, Choices& choices, PreparedData& data
   if (const std::string note = note_on_scales(catalog); !note.empty()) data.notes.push_back(note);
 }
 
+Workload workload_of_dataset(const Catalog& catalog, const DataRequest& request) {
+  Workload work{.images = {},
+                .classes = catalog.classes().size(),
+                .searches_groups = request.may_search_groups(catalog.recipe())};
+  for (std::size_t i = 0; i < catalog.sources().size(); ++i)
+    work.images.push_back({catalog.sources().width(i), catalog.sources().height(i)});
+  return work;
+}
+
 std::string origin_of_labels(const LabelRule& rule) {
   switch (rule.from) {
     case LabelsFrom::folder:
@@ -177,6 +186,8 @@ PreparedData prepare_data(const DataRequest& request, const fs::path& model, Cho
       request.before_writing();
     }
     describe_given(data.folder->catalog(), choices, data);
+    const Catalog& catalog = data.folder->catalog();
+    request.before_working(workload_of_dataset(catalog, request), catalog.recipe());
   }
   choices.add(choice_of_labels(data.folder->catalog()));
   find_groups(request, keeps_splits, choices, data);

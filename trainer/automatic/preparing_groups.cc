@@ -124,6 +124,7 @@ void find_groups(const DataRequest& request, bool keeps_splits, Choices& choices
   const SourceGroups groups = survey_groups(*data.folder, asked);
   data.own_groups = groups.given;
   data.stated_groups = groups.given_join;
+  data.searched_groups = groups.inferred;
   data.copies = groups.copies;
   data.groups = numbers_of(groups.united);
   for (std::size_t i = 0; i < sources.size(); ++i) {

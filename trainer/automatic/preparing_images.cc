@@ -198,6 +198,19 @@ std::vector<Column> columns_by_source(const Survey& survey, const SourceTable& s
   return columns;
 }
 
+Workload workload_of_headers(const Survey& survey, const DataRequest& request,
+                             const Recipe& recipe) {
+  Workload work{.images = {}, .searches_groups = request.may_search_groups(recipe)};
+  std::set<std::string_view> classes;
+  for (std::size_t i = 0; i < survey.headers.size(); ++i) {
+    classes.insert(survey.scan.files[i].class_name);
+    for (const ExaminedSource& source : survey.headers[i].sources)
+      work.images.push_back({source.row.width, source.row.height});
+  }
+  work.classes = std::max(work.classes, classes.size());
+  return work;
+}
+
 bool states_splits(const Survey& survey) {
   return std::ranges::any_of(survey.headers, [](const Headers& headers) {
     return !headers.sources.empty() && headers.sources.front().split.has_value();
@@ -255,6 +268,7 @@ bool cut_for_model(const DataRequest& asked, const fs::path& model, Choices& cho
   data.stated_angles = AskedRecipe(request.recipe, request.keys).states("angles");
   tell_tile(settled, choices, data);
   tell_slides(slides, options, choices);
+  request.before_working(workload_of_headers(survey, request, settled.recipe), settled.recipe);
 
   make_folders(model);
   request.before_writing();

@@ -15,6 +15,7 @@
 #include "frag/cut.h"
 #include "libfrag/dataset/folder.h"
 #include "libfrag/split/united_groups.h"
+#include "trainer/automatic/workload.h"
 #include "trainer/evaluation/verdict/trial.h"
 
 namespace frag::trainer {
@@ -41,6 +42,12 @@ struct DataRequest {
   bool surveys_layout = true, surveys_pixels = true;  // the second needs the first
   std::string command{};     // as the user typed it, for a refusal to complete
   bool blends_dyes = false;  // an encoder takes at most three channels
+  // Called once, before the images are cut and grouped. Its groups are not known yet.
+  std::function<void(const Workload&, const Recipe&)> before_working = [](auto&&...) {};
+
+  bool may_search_groups(const Recipe& settled) const {
+    return !independent && groups.empty() && settled.group.empty();
+  }
 };
 
 struct PreparedData {
@@ -58,6 +65,7 @@ struct PreparedData {
   bool stated_tile = false, stated_angles = false;  // by the user, for the images that were cut
   // If the survey has found a test folder: the other splits, as in "train,val".
   std::string learned_splits;
+  bool searched_groups = false;
 };
 
 }  // namespace frag::trainer

@@ -28,6 +28,19 @@ Pretrained read_usual_encoder(EncoderRequest& request) {
                                    "them there, or name an encoder with --from");
 }
 
+EncoderCosts usual_encoder_costs() {
+  constexpr std::int64_t kPatch = 14, kWidth = 384, kBlocks = 12, kDepths = 4;
+  const auto operations = [](std::int64_t edge) {
+    const std::int64_t tokens = edge * edge / (kPatch * kPatch) + 1;
+    return kWidth * (3 * edge * edge + kBlocks * tokens * (12 * kWidth + 2 * tokens));
+  };
+  return {.input = 224,
+          .input_near = [](std::int64_t wanted) { return wanted / kPatch * kPatch; },
+          .operations = operations,
+          .feature_count = kDepths * 3 * kWidth,
+          .has_depths = true};
+}
+
 std::unique_ptr<Encoder> open_encoder(EncoderRequest request, std::optional<Pretrained> named,
                                       const Catalog& catalog, Choices& choices,
                                       std::string& problem) {

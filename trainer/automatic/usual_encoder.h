@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 
+#include "trainer/automatic/budget.h"
 #include "trainer/automatic/choices.h"
 #include "trainer/transfer/embedding/encoder.h"
 
@@ -14,6 +15,9 @@ namespace frag::trainer {
 
 // DINOv2-S, which `request` then names. Errors as read_encoder().
 Pretrained read_usual_encoder(EncoderRequest& request);
+
+// Those of DINOv2-S with its usual depths, without reading it.
+EncoderCosts usual_encoder_costs();
 
 // The encoder with the weights `named`, or else DINOv2-S. Null if that one cannot be had or
 // does not suit the images; `problem` then says why, and what to do. Errors as Encoder.

@@ -3,8 +3,8 @@
 
 #include <algorithm>
 #include <cmath>
+#include <functional>
 #include <iterator>
-#include <numeric>
 #include <set>
 #include <utility>
 
@@ -30,7 +30,7 @@ constexpr std::size_t kClassesForAttention = 20;  // its time grows with their n
 // The limit of textures is for the median of several fragments. One view exceeds it by chance.
 constexpr double kLimitOfOneView = 1.5;
 constexpr double kHardlyFewerGroups = 0.95;
-constexpr std::uint64_t kMostBytesOfDepths = std::uint64_t{1} << 30;  // of all views
+constexpr std::uint64_t kMostBytesOfDepths = std::uint64_t{2} << 30;  // of all bags
 
 std::size_t count_groups(const LearningSet& set) {
   return std::set(set.groups.begin(), set.groups.end()).size();
@@ -47,10 +47,28 @@ Network network_for(const Encoder& encoder, const EncoderTask& task) {
 }
 
 // The scale with the most views, if they are many.
-std::optional<std::size_t> scale_to_attend(const std::vector<Bags>& scales, std::size_t items) {
-  const auto most = std::ranges::max_element(scales, {}, &Bags::all_views);
-  if (most->all_views() < kViewsForAttention * items) return std::nullopt;
+std::optional<std::size_t> scale_to_attend(const std::vector<ViewScale>& scales, const Items& items,
+                                           const Workload& work) {
+  const auto most = std::ranges::max_element(scales, {}, &ViewScale::most);
+  const std::size_t images = items.unit == Unit::group ? work.images.size() : items.all.size();
+  if (work.classes > kClassesForAttention ||
+      static_cast<std::size_t>(most->most) * images < kViewsForAttention * items.all.size())
+    return std::nullopt;
   return most - scales.begin();
+}
+
+// The items in the groups that they had before any were found. Absent if that changes little.
+std::optional<Items> items_by_image(Items items, std::span<const std::uint32_t> image_groups) {
+  if (image_groups.empty()) return std::nullopt;
+  std::set<std::uint32_t> found, plain;
+  for (Item& item : items.all) {
+    found.insert(std::exchange(item.group, image_groups[item.sources.front()]));
+    plain.insert(item.group);
+  }
+  if (static_cast<double>(found.size()) > kHardlyFewerGroups * static_cast<double>(plain.size()) ||
+      !can_be_measured(items))
+    return std::nullopt;
+  return items;
 }
 
 // The expression that finds a group in a name; empty if groups have another origin.
@@ -78,14 +96,21 @@ std::optional<Familiarity> familiarity_of(const LearningSet& set, const Candidat
                          set.folds, most_directions);
 }
 
+std::vector<float> map_of(LearningSet set, const Candidate& chosen) {
+  std::vector<Bags> scales;
+  for (const Member& member : chosen.members) scales.push_back(std::move(set.scales[member.scale]));
+  set.scales.clear();  // the map needs their memory
+  return neighbour_map(scales, set.folds.size());
+}
+
 class EncoderLearner {
  public:
   EncoderLearner(std::unique_ptr<Encoder> encoder, const EncoderTask& task, Choices& choices)
       : network_(network_for(*encoder, task)), task_(task), choices_(choices) {
-    plan();
-    if (task.encoder.depths.empty() && task.encoder.pooling.empty()) read_usual_depths();
+    if (chooses_depths()) network_.set_depths(network_.usual_depths());
+    task.unit == Unit::fragment ? plan_for_fragments() : plan_for_images();
     if (task.encoder.precision == Precision::automatic && int8_is_faster(network_.card()))
-      choices.add(try_eight_bits(network_, task.dataset, items_, budget_.scales.front()));
+      choices.add(try_eight_bits(network_, task.dataset, items_, budget_.whole()));
     // Under its layers, where `eval` of the classifier looks too.
     home_ = encoder->home(network_);
     std::swap(home_.facts, home_.twin);
@@ -95,75 +120,147 @@ class EncoderLearner {
   Learned run() && {
     items_.folds = folds_for(items_);
     FeatureKeeper keeper(network_, home_);
-    ItemFeatures features = embed_items(task_.dataset, items_, budget_.scales, network_, keeper);
-    LearningSet set = learning_set(std::move(features.scales));
+    ItemEmbedder embedder(task_.dataset, items_, budget_.scales, network_, keeper);
+    LearningSet set = learning_set();
+    set.embed = std::bind_front(&ItemEmbedder::embed, &embedder);
 
-    ItemRows all(items_.all.size());
-    std::iota(all.begin(), all.end(), 0);
-    HeadChoice choice = choose_heads(set, all);
-    if (!network_.card().depths.empty()) keep_depths(choice, set);
-    const std::optional<double> seconds = seconds_per_image(choice.chosen);
-    if (task_.unit != Unit::fragment) choices_.add(explain_scales(choice, budget_.scales));
-    choices_.add(explain_heads(choice, budget_.scales));
+    HeadChoice choice = choose_heads(set, all_rows(items_.all.size()));
+    const Candidate& chosen = choice.compared.chosen;
+    explain(choice, set);
     OuterFolds measured = can_be_measured(items_) ? measure(set) : OuterFolds();
-    std::vector<float> map = neighbour_map(set.scales, all.size());
-    Classifier classifier = finish(set, std::move(choice), features.samples);
-    std::vector<float> by_image = measure_by_image(std::move(set));
-    return {std::move(classifier),
+    std::optional<Familiarity> familiarity = familiarity_of(set, chosen, task_.unit);
+    std::vector<float> by_image = measure_by_image(set);
+    keeper.finish();
+
+    // Until here, a fold could ask for more features of all depths.
+    if (!network_.card().depths.empty()) network_.set_depths(depths_of(chosen));
+    const std::optional<double> seconds = seconds_per_image(chosen);
+    std::vector<float> map = map_of(std::move(set), chosen);
+    finish_network(choice, embedder.sample(chosen.members.front().scale));
+    if (task_.unit == Unit::fragment) choice.heads.clear();
+    return {{std::move(network_), std::move(choice.heads), std::move(familiarity)},
             std::move(items_),
             std::move(measured.probabilities),
             std::move(measured.with_half),
-            std::move(features.moments),
+            embedder.moments(choice.first_scale),
             std::move(map),
             std::move(by_image),
             seconds};
   }
 
  private:
+  bool chooses_depths() const {
+    return task_.encoder.depths.empty() && task_.encoder.pooling.empty();
+  }
+
   EncoderCosts encoder_costs() const {
     return {.input = network_.card().input,
             .input_near = [this](std::int64_t wanted) { return network_.input_near(wanted); },
-            .operations = [this](std::int64_t edge) { return network_.operations(edge); }};
+            .operations = [this](std::int64_t edge) { return network_.operations(edge); },
+            .feature_count = network_.feature_count(),
+            .has_depths = !network_.card().depths.empty()};
   }
 
-  void plan() {
-    const EncoderCosts costs = encoder_costs();
-    const std::vector<ImageSize> sizes = sizes_of(task_.from);
-    if (task_.unit != Unit::fragment) {
-      items_ = task_.unit == Unit::group ? group_items(task_.from) : image_items(task_.from);
-      budget_ = plan_views(sizes, costs, task_.seconds, task_.asked);
-      return choices_.add(explain_budget(budget_, task_.seconds));
+  void plan_for_images() {
+    items_ = task_.unit == Unit::group ? group_items(task_.from) : image_items(task_.from);
+    Workload work = task_.work;
+    work.measures_twice = items_by_image(items_, task_.image_groups).has_value();
+    const auto plan = [&] {
+      budget_ = plan_views(work, encoder_costs(), task_.seconds, task_.asked);
+      attended_ = scale_to_attend(budget_.scales, items_, work);
+    };
+    plan();
+    if (const std::uint64_t bytes = bytes_of_bags();
+        bytes > kMostBytesOfDepths && chooses_depths() && !network_.card().depths.empty()) {
+      network_.set_depths({});
+      choices_.add({"depths", "none",
+                    "their features would need " + format_bytes(bytes) +
+                        " of memory; --depths usual takes them"});
+      plan();
     }
-    items_ = fragment_items(task_.from,
-                            plan_fragments(costs, task_.seconds - seconds_to_prepare(sizes)));
-    budget_.scales = {{.tile = 0, .input = costs.input}};
-    const double expected = seconds_to_prepare(sizes) + static_cast<double>(items_.all.size()) *
-                                                            seconds_of(budget_.scales[0], costs);
+    choices_.add(explain_budget(budget_, task_.seconds));
+    if (budget_.shrinks_input) choices_.add(explain_shrinking(budget_, network_.card().input));
+  }
+
+  void plan_for_fragments() {
+    const EncoderCosts costs = encoder_costs();
+    const double to_prepare = seconds_to_prepare(task_.work);
+    items_ = fragment_items(task_.from, plan_fragments(costs, task_.seconds - to_prepare));
+    budget_ = {.scales = {{.tile = 0, .input = costs.input}}, .roles = {ScaleRole::given}};
+    const double expected =
+        to_prepare + static_cast<double>(items_.all.size()) * seconds_of(budget_.whole(), costs);
     choices_.add({"embed", count_of(items_.all.size(), "fragment"),
                   "spread over classes and images; about " + format_seconds(std::round(expected)) +
                       " on two cores"});
   }
 
-  void read_usual_depths() {
-    network_.set_depths(network_.usual_depths());
-    std::uint64_t bytes = 0;
-    for (const Item& item : items_.all) {
-      for (const ViewScale& scale : budget_.scales)
-        bytes += item.sources.size() * sizeof(float) *
-                 static_cast<std::uint64_t>(scale.most * network_.feature_count());
-    }
-    if (bytes <= kMostBytesOfDepths) return;
-    network_.set_depths({});
-    choices_.add({"depths", "none",
-                  "their features would need " + format_bytes(bytes) +
-                      " of memory; --depths usual takes them"});
+  // A smaller input replaces the usual one, unless folds disagree.
+  std::uint64_t bytes_of_bags() const {
+    const auto smaller =
+        static_cast<std::size_t>(std::ranges::count(budget_.roles, ScaleRole::smaller));
+    std::uint64_t rows = items_.all.size() * (budget_.scales.size() - smaller);
+    if (attended_)
+      rows += task_.work.images.size() * static_cast<std::size_t>(budget_.scales[*attended_].most);
+    return rows * static_cast<std::uint64_t>(network_.feature_count()) * sizeof(float);
   }
 
-  void keep_depths(const HeadChoice& choice, const LearningSet& set) {
-    const DepthRange range = choice.chosen.depths();
+  std::vector<std::uint32_t> folds_for(const Items& items) const {
+    return folds_of(items, items.all.size() <= kFewItems ? kFoldsOfFew : kFoldsOfMany, task_.seed);
+  }
+
+  LearningSet learning_set() const {
+    LearningSet set{.scales = {},
+                    .roles = budget_.roles,
+                    .labels = {network_.card().classes.size(), {}, task_.natural_frequencies},
+                    .groups = {},
+                    .folds = items_.folds,
+                    .attended = attended_,
+                    .chooses_depths = task_.encoder.depths.empty()};
+    for (std::size_t scale = 0; scale < budget_.scales.size(); ++scale) {
+      set.scales.emplace_back(static_cast<std::size_t>(network_.feature_count()),
+                              scale == attended_ ? Bags::Keeping::views : Bags::Keeping::means);
+    }
+    for (const std::int64_t width : network_.depth_widths())
+      set.depth_widths.push_back(static_cast<std::size_t>(width));
+    for (const Item& item : items_.all) {
+      set.labels.of_items.push_back(item.label);
+      set.groups.push_back(item.group);
+    }
+    return set;
+  }
+
+  std::vector<std::int64_t> depths_of(const Candidate& chosen) const {
     const std::int64_t* all = network_.card().depths.data();
-    network_.set_depths({all + range.first, all + range.end});
-    choices_.add(explain_depths(choice, set, network_.card()));
+    return {all + chosen.depths().first, all + chosen.depths().end};
+  }
+
+  void explain(const HeadChoice& choice, const LearningSet& set) {
+    for (Choice& saving : explain_savings(choice, budget_)) choices_.add(std::move(saving));
+    if (ModelCard card = network_.card(); !card.depths.empty()) {
+      card.depths = depths_of(choice.compared.chosen);
+      choices_.add(explain_depths(choice.compared, set, card));
+    }
+    if (task_.unit != Unit::fragment) choices_.add(explain_scales(choice.compared, budget_.scales));
+    choices_.add(explain_heads(choice.compared, budget_.scales));
+  }
+
+  OuterFolds measure(LearningSet& set) {
+    const std::size_t folds = std::set(set.folds.begin(), set.folds.end()).size();
+    choices_.add({"measure", count_of(folds, "fold"),
+                  std::string("each ") + name_of(task_.unit) +
+                      " is tested once, by views and heads that were chosen without its group"});
+    Progress progress("measure", folds, "folds");
+    return measure_choice(set, [&] { progress.add(1); });
+  }
+
+  // Changes the groups and folds of `set`.
+  std::vector<float> measure_by_image(LearningSet& set) const {
+    const std::optional<Items> items = items_by_image(items_, task_.image_groups);
+    if (!items) return {};
+    std::ranges::transform(items->all, set.groups.begin(), &Item::group);
+    set.folds = folds_for(*items);
+    Progress progress("by image", std::ranges::max(set.folds) + 1, "folds");
+    return measure_choice(set, [&] { progress.add(1); }).probabilities;
   }
 
   std::optional<double> seconds_per_image(const Candidate& chosen) const {
@@ -174,84 +271,34 @@ class EncoderLearner {
     return seconds;
   }
 
-  std::vector<std::uint32_t> folds_for(const Items& items) const {
-    return folds_of(items, items.all.size() <= kFewItems ? kFoldsOfFew : kFoldsOfMany, task_.seed);
-  }
-
-  LearningSet learning_set(std::vector<Bags> scales) const {
-    LearningSet set{.scales = std::move(scales),
-                    .labels = {network_.card().classes.size(), {}, task_.natural_frequencies},
-                    .groups = {},
-                    .folds = items_.folds,
-                    .usual_scales = budget_.usual_scales,
-                    .chooses_depths = task_.encoder.depths.empty()};
-    for (const std::int64_t width : network_.depth_widths())
-      set.depth_widths.push_back(static_cast<std::size_t>(width));
-    if (set.labels.classes <= kClassesForAttention)
-      set.attended = scale_to_attend(set.scales, items_.all.size());
-    for (const Item& item : items_.all) {
-      set.labels.of_items.push_back(item.label);
-      set.groups.push_back(item.group);
-    }
-    return set;
-  }
-
-  OuterFolds measure(const LearningSet& set) {
-    const std::size_t folds = std::set(set.folds.begin(), set.folds.end()).size();
-    choices_.add({"measure", count_of(folds, "fold"),
-                  std::string("each ") + name_of(task_.unit) +
-                      " is tested once, by views and heads that were chosen without its group"});
-    Progress progress("measure", folds, "folds");
-    return measure_choice(set, [&] { progress.add(1); });
-  }
-
-  // Empty if the groups that were found join too few images to matter.
-  std::vector<float> measure_by_image(LearningSet set) const {
-    if (task_.image_groups.empty()) return {};
-    const auto found = static_cast<double>(count_groups(set));
-    Items items = items_;
-    for (std::size_t i = 0; i < items.all.size(); ++i)
-      set.groups[i] = items.all[i].group = task_.image_groups[items.all[i].sources.front()];
-    if (found > kHardlyFewerGroups * static_cast<double>(count_groups(set)) ||
-        !can_be_measured(items))
-      return {};
-    set.folds = folds_for(items);
-    Progress progress("by image", std::ranges::max(set.folds) + 1, "folds");
-    return measure_choice(set, [&] { progress.add(1); }).probabilities;
-  }
-
   ViewPlan view_plan(const HeadChoice& choice) const {
     ViewPlan plan{.scales = {}, .least_edge = kMaxEdge, .per_group = task_.unit == Unit::group};
     if (plan.per_group) plan.group = group_expression(task_.from.catalog.recipe());
-    for (const ImageSize& size : sizes_of(task_.from)) {
+    for (const ImageSize& size : task_.work.images) {
       plan.least_edge = std::min({plan.least_edge, size.width, size.height});
       plan.most_edge = std::max(plan.most_edge, std::min(size.width, size.height));
     }
     for (std::size_t i = 0; i < choice.heads.size(); ++i) {
-      plan.scales.push_back(budget_.scales[choice.chosen.members[i].scale]);
+      const Member& member = choice.compared.chosen.members[i];
+      plan.scales.push_back(budget_.scales[member.scale]);
       plan.scales.back().attention = std::ssize(choice.heads[i].attention.score);
-      plan.scales.back().logistic = choice.chosen.members[i].kind == HeadKind::logistic;
+      plan.scales.back().logistic = member.kind == HeadKind::logistic;
     }
     return plan;
   }
 
   // Predictions compare their first scale with the card's levels, and without a familiarity with
-  // its textures.
-  Classifier finish(const LearningSet& set, HeadChoice choice,
-                    const std::vector<FragmentSet>& samples) {
-    const FragmentSet& sample = samples[choice.chosen.members.front().scale];
+  // its textures. `sample` is of that scale.
+  void finish_network(const HeadChoice& choice, const FragmentSet& sample) {
     LevelCounter levels;
     levels.add(sample);
-    const bool has_views = task_.unit != Unit::fragment;
-    network_.set_views(has_views ? view_plan(choice) : ViewPlan(), levels.levels());
+    const ViewPlan plan = task_.unit == Unit::fragment ? ViewPlan() : view_plan(choice);
+    network_.set_views(plan, levels.levels());
     std::optional<TextureDistribution> textures = texture_distribution(sample);
-    if (textures && has_views && choice.chosen.members.front().scale == 0)
+    if (textures && !plan.empty() && plan.scales.front().tile == 0)
       textures->limit *= kLimitOfOneView;
     network_.set_textures(std::move(textures));
     network_.set_head(choice.heads.front().classes.weight, choice.heads.front().classes.bias);
-    if (!has_views) choice.heads.clear();
-    return {std::move(network_), std::move(choice.heads),
-            familiarity_of(set, choice.chosen, task_.unit)};
   }
 
   Network network_;
@@ -260,6 +307,7 @@ class EncoderLearner {
   Choices& choices_;
   Items items_;
   ViewBudget budget_;
+  std::optional<std::size_t> attended_;  // as in LearningSet
 };
 
 }  // namespace

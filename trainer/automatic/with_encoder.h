@@ -18,6 +18,7 @@ namespace frag::trainer {
 struct EncoderTask {
   const DatasetFolder& dataset;
   ItemSources from;
+  Workload work;  // of those sources
   Unit unit = Unit::image;
   double seconds = 0;
   std::uint64_t seed = 1;

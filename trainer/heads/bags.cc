@@ -4,18 +4,32 @@
 #include <algorithm>
 #include <iterator>
 #include <map>
+#include <numeric>
+#include <utility>
 
 namespace frag::trainer {
 
-void Bags::add(std::span<const float> views) {
+ItemRows all_rows(std::size_t count) {
+  ItemRows rows(count);
+  std::iota(rows.begin(), rows.end(), 0);
+  return rows;
+}
+
+void Bags::set(std::size_t item, std::span<const float> views) {
+  views_.resize(std::max(views_.size(), item + 1));
+  means_.resize(views_.size());
   const std::size_t count = views.size() / width_;
-  all_views_ += count;
-  views_.emplace_back(views.begin(), views.end());
-  std::vector<float>& sum = means_.emplace_back(count > 1 ? width_ : 0);
+  std::vector<float> sum(count > 1 ? width_ : 0);
   for (std::size_t view = 0; view < count; ++view) {
     for (std::size_t i = 0; i < sum.size(); ++i)
       sum[i] += views[view * width_ + i] / static_cast<float>(count);
   }
+  if (keeping_ == Keeping::means && count > 1) {
+    views_[item] = std::exchange(sum, {});
+  } else {
+    views_[item].assign(views.begin(), views.end());
+  }
+  means_[item] = std::move(sum);
 }
 
 Bags Bags::narrowed(FeatureRange range) const {

@@ -3,7 +3,9 @@
 // The features that heads learn from: for each item, a bag of views at each scale. Values.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
+#include <iterator>
 #include <span>
 #include <vector>
 
@@ -14,6 +16,16 @@ namespace frag::trainer {
 // Numbers of items.
 using ItemRows = std::vector<std::uint32_t>;
 
+// From 0 to `count` - 1.
+ItemRows all_rows(std::size_t count);
+
+template <class Test>
+ItemRows rows_where(const ItemRows& rows, const Test& test) {
+  ItemRows some;
+  std::ranges::copy_if(rows, std::back_inserter(some), test);
+  return some;
+}
+
 // Neighbouring features, such as those of some depths. By default, all.
 struct FeatureRange {
   std::size_t first = 0, count = std::dynamic_extent;
@@ -21,25 +33,32 @@ struct FeatureRange {
   std::span<const float> of(std::span<const float> row) const { return row.subspan(first, count); }
 };
 
-// The views of all items at one scale. Each item has at least one.
+// The views of items at one scale. An item has at least one, or is not computed yet.
 class Bags {
  public:
-  explicit Bags(std::size_t width) : width_(width) {}
+  // Only attention needs each view.
+  enum class Keeping { views, means };
 
-  // The next item: [views, width] row by row.
-  void add(std::span<const float> views);
+  explicit Bags(std::size_t width, Keeping keeping = Keeping::views)
+      : width_(width), keeping_(keeping) {}
+
+  // `views` is [views, width] row by row.
+  void set(std::size_t item, std::span<const float> views);
+  void add(std::span<const float> views) { set(views_.size(), views); }
   // A copy with these features alone.
   Bags narrowed(FeatureRange range) const;
 
   std::size_t width() const { return width_; }
-  std::size_t all_views() const { return all_views_; }
+  bool has(std::size_t item) const { return item < views_.size() && !views_[item].empty(); }
+  // With Keeping::means, the mean is the only one.
   std::span<const float> views(std::size_t item) const { return views_[item]; }
   std::span<const float> mean(std::size_t item) const {
     return means_[item].empty() ? views_[item] : means_[item];
   }
 
  private:
-  std::size_t width_, all_views_ = 0;
+  std::size_t width_;
+  Keeping keeping_;
   std::vector<std::vector<float>> views_, means_;  // a single view needs no mean
 };
 

@@ -90,7 +90,7 @@ std::vector<std::uint64_t> some_tiles(std::span<const std::uint64_t> tiles, std:
 }
 
 TileView view_of_tile(const Tiling& grid, std::uint64_t number, bool turned) {
-  TileFrame frame = grid.frame(grid.locate(number));
+  TileFrame frame = grid.frame(grid.locate(number % grid.tiles()));
   const auto turns = static_cast<std::int64_t>(turned ? number % 4 : 0);
   for (std::int64_t turn = 0; turn < turns; ++turn)
     frame = {frame.y, -frame.x - frame.width * kSubpixel, frame.height, frame.width};

@@ -30,7 +30,8 @@ std::vector<std::uint64_t> tiles_within(const Tiling& grid, const Tiling& fragme
 // At most `most` of the tiles, from all parts of the list, in their order.
 std::vector<std::uint64_t> some_tiles(std::span<const std::uint64_t> tiles, std::int64_t most);
 
-// If `turned`, tile number k is rotated counter-clockwise by k quarter turns.
+// If `turned`, tile number k is rotated counter-clockwise by k quarter turns. Numbers beyond the
+// grid begin again with its first tile, so 1 is a whole image after one quarter turn.
 TileView view_of_tile(const Tiling& grid, std::uint64_t number, bool turned);
 
 // The same tile as pixels, resized for that scale. Errc::bad_input for damaged pixels.

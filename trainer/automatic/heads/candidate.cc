@@ -19,10 +19,10 @@ ViewHead fit_uncalibrated(const LearningSet& set, const Member& member, const It
     return fit_attention(set.labels.examples_of_views(bags, rows));
   if (member.kind == HeadKind::attention)
     return fit_attention(set.labels.examples_of_views(bags.narrowed(range), rows));
-  const Examples examples = set.labels.examples(bags, rows, range);
+  const Examples examples = examples_of(set, member, rows);
   if (member.kind == HeadKind::ridge) return {fit_ridge(examples, std::array{member.penalty})[0]};
-  const double decay =
-      kLogisticPenalty * static_cast<double>(examples.width) / static_cast<double>(rows.size());
+  const double decay = kLogisticPenalty * static_cast<double>(examples.width) /
+                       static_cast<double>(examples.targets.size());
   return {fit_logistic(examples, decay, Convergence::rough)};
 }
 
@@ -44,10 +44,37 @@ FeatureRange LearningSet::features_of(DepthRange range) const {
           std::reduce(widths + range.first, widths + range.end)};
 }
 
+ScaleList LearningSet::scales_with(ScaleRole role) const {
+  ScaleList some;
+  for (std::size_t scale = 0; scale < roles.size(); ++scale) {
+    if (roles[scale] == role) some.push_back(scale);
+  }
+  return some;
+}
+
+ScaleList Candidate::scales() const {
+  ScaleList all(members.size());
+  std::ranges::transform(members, all.begin(), &Member::scale);
+  return all;
+}
+
 DepthRange Candidate::depths() const {
   DepthRange all = members.front().depths;
   for (const Member& member : members)
     all = {std::min(all.first, member.depths.first), std::max(all.end, member.depths.end)};
+  return all;
+}
+
+Examples examples_of(const LearningSet& set, const Member& member, const ItemRows& rows) {
+  const FeatureRange range = set.features_of(member.depths);
+  Examples all = set.labels.examples(set.scales[member.scale], rows, range);
+  if (!member.rotated) return all;
+  const Bags& rotated = set.scales[set.scales_with(ScaleRole::rotated).front()];
+  for (std::size_t i = 0; i < rows.size(); ++i) {
+    all.features.push_back(range.of(rotated.mean(rows[i])));
+    all.targets.push_back(all.targets[i]);
+    all.weights.push_back(all.weights[i]);
+  }
   return all;
 }
 

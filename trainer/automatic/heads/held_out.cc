@@ -44,4 +44,22 @@ HeldOut::Scaling HeldOut::scaling(std::span<const float> scores) const {
   return {.factor = static_cast<float>(low), .loss = at(scores, low).loss};
 }
 
+std::size_t HeldOut::mistakes(std::span<const float> scores) const {
+  std::size_t count = 0;
+  for (std::size_t i = 0; i < truth_.size(); ++i) {
+    const std::span<const float> row = scores.subspan(i * classes_, classes_);
+    if (std::ranges::max_element(row) - row.begin() != truth_[i]) ++count;
+  }
+  return count;
+}
+
+double HeldOut::loss_of_chance() const {
+  std::vector<double> shares(classes_);
+  for (std::size_t i = 0; i < truth_.size(); ++i)
+    shares[truth_[i]] += weights_[i] / static_cast<double>(truth_.size());
+  double entropy = 0;
+  for (const double share : shares) entropy -= share > 0 ? share * std::log(share) : 0;
+  return entropy;
+}
+
 }  // namespace frag::trainer

@@ -14,7 +14,7 @@ namespace frag::trainer {
 
 class HeldOut {
  public:
-  // Scores below are [rows, classes], row by row. `rows` is not empty.
+  // Scores below are [rows, classes], row by row. There are none if `rows` is empty.
   HeldOut(const Labels& labels, const ItemRows& rows);
 
   // What to add to each class's score, so that none is favoured.
@@ -26,6 +26,11 @@ class HeldOut {
     double loss = 0;
   };
   Scaling scaling(std::span<const float> scores) const;
+
+  // The number of rows whose class does not have the highest score.
+  std::size_t mistakes(std::span<const float> scores) const;
+  // The mean cross entropy of a guess that knows only how much each class counts.
+  double loss_of_chance() const;
 
  private:
   ScaledLoss at(std::span<const float> scores, double factor) const;

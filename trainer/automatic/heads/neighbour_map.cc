@@ -93,7 +93,7 @@ std::vector<float> neighbour_map(std::span<const Bags> scales, std::size_t items
     for (std::size_t item = 0; item < items; ++item) means[item] = bags.mean(item);
     columns.push_back(Standardised(means, bags.width()).rows());
   }
-  const at::Tensor features = at::cat(columns, 1);
+  const at::Tensor features = columns.size() == 1 ? columns.front() : at::cat(columns, 1);
   const at::Tensor chosen = landmarks_among(items);
   const at::Tensor landmarks = features.index_select(0, chosen);
   at::Tensor places = laid_out(landmarks);

@@ -60,11 +60,11 @@ class ExchangeWork : public SiteWork {
       throw Error(Errc::bad_input, what + " has no views or no features");
     network.pack(Precision::full);
     FeatureKeeper keeper(network, home_of_layers(network, Precision::full, scene_.features));
-    const ItemFeatures bags =
+    const std::vector<Bags> bags =
         embed_items(*scene_.data.prepared().folder, items_, scales, network, keeper);
     features_.assign(items_.all.size(), {});
     for (std::size_t i = 0; i < features_.size(); ++i) {
-      for (const Bags& scale : bags.scales)
+      for (const Bags& scale : bags)
         std::ranges::copy(scale.mean(i), std::back_inserter(features_[i]));
     }
     embedded_ = encoder_file;
