@@ -2,7 +2,6 @@
 #include "trainer/automatic/item_features.h"
 
 #include <algorithm>
-#include <future>
 #include <iterator>
 #include <map>
 #include <numeric>
@@ -47,11 +46,12 @@ std::vector<std::uint64_t> tiles_to_view(const Catalog& catalog, std::uint32_t s
 }  // namespace
 
 ItemEmbedder::ItemEmbedder(const SourceStore& store, const Items& items,
-                           const std::vector<ViewScale>& scales, const Network& network,
+                           const std::vector<ViewScale>& scales, Network& network,
                            FeatureKeeper& keeper)
     : store_(store),
       items_(items),
       scales_(scales),
+      network_(network),
       keeper_(keeper),
       shape_(network.input()),
       sampled_(sampled_items(items)),
@@ -76,30 +76,47 @@ std::vector<float> ItemEmbedder::moments(std::size_t scale) const {
   return all;
 }
 
-// Decodes the next image while the network computes.
 void ItemEmbedder::embed_images(const ScaleList& scales, const ItemRows& rows,
                                 std::vector<Bags>& bags) {
-  std::vector<std::uint32_t> order;
-  for (const std::uint32_t row : rows)
-    std::ranges::copy(items_.all[row].sources, std::back_inserter(order));
-  auto coming = order.begin();
-  const auto read_next = [&] {
-    return std::async(std::launch::async, read_source, std::cref(store_), *coming++);
-  };
-  Progress progress("embed", order.size(), "images");
-  auto next = read_next();
+  const SourceTable& table = store_.catalog().sources();
+  std::vector<Job> jobs;
   for (const std::uint32_t row : rows) {
-    std::map<std::size_t, std::vector<float>> views;  // by scale
-    for (const std::uint32_t source : items_.all[row].sources) {
-      throw_if_stopped();
-      const auto pixels = next.get();
-      if (coming != order.end()) next = read_next();
-      for (const std::size_t scale : scales) {
-        if (!bags[scale].has(row)) add_views(row, source, *pixels, scale, views[scale]);
-      }
-      progress.add(1);
+    for (const std::uint32_t source : items_.all[row].sources) jobs.push_back({row, source});
+  }
+  Progress progress("embed", jobs.size(), "images");
+  const auto work = [&](Job& job) {
+    throw_if_stopped();
+    const auto pixels = read_source(store_, job.source);
+    for (const std::size_t scale : scales) {
+      if (!bags[scale].has(job.item)) job.scales[scale] = views_of(job, *pixels, scale);
     }
-    for (const auto& [scale, features] : views) bags[scale].set(row, features);
+    progress.add(1);
+  };
+  for (std::size_t done = 0, collected = 0; done < jobs.size();) {
+    const std::size_t first = done;
+    std::int64_t pixels = 0;
+    do {
+      pixels += table.width(jobs[done].source) * table.height(jobs[done].source);
+    } while (++done < jobs.size() && !fills_threads(done - first, pixels));
+    network_.side_by_side(done - first, [&](std::size_t i) { work(jobs[first + i]); });
+    while (collected < done) {
+      const std::size_t images = items_.all[jobs[collected].item].sources.size();
+      if (collected + images > done) break;
+      collect(std::span(jobs).subspan(collected, images), bags);
+      for (const std::size_t end = collected + images; collected < end;) jobs[collected++] = {};
+    }
+  }
+}
+
+void ItemEmbedder::collect(std::span<const Job> of_item, std::vector<Bags>& bags) {
+  const std::uint32_t item = of_item.front().item;
+  for (const auto& [scale, first] : of_item.front().scales) {
+    std::vector<float> features;
+    for (const Job& job : of_item)
+      std::ranges::copy(job.scales.at(scale).features, std::back_inserter(features));
+    bags[scale].set(item, features);
+    moments_[scale][item] = first.moments;
+    if (first.sampled) samples_[scale].add(*first.sampled, 0);
   }
 }
 
@@ -126,8 +143,9 @@ void ItemEmbedder::embed_fragments(const ItemRows& rows, Bags& bags) {
   }
 }
 
-void ItemEmbedder::add_views(std::size_t item, std::uint32_t source, const DecodedSource& pixels,
-                             std::size_t scale, std::vector<float>& bag) {
+ItemEmbedder::Views ItemEmbedder::views_of(const Job& job, const DecodedSource& pixels,
+                                           std::size_t scale) const {
+  const std::uint32_t item = job.item, source = job.source;
   const Catalog& catalog = store_.catalog();
   const ViewScale& shown = scales_[scale];
   const Tiling& fragments = catalog.tiling(source);
@@ -139,16 +157,19 @@ void ItemEmbedder::add_views(std::size_t item, std::uint32_t source, const Decod
       views.add(render_view(pixels, grid, tile, shown), items_.all[item].label, source);
     return views;
   };
+  Views all;
   const auto take = [&](std::span<const std::uint64_t> some, const FragmentSet& views) {
-    if (bag.empty() && shown.tile == 0) moments_[scale][item] = views.moments();
-    if (bag.empty() && sampled_[item]) samples_[scale].add(views, item % views.size());
-    std::ranges::copy(keeper_.of_views(views, series, some), std::back_inserter(bag));
+    if (all.features.empty() && shown.tile == 0) all.moments = views.moments();
+    if (all.features.empty() && sampled_[item])
+      all.sampled.emplace(views.shape()).add(views, item % views.size());
+    std::ranges::copy(keeper_.of_views(views, series, some), std::back_inserter(all.features));
   };
   in_batches(tiles_to_view(catalog, source, grid, shown), render, take);
+  return all;
 }
 
 std::vector<Bags> embed_items(const SourceStore& store, const Items& items,
-                              const std::vector<ViewScale>& scales, const Network& network,
+                              const std::vector<ViewScale>& scales, Network& network,
                               FeatureKeeper& keeper) {
   std::vector bags(scales.size(),
                    Bags(static_cast<std::size_t>(network.feature_count()), Bags::Keeping::means));

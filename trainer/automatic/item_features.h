@@ -3,6 +3,9 @@
 // Computes the features of items, at the scales and for the items that are asked for.
 #pragma once
 
+#include <map>
+#include <optional>
+#include <span>
 #include <vector>
 
 #include "libfrag/dataset/source_store.h"
@@ -17,7 +20,7 @@ class ItemEmbedder {
   // All must outlive it; `network` is that of `keeper`. Items of Unit::fragment have one scale,
   // which is themselves. A scale of the whole image that is `turned` shows it after a quarter turn.
   ItemEmbedder(const SourceStore& store, const Items& items, const std::vector<ViewScale>& scales,
-               const Network& network, FeatureKeeper& keeper);
+               Network& network, FeatureKeeper& keeper);
 
   // As LearningSet::embed. Shows progress. Errors as read_source() and FeatureKeeper.
   void embed(const ScaleList& scales, const ItemRows& rows, std::vector<Bags>& bags);
@@ -28,14 +31,25 @@ class ItemEmbedder {
   std::vector<float> moments(std::size_t scale) const;
 
  private:
+  // Of one image at one scale.
+  struct Views {
+    std::vector<float> features{}, moments{};
+    std::optional<FragmentSet> sampled{};
+  };
+  struct Job {
+    std::uint32_t item = 0, source = 0;
+    std::map<std::size_t, Views> scales{};
+  };
+
   void embed_images(const ScaleList& scales, const ItemRows& rows, std::vector<Bags>& bags);
   void embed_fragments(const ItemRows& rows, Bags& bags);
-  void add_views(std::size_t item, std::uint32_t source, const DecodedSource& pixels,
-                 std::size_t scale, std::vector<float>& bag);
+  Views views_of(const Job& job, const DecodedSource& pixels, std::size_t scale) const;
+  void collect(std::span<const Job> of_item, std::vector<Bags>& bags);
 
   const SourceStore& store_;
   const Items& items_;
   const std::vector<ViewScale>& scales_;
+  Network& network_;
   FeatureKeeper& keeper_;
   const InputShape shape_;
   const std::vector<bool> sampled_;  // per item
@@ -45,7 +59,7 @@ class ItemEmbedder {
 
 // The mean features of all items at all scales. Arguments and errors as above.
 std::vector<Bags> embed_items(const SourceStore& store, const Items& items,
-                              const std::vector<ViewScale>& scales, const Network& network,
+                              const std::vector<ViewScale>& scales, Network& network,
                               FeatureKeeper& keeper);
 
 }  // namespace frag::trainer

@@ -107,8 +107,9 @@ class Predict {
  private:
   void check_options();
   void write_row(const std::string& line);
-  void take(const Picture& picture, Progress& progress);
-  void classify(const Picture& picture, const Predictor::Done& count);
+  Predictor::Done counter(const Picture& picture, Progress& progress) const;
+  void take(std::span<const Picture> pictures, Progress& progress);
+  void classify(const Picture& picture, std::future<Viewed> coming, Progress& progress);
   void record(const PicturePrediction& prediction, const PictureDetails& details = {});
   PictureDetails write_details(const Predictor::Map& map);
   void finish();
@@ -157,7 +158,8 @@ void Predict::run() {
   {
     Progress progress("predict", all, "images");
     read_ahead(
-        sources_, [&](const Picture& picture) { take(picture, progress); },
+        sources_, !network_.card().views.empty(),
+        [&](std::span<const Picture> pictures) { take(pictures, progress); },
         [&](const std::string& name, const std::string& reason) {
           left_out_.emplace_back(name, reason);
         },
@@ -175,31 +177,38 @@ void Predict::write_row(const std::string& line) {
   }
 }
 
-void Predict::take(const Picture& picture, Progress& progress) {
-  std::uint64_t fragments = 0;
-  const auto count = [&](std::uint64_t some) {
-    throw_if_stopped();
-    fragments += some;
-    const bool knows_all = network_.card().views.empty();
-    progress.say(picture.name + ": " + (knows_all ? format_count(fragments) + " of " : "") +
-                 count_of(knows_all ? picture.tiles.size() : fragments, "fragment"));
-  };
-  try {
-    classify(picture, count);
-  } catch (const NoNumbers&) {
-    throw;
-  } catch (const Error& error) {
-    if (error.code() != Errc::bad_input) throw;
-    left_out_.emplace_back(picture.name, error.what());  // a slide shows its damage only now
+Predictor::Done Predict::counter(const Picture& picture, Progress& progress) const {
+  const bool knows_all = network_.card().views.empty();
+  return
+      [&picture, &progress, knows_all, fragments = std::uint64_t{0}](std::uint64_t some) mutable {
+        throw_if_stopped();
+        fragments += some;
+        progress.say(picture.name + ": " + (knows_all ? format_count(fragments) + " of " : "") +
+                     count_of(knows_all ? picture.tiles.size() : fragments, "fragment"));
+      };
+}
+
+void Predict::take(std::span<const Picture> pictures, Progress& progress) {
+  std::vector<std::future<Viewed>> viewed =
+      predictor_.view(pictures, [&](const Picture& one) { return counter(one, progress); });
+  for (std::size_t i = 0; i < pictures.size(); ++i) {
+    try {
+      classify(pictures[i], std::move(viewed[i]), progress);
+    } catch (const NoNumbers&) {
+      throw;
+    } catch (const Error& error) {
+      if (error.code() != Errc::bad_input) throw;
+      left_out_.emplace_back(pictures[i].name, error.what());  // a slide shows its damage only now
+    }
   }
 }
 
-void Predict::classify(const Picture& picture, const Predictor::Done& count) {
+void Predict::classify(const Picture& picture, std::future<Viewed> coming, Progress& progress) {
   const std::string group = group_rule_ ? group_rule_->group_of(picture) : "";
-  const Viewed viewed = predictor_.view(picture, count);
+  const Viewed viewed = coming.get();
   PictureDetails details;
   if (fragments_ || files_ || arguments_.shares)
-    details = write_details(predictor_.map(picture, viewed, count));
+    details = write_details(predictor_.map(picture, viewed, counter(picture, progress)));
   for (const PictureRemark& remark : viewed.remarks) remarks_.add(picture.name, remark);
   group_rule_ ? groups_[group].append(viewed)
               : record(predictor_.predict(picture.name, viewed), details);

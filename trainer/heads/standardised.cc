@@ -25,7 +25,8 @@ Standardised::Standardised(const std::vector<std::span<const float>>& parts, std
   for (const std::span<const float> part : parts) count += std::ssize(part);
   rows_ = at::empty({count}, at::kFloat).view({-1, static_cast<std::int64_t>(width)});
   auto* next = rows_.data_ptr<float>();
-  for (const std::span<const float> part : parts) next = std::ranges::copy(part, next).out;
+  for (const std::span<const float> part : parts)
+    next = std::copy_n(part.data(), part.size(), next);
   const at::Tensor shares =
       (weights.defined() ? weights : at::ones({rows_.size(0)})) / rows_.size(0);
   rows_ = rows_.to(shares.scalar_type());

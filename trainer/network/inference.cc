@@ -2,17 +2,21 @@
 //
 // A network applied to fragments, batch by batch.
 #include <ATen/Functions.h>
+#include <ATen/Parallel.h>
 #include <c10/core/GradMode.h>
 
 #include <algorithm>
+#include <atomic>
 #include <bit>
 #include <cmath>
 #include <functional>
+#include <utility>
 
 #include "libfrag/base/note.h"
 #include "libfrag/base/stop.h"
 #include "trainer/network/devices.h"
 #include "trainer/network/kernels/processor.h"
+#include "trainer/network/kernels/threads.h"
 #include "trainer/network/models/layers.h"
 #include "trainer/network/models/transformer_block.h"
 #include "trainer/network/network_impl.h"
@@ -74,7 +78,26 @@ Precision Network::pack(std::optional<Precision> precision) {
   return chosen;
 }
 
+void Network::side_by_side(std::size_t count, const std::function<void(std::size_t)>& work) {
+  impl_->model->eval();
+  std::atomic<std::size_t> next = 0;
+  const auto take_calls = [&](std::int64_t /*first thread*/, std::int64_t /*end*/) {
+    try {
+      for (std::size_t i = next++; i < count; i = next++) work(i);
+    } catch (...) {
+      next = count;
+      throw;
+    }
+  };
+  // On LibTorch's own threads, because it and oneDNN start no more within them.
+  const vectors::Threads threads = kernels::threads_of_libtorch();
+  const bool shares = std::cmp_greater_equal(count, threads.count) && Group::current() == nullptr;
+  shares ? threads.share(threads.count, take_calls) : take_calls(0, 1);
+}
+
 std::vector<float> Network::view_features(const FragmentSet& set) {
+  std::unique_lock lock(impl_->computing, std::defer_lock);
+  if (!impl_->packed) lock.lock();
   return impl_->rows_of(set, 0, static_cast<std::size_t>(feature_count()), &models::Model::features,
                         Impl::Filling::none);
 }
@@ -105,7 +128,7 @@ std::size_t Network::Impl::in_fitting_batch(std::int64_t edge, std::size_t wante
 std::vector<float> Network::Impl::rows_of(const FragmentSet& set, std::uint8_t symmetry,
                                           std::size_t width, Step step, Filling filling) {
   const c10::NoGradGuard no_grad;
-  model->eval();
+  if (!at::in_parallel_region()) model->eval();  // else side_by_side() has done so
   Group* group = Group::current();
   const std::uint32_t ranks = group == nullptr ? 1 : static_cast<std::uint32_t>(group->ranks());
   std::vector<std::uint32_t> order;  // this rank's share

@@ -248,6 +248,7 @@ at::Tensor Network::Impl::tensor_of(const FragmentSet& set, std::span<const std:
   if (shape.channels != card.channels || shape.bits != card.bits) {
     throw Error(Errc::internal, "the fragments do not have the shape of the network's input");
   }
+  thread_local std::vector<float> buffer;
   buffer.resize(indices.size() * set.values());
   normaliser.fill(set, indices, symmetry, buffer.data());
   return view_of(buffer.data(), indices.size(), shape.edge);

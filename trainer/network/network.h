@@ -3,8 +3,8 @@
 // A network with its model card. Commands and workers hold this instead of LibTorch's types, so
 // only the few files that compute include LibTorch's headers.
 //
-// A Network belongs to one thread at a time. With equal seeds and thread counts, every result is
-// equal to the last bit.
+// A Network belongs to one thread at a time, except in side_by_side(). With equal seeds and thread
+// counts, every result is equal to the last bit.
 #pragma once
 
 #include <cstdint>
@@ -160,6 +160,10 @@ class Network {
   // The same for a few views of an image, whose edge is any that input_near() gives. It computes no
   // more than these, so their last bits depend on their number.
   std::vector<float> view_features(const FragmentSet& set);
+  // Calls work(i) for each i below `count`, which may call view_features(). If there is enough for
+  // all threads, each takes whole calls: sharing the small products of one image wastes a third of
+  // two cores. Returns when all have ended; after an exception, none begins.
+  void side_by_side(std::size_t count, const std::function<void(std::size_t)>& work);
   // The edge nearest to `wanted` that the layers before the head can take.
   std::int64_t input_near(std::int64_t wanted) const;
   // Their multiply-adds for one input of such an edge.

@@ -6,6 +6,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <mutex>
 #include <vector>
 
 #include "trainer/data/batch.h"
@@ -18,15 +19,15 @@ struct Network::Impl {
   ModelCard card;
   Normaliser normaliser;
   std::shared_ptr<models::Model> model;
-  const at::Device device;    // where the model is
-  std::vector<float> buffer;  // pixels of a few fragments
-  bool packed = false;        // see Network::pack()
+  const at::Device device;  // where the model is
+  bool packed = false;      // see Network::pack()
+  std::mutex computing;     // lets one thread at a time use layers that are not packed
 
   // `what` names the source in messages.
   Impl(ModelCard card_in, const std::string& what, const ModuleFile* module);
 
   // [n, channels, edge, edge] in channels-last order, on the device. On the CPU it is a view, valid
-  // until the batch ends or this is called again.
+  // until the batch ends or this thread calls it again.
   at::Tensor tensor_of(const Batch& batch) const;
   at::Tensor tensor_of(const FragmentSet& set, std::span<const std::uint32_t> indices,
                        std::uint8_t symmetry = 0);

@@ -77,7 +77,7 @@ class Measurer {
 
  private:
   // Of these sources; none: of the split.
-  void for_each_picture(std::vector<std::uint32_t> sources, const PictureSource::Visit& visit) {
+  void read_pictures(std::vector<std::uint32_t> sources, const VisitSome& visit) {
     PictureRules rules = rules_of(card_, remarks_);
     rules.split = request_.split;
     rules.as_cut = request_.as_cut;
@@ -87,7 +87,7 @@ class Measurer {
         open_dataset_pictures({std::shared_ptr<void>(), &access_.store()}, "the dataset", rules));
     Progress progress(request_.split, places.front()->size(), "images");
     read_ahead(
-        places, visit,
+        places, !card_.views.empty(), visit,
         [](const std::string& name, const std::string& reason) {
           throw Error(Errc::bad_input, name + ": " + reason);
         },
@@ -122,9 +122,8 @@ class Measurer {
       std::ranges::copy(viewed.moments, std::back_inserter(trial_.moments));
       if (prediction.is_unfamiliar()) ++unfamiliar_;
     };
-    for_each_picture({}, [&](const Picture& picture) {
+    const auto add_image = [&](const Picture& picture, const Viewed& viewed) {
       const std::uint32_t source = picture.source.value();
-      const Viewed viewed = predictor.view(picture, [](std::uint64_t) {});
       for (const PictureRemark& remark : viewed.remarks) remarks_.add(picture.name, remark);
       measured_.push_back(source);
       if (!card_.views.per_group) return add_item(source, viewed);
@@ -134,6 +133,10 @@ class Measurer {
                                          " has several classes, but the classifier gives it one");
       }
       all.append(viewed);
+    };
+    read_pictures({}, [&](std::span<const Picture> pictures) {
+      auto viewed = predictor.view(pictures, [](const Picture&) { return [](std::uint64_t) {}; });
+      for (std::size_t i = 0; i < pictures.size(); ++i) add_image(pictures[i], viewed[i].get());
     });
     predictor.finish();
     for (const auto& [name, group] : groups) add_item(group.first, group.second);
@@ -210,7 +213,7 @@ class Measurer {
     std::vector<std::uint32_t> sources;
     for (const auto& [source, drawn] : members) sources.push_back(source);
     FragmentSet set(sample.shape());
-    for_each_picture(sources, [&](const Picture& picture) {
+    const auto add_fragments = [&](const Picture& picture) {
       const std::uint32_t source = picture.source.value();
       const auto most =
           static_cast<std::int64_t>(members.at(source).size() * count / sample.size());
@@ -221,6 +224,9 @@ class Measurer {
       for (const PictureRemark& remark : picture.remarks) {
         if (remarks) remarks_.add(picture.name, remark);
       }
+    };
+    read_pictures(sources, [&](std::span<const Picture> pictures) {
+      std::ranges::for_each(pictures, add_fragments);
     });
     if (!remarks) return set;
     InputFacts given = facts_of(catalog_, set);

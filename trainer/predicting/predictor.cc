@@ -171,6 +171,22 @@ Viewed Predictor::view(const Picture& picture, const Done& done) {
   return viewed;
 }
 
+std::vector<std::future<Viewed>> Predictor::view(
+    std::span<const Picture> pictures, const std::function<Done(const Picture&)>& done_of) {
+  std::vector<std::future<Viewed>> results(pictures.size());
+  const auto view_one = [&](std::size_t i) {
+    std::packaged_task<Viewed()> task([&] { return view(pictures[i], done_of(pictures[i])); });
+    results[i] = task.get_future();
+    task();
+  };
+  if (scales_.empty()) {
+    for (std::size_t i = 0; i < pictures.size(); ++i) view_one(i);
+  } else {
+    classifier_.network.side_by_side(pictures.size(), view_one);
+  }
+  return results;
+}
+
 PicturePrediction Predictor::predict(const std::string& name, const Viewed& viewed) const {
   const std::size_t classes = card_.classes.size();
   PicturePrediction prediction;

@@ -5,7 +5,9 @@
 #pragma once
 
 #include <functional>
+#include <future>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -43,6 +45,9 @@ class Predictor {
                      const std::optional<FeatureHome>& home = {});
 
   Viewed view(const Picture& picture, const Done& done);
+  // The same for several, side by side if it has views. Each result holds its own error.
+  std::vector<std::future<Viewed>> view(std::span<const Picture> pictures,
+                                        const std::function<Done(const Picture&)>& done_of);
 
   // Its `mean` is the probability of each class. Its fragments are the views of the shown scale.
   PicturePrediction predict(const std::string& name, const Viewed& viewed) const;

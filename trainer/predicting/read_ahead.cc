@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "libfrag/base/stop.h"
+#include "trainer/viewing/views.h"
 
 namespace frag::trainer {
 namespace {
@@ -55,30 +56,46 @@ class Handover {
 
 }  // namespace
 
-void read_ahead(const std::vector<std::unique_ptr<PictureSource>>& sources,
-                const PictureSource::Visit& visit, const PictureSource::LeftOut& left_out,
+void read_ahead(const std::vector<std::unique_ptr<PictureSource>>& sources, bool side_by_side,
+                const VisitSome& visit, const PictureSource::LeftOut& left_out,
                 const std::function<void()>& file_done) {
   Handover handover;
-  const auto hand_picture = [&](const Picture& picture) {
-    handover.put([&visit, picture] { visit(picture); });
+  std::vector<Picture> pictures;
+  std::vector<Handover::Call> after_pictures;
+  std::int64_t pixels = 0;
+  const auto hand_over = [&] {
+    if (!pictures.empty())
+      handover.put([&visit, some = std::exchange(pictures, {})] { visit(some); });
+    pixels = 0;
     handover.wait_until_taken();
+    for (Handover::Call& call : std::exchange(after_pictures, {})) handover.put(std::move(call));
   };
-  const auto hand_reason = [&](const std::string& name, const std::string& reason) {
-    handover.put([&left_out, name, reason] { left_out(name, reason); });
+  const auto in_turn = [&](Handover::Call call) {
+    pictures.empty() ? handover.put(std::move(call)) : after_pictures.push_back(std::move(call));
+  };
+  const auto add_picture = [&](const Picture& picture) {
+    pictures.push_back(picture);
+    pixels += picture.tiling.width() * picture.tiling.height();
+    if (!side_by_side || fills_threads(pictures.size(), pixels)) hand_over();
+  };
+  const auto add_reason = [&](const std::string& name, const std::string& reason) {
+    in_turn([&left_out, name, reason] { left_out(name, reason); });
   };
   const auto reading = std::async(std::launch::async, [&] {
+    Handover::Call last;
     try {
       for (const auto& source : sources) {
         for (std::size_t i = 0; i < source->size(); ++i) {
           throw_if_stopped();
-          source->read(i, hand_picture, hand_reason);
-          handover.put(file_done);
+          source->read(i, add_picture, add_reason);
+          in_turn(file_done);
         }
       }
-      handover.put({});
     } catch (...) {
-      handover.put([failure = std::current_exception()] { std::rethrow_exception(failure); });
+      last = [failure = std::current_exception()] { std::rethrow_exception(failure); };
     }
+    hand_over();  // throws only if nobody waits for more
+    handover.put(std::move(last));
   });
   try {
     while (const Handover::Call call = handover.take()) call();

@@ -4,11 +4,13 @@
 #include <algorithm>
 #include <array>
 #include <numeric>
+#include <utility>
 
 #include "libfrag/base/digest.h"
 #include "libfrag/base/scattered.h"
 #include "libfrag/image/bicubic.h"
 #include "libfrag/image/render.h"
+#include "trainer/network/compute.h"
 
 namespace frag::trainer {
 namespace {
@@ -106,6 +108,13 @@ Image render_view(const DecodedSource& pixels, const Tiling& grid, std::uint64_t
           ? pixels.by_region->overview(kOverviewEdge)
           : FragmentRenderer::render(pixels, view_of_tile(grid, number, scale.turned)),
       scale.input, scale.input);
+}
+
+bool fills_threads(std::size_t images, std::int64_t pixels) {
+  constexpr std::int64_t kImagesOfThread = 16, kPixelsOfThread = std::int64_t{1} << 25;
+  const std::int64_t threads = compute_threads();
+  return threads == 1 || std::cmp_greater_equal(images, kImagesOfThread * threads) ||
+         pixels >= kPixelsOfThread * threads;
 }
 
 std::string series_of_views(const std::string& pixels, const ViewScale& scale) {

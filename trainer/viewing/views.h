@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Where the views of an image lie (docs/reference/auto.md). A view is a fragment: a tile of a grid
-// that covers the image. Pure functions.
+// that covers the image.
 #pragma once
 
 #include <cstdint>
@@ -40,6 +40,10 @@ Image render_view(const DecodedSource& pixels, const Tiling& grid, std::uint64_t
 
 // The series in a FeatureStore of those views, for a source with that pixels_key().
 std::string series_of_views(const std::string& pixels, const ViewScale& scale);
+
+// Whether so many images, with so many pixels in all, are enough for one call of
+// Network::side_by_side(). More would keep the threads a little busier, but need more memory.
+bool fills_threads(std::size_t images, std::int64_t pixels);
 
 // Calls take(some, render(some)) for the tiles, some at a time and in order, while another thread
 // renders the next ones.

@@ -9,6 +9,7 @@
 
 #include <cmath>
 #include <map>
+#include <mutex>
 #include <utility>
 #include <vector>
 
@@ -60,11 +61,13 @@ at::Tensor call_operator(const char* name, std::vector<c10::IValue> stack) {
 struct PackedConvolution::Impl {
   Convolution own;
   at::Tensor packed{};  // the weights, from the first call on
+  std::once_flag packing{};
 
   // [rows, in] -> [rows, out]
   at::Tensor multiply_bytes(const at::Tensor& rows) {
-    if (!packed.defined())
+    std::call_once(packing, [&] {
       packed = call_operator("onednn::qlinear_prepack", {own.weight.flatten(1), {}});
+    });
     const std::int64_t out = own.weight.size(0);
     return call_operator("onednn::qlinear_pointwise",
                          {rows, 1.0, 0, packed, at::ones(out), at::zeros(out, at::kLong), own.bias,
@@ -91,9 +94,10 @@ struct PackedConvolution::Impl {
       return at::mkldnn_convolution(in, own.weight, own.bias, padding, stride, dilation,
                                     own.groups);
     // If a later size needs another order, torch converts the weights in each call.
-    if (!packed.defined())
+    std::call_once(packing, [&] {
       packed = call_operator("mkldnn::_reorder_convolution_weight",
                              {own.weight, padding, stride, dilation, own.groups, in.sizes()});
+    });
     return call_operator(
         "mkldnn::_convolution_pointwise",
         {in, packed, own.bias, padding, stride, dilation, own.groups, "none", no_scalars(), {}});

@@ -2,6 +2,7 @@
 #include <ATen/Functions.h>
 
 #include <map>
+#include <mutex>
 #include <set>
 #include <utility>
 #include <vector>
@@ -42,6 +43,8 @@ dnnl::primitive_attr steps_after(const Convolution& convolution) {
   }
   dnnl::primitive_attr attributes;
   attributes.set_post_ops(steps);
+  // oneDNN's own would belong to the thread that made the plan.
+  attributes.set_scratchpad_mode(dnnl::scratchpad_mode::user);
   return attributes;
 }
 
@@ -59,6 +62,7 @@ struct PackedConvolution::Impl {
   const Convolution convolution;
   const at::ScalarType type;
   std::map<std::pair<Sizes, at::ScalarType>, Plan> plans{};
+  std::mutex planning{};  // guards `plans`
 
   // oneDNN gives groups a dimension of their own.
   Sizes grouped_sizes() const {
@@ -103,7 +107,10 @@ struct PackedConvolution::Impl {
     at::Tensor out = added.defined() ? added.to(plan.result).contiguous(kChannelsLast)
                                      : at::empty(sizes, plan.result, kChannelsLast);
     TORCH_CHECK(out.sizes().equals(sizes) && added.defined() == convolution.adds);
-    execute(plan.primitive, {{DNNL_ARG_SRC, memory_of(in, plan.layouts.src_desc())},
+    const dnnl::memory::desc room = plan.layouts.scratchpad_desc();
+    const at::Tensor scratch = at::empty(static_cast<std::int64_t>(room.get_size()), at::kByte);
+    execute(plan.primitive, {{DNNL_ARG_SCRATCHPAD, memory_of(scratch, room)},
+                             {DNNL_ARG_SRC, memory_of(in, plan.layouts.src_desc())},
                              {DNNL_ARG_WEIGHTS, plan.weights},
                              {DNNL_ARG_BIAS, memory_of(convolution.bias, plan.layouts.bias_desc())},
                              {DNNL_ARG_DST, memory_of(out, plan.layouts.dst_desc())}});
@@ -146,9 +153,11 @@ at::Tensor PackedConvolution::operator()(const at::Tensor& x, const at::Tensor& 
   const at::ScalarType usual = impl_->type == at::kChar ? at::kFloat : impl_->type;
   const at::ScalarType result = added.defined() ? added.scalar_type() : usual;
   const std::pair key(x.sizes().vec(), result);
+  std::unique_lock lock(impl_->planning);
   auto plan = impl_->plans.find(key);
   if (plan == impl_->plans.end())
     plan = impl_->plans.emplace(key, impl_->checked_plan(key.first, result)).first;
+  lock.unlock();
   return impl_->run(plan->second, x, added).to(result);
 }
 

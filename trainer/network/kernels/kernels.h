@@ -36,7 +36,7 @@ struct Convolution {
   }
 };
 
-// Brings its weights once into the order in which the processor reads them.
+// Brings its weights once into the order in which the processor reads them. Thread-safe.
 class PackedConvolution {
  public:
   // Products are of numbers of `type`, and sums have 32 bits. at::kChar is for linear 1x1

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Lends LibTorch's threads to our loops. Private to this folder.
+// Lends LibTorch's threads to our loops.
 #pragma once
 
 #include <ATen/Functions.h>
@@ -13,7 +13,7 @@ namespace frag::kernels {
 
 // at::parallel_for would need this file to be built with the OpenMP of LibTorch.
 inline vectors::Threads threads_of_libtorch() {
-  if (at::get_num_threads() == 1) return {};
+  if (at::get_num_threads() == 1 || at::in_parallel_region()) return {};
   return {at::get_num_threads(), [](std::int64_t size, const vectors::Threads::Work& work) {
             const at::Tensor numbers = at::arange(size, at::kLong);
             // The loop of two dimensions: g++ warns about LibTorch's adapter for those of one.

@@ -88,7 +88,7 @@ at::Tensor PackedLinear::multiply(const at::Tensor& x, const at::Tensor& added) 
 }
 
 at::Tensor PackedLinear::multiply_rounded(const at::Tensor& x, const at::Tensor& added) {
-  if (!product_) round_weights();
+  std::call_once(rounding_, &PackedLinear::round_weights, this);
   const std::int64_t in = x.size(2), out = weight_steps_.size(0);
   const at::Tensor rounded = at::empty(x.sizes(), at::kByte);
   auto* const bytes = rounded.data_ptr<std::uint8_t>();

@@ -3,6 +3,7 @@
 // Steps of a packed transformer on its tokens, [N, tokens, width]. The rules of kernels.h hold.
 #pragma once
 
+#include <mutex>
 #include <optional>
 
 #include "trainer/network/kernels/kernels.h"
@@ -13,7 +14,7 @@ namespace frag::kernels {
 at::Tensor normalise_tokens(const at::Tensor& x, const at::Tensor& weight, const at::Tensor& bias,
                             double epsilon);
 
-// A 1x1 convolution along the tokens, with GELU or no activation.
+// A 1x1 convolution along the tokens, with GELU or no activation. Thread-safe.
 class PackedLinear {
  public:
   // With at::kChar, each token and the weights of each output are rounded to 8 bits with a step of
@@ -33,6 +34,7 @@ class PackedLinear {
   const bool own_gelu_;                       // by our loop, which is faster than oneDNN's
   std::optional<PackedConvolution> product_;  // in 8 bits: from the first call on
   at::Tensor weight_steps_;
+  std::once_flag rounding_;
 };
 
 }  // namespace frag::kernels

@@ -7,6 +7,7 @@
 
 #include <cmath>
 #include <map>
+#include <mutex>
 
 #include "trainer/network/models/initial.h"
 #include "trainer/network/models/model.h"
@@ -160,6 +161,7 @@ class Transformer : public Model {
   at::Tensor positions_for(std::int64_t grid) {
     if (!packed_ || c10::GradMode::is_enabled())
       return resize_positions(positions_, grid, shape_.resizing);
+    const std::lock_guard lock(resizing_);
     at::Tensor& kept = resized_[grid];
     if (!kept.defined()) kept = resize_positions(positions_, grid, shape_.resizing);
     return kept;
@@ -186,6 +188,7 @@ class Transformer : public Model {
   at::Tensor before_last_, unmapped_;  // from maps() to logits_of()
   bool packed_ = false;
   std::map<std::int64_t, at::Tensor> resized_;  // positions by grid, while it is packed
+  std::mutex resizing_;                         // guards them
 };
 
 }  // namespace

@@ -92,7 +92,8 @@ std::vector<float> FeatureKeeper::of_views(const FragmentSet& set, const std::st
                                            std::span<const std::uint64_t> numbers) {
   if (series.empty()) return network_.view_features(set);
   std::vector<float> rows;
-  if (store_) with_store([&] { rows = kept_by_pixels(store_->folder(), set); });
+  if (const std::lock_guard lock(mutex_); store_)
+    with_store([&] { rows = kept_by_pixels(store_->folder(), set); });
   if (!rows.empty()) return rows;
   std::vector<FeaturePlace> places;
   for (const std::uint64_t number : numbers)
@@ -106,13 +107,16 @@ std::vector<float> FeatureKeeper::rows_at(const FragmentSet& set,
   const auto width = static_cast<std::size_t>(network_.feature_count());
   std::vector<float> rows(set.size() * width);
   std::vector<std::uint32_t> missing;
+  std::unique_lock lock(mutex_);
   for (std::uint32_t i = 0; i < set.size(); ++i) {
     std::span<const float> kept;
     if (store_) with_store([&] { kept = store_->find(places[i]); });
     if (kept.empty()) missing.push_back(i);
     std::ranges::copy(kept, &rows[i * width]);
   }
+  lock.unlock();
   const std::vector<float> fresh = (network_.*compute)(set.subset(missing));
+  lock.lock();
   computed_ += missing.size();
   for (std::size_t k = 0; k < missing.size(); ++k) {
     const std::span<const float> row = std::span(fresh).subspan(k * width, width);

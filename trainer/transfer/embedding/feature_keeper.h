@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // The features of fragments and views: the kept ones, or else computed and kept. One thread at a
-// time.
+// time, except that of_views() may be called within Network::side_by_side().
 #pragma once
 
 #include <chrono>
+#include <mutex>
 #include <optional>
 #include <span>
 #include <string>
@@ -61,6 +62,7 @@ class FeatureKeeper {
   Network& network_;
   const std::optional<FeatureHome> home_;
   const std::chrono::system_clock::time_point began_;
+  std::mutex mutex_;  // guards everything below
   std::chrono::steady_clock::time_point written_{};
   std::optional<FeatureStore> store_;
   std::uint64_t limit_ = 0, computed_ = 0;
