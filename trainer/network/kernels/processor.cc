@@ -32,9 +32,7 @@ Int8 int8_support() {
   return Int8::absent;
 #endif
   if (!has_instructions(Set::avx2)) return Int8::absent;
-  const bool lacks_vnni =
-      has_instructions(Set::avx512_core) && !has_instructions(Set::avx512_core_vnni);
-  return lacks_vnni || has_instructions(Set::avx512_core_amx) ? Int8::possible : Int8::fastest;
+  return has_instructions(Set::avx512_core_amx) ? Int8::possible : Int8::fastest;
 }
 
 std::string describe_kernels() {
