@@ -31,14 +31,16 @@ namespace {
 constexpr std::size_t kFoldsFromScratch = 3;  // each trains a network
 constexpr std::uint64_t kMostFragmentItems = 3000;
 
-// Cutting and grouping many images takes minutes, so this comes before them. Of another encoder or
-// of fragments, only that time is known.
+// Cutting and grouping many images takes minutes, so this comes before them. Unless the usual
+// encoder sees all of them, only that time is known.
 void tell_time(const AutoRequest& request, const Workload& work, const Recipe& recipe,
                Choices& choices) {
   if (work.images.empty()) return;
   const double seconds = 60 * request.minutes;
-  const bool is_known = request.encoder.from.empty() && !request.from_scratch &&
-                        !request.encoder.input && !recipe.labels.within_sources();
+  const EncoderRequest& encoder = request.encoder;
+  const bool is_known = encoder.from.empty() && !encoder.input && encoder.depths.empty() &&
+                        !request.from_scratch && request.split.empty() &&
+                        !recipe.labels.within_sources();
   const double needed = is_known ? plan_views(work, usual_encoder_costs(), seconds).seconds
                                  : seconds_to_prepare(work);
   if (const auto choice = explain_overtime(work, needed, seconds, is_known)) choices.add(*choice);

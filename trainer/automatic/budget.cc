@@ -37,8 +37,8 @@ double seconds_of_heads(const Workload& work, const EncoderCosts& encoder) {
   // Five outer folds learn from 4/5 and from 2/5 of the items, and the last head from all.
   constexpr double kChoices = 6, kFitsOfAll = 7;
   constexpr double kPassesOfLogistic = 110, kPassesOfRidge = 3;
-  if (work.images.size() < kManyItems) return 0;
-  const auto items = static_cast<double>(work.images.size());
+  const auto items = static_cast<double>(work.groups.value_or(work.images.size()));
+  if (items < kManyItems) return 0;
   const double compared = std::min(items, static_cast<double>(kMostComparedItems));
   const double logistic = (kFitsOfAll * items + kChoices * compared) * kPassesOfLogistic *
                           static_cast<double>(work.classes);
@@ -55,7 +55,8 @@ struct Wish {
 
 // The image as a whole shows shapes, and rotated halves show what does not depend on direction.
 // With depths, early blocks show texture, so fewer and smaller tiles do.
-std::vector<Wish> tiles_for(std::int64_t edge, const EncoderCosts& encoder, std::int64_t asked) {
+std::vector<Wish> tiles_for(std::int64_t edge, const EncoderCosts& encoder, std::int64_t asked,
+                            bool of_groups) {
   const std::int64_t large = encoder.input_near(encoder.input * 3 / 4);
   const std::int64_t half = encoder.input_near(encoder.input / 2);
   const std::int64_t small = encoder.input_near(encoder.input * 3 / 8);
@@ -70,8 +71,8 @@ std::vector<Wish> tiles_for(std::int64_t edge, const EncoderCosts& encoder, std:
   std::vector<Wish> wishes;
   if (!encoder.has_depths && edge >= kEdgeForHalves)
     wishes.push_back({{edge / 2, large, 6, 0, true}, ScaleRole::usual});
-  // The halves of an image that is enlarged twice show nothing new.
-  if (encoder.has_depths && edge >= std::max(kEdgeForHalves, encoder.input / 2))
+  // The halves of an image that is enlarged twice show nothing new, but attention needs many views.
+  if (encoder.has_depths && edge >= kEdgeForHalves && (of_groups || edge >= encoder.input / 2))
     wishes.push_back({{edge / 2, half, 4, 0, true}, ScaleRole::usual});
   if (encoder.has_depths && edge >= kEdgeForQuarters && edge < kEdgeForDetail)
     wishes.push_back({{edge / 4, half, 4, 0, true}, ScaleRole::extra});
@@ -86,7 +87,7 @@ std::vector<Wish> wishes_for(const Workload& work, const EncoderCosts& encoder, 
                              AskedViews asked) {
   const ImageSize size = median_size(work.images);
   const std::int64_t edge = std::min(size.width, size.height);
-  std::vector<Wish> wishes = tiles_for(edge, encoder, asked.tile);
+  std::vector<Wish> wishes = tiles_for(edge, encoder, asked.tile, work.groups.has_value());
   for (Wish& wish : wishes) {
     const std::uint64_t tiles = view_grid(size.width, size.height, wish.scale.tile).tiles();
     wish.scale.most = std::min(wish.scale.most, static_cast<std::int64_t>(tiles));
@@ -151,29 +152,37 @@ ViewBudget plan_views(const Workload& work, const EncoderCosts& encoder, double 
                     .enough_seconds = fixed + of_views({.input = encoder.input}),
                     .shrinks_input = whole.input < encoder.input};
 
-  // A search needs all of its views. The other scales share the time, and may get fewer.
+  // A search or a rotated copy needs all of its views, and gets what the other scales leave. Those
+  // share the time, and may get fewer views.
+  const auto is_divisible = [](ScaleRole role) {
+    return role != ScaleRole::search && role != ScaleRole::rotated;
+  };
   std::vector<Wish> wishes = wishes_for(work, encoder, whole.input, asked);
   double divisible = 0, left = seconds - budget.seconds;
   for (const Wish& wish : wishes) {
     budget.enough_seconds += of_views(wish.scale) + of_heads;
-    if (wish.role == ScaleRole::search) continue;
+    if (!is_divisible(wish.role)) continue;
     divisible += of_views(wish.scale);
     left -= of_heads;
   }
+  const double share = left >= divisible ? 1 : std::max(0.0, left) / std::max(divisible, 1e-9);
+  left -= divisible;
   for (auto& [scale, role] : wishes) {
-    const double share = role == ScaleRole::search
-                             ? static_cast<double>(divisible + of_views(scale) + of_heads <= left)
-                             : std::clamp(left / divisible, 0.0, 1.0);
-    scale.most = static_cast<std::int64_t>(share * static_cast<double>(scale.most));
-    if (asked.tile > 0 && scale.tile > 0) scale.most = std::max<std::int64_t>(1, scale.most);
+    if (is_divisible(role)) {
+      scale.most = static_cast<std::int64_t>(share * static_cast<double>(scale.most));
+    } else if (left -= of_views(scale) + of_heads; left < 0) {
+      continue;
+    }
+    if (asked.tile > 0) scale.most = std::max<std::int64_t>(1, scale.most);
     if (scale.most == 0) continue;
     budget.scales.push_back(scale);
     budget.roles.push_back(role);
     budget.seconds += of_views(scale) + of_heads;
   }
 
-  // Outer folds may prefer different inputs, so there must be time for each.
-  for (inputs.pop_back(); !inputs.empty(); inputs.pop_back()) {
+  // Outer folds may prefer different inputs, so there must be time for each. Attention to the
+  // images of a group is tried at one input only.
+  for (inputs.pop_back(); !inputs.empty() && !work.groups; inputs.pop_back()) {
     const ViewScale smaller{.input = inputs.back()};
     if (budget.seconds + of_views(smaller) > seconds) break;
     budget.scales.insert(budget.scales.begin(), smaller);

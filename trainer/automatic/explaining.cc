@@ -36,7 +36,7 @@ std::string reason_of(Spared spared, std::size_t part) {
     case Spared::no_mistakes:
       return "cheaper views make no mistake";
     case Spared::class_is_seen:
-      return "cheaper views show the class; to search for small regions, give --tile";
+      return "cheaper views tell all classes apart; to search for small regions, give --tile";
     case Spared::no_gain_on_part:
       return "no gain in a trial on " + format_count(part) + " of the items";
   }
@@ -73,7 +73,9 @@ Choice explain_budget(const ViewBudget& budget, double seconds) {
 }
 
 Choice explain_shrinking(const ViewBudget& budget, std::int64_t usual) {
-  return {"input", std::to_string(budget.whole().input) + " px",
+  return {"input",
+          (budget.roles.front() == ScaleRole::smaller ? "at most " : "") +
+              std::to_string(budget.whole().input) + " px",
           "there is no time for " + std::to_string(usual) +
               " px, which can be clearly more accurate; give more --minutes, or --input " +
               std::to_string(usual)};
@@ -99,9 +101,11 @@ std::vector<Choice> explain_savings(const HeadChoice& choice, const ViewBudget& 
   return all;
 }
 
-Choice explain_scales(const Comparison& choice, const std::vector<ViewScale>& scales) {
+Choice explain_scales(const HeadChoice& all, const std::vector<ViewScale>& scales) {
+  const Comparison& choice = all.compared;
   std::string reason = "the usual choice; no image can be held out to try others";
-  if (choice.chosen.loss && choice.candidates == 1) reason = "there are no others";
+  if (choice.chosen.loss && choice.candidates == 1)
+    reason = all.spared.empty() ? "there are no others" : "the others were skipped";
   if (choice.chosen.loss && choice.candidates > 1) {
     const std::string of_all = " of " + count_of(choice.candidates, "choice");
     reason = choice.chosen.loss == choice.usual.loss

@@ -198,14 +198,17 @@ std::vector<Column> columns_by_source(const Survey& survey, const SourceTable& s
   return columns;
 }
 
+// Without a test folder, which `learned_splits` then leaves out.
 Workload workload_of_headers(const Survey& survey, const DataRequest& request,
-                             const Recipe& recipe) {
+                             const std::string& learned_splits, const Recipe& recipe) {
   Workload work{.images = {}, .searches_groups = request.may_search_groups(recipe)};
   std::set<std::string_view> classes;
   for (std::size_t i = 0; i < survey.headers.size(); ++i) {
     classes.insert(survey.scan.files[i].class_name);
-    for (const ExaminedSource& source : survey.headers[i].sources)
-      work.images.push_back({source.row.width, source.row.height});
+    for (const ExaminedSource& source : survey.headers[i].sources) {
+      if (learned_splits.empty() || source.split != "test")
+        work.images.push_back({source.row.width, source.row.height});
+    }
   }
   work.classes = std::max(work.classes, classes.size());
   return work;
@@ -268,7 +271,8 @@ bool cut_for_model(const DataRequest& asked, const fs::path& model, Choices& cho
   data.stated_angles = AskedRecipe(request.recipe, request.keys).states("angles");
   tell_tile(settled, choices, data);
   tell_slides(slides, options, choices);
-  request.before_working(workload_of_headers(survey, request, settled.recipe), settled.recipe);
+  request.before_working(workload_of_headers(survey, request, data.learned_splits, settled.recipe),
+                         settled.recipe);
 
   make_folders(model);
   request.before_writing();

@@ -50,9 +50,9 @@ Network network_for(const Encoder& encoder, const EncoderTask& task) {
 std::optional<std::size_t> scale_to_attend(const std::vector<ViewScale>& scales, const Items& items,
                                            const Workload& work) {
   const auto most = std::ranges::max_element(scales, {}, &ViewScale::most);
-  const std::size_t images = items.unit == Unit::group ? work.images.size() : items.all.size();
   if (work.classes > kClassesForAttention ||
-      static_cast<std::size_t>(most->most) * images < kViewsForAttention * items.all.size())
+      static_cast<std::size_t>(most->most) * work.images.size() <
+          kViewsForAttention * items.all.size())
     return std::nullopt;
   return most - scales.begin();
 }
@@ -164,6 +164,7 @@ class EncoderLearner {
   void plan_for_images() {
     items_ = task_.unit == Unit::group ? group_items(task_.from) : image_items(task_.from);
     Workload work = task_.work;
+    if (task_.unit == Unit::group) work.groups = items_.all.size();
     work.measures_twice = items_by_image(items_, task_.image_groups).has_value();
     const auto plan = [&] {
       budget_ = plan_views(work, encoder_costs(), task_.seconds, task_.asked);
@@ -240,7 +241,7 @@ class EncoderLearner {
       card.depths = depths_of(choice.compared.chosen);
       choices_.add(explain_depths(choice.compared, set, card));
     }
-    if (task_.unit != Unit::fragment) choices_.add(explain_scales(choice.compared, budget_.scales));
+    if (task_.unit != Unit::fragment) choices_.add(explain_scales(choice, budget_.scales));
     choices_.add(explain_heads(choice.compared, budget_.scales));
   }
 

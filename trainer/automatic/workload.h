@@ -5,6 +5,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <vector>
 
 namespace frag::trainer {
@@ -17,7 +18,8 @@ struct Workload {
   std::vector<ImageSize> images;
   std::size_t classes = 2;
   bool searches_groups = true;
-  bool measures_twice = false;  // by the groups that were found, and by image
+  bool measures_twice = false;             // by the groups that were found, and by image
+  std::optional<std::size_t> groups = {};  // their number, if they have the classes
 };
 
 }  // namespace frag::trainer

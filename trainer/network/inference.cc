@@ -91,7 +91,8 @@ void Network::side_by_side(std::size_t count, const std::function<void(std::size
   };
   // On LibTorch's own threads, because it and oneDNN start no more within them.
   const vectors::Threads threads = kernels::threads_of_libtorch();
-  const bool shares = std::cmp_greater_equal(count, threads.count) && Group::current() == nullptr;
+  const bool shares = std::cmp_greater_equal(count, std::min(threads.count, kEnoughSideBySide)) &&
+                      Group::current() == nullptr;
   shares ? threads.share(threads.count, take_calls) : take_calls(0, 1);
 }
 

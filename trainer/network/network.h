@@ -160,9 +160,10 @@ class Network {
   // The same for a few views of an image, whose edge is any that input_near() gives. It computes no
   // more than these, so their last bits depend on their number.
   std::vector<float> view_features(const FragmentSet& set);
-  // Calls work(i) for each i below `count`, which may call view_features(). If there is enough for
-  // all threads, each takes whole calls: sharing the small products of one image wastes a third of
-  // two cores. Returns when all have ended; after an exception, none begins.
+  // Calls work(i) for each i below `count`, which may call view_features(). With as many calls as
+  // threads, or kEnoughSideBySide, each thread takes whole calls: the products of one image are too
+  // small to share. Returns when all have ended; after an exception, none begins.
+  static constexpr std::int64_t kEnoughSideBySide = 8;
   void side_by_side(std::size_t count, const std::function<void(std::size_t)>& work);
   // The edge nearest to `wanted` that the layers before the head can take.
   std::int64_t input_near(std::int64_t wanted) const;

@@ -10,7 +10,7 @@
 #include "libfrag/base/scattered.h"
 #include "libfrag/image/bicubic.h"
 #include "libfrag/image/render.h"
-#include "trainer/network/compute.h"
+#include "trainer/network/network.h"
 
 namespace frag::trainer {
 namespace {
@@ -114,7 +114,7 @@ bool fills_threads(std::size_t images, std::int64_t pixels) {
   constexpr std::int64_t kImagesOfThread = 16, kPixelsOfThread = std::int64_t{1} << 25;
   const std::int64_t threads = compute_threads();
   return threads == 1 || std::cmp_greater_equal(images, kImagesOfThread * threads) ||
-         pixels >= kPixelsOfThread * threads;
+         pixels >= kPixelsOfThread * std::min(threads, Network::kEnoughSideBySide);
 }
 
 std::string series_of_views(const std::string& pixels, const ViewScale& scale) {

@@ -63,7 +63,6 @@ struct Member {
 struct Candidate {
   std::vector<Member> members;
   std::optional<double> loss = {};  // held-out cross entropy; absent if no item can be held out
-  std::size_t mistakes = 0;         // among the held-out items
 
   // From the first depth that a member reads to the last.
   DepthRange depths() const;

@@ -183,19 +183,21 @@ DepthRange Chooser::choose_depths(const std::vector<Member>& members) {
   return best;
 }
 
+std::vector<float> Chooser::summed_logits(const Heads& heads) {
+  std::vector<float> sums(heads.front()->logits.size());
+  for (const Tried* head : heads)
+    std::ranges::transform(sums, head->logits, sums.begin(), std::plus());
+  return sums;
+}
+
 Candidate Chooser::joined(const Heads& heads) const {
   Candidate all;
-  std::vector<float> sums(heads.front()->logits.size());
-  for (const Tried* head : heads) {
-    all.members.push_back(head->member);
-    std::ranges::transform(sums, head->logits, sums.begin(), std::plus());
-  }
-  const HeldOut::Scaling scaling = held_out_.scaling(sums);
+  for (const Tried* head : heads) all.members.push_back(head->member);
+  const HeldOut::Scaling scaling = held_out_.scaling(summed_logits(heads));
   for (Member& member : all.members)
     member.factor *= scaling.factor * static_cast<float>(heads.size());
   std::ranges::sort(all.members, {}, &Member::scale);
   all.loss = scaling.loss;
-  all.mistakes = held_out_.mistakes(sums);
   return all;
 }
 
@@ -255,6 +257,7 @@ Comparison Chooser::choose(const ScaleList& scales) {
   result.tried_attention = may_attend(scales) && least > kGainToAdd;
   if (result.tried_attention) tried.push_back(&attention());
 
+  Heads best = usual;
   for (std::uint32_t bits = 1; bits < 1U << tried.size(); ++bits) {
     Heads taken;
     for (std::size_t i = 0; i < tried.size(); ++i) {
@@ -270,7 +273,11 @@ Comparison Chooser::choose(const ScaleList& scales) {
     if (cost >= least) continue;
     least = cost;
     result.chosen = std::move(other);
+    best = taken;
   }
+  const std::vector<float> logits = summed_logits(best);
+  result.mistakes = held_out_.mistakes(logits);
+  result.hardest_pair = held_out_.hardest_pair(logits, held_out_.scaling(logits).factor);
   return result;
 }
 

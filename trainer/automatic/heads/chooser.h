@@ -22,6 +22,8 @@ inline constexpr std::size_t kMostComparedItems = 4000;
 
 struct Comparison {
   Candidate chosen, usual;
+  std::size_t mistakes = 0;  // of the chosen one, among the held-out items
+  double hardest_pair = 0;   // the same, as in HeldOut
   std::size_t candidates = 1;
   bool tried_attention = false;
   bool tried_logistic = false;
@@ -35,7 +37,6 @@ class Chooser {
   const ItemRows& rows() const { return rows_; }
   // 0 if no item can be held out; the choice is then the usual one, and has no loss.
   std::size_t tested_groups() const { return groups_; }
-  double loss_of_chance() const { return held_out_.loss_of_chance(); }
 
   // The scales must have the bags of all rows. It leaves the last depth and the usual scales only
   // for a clear gain, because a choice from few items is noisy. No head is tried twice.
@@ -61,6 +62,7 @@ class Chooser {
   const Tried& best_linear(Member member);
   const Tried& attention();
   DepthRange choose_depths(const std::vector<Member>& members);
+  static std::vector<float> summed_logits(const Heads& heads);
   Candidate joined(const Heads& heads) const;
 
   std::vector<Member> members_for(const ScaleList& scales) const;

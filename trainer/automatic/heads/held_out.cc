@@ -2,6 +2,7 @@
 #include "trainer/automatic/heads/held_out.h"
 
 #include <algorithm>
+#include <array>
 #include <cmath>
 
 namespace frag::trainer {
@@ -53,13 +54,26 @@ std::size_t HeldOut::mistakes(std::span<const float> scores) const {
   return count;
 }
 
-double HeldOut::loss_of_chance() const {
-  std::vector<double> shares(classes_);
-  for (std::size_t i = 0; i < truth_.size(); ++i)
-    shares[truth_[i]] += weights_[i] / static_cast<double>(truth_.size());
-  double entropy = 0;
-  for (const double share : shares) entropy -= share > 0 ? share * std::log(share) : 0;
-  return entropy;
+double HeldOut::hardest_pair(std::span<const float> scores, double factor) const {
+  std::vector<double> counts(classes_), losses(classes_ * classes_);  // by true and other class
+  for (std::size_t i = 0; i < truth_.size(); ++i) {
+    const std::span<const float> row = scores.subspan(i * classes_, classes_);
+    ++counts[truth_[i]];
+    for (std::size_t other = 0; other < classes_; ++other) {
+      losses[truth_[i] * classes_ + other] +=
+          scaled_loss(std::array{row[truth_[i]], row[other]}, 0, factor).loss;
+    }
+  }
+  double hardest = 0;
+  for (std::size_t a = 0; a < classes_; ++a) {
+    for (std::size_t b = 0; b < a; ++b) {
+      if (counts[a] == 0 || counts[b] == 0) continue;
+      hardest = std::max(
+          hardest,
+          (losses[a * classes_ + b] / counts[a] + losses[b * classes_ + a] / counts[b]) / 2);
+    }
+  }
+  return hardest;
 }
 
 }  // namespace frag::trainer

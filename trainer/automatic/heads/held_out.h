@@ -29,8 +29,9 @@ class HeldOut {
 
   // The number of rows whose class does not have the highest score.
   std::size_t mistakes(std::span<const float> scores) const;
-  // The mean cross entropy of a guess that knows only how much each class counts.
-  double loss_of_chance() const;
+  // The largest cross entropy of the decision between two classes, which count equally. A guess has
+  // log(2).
+  double hardest_pair(std::span<const float> scores, double factor) const;
 
  private:
   ScaledLoss at(std::span<const float> scores, double factor) const;

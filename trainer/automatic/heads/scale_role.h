@@ -9,7 +9,7 @@ enum class ScaleRole {
   given,    // always computed, and taken unless fewer scales are clearly better
   usual,    // taken like those, but computed only if cheaper views leave room for a gain
   extra,    // computed like those, and taken only for a clear gain
-  search,   // the same for a small region: computed only if cheaper views are near chance
+  search,   // the same for a small region: computed only if two classes are near chance
   smaller,  // replaces the first given scale, if it is as good with its fewer pixels
   rotated,  // the first given scale after a quarter turn: further examples for its head
 };

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <map>
+#include <numbers>
 #include <optional>
 #include <set>
 #include <utility>
@@ -15,8 +16,9 @@ namespace {
 
 // Without a mistake in this many groups, the rate of errors is below a tenth ("rule of three").
 constexpr std::size_t kGroupsWithoutMistake = 30;
-constexpr double kLossNearChance = 0.5;  // as a share of that of a guess
-constexpr double kLossAsGood = 1.05;     // the same of the larger input
+// Two classes are near chance from two thirds of a guess's loss on: at about 80 % right, or less.
+constexpr double kLossNearChance = std::numbers::ln2 * 2 / 3;
+constexpr double kLossAsGood = 1.05;  // as a share of that of the larger input
 
 // The first rows of each class, in an order that no label and no fold changes. So the parts of all
 // folds are nearly the same, and few views are computed.
@@ -53,7 +55,7 @@ class ViewLadder {
     for (const ScaleRole role :
          {ScaleRole::rotated, ScaleRole::usual, ScaleRole::extra, ScaleRole::search}) {
       for (const std::size_t scale : set_.scales_with(role)) {
-        if (const auto reason = reason_to_spare(scale, scales, choice.compared.chosen)) {
+        if (const auto reason = reason_to_spare(scale, scales, choice.compared)) {
           choice.spared.emplace_back(scale, *reason);
           continue;
         }
@@ -83,14 +85,14 @@ class ViewLadder {
 
   // `best` is the choice among `scales`.
   std::optional<Spared> reason_to_spare(std::size_t scale, const ScaleList& scales,
-                                        const Candidate& best) {
+                                        const Comparison& best) {
     const ScaleRole role = set_.roles[scale];
-    if (!best.loss && role == ScaleRole::usual) return std::nullopt;
-    if (!best.loss) return Spared::untested;
+    if (!best.chosen.loss && role == ScaleRole::usual) return std::nullopt;
+    if (!best.chosen.loss) return Spared::untested;
     const bool is_usual = role == ScaleRole::usual || role == ScaleRole::rotated;
     if (best.mistakes == 0 && (!is_usual || all_.tested_groups() >= kGroupsWithoutMistake))
       return Spared::no_mistakes;
-    if (role == ScaleRole::search && *best.loss < kLossNearChance * all_.loss_of_chance())
+    if (role == ScaleRole::search && best.hardest_pair < kLossNearChance)
       return Spared::class_is_seen;
     if (!part_) return std::nullopt;
     const Candidate with = compare(*part_, with_scale(scales, scale)).chosen;

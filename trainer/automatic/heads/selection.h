@@ -28,7 +28,7 @@ constexpr bool judges_on_part(std::size_t items, std::size_t classes) {
 enum class Spared {
   untested,        // no item can be held out
   no_mistakes,     // cheaper views make none
-  class_is_seen,   // cheaper views are far from chance, so no small region decides alone
+  class_is_seen,   // no two classes are near chance, so no small region decides alone
   no_gain_on_part  // it was tried on a part of the items
 };
 
