@@ -20,7 +20,7 @@ import sys
 import tempfile
 import time
 from pathlib import Path
-from statistics import mean
+from statistics import geometric_mean, mean
 
 from auto_images import PATCH, Sets, link, mosaics
 from PIL import Image
@@ -94,7 +94,8 @@ def tasks(sets, work, options):
         for seed in range(1, 6):
             folder = work / f"{name}-{seed}"
             train, test = pools.draw(seed)
-            views.append(chosen(auto(link(train, folder / "train"), folder / "model")))
+            images = link(train, folder / "train")
+            views.append(chosen(auto(images, folder / "model", "--precision", options.precision)))
             ours.append(accuracy_on(test, folder / "model", folder))
             theirs.append(script.accuracy(train, test))
         print(f"{name}: auto {mean(ours):.3f}, script {mean(theirs):.3f}; views", *views)
@@ -107,6 +108,7 @@ def seconds_of(*command, env=None):
 
 
 def times(sets, work, options):
+    ratios = []
     for name, pools in named_tasks(sets, options):
         task, (train, test) = work / name, pools.draw(1)
         link(train, task / "train")
@@ -116,9 +118,11 @@ def times(sets, work, options):
         used = seconds_of("fragtrain", "predict", model, task / "test")
         theirs = seconds_of(sys.executable, options.script, task)
         ratio = (made + used) / theirs
+        ratios.append(ratio)
         print(
             f"{name}: auto {made:.1f} s, predict {used:.1f} s, script {theirs:.1f} s: {ratio:.2f}"
         )
+    print(f"geometric mean: {geometric_mean(ratios):.2f}")
 
 
 def wilson_width(share, count):
@@ -229,8 +233,28 @@ def large(_, work, __):
     print(*(one for one in answer["choices"] if one["topic"] in {"embed", "views", "copies"}))
 
 
+def plankton(sets, work, _):
+    """Every tenth image of each class is held out."""
+    classes = sets.by_class("plankton").items()
+    train = {name: [f for i, f in enumerate(files) if i % 10 != 9] for name, files in classes}
+    test = link({name: files[9::10] for name, files in classes}, work / "test")
+    model, images = work / "model", link(train, work / "train")
+    options = "--minutes", "30", "--frequencies", "natural", "--features", work / "features"
+    seconds = seconds_of("fragtrain", "auto", images, "-o", model, *options)
+    used = resource.getrusage(resource.RUSAGE_CHILDREN)
+    rows = list(csv.DictReader(run("fragtrain", "predict", model, test).splitlines()))
+    answer = json.loads((model / "auto.json").read_text())
+    print(
+        f"{mean(row['image'].startswith(row['class'] + '/') for row in rows):.3f} of {len(rows)},",
+        f"estimate {answer['verdict']['accuracy']:.3f}; {seconds:.0f} s of 1800,",
+        f"{used.ru_utime + used.ru_stime:.0f} s of processor time, {used.ru_maxrss / 1024:.0f} MiB",
+    )
+    print(*answer["choices"], sep="\n")
+
+
 PARTS = {
-    part.__name__: part for part in (tasks, estimates, shuffles, swaps, copies, regions, large)
+    part.__name__: part
+    for part in (tasks, estimates, shuffles, swaps, copies, regions, large, plankton)
 }
 PARTS["time"] = times
 
@@ -240,6 +264,7 @@ def main():
     parser.add_argument("parts", nargs="+", choices=PARTS)
     parser.add_argument("--script", default=str(PEER))
     parser.add_argument("--tasks", nargs="+", help="of the parts tasks and time; default: all")
+    parser.add_argument("--precision", default="auto", help="of the part tasks")
     parser.add_argument("--work", type=Path, required=True, help="a folder for images and models")
     options = parser.parse_args()
     options.work.mkdir(exist_ok=True)

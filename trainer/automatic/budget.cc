@@ -54,7 +54,7 @@ struct Wish {
 };
 
 // The image as a whole shows shapes, and rotated halves show what does not depend on direction.
-// With depths, early blocks show texture, so fewer and smaller tiles do.
+// With depths, early blocks show texture, so tiles need fewer pixels.
 std::vector<Wish> tiles_for(std::int64_t edge, const EncoderCosts& encoder, std::int64_t asked,
                             bool of_groups) {
   const std::int64_t large = encoder.input_near(encoder.input * 3 / 4);
@@ -69,11 +69,10 @@ std::vector<Wish> tiles_for(std::int64_t edge, const EncoderCosts& encoder, std:
             {{.tile = 256, .input = large, .most = kMostOfSlides}}};
   }
   std::vector<Wish> wishes;
-  if (!encoder.has_depths && edge >= kEdgeForHalves)
-    wishes.push_back({{edge / 2, large, 6, 0, true}, ScaleRole::usual});
-  // The halves of an image that is enlarged twice show nothing new, but attention needs many views.
-  if (encoder.has_depths && edge >= kEdgeForHalves && (of_groups || edge >= encoder.input / 2))
-    wishes.push_back({{edge / 2, half, 4, 0, true}, ScaleRole::usual});
+  // With depths, the halves of an image that is enlarged twice show nothing new. Attention to the
+  // images of a group needs many views.
+  if (edge >= kEdgeForHalves && (!encoder.has_depths || of_groups || edge >= encoder.input / 2))
+    wishes.push_back({{edge / 2, encoder.has_depths ? half : large, 6, 0, true}, ScaleRole::usual});
   if (encoder.has_depths && edge >= kEdgeForQuarters && edge < kEdgeForDetail)
     wishes.push_back({{edge / 4, half, 4, 0, true}, ScaleRole::extra});
   if (edge >= kEdgeForSixths)

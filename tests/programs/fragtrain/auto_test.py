@@ -290,6 +290,42 @@ def check_limits():
     assert verdict["warnings"][0]["kind"] == "unfamiliar", verdict
 
 
+def check_threads():
+    """With the images of check_interruption(), which fill the threads several times."""
+    Path("many/down/50-broken.png").write_bytes(b"")
+    runs = []
+    for threads in 1, 3:
+        words = "--from", "run", "--threads", threads, "--features", f"by{threads}", "--skip-bad"
+        program("fragtrain", "auto", "many", "-o", f"threads{threads}", "--tile", 48, *words)
+        words = "--threads", threads, "--skip-bad", "-o", "many.csv"
+        program("fragtrain", "predict", f"threads{threads}", "many", *words)
+        runs.append(table("many.csv") + table(f"threads{threads}/held-out.csv"))
+    assert len(runs[0]) == 2 * 200
+    for one, other in zip(*runs, strict=True):
+        assert abs(float(one["p_down"]) - float(other["p_down"])) < 1e-3, (one, other)
+        assert one.get("image") == other.get("image")
+
+
+def check_tiny_images():
+    for i in range(400):
+        save(stripes(i % 2, 6000 + i, (20, 16)), f"tiny/{'down' if i % 2 else 'across'}/{i}.png")
+    program("fragtrain", "fit", "first.frag", "--input", 128, "--epochs", 1, "-o", "wide")
+    words = "--from", "wide", "--independent", "--json"
+    for model, minutes, reason in ("tried", 10, "in a trial"), ("hurried", 0.01, "no time"):
+        made = json.loads(
+            program("fragtrain", "auto", "tiny", "-o", model, "--minutes", minutes, *words)
+        )
+        (said,) = (one for one in made["choices"] if one["topic"] == "input")
+        assert reason in said["reason"], said
+        assert said["chosen"] == f"{made['views']['scales'][0]['input']} px", made["views"]
+    assert said["chosen"] == "64 px"
+    program("fragtrain", "predict", "hurried", "tiny/down/1.png", "--map", "tiny-maps")
+    assert len(list(Path("tiny-maps").glob("*.evidence.png"))) == 1
+    own = "hurried", "hurried/dataset.frag", "--split", "train", "--json"
+    assert json.loads(program("fragtrain", "eval", *own))["verdict"]["balanced_accuracy"] > 0.9
+    program("fragtrain", "export", "hurried", "--to", "onnx", "-o", "hurried.onnx")
+
+
 def check_faults():
     """One class has a scale bar and its own format, and one is rare."""
     for i in range(8):
@@ -337,5 +373,7 @@ with tempfile.TemporaryDirectory() as work:
     check_little()
     check_interruption()
     check_limits()
+    check_threads()
+    check_tiny_images()
     check_faults()
     check_without_hub()
