@@ -12,7 +12,9 @@
 namespace frag::trainer {
 namespace {
 
-constexpr std::array kPenalties{0.1, 0.5, 3.0};
+// Per feature. Depths have several times as many features, which largely repeat each other.
+constexpr std::array kPenalties{0.1, 0.5, 3.0}, kPenaltiesOfDepths{0.02, 0.1, 0.5};
+constexpr double kUsualPenalty = 0.1;
 constexpr float kUsualFactor = 5;  // of ridge scores, if no item can be held out
 // The gain in cross entropy, summed over groups, that justifies leaving out a usual scale, and
 // adding another one, which also takes time in every prediction.
@@ -137,16 +139,18 @@ const Chooser::Tried& Chooser::quick_ridge(const Member& member) {
 const Chooser::Tried& Chooser::best_linear(Member member) {
   const auto [place, is_new] = linear_.try_emplace({member.scale, member.depths, member.rotated});
   if (!is_new) return place->second;
+  const auto& penalties =
+      member.depths.end - member.depths.first > 1 ? kPenaltiesOfDepths : kPenalties;
   const auto fit = [&](const ItemRows& rows) {
     const Examples examples = examples_of(set_, member, rows);
     std::vector<ViewHead> heads;
-    for (LinearHead& head : fit_ridge(examples, kPenalties)) heads.push_back({std::move(head)});
+    for (LinearHead& head : fit_ridge(examples, penalties)) heads.push_back({std::move(head)});
     return heads;
   };
   const auto scores = cross_validate(member, UINT32_MAX, kMostComparedItems, fit);
   std::vector<Tried> all;
-  for (std::size_t i = 0; i < kPenalties.size(); ++i) {
-    member.penalty = kPenalties[i];
+  for (std::size_t i = 0; i < penalties.size(); ++i) {
+    member.penalty = penalties[i];
     all.push_back(calibrated(member, scores[i]));
   }
   member.kind = HeadKind::logistic;
@@ -207,7 +211,7 @@ std::vector<Member> Chooser::members_for(const ScaleList& scales) const {
     if (set_.roles[scale] == ScaleRole::rotated) {
       members.front().rotated = true;
     } else {
-      members.push_back({.scale = scale, .penalty = kPenalties[0]});
+      members.push_back({.scale = scale, .penalty = kUsualPenalty});
     }
   }
   return members;
