@@ -18,8 +18,7 @@ constexpr double kSecondsToGroup = 0.01;  // an image
 constexpr double kSecondsToBegin = 5;
 
 // Shorter edges in pixels, from which on an image has enough detail for another scale.
-constexpr std::int64_t kEdgeForHalves = 16, kEdgeForSixths = 256;
-constexpr std::int64_t kEdgeForQuarters = 448, kEdgeForDetail = 1400;
+constexpr std::int64_t kEdgeForHalves = 16, kEdgeForSixths = 256, kEdgeForDetail = 1400;
 constexpr std::int64_t kEdgeOfSlides = 4097;
 constexpr std::int64_t kMostCovering = 96, kMostOfSlides = 512;  // views
 constexpr double kLeastFragments = 300, kEnoughFragments = 3000;
@@ -54,11 +53,9 @@ struct Wish {
 };
 
 // The image as a whole shows shapes, and rotated halves show what does not depend on direction.
-// With depths, early blocks show texture, so tiles need fewer pixels.
 std::vector<Wish> tiles_for(std::int64_t edge, const EncoderCosts& encoder, std::int64_t asked,
                             bool of_groups) {
   const std::int64_t large = encoder.input_near(encoder.input * 3 / 4);
-  const std::int64_t half = encoder.input_near(encoder.input / 2);
   const std::int64_t small = encoder.input_near(encoder.input * 3 / 8);
   if (asked > 0) {
     const std::int64_t most = edge >= kEdgeOfSlides ? kMostOfSlides : kMostCovering;
@@ -72,9 +69,7 @@ std::vector<Wish> tiles_for(std::int64_t edge, const EncoderCosts& encoder, std:
   // With depths, the halves of an image that is enlarged twice show nothing new. Attention to the
   // images of a group needs many views.
   if (edge >= kEdgeForHalves && (!encoder.has_depths || of_groups || edge >= encoder.input / 2))
-    wishes.push_back({{edge / 2, encoder.has_depths ? half : large, 6, 0, true}, ScaleRole::usual});
-  if (encoder.has_depths && edge >= kEdgeForQuarters && edge < kEdgeForDetail)
-    wishes.push_back({{edge / 4, half, 4, 0, true}, ScaleRole::extra});
+    wishes.push_back({{edge / 2, large, 6, 0, true}, ScaleRole::usual});
   if (edge >= kEdgeForSixths)
     wishes.push_back({{edge / 6, small, kMostCovering}, ScaleRole::search});
   if (edge >= kEdgeForDetail) wishes.push_back({{224, large, 8, 0, true}, ScaleRole::extra});

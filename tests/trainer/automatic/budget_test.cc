@@ -21,7 +21,7 @@ ViewBudget planned(std::size_t images, ImageSize size, double minutes, AskedView
 TEST_CASE("few small images get all useful views, long before the budget ends") {
   const ViewBudget budget = planned(40, {273, 135}, 10);
   CHECK(budget.scales ==
-        std::vector<ViewScale>{{0, 224}, {0, 224, 1, 0, true}, {67, 112, 6, 0, true}});
+        std::vector<ViewScale>{{0, 224}, {0, 224, 1, 0, true}, {67, 168, 6, 0, true}});
   CHECK(budget.roles == std::vector{ScaleRole::given, ScaleRole::rotated, ScaleRole::usual});
   CHECK(budget.seconds == Approx(budget.enough_seconds));
   CHECK(budget.seconds < 30);
@@ -43,7 +43,7 @@ TEST_CASE("a plan keeps to its budget, and more time never gives fewer views") {
 
 TEST_CASE("the search for a small region has all its tiles or none") {
   CHECK(planned(80, {600, 600}, 10).scales.back() == ViewScale{100, 84, 36});
-  CHECK(planned(80, {600, 600}, 0.8).scales.back().tile == 150);
+  CHECK(planned(80, {600, 600}, 0.8).scales.back().tile == 300);
 }
 
 TEST_CASE("every image is seen, even beyond the budget") {
@@ -95,6 +95,6 @@ TEST_CASE("the images of groups have one input, and tiles for attention") {
 }
 
 TEST_CASE("a rotated copy that does not fit takes no time from the tiles") {
-  CHECK(planned(200, {300, 200}, 1).scales ==
-        std::vector<ViewScale>{{0, 224}, {100, 112, 6, 0, true}});
+  CHECK(planned(200, {300, 200}, 1.4).scales ==
+        std::vector<ViewScale>{{0, 224}, {100, 168, 6, 0, true}});
 }
