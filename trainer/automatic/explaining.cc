@@ -26,7 +26,7 @@ std::string minutes_option(double seconds) {
 }
 
 std::string describe_offer(const ViewScale& scale, ScaleRole role) {
-  return role == ScaleRole::rotated ? "a rotated copy" : describe(scale);
+  return role == ScaleRole::rotated ? "the whole image after a quarter turn" : describe(scale);
 }
 
 std::string reason_of(Spared spared, std::size_t part) {
@@ -65,7 +65,7 @@ Choice explain_budget(const ViewBudget& budget, double seconds) {
   const bool is_certain =
       std::ranges::count(budget.roles, ScaleRole::given) == std::ssize(budget.roles);
   std::string reason = format_seconds(std::round(budget.seconds)) + " on two cores";
-  reason = is_certain ? "about " + reason : "cheapest first, in up to " + reason;
+  reason = is_certain ? "about " + reason : "cheapest first; all of them take about " + reason;
   if (budget.seconds > seconds) reason += ", the least for this many images";
   if (budget.enough_seconds > budget.seconds + 1)
     reason += "; " + minutes_option(budget.enough_seconds) + " allows all useful views";
@@ -90,22 +90,24 @@ std::vector<Choice> explain_savings(const HeadChoice& choice, const ViewBudget& 
                                : "better than smaller ones") +
                        " in a trial on " + format_count(choice.part) + " of the items"});
   }
+  bool tried_rotated = std::ranges::count(budget.roles, ScaleRole::rotated) > 0;
   for (const auto& [scale, spared] : choice.spared) {
+    if (budget.roles[scale] == ScaleRole::rotated) tried_rotated = false;
     all.push_back({"skip", describe_offer(budget.scales[scale], budget.roles[scale]),
                    reason_of(spared, choice.part)});
   }
   if (choice.compared.chosen.members.front().rotated) {
     all.push_back({"examples", "each image also after a quarter turn",
                    "that lowers the held-out loss, and takes no time in predictions"});
+  } else if (tried_rotated) {
+    all.push_back({"examples", "none rotated", "they do not lower the held-out loss"});
   }
   return all;
 }
 
-Choice explain_scales(const HeadChoice& all, const std::vector<ViewScale>& scales) {
-  const Comparison& choice = all.compared;
+Choice explain_scales(const Comparison& choice, const std::vector<ViewScale>& scales) {
   std::string reason = "the usual choice; no image can be held out to try others";
-  if (choice.chosen.loss && choice.candidates == 1)
-    reason = all.spared.empty() ? "there are no others" : "the others were skipped";
+  if (choice.chosen.loss && choice.candidates == 1) reason = "no others were computed";
   if (choice.chosen.loss && choice.candidates > 1) {
     const std::string of_all = " of " + count_of(choice.candidates, "choice");
     reason = choice.chosen.loss == choice.usual.loss
@@ -119,7 +121,7 @@ Choice explain_depths(const Comparison& choice, const LearningSet& set, const Mo
   const DepthRange depths = choice.chosen.depths();
   std::string reason = "earlier ones are not clearly better";
   if (depths.first + 1 < set.depths()) reason = "early ones show texture, which helps here";
-  if (depths.end < set.depths()) reason = "later ones add nothing, so they are not computed";
+  if (depths.end < set.depths()) reason = "later ones add nothing, so predictions skip them";
   if (!choice.chosen.loss) reason = "the usual choice; no image can be held out to try others";
   return {"depths", describe_depths(card), set.chooses_depths ? reason : "as --depths says"};
 }

@@ -23,7 +23,7 @@ Choice explain_shrinking(const ViewBudget& budget, std::int64_t usual);
 
 // `budget` has the scales of the LearningSet. These lines say which were computed, and why.
 std::vector<Choice> explain_savings(const HeadChoice& choice, const ViewBudget& budget);
-Choice explain_scales(const HeadChoice& choice, const std::vector<ViewScale>& scales);
+Choice explain_scales(const Comparison& choice, const std::vector<ViewScale>& scales);
 Choice explain_heads(const Comparison& choice, const std::vector<ViewScale>& scales);
 // `card` has the chosen depths.
 Choice explain_depths(const Comparison& choice, const LearningSet& set, const ModelCard& card);

@@ -241,7 +241,7 @@ class EncoderLearner {
       card.depths = depths_of(choice.compared.chosen);
       choices_.add(explain_depths(choice.compared, set, card));
     }
-    if (task_.unit != Unit::fragment) choices_.add(explain_scales(choice, budget_.scales));
+    if (task_.unit != Unit::fragment) choices_.add(explain_scales(choice.compared, budget_.scales));
     choices_.add(explain_heads(choice.compared, budget_.scales));
   }
 

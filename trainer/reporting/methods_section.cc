@@ -163,7 +163,7 @@ class Methods {
     }
     sentences_.push_back("Features of " + join(views, " and of ") +
                          " were computed, without fine-tuning, by " + network + ".");
-    if (!chosen("examples").empty())
+    if (chosen("examples").starts_with("each image"))
       sentences_.emplace_back("Each training image was also learned after a quarter turn.");
     sentences_.push_back(
         std::string("Each ") + (card_.views.per_group ? "group of images" : "image") +
