@@ -94,7 +94,7 @@ void read_ahead(const std::vector<std::unique_ptr<PictureSource>>& sources, bool
     } catch (...) {
       last = [failure = std::current_exception()] { std::rethrow_exception(failure); };
     }
-    hand_over();  // throws only if nobody waits for more
+    hand_over();  // throws only if the caller has given up
     handover.put(std::move(last));
   });
   try {

@@ -41,7 +41,7 @@ Image render_view(const DecodedSource& pixels, const Tiling& grid, std::uint64_t
 // The series in a FeatureStore of those views, for a source with that pixels_key().
 std::string series_of_views(const std::string& pixels, const ViewScale& scale);
 
-// Whether so many images, with so many pixels in all, are enough for one call of
+// Whether this many images, with these pixels in all, are enough for one call of
 // Network::side_by_side(). More would keep the threads a little busier, but need more memory.
 bool fills_threads(std::size_t images, std::int64_t pixels);
 
