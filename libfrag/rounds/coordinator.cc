@@ -165,9 +165,11 @@ Joined Coordinator::join(const std::string& name, const std::string& joined_by) 
   commit(joining);
   for (const TaskRecord& given_up : joining.batch.tasks) leases_.end(given_up.id);
   for (const std::int64_t gone : joining.batch.forgotten) membership_.forget(gone);
+  // Thousands may join within seconds, and each opening wakes all that wait.
+  if (!joining.batch.tasks.empty() || measurements_.measures(joined.worker, joining.now))
+    ++openings_;
   measurements_.give_up(joined.worker);
   membership_.end_rest(joined.worker);
-  ++openings_;
   hear(joined.worker, 0);
   return joined;
 }
@@ -221,7 +223,7 @@ Offer<Lease> Coordinator::next_task(std::int64_t worker, Millis wait) {
 
 Offer<Lease> Coordinator::grant(const JobRecord& job, std::int64_t worker) {
   Change granted = change();
-  const WorkerIds here = membership_.here(granted.now);
+  const IsHere here = membership_.here(granted.now);
   const std::optional<std::int64_t> part = parts_.part_for(job, worker, here);
   if (!part) return {};
   const auto newest = job.spec.asynchronous() ? store_.newest_task(job.id, *part) : std::nullopt;

@@ -20,6 +20,13 @@ std::vector<Record> values(const Map& map) {
   return list;
 }
 
+void unlist_worker(State& state, std::int64_t id) {
+  const auto found = state.workers.find(id);
+  if (found == state.workers.end()) return;
+  state.worker_by_name.erase(found->second.name);
+  state.worker_by_token.erase(found->second.token_sha256);
+}
+
 }  // namespace
 
 bool Batch::empty() const {
@@ -31,23 +38,29 @@ void State::apply(const Batch& batch) {
   put_all(jobs, batch.jobs, [](const JobRecord& job) { return job.id; });
   put_all(rounds, batch.rounds,
           [](const RoundRecord& round) { return Pair(round.job, round.round); });
-  put_all(tasks, batch.tasks, [](const TaskRecord& task) { return task.id; });
-  put_all(workers, batch.workers, [](const WorkerRecord& worker) { return worker.id; });
+  for (const TaskRecord& task : batch.tasks) tasks.put(task);
+  for (const std::int64_t worker : batch.forgotten) {
+    unlist_worker(*this, worker);
+    workers.erase(worker);
+  }
+  for (const WorkerRecord& worker : batch.workers) {
+    unlist_worker(*this, worker.id);
+    workers.insert_or_assign(worker.id, worker);
+    worker_by_name[worker.name] = worker_by_token[worker.token_sha256] = worker.id;
+  }
   put_all(members, batch.members,
           [](const MemberRecord& member) { return Pair(member.job, member.worker); });
   put_all(weights, batch.weights, [](const WeightsRecord& weight) { return weight.version; });
   put_all(measurements, batch.measurements,
           [](const MeasurementRecord& record) { return record.measurement.weights; });
   put_all(events, batch.events, [](const EventRecord& event) { return event.number; });
-  for (const std::int64_t worker : batch.forgotten) workers.erase(worker);
   while (events.size() > kEventsKept) events.erase(events.begin());
 }
 
 void State::drop_closed_tasks() {
-  std::erase_if(tasks, [&](const auto& entry) {
-    const TaskRecord& task = entry.second;
-    const auto round = rounds.find({task.job, task.round});
-    return jobs.at(task.job).state == JobState::finished ||
+  tasks.erase_rounds([&](std::int64_t job, std::int64_t number) {
+    const auto round = rounds.find({job, number});
+    return jobs.at(job).state == JobState::finished ||
            (round != rounds.end() && over(round->second));
   });
 }
@@ -96,6 +109,13 @@ MemberRecord State::member(std::int64_t job, std::int64_t worker) const {
   fresh.job = job;
   fresh.worker = worker;
   return fresh;
+}
+
+std::vector<const MemberRecord*> State::members_of(std::int64_t job) const {
+  std::vector<const MemberRecord*> list;
+  const auto end = members.lower_bound({job + 1, 0});
+  for (auto one = members.lower_bound({job, 0}); one != end; ++one) list.push_back(&one->second);
+  return list;
 }
 
 std::int64_t State::next_version() const {

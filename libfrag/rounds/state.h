@@ -8,8 +8,10 @@
 #include <map>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "libfrag/rounds/store.h"
+#include "libfrag/rounds/task_table.h"
 
 namespace frag::rounds {
 
@@ -21,12 +23,15 @@ struct State {
 
   std::map<std::int64_t, JobRecord> jobs;
   std::map<Pair, RoundRecord> rounds;  // (job, round)
-  std::map<std::string, TaskRecord> tasks;
+  TaskTable tasks;
   std::map<std::int64_t, WorkerRecord> workers;
   std::map<Pair, MemberRecord> members;  // (job, worker)
   std::map<std::int64_t, WeightsRecord> weights;
   std::map<std::int64_t, MeasurementRecord> measurements;  // by version
   std::map<std::int64_t, EventRecord> events;              // the newest kEventsKept
+
+  // Ids of workers; apply() keeps them in line with `workers`.
+  std::map<std::string, std::int64_t> worker_by_name, worker_by_token;  // the token's SHA-256
 
   void apply(const Batch& batch);
   // Lookups. Pointers and references are valid until the record is dropped.
@@ -44,6 +49,7 @@ struct State {
   bool asynchronous(const TaskRecord& task) const;
   // The worker's record in the job; a new one if it has done nothing there yet.
   MemberRecord member(std::int64_t job, std::int64_t worker) const;
+  std::vector<const MemberRecord*> members_of(std::int64_t job) const;
   // The version number that the next weights get.
   std::int64_t next_version() const;
 

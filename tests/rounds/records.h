@@ -66,7 +66,8 @@ struct Records {
   RoundRecord& round(std::int64_t number = 1) { return state.rounds.at({1, number}); }
 
   // Adds task "1-ROUND-PART-1" to the current round.
-  TaskRecord& task(std::int64_t part, std::int64_t worker, TaskState how = TaskState::leased) {
+  const TaskRecord& task(std::int64_t part, std::int64_t worker,
+                         TaskState how = TaskState::leased) {
     TaskRecord task;
     task.job = 1;
     task.round = task.draw = state.rounds.rbegin()->second.round;
@@ -75,7 +76,7 @@ struct Records {
     task.state = how;
     task.issued = kNow;
     task.id = "1-" + std::to_string(task.round) + "-" + std::to_string(part) + "-1";
-    return state.tasks[task.id] = task;
+    return state.tasks.put(task);
   }
 
   // Adds a closed round and the version that it made, both with this number.

@@ -109,10 +109,9 @@ void Acceptance::accept(Change& change, TaskRecord task, const CheckedResult& re
   change.batch.jobs.push_back(job);
   change.batch.tasks.push_back(task);
   // After a deadline, other workers may have the same part. Their results are no longer needed.
-  for (const auto& [other_id, other] : state_.tasks) {
-    if (job.spec.asynchronous() || other_id == task.id || other.part != task.part || !held(other))
-      continue;
-    change.batch.tasks.push_back(other);
+  for (const TaskRecord* other : state_.tasks.of_part(task.part)) {
+    if (job.spec.asynchronous() || other->id == task.id || !held(*other)) continue;
+    change.batch.tasks.push_back(*other);
     change.batch.tasks.back().state = TaskState::dead;
   }
   MemberRecord sender = state_.member(task.job, task.worker);

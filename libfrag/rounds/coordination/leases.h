@@ -11,7 +11,9 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "libfrag/rounds/state.h"
@@ -27,8 +29,8 @@ class Leases {
   void restart(Millis now);
   // Restarts the task's lease; the task need not be in the state yet.
   void renew(const TaskRecord& task, Millis now);
-  void end(const std::string& task) { ends_.erase(task); }
-  void end_all() { ends_.clear(); }
+  void end(const std::string& task);
+  void end_all();
 
   // The held tasks whose lease is over, in ascending order of their ids.
   std::vector<TaskRecord> dead(Millis now) const;
@@ -40,8 +42,12 @@ class Leases {
   Millis grace() const { return grace_; }
 
  private:
+  // nullptr unless the task is held.
+  const TaskRecord* held_task(const std::string& id) const;
+
   const State& state_;
-  std::map<std::string, Millis> ends_;  // by task
+  std::map<std::string, Millis> ends_;                 // by task
+  std::set<std::pair<Millis, std::string>> in_order_;  // the same, by time
   Millis grace_ = 0;
 };
 

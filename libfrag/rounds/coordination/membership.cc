@@ -87,18 +87,14 @@ void Membership::enter(Change& change, std::int64_t worker, std::int64_t job) co
 }
 
 const WorkerRecord* Membership::named(const std::string& name) const {
-  const auto found = std::find_if(state_.workers.begin(), state_.workers.end(),
-                                  [&](const auto& entry) { return entry.second.name == name; });
-  return found == state_.workers.end() ? nullptr : &found->second;
+  const auto found = state_.worker_by_name.find(name);
+  return found == state_.worker_by_name.end() ? nullptr : &state_.workers.at(found->second);
 }
 
 std::optional<std::int64_t> Membership::worker_of(const std::string& token) const {
   // Comparing digests instead of tokens prevents timing attacks.
-  const std::string digest = sha256_hex(token);
-  for (const auto& [id, worker] : state_.workers) {
-    if (worker.token_sha256 == digest) return id;
-  }
-  return std::nullopt;
+  const auto found = state_.worker_by_token.find(sha256_hex(token));
+  return found == state_.worker_by_token.end() ? std::nullopt : std::optional(found->second);
 }
 
 void Membership::hear(std::int64_t worker, Millis wait, Millis now) {
@@ -112,12 +108,8 @@ bool Membership::is_here(std::int64_t worker, Millis now) const {
   return heard != heard_.end() && heard->second.until > now;
 }
 
-WorkerIds Membership::here(Millis now) const {
-  WorkerIds workers;
-  for (const auto& [worker, heard] : heard_) {
-    if (heard.until > now) workers.insert(workers.end(), worker);
-  }
-  return workers;
+IsHere Membership::here(Millis now) const {
+  return [this, now](std::int64_t worker) { return is_here(worker, now); };
 }
 
 std::optional<Millis> Membership::last_heard(std::int64_t worker) const {

@@ -15,6 +15,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -31,6 +32,7 @@ struct Joined {
 };
 
 using WorkerIds = std::set<std::int64_t>;
+using IsHere = std::function<bool(std::int64_t worker)>;
 
 class Membership {
  public:
@@ -56,7 +58,8 @@ class Membership {
   // Notes that the worker was heard from and stays in its call for `wait`.
   void hear(std::int64_t worker, Millis wait, Millis now);
   bool is_here(std::int64_t worker, Millis now) const;
-  WorkerIds here(Millis now) const;
+  // is_here() at that time; valid as long as this object.
+  IsHere here(Millis now) const;
   // Call when the worker's record has been removed.
   void forget(std::int64_t worker);
   // When the worker was last heard from; nullopt if not since the start.

@@ -19,9 +19,8 @@ std::string task_id(const TaskRecord& task, std::int64_t issue) {
 }  // namespace
 
 bool Parts::taken(std::int64_t part) const {
-  return std::any_of(state_.tasks.begin(), state_.tasks.end(), [&](const auto& entry) {
-    const TaskRecord& task = entry.second;
-    return task.part == part && task.state == TaskState::accepted && !state_.asynchronous(task);
+  return std::ranges::any_of(state_.tasks.of_part(part), [&](const TaskRecord* task) {
+    return task->state == TaskState::accepted && !state_.asynchronous(*task);
   });
 }
 
@@ -31,27 +30,25 @@ bool Parts::blocks_part(const TaskRecord& task) const {
 }
 
 bool Parts::free(std::int64_t part) const {
-  return std::none_of(state_.tasks.begin(), state_.tasks.end(), [&](const auto& entry) {
-    return entry.second.part == part && blocks_part(entry.second);
-  });
+  return std::ranges::none_of(state_.tasks.of_part(part),
+                              [&](const TaskRecord* task) { return blocks_part(*task); });
 }
 
 std::optional<std::int64_t> Parts::part_for(const JobRecord& job, std::int64_t worker,
-                                            const WorkerIds& here) const {
+                                            const IsHere& is_here) const {
+  const std::int64_t last = state_.member(job.id, worker).part;
+  if (last >= 0 && free(last)) return last;
   const auto nodes = static_cast<std::size_t>(job.spec.nodes);
   std::vector<bool> is_free(nodes, true);
   for (const auto& [id, task] : state_.tasks) {
     if (blocks_part(task)) is_free[static_cast<std::size_t>(task.part)] = false;
   }
-  const std::int64_t last = state_.member(job.id, worker).part;
-  if (last >= 0 && is_free[static_cast<std::size_t>(last)]) return last;
+  if (std::ranges::find(is_free, true) == is_free.end()) return std::nullopt;
   // Leave other workers their parts, because they may have cached data or kept state for them.
   std::vector<bool> is_others(nodes, false);
-  for (const auto& [key, other] : state_.members) {
-    if (key.first == job.id && other.part >= 0 && other.worker != worker &&
-        here.contains(other.worker)) {
-      is_others[static_cast<std::size_t>(other.part)] = true;
-    }
+  for (const MemberRecord* other : state_.members_of(job.id)) {
+    if (other->part >= 0 && other->worker != worker && is_here(other->worker))
+      is_others[static_cast<std::size_t>(other->part)] = true;
   }
   std::optional<std::int64_t> lowest;
   for (std::size_t part = 0; part < nodes; ++part) {
@@ -66,13 +63,13 @@ bool Parts::has_done_enough(std::int64_t worker) const {
   const RoundRecord& round = *state_.open_round();
   const JobSpec& spec = state_.jobs.at(round.job).spec;
   if (spec.asynchronous()) return false;
-  std::int64_t coming = round.taken;
-  bool has_result = false;
-  for (const auto& [id, task] : state_.tasks) {
-    coming += task.state == TaskState::leased;
-    has_result = has_result || (task.worker == worker && task.state == TaskState::accepted);
-  }
-  return has_result && coming >= spec.needed();
+  return has_delivered(worker) && round.taken + state_.tasks.leased() >= spec.needed();
+}
+
+bool Parts::has_delivered(std::int64_t worker) const {
+  return std::ranges::any_of(state_.tasks.of_worker(worker), [](const TaskRecord* task) {
+    return task->state == TaskState::accepted;
+  });
 }
 
 bool Parts::awaits_turn() const {
@@ -81,18 +78,16 @@ bool Parts::awaits_turn() const {
   const auto steps = rule.settings.find(kWarmStart);
   if (steps == rule.settings.end() || static_cast<double>(round.round) > steps->second)
     return false;
-  return std::ranges::any_of(
-      state_.tasks, [](const auto& entry) { return entry.second.state == TaskState::leased; });
+  return state_.tasks.leased() > 0;
 }
 
 std::uint64_t Parts::count_for(const JobRecord& job, std::int64_t worker,
-                               const WorkerIds& here) const {
+                               const IsHere& is_here) const {
   const double speed = state_.member(job.id, worker).speed;
   if (job.spec.work == Work::equal || speed <= 0) return 0;
   double fastest = speed;
-  for (const auto& [key, other] : state_.members) {
-    if (key.first == job.id && here.contains(other.worker))
-      fastest = std::max(fastest, other.speed);
+  for (const MemberRecord* other : state_.members_of(job.id)) {
+    if (other->speed > fastest && is_here(other->worker)) fastest = other->speed;
   }
   const double share = std::max(kLeastShare, speed / fastest);
   return std::max<std::uint64_t>(1, static_cast<std::uint64_t>(std::llround(

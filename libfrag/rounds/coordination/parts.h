@@ -32,16 +32,18 @@ class Parts {
   // The part that the worker had last, if it is free; otherwise the lowest free part, preferring
   // parts whose previous worker is not here. nullopt if no part is free.
   std::optional<std::int64_t> part_for(const JobRecord& job, std::int64_t worker,
-                                       const WorkerIds& here) const;
+                                       const IsHere& is_here) const;
   // Whether the worker has a result in the open round and the quorum can be met without a second
   // one from it.
   bool has_done_enough(std::int64_t worker) const;
+  // Whether the worker has a result in a round that is not over.
+  bool has_delivered(std::int64_t worker) const;
   // Whether another worker trains and the open step is in the rule's warm start, in which workers
   // train one at a time.
   bool awaits_turn() const;
   // How many fragments to ask for, from the worker's speed relative to the fastest worker here; 0:
   // as many as the job says.
-  std::uint64_t count_for(const JobRecord& job, std::int64_t worker, const WorkerIds& here) const;
+  std::uint64_t count_for(const JobRecord& job, std::int64_t worker, const IsHere& is_here) const;
 
   // Adds a new task for the part in the open round, and records the part as the worker's. `newest`
   // is the newest task that an asynchronous job issued for the part; other jobs pass nullopt.

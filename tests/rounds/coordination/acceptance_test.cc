@@ -73,7 +73,7 @@ TEST_CASE("acceptance: an accepted result ends the other leases of its part") {
   TaskRecord second = records.task(1, 2);
   second.id = "1-1-0-2";
   second.part = 0;
-  records.state.tasks[second.id] = second;
+  records.state.tasks.put(second);
   ResultReport report;
   report.fragments = 600;
   Change change = records.change(kNow + 2'000);

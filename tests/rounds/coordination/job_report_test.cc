@@ -32,7 +32,7 @@ TEST_CASE("job report: a worker is training, measuring, waiting, gone, or has le
   records.task(0, 1);
   CHECK(states(kNow) == std::vector<std::string>{"training", "measuring", "waiting"});
   CHECK(states(kNow + 10'000) == std::vector<std::string>{"training", "gone", "waiting"});
-  records.state.tasks.clear();
+  records.state.tasks = {};
   CHECK(states(kNow) == std::vector<std::string>{"waiting", "measuring", "waiting"});
   records.job().state = JobState::finished;  // now it lists only its members, and none waits
   CHECK(states(kNow) == std::vector<std::string>{"left", "measuring"});

@@ -65,8 +65,8 @@ TEST_CASE("membership: a worker is here for its job's lease length, or 30 second
   membership.hear(2, 0, kNow);
   CHECK(membership.is_here(1, kNow + 14'999));
   CHECK_FALSE(membership.is_here(1, kNow + 15'000));
-  CHECK(membership.here(kNow + 29'999) == WorkerIds{2});
-  CHECK(membership.here(kNow + 30'000).empty());
+  CHECK(membership.here(kNow + 29'999)(2));
+  CHECK_FALSE(membership.here(kNow + 30'000)(2));
   CHECK(membership.last_heard(1) == kNow);
 }
 

@@ -12,20 +12,28 @@ using testing::job_of;
 using testing::kNow;
 using testing::Records;
 
+namespace {
+
+IsHere only(const WorkerIds& here) {
+  return [here](std::int64_t worker) { return here.contains(worker); };
+}
+
+}  // namespace
+
 TEST_CASE("parts: a worker gets its last part, else the lowest one that is not another's") {
   Records records(job_of(3, 1));
   const Parts parts(records.state);
   MemberRecord having = records.state.member(1, 2);
   having.part = 0;
   records.state.members[{1, 2}] = having;
-  CHECK(parts.part_for(records.job(), 2, {}) == 0);
-  CHECK(parts.part_for(records.job(), 1, {2}) == 1);
-  CHECK(parts.part_for(records.job(), 1, {}) == 0);
+  CHECK(parts.part_for(records.job(), 2, only({})) == 0);
+  CHECK(parts.part_for(records.job(), 1, only({2})) == 1);
+  CHECK(parts.part_for(records.job(), 1, only({})) == 0);
   records.task(1, 3);
   records.task(2, 3, TaskState::accepted);
-  CHECK(parts.part_for(records.job(), 1, {2}) == 0);  // the only free one, although b had it
+  CHECK(parts.part_for(records.job(), 1, only({2})) == 0);  // the only free one, although b had it
   records.task(0, 3);
-  CHECK_FALSE(parts.part_for(records.job(), 1, {}));
+  CHECK_FALSE(parts.part_for(records.job(), 1, only({})));
 }
 
 TEST_CASE("parts: a part is free unless it has a live lease or a result") {
@@ -55,10 +63,10 @@ TEST_CASE("parts: a worker gets a second part only if the leases cannot reach th
   const Parts parts(records.state);
   records.task(0, 1, TaskState::accepted);
   records.round().taken = 1;
-  TaskRecord& other = records.task(1, 2);
+  records.task(1, 2);
   CHECK(parts.has_done_enough(1));
   CHECK_FALSE(parts.has_done_enough(2));
-  other.state = TaskState::overdue;
+  records.task(1, 2, TaskState::overdue);
   CHECK_FALSE(parts.has_done_enough(1));
 }
 
@@ -73,11 +81,11 @@ TEST_CASE("parts: with work 'speed', the count follows the speed relative to the
     member.speed = speed;
     records.state.members[{1, worker}] = member;
   }
-  CHECK(parts.count_for(records.job(), 1, {1, 2}) == 150);
-  CHECK(parts.count_for(records.job(), 1, {1, 2, 3}) == 30);
-  CHECK(parts.count_for(records.job(), 2, {1, 2}) == 600);
+  CHECK(parts.count_for(records.job(), 1, only({1, 2})) == 150);
+  CHECK(parts.count_for(records.job(), 1, only({1, 2, 3})) == 30);
+  CHECK(parts.count_for(records.job(), 2, only({1, 2})) == 600);
   // Worker 4 has no known speed: as many as the job says.
-  CHECK(parts.count_for(records.job(), 4, {1, 2}) == 0);
+  CHECK(parts.count_for(records.job(), 4, only({1, 2})) == 0);
 }
 
 TEST_CASE("parts: a part issued again after a dead lease gets the next issue number") {

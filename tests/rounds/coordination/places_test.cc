@@ -40,7 +40,7 @@ TEST_CASE("places: results that arrive while a step closes fill the next steps i
     Change change = records.change();
     places.place(change, job, task);
     CHECK(change.batch.rounds.empty());
-    records.state.tasks[task.id] = task;
+    records.state.tasks.put(task);
     rounds.push_back(task.round);
   }
   CHECK(rounds == std::vector<std::int64_t>{2, 2, 3, 3});
