@@ -247,7 +247,7 @@ frag_library(rounds
           rounds/rules/fedprox.cc rounds/rules/mean.cc rounds/rules/median.cc
           rounds/rules/norm_clip.cc rounds/rules/sorted_columns.cc rounds/rules/trimmed_mean.cc
           rounds/rules/weighted_sums.cc rounds/seen_mark.cc rounds/state.cc rounds/status_tag.cc
-          rounds/task_table.cc
+          rounds/task_table.cc rounds/coordination/speeds.cc
   USES sample_spec train_spec weights)
 
 frag_library(sums

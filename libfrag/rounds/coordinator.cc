@@ -227,8 +227,8 @@ Offer<Lease> Coordinator::grant(const JobRecord& job, std::int64_t worker) {
   const std::optional<std::int64_t> part = parts_.part_for(job, worker, here);
   if (!part) return {};
   const auto newest = job.spec.asynchronous() ? store_.newest_task(job.id, *part) : std::nullopt;
-  const TaskRecord task =
-      parts_.issue(granted, worker, *part, parts_.count_for(job, worker, here), newest);
+  const std::uint64_t count = speeds_.count_for(job, worker, here, granted.now);
+  const TaskRecord task = parts_.issue(granted, worker, *part, count, newest);
   commit(granted);
   leases_.renew(task, granted.now);
   return {OfferKind::task, parts_.lease_of(task)};
@@ -248,7 +248,12 @@ double Coordinator::heartbeat(std::int64_t worker, const std::string& id) {
   TaskRecord task = task_of(id);
   if (task.worker != worker)
     throw Error(Errc::refused, "task " + id + " belongs to another worker");
-  if (const auto why = acceptance_.unwanted(task)) throw Error(Errc::refused, *why);
+  if (const auto why = acceptance_.unwanted(task)) {
+    Change missed = change();
+    speeds_.learn_unfinished(missed, task);
+    commit(missed);
+    throw Error(Errc::refused, *why);
+  }
   // Return a dead lease to its worker if the part is still free, so that its work is not lost.
   const RoundRecord* round = state_.open_round();
   if (task.state == TaskState::dead && round != nullptr && leases_.held_by(worker) == nullptr &&

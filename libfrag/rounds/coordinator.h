@@ -41,6 +41,7 @@
 #include "libfrag/rounds/coordination/places.h"
 #include "libfrag/rounds/coordination/retention.h"
 #include "libfrag/rounds/coordination/rounds.h"
+#include "libfrag/rounds/coordination/speeds.h"
 #include "libfrag/rounds/coordination/usual_norm.h"
 #include "libfrag/rounds/messages.h"
 #include "libfrag/rounds/state.h"
@@ -225,6 +226,7 @@ class Coordinator {
   // Pure functions of state_.
   const Jobs jobs_{state_};
   const Parts parts_{state_};
+  const Speeds speeds_{state_};
   const Places places_{state_};
   const Acceptance acceptance_{state_};
   const Rounds rounds_{state_};

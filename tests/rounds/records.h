@@ -79,6 +79,13 @@ struct Records {
     return state.tasks.put(task);
   }
 
+  // Gives one member of a task another value.
+  template <class Value>
+  const TaskRecord& set(TaskRecord task, Value TaskRecord::*member, std::int64_t value) {
+    task.*member = value;
+    return state.tasks.put(task);
+  }
+
   // Adds a closed round and the version that it made, both with this number.
   void closed(std::int64_t number) {
     RoundRecord round = state.rounds.at({1, 1});

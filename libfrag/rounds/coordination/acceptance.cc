@@ -4,17 +4,13 @@
 #include <algorithm>
 #include <set>
 
+#include "libfrag/rounds/coordination/speeds.h"
+
 namespace frag::rounds {
 namespace {
 
 std::string part_text(const TaskRecord& task) {
   return "part " + std::to_string(task.part);
-}
-
-// Fragments per second, over the whole time that the worker had the lease; 0 if it is unknown.
-double speed_of(const TaskRecord& task) {
-  const auto seconds = static_cast<double>(task.ended - task.issued) / 1000;
-  return seconds > 0 ? static_cast<double>(task.report.fragments) / seconds : 0;
 }
 
 }  // namespace
@@ -92,6 +88,7 @@ void Acceptance::count_refusal(Change& change, const TaskRecord& task, std::int6
     change.batch.tasks.push_back(task);
     change.batch.tasks.back().state = TaskState::late;
     change.batch.tasks.back().ended = change.now;
+    Speeds(state_).learn(change.batch.members.back(), change.batch.tasks.back());
     change.tell(task.job, task.round, "late", name + ", " + part_text(task));
   }
   change.batch.rounds.push_back(round);
@@ -117,7 +114,7 @@ void Acceptance::accept(Change& change, TaskRecord task, const CheckedResult& re
   MemberRecord sender = state_.member(task.job, task.worker);
   ++sender.taken;
   sender.accepted = task.id;
-  if (const double speed = speed_of(task); speed > 0) sender.speed = speed;
+  Speeds(state_).learn(sender, task);
   change.batch.members.push_back(sender);
 }
 

@@ -2,14 +2,10 @@
 #include "libfrag/rounds/coordination/parts.h"
 
 #include <algorithm>
-#include <cmath>
 #include <vector>
 
 namespace frag::rounds {
 namespace {
-
-// The smallest fraction of the sample that a slow worker gets.
-constexpr double kLeastShare = 0.05;
 
 std::string task_id(const TaskRecord& task, std::int64_t issue) {
   return std::to_string(task.job) + "-" + std::to_string(task.round) + "-" +
@@ -79,19 +75,6 @@ bool Parts::awaits_turn() const {
   if (steps == rule.settings.end() || static_cast<double>(round.round) > steps->second)
     return false;
   return state_.tasks.leased() > 0;
-}
-
-std::uint64_t Parts::count_for(const JobRecord& job, std::int64_t worker,
-                               const IsHere& is_here) const {
-  const double speed = state_.member(job.id, worker).speed;
-  if (job.spec.work == Work::equal || speed <= 0) return 0;
-  double fastest = speed;
-  for (const MemberRecord* other : state_.members_of(job.id)) {
-    if (other->speed > fastest && is_here(other->worker)) fastest = other->speed;
-  }
-  const double share = std::max(kLeastShare, speed / fastest);
-  return std::max<std::uint64_t>(1, static_cast<std::uint64_t>(std::llround(
-                                        share * static_cast<double>(*job.spec.sample.count))));
 }
 
 // Sets the id and the draw of a new task. Returns the part's previous task: from any round of an

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Decides which part of the open round a worker gets, and how much of it.
+// Decides which part of the open round a worker gets.
 //
 // Invariants: a part is not handed out while it has a live lease or, in a synchronous round, a
 // result that counts. A worker keeps its part between rounds if that part is free. In a synchronous
@@ -41,9 +41,6 @@ class Parts {
   // Whether another worker trains and the open step is in the rule's warm start, in which workers
   // train one at a time.
   bool awaits_turn() const;
-  // How many fragments to ask for, from the worker's speed relative to the fastest worker here; 0:
-  // as many as the job says.
-  std::uint64_t count_for(const JobRecord& job, std::int64_t worker, const IsHere& is_here) const;
 
   // Adds a new task for the part in the open round, and records the part as the worker's. `newest`
   // is the newest task that an asynchronous job issued for the part; other jobs pass nullopt.

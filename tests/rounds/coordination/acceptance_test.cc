@@ -39,7 +39,7 @@ TEST_CASE("acceptance: an asynchronous job wants results until its last step is 
   records.round().state = RoundState::closing;
   const TaskRecord task = records.task(0, 1);
   CHECK_FALSE(acceptance.unwanted(task));
-  records.task(1, 1, TaskState::accepted).round = 2;
+  records.set(records.task(1, 1, TaskState::accepted), &TaskRecord::round, 2);
   CHECK_THAT(acceptance.unwanted(task).value_or(""),
              Catch::Contains("all results for its last step"));
   records.job().state = JobState::finished;

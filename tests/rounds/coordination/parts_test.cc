@@ -70,24 +70,6 @@ TEST_CASE("parts: a worker gets a second part only if the leases cannot reach th
   CHECK_FALSE(parts.has_done_enough(1));
 }
 
-TEST_CASE("parts: with work 'speed', the count follows the speed relative to the fastest worker") {
-  JobSpec spec = job_of(3, 1);
-  spec.work = Work::speed;
-  spec.sample.count = 600;
-  Records records(spec);
-  const Parts parts(records.state);
-  for (const auto& [worker, speed] : {std::pair(1, 1.0), std::pair(2, 4.0), std::pair(3, 400.0)}) {
-    MemberRecord member = records.state.member(1, worker);
-    member.speed = speed;
-    records.state.members[{1, worker}] = member;
-  }
-  CHECK(parts.count_for(records.job(), 1, only({1, 2})) == 150);
-  CHECK(parts.count_for(records.job(), 1, only({1, 2, 3})) == 30);
-  CHECK(parts.count_for(records.job(), 2, only({1, 2})) == 600);
-  // Worker 4 has no known speed: as many as the job says.
-  CHECK(parts.count_for(records.job(), 4, only({1, 2})) == 0);
-}
-
 TEST_CASE("parts: a part issued again after a dead lease gets the next issue number") {
   Records records(job_of(2, 1));
   records.task(1, 1, TaskState::dead);

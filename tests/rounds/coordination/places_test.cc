@@ -56,7 +56,7 @@ TEST_CASE("places: a stop makes queued results late and corrects all counts") {
   records.state.members[{1, 1}] = records.state.member(1, 1);
   records.state.members[{1, 1}].taken = 2;
   for (const std::int64_t part : {0, 1})
-    records.task(part, 1, TaskState::accepted).round = 1 + part;
+    records.set(records.task(part, 1, TaskState::accepted), &TaskRecord::round, 1 + part);
   JobRecord job = records.job();
   Change change = records.change();
   Places(records.state).drop_queued(change, job, records.round());

@@ -30,11 +30,10 @@ TEST_CASE("retention: the first, the best, the newest, due and held versions are
   for (std::int64_t round = 1; round <= 8; ++round) records.closed(round);
   for (const std::int64_t version : {1, 2, 3, 4, 6, 7, 8})
     records.measured(version, version == 2 ? 0.9 : 0.5);
-  TaskRecord& task = records.task(0, 1);
-  task.base = 3;
+  records.set(records.task(0, 1), &TaskRecord::base, 3);
   CHECK(pruned_versions(records) == std::vector<std::int64_t>{1, 4, 6});
   CHECK(pruned_versions(records).empty());
-  task.state = TaskState::dead;
+  records.set(records.task(0, 1, TaskState::dead), &TaskRecord::base, 3);
   CHECK(pruned_versions(records) == std::vector<std::int64_t>{3});
 }
 

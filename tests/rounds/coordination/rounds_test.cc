@@ -16,8 +16,8 @@ using testing::Records;
 TEST_CASE("rounds: results are ordered by part, or by acceptance with an asynchronous rule") {
   for (const bool asynchronous : {false, true}) {
     Records records(asynchronous ? buffered_job(2, 3, 2) : job_of(2, 1));
-    records.task(0, 1, TaskState::accepted).order = 2;
-    records.task(1, 2, TaskState::accepted).order = 1;
+    records.set(records.task(0, 1, TaskState::accepted), &TaskRecord::order, 2);
+    records.set(records.task(1, 2, TaskState::accepted), &TaskRecord::order, 1);
     records.round().state = RoundState::closing;
     const auto closing = Rounds(records.state).closing();
     REQUIRE(closing);
@@ -63,7 +63,7 @@ TEST_CASE("rounds: with an asynchronous rule, held leases move into the next ste
   Records records(buffered_job(3, 3, 1));
   records.task(0, 1);
   records.task(1, 2, TaskState::dead);
-  records.task(2, 3, TaskState::accepted).round = 2;
+  records.set(records.task(2, 3, TaskState::accepted), &TaskRecord::round, 2);
   records.round().state = RoundState::closing;
   const Rounds rounds(records.state);
   Change change = records.change();
