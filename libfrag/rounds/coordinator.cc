@@ -314,6 +314,35 @@ void Coordinator::refuse_another(const TaskRecord& task) {
   throw Error(Errc::refused, "task " + task.id + " already has a different result");
 }
 
+std::vector<Blame> Coordinator::screen(std::int64_t worker, const std::string& id,
+                                       const CheckedResult& result,
+                                       const std::vector<TensorScale>& scales) {
+  TaskRecord task = judge(worker, id);
+  if (task.state == TaskState::accepted) return {};
+  task.round = places_.next(state_.jobs.at(task.job));
+  task.report = result.report;
+  task.sizes = result.sizes;
+  std::vector<Blame> blamed = screening_.judge(task, scales);
+  if (blamed.empty()) return blamed;
+  if (blamed.front().task.id == id) {
+    reject(worker, id, blamed.front().why);
+    return blamed;
+  }
+  Change revoked = change();
+  acceptance_.revoke(revoked, blamed);
+  commit(revoked);
+  screening_.forget();
+  for (const Blame& one : blamed) rest_sender(one.task);
+  return blamed;
+}
+
+// Lets other workers try first: whatever made this result invalid would probably spoil the
+// worker's next one.
+void Coordinator::rest_sender(const TaskRecord& refused) {
+  membership_.rest(refused.worker, clock_() + millis(state_.jobs.at(refused.job).spec.lease_s));
+  ++openings_;
+}
+
 Verdict Coordinator::accept(std::int64_t worker, const std::string& id,
                             const CheckedResult& result) {
   const TaskRecord task = judge(worker, id);
@@ -327,6 +356,7 @@ Verdict Coordinator::accept(std::int64_t worker, const std::string& id,
   }
   commit(accepted);
   if (again) return Verdict::again;
+  screening_.add(accepted.batch.tasks.front());
   for (const TaskRecord& done : accepted.batch.tasks) leases_.end(done.id);
   if (state_.jobs.at(task.job).spec.asynchronous()) ++openings_;
   return Verdict::accepted;
@@ -339,10 +369,7 @@ void Coordinator::reject(std::int64_t worker, const std::string& id, const std::
   acceptance_.reject(rejected, task, why);
   commit(rejected);
   leases_.end(id);
-  ++openings_;
-  // Let other workers try first: whatever made this result invalid would probably spoil the
-  // worker's next one.
-  membership_.rest(worker, rejected.now + millis(state_.jobs.at(task.job).spec.lease_s));
+  rest_sender(task);
   if (acceptance_.all_refused())
     stop(task.job, "all results of round " + std::to_string(task.round) + " were refused: " + why);
 }

@@ -41,6 +41,7 @@
 #include "libfrag/rounds/coordination/places.h"
 #include "libfrag/rounds/coordination/retention.h"
 #include "libfrag/rounds/coordination/rounds.h"
+#include "libfrag/rounds/coordination/screening.h"
 #include "libfrag/rounds/coordination/speeds.h"
 #include "libfrag/rounds/coordination/usual_norm.h"
 #include "libfrag/rounds/messages.h"
@@ -129,6 +130,11 @@ class Coordinator {
 
   // Called before the bytes of a result are read; throws if the result cannot count.
   Admission admit(std::int64_t worker, const std::string& task);
+  // Called before accept() if the result has sizes; see Screening. Refuses the result, or those of
+  // the open round that stand out next to it, as reject() does, and returns them. Throws as
+  // accept().
+  std::vector<Blame> screen(std::int64_t worker, const std::string& task,
+                            const CheckedResult& result, const std::vector<TensorScale>& scales);
   // Accepts the result. Throws if it can no longer count because the state changed since admit().
   Verdict accept(std::int64_t worker, const std::string& task, const CheckedResult& result);
   // Refuses an invalid result: its part is free again, and its worker gets no task for one lease.
@@ -207,6 +213,7 @@ class Coordinator {
   // Returns the task if this worker's result for it counts or still could. Otherwise counts the
   // refusal and throws it.
   TaskRecord judge(std::int64_t worker, const std::string& id);
+  void rest_sender(const TaskRecord& refused);
   [[noreturn]] void refuse_another(const TaskRecord& task);
   Offer<Lease> grant(const JobRecord& job, std::int64_t worker);
   const WeightsRecord& weights_of(std::int64_t version) const;
@@ -221,6 +228,7 @@ class Coordinator {
   Membership membership_{state_};
   Measurements measurements_{state_};
   UsualNorm usual_norm_{state_, store_};
+  Screening screening_{state_, store_};
   Traffic traffic_;  // since the last round was closed
 
   // Pure functions of state_.

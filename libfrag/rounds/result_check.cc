@@ -4,7 +4,6 @@
 #include <algorithm>
 #include <array>
 #include <cmath>
-#include <cstdio>
 #include <cstring>
 #include <map>
 #include <span>
@@ -15,6 +14,7 @@
 #include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
 #include "libfrag/rounds/result_reader.h"
+#include "libfrag/rounds/tensor_changes.h"
 #include "libfrag/rounds/ternary.h"
 #include "libfrag/weights/half.h"
 #include "libfrag/weights/model_weights.h"
@@ -37,9 +37,7 @@ std::string loss_fault(const Json& report) {
   if (!report.is_object() || !report.contains("loss") || !report["loss"].is_number()) return {};
   const auto loss = report["loss"].get<double>();
   if (std::abs(loss) <= kLargestLoss) return {};
-  std::array<char, 32> text{};
-  std::snprintf(text.data(), text.size(), "%.3g", loss);
-  return std::string("the loss is ") + text.data() + kDiverged;
+  return "the loss is " + size_text(loss) + kDiverged;
 }
 
 class SquareSum {

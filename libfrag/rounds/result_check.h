@@ -43,6 +43,9 @@ struct Admission {
   std::uint64_t fragments = 0;  // number that the worker was asked for; 0: all there are
   std::string start = {};       // digest of the weights that the task begins with; empty: any
   std::string dataset = {};     // id of the job's dataset; empty: any
+  // For ChangeMeter: the factor, 0 if tensors are not measured, and the version to measure from.
+  double tensor_factor = 0;
+  std::int64_t measured_from = 0;
 };
 
 // As above. Also a fault: a report that names another task, other weights, another dataset or more

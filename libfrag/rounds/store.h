@@ -38,9 +38,10 @@ struct JobRecord {
   JobState state = JobState::awaiting_weights;
   std::int64_t weights = -1;    // the newest version, -1 before the first
   std::int64_t last_round = 0;  // the round that ends it: spec.rounds, or earlier if it was stopped
-  std::int64_t accepted = 0;    // accepted results over all rounds, including queued ones
+  std::int64_t accepted = 0;    // TaskRecord::order of its newest accepted result
   std::string reason;           // why it is paused, has ended or ends early
   bool stopped = false;         // it ends early, and not because of its own stop rule
+  bool screened = false;        // each tensor of its results is checked; not in jobs up to 0.3.0
 
   bool operator==(const JobRecord&) const = default;
 };
@@ -112,9 +113,10 @@ struct TaskRecord {
   // The members below are set only once the result is accepted.
   std::string digest;  // XXH3-128 of the result
   std::uint64_t bytes = 0;
-  std::int64_t order = 0;  // position among the job's accepted results, from 1
-  double norm = 0;         // L2 norm of its change
-  ResultReport report;     // from the worker
+  std::int64_t order = 0;         // position among the job's accepted results, from 1
+  double norm = 0;                // L2 norm of its change
+  ResultReport report;            // from the worker
+  std::vector<float> sizes = {};  // as in TensorChanges, if its job is screened
 
   bool operator==(const TaskRecord&) const = default;
 };

@@ -36,6 +36,8 @@ constexpr std::uint64_t kResultSlack = std::uint64_t{1} << 20;
 constexpr std::uint64_t kJobLimit = std::uint64_t{1} << 20;
 constexpr std::uint64_t kJsonLimit = 4096;
 constexpr double kUsualPoll = 20;
+// Results of an asynchronous job begin with different versions.
+constexpr std::size_t kMetersKept = 2;
 // Time between two checks of a full disk.
 constexpr std::chrono::seconds kDiskPause{1};
 
@@ -295,6 +297,42 @@ std::shared_ptr<const rounds::TensorLayout> Service::layout_of(std::int64_t vers
   return layout_;
 }
 
+std::shared_ptr<const rounds::ChangeMeter> Service::meter_of(std::int64_t version) {
+  const std::lock_guard lock(layout_mutex_);
+  if (const auto known = meters_.find(version); known != meters_.end()) return known->second;
+  if (meters_.size() >= kMetersKept) meters_.erase(meters_.begin());
+  try {
+    return meters_
+        .emplace(version, std::make_shared<rounds::ChangeMeter>(directory_.weights(version)))
+        .first->second;
+  } catch (const Error& error) {
+    if (error.code() != Errc::not_found) throw;
+    // If they were pruned just now, the next admission names others.
+    throw http::try_later("the file of weights " + std::to_string(version) + " is missing");
+  }
+}
+
+rounds::CheckedResult Service::check(std::int64_t worker, const rounds::Admission& admission,
+                                     const Upload& upload, const rounds::ChangeMeter* meter) {
+  const rounds::ResultCheck whole =
+      rounds::check_result(upload.path(), *layout_of(admission.base), admission);
+  rounds::TensorChanges changes{.fault = whole.fault, .sizes = {}};
+  if (meter != nullptr && changes.fault.empty())
+    changes = meter->measure(upload.path(), admission.tensor_factor);
+  if (changes.fault.empty())
+    return {upload.digest(), upload.bytes(), whole.norm, whole.report, std::move(changes.sizes)};
+  refuse_result(worker, admission.task, changes.fault);
+  throw HttpError(422, changes.fault);
+}
+
+void Service::screen(std::int64_t worker, const std::string& task,
+                     const rounds::CheckedResult& result, const rounds::ChangeMeter& meter) {
+  for (const rounds::Blame& blamed : coordinator_.screen(worker, task, result, meter.scales())) {
+    if (blamed.task.id == task) throw HttpError(422, blamed.why);
+    ::unlink(directory_.result(blamed.task.id, blamed.task.digest).c_str());
+  }
+}
+
 void Service::refuse_result(std::int64_t worker, const std::string& task, const std::string& why) {
   coordinate([&](rounds::Coordinator& c) { c.reject(worker, task, why); });
 }
@@ -332,6 +370,7 @@ Response Service::put_result(Request& request) {
   const std::string& task = request.captures.at("task");
   const auto admission = coordinate([&](rounds::Coordinator& c) { return c.admit(worker, task); });
   const auto layout = layout_of(admission.base);
+  const auto meter = admission.tensor_factor > 0 ? meter_of(admission.measured_from) : nullptr;
   std::optional<Upload> upload;
   try {
     upload.emplace(request, slots_, upload_name(worker, task), layout->file_bytes + kResultSlack);
@@ -341,11 +380,7 @@ Response Service::put_result(Request& request) {
   }
   if (!upload->whole()) return with_offset(202, upload->bytes());
   coordinate([&](rounds::Coordinator& c) { c.count_bytes(upload->bytes(), 0); });
-  const rounds::ResultCheck check = rounds::check_result(upload->path(), *layout, admission);
-  if (!check.fault.empty()) {
-    refuse_result(worker, task, check.fault);
-    throw HttpError(422, check.fault);
-  }
+  const rounds::CheckedResult result = check(worker, admission, *upload, meter.get());
   // Moves the file before recording the result, so that no record lacks its file. A file without a
   // record is removed at the next start. An accepted result's file is never replaced.
   const TaskLock lock(*this, task);
@@ -353,8 +388,12 @@ Response Service::put_result(Request& request) {
   if (!lock.counts()) upload->move_to(place);
   try {
     coordinate([&](rounds::Coordinator& c) {
-      c.accept(worker, task, {upload->digest(), upload->bytes(), check.norm, check.report});
+      if (meter) screen(worker, task, result, *meter);
+      c.accept(worker, task, result);
     });
+  } catch (const HttpError&) {
+    ::unlink(place.c_str());
+    throw;
   } catch (const Error& error) {
     if (error.code() == Errc::refused) ::unlink(place.c_str());
     throw;

@@ -13,6 +13,7 @@
 #include <condition_variable>
 #include <cstdint>
 #include <filesystem>
+#include <map>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -31,6 +32,7 @@
 #include "server/aggregator/sites/site_service.h"
 #include "server/aggregator/sqlite_store.h"
 #include "server/aggregator/state_directory.h"
+#include "server/aggregator/upload.h"
 #include "server/aggregator/upload_slots.h"
 #include "server/aggregator/watch_handlers.h"
 
@@ -112,6 +114,13 @@ class Service {
   // HttpError 410 if the weights have been pruned meanwhile, 404 if the file is missing.
   std::shared_ptr<const FileReader> open_weights(std::int64_t version);
   std::shared_ptr<const rounds::TensorLayout> layout_of(std::int64_t version);
+  std::shared_ptr<const rounds::ChangeMeter> meter_of(std::int64_t version);
+  // Checks a whole upload. Refuses it with HttpError 422.
+  rounds::CheckedResult check(std::int64_t worker, const rounds::Admission& admission,
+                              const Upload& upload, const rounds::ChangeMeter* meter);
+  // Compares the result with others. Needs the mutex. HttpError 422 if it is refused.
+  void screen(std::int64_t worker, const std::string& task, const rounds::CheckedResult& result,
+              const rounds::ChangeMeter& meter);
   void refuse_result(std::int64_t worker, const std::string& task, const std::string& why);
   void remove_orphans();
   void remove_weights(std::int64_t version);
@@ -134,7 +143,7 @@ class Service {
   UploadSlots slots_;
   SiteService sites_;
 
-  std::mutex mutex_;                  // guards all below except the layout
+  std::mutex mutex_;                  // guards all below except layout and meters
   std::condition_variable openings_;  // wakes long polls: there may be a task
   std::condition_variable changes_;   // wakes the background thread: a round or a deadline changed
   std::condition_variable tried_;     // a computation of weights has succeeded or failed
@@ -145,9 +154,10 @@ class Service {
   bool averaging_ = false;
   std::string trouble_;  // why the last computation of weights failed; empty if it succeeded
 
-  std::mutex layout_mutex_;  // guards the most recently used layout
+  std::mutex layout_mutex_;  // guards the most recently used layout and meters
   std::int64_t layout_version_ = -1;
   std::shared_ptr<const rounds::TensorLayout> layout_;
+  std::map<std::int64_t, std::shared_ptr<const rounds::ChangeMeter>> meters_;  // by version
 
   // Read access for the page, tables and metrics. Its functions lock mutex_.
   JobSource job_source();

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "server/aggregator/sqlite.h"
 
+#include <cstring>
+
 #include "libfrag/base/error.h"
 
 namespace frag::aggregator {
@@ -52,6 +54,16 @@ Statement& Statement::bind(const std::string& value) {
   return *this;
 }
 
+Statement& Statement::bind(const std::vector<float>& values) {
+  // A null pointer would bind NULL.
+  const void* bytes = values.empty() ? static_cast<const void*>("") : values.data();
+  if (sqlite3_bind_blob64(statement_, ++bound_, bytes, values.size() * sizeof(float),
+                          SQLITE_TRANSIENT) != SQLITE_OK) {
+    database_.fail("bind");
+  }
+  return *this;
+}
+
 bool Statement::step() {
   column_ = 0;
   const int result = sqlite3_step(statement_);
@@ -80,6 +92,14 @@ std::string Statement::text() {
   const auto* bytes = sqlite3_column_text(statement_, column_);
   const auto size = static_cast<std::size_t>(sqlite3_column_bytes(statement_, column_++));
   return bytes == nullptr ? std::string() : std::string(reinterpret_cast<const char*>(bytes), size);
+}
+
+std::vector<float> Statement::floats() {
+  const void* bytes = sqlite3_column_blob(statement_, column_);
+  const auto size = static_cast<std::size_t>(sqlite3_column_bytes(statement_, column_++));
+  std::vector<float> values(size / sizeof(float));
+  if (!values.empty()) std::memcpy(values.data(), bytes, values.size() * sizeof(float));
+  return values;
 }
 
 Transaction::Transaction(Database& database) : database_(database) {

@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <filesystem>
 #include <string>
+#include <vector>
 
 namespace frag::aggregator {
 
@@ -39,6 +40,7 @@ class Statement {
   Statement& bind(std::int64_t value);
   Statement& bind(double value);
   Statement& bind(const std::string& value);
+  Statement& bind(const std::vector<float>& values);  // as a BLOB
   // True if there is another row. After false, the statement can be bound and run again.
   bool step();
   // Runs a statement to its end; ignores its rows.
@@ -47,6 +49,7 @@ class Statement {
   std::int64_t integer();
   double real();
   std::string text();
+  std::vector<float> floats();
 
  private:
   Database& database_;

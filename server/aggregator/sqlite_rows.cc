@@ -63,6 +63,26 @@ constexpr const char* kSchema = R"(
   PRAGMA user_version = 3;
 )";
 
+// Columns that earlier versions lack, in the order in which rows are read and written.
+struct AddedColumn {
+  const char* table;
+  const char* name;
+  const char* type;
+};
+constexpr AddedColumn kAddedColumns[] = {
+    {"jobs", "stopped", "INTEGER NOT NULL DEFAULT 0"},
+    {"jobs", "screened", "INTEGER NOT NULL DEFAULT 0"},
+    {"tasks", "sizes", "BLOB NOT NULL DEFAULT x''"},
+};
+
+void add_column(Database& database, const AddedColumn& column) {
+  Statement find(database, "SELECT 1 FROM pragma_table_info(?1) WHERE name = ?2");
+  if (find.bind(std::string(column.table)).bind(std::string(column.name)).step()) return;
+  database.run((std::string("ALTER TABLE ") + column.table + " ADD COLUMN " + column.name + " " +
+                column.type)
+                   .c_str());
+}
+
 template <class Enum, std::size_t count>
 std::string word(const char* const (&words)[count], Enum state) {
   return words[static_cast<std::size_t>(state)];
@@ -90,6 +110,7 @@ JobRecord read_job(Statement& row) {
   job.reason = row.text();
   job.spec = rounds::stored_job_spec_from_json(parse_json(row.text(), "the state database: job"));
   job.stopped = row.integer() != 0;
+  job.screened = row.integer() != 0;
   return job;
 }
 
@@ -122,6 +143,7 @@ TaskRecord read_task(Statement& row) {
   task.norm = row.real();
   task.report =
       rounds::result_report_from_json(parse_json(row.text(), "the state database: report"));
+  task.sizes = row.floats();
   return task;
 }
 
@@ -203,23 +225,21 @@ void prepare_tables(Database& database) {
   version.run();  // ends the read, which would block writing the schema
   Transaction transaction(database);
   database.run(kSchema);
-  // Version 0.1.0 did not record this.
-  const char* const find = "SELECT 1 FROM pragma_table_info('jobs') WHERE name = 'stopped'";
-  if (!Statement(database, find).step())
-    database.run("ALTER TABLE jobs ADD COLUMN stopped INTEGER NOT NULL DEFAULT 0");
+  for (const AddedColumn& column : kAddedColumns) add_column(database, column);
   transaction.commit();
   // Callers hold the aggregator's lock, so they must not wait for another program's.
   database.run("PRAGMA busy_timeout = 50");
 }
 
 void put(Database& database, const JobRecord& job) {
-  Statement row(database, "INSERT OR REPLACE INTO jobs VALUES(?1,?2,?3,?4,?5,?6,?7,?8)");
+  Statement row(database, "INSERT OR REPLACE INTO jobs VALUES(?1,?2,?3,?4,?5,?6,?7,?8,?9)");
   row.bind(job.id)
       .bind(word(kJobStates, job.state))
       .bind(job.weights)
       .bind(job.last_round)
       .bind(job.accepted);
-  row.bind(job.reason).bind(to_json(job.spec).dump()).bind(std::int64_t{job.stopped}).run();
+  row.bind(job.reason).bind(to_json(job.spec).dump()).bind(std::int64_t{job.stopped});
+  row.bind(std::int64_t{job.screened}).run();
 }
 
 void put(Database& database, const RoundRecord& round) {
@@ -245,7 +265,7 @@ void put(Database& database, const RoundRecord& round) {
 void put(Database& database, const TaskRecord& task) {
   Statement row(database,
                 "INSERT OR REPLACE INTO tasks "
-                "VALUES(?1,?2,?3,?4,?5,?6,?7,?8,?9,?10,?11,?12,?13,?14,?15,?16)");
+                "VALUES(?1,?2,?3,?4,?5,?6,?7,?8,?9,?10,?11,?12,?13,?14,?15,?16,?17)");
   row.bind(task.id).bind(task.job).bind(task.round).bind(task.part).bind(task.worker);
   row.bind(word(kTaskStates, task.state))
       .bind(task.issued)
@@ -254,7 +274,7 @@ void put(Database& database, const TaskRecord& task) {
       .bind(task.draw);
   row.bind(static_cast<std::int64_t>(task.count)).bind(task.digest);
   row.bind(static_cast<std::int64_t>(task.bytes)).bind(task.order).bind(task.norm);
-  row.bind(to_json(task.report).dump()).run();
+  row.bind(to_json(task.report).dump()).bind(task.sizes).run();
 }
 
 void put(Database& database, const WorkerRecord& worker) {

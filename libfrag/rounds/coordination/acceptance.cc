@@ -2,6 +2,7 @@
 #include "libfrag/rounds/coordination/acceptance.h"
 
 #include <algorithm>
+#include <map>
 #include <set>
 
 #include "libfrag/rounds/coordination/speeds.h"
@@ -64,6 +65,9 @@ Admission Acceptance::admission_of(const TaskRecord& task) const {
   admission.fragments = task.count > 0 ? task.count : spec.sample.count.value_or(0);
   admission.start = state_.weights.at(task.base).digest;
   admission.dataset = spec.dataset;
+  const JobRecord& job = state_.jobs.at(task.job);
+  if (job.screened) admission.tensor_factor = spec.norm_factor;
+  admission.measured_from = state_.weights.at(task.base).pruned ? job.weights : task.base;
   return admission;
 }
 
@@ -101,6 +105,7 @@ void Acceptance::accept(Change& change, TaskRecord task, const CheckedResult& re
   task.bytes = result.bytes;
   task.norm = result.norm;
   task.report = result.report;
+  task.sizes = result.sizes;
   JobRecord job = state_.jobs.at(task.job);
   places_.place(change, job, task);
   change.batch.jobs.push_back(job);
@@ -127,6 +132,31 @@ void Acceptance::reject(Change& change, TaskRecord task, const std::string& why)
   change.batch.rounds.push_back(round);
   change.tell(task.job, round.round, "refused",
               state_.workers.at(task.worker).name + ", " + part_text(task) + ": " + why);
+}
+
+void Acceptance::revoke(Change& change, const std::vector<Blame>& blamed) const {
+  if (blamed.empty()) return;
+  RoundRecord round = *state_.open_round();
+  std::vector<TaskRecord> left = places_.in_round(round.job, round.round);
+  std::map<std::int64_t, MemberRecord> senders;
+  for (const Blame& one : blamed) {
+    const TaskRecord& task = one.task;
+    std::erase_if(left, [&](const TaskRecord& other) { return other.id == task.id; });
+    change.batch.tasks.push_back(task);
+    change.batch.tasks.back().state = TaskState::refused;
+    MemberRecord& sender =
+        senders.try_emplace(task.worker, state_.member(task.job, task.worker)).first->second;
+    --sender.taken;
+    if (sender.accepted == task.id) sender.accepted.clear();
+    ++round.refused;
+    change.tell(task.job, round.round, "refused",
+                state_.workers.at(task.worker).name + ", " + part_text(task) + ": " + one.why);
+  }
+  round.taken = 0;
+  round.loss = round.accuracy = round.staleness = 0;
+  for (const TaskRecord& task : left) add_result(round, task);
+  change.batch.rounds.push_back(round);
+  for (const auto& [worker, sender] : senders) change.batch.members.push_back(sender);
 }
 
 bool Acceptance::all_refused() const {

@@ -6,7 +6,7 @@
 // is not counted again. A result counts if it comes from the task's own worker, no other result
 // counts for the part, and the round is open (with an asynchronous rule: the job's last step is not
 // full). Every other result adds to exactly one of the round's counts: foreign, repeated, late or
-// refused.
+// refused. A result counts for good once its round is closing.
 //
 // Pure functions of the state; any thread while the state does not change.
 #pragma once
@@ -14,10 +14,12 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "libfrag/rounds/coordination/change.h"
 #include "libfrag/rounds/coordination/parts.h"
 #include "libfrag/rounds/coordination/places.h"
+#include "libfrag/rounds/coordination/screening.h"
 #include "libfrag/rounds/result_check.h"
 #include "libfrag/rounds/state.h"
 
@@ -29,6 +31,7 @@ struct CheckedResult {
   std::uint64_t bytes = 0;
   double norm = 0;  // L2 norm of its change
   ResultReport report;
+  std::vector<float> sizes = {};  // as in TensorChanges; empty if they were not measured
 };
 
 enum class Standing {
@@ -67,6 +70,8 @@ class Acceptance {
   void accept(Change& change, TaskRecord task, const CheckedResult& result) const;
   // Refuses an invalid result for the open task, so that its part is free again.
   void reject(Change& change, TaskRecord task, const std::string& why) const;
+  // Refuses results that were accepted in the open round, so that their parts are free again.
+  void revoke(Change& change, const std::vector<Blame>& blamed) const;
   // Whether the open round will get no result that counts: it has none but at least kMostRefused
   // refused ones, and all tasks are held by workers that sent those.
   bool all_refused() const;
