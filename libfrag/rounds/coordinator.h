@@ -121,6 +121,7 @@ class Coordinator {
   // Returns the lease that the worker holds, or a new one for the part that Parts chooses. The
   // worker stays in its call for `wait` and does not count as gone meanwhile.
   Offer<Lease> next_task(std::int64_t worker, Millis wait);
+  bool has_delivered(std::int64_t worker) const { return parts_.has_delivered(worker); }
   // Renews a lease and returns its length in seconds. Also revives a dead lease if its part is
   // still free. Refused if the lease is lost.
   double heartbeat(std::int64_t worker, const std::string& task);

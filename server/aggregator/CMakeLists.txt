@@ -6,7 +6,7 @@ add_library(frag_aggregator STATIC
   authorizer.cc disk_reserve.cc handlers.cc job_files.cc job_tables.cc rate_limit.cc replay.cc
   service.cc sites/centre.cc sites/certificate.cc sites/replay_sums.cc sites/site_service.cc
   sites/tls_front.cc sqlite.cc sqlite_rows.cc sqlite_store.cc state_directory.cc token_file.cc
-  upload.cc upload_slots.cc watch_handlers.cc watch_metrics.cc)
+  upload.cc upload_slots.cc waiting_room.cc watch_handlers.cc watch_metrics.cc)
 target_link_libraries(frag_aggregator
   PUBLIC frag_http_server frag_records frag_rounds frag_sums
   PRIVATE frag_options OpenSSL::Crypto SQLite::SQLite3)

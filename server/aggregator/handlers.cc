@@ -123,6 +123,7 @@ http::Response Service::offer(http::Request& request, Roles roles, const Ask& as
   const auto until =
       Steady::now() + std::chrono::duration_cast<Steady::duration>(duration<double>(seconds));
   const auto wait = static_cast<rounds::Millis>(seconds * 1000);
+  WaitingRoom::Seat seat;
   std::unique_lock lock(mutex_);
   for (bool in_time = true;; in_time = Steady::now() < until) {
     const std::uint64_t changes = coordinator_.changes(), openings = coordinator_.openings();
@@ -140,7 +141,19 @@ http::Response Service::offer(http::Request& request, Roles roles, const Ask& as
     if (offered.kind == rounds::OfferKind::finished)
       return http::Response::json({{"state", "finished"}});
     if (!in_time || stopping_) return http::Response::json({{"state", "wait"}});
+    if (!seat && wait > 0) seat = seat_for(worker, request);
     openings_.wait_until(lock, has_space ? until : std::min(until, Steady::now() + kDiskPause));
+  }
+}
+
+WaitingRoom::Seat Service::seat_for(std::int64_t worker, const Request& request) {
+  const Errand errand = coordinator_.has_delivered(worker) ? Errand::between : Errand::idle;
+  try {
+    return room_.take(errand, request.remote, coordinator_.now());
+  } catch (const ComeBack& later) {
+    // It does not count as lost meanwhile.
+    coordinator_.present(worker, rounds::Millis{1000} * later.seconds(), false);
+    throw;
   }
 }
 
@@ -232,8 +245,9 @@ Response Service::get_weights(Request& request) {
   const auto weights = coordinate([&](rounds::Coordinator& c) { return c.weights(version); });
   if (!weights) throw HttpError(404, "there are no weights of version " + std::to_string(version));
   if (weights->pruned) refuse_pruned(version);
+  const auto seat = room_.take(Errand::download, request.remote, coordinator_.now());
   const auto file = open_weights(version);
-  const auto read = [this, file](auto offset, auto count) {
+  const auto read = [this, file, seat](auto offset, auto count) {
     coordinate([&](rounds::Coordinator& c) { c.count_bytes(0, count); });
     return file->read(offset, count);
   };
@@ -254,6 +268,7 @@ Response Service::join(Request& request) {
   authorizer_.require(request, kWorker | kEvaluate);
   const auto name = json_get<std::string>(read_json(request), "name", "the request's body");
   const std::string shown = authorizer_.shown_digest(request);
+  const auto seat = room_.take(Errand::join, request.remote, coordinator_.now());
   const rounds::Joined joined = coordinate([&](rounds::Coordinator& c) {
     // Only a worker whose token is still valid keeps its name.
     const auto before = c.here(name);

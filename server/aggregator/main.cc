@@ -73,6 +73,8 @@ void serve(const Options& options, const std::optional<PublicAddress>& outside =
   raise_file_limit();
   Service service(service_options(options));
   http::ServerOptions listen = server_options(options.listen, options.threads);
+  listen.limits.kept = listen.limits.all * 7 / 8;
+  service.limit(listen.limits);
   listen.done = [&service](const http::Exchange& exchange) { service.counts().add(exchange); };
   const http::Server server(listen,
                             [&](http::Request& request) { return service.handle(request); });

@@ -24,7 +24,8 @@ void add_options(cli::Command& program, Options& options) {
       .excludes(token);
   program
       .option("--threads", options.threads,
-              "Maximum concurrent connections; each waiting worker needs one")
+              "Maximum concurrent connections; waiting workers beyond 5/8 of it are told when to "
+              "come back")
       .range(4, 4096);
   add_connection_cap(program, options.listen);
   program.option("--uploads", options.uploads, "Maximum concurrent uploads; more get 503")

@@ -119,13 +119,8 @@ rounds::JobStatus Service::status_of(std::int64_t job, std::int64_t most_rounds)
 }
 
 http::Response Service::handle(http::Request& request) {
-  bool stopping = false;
-  {
-    const std::lock_guard lock(mutex_);
-    stopping = stopping_;
-  }
   try {
-    if (stopping)
+    if (stopping_)
       throw http::try_later("the aggregator is shutting down; its state is kept", kRestartSeconds);
     if (authorizer_.open()) http::refuse_other_sites(request, options_.hosts);
     admit(request);

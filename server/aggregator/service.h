@@ -10,6 +10,7 @@
 // completes a quorum does not wait for the new weights.
 #pragma once
 
+#include <atomic>
 #include <condition_variable>
 #include <cstdint>
 #include <filesystem>
@@ -34,6 +35,7 @@
 #include "server/aggregator/state_directory.h"
 #include "server/aggregator/upload.h"
 #include "server/aggregator/upload_slots.h"
+#include "server/aggregator/waiting_room.h"
 #include "server/aggregator/watch_handlers.h"
 
 namespace frag::aggregator {
@@ -70,6 +72,9 @@ class Service {
   // Counts of answers, for /metrics.
   http::RequestCounts& counts() { return watch_.counts(); }
 
+  // Call before the server starts, with its limits.
+  void limit(const http::ConnectionLimits& limits) { room_.limit(limits); }
+
   // Ends all long polls and answers 503 from now on. The destructor waits for a running computation
   // of weights. Thread-safe.
   void stop();
@@ -104,6 +109,8 @@ class Service {
   // Answers a long poll.
   template <class Ask>
   http::Response offer(http::Request& request, Roles roles, const Ask& ask);
+  // A seat for a poll that must wait. Needs the mutex. Throws ComeBack.
+  WaitingRoom::Seat seat_for(std::int64_t worker, const http::Request& request);
   // Why jobs cannot continue; empty if they can. Needs the mutex.
   std::string trouble();
   // The job's status, including trouble(). Needs the mutex.
@@ -141,6 +148,7 @@ class Service {
   RateLimit rate_;
   DiskReserve disk_;
   UploadSlots slots_;
+  WaitingRoom room_;
   SiteService sites_;
 
   std::mutex mutex_;                  // guards all below except layout and meters
@@ -149,8 +157,8 @@ class Service {
   std::condition_variable tried_;     // a computation of weights has succeeded or failed
   SqliteStore store_;
   rounds::Coordinator coordinator_;
-  std::set<std::string> settling_;  // tasks with a TaskLock
-  bool stopping_ = false;
+  std::set<std::string> settling_;      // tasks with a TaskLock
+  std::atomic<bool> stopping_ = false;  // also read without the mutex
   bool averaging_ = false;
   std::string trouble_;  // why the last computation of weights failed; empty if it succeeded
 

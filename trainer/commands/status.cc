@@ -8,6 +8,7 @@
 #include "libfrag/weights/optimiser_tensors.h"
 #include "trainer/commands/commands.h"
 #include "trainer/jobs/link/aggregator_link.h"
+#include "trainer/jobs/link/retry_policy.h"
 #include "trainer/jobs/watching/job_table.h"
 #include "trainer/jobs/watching/job_watch.h"
 #include "trainer/sites/link/sites_link.h"
@@ -50,7 +51,8 @@ void run(const StatusArguments& arguments) {
   if (!arguments.weights.empty()) {
     if (status.weights < 0)
       throw Error(Errc::not_found, "job " + std::to_string(status.job) + " has no weights yet");
-    write_file_atomic(arguments.weights, for_use(link.weights(status.weights)));
+    const auto fetch = [&] { return link.weights(status.weights); };
+    write_file_atomic(arguments.weights, for_use(RetryPolicy(link.url()).persist(fetch)));
   }
   if (arguments.json) {
     std::printf("%s\n", rounds::to_json(status).dump(2).c_str());

@@ -21,7 +21,10 @@ Connections::Handle Connections::open(const std::string& address, int port) {
     changed_.wait_for(lock, limits_.patience,
                       [&] { return (place = place_for(address)) != Place::refused; });
   }
-  if (place == Place::refused) ++refused_;
+  if (place == Place::refused) {
+    ++refused_;
+    last_refused_ = Clock::now();
+  }
   return connections_.insert(connections_.end(),
                              {address, port, place, State::silent, false, Clock::now()});
 }
@@ -124,13 +127,20 @@ void Connections::drop(Handle connection) {
 void Connections::count_refused() {
   const std::lock_guard lock(mutex_);
   ++refused_;
+  last_refused_ = Clock::now();
+}
+
+bool Connections::may_keep() const {
+  const std::lock_guard lock(mutex_);
+  return limits_.kept == 0 || connections_.size() <= static_cast<std::size_t>(limits_.kept);
 }
 
 Connections::Stats Connections::stats() const {
   const std::lock_guard lock(mutex_);
   const auto busy = std::count_if(connections_.begin(), connections_.end(),
                                   [](const Connection& one) { return one.state == State::busy; });
-  return {connections_.size(), static_cast<std::size_t>(busy), accepted_, refused_, dropped_};
+  return {connections_.size(), static_cast<std::size_t>(busy), accepted_, refused_, dropped_,
+          last_refused_};
 }
 
 namespace {

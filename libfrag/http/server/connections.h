@@ -29,6 +29,9 @@ struct ConnectionLimits {
   // connections there leave within moments.
   std::chrono::milliseconds patience{1000};
   std::chrono::milliseconds slow_after{1000};
+  // With more connections than this, each closes after its answer, which costs less than dropping
+  // an idle one later. 0: they stay open.
+  int kept = 0;
 };
 
 class Connections {
@@ -65,6 +68,8 @@ class Connections {
   // Stops reading from peers whose time is over.
   void end_overdue();
   void close(Handle connection);
+  // Whether a connection may stay open after its answer.
+  bool may_keep() const;
   // Closes a connection that was refused.
   void drop(Handle connection);
 
@@ -72,6 +77,7 @@ class Connections {
     std::size_t open = 0, busy = 0;
     std::uint64_t accepted = 0, refused = 0,
                   dropped = 0;  // dropped: silent or idle, to free a place
+    std::optional<Clock::time_point> last_refused = std::nullopt;
   };
   Stats stats() const;
   // Counts a request refused because its connection is in the reserve.
@@ -90,6 +96,7 @@ class Connections {
   std::condition_variable changed_;    // a connection ended or became idle
   std::list<Connection> connections_;  // oldest first
   std::uint64_t accepted_ = 0, refused_ = 0, dropped_ = 0;
+  std::optional<Clock::time_point> last_refused_;
 };
 
 // Shuts down this process's socket whose peer is (address, port), if there is one.

@@ -148,6 +148,8 @@ struct Server::Impl {
     }
     // A client that waits for "100 Continue" may send its body after this answer, or not.
     close = close || (!body.begun && !body.ended && request.header("expect"));
+    // Closing with a body unread could destroy the answer.
+    close = close || (body.ended && !connections->may_keep());
     const Sent sent = send_response(connection, request, response, version == "1.0", close);
     if (!close && !body.ended && !sent.broken_off) skip_body(connection, request);
     if (options.done) {

@@ -23,7 +23,7 @@ constexpr const char* kNginxStart = R"(# Written by fragagg centre at each start
 daemon off;
 pid nginx.pid;
 error_log stderr notice;
-events {}
+events { worker_connections 4096; }
 http {
   error_log stderr error;
   access_log off;

@@ -27,8 +27,17 @@ std::string reason_of(const http::Answer& answer) {
 }
 
 template <class Lease>
-Offered<Lease> offered_from_json(const Json& answer, Lease (*read)(const Json&),
-                                 const std::string& what) {
+Offered<Lease> offer_in(const http::Answer& sent, Lease (*read)(const Json&),
+                        const std::string& what) {
+  Json answer;
+  try {
+    answer = sent.expect_ok(what).json(what);
+  } catch (const http::AnswerError& error) {
+    // An aggregator with many workers lets them take turns, which is no outage.
+    const auto pause = error.retry_after();
+    if (error.status() != 429 || !pause) throw;
+    return {.come_back = std::chrono::ceil<std::chrono::seconds>(*pause)};
+  }
   const auto state = json_get<std::string>(answer, "state", what);
   if (state == "finished") return {.state = TaskState::finished};
   if (state == "wait") return {.state = TaskState::wait};
@@ -106,9 +115,8 @@ std::string AggregatorLink::join(const std::string& name) {
 
 Offered<rounds::Lease> AggregatorLink::ask_for_task(double wait_s) {
   const std::string what = url_ + ": asking for a task";
-  const Json answer =
-      client_.post_json(at("/v1/tasks"), {{"wait_s", wait_s}}).expect_ok(what).json(what);
-  return offered_from_json<rounds::Lease>(answer, rounds::lease_from_json, what);
+  return offer_in(client_.post_json(at("/v1/tasks"), {{"wait_s", wait_s}}), rounds::lease_from_json,
+                  what);
 }
 
 std::string AggregatorLink::weights(std::int64_t version) {
@@ -184,10 +192,8 @@ void AggregatorLink::give_up(const std::string& path) {
 
 Offered<rounds::EvaluationLease> AggregatorLink::ask_for_evaluation(double wait_s) {
   const std::string what = url_ + ": asking for a version to measure";
-  const Json answer =
-      client_.post_json(at("/v1/evaluations"), {{"wait_s", wait_s}}).expect_ok(what).json(what);
-  return offered_from_json<rounds::EvaluationLease>(answer, rounds::evaluation_lease_from_json,
-                                                    what);
+  return offer_in(client_.post_json(at("/v1/evaluations"), {{"wait_s", wait_s}}),
+                  rounds::evaluation_lease_from_json, what);
 }
 
 bool AggregatorLink::send_measurement(const rounds::Measurement& measurement) {

@@ -25,7 +25,8 @@ enum class TaskState { task, wait, finished };
 template <class Lease>
 struct Offered {
   TaskState state = TaskState::wait;
-  Lease lease{};  // valid if state is task
+  Lease lease{};                      // valid if state is task
+  std::chrono::seconds come_back{0};  // if state is wait: the pause before the next request
 };
 
 enum class Reception {

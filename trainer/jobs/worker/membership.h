@@ -85,6 +85,8 @@ void Membership::serve(const std::function<Offered<Lease>(double)>& ask,
     first = false;
     if (answer.state == TaskState::task) {
       do_or_give_up([&] { work(answer.lease); }, path_of(answer.lease));
+    } else if (answer.come_back.count() > 0) {
+      wait_for_stop(answer.come_back);
     } else if (std::chrono::steady_clock::now() - asked < kShortestPoll) {
       wait_for_stop(kShortestPoll);  // do not flood an aggregator that answers polls at once
     }
