@@ -248,7 +248,7 @@ frag_library(rounds
           rounds/rules/norm_clip.cc rounds/rules/sorted_columns.cc rounds/rules/trimmed_mean.cc
           rounds/rules/weighted_sums.cc rounds/seen_mark.cc rounds/state.cc rounds/status_tag.cc
           rounds/task_table.cc rounds/coordination/speeds.cc
-          rounds/coordination/screening.cc rounds/tensor_changes.cc
+          rounds/coordination/screening.cc rounds/tensor_changes.cc rounds/coordination/queue.cc
   USES sample_spec train_spec weights)
 
 frag_library(sums

@@ -12,6 +12,7 @@ Coordinator::Coordinator(Store& store, Clock clock) : store_(store), clock_(std:
   state_.apply(store_.load());
   leases_.restart(clock_());
   membership_.restart(clock_());
+  progress_ = clock_();
   Change shortened = change();
   rounds_.shorten_deadline(shortened);
   commit(shortened);
@@ -28,9 +29,9 @@ bool Coordinator::commit(const Change& change) {
   return true;
 }
 
-std::int64_t Coordinator::submit(const JobSpec& spec) {
+std::int64_t Coordinator::submit(const JobSpec& spec, const Submitter& by) {
   Change submitted = change();
-  const std::int64_t job = jobs_.submit(submitted, spec);
+  const std::int64_t job = jobs_.submit(submitted, spec, by);
   commit(submitted);
   return job;
 }
@@ -38,8 +39,28 @@ std::int64_t Coordinator::submit(const JobSpec& spec) {
 std::int64_t Coordinator::open(std::int64_t job, const std::string& digest, std::uint64_t bytes) {
   Change opened = change();
   const std::int64_t version = jobs_.open(opened, job, digest, bytes);
-  if (commit(opened)) ++openings_;
+  if (commit(opened) && version >= 0) run();
   return version;
+}
+
+void Coordinator::start(std::int64_t job) {
+  Change started = change();
+  jobs_.start(started, job);
+  commit(started);
+  run();
+}
+
+// Call when a job begins to hand out tasks.
+void Coordinator::run() {
+  progress_ = clock_();
+  ++openings_;
+}
+
+void Coordinator::remove(std::int64_t job) {
+  Change removed = change();
+  jobs_.remove(removed, job);
+  commit(removed);
+  ++openings_;  // its evaluators have nothing left to do
 }
 
 void Coordinator::pause(std::int64_t job, const std::string& why) {
@@ -51,14 +72,14 @@ void Coordinator::pause(std::int64_t job, const std::string& why) {
 void Coordinator::resume(std::int64_t job) {
   Change resumed = change();
   jobs_.resume(resumed, job);
-  if (commit(resumed)) ++openings_;
+  if (commit(resumed)) run();
 }
 
 void Coordinator::stop(std::int64_t job, const std::string& why, StopCause cause) {
   Change stopped = change();
   jobs_.stop(stopped, job, why, cause);
   if (!commit(stopped)) return;
-  if (state_.job(job).state == JobState::finished) leases_.end_all();
+  if (state_.unfinished_job() == nullptr) leases_.end_all();
   ++openings_;
 }
 
@@ -106,6 +127,7 @@ void Coordinator::close(const Closing& closing, const std::string& digest, std::
   rounds_.close(closed, closing, digest, bytes, traffic_);
   commit(closed);
   traffic_ = {};
+  progress_ = closed.now;
   const JobRecord& job = state_.jobs.at(closing.job);
   if (job.state == JobState::finished || !job.spec.asynchronous()) {
     leases_.end_all();
@@ -141,13 +163,28 @@ void Coordinator::count_bytes(std::uint64_t received, std::uint64_t sent) {
 }
 
 JobStatus Coordinator::status(std::int64_t job, std::int64_t most_rounds) const {
-  const JobReport report(state_, leases_, membership_, measurements_);
-  return report.status(job, most_rounds, traffic_, clock_());
+  JobStatus status = report().status(job, most_rounds, traffic_, clock_());
+  if (job == state_.current) status.stranded = stranded();
+  return status;
 }
 
 std::int64_t Coordinator::newest_job() const {
   if (state_.jobs.empty()) throw Error(Errc::not_found, "no job has been submitted yet");
-  return state_.jobs.rbegin()->first;
+  const std::int64_t job = numbers().current;
+  if (job == 0) throw Error(Errc::not_found, "all jobs were removed");
+  return job;
+}
+
+JobNumbers Coordinator::numbers() const {
+  JobNumbers numbers;
+  for (const auto& [id, job] : state_.jobs) {
+    numbers.submitted = id;
+    if (job.removed) continue;
+    numbers.kept.push_back(id);
+    if (job.state == JobState::queued) ++numbers.queued;
+    if (numbers.current == 0 || numbers.current != state_.current) numbers.current = id;
+  }
+  return numbers;
 }
 
 std::optional<WeightsRecord> Coordinator::weights(std::int64_t version) const {
@@ -357,6 +394,7 @@ Verdict Coordinator::accept(std::int64_t worker, const std::string& id,
   commit(accepted);
   if (again) return Verdict::again;
   screening_.add(accepted.batch.tasks.front());
+  progress_ = accepted.now;
   for (const TaskRecord& done : accepted.batch.tasks) leases_.end(done.id);
   if (state_.jobs.at(task.job).spec.asynchronous()) ++openings_;
   return Verdict::accepted;

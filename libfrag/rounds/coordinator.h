@@ -10,6 +10,7 @@
 // Errc::io has changed nothing and can be repeated.
 //
 //   job     awaiting_weights --open()--> open <--> paused, either --> finished
+//           in the queue: awaiting_weights --open()--> queued --start()--> open
 //   round   open --accept() of the deciding result--> closing --close()--> closed
 //   part    free -> leased -> accepted; free again if its lease dies or outlives the deadline,
 //           or if its result is refused
@@ -72,6 +73,14 @@ struct Prunable {
   std::vector<Closing::Result> results;  // of closed rounds
 };
 
+// Which jobs there are.
+struct JobNumbers {
+  std::vector<std::int64_t> kept;  // those that are not removed, ascending
+  std::int64_t current = 0;        // as Coordinator::newest_job(); 0 if none is kept
+  std::int64_t submitted = 0;      // the highest number so far
+  std::int64_t queued = 0;         // how many wait for their turn
+};
+
 class Coordinator {
  public:
   static constexpr std::int64_t kAllRounds = std::int64_t{1} << 32;
@@ -81,8 +90,9 @@ class Coordinator {
   Coordinator(const Coordinator&) = delete;
   Coordinator& operator=(const Coordinator&) = delete;
 
-  // Adds a job that awaits its weights. Refused while another job is unfinished.
-  std::int64_t submit(const JobSpec& spec);
+  // Adds a job that awaits its weights. Outside the queue, it is refused while another job is
+  // unfinished.
+  std::int64_t submit(const JobSpec& spec, const Submitter& by = {});
   // True if the job awaits its weights, false if it already has weights with this digest. Refused
   // if it has different ones.
   bool awaits(std::int64_t job, const std::string& digest) const {
@@ -91,8 +101,14 @@ class Coordinator {
   // The version number that the next weights get, whichever job they belong to.
   std::int64_t next_version() const { return state_.next_version(); }
   // Records the first weights as next_version() and opens round 1; returns the version. Repeating
-  // the call with the same bytes returns the same version.
+  // the call with the same bytes returns the same version. A job for the queue enters it instead.
   std::int64_t open(std::int64_t job, const std::string& digest, std::uint64_t bytes);
+  // The queued job whose turn it is. The caller stores its weights as next_version(), and starts
+  // it.
+  std::optional<std::int64_t> due() const { return jobs_.due(); }
+  void start(std::int64_t job);
+  // Forgets a finished job, whose files the caller has deleted.
+  void remove(std::int64_t job);
   // Control an unfinished job; `why` is shown to users. Repeating a call changes nothing. A paused
   // job hands out no tasks but still accepts results of held leases. A stopped job ends at once, or
   // with the round that is closing; a second stop gives up that round too, for the case that it can
@@ -189,8 +205,13 @@ class Coordinator {
   bool was_stopped(std::int64_t job) const {
     return state_.job(job).stopped && state_.job(job).state == JobState::finished;
   }
-  // The newest job; Errc::not_found before the first.
+  // Valid until the state changes.
+  const JobRecord& job(std::int64_t id) const { return state_.job(id); }
+  // The job that started last or, without one, the last that is kept; else Errc::not_found.
   std::int64_t newest_job() const;
+  JobNumbers numbers() const;
+  // JobStatus::stranded of the job that runs.
+  std::string stranded() const { return report().stranded(progress_, clock_()); }
   // nullopt for an unknown version.
   std::optional<WeightsRecord> weights(std::int64_t version) const;
   Millis now() const { return clock_(); }
@@ -204,9 +225,11 @@ class Coordinator {
 
  private:
   Change change() const { return {state_, clock_()}; }
+  JobReport report() const { return {state_, leases_, membership_, measurements_}; }
   // Stores the batch, then applies it. Returns false if it is empty.
   bool commit(const Change& change);
 
+  void run();
   void hear(std::int64_t worker, Millis wait);
   // The worker's job. A worker without a job first enters the open one; nullptr if there is none.
   const JobRecord* job_of_worker(std::int64_t worker);
@@ -241,6 +264,7 @@ class Coordinator {
   const Rounds rounds_{state_};
   const Retention retention_{state_};
 
+  Millis progress_ = 0;  // when a job last began or resumed, or got a result
   std::uint64_t changes_ = 0;
   std::uint64_t openings_ = 0;
 };

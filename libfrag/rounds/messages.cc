@@ -277,6 +277,9 @@ Json to_json(const JobStatus& status) {
               {"stopped", status.stopped},
               {"reason", status.reason},
               {"trouble", status.trouble},
+              {"stranded", status.stranded},
+              {"owner", status.owner},
+              {"ahead", status.ahead},
               {"rule", status.rule},
               {"nodes", status.nodes},
               {"rounds", status.rounds},
@@ -298,6 +301,9 @@ JobStatus job_status_from_json(const Json& json) {
   if (fields.has("stopped")) status.stopped = fields.at("stopped") == true;
   if (fields.has("reason")) status.reason = fields.text("reason");
   if (fields.has("trouble")) status.trouble = fields.text("trouble");
+  if (fields.has("stranded")) status.stranded = fields.text("stranded");
+  if (fields.has("owner")) status.owner = fields.text("owner");
+  if (fields.has("ahead")) status.ahead = fields.count("ahead");
   if (fields.has("rule")) status.rule = fields.text("rule");
   if (fields.has("nodes")) status.nodes = fields.count("nodes");
   status.rounds = fields.count("rounds");

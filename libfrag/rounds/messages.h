@@ -6,8 +6,10 @@
 //   POST /v1/jobs                        JobSpec -> 201 {"job": J, "state": "awaiting_weights"}
 //   PUT  /v1/jobs/{J}/weights            safetensors -> 200 {"job": J, "state": "open"}
 //   POST /v1/jobs/{J}/pause|resume|stop  -> 200 {"job": J, "state": ...}
+//   POST /v1/jobs?queue=1&owner=NAME     the same, but with its weights the job is "queued"
+//   DELETE /v1/jobs/{J}                  -> 200 {"job": J, "state": "removed"}
 //   GET  /v1/jobs/{J}                    -> 200 JobStatus
-//   GET  /v1/status                      -> 200 JobStatus of the newest job
+//   GET  /v1/status                      -> 200 JobStatus of the job that started last
 //   POST /v1/workers                     {"name": N} -> 201 {"worker": W, "token": T}
 //   POST /v1/tasks                       {"wait_s": 20}
 //                                        -> 200 {"state": "task", "lease": Lease}
@@ -179,10 +181,10 @@ struct EventStatus {
 struct JobStatus {
   std::int64_t job = 0;
   std::string name;
-  std::string state;     // "awaiting_weights" | "open" | "paused" | "finished"
+  std::string state;     // "awaiting_weights" | "queued" | "open" | "paused" | "finished"
   bool stopped = false;  // it ended early, and not because of its own stop rule
   std::string reason;    // why it is paused or ended; may be empty
-  // For the newest job: the problem that stops the aggregator, usually a full disk. Empty if there
+  // For the current job: the problem that stops the aggregator, usually a full disk. Empty if there
   // is none.
   std::string trouble;
   std::string rule;
@@ -196,6 +198,9 @@ struct JobStatus {
   std::vector<WorkerStatus> workers;
   std::vector<Measurement> measurements;  // by version
   std::vector<EventStatus> events;        // the newest 200, oldest first
+  std::string owner = {};                 // empty if its submitter has no name
+  std::int64_t ahead = 0;     // if it is queued: the jobs before it, with the one that runs
+  std::string stranded = {};  // why an open job makes no progress; empty if it does
 };
 
 // The job's state for people: "stopped" for a job that was stopped.

@@ -27,6 +27,16 @@ void unlist_worker(State& state, std::int64_t id) {
   state.worker_by_token.erase(found->second.token_sha256);
 }
 
+void erase_records_of(State& state, const JobRecord& job) {
+  const auto is_its = [&](const auto& entry) { return entry.second.job == job.id; };
+  std::erase_if(state.rounds, is_its);
+  std::erase_if(state.members, is_its);
+  std::erase_if(state.measurements, is_its);
+  std::erase_if(state.weights,
+                [&](const auto& entry) { return is_its(entry) && entry.first != job.weights; });
+  state.tasks.erase_rounds([&](std::int64_t of_job, std::int64_t) { return of_job == job.id; });
+}
+
 }  // namespace
 
 bool Batch::empty() const {
@@ -35,7 +45,13 @@ bool Batch::empty() const {
 }
 
 void State::apply(const Batch& batch) {
-  put_all(jobs, batch.jobs, [](const JobRecord& job) { return job.id; });
+  for (const JobRecord& job : batch.jobs) {
+    if (job.removed && jobs.contains(job.id)) erase_records_of(*this, job);
+    jobs.insert_or_assign(job.id, job);
+    const auto order = [](const JobRecord& one) { return std::pair(one.turn, one.id); };
+    if (had_its_turn(job) && (current == 0 || order(job) > order(jobs.at(current))))
+      current = job.id;
+  }
   put_all(rounds, batch.rounds,
           [](const RoundRecord& round) { return Pair(round.job, round.round); });
   for (const TaskRecord& task : batch.tasks) tasks.put(task);
@@ -68,19 +84,21 @@ void State::drop_closed_tasks() {
 const JobRecord& State::job(std::int64_t id) const {
   const auto found = jobs.find(id);
   if (found == jobs.end()) throw Error(Errc::not_found, "there is no job " + std::to_string(id));
+  if (found->second.removed)
+    throw Error(Errc::not_found, "job " + std::to_string(id) + " was removed");
   return found->second;
 }
 
 const JobRecord* State::unfinished_job() const {
-  if (jobs.empty()) return nullptr;
-  const JobRecord& newest = jobs.rbegin()->second;
-  return newest.state == JobState::finished ? nullptr : &newest;
+  if (current == 0) return nullptr;
+  const JobRecord& job = jobs.at(current);
+  return job.state == JobState::finished ? nullptr : &job;
 }
 
 const RoundRecord* State::current_round() const {
   const JobRecord* job = unfinished_job();
   if (job == nullptr || job->state == JobState::awaiting_weights) return nullptr;
-  return &rounds.rbegin()->second;  // the newest round of the newest job
+  return &std::prev(rounds.lower_bound({job->id + 1, 0}))->second;
 }
 
 const RoundRecord* State::open_round() const {

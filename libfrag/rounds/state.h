@@ -33,9 +33,12 @@ struct State {
   // Ids of workers; apply() keeps them in line with `workers`.
   std::map<std::string, std::int64_t> worker_by_name, worker_by_token;  // the token's SHA-256
 
+  std::int64_t current = 0;  // the job whose turn came last; 0 before the first
+
   void apply(const Batch& batch);
   // Lookups. Pointers and references are valid until the record is dropped.
-  const JobRecord& job(std::int64_t id) const;  // Errc::not_found for an unknown job
+  const JobRecord& job(std::int64_t id) const;  // Errc::not_found for an unknown or removed job
+  // The current job; nullptr if it is finished. Jobs that wait in the queue do not count.
   const JobRecord* unfinished_job() const;
   // The newest round of the unfinished job; nullptr if there is no such job or it still awaits its
   // weights.

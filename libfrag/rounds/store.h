@@ -24,10 +24,12 @@ enum class JobState {
   open,
   paused,    // no tasks are handed out; results of held leases are still accepted
   finished,  // after the last round, or earlier because of its stop rule or a user
+  queued,    // it has its weights, and waits for its turn
 };
 
 // The names in statuses and databases, in the order of the enum.
-inline constexpr const char* kJobStates[] = {"awaiting_weights", "open", "paused", "finished"};
+inline constexpr const char* kJobStates[] = {"awaiting_weights", "open", "paused", "finished",
+                                             "queued"};
 inline const char* name_of(JobState state) {
   return kJobStates[static_cast<std::size_t>(state)];
 }
@@ -42,9 +44,24 @@ struct JobRecord {
   std::string reason;           // why it is paused, has ended or ends early
   bool stopped = false;         // it ends early, and not because of its own stop rule
   bool screened = false;        // each tensor of its results is checked; not in jobs up to 0.3.0
+  std::string owner = {};       // the name of its submitter; empty if that has none
+  bool by_queue = false;        // it was submitted to the queue
+  // Jobs start in the order of this number, then of their ids. 0 while it waits in the queue, and
+  // in jobs up to 0.3.0.
+  std::int64_t turn = 0;
+  // Of its first weights, if it was submitted to the queue. They get their version when it starts.
+  std::string first_digest = {};
+  std::uint64_t first_bytes = 0;
+  // Only this record and that of its newest version remain, so that no number is used again.
+  bool removed = false;
 
   bool operator==(const JobRecord&) const = default;
 };
+
+// False for a job that waits in the queue, or was stopped there.
+inline bool had_its_turn(const JobRecord& job) {
+  return !job.by_queue || job.turn > 0;
+}
 
 // Whether the job was stopped while a round was closing, so that it ends with that round.
 inline bool ends_early(const JobRecord& job) {
@@ -179,7 +196,8 @@ struct EventRecord {
   bool operator==(const EventRecord&) const = default;
 };
 
-// Records to store. Each replaces the stored record with the same key.
+// Records to store. Each replaces the stored record with the same key. A removed job takes its
+// rounds, tasks, members, measurements and earlier versions with it.
 struct Batch {
   std::vector<JobRecord> jobs;                  // by id
   std::vector<RoundRecord> rounds;              // by job, round

@@ -138,9 +138,13 @@ bool Authorizer::knows(const std::string& name, Roles roles) {
   return token && (token->roles & roles) != 0;
 }
 
+std::optional<Token> Authorizer::shown(const Request& request) {
+  return open() ? std::nullopt : find(request.bearer_token());
+}
+
 std::string Authorizer::shown_digest(const Request& request) {
-  const auto shown = open() ? std::nullopt : find(request.bearer_token());
-  return shown ? shown->sha256 : "";
+  const auto token = shown(request);
+  return token ? token->sha256 : "";
 }
 
 bool Authorizer::holds(const std::string& digest) {

@@ -49,6 +49,8 @@ class Authorizer {
   // True if a valid token has this name and one of `roles`.
   bool knows(const std::string& name, Roles roles);
 
+  // The request's token; nullopt if it has no valid token or no token is required.
+  std::optional<Token> shown(const http::Request& request);
   // Digest of the request's token; empty if it has no valid token or no token is required.
   std::string shown_digest(const http::Request& request);
   // True if `digest` belongs to a valid token.

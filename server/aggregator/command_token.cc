@@ -49,9 +49,9 @@ void add_add(cli::Command& program, const Shared& arguments) {
   command.argument("name", arguments->name, "Name of the token: letters, digits, - and _")
       .required();
   command
-      .option(
-          "--role", arguments->roles,
-          "Roles, separated by commas: worker, evaluate, submit, read, site; all but site may read")
+      .option("--role", arguments->roles,
+              "Roles, separated by commas: worker, evaluate, submit, read, site, operate; all but "
+              "site may read")
       .value_name("ROLES");
   command.action([arguments] {
     const std::string token =

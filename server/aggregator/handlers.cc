@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The HTTP endpoints. docs/reference/rounds.md describes the protocol.
+// The routes, and the endpoints for workers. docs/reference/rounds.md describes the protocol.
 #include <unistd.h>
 
 #include <algorithm>
@@ -13,9 +13,9 @@
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
 #include "libfrag/http/ranges.h"
-#include "libfrag/http/server/browser_guard.h"
 #include "libfrag/rounds/result_check.h"
 #include "libfrag/weights/weights_reader.h"
+#include "server/aggregator/requests.h"
 #include "server/aggregator/service.h"
 #include "server/aggregator/upload.h"
 
@@ -26,56 +26,18 @@ using http::HttpError;
 using http::Request;
 using http::Response;
 
-// Clients read the status about once per second, so it has only the newest rounds. rounds.csv has
-// all of them.
-constexpr std::int64_t kRoundsTold = 500;
 constexpr std::uint64_t kResultSlack = std::uint64_t{1} << 20;
 
-// Limits of JSON bodies, which are read into memory. Only a job can be large: it lists mirrors,
-// class weights and nodes.
-constexpr std::uint64_t kJobLimit = std::uint64_t{1} << 20;
-constexpr std::uint64_t kJsonLimit = 4096;
 constexpr double kUsualPoll = 20;
 // Results of an asynchronous job begin with different versions.
 constexpr std::size_t kMetersKept = 2;
 // Time between two checks of a full disk.
 constexpr std::chrono::seconds kDiskPause{1};
 
-// {} if there is no body.
-Json read_optional_json(const http::Request& request, std::uint64_t limit = kJsonLimit) {
-  const std::string body = http::read_body(request, limit);
-  if (body.empty()) return Json::object();
-  http::require_json_type(request);
-  return parse_json(body, "the request's body");
-}
-
-Json read_json(const http::Request& request, std::uint64_t limit = kJsonLimit) {
-  http::require_json_type(request);
-  return parse_json(http::read_body(request, limit), "the request's body");
-}
-
-std::int64_t number_in_path(const http::Request& request, const char* name) {
-  const std::string& text = request.captures.at(name);
-  const auto number = parse_integer(text);
-  if (!number || *number < 0)
-    throw http::HttpError(404, "there is no " + std::string(name) + " " + text);
-  return *number;
-}
-
 double poll_seconds(const http::Request& request) {
   const Json json = read_optional_json(request);
   return std::clamp(json_get_or<double>(json, "wait_s", kUsualPoll, "the request's body"), 0.0,
                     kLongestPoll);
-}
-
-// Why these weights cannot be trained; empty if they can.
-std::string fault_of(const std::filesystem::path& path) {
-  try {
-    return weights_fault(rounds::WeightsReader(path));
-  } catch (const Error& error) {
-    if (error.code() == Errc::bad_input) return error.what();
-    throw;
-  }
 }
 
 // The key of a broken upload. It includes the worker, so that other workers cannot replace it.
@@ -90,26 +52,7 @@ std::string upload_name(std::int64_t worker, const std::string& task) {
                            " are no longer kept (see the job's keep_weights)");
 }
 
-Response with_offset(int status, std::uint64_t offset) {
-  Response response = Response::json({{"offset", offset}}, status);
-  response.headers.emplace_back("Upload-Offset", std::to_string(offset));
-  return response;
-}
-
 }  // namespace
-
-template <class Use>
-auto Service::coordinate(const Use& use) {
-  const std::lock_guard lock(mutex_);
-  // Wakes waiting threads even if `use` throws: a refused call also changes counters, and every
-  // call can expire leases.
-  struct Waker {
-    Service& service;
-    std::uint64_t changes, openings;
-    ~Waker() { service.wake(changes, openings); }
-  } const waker{*this, coordinator_.changes(), coordinator_.openings()};
-  return use(coordinator_);
-}
 
 // Calls `ask(worker, wait)` and, if it offers nothing, waits for an opening. Both happen under the
 // same lock, so that no opening is missed. While the disk is full, workers get no task but stay
@@ -167,13 +110,13 @@ void Service::add_routes() {
   const auto to = [this](Response (Service::*handler)(Request&)) {
     return [this, handler](Request& request) { return (this->*handler)(request); };
   };
-  router_.add("GET", "/healthz", [this](Request&) { return health(); });
   watch_.add_routes(router_,
                     [this](const Request& request) { authorizer_.require(request, kAnyRole); });
   sites_.add_routes(router_);
   router_.add("POST", "/v1/jobs", to(&Service::submit));
   router_.add("PUT", "/v1/jobs/{job}/weights", to(&Service::put_weights));
   router_.add("GET", "/v1/jobs/{job}", to(&Service::job_status));
+  router_.add("DELETE", "/v1/jobs/{job}", to(&Service::remove_job));
   router_.add("GET", "/v1/status", to(&Service::job_status));
   for (const char* verb : {"pause", "resume", "stop"}) {
     router_.add("POST", std::string("/v1/jobs/{job}/") + verb,
@@ -197,35 +140,6 @@ std::int64_t Service::require_worker(const Request& request, Roles roles) {
   const auto worker = coordinate([&](rounds::Coordinator& c) { return c.worker_of(token); });
   if (!worker) throw no_session();
   return *worker;
-}
-
-Response Service::health() {
-  const std::lock_guard lock(mutex_);
-  if (const std::string why = trouble(); !why.empty()) return Response::problem(503, why);
-  return Response::json({{"status", "ok"}, {"version", FRAG_VERSION}});
-}
-
-Response Service::submit(Request& request) {
-  authorizer_.require(request, kSubmit);
-  const rounds::JobSpec spec = rounds::job_spec_from_json(read_json(request, kJobLimit));
-  const std::int64_t job = coordinate([&](rounds::Coordinator& c) { return c.submit(spec); });
-  return Response::json({{"job", job}, {"state", "awaiting_weights"}}, 201);
-}
-
-Response Service::put_weights(Request& request) {
-  authorizer_.require(request, kSubmit);
-  const std::int64_t job = number_in_path(request, "job");
-  coordinate([&](rounds::Coordinator& c) { c.state_of(job); });  // 404 before the body is read
-  Upload upload(request, slots_, "weights of job " + std::to_string(job), options_.weights_limit);
-  if (!upload.whole()) return with_offset(202, upload.bytes());
-  if (const std::string fault = fault_of(upload.path()); !fault.empty())
-    throw HttpError(422, fault);
-  coordinate([&](rounds::Coordinator& c) {
-    // Under the mutex, because the file is named after the version that open() assigns next.
-    if (c.awaits(job, upload.digest())) upload.move_to(directory_.weights(c.next_version()));
-    c.open(job, upload.digest(), upload.bytes());
-  });
-  return Response::json({{"job", job}, {"state", "open"}});
 }
 
 std::shared_ptr<const FileReader> Service::open_weights(std::int64_t version) {
@@ -253,15 +167,6 @@ Response Service::get_weights(Request& request) {
   };
   return http::serve(
       request, http::readable(file->size(), weights->digest, "application/octet-stream", read));
-}
-
-Response Service::job_status(Request& request) {
-  authorizer_.require(request, kAnyRole);
-  const bool newest = !request.captures.contains("job");
-  const std::int64_t asked = newest ? 0 : number_in_path(request, "job");
-  return WatchHandlers::answer(request, coordinate([&](rounds::Coordinator& c) {
-                                 return status_of(newest ? c.newest_job() : asked, kRoundsTold);
-                               }));
 }
 
 Response Service::join(Request& request) {
@@ -419,20 +324,6 @@ Response Service::put_result(Request& request) {
 Response Service::result_offset(Request& request) {
   const std::int64_t worker = require_worker(request);
   return with_offset(200, slots_.kept_bytes(upload_name(worker, request.captures.at("task"))));
-}
-
-Response Service::control_job(Request& request, const std::string& verb) {
-  authorizer_.require(request, kSubmit);
-  const std::int64_t job = number_in_path(request, "job");
-  const Json json = read_optional_json(request);
-  const auto why =
-      json_get_or<std::string>(json, "reason", "no reason given", "the request's body");
-  if (verb == "stop") stop_job(job, why);
-  return Response::json(coordinate([&](rounds::Coordinator& c) {
-    if (verb == "pause") c.pause(job, why);
-    if (verb == "resume") c.resume(job);
-    return Json{{"job", job}, {"state", c.state_of(job)}, {"stopped", c.was_stopped(job)}};
-  }));
 }
 
 Response Service::next_evaluation(Request& request) {

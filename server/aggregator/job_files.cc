@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "server/aggregator/job_files.h"
 
+#include <algorithm>
 #include <chrono>
 #include <cstdio>
+#include <utility>
 
 #include "libfrag/base/error.h"
 #include "libfrag/base/file.h"
@@ -73,10 +75,21 @@ void JobFiles::run() {
 void JobFiles::write_changed() {
   const std::uint64_t changes = jobs_.changes();
   if (changes == written_) return;
-  const std::int64_t newest = jobs_.newest();
-  for (std::int64_t job = settled_ + 1; job <= newest; ++job) {
-    write_job_files(folder_, jobs_.status(job));
-    if (job < newest) settled_ = job;  // a job starts after the previous one has ended
+  const rounds::JobNumbers jobs = jobs_.numbers();
+  if (jobs.current != current_) previous_ = std::exchange(current_, jobs.current);
+  for (std::int64_t job = 1; job <= jobs.submitted; ++job) {
+    const auto done = settled_.find(job);
+    if (!std::ranges::binary_search(jobs.kept, job)) {
+      if (done == settled_.end() || done->second != Settled::removed)
+        std::filesystem::remove_all(folder_ / std::to_string(job));
+      settled_[job] = Settled::removed;
+    } else if (done == settled_.end()) {
+      const rounds::JobStatus status = jobs_.status(job);
+      if (status.state != "queued") write_job_files(folder_, status);
+      // Evaluators may still measure a job when the next has begun.
+      if (status.state == "finished" && job != current_ && job != previous_)
+        settled_[job] = Settled::written;
+    }
   }
   written_ = changes;
 }

@@ -14,6 +14,7 @@
 #include <condition_variable>
 #include <cstdint>
 #include <filesystem>
+#include <map>
 #include <mutex>
 #include <string>
 #include <thread>
@@ -44,8 +45,10 @@ class JobFiles {
   const std::filesystem::path folder_;
 
   // Used only by the thread.
-  std::int64_t settled_ = 0;       // jobs up to this number have ended and are written
-  std::uint64_t written_ = ~0ull;  // value of changes() when the files were written
+  enum class Settled { written, removed };
+  std::map<std::int64_t, Settled> settled_;  // jobs whose files no longer change
+  std::int64_t current_ = 0, previous_ = 0;  // the last two jobs that ran
+  std::uint64_t written_ = ~0ull;            // value of changes() when the files were written
   std::string trouble_;
 
   std::mutex mutex_;  // guards stopping_

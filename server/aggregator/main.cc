@@ -78,6 +78,7 @@ void serve(const Options& options, const std::optional<PublicAddress>& outside =
   listen.done = [&service](const http::Exchange& exchange) { service.counts().add(exchange); };
   const http::Server server(listen,
                             [&](http::Request& request) { return service.handle(request); });
+  service.watch(server);
   std::optional<TlsFront> front;
   try {
     if (outside) front.emplace(tls_folder_in(options.state), *outside, server.port());

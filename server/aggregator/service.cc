@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Start, stop and background thread of the service. The endpoints are in handlers.cc.
+// Start, stop and background thread of the service. The endpoints are in handlers.cc and
+// job_handlers.cc.
 #include "server/aggregator/service.h"
 
 #include <algorithm>
@@ -42,16 +43,6 @@ sums::Clock in_seconds(rounds::Clock clock) {
   return [millis = std::move(clock)] { return static_cast<double>(millis()) / 1000; };
 }
 
-// The number of the newest job; 0 before the first.
-std::int64_t newest_of(const rounds::Coordinator& coordinator) {
-  try {
-    return coordinator.newest_job();
-  } catch (const Error& error) {
-    if (error.code() == Errc::not_found) return 0;
-    throw;
-  }
-}
-
 void log(const std::string& line) {
   std::fprintf(stderr, "fragagg: %s\n", line.c_str());
 }
@@ -68,7 +59,8 @@ Service::Service(const ServiceOptions& options)
       sites_(directory_.sites(), in_seconds(steady_wall_clock()), authorizer_, slots_),
       store_(directory_.database()),
       coordinator_(store_, steady_wall_clock()),
-      watch_(job_source(), options.state) {
+      watch_(
+          job_source(), [this] { return vitals(); }, options.state) {
   sync_directory(options.state);  // makes the new database file durable
   remove_orphans();
   add_routes();
@@ -98,12 +90,22 @@ JobSource Service::job_source() {
     };
   };
   using rounds::Coordinator;
-  return {.newest = locked([](const Coordinator& c) { return newest_of(c); }),
+  return {.numbers = locked([](const Coordinator& c) { return c.numbers(); }),
           .status = locked([this](const Coordinator&, std::int64_t job) {
             return status_of(job, Coordinator::kAllRounds);
           }),
-          .changes = locked([](const Coordinator& c) { return c.changes(); }),
-          .trouble = locked([this](const Coordinator&) { return trouble(); })};
+          .changes = locked([](const Coordinator& c) { return c.changes(); })};
+}
+
+Vitals Service::vitals() {
+  const http::Server* server = server_;
+  Vitals now{.connections = server != nullptr ? server->connections() : http::Connections::Stats{},
+             .room = room_.stats(),
+             .sites = sites_.counts()};
+  const std::lock_guard lock(mutex_);
+  now.trouble = trouble();
+  now.stranded = coordinator_.stranded();
+  return now;
 }
 
 std::string Service::trouble() {
@@ -181,6 +183,11 @@ void Service::run_background() {
       coordinator_.advance();
       if (const auto closing = coordinator_.closing()) {
         average(*closing, lock);
+        continue;
+      }
+      if (const auto job = coordinator_.due()) {
+        start_queued(*job);
+        openings_.notify_all();
         continue;
       }
       if (const auto due = coordinator_.next_due()) {

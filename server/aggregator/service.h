@@ -23,6 +23,7 @@
 #include <thread>
 
 #include "libfrag/http/server/router.h"
+#include "libfrag/http/server/server.h"
 #include "libfrag/rounds/aggregate.h"
 #include "libfrag/rounds/coordinator.h"
 #include "libfrag/weights/safetensors.h"
@@ -75,6 +76,9 @@ class Service {
   // Call before the server starts, with its limits.
   void limit(const http::ConnectionLimits& limits) { room_.limit(limits); }
 
+  // Lets /healthz and /metrics report on the server, which must live until it calls no handler.
+  void watch(const http::Server& server) { server_ = &server; }
+
   // Ends all long polls and answers 503 from now on. The destructor waits for a running computation
   // of weights. Thread-safe.
   void stop();
@@ -82,7 +86,6 @@ class Service {
  private:
   void add_routes();
 
-  http::Response health();
   http::Response submit(http::Request& request);
   http::Response put_weights(http::Request& request);
   http::Response get_weights(http::Request& request);
@@ -93,6 +96,7 @@ class Service {
   http::Response give_up(http::Request& request);
   http::Response put_result(http::Request& request);
   http::Response control_job(http::Request& request, const std::string& verb);
+  http::Response remove_job(http::Request& request);
   http::Response next_evaluation(http::Request& request);
   http::Response renew_claim(http::Request& request);
   http::Response give_up_claim(http::Request& request);
@@ -131,9 +135,11 @@ class Service {
   void refuse_result(std::int64_t worker, const std::string& task, const std::string& why);
   void remove_orphans();
   void remove_weights(std::int64_t version);
+  void remove_files_of(const rounds::JobRecord& job);
   void prune();
 
   void run_background();
+  void start_queued(std::int64_t job);
   void average(const rounds::Closing& closing, std::unique_lock<std::mutex>& lock);
   std::string trouble_text(const std::exception& error) const;
   void stop_job(std::int64_t job, const std::string& why);
@@ -149,6 +155,7 @@ class Service {
   DiskReserve disk_;
   UploadSlots slots_;
   WaitingRoom room_;
+  std::atomic<const http::Server*> server_ = nullptr;
   SiteService sites_;
 
   std::mutex mutex_;                  // guards all below except layout and meters
@@ -169,10 +176,24 @@ class Service {
 
   // Read access for the page, tables and metrics. Its functions lock mutex_.
   JobSource job_source();
+  Vitals vitals();
   WatchHandlers watch_;
   std::optional<JobFiles> files_;  // created after remove_orphans()
 
   std::thread background_;
 };
+
+template <class Use>
+auto Service::coordinate(const Use& use) {
+  const std::lock_guard lock(mutex_);
+  // Wakes waiting threads even if `use` throws: a refused call also changes counters, and every
+  // call can expire leases.
+  struct Waker {
+    Service& service;
+    std::uint64_t changes, openings;
+    ~Waker() { service.wake(changes, openings); }
+  } const waker{*this, coordinator_.changes(), coordinator_.openings()};
+  return use(coordinator_);
+}
 
 }  // namespace frag::aggregator

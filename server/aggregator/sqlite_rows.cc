@@ -72,6 +72,12 @@ struct AddedColumn {
 constexpr AddedColumn kAddedColumns[] = {
     {"jobs", "stopped", "INTEGER NOT NULL DEFAULT 0"},
     {"jobs", "screened", "INTEGER NOT NULL DEFAULT 0"},
+    {"jobs", "owner", "TEXT NOT NULL DEFAULT ''"},
+    {"jobs", "by_queue", "INTEGER NOT NULL DEFAULT 0"},
+    {"jobs", "turn", "INTEGER NOT NULL DEFAULT 0"},
+    {"jobs", "first_digest", "TEXT NOT NULL DEFAULT ''"},
+    {"jobs", "first_bytes", "INTEGER NOT NULL DEFAULT 0"},
+    {"jobs", "removed", "INTEGER NOT NULL DEFAULT 0"},
     {"tasks", "sizes", "BLOB NOT NULL DEFAULT x''"},
 };
 
@@ -111,6 +117,12 @@ JobRecord read_job(Statement& row) {
   job.spec = rounds::stored_job_spec_from_json(parse_json(row.text(), "the state database: job"));
   job.stopped = row.integer() != 0;
   job.screened = row.integer() != 0;
+  job.owner = row.text();
+  job.by_queue = row.integer() != 0;
+  job.turn = row.integer();
+  job.first_digest = row.text();
+  job.first_bytes = size_of(row);
+  job.removed = row.integer() != 0;
   return job;
 }
 
@@ -232,14 +244,25 @@ void prepare_tables(Database& database) {
 }
 
 void put(Database& database, const JobRecord& job) {
-  Statement row(database, "INSERT OR REPLACE INTO jobs VALUES(?1,?2,?3,?4,?5,?6,?7,?8,?9)");
+  Statement row(
+      database,
+      "INSERT OR REPLACE INTO jobs VALUES(?1,?2,?3,?4,?5,?6,?7,?8,?9,?10,?11,?12,?13,?14,?15)");
   row.bind(job.id)
       .bind(word(kJobStates, job.state))
       .bind(job.weights)
       .bind(job.last_round)
       .bind(job.accepted);
   row.bind(job.reason).bind(to_json(job.spec).dump()).bind(std::int64_t{job.stopped});
-  row.bind(std::int64_t{job.screened}).run();
+  row.bind(std::int64_t{job.screened}).bind(job.owner).bind(std::int64_t{job.by_queue});
+  row.bind(job.turn).bind(job.first_digest).bind(static_cast<std::int64_t>(job.first_bytes));
+  row.bind(std::int64_t{job.removed}).run();
+  if (!job.removed) return;
+  for (const std::string table : {"rounds", "tasks", "members", "measurements"})
+    Statement(database, ("DELETE FROM " + table + " WHERE job = ?1").c_str()).bind(job.id).run();
+  Statement(database, "DELETE FROM weights WHERE job = ?1 AND version <> ?2")
+      .bind(job.id)
+      .bind(job.weights)
+      .run();
 }
 
 void put(Database& database, const RoundRecord& round) {

@@ -64,6 +64,7 @@ StateDirectory::StateDirectory(const std::filesystem::path& root)
     : root_(root), lock_(lock_directory(root)) {
   make_directory(root_ / "weights");
   make_directory(root_ / "memory");
+  make_directory(root_ / "queue");
   make_directory(results());
   empty_directory(root_ / "incoming");
   sync_directory(root_);
@@ -81,6 +82,10 @@ std::filesystem::path StateDirectory::weights(std::int64_t version) const {
 
 std::filesystem::path StateDirectory::memory(std::int64_t version) const {
   return root_ / "memory" / file_of(version);
+}
+
+std::filesystem::path StateDirectory::queued(std::int64_t job) const {
+  return root_ / "queue" / file_of(job);
 }
 
 std::filesystem::path StateDirectory::result(const std::string& task,

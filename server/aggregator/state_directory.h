@@ -7,6 +7,7 @@
 //   weights/00000007.safetensors     version 7 of the weights
 //   memory/00000007.safetensors      state of the aggregation rule at version 7, if it has any
 //   results/TASK-DIGEST.safetensors  a result; DIGEST is its XXH3-128
+//   queue/00000003.safetensors       the first weights of job 3, until it starts
 //   incoming/                        uploads in progress; emptied at startup
 //   jobs/                            tables of each job for other programs (job_files.h)
 //   sites/                           jobs of sites (libfrag/sums/board.h)
@@ -41,6 +42,7 @@ class StateDirectory {
   std::string key() const;
   std::filesystem::path weights(std::int64_t version) const;
   std::filesystem::path memory(std::int64_t version) const;
+  std::filesystem::path queued(std::int64_t job) const;
   std::filesystem::path results() const { return root_ / "results"; }
   std::filesystem::path result(const std::string& task, const std::string& digest) const;
   std::filesystem::path jobs() const { return root_ / "jobs"; }

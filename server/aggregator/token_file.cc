@@ -23,11 +23,12 @@ namespace {
 constexpr std::uint64_t kMostTokenBytes = std::uint64_t{1} << 22;
 constexpr std::size_t kMostNameLetters = 64;
 constexpr std::size_t kTokenBytes = 24;
-constexpr std::array<std::pair<const char*, Role>, 5> kRoleWords{{{"worker", kWorker},
+constexpr std::array<std::pair<const char*, Role>, 6> kRoleWords{{{"worker", kWorker},
                                                                   {"evaluate", kEvaluate},
                                                                   {"submit", kSubmit},
                                                                   {"read", kRead},
-                                                                  {"site", kSite}}};
+                                                                  {"site", kSite},
+                                                                  {"operate", kOperate}}};
 
 std::string role_words() {
   std::vector<std::string> words;

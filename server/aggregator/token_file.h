@@ -19,9 +19,16 @@
 namespace frag::aggregator {
 
 // What a token allows. Bit flags. All roles but kSite may read, and make up kAnyRole.
-enum Role : unsigned { kWorker = 1, kEvaluate = 2, kSubmit = 4, kRead = 8, kSite = 16 };
+enum Role : unsigned {
+  kWorker = 1,
+  kEvaluate = 2,
+  kSubmit = 4,
+  kRead = 8,
+  kSite = 16,
+  kOperate = 32
+};
 using Roles = unsigned;
-inline constexpr Roles kAnyRole = kWorker | kEvaluate | kSubmit | kRead;
+inline constexpr Roles kAnyRole = kWorker | kEvaluate | kSubmit | kRead | kOperate;
 
 // Converts "worker,submit" to roles and back. Errc::usage if a word is not a role.
 Roles roles_from_text(const std::string& text);

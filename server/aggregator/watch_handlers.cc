@@ -12,14 +12,19 @@ namespace frag::aggregator {
 using http::Request;
 using http::Response;
 
-WatchHandlers::WatchHandlers(JobSource jobs, std::filesystem::path state)
-    : jobs_(std::move(jobs)), state_(std::move(state)), page_(aggregator_page_files()) {}
+WatchHandlers::WatchHandlers(JobSource jobs, std::function<Vitals()> vitals,
+                             std::filesystem::path state)
+    : jobs_(std::move(jobs)),
+      vitals_(std::move(vitals)),
+      state_(std::move(state)),
+      page_(aggregator_page_files()) {}
 
 void WatchHandlers::add_routes(http::Router& router,
                                std::function<void(const Request&)> require_reader) {
   for (const char* path : {"/", "/web/{name}"}) {
     router.add("GET", path, [this](Request& request) { return page_.answer(request); });
   }
+  router.add("GET", "/healthz", [this](Request&) { return health_of(vitals_()); });
   const auto add = [&](const char* path, auto handler) {
     router.add("GET", path, [require_reader, handler](Request& request) {
       require_reader(request);
@@ -56,6 +61,8 @@ Json WatchHandlers::entry(std::int64_t job) {
   Json entry{{"job", status.job},         {"name", status.name},      {"state", status.state},
              {"reason", status.reason},   {"rounds", status.rounds},  {"closed", closed},
              {"weights", status.weights}, {"stopped", status.stopped}};
+  if (!status.owner.empty()) entry["owner"] = status.owner;
+  if (status.state == "queued") entry["ahead"] = status.ahead;
   if (status.state == "finished") {
     const std::lock_guard lock(mutex_);
     finished_[job] = entry;
@@ -65,19 +72,26 @@ Json WatchHandlers::entry(std::int64_t job) {
 
 Response WatchHandlers::jobs() {
   Json list = Json::array();
-  for (std::int64_t job = jobs_.newest(); job >= 1; --job) list.push_back(entry(job));
-  return Response::json({{"jobs", list}});
+  const rounds::JobNumbers numbers = jobs_.numbers();
+  for (auto job = numbers.kept.rbegin(); job != numbers.kept.rend(); ++job) {
+    try {
+      list.push_back(entry(*job));
+    } catch (const Error& error) {
+      if (error.code() != Errc::not_found) throw;  // it was removed just now
+    }
+  }
+  return Response::json({{"jobs", list}, {"current", numbers.current}});
 }
 
 Response WatchHandlers::metrics() {
   http::MetricsText out;
   out.add("fragagg_build_info", "Version of fragagg.", {{{{"version", FRAG_VERSION}}, 1}});
   counts_.append_to(out);
-  const std::int64_t newest = jobs_.newest();
-  out.add("fragagg_trouble", "1 while jobs cannot continue, for example because the disk is full.",
-          jobs_.trouble().empty() ? 0 : 1);
-  out.add("fragagg_jobs_total", "Jobs submitted.", newest);
-  if (newest > 0) append_job(out, jobs_.status(newest));
+  append_vitals(out, vitals_());
+  const rounds::JobNumbers numbers = jobs_.numbers();
+  out.add("fragagg_jobs_total", "Jobs submitted.", numbers.submitted);
+  out.add("fragagg_jobs_queued", "Jobs that wait for their turn.", numbers.queued);
+  if (numbers.current > 0) append_job(out, jobs_.status(numbers.current));
   append_disk(out, disk_use(state_));
   return Response::text(out.text(), http::kMetricsType);
 }

@@ -13,6 +13,7 @@
 #include "libfrag/http/server/page.h"
 #include "libfrag/http/server/router.h"
 #include "server/aggregator/job_source.h"
+#include "server/aggregator/vitals.h"
 
 namespace frag::aggregator {
 
@@ -20,11 +21,11 @@ namespace frag::aggregator {
 class WatchHandlers {
  public:
   // `state` is the state directory; the metrics include its size.
-  WatchHandlers(JobSource jobs, std::filesystem::path state);
+  WatchHandlers(JobSource jobs, std::function<Vitals()> vitals, std::filesystem::path state);
 
-  // Adds GET /, /web/{name}, /metrics, /v1/jobs, /v1/jobs/{job}/rounds.csv and
+  // Adds GET /, /web/{name}, /healthz, /metrics, /v1/jobs, /v1/jobs/{job}/rounds.csv and
   // /v1/jobs/{job}/measurements.csv. `require_reader` throws HttpError 401 if a request may not
-  // read. The page itself contains no data of a job and is always allowed.
+  // read. The page itself and /healthz contain no data of a job and are always allowed.
   void add_routes(http::Router& router, std::function<void(const http::Request&)> require_reader);
 
   // A job's status with an ETag; 304 if the client already has it. The tag stays the same while
@@ -40,6 +41,7 @@ class WatchHandlers {
   Json entry(std::int64_t job);
 
   const JobSource jobs_;
+  const std::function<Vitals()> vitals_;
   const std::filesystem::path state_;
   const http::Page page_;
   http::RequestCounts counts_{"fragagg"};

@@ -18,10 +18,12 @@ using frag::testing::watched_job;
 using rounds::testing::TempDir;
 
 JobSource source_of(const rounds::JobStatus& status) {
-  return {.newest = [&status] { return status.job; },
+  return {.numbers =
+              [&status] {
+                return rounds::JobNumbers{{status.job}, status.job, status.job};
+              },
           .status = [&status](std::int64_t) { return status; },
-          .changes = [] { return std::uint64_t{1}; },
-          .trouble = [] { return std::string(); }};
+          .changes = [] { return std::uint64_t{1}; }};
 }
 
 }  // namespace

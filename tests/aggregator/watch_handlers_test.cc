@@ -31,21 +31,27 @@ class Watched {
   }
 
   std::vector<rounds::JobStatus> jobs{watched_job()};
-  std::string trouble;
+  Vitals vitals;
   WatchHandlers& handlers() { return handlers_; }
 
  private:
+  rounds::JobNumbers numbers() const {
+    rounds::JobNumbers all{.kept = {}, .current = std::ssize(jobs), .submitted = std::ssize(jobs)};
+    for (const rounds::JobStatus& job : jobs) all.kept.push_back(job.job);
+    return all;
+  }
+
   rounds::testing::TempDir state_;
   http::Router router_;
-  WatchHandlers handlers_{{.newest = [this] { return static_cast<std::int64_t>(jobs.size()); },
+  WatchHandlers handlers_{{.numbers = [this] { return numbers(); },
                            .status =
                                [this](std::int64_t job) {
                                  if (job < 1 || job > static_cast<std::int64_t>(jobs.size()))
                                    throw Error(Errc::not_found, "there is no such job");
                                  return jobs[static_cast<std::size_t>(job - 1)];
                                },
-                           .changes = [] { return std::uint64_t{1}; },
-                           .trouble = [this] { return trouble; }},
+                           .changes = [] { return std::uint64_t{1}; }},
+                          [this] { return vitals; },
                           state_ / ""};
 };
 
@@ -101,9 +107,27 @@ TEST_CASE("tables and metrics have the right content and type") {
 TEST_CASE("trouble is a metric even before the first job") {
   Watched watched;
   CHECK_THAT(watched.get("/metrics").body, Contains("fragagg_trouble 0\n"));
-  watched.trouble = "the disk is full";
+  watched.vitals.trouble = "the disk is full";
   watched.jobs.clear();
   CHECK_THAT(watched.get("/metrics").body, Contains("fragagg_trouble 1\n"));
+}
+
+TEST_CASE("health and metrics show refused connections, a stranded job and failed sums") {
+  Watched watched;
+  const auto health = [&] { return parse_json(watched.get("/healthz", "").body, "health"); };
+  CHECK(health()["status"] == "ok");
+  watched.vitals.connections.refused = 7;
+  watched.vitals.connections.last_refused = http::Connections::Clock::now() - std::chrono::hours(1);
+  CHECK(health()["status"] == "ok");
+  watched.vitals.connections.last_refused = http::Connections::Clock::now();
+  watched.vitals.stranded = "no worker is connected";
+  watched.vitals.sites = {.job = 2, .done = 3, .refused = 1, .open = 0, .is_stuck = true};
+  CHECK(health()["status"] == "degraded");
+  CHECK(health()["warnings"].size() == 3);
+  CHECK_THAT(watched.get("/metrics").body,
+             Contains("fragagg_connections_refused_total 7\n") &&
+                 Contains("fragagg_job_stranded 1\n") &&
+                 Contains("fragagg_site_sums{job_id=\"2\",state=\"done\"} 3\n"));
 }
 
 TEST_CASE("the page needs no token, but its data does") {

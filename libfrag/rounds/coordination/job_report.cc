@@ -5,6 +5,8 @@
 #include <iterator>
 #include <optional>
 
+#include "libfrag/rounds/coordination/queue.h"
+
 namespace frag::rounds {
 namespace {
 
@@ -87,6 +89,18 @@ void JobReport::add_workers(JobStatus& status, const JobRecord& job, Millis now)
   }
 }
 
+std::string JobReport::stranded(Millis progress, Millis now) const {
+  const JobRecord* job = state_.unfinished_job();
+  if (state_.open_round() == nullptr || job->state != JobState::open) return {};
+  const double idle = seconds_between(progress, now);
+  const auto is_here = [&](const auto& entry) { return membership_.is_here(entry.first, now); };
+  if (idle > job->spec.lease_s && std::ranges::none_of(state_.workers, is_here))
+    return "no worker is connected";
+  if (idle <= job->spec.deadline_s) return {};
+  return "no result has counted for longer than deadline_s; see in a worker's output whether it "
+         "reaches the dataset, and how long a task takes";
+}
+
 JobStatus JobReport::status(std::int64_t id, std::int64_t most_rounds, const Traffic& traffic,
                             Millis now) const {
   const JobRecord& job = state_.job(id);
@@ -102,7 +116,13 @@ JobStatus JobReport::status(std::int64_t id, std::int64_t most_rounds, const Tra
   status.needed = job.spec.needed();
   status.weights = job.weights;
   add_rounds(status, most_rounds, traffic, now);
-  add_workers(status, job, now);
+  status.owner = job.owner;
+  if (had_its_turn(job)) add_workers(status, job, now);
+  if (job.state == JobState::queued) {
+    const std::vector<std::int64_t> order = queue_order(state_);
+    status.ahead = std::ranges::find(order, id) - order.begin();
+    if (state_.unfinished_job() != nullptr) ++status.ahead;
+  }
   for (const auto& [version, record] : state_.measurements) {
     if (record.job == id) status.measurements.push_back(record.measurement);
   }

@@ -28,6 +28,8 @@ class JobReport {
   // round that is not over. Errc::not_found for an unknown job.
   JobStatus status(std::int64_t job, std::int64_t most_rounds, const Traffic& traffic,
                    Millis now) const;
+  // JobStatus::stranded of the current job, which last made progress at that time.
+  std::string stranded(Millis progress, Millis now) const;
 
  private:
   void add_rounds(JobStatus& status, std::int64_t most_rounds, const Traffic& traffic,

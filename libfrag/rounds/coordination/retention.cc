@@ -37,8 +37,8 @@ void Retention::prune_weights(Change& change) const {
 }
 
 const RoundRecord* Retention::outdated_round() const {
-  if (state_.jobs.empty()) return nullptr;
-  const JobRecord& newest = state_.jobs.rbegin()->second;
+  if (state_.current == 0) return nullptr;
+  const JobRecord& newest = state_.jobs.at(state_.current);
   const std::int64_t old = rounds_.last_closed(newest.id) - newest.spec.keep;
   return newest.spec.keep > 0 && old >= 1 ? &rounds_.closed(newest.id, old) : nullptr;
 }

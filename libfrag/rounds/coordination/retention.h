@@ -26,7 +26,7 @@ class Retention {
 
   // Adds all versions that are no longer kept, marked as pruned.
   void prune_weights(Change& change) const;
-  // The round whose results became too old when the newest round of the newest job closed; nullptr
+  // The round whose results became too old when the newest round of the current job closed; nullptr
   // if there is none.
   const RoundRecord* outdated_round() const;
   // Whether the file of the task's result must be kept.

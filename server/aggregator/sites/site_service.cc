@@ -109,6 +109,20 @@ Response SiteService::poll(const Request& request, const std::function<Json()>& 
   }
 }
 
+SumCounts SiteService::counts() {
+  const std::lock_guard lock(mutex_);
+  const auto& record = board_.record();
+  if (!record) return {};
+  const std::vector<sums::Sum>& all = record->sums;
+  SumCounts found{.job = record->number,
+                  .done = std::ranges::count(all, sums::Stage::done, &sums::Sum::stage),
+                  .refused = std::ranges::count(all, sums::Stage::refused, &sums::Sum::stage)};
+  found.open = std::ssize(all) - found.done - found.refused;
+  const bool has_failed = !all.empty() && all.back().stage == sums::Stage::refused;
+  found.is_stuck = !record->outcome && (has_failed || !trouble_.empty());
+  return found;
+}
+
 Response SiteService::status(Request& request) {
   const sums::Notes notes =
       authorizer_.may_read(request) ? sums::Notes::shown : sums::Notes::hidden;

@@ -15,6 +15,7 @@
 #include "libfrag/sums/board.h"
 #include "server/aggregator/authorizer.h"
 #include "server/aggregator/upload_slots.h"
+#include "server/aggregator/vitals.h"
 
 namespace frag::aggregator {
 
@@ -28,6 +29,7 @@ class SiteService {
   SiteService& operator=(const SiteService&) = delete;
 
   void add_routes(http::Router& router);
+  SumCounts counts();
   // Ends all long polls.
   void stop();
 

@@ -10,11 +10,12 @@ const FALL = 0.1;  // of the accuracy, from its best
 
 const sum = (rounds, key) => rounds.reduce((all, round) => all + round[key], 0);
 
-function about_workers({ workers }) {
+function about_workers({ workers, stranded }) {
   const lost = workers.filter(({ state }) => state === "gone").map(({ name }) => name);
   if (workers.every(({ state }) => ["gone", "left"].includes(state))) {
     return `No worker is connected. Start one: fragtrain worker --aggregator ${location.origin}`;
   }
+  if (stranded) return `The job is stranded: ${stranded}.`;
   const more = lost.length > 5 ? ` and ${number(lost.length - 5)} more` : "";
   return lost.length > 0 && `Lost: ${lost.slice(0, 5).join(", ")}${more}. Others do their work.`;
 }
@@ -46,7 +47,7 @@ function about_accuracy({ measurements }) {
 
 // `later`: seconds since the status was received.
 export function show_attention(status, later) {
-  const is_running = status.state !== "finished";
+  const is_running = !["finished", "queued"].includes(status.state);
   const recent = closed_of(status).slice(-RECENT);
   const texts = [
     ...(is_running ? [about_workers(status), about_open_round(status, recent, later)] : []),

@@ -34,7 +34,9 @@ export function show_job(status) {
   document.title = `${status.name}: ${state}`;
   $("title").textContent = status.name;
   const reason = status.reason ? `: ${status.reason}` : "";
-  $("state").textContent = `Job ${status.job}, ${state}${reason}`;
+  const owner = status.owner ? ` by ${status.owner}` : "";
+  const ahead = status.state === "queued" ? ` with ${number(status.ahead)} ahead` : "";
+  $("state").textContent = `Job ${status.job}${owner}, ${state}${ahead}${reason}`;
   $("trouble").textContent = status.trouble ? `The job cannot continue: ${status.trouble}` : "";
   show_figures(status);
   show_weights(status);

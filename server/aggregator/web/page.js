@@ -11,13 +11,16 @@ import { show_sites } from "./sites.js";
 const STATUS_MS = 1500;
 const LIST_MS = 10000;
 
-// The job that is shown: the newest, or the one that the user chose.
+// The job that is shown: the one that started last, or the one that the user chose.
 const view = { chosen: null, status: null, tag: null, fetched: 0, listed: -Infinity };
 
 // --- Choice of the job ---------------------------------------------------------------------------
 
 function name_of(one) {
-  return `${one.job}: ${one.name} (${state_of(one)}, ${one.closed} of ${one.rounds} rounds)`;
+  const name = one.owner ? `${one.name}, by ${one.owner}` : one.name;
+  const progress = one.state === "queued" ? `${one.ahead} ahead`
+    : `${one.closed} of ${one.rounds} rounds`;
+  return `${one.job}: ${name} (${state_of(one)}, ${progress})`;
 }
 
 // What to type if there is no job yet.
@@ -29,7 +32,8 @@ function show_commands() {
 }
 
 async function list_jobs() {
-  const { jobs } = await get_json("/v1/jobs");
+  const { jobs, current } = await get_json("/v1/jobs");
+  if (!jobs.some((one) => one.job === view.chosen)) view.chosen = null;
   view.listed = performance.now();
   const shown = [...$("jobs").options].map((one) => `${one.value} ${one.textContent}`).join();
   if (shown !== jobs.map((one) => `${one.job} ${name_of(one)}`).join()) {
@@ -37,8 +41,14 @@ async function list_jobs() {
     $("jobs").replaceChildren(...options);
   }
   $("which").hidden = jobs.length < 2;
-  if (jobs.length > 0) $("jobs").value = view.chosen ?? jobs[0].job;
-  return jobs[0]?.job ?? null;
+  if (jobs.length > 0) $("jobs").value = view.chosen ?? current;
+  return current || null;
+}
+
+// The job and the sites show their own warnings, and the trouble that makes this request fail.
+async function show_health() {
+  const { warnings } = await (await fetch("/healthz")).json();
+  $("health").textContent = warnings?.connections ? `Too busy: ${warnings.connections}.` : "";
 }
 
 function choose(job) {
@@ -80,10 +90,12 @@ async function update() {
       if (performance.now() - view.listed > LIST_MS || view.status === null) {
         view.newest = await list_jobs();
         show_sites(await get_json("/v1/sites"));
+        await show_health();
       }
       const job = view.chosen ?? view.newest;
       if (job === null) {
         $("load").textContent = "";
+        $("main").hidden = true;
         show_commands();
       } else {
         $("empty").hidden = true;

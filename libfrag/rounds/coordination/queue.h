@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Decides in which order queued jobs start.
+//
+// Invariants: owners take turns. The one whose last job started longest ago comes first, and one
+// who has had none before all others. Each owner's jobs start in the order of their submission.
+//
+// Pure functions of the state; any thread while the state does not change.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <vector>
+
+#include "libfrag/rounds/state.h"
+
+namespace frag::rounds {
+
+// Jobs that may wait at once, with or without their weights.
+inline constexpr std::size_t kMostQueued = 1'000;
+
+// The jobs in JobState::queued, in the order in which they would start.
+std::vector<std::int64_t> queue_order(const State& state);
+
+}  // namespace frag::rounds

@@ -1,0 +1,170 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The endpoints for those who submit jobs, and the start of queued ones.
+#include <cstdio>
+#include <filesystem>
+#include <string>
+#include <system_error>
+
+#include "libfrag/base/error.h"
+#include "libfrag/base/file.h"
+#include "libfrag/base/unicode.h"
+#include "libfrag/weights/weights_reader.h"
+#include "server/aggregator/requests.h"
+#include "server/aggregator/service.h"
+#include "server/aggregator/upload.h"
+
+namespace frag::aggregator {
+namespace {
+
+using http::HttpError;
+using http::Request;
+using http::Response;
+
+// Clients read the status about once per second, so it has only the newest rounds. rounds.csv has
+// all of them.
+constexpr std::int64_t kRoundsTold = 500;
+// A job lists mirrors, class weights and nodes.
+constexpr std::uint64_t kJobLimit = std::uint64_t{1} << 20;
+constexpr std::size_t kOwnerBytes = 64;
+
+// Why these weights cannot be trained; empty if they can.
+std::string fault_of(const std::filesystem::path& path) {
+  try {
+    return weights_fault(rounds::WeightsReader(path));
+  } catch (const Error& error) {
+    if (error.code() == Errc::bad_input) return error.what();
+    throw;
+  }
+}
+
+// For logs and reasons.
+std::string who_is(const std::optional<Token>& token, const Request& request) {
+  if (!token) return request.remote;
+  return token->name.empty() ? "the operator" : token->name;
+}
+
+// Without tokens, everyone is the operator.
+void require_owner(const std::optional<Token>& token, const rounds::JobRecord& job) {
+  if (!token || (token->roles & kOperate) != 0 || token->name == job.owner) return;
+  throw HttpError(403, "job " + std::to_string(job.id) + " belongs to " +
+                           (job.owner.empty() ? "the operator" : job.owner) +
+                           "; only its owner or a token with the role operate may do this");
+}
+
+}  // namespace
+
+Response Service::submit(Request& request) {
+  authorizer_.require(request, kSubmit);
+  const rounds::JobSpec spec = rounds::job_spec_from_json(read_json(request, kJobLimit));
+  const std::string queues = request.param("queue").value_or("0");
+  if (queues != "0" && queues != "1") throw HttpError(400, "the parameter queue must be 0 or 1");
+  const auto token = authorizer_.shown(request);
+  const rounds::Submitter by{
+      .name = token ? token->name : one_line(request.param("owner").value_or(""), kOwnerBytes),
+      .queues = queues == "1"};
+  const std::int64_t job = coordinate([&](rounds::Coordinator& c) { return c.submit(spec, by); });
+  return Response::json({{"job", job}, {"state", "awaiting_weights"}}, 201);
+}
+
+Response Service::put_weights(Request& request) {
+  authorizer_.require(request, kSubmit);
+  const std::int64_t job = number_in_path(request, "job");
+  // Refuses before the body is read.
+  const rounds::JobRecord record = coordinate([&](rounds::Coordinator& c) { return c.job(job); });
+  if (record.by_queue) require_owner(authorizer_.shown(request), record);
+  Upload upload(request, slots_, "weights of job " + std::to_string(job), options_.weights_limit);
+  if (!upload.whole()) return with_offset(202, upload.bytes());
+  if (const std::string fault = fault_of(upload.path()); !fault.empty())
+    throw HttpError(422, fault);
+  coordinate([&](rounds::Coordinator& c) {
+    // Under the mutex, because the file is named after the version that open() assigns next.
+    if (c.awaits(job, upload.digest()))
+      upload.move_to(record.by_queue ? directory_.queued(job)
+                                     : directory_.weights(c.next_version()));
+    c.open(job, upload.digest(), upload.bytes());
+  });
+  return Response::json({{"job", job}, {"state", record.by_queue ? "queued" : "open"}});
+}
+
+// The file stays in the queue until the start is recorded, so a crash cannot lose it.
+void Service::start_queued(std::int64_t job) {
+  namespace fs = std::filesystem;
+  const fs::path queued = directory_.queued(job),
+                 first = directory_.weights(coordinator_.next_version());
+  if (!fs::exists(queued))
+    return coordinator_.stop(job, "the file of its first weights is missing; submit it again");
+  fs::remove(first);
+  std::error_code no_links;
+  fs::create_hard_link(queued, first, no_links);
+  if (no_links) write_file_atomic(first, read_file(queued));
+  sync_directory(first.parent_path());
+  coordinator_.start(job);
+  fs::remove(queued);
+  std::fprintf(stderr, "fragagg: job %s starts\n", std::to_string(job).c_str());
+}
+
+Response Service::job_status(Request& request) {
+  authorizer_.require(request, kAnyRole);
+  const bool newest = !request.captures.contains("job");
+  const std::int64_t asked = newest ? 0 : number_in_path(request, "job");
+  return WatchHandlers::answer(request, coordinate([&](rounds::Coordinator& c) {
+                                 return status_of(newest ? c.newest_job() : asked, kRoundsTold);
+                               }));
+}
+
+Response Service::control_job(Request& request, const std::string& verb) {
+  authorizer_.require(request, kSubmit | kOperate);
+  const std::int64_t job = number_in_path(request, "job");
+  const Json json = read_optional_json(request);
+  auto why = json_get_or<std::string>(json, "reason", "no reason given", "the request's body");
+  const auto token = authorizer_.shown(request);
+  const std::string who = who_is(token, request);
+  const rounds::JobRecord record = coordinate([&](rounds::Coordinator& c) { return c.job(job); });
+  if (record.by_queue) {
+    require_owner(token, record);
+    why = "by " + who + (why.empty() ? "" : ": " + why);
+  }
+  if (verb == "stop") stop_job(job, why);
+  const Json answer = coordinate([&](rounds::Coordinator& c) {
+    if (verb == "pause") c.pause(job, why);
+    if (verb == "resume") c.resume(job);
+    if (verb == "stop") std::filesystem::remove(directory_.queued(job));
+    return Json{{"job", job}, {"state", c.state_of(job)}, {"stopped", c.was_stopped(job)}};
+  });
+  std::fprintf(stderr, "fragagg: job %s: %s, by %s\n", std::to_string(job).c_str(), verb.c_str(),
+               who.c_str());
+  return Response::json(answer);
+}
+
+// The files go first: after a crash the job is still listed, and can be removed again.
+Response Service::remove_job(Request& request) {
+  authorizer_.require(request, kSubmit | kOperate);
+  const std::int64_t job = number_in_path(request, "job");
+  const auto token = authorizer_.shown(request);
+  coordinate([&](rounds::Coordinator& c) {
+    require_owner(token, c.job(job));
+    if (c.job(job).state == rounds::JobState::finished) remove_files_of(c.job(job));
+    c.remove(job);
+  });
+  std::fprintf(stderr, "fragagg: job %s: remove, by %s\n", std::to_string(job).c_str(),
+               who_is(token, request).c_str());
+  return Response::json({{"job", job}, {"state", "removed"}});
+}
+
+void Service::remove_files_of(const rounds::JobRecord& job) {
+  std::filesystem::remove(directory_.queued(job.id));
+  // The versions of a job have consecutive numbers.
+  for (auto weights = coordinator_.weights(job.weights); weights && weights->job == job.id;
+       weights = coordinator_.weights(weights->version - 1)) {
+    remove_weights(weights->version);
+  }
+  const std::string prefix = std::to_string(job.id) + "-";
+  for (const auto& result : std::filesystem::directory_iterator(directory_.results())) {
+    if (result.path().filename().string().starts_with(prefix)) std::filesystem::remove(result.path());
+  }
+  const std::lock_guard lock(layout_mutex_);
+  meters_.clear();  // an open file would keep its space
+}
+
+}  // namespace frag::aggregator

@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "server/aggregator/requests.h"
+
+#include <string>
+
+#include "libfrag/base/text.h"
+#include "libfrag/http/server/browser_guard.h"
+
+namespace frag::aggregator {
+
+Json read_optional_json(const http::Request& request) {
+  const std::string body = http::read_body(request, kJsonLimit);
+  if (body.empty()) return Json::object();
+  http::require_json_type(request);
+  return parse_json(body, "the request's body");
+}
+
+Json read_json(const http::Request& request, std::uint64_t limit) {
+  http::require_json_type(request);
+  return parse_json(http::read_body(request, limit), "the request's body");
+}
+
+std::int64_t number_in_path(const http::Request& request, const char* name) {
+  const std::string& text = request.captures.at(name);
+  const auto number = parse_integer(text);
+  if (!number || *number < 0)
+    throw http::HttpError(404, "there is no " + std::string(name) + " " + text);
+  return *number;
+}
+
+http::Response with_offset(int status, std::uint64_t offset) {
+  http::Response response = http::Response::json({{"offset", offset}}, status);
+  response.headers.emplace_back("Upload-Offset", std::to_string(offset));
+  return response;
+}
+
+}  // namespace frag::aggregator

@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Reads the parts of requests that several endpoints have. Errors are HttpError and
+// Errc::bad_input.
+#pragma once
+
+#include <cstdint>
+
+#include "libfrag/http/message.h"
+
+namespace frag::aggregator {
+
+// Bytes of a JSON body, which is read into memory.
+inline constexpr std::uint64_t kJsonLimit = 4096;
+
+Json read_json(const http::Request& request, std::uint64_t limit = kJsonLimit);
+// {} if there is no body.
+Json read_optional_json(const http::Request& request);
+
+// The capture `name` of the route.
+std::int64_t number_in_path(const http::Request& request, const char* name);
+
+// Tells how many bytes of an upload have arrived.
+http::Response with_offset(int status, std::uint64_t offset);
+
+}  // namespace frag::aggregator
