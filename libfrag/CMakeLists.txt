@@ -37,7 +37,9 @@ frag_library(train_spec O1 SOURCES train_spec/train_keys.cc USES base)
 # HTTP messages, for server and client.
 frag_library(http O1
   SOURCES http/bearer.cc http/dates.cc http/message.cc http/query.cc http/ranges.cc
-  USES base)
+          http/server_access.cc
+  USES base
+  LIBRARIES OpenSSL::Crypto)
 
 frag_library(http_server O1
   SOURCES http/server/browser_guard.cc http/server/connections.cc http/server/exchange_io.cc
@@ -54,7 +56,7 @@ frag_library(http_client O1
           http/client/connection.cc http/client/curl.cc http/client/download.cc
           http/client/file_request.cc http/client/proxy.cc http/client/rate_limits.cc
           http/client/s3.cc http/client/s3_settings.cc http/client/stated_wait.cc
-          http/client/url.cc
+          http/client/url.cc http/client/known_servers.cc
   USES http
   LIBRARIES CURL::libcurl PkgConfig::GLIB pugixml::pugixml)
 

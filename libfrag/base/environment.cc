@@ -14,6 +14,8 @@ constexpr EnvironmentVariables kVariables[] = {
     {"FRAG_PROGRESS_MS",
      "If standard error is no terminal: milliseconds between lines of progress"},
     {"FRAG_TOKEN", "Token for the aggregator, if --token is not given"},
+    {"FRAG_MIRROR_TOKENS",
+     "File with the addresses and tokens of private mirrors, as --mirror-tokens"},
     {"FRAG_CERT FRAG_KEY", "Certificate and private key of a client, as --cert and --key"},
     {"FRAG_LIMIT_RATE", "Most bytes per second to receive, as --limit-rate but without a unit"},
     {"FRAG_BIOFORMATS",

@@ -24,6 +24,9 @@ void add_connection_options(Command& command) {
       .value_name("FILE");
   add(command, "--key", "FRAG_KEY", "Its private key, if that is in another file")
       .value_name("FILE");
+  add(command, "--mirror-tokens", "FRAG_MIRROR_TOKENS",
+      "File with a line \"ADDRESS TOKEN\" for each private mirror")
+      .value_name("FILE");
   add(command, "--limit-rate", "FRAG_LIMIT_RATE",
       "Most bytes per second to receive, over all connections, such as 5M")
       .bytes(KiloIs::thousand)

@@ -17,6 +17,10 @@ namespace frag::http {
 std::optional<std::size_t> find_token(const std::vector<std::string>& digests,
                                       const std::string& token);
 
+// The password in the value "Basic ..." of an Authorization header, which is how ~/.netrc sends a
+// token; empty for any other value.
+std::string basic_password(const std::string& authorization);
+
 // True if the texts are equal. The time taken depends on their lengths only.
 bool equal_secrets(const std::string& one, const std::string& other);
 

@@ -2,6 +2,7 @@
 #include "server/mirror/front.h"
 
 #include "libfrag/base/text.h"
+#include "libfrag/http/bearer.h"
 #include "libfrag/http/server/browser_guard.h"
 #include "libfrag/http/server/forwarded.h"
 #include "server/mirror/page_files.h"
@@ -100,10 +101,12 @@ Response Front::handle(Request& request) {
 }
 
 void Front::require_token(const Request& request) const {
-  const std::string token = request.bearer_token();
+  std::string token = request.bearer_token();
+  if (token.empty()) token = http::basic_password(request.header("authorization").value_or(""));
   if (options_.tokens == nullptr || options_.tokens->allow(token)) return;
   throw HttpError(401,
-                  token.empty() ? "this mirror requires a token: give frag --token-file FILE, or "
+                  token.empty() ? "this mirror requires a token: list it in --mirror-tokens FILE, "
+                                  "give frag --token-file FILE, or "
                                   "send Authorization: Bearer TOKEN"
                                 : "this token is not valid; ask the operator of the mirror for one",
                   {{"WWW-Authenticate", "Bearer realm=\"fragd\""}});

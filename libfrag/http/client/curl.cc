@@ -11,6 +11,7 @@
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
 #include "libfrag/http/client/connection.h"
+#include "libfrag/http/client/known_servers.h"
 #include "libfrag/http/client/proxy.h"
 #include "libfrag/http/client/url.h"
 
@@ -44,8 +45,9 @@ std::string last_host_of(CURL* easy) {
   return url == nullptr ? "" : host_and_port_of(url);
 }
 
-std::string advice_on_certificate(CURL* easy, const ClientOptions& options) {
-  if (options.authority.empty()) {
+std::string advice_on_certificate(CURL* easy, const std::string& url,
+                                  const ClientOptions& options) {
+  if (options.authority.empty() && known_server(url).certificate.empty()) {
     return "if the server, or a proxy that inspects TLS, has an authority of its own, name its "
            "certificate with --ca-file FILE";
   }
@@ -173,7 +175,7 @@ void Intake::require(CURLcode result, const std::string& url, const ClientOption
   std::string why = reason_.front() == '\0' ? curl_easy_strerror(result) : reason_.data();
   if (result == CURLE_PEER_FAILED_VERIFICATION) {
     kind = Errc::refused;
-    why += "; " + advice_on_certificate(easy_, options);
+    why += "; " + advice_on_certificate(easy_, url, options);
   }
   throw Error(kind, shown(url) + ": " + why);
 }
@@ -197,9 +199,10 @@ void set_common(CURL* easy, const FileRequest& request, const ClientOptions& opt
   if (!shared.authorities_folder.empty())
     curl_easy_setopt(easy, CURLOPT_CAPATH, shared.authorities_folder.c_str());
   if (!authorities.empty()) curl_easy_setopt(easy, CURLOPT_CAINFO, authorities.c_str());
-  if (!options.authority.empty()) {
-    curl_blob only{const_cast<char*>(options.authority.data()), options.authority.size(),
-                   CURL_BLOB_COPY};
+  const ServerAccess known = known_server(request.url);
+  std::string authority = options.authority.empty() ? known.certificate : options.authority;
+  if (!authority.empty()) {
+    curl_blob only{authority.data(), authority.size(), CURL_BLOB_COPY};
     curl_easy_setopt(easy, CURLOPT_CAINFO_BLOB, &only);
     curl_easy_setopt(easy, CURLOPT_CAINFO, nullptr);
     curl_easy_setopt(easy, CURLOPT_CAPATH, nullptr);
@@ -215,6 +218,8 @@ void set_common(CURL* easy, const FileRequest& request, const ClientOptions& opt
     curl_easy_setopt(easy, CURLOPT_USERPWD, request.user.c_str());
     curl_easy_setopt(easy, CURLOPT_AWS_SIGV4, request.signature.c_str());
     curl_easy_setopt(easy, CURLOPT_FOLLOWLOCATION, 0L);  // it would take the session token along
+  } else if (options.bearer_token.empty() && !known.token.empty()) {
+    append(headers, "Authorization: Bearer " + known.token);
   } else if (options.bearer_token.empty()) {
     curl_easy_setopt(easy, CURLOPT_NETRC, static_cast<long>(CURL_NETRC_OPTIONAL));
   }

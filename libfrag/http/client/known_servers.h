@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The tokens and certificates that this process has for private servers: those in the file
+// $FRAG_MIRROR_TOKENS, and those of an invitation. Every request looks here, so each goes to its
+// own server alone, whichever addresses a job names. Thread-safe.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "libfrag/http/server_access.h"
+
+namespace frag::http {
+
+// Replaces the servers of the invitation, and reads the file again. Errors as read_mirror_tokens();
+// Errc::bad_input for an invalid address.
+void know_servers(const std::vector<ServerAccess>& invited);
+
+// The entry with the URL's scheme, host and port and the longest matching path; an empty one if
+// there is none. The file wins over the invitation. Errors as know_servers().
+ServerAccess known_server(const std::string& url);
+
+}  // namespace frag::http

@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// What a client needs for one private server, and the file in which users list that for mirrors:
+//
+//   # address                      token       certificate, if no public authority signed it
+//   https://mirror.example.org     4f1c...
+//   https://lab-server:8443/gels   09ab...     lab-server.pem
+#pragma once
+
+#include <filesystem>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace frag::http {
+
+struct ServerAccess {
+  std::string address;           // http:// or https://; it stands for all paths below it
+  std::string token = {};        // empty: none
+  std::string certificate = {};  // in PEM, the only one to trust there; empty: the usual ones
+
+  bool operator==(const ServerAccess&) const = default;
+};
+
+// Whether the text can be sent in a header: it is printable ASCII without spaces.
+bool is_token(std::string_view text);
+
+// Certificates are named relative to the file. Errors as read_file(); Errc::bad_input names the
+// line, but never quotes it.
+std::vector<ServerAccess> read_mirror_tokens(const std::filesystem::path& file);
+
+}  // namespace frag::http
