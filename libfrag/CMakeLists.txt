@@ -256,5 +256,5 @@ frag_library(rounds
 frag_library(sums
   SOURCES sums/board.cc sums/ciphers.cc sums/invitation.cc sums/ledger.cc sums/messages.cc
           sums/participant.cc sums/status.cc sums/sum.cc sums/total.cc
-  USES base
+  USES base http
   LIBRARIES PkgConfig::SODIUM PkgConfig::GFSHARE)

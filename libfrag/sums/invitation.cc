@@ -8,17 +8,27 @@
 namespace frag::sums {
 
 Json to_json(const Invitation& invitation) {
-  return {{"invitation", 1},
-          {"name", invitation.name},
-          {"address", invitation.address},
-          {"certificate", invitation.certificate},
-          {"token", invitation.token}};
+  Json json{{"invitation", 1},
+            {"name", invitation.name},
+            {"address", invitation.address},
+            {"certificate", invitation.certificate},
+            {"token", invitation.token}};
+  if (!invitation.of_grid) return json;
+  json["grid"] = true;
+  json["mirrors"] = Json::array();
+  for (const http::ServerAccess& mirror : invitation.mirrors) {
+    json["mirrors"].push_back({{"address", mirror.address},
+                               {"token", mirror.token},
+                               {"certificate", mirror.certificate}});
+  }
+  return json;
 }
 
 Invitation invitation_from_json(const Json& json, const std::string& what) {
   if (!json.is_object() || !json.contains("invitation")) {
-    throw Error(Errc::bad_input,
-                what + " is not an invitation; give the file that fragagg centre has written");
+    throw Error(Errc::bad_input, what +
+                                     " is not an invitation; give the file that fragagg centre or "
+                                     "fragagg invite has written");
   }
   const Fields fields(json, what);
   if (fields.count("invitation") != 1) fields.fail("invitation", "is from a later release");
@@ -30,6 +40,15 @@ Invitation invitation_from_json(const Json& json, const std::string& what) {
   if (!is_site_name(invitation.token)) fields.fail("token", "is not a token");
   if (!invitation.address.starts_with("https://"))
     fields.fail("address", "must begin with https://");
+  invitation.of_grid = fields.has("grid") && fields.truth("grid");
+  if (!fields.has("mirrors")) return invitation;
+  if (!fields.at("mirrors").is_array()) fields.fail("mirrors", "must be a list");
+  for (const Json& entry : fields.at("mirrors")) {
+    const Fields mirror(entry, what + ": a mirror");
+    invitation.mirrors.push_back(
+        {mirror.filled_text("address"), mirror.text("token"), mirror.text("certificate")});
+    if (!http::is_token(invitation.mirrors.back().token)) mirror.fail("token", "is not a token");
+  }
   return invitation;
 }
 

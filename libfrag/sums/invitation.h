@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The file with which a site, or the lead, reaches its aggregator. It is as secret as a password.
+// The file with which a site, the lead, a worker or the owner of jobs reaches its aggregator. It is
+// as secret as a password.
 #pragma once
 
 #include <filesystem>
 #include <string>
+#include <vector>
 
 #include "libfrag/base/json.h"
+#include "libfrag/http/server_access.h"
 
 namespace frag::sums {
 
@@ -18,6 +21,8 @@ struct Invitation {
   std::string address;      // https://HOST:PORT
   std::string certificate;  // in PEM; the only one to trust there
   std::string token;
+  bool of_grid = false;  // it is for jobs in rounds, not for a job of sites
+  std::vector<http::ServerAccess> mirrors = {};
 
   bool operator==(const Invitation&) const = default;
 };

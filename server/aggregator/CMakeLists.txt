@@ -24,7 +24,7 @@ frag_library(fragagg_options O1
   USES listen)
 
 frag_program(fragagg
-  SOURCES command_replay.cc command_token.cc main.cc
+  SOURCES command_invite.cc command_replay.cc command_token.cc main.cc
   USES aggregator fragagg_options)
 
 configure_file(fragagg.service.in fragagg.service @ONLY)

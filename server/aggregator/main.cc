@@ -14,6 +14,7 @@
 #include "libfrag/base/stop.h"
 #include "libfrag/cli/program.h"
 #include "libfrag/http/server/server.h"
+#include "server/aggregator/command_invite.h"
 #include "server/aggregator/command_replay.h"
 #include "server/aggregator/command_token.h"
 #include "server/aggregator/options.h"
@@ -30,14 +31,15 @@ constexpr const char* kExamples =
     "fragagg --state rounds --port 8090\n"
     "  fragagg --config fragagg.toml --port 0       read the options from a file\n"
     "  fragagg centre --help                        serve sites that keep their images\n"
+    "  fragagg invite --help                        let desktops join over TLS\n"
     "  fragagg token add bench-3 --state rounds     create a token for a worker\n"
     "  fragagg replay --state rounds                check the weights of the newest job\n"
     "  fragtrain submit JOB.toml --aggregator http://127.0.0.1:8090\n"
     "  fragtrain worker --aggregator http://127.0.0.1:8090\n"
     "\n"
     "The state directory holds all state. After a restart, fragagg resumes its jobs.\n"
-    "It speaks plain HTTP. If other machines connect, put a TLS proxy in front of it;\n"
-    "share/libfrag/aggregator/nginx.conf is an example for nginx.";
+    "It speaks plain HTTP. For other machines, give --address, or put your own TLS\n"
+    "proxy in front of it, as in share/libfrag/aggregator/nginx.conf.";
 
 // Without a token, every machine that reaches the address, or a proxy in front of it, could join
 // and stop jobs.
@@ -67,9 +69,9 @@ ServiceOptions service_options(const Options& options) {
   return service;
 }
 
-// With `outside`, nginx gives it that address.
-void serve(const Options& options, const std::optional<PublicAddress>& outside = {}) {
-  require_tokens(options);
+// With `outside`, nginx gives it that address, for those that `guests` names.
+void serve(const Options& options, const std::optional<PublicAddress>& outside = {},
+           const char* guests = "") {
   raise_file_limit();
   Service service(service_options(options));
   http::ServerOptions listen = server_options(options.listen, options.threads);
@@ -83,7 +85,8 @@ void serve(const Options& options, const std::optional<PublicAddress>& outside =
   try {
     if (outside) front.emplace(tls_folder_in(options.state), *outside, server.port());
     std::printf("fragagg: listening on %s\n", server.url().c_str());
-    if (outside) std::printf("fragagg: sites connect to https://%s\n", outside->text().c_str());
+    if (outside)
+      std::printf("fragagg: %s connect to https://%s\n", guests, outside->text().c_str());
     std::fflush(stdout);
     while (!wait_for_stop(std::chrono::seconds(1))) {
       if (front) front->require_running();
@@ -93,6 +96,23 @@ void serve(const Options& options, const std::optional<PublicAddress>& outside =
     throw;
   }
   service.stop();  // ends long polls, so that the server does not wait for them
+}
+
+void run_grid(Options options) {
+  require_state(options);
+  if (options.address.empty()) {
+    require_tokens(options);
+    return serve(options);
+  }
+  if (options.listen.host != "127.0.0.1")
+    throw Error(Errc::usage, "with --address, others connect through TLS alone; leave out --host");
+  PublicAddress address = parse_public_address(options.address);
+  if (options.tls_port != 0) address.tls_port = options.tls_port;
+  find_nginx();
+  prepare_tls(tls_folder_in(options.state), address);
+  start_token_file(token_file_in(options.state));
+  options.listen.trust_proxy.emplace_back("127.0.0.1");
+  serve(options, address, "those with an invitation");
 }
 
 struct CentreArguments {
@@ -116,7 +136,8 @@ void run_centre(const CentreArguments& arguments) {
     return;
   }
   update_lead_address(state, address);
-  serve(arguments.options, address);
+  require_tokens(arguments.options);
+  serve(arguments.options, address, "sites");
 }
 
 void add_centre_command(cli::Command& program) {
@@ -159,12 +180,10 @@ int run(int argc, char** argv) {
   Options options;
   add_options(program, options);
   add_centre_command(program);
+  add_invite_command(program);
   add_token_command(program);
   add_replay_command(program);
-  program.action([&options] {
-    require_state(options);
-    serve(options);
-  });
+  program.action([&options] { run_grid(options); });
   return cli::run_program(program, argc, argv);
 }
 

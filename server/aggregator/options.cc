@@ -14,6 +14,17 @@ void add_options(cli::Command& program, Options& options) {
       .value_name("DIR");
   add_address_options(program, options.listen,
                       "Address to listen on; any address but loopback requires a token");
+  const cli::Option address =
+      program
+          .option("--address", options.address,
+                  "Also serve TLS, by nginx, under this name and port; see fragagg invite")
+          .value_name("HOST:PORT");
+  program
+      .option("--tls-port", options.tls_port,
+              "Port on which nginx listens, if that of --address is forwarded to it")
+      .range(1, 65535)
+      .default_text("that of --address")
+      .needs(address);
   const cli::Option token =
       program
           .option("--token", options.token,

@@ -15,6 +15,8 @@ struct Options {
   ListenOptions listen{.port = 8090};
   std::string token;
   std::string token_file;
+  std::string address = {};  // HOST:PORT for TLS; empty: none
+  int tls_port = 0;          // 0: that of the address
   int threads = 512;
   int uploads = 32;
   int rate = 100;                  // requests per second per client; 0: no limit

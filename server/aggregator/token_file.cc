@@ -180,6 +180,10 @@ std::string add_token(const std::filesystem::path& file, const std::string& name
   return token;
 }
 
+void start_token_file(const std::filesystem::path& file) {
+  if (!std::filesystem::exists(file)) write_tokens(file, {});
+}
+
 void revoke_token(const std::filesystem::path& file, const std::string& name) {
   if (!std::filesystem::exists(file))
     throw Error(Errc::not_found,

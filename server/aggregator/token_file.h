@@ -54,6 +54,8 @@ std::optional<std::vector<Token>> read_tokens(const std::filesystem::path& file)
 // Errc::usage unless the name has 1 to 64 characters from a-z, A-Z, 0-9, "-" and "_"; Errc::refused
 // if the name exists.
 std::string add_token(const std::filesystem::path& file, const std::string& name, Roles roles);
+// Creates the file without tokens if it is missing, so that every request needs one.
+void start_token_file(const std::filesystem::path& file);
 // Errc::not_found if no token has this name.
 void revoke_token(const std::filesystem::path& file, const std::string& name);
 

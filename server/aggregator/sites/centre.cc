@@ -16,22 +16,6 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// Returns the certificate.
-std::string prepare_tls(const fs::path& folder, const PublicAddress& address) {
-  if (!fs::exists(folder / "address")) {
-    const Certificate made = make_certificate(address.host);
-    make_folders(folder);
-    write_file_atomic(folder / "key.pem", made.key);
-    write_file_atomic(folder / "certificate.pem", made.certificate);
-    write_file_atomic(folder / "address", address.text());
-  }
-  if (const std::string before = read_file(folder / "address"); before != address.text()) {
-    throw Error(Errc::usage, "the invitations in " + folder.parent_path().string() + " are for " +
-                                 before + "; give that --address, or another --state");
-  }
-  return read_file(folder / "certificate.pem");
-}
-
 // Returns what became of it.
 std::string invite(const fs::path& state, const fs::path& file, sums::Invitation invitation,
                    Role role) {
@@ -73,10 +57,25 @@ PublicAddress parse_public_address(const std::string& text) {
       host.find_first_not_of(in_brackets ? "0123456789abcdefABCDEF:" : kOfNames) !=
           std::string::npos) {
     throw Error(Errc::usage, "--address " + in_quotes(text) +
-                                 " must be the name under which the sites reach this machine, "
+                                 " must be the name under which others reach this machine, "
                                  "and a port, as in centre.example.org:8443");
   }
   return {host, static_cast<int>(*port)};
+}
+
+std::string prepare_tls(const fs::path& folder, const PublicAddress& address) {
+  if (!fs::exists(folder / "address")) {
+    const Certificate made = make_certificate(address.host);
+    make_folders(folder);
+    write_file_atomic(folder / "key.pem", made.key);
+    write_file_atomic(folder / "certificate.pem", made.certificate);
+    write_file_atomic(folder / "address", address.text());
+  }
+  if (const std::string before = read_file(folder / "address"); before != address.text()) {
+    throw Error(Errc::usage, "the invitations in " + folder.parent_path().string() + " are for " +
+                                 before + "; give that --address, or another --state");
+  }
+  return read_file(folder / "certificate.pem");
 }
 
 std::vector<std::string> prepare_centre(const fs::path& state, const PublicAddress& address,

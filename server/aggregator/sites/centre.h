@@ -29,6 +29,10 @@ inline std::filesystem::path tls_folder_in(const std::filesystem::path& state) {
   return state / "tls";
 }
 
+// Makes the certificate unless there is one, and returns it. Errc::usage if it is for another
+// address.
+std::string prepare_tls(const std::filesystem::path& folder, const PublicAddress& address);
+
 // Makes what is missing, and returns a line for people about each site. A site whose token was
 // revoked is invited again only if its file is gone. Errc::usage for an invalid name, and if the
 // invitations have another address.
