@@ -77,7 +77,7 @@ class Job:
         measured = 0
         for looks, status in enumerate(self._statuses()):
             news = self._link.news()
-            if looks == 0 and status["state"] != "finished" and not status["workers"]:
+            if looks == 0 and status["state"] not in ("finished", "queued") and not status["workers"]:
                 news.append("no workers yet; start one with libfrag.Worker")
             for one in status["measurements"][measured:]:
                 figures = f"accuracy {one['accuracy']:.3f}, loss {one['loss']:.3f}"
@@ -152,6 +152,7 @@ def submit(
     mean: Sequence[float] | None = None,
     std: Sequence[float] | None = None,
     token: str | None = None,
+    queue: bool = False,
     **keys: Any,
 ) -> Job:
     """Starts a job whose workers are libfrag.Worker, and returns at once.
@@ -164,6 +165,7 @@ def submit(
     channels: that the model takes; grey and colour are converted. Default: the dataset's.
     mean, std: per channel, for pixels from 0 to 1. Default: those of the training fragments.
     token: if the aggregator requires one. Default: $FRAG_TOKEN.
+    queue: if other jobs run, wait for a turn instead of being refused.
     keys: those of a job file, with dictionaries for its tables: sample={"count": 600}. The default
         of `input` is the edge of the fragments.
     """
@@ -178,7 +180,7 @@ def submit(
     for note in new.notes:
         warnings.warn(note, stacklevel=2)
     try:
-        job = Job(aggregator, link.start(new), token=token)
+        job = Job(aggregator, link.start(new, queue), token=token)
     except Error as error:
         advice = str(error).replace("`fragtrain job stop`", f"libfrag.Job({aggregator!r}).stop()")
         raise Error(advice, error.code) from None

@@ -23,9 +23,11 @@ class JobLink {
  public:
   JobLink(const std::string& aggregator, const std::string& token) : link_(aggregator, token) {}
 
-  std::int64_t start(const trainer::OwnJob& job) {
-    return in_turn(
-        [&] { return trainer::start_job(link_, job.job, rounds::write_weights(job.weights)); });
+  std::int64_t start(const trainer::OwnJob& job, bool queue) {
+    const trainer::Turn turn = queue ? trainer::Turn::in_queue : trainer::Turn::at_once;
+    return in_turn([&] {
+      return trainer::start_job(link_, job.job, rounds::write_weights(job.weights), turn);
+    });
   }
 
   std::string status(std::optional<std::int64_t> job) {

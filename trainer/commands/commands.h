@@ -52,9 +52,6 @@ cli::Command& add_learning_command(cli::Command& program, const std::string& nam
 // Errc::internal.
 void set_action(cli::Command& command, std::function<void()> action);
 
-// --aggregator, which is required, and the options of connections.
-void add_aggregator(cli::Command& command, std::string& aggregator);
-
 // --job; if it is not given, `job` stays empty.
 cli::Option add_job(cli::Command& command, std::optional<std::int64_t>& job);
 

@@ -4,8 +4,8 @@
 #include <optional>
 
 #include "libfrag/base/file.h"
-#include "libfrag/cli/connection_options.h"
 #include "libfrag/weights/optimiser_tensors.h"
+#include "trainer/commands/aggregator_access.h"
 #include "trainer/commands/commands.h"
 #include "trainer/jobs/link/aggregator_link.h"
 #include "trainer/jobs/link/retry_policy.h"
@@ -18,13 +18,11 @@ namespace frag::trainer {
 namespace {
 
 struct StatusArguments {
-  std::string aggregator;
-  std::string token;
+  AggregatorAccess aggregator;
   std::string weights;              // file to write; empty: none
-  std::optional<std::int64_t> job;  // absent: the newest
+  std::optional<std::int64_t> job;  // absent: the one that started last
   bool json = false;
   bool watch = false;
-  std::string invitation;
 };
 
 // Other programs would not know that the moving averages are the result.
@@ -34,16 +32,22 @@ std::string for_use(std::string version) {
   return rounds::write_weights(rounds::trained_network(rounds::read_weights(file)));
 }
 
-void show_sites(const StatusArguments& arguments) {
-  const Json status = SitesLink(sums::read_invitation(arguments.invitation)).status();
+void show_sites(const StatusArguments& arguments, const sums::Invitation& invitation) {
+  if (arguments.job || arguments.watch || !arguments.weights.empty())
+    throw Error(Errc::usage,
+                "this invitation is for a job of sites; leave out --job, --watch and --weights");
+  const Json status = SitesLink(invitation).status();
   std::fputs((arguments.json ? json_text(status, 2) + "\n" : format_sites(status)).c_str(), stdout);
 }
 
-void run(const StatusArguments& arguments) {
-  if (!arguments.invitation.empty()) return show_sites(arguments);
-  if (arguments.aggregator.empty())
-    throw cli::MissingError("--aggregator is required; for a job of sites, give --invitation");
-  AggregatorLink link(arguments.aggregator, arguments.token);
+void run(StatusArguments arguments) {
+  AggregatorAccess& access = arguments.aggregator;
+  if (!access.invitation.empty()) {
+    const sums::Invitation invitation = sums::read_invitation(access.invitation);
+    if (!invitation.of_grid) return show_sites(arguments, invitation);
+  }
+  access.open();
+  AggregatorLink link(access.url, access.token);
   if (arguments.watch) {
     return watch_job(link, arguments.job, arguments.json ? WatchStyle::json : style_of_output());
   }
@@ -74,17 +78,8 @@ void add_status(cli::Command& program) {
       "  fragtrain status --aggregator http://127.0.0.1:8090 --watch\n"
       "  fragtrain status --invitation centre/lead.json");
   const auto arguments = std::make_shared<StatusArguments>();
-  const cli::Option aggregator = command
-                                     .option("--aggregator", arguments->aggregator,
-                                             "Address of the aggregator (http://HOST:PORT)")
-                                     .value_name("URL");
-  cli::Option invitation = command
-                               .option("--invitation", arguments->invitation,
-                                       "Show the job of sites at this invitation's centre")
-                               .value_name("FILE")
-                               .excludes(aggregator);
-  cli::add_connection_options(command);
-  invitation.excludes(add_job(command, arguments->job));
+  add_aggregator(command, arguments->aggregator, "any role");
+  add_job(command, arguments->job);
   const cli::Option weights =
       command.option("--weights", arguments->weights, "Write the job's newest weights to this file")
           .value_name("FILE");
@@ -92,11 +87,8 @@ void add_status(cli::Command& program) {
       .flag("--watch", arguments->watch,
             "Follow the job until it ends; on a terminal the status is updated in place, otherwise "
             "each change adds a line")
-      .excludes(weights)
-      .excludes(invitation);
-  invitation.excludes(weights);
+      .excludes(weights);
   command.flag("--json", arguments->json, "Print JSON; with --watch, one line per change");
-  add_token(command, arguments->token, "any role");
   command.action([arguments] { run(*arguments); });
 }
 

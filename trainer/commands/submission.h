@@ -19,6 +19,7 @@ struct Submission {
   std::function<void(const rounds::JobStatus&)> watch{};
   // Called once after the last round; returns when the summary may be printed.
   std::function<void(const rounds::JobStatus&)> finish{};
+  bool queue = false;
 };
 
 // Errors as prepare_job() and AggregatorLink; Errc::partial if the job was stopped.

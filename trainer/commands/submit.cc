@@ -6,6 +6,7 @@
 #include "libfrag/base/stop.h"
 #include "libfrag/base/text.h"
 #include "libfrag/fetching/places.h"
+#include "trainer/commands/aggregator_access.h"
 #include "trainer/commands/commands.h"
 #include "trainer/commands/submission.h"
 #include "trainer/data/sample_reader.h"
@@ -24,6 +25,7 @@ namespace {
 constexpr std::chrono::milliseconds kFollowPeriod{500};
 constexpr const char* kSubmitExample =
     "fragtrain submit job.toml --aggregator http://127.0.0.1:8090 --wait -o final.safetensors\n"
+    "  fragtrain submit job.toml --invitation anna.json --queue\n"
     "\n"
     "An example of job.toml:\n"
     "  mirrors = [\"http://127.0.0.1:8080\"]  # where fragd serves the dataset\n"
@@ -37,8 +39,7 @@ constexpr const char* kSubmitExample =
 
 struct SubmitArguments {
   std::string job_file;
-  std::string aggregator;
-  std::string token;
+  AggregatorAccess aggregator;
   Submission submission;
 };
 
@@ -51,7 +52,7 @@ rounds::JobStatus follow(AggregatorLink& link, std::int64_t job, const Submissio
   while (true) {
     if (submission.watch) submission.watch(status);
     status = retry.persist([&] { return link.status(job); });
-    if (first && !submission.watch && status.workers.empty()) {
+    if (first && !submission.watch && !submission.queue && status.workers.empty()) {
       std::printf("no workers yet; start one with: fragtrain worker --aggregator %s\n",
                   link.url().c_str());
     }
@@ -89,7 +90,8 @@ void submit_job(const JobFile& file, AggregatorLink& link, const Submission& sub
   }
   if (!submission.weights.empty()) check_final_weights(submission.weights, file.module);
   const PreparedJob prepared = prepare_job(file);
-  const std::int64_t job = start_job(link, prepared.job, prepared.weights);
+  const std::int64_t job = start_job(link, prepared.job, prepared.weights,
+                                     submission.queue ? Turn::in_queue : Turn::at_once);
   std::printf("job %lld \"%s\": %s, dataset %s, %s, quorum %lld of %lld nodes\n",
               static_cast<long long>(job), file.job.name.c_str(), file.job.model.c_str(),
               prepared.job.dataset.substr(0, 12).c_str(),
@@ -113,9 +115,10 @@ void submit_job(const JobFile& file, AggregatorLink& link, const Submission& sub
 
 namespace {
 
-void run(const SubmitArguments& arguments) {
+void run(SubmitArguments arguments) {
+  arguments.aggregator.open();
   const JobFile file = read_job_file(arguments.job_file);
-  AggregatorLink link(arguments.aggregator, arguments.token);
+  AggregatorLink link(arguments.aggregator.url, arguments.aggregator.token);
   submit_job(file, link, arguments.submission);
 }
 
@@ -126,7 +129,9 @@ void add_submit(cli::Command& program) {
   const auto arguments = std::make_shared<SubmitArguments>();
   command.argument("job", arguments->job_file, "Job file (TOML); see the example below").required();
   command.spec().file_keys = job_keys;
-  add_aggregator(command, arguments->aggregator);
+  add_aggregator(command, arguments->aggregator, "the role submit");
+  command.flag("--queue", arguments->submission.queue,
+               "Let the job wait for its turn if others run; their owners take turns");
   const cli::Option wait = command.flag("--wait", arguments->submission.wait,
                                         "Wait for the job to end and print a line per round");
   command
@@ -134,7 +139,6 @@ void add_submit(cli::Command& program) {
               "Write the final weights to this file; needs --wait")
       .value_name("FILE")
       .needs(wait);
-  add_token(command, arguments->token, "the role submit");
   set_action(command, [arguments] { run(*arguments); });
 }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <memory>
 
+#include "trainer/commands/aggregator_access.h"
 #include "trainer/commands/commands.h"
 #include "trainer/jobs/worker/helper.h"
 #include "trainer/jobs/worker/lease_checks.h"
@@ -13,6 +14,7 @@ namespace frag::trainer {
 namespace {
 
 struct WorkerArguments {
+  AggregatorAccess aggregator;
   WorkerOptions worker;
   TaskSources sources;
   int threads = 0;
@@ -23,11 +25,14 @@ struct WorkerArguments {
 };
 
 void run(WorkerArguments arguments) {
+  arguments.aggregator.open();
   const std::unique_ptr<Group> group = join_group(arguments.distributed, command_as_typed());
   use_compute(arguments.threads, arguments.device);
   print_device();
   if (group && group->rank() > 0) return help_worker(*group);
   WorkerOptions& worker = arguments.worker;
+  worker.aggregator = arguments.aggregator.url;
+  worker.token = arguments.aggregator.token;
   worker.mirrors = arguments.sources.mirrors;
   worker.data = arguments.sources.data;
   worker.keep = arguments.keep;
@@ -45,7 +50,7 @@ void add_worker(cli::Command& program) {
       "fragtrain worker --aggregator http://lab-server:8090 --mirror http://nearby:8080");
   const auto arguments = std::make_shared<WorkerArguments>();
   WorkerOptions& worker = arguments->worker;
-  add_aggregator(command, worker.aggregator);
+  add_aggregator(command, arguments->aggregator, "the role worker (for --evaluate: evaluate)");
   add_sources(command, arguments->sources);
   const cli::Option name = command.option("--name", worker.name, "Name in the aggregator's lists")
                                .value_name("NAME")
@@ -67,7 +72,6 @@ void add_worker(cli::Command& program) {
               "Largest share of the time to spend on training; less keeps a desktop responsive")
       .range(0.01, 1.0)
       .excludes(evaluate);
-  add_token(command, worker.token, "the role worker (for --evaluate: evaluate)");
   command.main_options({"--aggregator", "--token", "--data", "--name", "--threads", "--device"});
   set_action(command, [arguments] { run(*arguments); });
 }

@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "trainer/jobs/link/aggregator_link.h"
 
+#include <pwd.h>
+#include <unistd.h>
+
 #include <algorithm>
+#include <array>
 #include <cmath>
 #include <utility>
 #include <vector>
@@ -16,6 +20,15 @@ namespace {
 
 // Maximum size of weights in bytes, which an aggregator accepts from submitters too.
 constexpr std::uint64_t kMostWeightBytes = std::uint64_t{4} << 30;
+
+// Empty if the system does not know it.
+std::string user_name() {
+  passwd entry{};
+  passwd* found = nullptr;
+  std::array<char, 4096> text{};
+  ::getpwuid_r(::geteuid(), &entry, text.data(), text.size(), &found);
+  return found == nullptr ? "" : found->pw_name;
+}
 
 // The detail of application/problem+json; the status if there is none.
 std::string reason_of(const http::Answer& answer) {
@@ -205,10 +218,12 @@ bool AggregatorLink::send_measurement(const rounds::Measurement& measurement) {
   return true;
 }
 
-std::int64_t AggregatorLink::submit(const rounds::JobSpec& job) {
+std::int64_t AggregatorLink::submit(const rounds::JobSpec& job, Turn turn) {
+  const std::string query =
+      turn == Turn::in_queue ? http::make_query({{"queue", "1"}, {"owner", user_name()}}) : "";
   const std::string what = url_ + ": submitting the job";
   const http::Answer answer =
-      ask([&] { return client_.post_json(at("/v1/jobs"), rounds::to_json(job)); });
+      ask([&] { return client_.post_json(at("/v1/jobs" + query), rounds::to_json(job)); });
   return json_get<std::int64_t>(answer.expect_ok(what).json(what), "job", what);
 }
 
@@ -251,10 +266,21 @@ rounds::JobStatus AggregatorLink::status(std::optional<std::int64_t> job) {
   return status;
 }
 
+void AggregatorLink::remove(std::int64_t job) {
+  const std::string number = std::to_string(job);
+  ask([&] {
+    return client_.remove(at("/v1/jobs/" + number));
+  }).expect_ok(url_ + ": removing job " + number);
+}
+
+Json AggregatorLink::jobs() {
+  const std::string what = url_ + ": list of jobs";
+  return ask([&] { return client_.get(at("/v1/jobs")); }).expect_ok(what).json(what);
+}
+
 JobBrief AggregatorLink::brief(std::int64_t job) {
   const std::string what = url_ + ": list of jobs";
-  const Json list = client_.get(at("/v1/jobs")).expect_ok(what).json(what);
-  for (const Json& line : json_get<Json>(list, "jobs", what)) {
+  for (const Json& line : json_get<Json>(jobs(), "jobs", what)) {
     if (json_get<std::int64_t>(line, "job", what) != job) continue;
     return {.state = json_get<std::string>(line, "state", what),
             .closed = json_get<std::int64_t>(line, "closed", what)};

@@ -40,6 +40,8 @@ struct ResultAnswer {
   std::string reason;  // the aggregator's reason if it was not accepted
 };
 
+enum class Turn { at_once, in_queue };
+
 // One entry of the list of jobs.
 struct JobBrief {
   std::string state;        // as in JobStatus
@@ -83,15 +85,20 @@ class AggregatorLink {
   // False if the measurement is no longer wanted.
   bool send_measurement(const rounds::Measurement& measurement);
 
-  // Returns the new job's number.
-  std::int64_t submit(const rounds::JobSpec& job);
+  // Returns the new job's number. In the queue it belongs to the token's name or, without tokens,
+  // to this user's.
+  std::int64_t submit(const rounds::JobSpec& job, Turn turn = Turn::at_once);
   void send_first_weights(std::int64_t job, const std::string& file);
   // `what` is "pause", "resume" or "stop". Returns the job's new state, whose status shows
   // `reason`. Throws Errc::refused if the job's state does not allow it.
   std::string control(std::int64_t job, const std::string& what, const std::string& reason);
-  // The status of `job`, default: the newest. Parts unchanged since the last call are not sent
-  // again.
+  // The status of `job`, default: the one that started last. Parts unchanged since the last call
+  // are not sent again.
   rounds::JobStatus status(std::optional<std::int64_t> job = std::nullopt);
+  // Forgets a finished job and deletes its files.
+  void remove(std::int64_t job);
+  // The list of jobs, as GET /v1/jobs has it.
+  Json jobs();
   // The job's entry in the list of jobs. Throws Errc::not_found if there is no such job.
   JobBrief brief(std::int64_t job);
 

@@ -24,9 +24,9 @@ void send_first_weights(AggregatorLink& link, std::int64_t job, const std::strin
 
 }  // namespace
 
-std::int64_t start_job(AggregatorLink& link, const rounds::JobSpec& job,
-                       const std::string& weights) {
-  const std::int64_t number = link.submit(job);
+std::int64_t start_job(AggregatorLink& link, const rounds::JobSpec& job, const std::string& weights,
+                       Turn turn) {
+  const std::int64_t number = link.submit(job, turn);
   send_first_weights(link, number, weights);
   return number;
 }

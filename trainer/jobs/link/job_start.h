@@ -11,7 +11,7 @@
 namespace frag::trainer {
 
 // `weights` is a safetensors file. Returns the job's number. Errors as AggregatorLink.
-std::int64_t start_job(AggregatorLink& link, const rounds::JobSpec& job,
-                       const std::string& weights);
+std::int64_t start_job(AggregatorLink& link, const rounds::JobSpec& job, const std::string& weights,
+                       Turn turn = Turn::at_once);
 
 }  // namespace frag::trainer

@@ -14,6 +14,8 @@ std::vector<std::string> JobNews::lines(const rounds::JobStatus& status) {
   static constexpr std::array<std::string_view, 4> kProblems{"refused", "extended", "below quorum",
                                                              "paused"};
   std::vector<std::string> news;
+  if (std::exchange(ahead_, status.ahead) != status.ahead && status.ahead > 0)
+    news.push_back("queued with " + std::to_string(status.ahead) + " ahead");
   for (const rounds::RoundStatus& round : status.history) {
     if (round.round <= round_ || round.state != "closed") continue;
     news.push_back(format_round_line(round));
@@ -28,6 +30,8 @@ std::vector<std::string> JobNews::lines(const rounds::JobStatus& status) {
   }
   if (std::exchange(trouble_, status.trouble) != status.trouble && !status.trouble.empty())
     news.push_back("cannot continue: " + status.trouble);
+  if (std::exchange(stranded_, status.stranded) != status.stranded && !status.stranded.empty())
+    news.push_back("stranded: " + status.stranded);
   return news;
 }
 

@@ -20,7 +20,8 @@ class JobNews {
   // The newest of each that was told.
   std::int64_t round_ = 0;
   std::int64_t event_ = 0;
-  std::string trouble_;
+  std::int64_t ahead_ = 0;
+  std::string trouble_, stranded_;
 };
 
 }  // namespace frag::trainer

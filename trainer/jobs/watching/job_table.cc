@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "libfrag/base/text.h"
+#include "libfrag/base/unicode.h"
 #include "libfrag/records/text_table.h"
 
 namespace frag::trainer {
@@ -84,6 +85,7 @@ std::string format_headline(const JobStatus& status) {
   const std::int64_t closed = rounds::totals_of(status).closed;
   std::string text =
       "job " + std::to_string(status.job) + " \"" + status.name + "\": " + shown_state(status) +
+      (status.state == "queued" ? " with " + std::to_string(status.ahead) + " ahead" : "") +
       (status.reason.empty() ? "" : " (" + status.reason + ")") + ", " + std::to_string(closed) +
       " of " + std::to_string(status.rounds) + " rounds closed, quorum " +
       std::to_string(status.needed) + " of " + std::to_string(status.nodes);
@@ -95,6 +97,7 @@ std::string format_headline(const JobStatus& status) {
 std::string format_job(const JobStatus& status) {
   std::string text = format_headline(status) + "\n";
   if (!status.trouble.empty()) text += "cannot continue: " + status.trouble + "\n";
+  if (!status.stranded.empty()) text += "stranded: " + status.stranded + "\n";
   if (!status.history.empty()) text += "\n" + format_rounds(status);
   if (status.earlier.closed > 0) {
     text += "and " + count_of(static_cast<std::uint64_t>(status.earlier.closed), "round") +
@@ -103,6 +106,23 @@ std::string format_job(const JobStatus& status) {
   if (!status.measurements.empty()) text += "\n" + format_measurements(status);
   if (!status.workers.empty()) text += "\n" + format_workers(status);
   return text;
+}
+
+std::string format_jobs(const Json& list) {
+  const std::string what = "list of jobs";
+  TextTable table({"job", "name", "owner", "state", "rounds"});
+  for (const Json& job : json_get<Json>(list, "jobs", what)) {
+    const auto number = [&](const char* key) {
+      return std::to_string(json_get<std::int64_t>(job, key, what));
+    };
+    auto state = json_get<std::string>(job, "state", what);
+    if (state == "finished" && json_get_or<bool>(job, "stopped", false, what)) state = "stopped";
+    if (job.contains("ahead")) state += ", " + number("ahead") + " ahead";
+    table.add({number("job"), printable(json_get<std::string>(job, "name", what)),
+               printable(json_get_or<std::string>(job, "owner", "", what)), state,
+               number("closed") + " of " + number("rounds")});
+  }
+  return table.text();
 }
 
 std::string format_round_line(const rounds::RoundStatus& round) {

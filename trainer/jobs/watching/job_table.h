@@ -29,4 +29,7 @@ std::string format_job(const rounds::JobStatus& status);
 // arrive afterwards.
 std::string format_round_line(const rounds::RoundStatus& round);
 
+// The answer to GET /v1/jobs as a table.
+std::string format_jobs(const Json& list);
+
 }  // namespace frag::trainer

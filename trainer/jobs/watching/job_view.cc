@@ -105,6 +105,7 @@ std::vector<std::string> head_lines(const JobStatus& status, std::size_t width) 
   const rounds::RoundTotals totals = totals_of(status);
   std::vector<std::string> lines{format_headline(status)};
   if (!status.trouble.empty()) lines.push_back("cannot continue: " + status.trouble);
+  if (!status.stranded.empty()) lines.push_back("stranded: " + status.stranded);
   lines.push_back(bar(totals.closed, status.rounds) + std::to_string(totals.closed) + " of " +
                   count_of(static_cast<std::uint64_t>(status.rounds), "round") +
                   time_left(status, closed, status.rounds - totals.closed));
@@ -209,7 +210,9 @@ std::vector<std::string> change_lines(const JobStatus& before, const JobStatus& 
   if (before.trouble.empty() && !now.trouble.empty())
     lines.push_back("cannot continue: " + now.trouble);
   if (!before.trouble.empty() && now.trouble.empty()) lines.emplace_back("continues");
-  if (before.state != now.state || before.reason != now.reason)
+  if (before.stranded != now.stranded && !now.stranded.empty())
+    lines.push_back("stranded: " + now.stranded);
+  if (before.state != now.state || before.reason != now.reason || before.ahead != now.ahead)
     lines.push_back(format_headline(now));
   for (std::string& line : lines) line = fitted(line, line.size());
   return lines;
