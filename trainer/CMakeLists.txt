@@ -40,6 +40,9 @@ frag_library(link O1
           jobs/link/retry_policy.cc
   USES rounds http_client)
 
+# Keeps a worker in service.
+frag_library(standing O1 SOURCES jobs/standing/leave.cc jobs/standing/standing.cc USES base)
+
 # Shows a running job on a terminal.
 frag_library(watching O1
   SOURCES jobs/watching/job_news.cc jobs/watching/job_table.cc jobs/watching/job_view.cc
@@ -195,7 +198,7 @@ if(FRAG_TRAINER)
             commands/report.cc reporting/leak_warning.cc
             commands/simulate.cc commands/sites.cc commands/submit.cc
             commands/sweep.cc commands/task.cc commands/up.cc commands/worker.cc
-    USES blas boinc cli image sites
+    USES blas boinc cli image sites standing
     LIBRARIES c10)  # for c10::Error in commands/learn_main.cc
   target_include_directories(fragtrain-learn SYSTEM PRIVATE ${TORCH_INCLUDE_DIRS})
 
@@ -204,4 +207,11 @@ if(FRAG_TRAINER)
     USES cli sites_link watching)
   add_dependencies(fragtrain fragtrain-learn)
   target_compile_definitions(fragtrain PRIVATE FRAG_LEARN_PATH="${learn_path}")
+
+  configure_file(jobs/standing/fragtrain-worker.service.in system/fragtrain-worker.service @ONLY)
+  configure_file(jobs/standing/fragtrain-worker.user.service.in user/fragtrain-worker.service @ONLY)
+  foreach(scope system user)
+    install(FILES ${CMAKE_CURRENT_BINARY_DIR}/${scope}/fragtrain-worker.service
+            DESTINATION lib/systemd/${scope})
+  endforeach()
 endif()

@@ -15,6 +15,7 @@ class Evaluator {
  public:
   Evaluator(const WorkerOptions& options, Learner& learner)
       : learner_(learner),
+        check_(options.check),
         reader_({.mirrors = options.mirrors, .data = options.data, .who = options.name}),
         membership_(options.aggregator, options.token, options.name, options.say) {}
 
@@ -27,6 +28,7 @@ class Evaluator {
                           const Heartbeat& heartbeat);
 
   Learner& learner_;
+  const std::function<void()> check_;
   SampleReader reader_;
   Membership membership_;
 
@@ -39,7 +41,10 @@ class Evaluator {
 
 void Evaluator::run() {
   membership_.serve<rounds::EvaluationLease>(
-      [this](double wait_s) { return membership_.link().ask_for_evaluation(wait_s); },
+      [this](double wait_s) {
+        check_();
+        return membership_.link().ask_for_evaluation(wait_s);
+      },
       [this](const rounds::EvaluationLease& lease) { measure(lease); });
   membership_.say("the job has ended; " +
                   count_of(static_cast<std::uint64_t>(measured_), "version") + " measured");
@@ -84,6 +89,7 @@ const FragmentSet& Evaluator::draw(const rounds::EvaluationLease& lease, const M
   if (set_ && drawn_ == wanted && set_->shape() == shape_of(card)) return *set_;
   set_.reset();
   set_ = heartbeat.read_while_wanted([&](const std::function<bool()>& cancelled) {
+    check_();
     return reader_.read(wanted, card, cancelled);
   });
   drawn_ = wanted;

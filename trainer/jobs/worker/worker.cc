@@ -69,6 +69,7 @@ class Worker {
  public:
   Worker(const WorkerOptions& options, Learner& learner)
       : learner_(learner),
+        check_(options.check),
         memory_(options.keep),
         throttle_(options.throttle),
         reader_({.mirrors = options.mirrors, .data = options.data, .who = options.name}),
@@ -83,6 +84,7 @@ class Worker {
   void report(const rounds::Lease& lease, const TaskResult& result, const ResultAnswer& answer);
 
   Learner& learner_;
+  const std::function<void()> check_;
   TaskMemory memory_;
   Throttle throttle_;
   SampleReader reader_;
@@ -94,7 +96,10 @@ class Worker {
 
 void Worker::run() {
   membership_.serve<rounds::Lease>(
-      [this](double wait_s) { return membership_.link().ask_for_task(wait_s); },
+      [this](double wait_s) {
+        check_();
+        return membership_.link().ask_for_task(wait_s);
+      },
       [this](const rounds::Lease& lease) { do_lease(lease); });
   membership_.say("the job has ended; " + count_of(static_cast<std::uint64_t>(taken_), "result") +
                   " taken, " + std::to_string(late_) + " late");
@@ -107,11 +112,14 @@ void Worker::do_lease(const rounds::Lease& lease) {
   const Heartbeat heartbeat(beating(plan));
   const rounds::ModelWeights& start = membership_.weights(lease.weights, lease.weights_digest);
   const ModelCard card = card_of_lease(lease, start.layout);
-  TaskSample sample = heartbeat.read_while_wanted(
-      [&](const std::function<bool()>&) { return reader_.open(plan.wanted, card); });
+  TaskSample sample = heartbeat.read_while_wanted([&](const std::function<bool()>&) {
+    check_();
+    return reader_.open(plan.wanted, card);
+  });
   sample.read = patient(std::move(sample.read), heartbeat);
   throttle_.start();
   const auto after_step = [&](const TaskProgress&) {
+    check_();
     heartbeat.expect_wanted();
     throttle_.pause();
   };

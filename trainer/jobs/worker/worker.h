@@ -22,6 +22,9 @@ struct WorkerOptions {
   std::string token;           // to join with; may be empty on loopback
   double throttle = 1.0;       // share of the time spent training, in (0, 1]
   std::function<void(const std::string&)> say{};  // takes each line; default: standard output
+  // Called between steps, polls and attempts to reach mirrors. An exception from it ends the
+  // worker, which gives up its lease.
+  std::function<void()> check = [] {};
 };
 
 // Without a name, a worker gets one and keeps its state in memory; otherwise in a folder.
