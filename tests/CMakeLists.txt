@@ -107,7 +107,7 @@ if(FRAG_TESTS)
   frag_test(features SOURCES features/feature_store_test.cc USES features test_support)
   frag_test(http
     SOURCES http/client/client_test.cc http/client/file_request_test.cc http/client/limits_test.cc
-            http/client/rate_limits_test.cc http/client/s3_test.cc
+            http/client/rate_limits_test.cc http/client/s3_test.cc http/client/known_servers_test.cc
             http/query_test.cc http/ranges_test.cc http/server/browser_guard_test.cc
             http/server/connections_test.cc http/server/router_test.cc
             http/server/server_limits_test.cc http/server/server_test.cc
@@ -131,8 +131,8 @@ if(FRAG_TESTS)
   frag_test(trainer_link
     SOURCES trainer/jobs/link/aggregator_link_test.cc trainer/jobs/link/heartbeat_test.cc
             trainer/jobs/link/retry_policy_test.cc trainer/jobs/watching/job_table_test.cc
-            trainer/jobs/watching/job_view_test.cc
-    USES watching http_server test_support)
+            trainer/jobs/watching/job_view_test.cc trainer/jobs/standing/leave_test.cc
+    USES standing watching http_server test_support)
   frag_test(sums
     SOURCES sums/board_test.cc sums/ciphers_test.cc sums/participant_test.cc
     USES sums)

@@ -21,8 +21,7 @@ bool is_token(std::string_view text) {
   return std::ranges::all_of(text, [](char letter) { return letter > ' ' && letter <= '~'; });
 }
 
-std::vector<ServerAccess> read_mirror_tokens(const std::filesystem::path& file) {
-  std::string text = read_file(file, kMostAccessBytes);
+std::vector<ServerAccess> parse_mirror_tokens(std::string text, const std::string& what) {
   if (constexpr std::string_view kMark = "\xEF\xBB\xBF"; text.starts_with(kMark))
     text.erase(0, kMark.size());
   std::vector<ServerAccess> mirrors;
@@ -36,13 +35,22 @@ std::vector<ServerAccess> read_mirror_tokens(const std::filesystem::path& file) 
     if (!has_address || words.size() < 2 || words.size() > 3 || !is_token(words[1])) {
       throw Error(
           Errc::bad_input,
-          file.string() + ":" + std::to_string(number) +
+          what + ":" + std::to_string(number) +
               ": write a mirror's address and its token, as in \"https://mirror.example.org "
               "TOKEN\", and save the file as UTF-8");
     }
     mirrors.push_back({.address = words[0], .token = words[1]});
-    if (words.size() == 3)
-      mirrors.back().certificate = read_file(file.parent_path() / words[2], kMostAccessBytes);
+    if (words.size() == 3) mirrors.back().certificate = words[2];
+  }
+  return mirrors;
+}
+
+std::vector<ServerAccess> read_mirror_tokens(const std::filesystem::path& file) {
+  std::vector<ServerAccess> mirrors =
+      parse_mirror_tokens(read_file(file, kMostAccessBytes), file.string());
+  for (ServerAccess& mirror : mirrors) {
+    if (!mirror.certificate.empty())
+      mirror.certificate = read_file(file.parent_path() / mirror.certificate, kMostAccessBytes);
   }
   return mirrors;
 }

@@ -25,8 +25,10 @@ struct ServerAccess {
 // Whether the text can be sent in a header: it is printable ASCII without spaces.
 bool is_token(std::string_view text);
 
-// Certificates are named relative to the file. Errors as read_file(); Errc::bad_input names the
-// line, but never quotes it.
+// Each `certificate` is still the name of its file. Errc::bad_input begins with `what` and names
+// the line, but never quotes it.
+std::vector<ServerAccess> parse_mirror_tokens(std::string text, const std::string& what);
+// Also reads the certificates, which are named relative to the file. Further errors as read_file().
 std::vector<ServerAccess> read_mirror_tokens(const std::filesystem::path& file);
 
 }  // namespace frag::http

@@ -181,6 +181,7 @@ std::string add_token(const std::filesystem::path& file, const std::string& name
 }
 
 void start_token_file(const std::filesystem::path& file) {
+  const FileLock lock = lock_tokens(file);
   if (!std::filesystem::exists(file)) write_tokens(file, {});
 }
 

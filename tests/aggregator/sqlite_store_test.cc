@@ -28,15 +28,34 @@ Batch example() {
   job.last_round = 5;
   job.accepted = 6;
   job.reason = "why";
-  job.stopped = true;
+  job.stopped = job.screened = job.by_queue = true;
+  job.owner = "anna";
+  job.turn = 13;
+  job.first_digest = "0f";
+  job.first_bytes = 14;
   batch.jobs = {job};
   const rounds::RoundCounts counts{3, 4, 5, 6, 7, 8, 9, 11, 12};
   batch.rounds = {
       {counts, 1, 2, rounds::RoundState::closing, 6, 1000, 2000, 1500, 10, 1.5, 2.5, 0.5}};
   const rounds::ResultReport report{"1-2-0-1", 600, 19, 0.25, 0.75, 3.5};
   batch.tasks = {
-      {"1-2-0-1", 1, 2, 0, 11, rounds::TaskState::accepted, 1001, 1002, 5, 3, 500, "ab", 1ull << 40,
-       8, 0.125, report},
+      {"1-2-0-1",
+       1,
+       2,
+       0,
+       11,
+       rounds::TaskState::accepted,
+       1001,
+       1002,
+       5,
+       3,
+       500,
+       "ab",
+       1ull << 40,
+       8,
+       0.125,
+       report,
+       {0.5, 1e30F}},
       {"1-2-1-1", 1, 2, 1, 12, rounds::TaskState::overdue, 1003, 0, 6, 2, 0, "", 0, 0, 0, {}}};
   batch.workers = {{11, "one", "digest", 1, "by"}, {12, "two", "other", 0, ""}};
   batch.members = {{1, 11, 3, 4, 2, 7.5, "1-1-0-1"}};

@@ -7,8 +7,8 @@ add_custom_target(fuzzers)
 # The modules with parsers tell libFuzzer which branches an input takes. Others do not, because the
 # same build runs the tests, which that would slow down.
 foreach(module aggregator archive base bridge dataset exporting http http_client http_server hub
-               image key_set labels meeting recipe rounds sample_spec sums tiff toml torch_file
-               weights)
+               image key_set labels meeting recipe rounds sample_spec standing sums tiff toml
+               torch_file weights)
   target_compile_options(frag_${module} PRIVATE -fsanitize=fuzzer-no-link)
 endforeach()
 set_source_files_properties(${CMAKE_SOURCE_DIR}/libfrag/image/kernel/render_kernel.cc
@@ -40,6 +40,7 @@ frag_fuzzer(messages USES rounds)
 frag_fuzzer(request USES http_server sample_spec)
 frag_fuzzer(aws_file USES http_client)
 frag_fuzzer(stated_wait USES http_client)
+frag_fuzzer(access USES http standing)
 frag_fuzzer(tokens USES aggregator)
 frag_fuzzer(sums USES site_numbers)
 frag_fuzzer(idx USES image)

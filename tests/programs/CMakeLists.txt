@@ -78,6 +78,7 @@ if(FRAG_TRAINER)
     ARGS --check --programs ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
   frag_document_test(README.md RELEASE_ONLY README.md)
   frag_document_test(classifier.md FULL docs/tutorials/classifier.md)
+  frag_document_test(department.md FULL docs/tutorials/department.md)
   frag_document_test(sites.md FULL docs/tutorials/sites.md)
   frag_document_test("the pages on models, evaluation and keeping" FULL
     docs/reference/models.md docs/reference/evaluation.md docs/how-to/keeping.md
@@ -176,6 +177,10 @@ if(FRAG_TRAINER)
     SCRIPT fragtrain/up_test.py)
   frag_script_test("a worker copes with lost leases and failed tasks" RELEASE_ONLY
     SCRIPT fragtrain/worker_test.py)
+  frag_script_test("a department's grid stays up through kills, new tokens and a backup" FULL
+    SCRIPT fragtrain/department_test.py)
+  frag_script_test("a faulty worker does not spoil a job" FULL
+    SCRIPT fragtrain/faulty_worker_test.py)
   frag_script_test("fragagg works behind nginx" RELEASE_ONLY
     SCRIPT fragagg/fragagg_nginx_test.sh)
   frag_script_test("a worker resumes broken transfers" RELEASE_ONLY

@@ -4,6 +4,7 @@ frag_test(rounds
           coordination/jobs_test.cc coordination/leases_test.cc coordination/measurements_test.cc
           coordination/membership_test.cc coordination/parts_test.cc coordination/places_test.cc
           coordination/retention_test.cc coordination/rounds_test.cc coordination/speeds_test.cc
+          coordination/queue_test.cc coordination/screening_test.cc tensor_changes_test.cc
           coordinator_async_random_test.cc coordinator_async_test.cc coordinator_control_test.cc
           coordinator_evaluation_test.cc coordinator_keeping_test.cc coordinator_parts_test.cc
           coordinator_random_test.cc coordinator_results_test.cc coordinator_test.cc dgc_test.cc

@@ -42,7 +42,8 @@ constexpr JobKey kJobKeys[] = {
     {"", "lease_s", "Seconds without a heartbeat until a worker counts as lost"},
     {"", "work", "equal: all workers draw as much; speed: slower ones draw less (not with steps)"},
     {"", "norm_factor",
-     "Refuse changes this many times longer than usual; 0: off. Not with dgc or elastic rules",
+     "Refuse results that change a tensor this many times more than others do; 0: off. Not with "
+     "dgc or elastic rules",
      "100, without norm_limit"},
     {"", "norm_limit", "Refuse changes with a larger L2 norm; 0: off"},
     {"", "keep", "Closed rounds whose results the aggregator keeps; 0: all"},

@@ -96,6 +96,11 @@ if command -v systemd-analyze >/dev/null; then
   systemd-analyze verify --man=no ./fragagg.service >verify.out 2>&1 ||
     fail "fragagg.service: $(<verify.out)"
   ! grep -q fragagg.service verify.out || fail "fragagg.service: $(<verify.out)"
+  for unit in "$FRAG_BIN_DIR"/../trainer/{system,user}/fragtrain-worker.service; do
+    sed "s#^ExecStart=[^ ]*#ExecStart=$FRAG_BIN_DIR/fragtrain#" "$unit" >worker.service
+    systemd-analyze verify --man=no ./worker.service >verify.out 2>&1 || fail "$(<verify.out)"
+    ! grep -q worker.service verify.out || fail "$unit: $(<verify.out)"
+  done
 else
   echo "SKIPPED: systemd-analyze is not installed"
 fi
