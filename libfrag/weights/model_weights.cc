@@ -2,6 +2,7 @@
 #include "libfrag/weights/model_weights.h"
 
 #include <algorithm>
+#include <array>
 #include <cstring>
 #include <map>
 
@@ -12,8 +13,15 @@ namespace {
 
 template <class Number>
 std::vector<Number> numbers_of(std::string_view bytes) {
-  std::vector<Number> numbers(bytes.size() / sizeof(Number));
-  if (!bytes.empty()) std::memcpy(numbers.data(), bytes.data(), bytes.size());
+  // Through a block that stays in the cache: a vector of the full size would first be zeroed.
+  std::array<Number, 4096> block;
+  std::vector<Number> numbers;
+  numbers.reserve(bytes.size() / sizeof(Number));
+  for (; !bytes.empty(); bytes.remove_prefix(std::min(bytes.size(), sizeof block))) {
+    const std::size_t count = std::min(bytes.size(), sizeof block) / sizeof(Number);
+    std::memcpy(block.data(), bytes.data(), count * sizeof(Number));
+    numbers.insert(numbers.end(), block.data(), block.data() + count);
+  }
   return numbers;
 }
 

@@ -39,7 +39,7 @@ void serve_job(WorkerArguments& arguments, Learner& learner) {
   (arguments.evaluate ? run_evaluator : run_worker)(worker, learner);
 }
 
-void serve_jobs(WorkerArguments arguments, Learner& learner) {
+void serve_jobs(WorkerArguments arguments, const std::vector<ModuleFile>& modules) {
   WorkerOptions& worker = arguments.worker;
   Standing& standing = arguments.standing;
   standing.credentials = {arguments.aggregator.invitation, environment("FRAG_MIRROR_TOKENS")};
@@ -49,6 +49,7 @@ void serve_jobs(WorkerArguments arguments, Learner& learner) {
   stand_by(standing, [&](const std::function<void()>& check) {
     arguments.aggregator.open();
     worker.check = check;
+    NetworkLearner learner(modules);  // its network is freed between jobs
     serve_job(arguments, learner);
   });
 }
@@ -114,8 +115,9 @@ void run(WorkerArguments arguments) {
   worker.keep = arguments.keep;
   worker.aggregator = arguments.aggregator.url;
   worker = with_defaults(worker);
-  NetworkLearner learner(read_modules(arguments.sources.modules));
-  if (arguments.stays()) return serve_jobs(arguments, learner);
+  const std::vector<ModuleFile> modules = read_modules(arguments.sources.modules);
+  if (arguments.stays()) return serve_jobs(arguments, modules);
+  NetworkLearner learner(modules);
   serve_job(arguments, learner);
   if (group) dismiss_helpers(*group);
 }

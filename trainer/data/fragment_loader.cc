@@ -56,7 +56,9 @@ class FragmentLoader::EpochReader {
   void read(std::int64_t step) {
     loader_.put({.kind = Item::Kind::outline,
                  .outline = {.positions = pass_.list.size(),
-                             .class_counts = count_classes(catalog_, pass_.list)}});
+                             .class_counts = plan_.class_counts.empty()
+                                                 ? count_classes(catalog_, pass_.list)
+                                                 : plan_.class_counts}});
     passed_on_ = static_cast<std::uint64_t>(step);
     const ReadRequest request = request_from(passed_on_ * batch_size_);
     next_ = request.skip;

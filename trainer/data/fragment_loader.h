@@ -57,7 +57,8 @@ struct LoaderPlan {
   // Reads this rank's share of each batch (libfrag/sampling/rank_share.h). Batches still have
   // `batch` positions, of which the other ranks read the rest.
   std::int64_t rank = 0, ranks = 1;
-  bool skips_damaged = true;  // else a damaged source is an error
+  bool skips_damaged = true;                  // else a damaged source is an error
+  std::vector<std::uint64_t> class_counts{};  // of every pass; empty: each is counted
   // Called on the loader's thread. Defaults: a new draw of `sample`, and Access::read.
   std::function<Pass(std::int64_t epoch)> pass{};
   ReadFragments read{};

@@ -92,16 +92,23 @@ ModelWeights numbers_of(const std::vector<NamedTensor>& tensors, const Json& car
   return weights;
 }
 
-void load_tensor(const NamedTensor& named, const TensorNumbers& numbers) {
+// LibTorch has no views of constant numbers; those here are only read.
+void load_floats(const NamedTensor& named, std::span<const float> floats) {
   const c10::NoGradGuard no_grad;
   const auto& [info, tensor] = named;
   if (has_channels_last(tensor)) {
-    vectors::copy_with_channels_last(numbers.floats, channels_in(info), taps_in(info),
+    vectors::copy_with_channels_last(floats, channels_in(info), taps_in(info),
                                      tensor.data_ptr<float>());
   } else if (info.elements() > 0) {
-    // LibTorch has no views of constant numbers; this one is only read.
-    tensor.copy_(view_of(const_cast<TensorNumbers&>(numbers), info));
+    tensor.copy_(at::from_blob(const_cast<float*>(floats.data()), info.shape, at::kFloat));
   }
+}
+
+void load_tensor(const NamedTensor& named, const TensorNumbers& numbers) {
+  if (named.info.dtype != DType::i64) return load_floats(named, numbers.floats);
+  const c10::NoGradGuard no_grad;
+  if (named.info.elements() > 0)
+    named.tensor.copy_(view_of(const_cast<TensorNumbers&>(numbers), named.info));
 }
 
 void load_tensors(const std::vector<NamedTensor>& tensors, const ModelWeights& weights,

@@ -6,6 +6,7 @@
 
 #include <ATen/core/Tensor.h>
 
+#include <span>
 #include <string>
 #include <vector>
 
@@ -27,6 +28,9 @@ rounds::ModelWeights numbers_of(const std::vector<NamedTensor>& tensors, const J
 
 // `numbers` must be as many as the tensor has.
 void load_tensor(const NamedTensor& named, const rounds::TensorNumbers& numbers);
+
+// The same for floats.
+void load_floats(const NamedTensor& named, std::span<const float> floats);
 
 // Copies the weights into all `tensors`. Throws Errc::bad_input that begins with `what` if a tensor
 // is missing, has another shape or type, or if the weights contain other tensors than these

@@ -182,4 +182,18 @@ void Optimiser::restore(const rounds::ModelWeights& state, const std::string& wh
     slots_[i].steps = steps.data_ptr<std::int64_t>()[i];
 }
 
+void Optimiser::fill(
+    const std::function<const std::vector<float>*(const rounds::TensorInfo&)>& floats_for) {
+  for (const NamedTensor& named : tensors(at::zeros({std::ssize(slots_)}, at::kLong))) {
+    const std::vector<float>* floats = floats_for(named.info);
+    if (floats == nullptr) continue;
+    if (named.info.kind != rounds::TensorKind::counter) {
+      load_floats(named, *floats);
+      continue;
+    }
+    for (std::size_t i = 0; i < slots_.size(); ++i)
+      slots_[i].steps = static_cast<std::int64_t>(floats->at(i));
+  }
+}
+
 }  // namespace frag::trainer

@@ -9,6 +9,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <string>
 #include <vector>
@@ -47,6 +48,9 @@ class Optimiser {
 
   // Throws Errc::bad_input that begins with `what` if it is for another model or optimizer.
   void restore(const rounds::ModelWeights& state, const std::string& what);
+
+  // As Training::fill_optimiser().
+  void fill(const std::function<const std::vector<float>*(const rounds::TensorInfo&)>& floats_for);
 
  private:
   struct Slot {

@@ -280,6 +280,11 @@ rounds::ModelWeights Training::optimiser_numbers() const {
   return impl_->optimiser.state();
 }
 
+void Training::fill_optimiser(
+    const std::function<const std::vector<float>*(const rounds::TensorInfo&)>& floats_for) {
+  impl_->optimiser.fill(floats_for);
+}
+
 void Training::restore(const TrainPosition& position, const rounds::ModelWeights& optimiser,
                        const std::string& what) {
   impl_->optimiser.restore(optimiser, what);

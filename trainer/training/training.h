@@ -86,6 +86,11 @@ class Training {
   rounds::ModelWeights optimiser_numbers() const;
   std::string optimiser_state() const { return rounds::write_weights(optimiser_numbers()); }
 
+  // Replaces each tensor of that memory for which `floats_for` returns numbers, even the counter of
+  // steps. They must be as many as it has.
+  void fill_optimiser(
+      const std::function<const std::vector<float>*(const rounds::TensorInfo&)>& floats_for);
+
   // Resumes there. The network must have the weights of that moment; with a proximal term, load
   // them after creating this object, which takes its centre from the network. Throws
   // Errc::bad_input that begins with `what` if `optimiser` belongs to other settings or another

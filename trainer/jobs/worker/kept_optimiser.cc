@@ -56,22 +56,14 @@ void resume_optimiser(Training& training, const KeptNumbers& kept) {
   const std::string what = "the optimizer's kept state";
   const bool only_averages =
       std::ranges::all_of(kept, [](const auto& one) { return is_average(one.first); });
-  rounds::ModelWeights memory = training.optimiser_numbers();
-  each_tensor(
-      memory, [&](const auto& tensor, rounds::TensorNumbers& numbers, const std::string& name) {
-        if (only_averages && !is_average(name)) return;
-        const auto found = kept.find(name);
-        if (found == kept.end() || found->second.size() != tensor.elements())
-          throw Error(Errc::bad_input, what + ": \"" + name + "\" does not fit the network");
-        if (tensor.kind == rounds::TensorKind::counter) {
-          numbers.integers.clear();
-          for (const float count : found->second)
-            numbers.integers.push_back(static_cast<std::int64_t>(count));
-        } else {
-          numbers.floats = found->second;
-        }
-      });
-  training.restore({}, memory, what);
+  training.fill_optimiser([&](const rounds::TensorInfo& tensor) -> const std::vector<float>* {
+    const std::string name = kept_name(tensor.name);
+    if (only_averages && !is_average(name)) return nullptr;
+    const auto found = kept.find(name);
+    if (found == kept.end() || found->second.size() != tensor.elements())
+      throw Error(Errc::bad_input, what + ": \"" + name + "\" does not fit the network");
+    return &found->second;
+  });
 }
 
 }  // namespace frag::trainer

@@ -61,7 +61,8 @@ class Learner {
   virtual Trained train(const TaskInput& input, const rounds::ModelWeights& weights,
                         const KeptNumbers& optimiser, const AfterStep& after_step) = 0;
 
-  // May adapt what was learned to the classes that this worker has seen (class_shares.h).
+  // Called after train(). May adapt what was learned to the classes that this worker has seen
+  // (class_shares.h).
   virtual void weigh(rounds::ModelWeights& /*change*/, const TaskInput& /*input*/) {}
 
   virtual rounds::Measurement measure(const rounds::EvaluationLease& lease,

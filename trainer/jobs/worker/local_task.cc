@@ -92,9 +92,7 @@ TaskResult do_task(Learner& learner, const TaskInput& input, TaskMemory& memory,
     KeptTask next = pull ? pull->kept() : std::move(part.kept);
     // After a refused result, the optimizer continues as if the task had not been.
     if (plan.lease.local.state == OptimizerState::worker) {
-      optimiser = own_part(std::move(optimiser));
-      next.before.insert(optimiser.begin(), optimiser.end());
-      next.refused.merge(optimiser);
+      next.unchanged = own_part(std::move(optimiser));
       next.taken.merge(trained.optimiser);
     }
     keep_if_possible(memory, key, plan, std::move(next));

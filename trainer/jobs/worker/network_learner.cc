@@ -21,17 +21,28 @@ const ModuleFile* NetworkLearner::admit(std::int64_t job, const std::string& mod
                                  "libfrag.Worker with the same model can take part");
 }
 
-Trained NetworkLearner::train(const TaskInput& input, const rounds::ModelWeights& weights,
-                              const KeptNumbers& optimiser, const AfterStep& after_step) {
+Network& NetworkLearner::network_for(const TaskInput& input, const rounds::ModelWeights& weights) {
   ModelCard card = input.card;
   card.seen = {};  // a result does not carry them, and they take long to write
-  Network network(std::move(card), weights,
-                  "weights version " + std::to_string(input.plan.lease.weights), input.module);
+  const std::string what = "weights version " + std::to_string(input.plan.lease.weights);
+  // A module may remember more than its tensors.
+  if (network_ && input.module == nullptr && to_json(network_->card()) == to_json(card)) {
+    network_->load(weights, what);
+  } else {
+    network_.emplace(std::move(card), weights, what, input.module);
+  }
+  return *network_;
+}
+
+Trained NetworkLearner::train(const TaskInput& input, const rounds::ModelWeights& weights,
+                              const KeptNumbers& optimiser, const AfterStep& after_step) {
+  Network& network = network_for(input, weights);
   const TaskSample& sample = input.sample;
   const std::uint64_t size = sample.list.size();
   LoaderPlan reading = plan_of_task(sample, settings_of_task(input.plan, size), network.input(),
                                     earlier_tasks(input.plan));
   reading.threads = spare_threads();
+  reading.class_counts = class_counts_ = sample.class_counts();
   FragmentLoader loader(*sample.access, network.normaliser(), reading);
   std::optional<SharedFeed> shared;
   if (Group* group = Group::current()) {
@@ -48,7 +59,7 @@ Trained NetworkLearner::train(const TaskInput& input, const rounds::ModelWeights
 
 void NetworkLearner::weigh(rounds::ModelWeights& change, const TaskInput& input) {
   if (input.plan.lease.local.logit_adjustment > 0)
-    weigh_classes(change, input.start, input.card, input.sample.class_counts());
+    weigh_classes(change, input.start, input.card, class_counts_);
 }
 
 rounds::Measurement NetworkLearner::measure(const rounds::EvaluationLease& lease,

@@ -3,6 +3,7 @@
 // Trains and measures our networks and TorchScript modules for a worker.
 #pragma once
 
+#include <optional>
 #include <utility>
 #include <vector>
 
@@ -26,7 +27,12 @@ class NetworkLearner : public Learner {
                               const ModuleFile* module) override;
 
  private:
+  // The network of the last task if it fits this one, with these weights.
+  Network& network_for(const TaskInput& input, const rounds::ModelWeights& weights);
+
   const std::vector<ModuleFile> modules_;
+  std::optional<Network> network_;
+  std::vector<std::uint64_t> class_counts_;  // of the last task that it trained
 };
 
 // A task with this learner.

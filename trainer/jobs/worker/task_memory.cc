@@ -128,7 +128,10 @@ KeptNumbers TaskMemory::begin(const TaskKey& task) const {
     return {};
   }
   const auto state = state_for(*newest_, task);
-  return state == nullptr ? KeptNumbers{} : kept_.*state;
+  if (state == nullptr) return {};
+  KeptNumbers kept = kept_.*state;
+  if (state != &KeptTask::taken) kept.insert(kept_.unchanged.begin(), kept_.unchanged.end());
+  return kept;
 }
 
 void TaskMemory::make_folder() const {
@@ -148,6 +151,8 @@ void TaskMemory::keep(const TaskKey& task, KeptTask kept) {
     kept_ = std::move(kept);
     return;
   }
+  kept.before.insert(kept.unchanged.begin(), kept.unchanged.end());
+  kept.refused.merge(kept.unchanged);
   std::vector<rounds::TensorInfo> tensors;
   for (const auto& [prefix, state] : kStates) {
     for (const auto& [name, values] : kept.*state) {
@@ -174,6 +179,7 @@ void TaskMemory::keep_only(const std::string& task, KeptNumbers KeptTask::*state
   if (!newest_ || newest_->task != task) return;
   KeptTask one;
   one.*state = std::move(kept_.*state);
+  if (state != &KeptTask::taken) one.unchanged = std::move(kept_.unchanged);
   kept_ = std::move(one);
 }
 

@@ -27,9 +27,10 @@ namespace frag::trainer {
 using KeptNumbers = std::map<std::string, std::vector<float>>;
 
 struct KeptTask {
-  KeptNumbers before;   // at the start of the task
-  KeptNumbers taken;    // after the task, if its result counts
-  KeptNumbers refused;  // after the task, if its result does not count
+  KeptNumbers before;          // at the start of the task
+  KeptNumbers taken;           // after the task, if its result counts
+  KeptNumbers refused;         // after the task, if its result does not count
+  KeptNumbers unchanged = {};  // belongs to both `before` and `refused`, which saves a copy
 };
 
 class TaskMemory {
