@@ -340,7 +340,7 @@ Admission Coordinator::admit(std::int64_t worker, const std::string& id) {
   if (state_.tasks.contains(id) && held(task)) leases_.renew(task, clock_());
   Admission admission = acceptance_.admission_of(task);
   if (const double limit = usual_norm_.limit(state_.jobs.at(task.job)); limit > 0)
-    admission.norm_limit = limit;
+    admission.norm_limit = admission.norm_limit > 0 ? std::min(admission.norm_limit, limit) : limit;
   return admission;
 }
 

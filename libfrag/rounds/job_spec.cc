@@ -296,8 +296,7 @@ Json to_json(const JobSpec& job) {
 JobSpec job_spec_from_json(const Json& json) {
   JobSpec job = stored_job_spec_from_json(json);
   check_job(job);
-  if (!json.contains("norm_limit") && !json.contains("norm_factor") && may_limit_norms(job))
-    job.norm_factor = kUsualNormFactor;
+  if (!json.contains("norm_factor") && may_limit_norms(job)) job.norm_factor = kUsualNormFactor;
   return job;
 }
 

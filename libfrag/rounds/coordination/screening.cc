@@ -14,14 +14,36 @@ constexpr std::size_t kStandIns = 5;
 constexpr double kHarmless = 0.01;
 // A bias before batch norm stays near 0, and its changes are rounding noise of any size.
 constexpr double kHarmlessUnits = 1e-5;
+// What honest training may make of a tensor that begins at 0.
+constexpr double kPlausibleUnits = 0.1;
 // The most by which Work::speed makes tasks differ.
 constexpr double kMostWorkRatio = 20;
 
-double upper_median(std::vector<double>& values) {
+// Of an even number of values, `upper` takes the larger of the middle two.
+double middle_of(std::vector<double>& values, bool upper) {
   if (values.empty()) return 0;
-  const auto middle = values.begin() + std::ssize(values) / 2;
+  const auto middle = values.begin() + (std::ssize(values) - (upper ? 0 : 1)) / 2;
   std::ranges::nth_element(values, middle);
   return *middle;
+}
+
+// The results that `result` is compared with; `all` are newest first.
+std::vector<const TaskRecord*> peers_of(const TaskRecord& result,
+                                        const std::vector<const TaskRecord*>& all) {
+  std::vector<const TaskRecord*> voices, own;
+  for (const TaskRecord* other : all) {
+    const bool is_own = other->worker == result.worker;
+    if (other->sizes.size() != result.sizes.size() || (is_own && other->round == result.round))
+      continue;
+    if (is_own) own.push_back(other);
+    if (std::ranges::count(voices, other->worker, &TaskRecord::worker) == 0)
+      voices.push_back(other);
+  }
+  const auto in_round =
+      static_cast<std::size_t>(std::ranges::count(voices, result.round, &TaskRecord::round));
+  if (voices.size() == 1 && !own.empty()) voices = own;  // it works alone
+  voices.resize(in_round >= 2 ? in_round : std::min(voices.size(), kStandIns));
+  return voices;
 }
 
 // A longer task may change the weights by as much more.
@@ -63,35 +85,28 @@ void Screening::add(const TaskRecord& accepted) {
 
 std::string Screening::fault(const TaskRecord& result, const Results& all,
                              const std::vector<TensorScale>& scales) const {
-  Results others;
-  std::ranges::copy_if(all, std::back_inserter(others), [&](const TaskRecord* other) {
-    return other != &result && other->sizes.size() == scales.size();
-  });
-  const auto in_round =
-      static_cast<std::size_t>(std::ranges::count(others, result.round, &TaskRecord::round));
-  others.resize(in_round >= 2 ? in_round : std::min(others.size(), kStandIns));
   if (result.sizes.size() != scales.size()) return {};
+  const Results others = peers_of(result, all);
+  if (others.empty()) return {};
   const double factor = state_.jobs.at(result.job).spec.norm_factor;
   std::vector<double> sizes;
   for (std::size_t i = 0; i < scales.size(); ++i) {
     const TensorScale& scale = scales[i];
     const double size = result.sizes[i];
-    // A single other result may itself be the faulty one.
-    const double harmless = others.size() == 1
-                                ? scale.unit
-                                : std::max(kHarmless * scale.norm, kHarmlessUnits * scale.unit);
-    if (size <= harmless) continue;
+    if (size <= std::max(kHarmless * scale.norm, kHarmlessUnits * scale.unit)) continue;
     sizes.clear();
     for (const TaskRecord* other : others)
       sizes.push_back(other->sizes[i] * work_ratio(result, *other));
-    const double usual = upper_median(sizes);
-    // If the others leave a tensor as it is, they give no yardstick.
-    if (usual == 0 || size <= factor * usual) continue;
+    const double usual = middle_of(sizes, true);
+    if (size <= factor * usual) continue;
+    // A single other may itself be the faulty one, and one that is 0 gives no yardstick.
+    const bool is_unsure = others.size() == 1 || usual == 0;
+    if (is_unsure && size <= std::max(scale.norm, kPlausibleUnits * scale.unit)) continue;
     sizes.clear();
     for (const TaskRecord& early : first_) {
       if (scale.follows_gradients && i < early.sizes.size()) sizes.push_back(early.sizes[i]);
     }
-    if (size <= upper_median(sizes)) continue;
+    if (size <= middle_of(sizes, false)) continue;
     return tensor_named(scale.name) + " changes by " + size_text(size) + ", but by " +
            size_text(usual) + " in other results: the worker is faulty, or its training diverged";
   }

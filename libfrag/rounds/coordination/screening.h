@@ -2,11 +2,12 @@
 //
 // Finds results that change a tensor far more than the other results do, by JobSpec::norm_factor.
 //
-// Invariants: only the longer change is ever blamed, and the yardstick is the upper median of the
-// others, so one faulty worker cannot get an honest one refused. The others are those of the same
-// round if there are two, and else the job's newest. A result that arrived before the others of
-// its round is judged again with each of them, until there are kPeers. A change is never blamed if
-// it is tiny next to the weights, or if it follows gradients and is as short as the job's first.
+// Invariants: only the longer change is ever blamed. The yardstick is the upper median of the other
+// workers, each with one voice, so one faulty worker among three cannot get an honest one refused.
+// Their results are those of the same round if there are two, and else the job's newest. A result
+// that arrived before the others of its round is judged again with each of them, until there are
+// kPeers. A change is never blamed if it is tiny next to the weights, or if it follows gradients
+// and is as short as the job's first.
 //
 // Reads the store after a restart and after forget(). One thread at a time.
 #pragma once

@@ -83,6 +83,26 @@ TEST_CASE("screening: a worker that hardly changes anything gets no honest one r
   }
 }
 
+TEST_CASE("screening: a worker with several parts is not its own yardstick") {
+  ScreenedJob job(testing::job_of(4, 1));
+  const float sent = GENERATE(1e-6F, 200.0F);
+  for (int part = 0; part < 3; ++part) CHECK(job.deliver(0, sent).empty());
+  CHECK(job.deliver(1, 0.2F) == (sent > 1 ? Names{"0", "0", "0"} : Names{}));
+}
+
+TEST_CASE("screening: a tensor that the others leave as it is cannot get a huge number") {
+  ScreenedJob job(testing::job_of(5, 1, 9));
+  job.honest_rounds(GENERATE(0, 2), 1, 0);
+  CHECK(job.deliver(0, 1, 0).empty());
+  CHECK(job.deliver(1, 1, 1e3) == Names{"1"});
+}
+
+TEST_CASE("screening: a single worker is compared with its earlier results") {
+  ScreenedJob job(testing::job_of(1, 1, 9));
+  job.honest_rounds(2, 0.002F);
+  CHECK(job.deliver(0, 2) == Names{"0"});
+}
+
 TEST_CASE("screening: a round's own results are the yardstick when the rate has fallen") {
   ScreenedJob job(testing::job_of(5, 0.8, 9));
   job.honest_rounds(2, 1, 1);
@@ -106,6 +126,19 @@ TEST_CASE("screening: an asynchronous job compares with its newest results") {
   job.honest_rounds(3, 0.01F);
   CHECK(job.deliver(0, 10) == Names{"0"});
   CHECK(job.deliver(1, 0.02F).empty());
+}
+
+TEST_CASE("screening: a norm_limit leaves the other checks on, and the lower limit holds") {
+  JobSpec spec = testing::job_of(1, 1, 3);
+  spec.norm_limit = GENERATE(10.0, 1e3);
+  Json json = to_json(spec);
+  json.erase("norm_factor");
+  testing::Campaign campaign(job_spec_from_json(json));
+  const auto worker = campaign.worker("a");
+  campaign.do_round(worker);
+  const Admission admission = campaign.coordinator->admit(worker, campaign.ask(worker));
+  CHECK(admission.tensor_factor == kUsualNormFactor);
+  CHECK(admission.norm_limit == std::min(spec.norm_limit, kUsualNormFactor));
 }
 
 TEST_CASE("screening: only new jobs with a norm_factor have their tensors measured") {
