@@ -4,6 +4,8 @@
 #include <algorithm>
 
 #include "libfrag/base/error.h"
+#include "libfrag/base/text.h"
+#include "libfrag/rounds/coordination/queue.h"
 #include "libfrag/rounds/millis.h"
 
 namespace frag::rounds {
@@ -33,6 +35,7 @@ std::int64_t Coordinator::submit(const JobSpec& spec, const Submitter& by) {
   Change submitted = change();
   const std::int64_t job = jobs_.submit(submitted, spec, by);
   commit(submitted);
+  if (!by.queues) progress_ = submitted.now;
   return job;
 }
 
@@ -165,6 +168,11 @@ void Coordinator::count_bytes(std::uint64_t received, std::uint64_t sent) {
 JobStatus Coordinator::status(std::int64_t job, std::int64_t most_rounds) const {
   JobStatus status = report().status(job, most_rounds, traffic_, clock_());
   if (job == state_.current) status.stranded = stranded();
+  if (state_.job(job).state != JobState::queued) return status;
+  if (queue_as_of_ != changes_) queue_ = queue_order(state_);
+  queue_as_of_ = changes_;
+  status.ahead = std::ranges::find(queue_, job) - queue_.begin();
+  if (state_.unfinished_job() != nullptr) ++status.ahead;
   return status;
 }
 
@@ -177,12 +185,16 @@ std::int64_t Coordinator::newest_job() const {
 
 JobNumbers Coordinator::numbers() const {
   JobNumbers numbers;
+  std::int64_t last_turn = -1;
   for (const auto& [id, job] : state_.jobs) {
     numbers.submitted = id;
     if (job.removed) continue;
     numbers.kept.push_back(id);
     if (job.state == JobState::queued) ++numbers.queued;
-    if (numbers.current == 0 || numbers.current != state_.current) numbers.current = id;
+    const std::int64_t turn = had_its_turn(job) ? job.turn : -1;
+    if (turn < last_turn) continue;
+    last_turn = turn;
+    numbers.current = id;
   }
   return numbers;
 }
@@ -275,8 +287,12 @@ TaskRecord Coordinator::task_of(const std::string& id) {
   const auto found = state_.tasks.find(id);
   if (found != state_.tasks.end()) return found->second;
   std::optional<TaskRecord> stored = store_.find_task(id);
-  if (!stored) throw Error(Errc::not_found, "there is no task " + id);
-  return *stored;
+  if (stored) return *stored;
+  // Its workers must end as if it had only been stopped.
+  const auto job = state_.jobs.find(parse_integer(id.substr(0, id.find('-'))).value_or(0));
+  if (job != state_.jobs.end() && job->second.removed)
+    throw Error(Errc::refused, "late: job " + std::to_string(job->first) + " has ended");
+  throw Error(Errc::not_found, "there is no task " + id);
 }
 
 double Coordinator::heartbeat(std::int64_t worker, const std::string& id) {

@@ -207,7 +207,7 @@ class Coordinator {
   }
   // Valid until the state changes.
   const JobRecord& job(std::int64_t id) const { return state_.job(id); }
-  // The job that started last or, without one, the last that is kept; else Errc::not_found.
+  // Of the kept jobs, the one that started last or, without one, the newest; else Errc::not_found.
   std::int64_t newest_job() const;
   JobNumbers numbers() const;
   // JobStatus::stranded of the job that runs.
@@ -265,6 +265,9 @@ class Coordinator {
   const Retention retention_{state_};
 
   Millis progress_ = 0;  // when a job last began or resumed, or got a result
+  // queue_order() as of that number of changes; a list asks for the status of every queued job.
+  mutable std::vector<std::int64_t> queue_;
+  mutable std::optional<std::uint64_t> queue_as_of_;
   std::uint64_t changes_ = 0;
   std::uint64_t openings_ = 0;
 };

@@ -38,7 +38,7 @@ class Round:
 class Job:
     """A job at an aggregator. submit() returns one; it runs on without this program.
 
-    number: of an earlier job. Default: the newest.
+    number: of an earlier job. Default: the one that started last.
     token: if the aggregator requires one. Default: $FRAG_TOKEN.
     """
 

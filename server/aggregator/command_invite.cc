@@ -11,6 +11,7 @@
 #include "libfrag/base/digest.h"
 #include "libfrag/base/error.h"
 #include "libfrag/base/file.h"
+#include "libfrag/base/text.h"
 #include "libfrag/sums/invitation.h"
 #include "server/aggregator/sites/centre.h"
 #include "server/aggregator/state_directory.h"
@@ -53,10 +54,17 @@ void invite_to_grid(const InviteArguments& arguments) {
   if (!arguments.roles.empty()) roles = roles_from_text(arguments.roles);
   if (((roles | (is_known ? known->roles : 0)) & kSite) != 0)
     throw Error(Errc::usage, "sites are invited by fragagg centre; choose another name or role");
-  if (is_known && std::filesystem::exists(file)) {
+  const bool has_file = std::filesystem::exists(file);
+  if (!is_known && arguments.roles.empty() && (has_file || arguments.renew)) {
+    throw Error(
+        Errc::usage,
+        "there is no token " + arguments.name +
+            " whose roles could be kept; name them with --role, as in --role worker,evaluate");
+  }
+  if (has_file) {
     const sums::Invitation before = sums::read_invitation(file);
     invitation.mirrors = before.mirrors;
-    if (sha256_hex(before.token) == known->sha256 && roles == known->roles)
+    if (is_known && sha256_hex(before.token) == known->sha256 && roles == known->roles)
       invitation.token = before.token;
   }
   if (!arguments.mirror_tokens.empty())
@@ -70,6 +78,8 @@ void invite_to_grid(const InviteArguments& arguments) {
   if (!is_known || arguments.renew) invitation.token = add_token(token_file, arguments.name, roles);
   make_folders(file.parent_path());
   write_file_atomic(file, json_text(to_json(invitation), 2) + "\n");
+  std::fprintf(stderr, "fragagg: %s has the role %s, and tokens for %s\n", arguments.name.c_str(),
+               roles_text(roles).c_str(), count_of(invitation.mirrors.size(), "mirror").c_str());
   std::printf("%s\n", file.c_str());
 }
 

@@ -59,7 +59,7 @@ void add_replay_command(cli::Command& program) {
       .required();
   command.option("--job", arguments->job, "Number of the job")
       .positive()
-      .default_text("the newest");
+      .default_text("the one that started last");
   command.action([arguments] { run(arguments->state, arguments->job); });
 }
 

@@ -147,8 +147,8 @@ std::shared_ptr<const FileReader> Service::open_weights(std::int64_t version) {
     return std::make_shared<const FileReader>(directory_.weights(version));
   } catch (const Error& error) {
     if (error.code() != Errc::not_found) throw;
-    if (coordinate([&](rounds::Coordinator& c) { return c.weights(version); })->pruned)
-      refuse_pruned(version);
+    const auto weights = coordinate([&](rounds::Coordinator& c) { return c.weights(version); });
+    if (!weights || weights->pruned) refuse_pruned(version);
     throw HttpError(404, "the file of weights " + std::to_string(version) + " is missing");
   }
 }
@@ -157,6 +157,8 @@ Response Service::get_weights(Request& request) {
   if (!authorizer_.may_read(request)) require_worker(request);
   const std::int64_t version = number_in_path(request, "version");
   const auto weights = coordinate([&](rounds::Coordinator& c) { return c.weights(version); });
+  if (!weights && version < coordinate([](rounds::Coordinator& c) { return c.next_version(); }))
+    throw HttpError(410, "the job of weights " + std::to_string(version) + " was removed");
   if (!weights) throw HttpError(404, "there are no weights of version " + std::to_string(version));
   if (weights->pruned) refuse_pruned(version);
   const auto seat = room_.take(Errand::download, request.remote, coordinator_.now());

@@ -33,7 +33,7 @@ constexpr const char* kExamples =
     "  fragagg centre --help                        serve sites that keep their images\n"
     "  fragagg invite --help                        let desktops join over TLS\n"
     "  fragagg token add bench-3 --state rounds     create a token for a worker\n"
-    "  fragagg replay --state rounds                check the weights of the newest job\n"
+    "  fragagg replay --state rounds                check the weights of the last job\n"
     "  fragtrain submit JOB.toml --aggregator http://127.0.0.1:8090\n"
     "  fragtrain worker --aggregator http://127.0.0.1:8090\n"
     "\n"

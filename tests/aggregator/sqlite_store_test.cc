@@ -182,12 +182,18 @@ TEST_CASE("the coordinator writes the same records to SQLite and to memory") {
   CHECK(run(sqlite) == run(memory));
 }
 
-TEST_CASE("a database of version 0.1.0 gets the column that it lacks") {
+TEST_CASE("a database of version 0.1.0 gets the columns that it lacks") {
   const TempDir dir;
   SqliteStore(dir / "db").write(example());
-  Database(dir / "db").run("ALTER TABLE jobs DROP COLUMN stopped");
+  for (const std::string column : {"stopped", "screened", "owner", "by_queue", "turn",
+                                   "first_digest", "first_bytes", "removed"})
+    Database(dir / "db").run(("ALTER TABLE jobs DROP COLUMN " + column).c_str());
+  Database(dir / "db").run("ALTER TABLE tasks DROP COLUMN sizes");
   Batch old = example();
-  old.jobs[0].stopped = false;
+  const rounds::JobRecord job = old.jobs[0];
+  old.jobs[0] = {job.id,         job.spec,     job.state, job.weights,
+                 job.last_round, job.accepted, job.reason};
+  old.tasks[0].sizes.clear();
   CHECK(SqliteStore(dir / "db").load() == old);
 }
 

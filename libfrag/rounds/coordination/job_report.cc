@@ -5,8 +5,6 @@
 #include <iterator>
 #include <optional>
 
-#include "libfrag/rounds/coordination/queue.h"
-
 namespace frag::rounds {
 namespace {
 
@@ -91,8 +89,10 @@ void JobReport::add_workers(JobStatus& status, const JobRecord& job, Millis now)
 
 std::string JobReport::stranded(Millis progress, Millis now) const {
   const JobRecord* job = state_.unfinished_job();
-  if (state_.open_round() == nullptr || job->state != JobState::open) return {};
   const double idle = seconds_between(progress, now);
+  if (job != nullptr && job->state == JobState::awaiting_weights && idle > job->spec.deadline_s)
+    return "its first weights have not arrived; stop it, so that other jobs can start";
+  if (state_.open_round() == nullptr || job->state != JobState::open) return {};
   const auto is_here = [&](const auto& entry) { return membership_.is_here(entry.first, now); };
   if (idle > job->spec.lease_s && std::ranges::none_of(state_.workers, is_here))
     return "no worker is connected";
@@ -118,11 +118,6 @@ JobStatus JobReport::status(std::int64_t id, std::int64_t most_rounds, const Tra
   add_rounds(status, most_rounds, traffic, now);
   status.owner = job.owner;
   if (had_its_turn(job)) add_workers(status, job, now);
-  if (job.state == JobState::queued) {
-    const std::vector<std::int64_t> order = queue_order(state_);
-    status.ahead = std::ranges::find(order, id) - order.begin();
-    if (state_.unfinished_job() != nullptr) ++status.ahead;
-  }
   for (const auto& [version, record] : state_.measurements) {
     if (record.job == id) status.measurements.push_back(record.measurement);
   }

@@ -98,6 +98,29 @@ TEST_CASE("queue: a removed job is gone, and its numbers are not used again") {
   CHECK(grid.run_next() == 3);
 }
 
+TEST_CASE("queue: the workers of a removed job learn that it has ended") {
+  Department grid;
+  for (const char* owner : {"anna", "anna", "ben", "ben"}) grid.enqueue(owner);
+  for (int job = 0; job < 3; ++job) grid.run_next();
+  const std::int64_t last = grid.start(), worker = grid.worker("desk");
+  const std::string task = grid.ask(worker);
+  grid.coordinator->stop(last, "");
+  grid.coordinator->remove(last);
+  CHECK(grid.heartbeat_refused(worker, task));
+  CHECK(grid.send_refused(worker, task));
+  CHECK(grid.coordinator->next_task(worker, 0).kind == OfferKind::finished);
+  CHECK(grid.coordinator->newest_job() == 2);  // it ran after job 3
+}
+
+TEST_CASE("queue: a job outside it that never gets its weights is stranded") {
+  Department grid;
+  grid.wait(500);
+  grid.coordinator->submit(testing::job_of(1, 1));
+  CHECK(grid.coordinator->stranded().empty());
+  grid.wait(101);
+  CHECK_THAT(grid.coordinator->stranded(), Catch::Contains("first weights"));
+}
+
 TEST_CASE("a job is stranded without workers, or if they deliver nothing") {
   testing::Campaign campaign(testing::job_of(1, 1));
   CHECK(campaign.status().stranded.empty());

@@ -45,8 +45,9 @@ bool Heartbeat::beat(AggregatorLink& link) {
 bool Heartbeat::look_at_job() {
   try {
     why_ = options_.why_over(AggregatorLink(options_.url, options_.join_token).brief(options_.job));
-  } catch (const Error&) {
-    return false;  // not known yet
+  } catch (const Error& error) {
+    if (error.code() != Errc::not_found) return false;  // not known yet
+    why_ = "the job was removed";
   }
   if (!why_.empty()) over_.store(true);
   return !why_.empty();
