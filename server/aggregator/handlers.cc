@@ -137,7 +137,12 @@ void Service::add_routes() {
 
 std::int64_t Service::require_worker(const Request& request, Roles roles) {
   const std::string token = authorizer_.worker_token(request, roles);
-  const auto worker = coordinate([&](rounds::Coordinator& c) { return c.worker_of(token); });
+  const auto worker = coordinate([&](rounds::Coordinator& c) {
+    const auto known = c.worker_of(token);
+    if (known)
+      c.present(*known, 0, false);  // or its record could make room for a new one meanwhile
+    return known;
+  });
   if (!worker) throw no_session();
   return *worker;
 }

@@ -76,6 +76,7 @@ void serve(const Options& options, const std::optional<PublicAddress>& outside =
   Service service(service_options(options));
   http::ServerOptions listen = server_options(options.listen, options.threads);
   listen.limits.kept = listen.limits.all * 7 / 8;
+  listen.limits.queueing = std::chrono::seconds(10);
   service.limit(listen.limits);
   listen.done = [&service](const http::Exchange& exchange) { service.counts().add(exchange); };
   const http::Server server(listen,

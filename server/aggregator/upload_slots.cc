@@ -27,7 +27,10 @@ std::unique_ptr<UploadSlots::Slot> UploadSlots::enter(const std::string& name,
   disk_.require();
   std::unique_lock lock(mutex_);
   cut_sender_of(name);
-  const bool ends = receives(name) || (is_full() && cut_slowest());
+  // Those that are being checked end within moments, and a refused result might be late next time.
+  const bool ends =
+      receives(name) ||
+      (is_full() && (cut_slowest() || std::ranges::any_of(senders_, &Sender::complete)));
   if (ends) ended_.wait_for(lock, kCutTimeout, [&] { return !is_full() && !receives(name); });
   if (is_full()) {
     throw http::try_later(

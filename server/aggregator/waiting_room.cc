@@ -7,7 +7,7 @@ namespace frag::aggregator {
 namespace {
 
 constexpr std::array kEighths{5, 6, 7, 7};  // by Errand
-constexpr int kMostJoining = 64;
+constexpr int kMostJoining = 32;
 
 }  // namespace
 

@@ -6,7 +6,7 @@
 //   idle      a poll of a worker without a result in the round   while under 5/8 of the limit
 //   between   a poll of a worker that has delivered              6/8
 //   download  weights                                            7/8
-//   join      at most 64, because each waits for the disk        7/8
+//   join      at most 32, because each waits for the disk        7/8
 //
 // The same shares hold for the limit per address. Those without a seat are told when to come back,
 // at times that spread them evenly. Thread-safe.

@@ -40,8 +40,8 @@ TEST_CASE("idle workers leave seats for working ones, and all leave connections 
   CHECK(crowd.fill(Errand::download) == 64);
   CHECK(crowd.fill(Errand::join) == 0);
   crowd.seats.clear();
-  CHECK(crowd.fill(Errand::join) == 64);
-  CHECK(crowd.fill(Errand::idle) == 256);
+  CHECK(crowd.fill(Errand::join) == 32);
+  CHECK(crowd.fill(Errand::idle) == 288);
 }
 
 TEST_CASE("waiting workers do not use up the connections of their address") {

@@ -13,6 +13,7 @@
 #include <condition_variable>
 #include <cstdint>
 #include <list>
+#include <map>
 #include <mutex>
 #include <optional>
 #include <string>
@@ -32,6 +33,9 @@ struct ConnectionLimits {
   // With more connections than this, each closes after its answer, which costs less than dropping
   // an idle one later. 0: they stay open.
   int kept = 0;
+  // How long a connection waits for a regular place if all are taken, as long as others end at
+  // least once per `slow_after`. So a burst is served late instead of being refused.
+  std::chrono::milliseconds queueing{0};
 };
 
 class Connections {
@@ -84,9 +88,12 @@ class Connections {
   void count_refused();
 
  private:
-  std::size_t count(Place place, const std::string* address) const;
+  void tally(const Connection& one, int step);
+  void mark_dropped(Connection& one);
   bool make_room(Place place, State state, const std::string* address);
   bool end_slow(const std::string* address);
+  bool is_over_limit(const std::string& address) const;
+  void queue_for_place(const std::string& address, std::unique_lock<std::mutex>& lock);
   Place place_for(const std::string& address);
 
   const ConnectionLimits limits_;
@@ -95,8 +102,13 @@ class Connections {
   mutable std::mutex mutex_;           // guards all below
   std::condition_variable changed_;    // a connection ended or became idle
   std::list<Connection> connections_;  // oldest first
+  // Of those that are not dropped.
+  std::map<Place, int> in_place_;
+  std::map<std::string, int> regular_of_;  // by address
+  int idle_ = 0;
   std::uint64_t accepted_ = 0, refused_ = 0, dropped_ = 0;
   std::optional<Clock::time_point> last_refused_;
+  Clock::time_point last_ended_ = Clock::time_point::min();  // of the regular connections
 };
 
 // Shuts down this process's socket whose peer is (address, port), if there is one.

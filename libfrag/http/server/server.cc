@@ -72,6 +72,7 @@ struct Server::Impl {
   // User data of a CivetWeb connection.
   struct Peer {
     Connections::Handle connection;
+    mutable bool is_closing = false;  // after this answer, so it need not be dropped
   };
 
   static Impl* of(const mg_connection* connection) {
@@ -122,7 +123,8 @@ struct Server::Impl {
     } catch (const std::system_error&) {
       send_problem(connection, status, "cannot start a thread for this request; try again later");
     }
-    if (peer != nullptr) self->connections->set_state(peer->connection, Connections::State::idle);
+    if (peer != nullptr && !peer->is_closing)
+      self->connections->set_state(peer->connection, Connections::State::idle);
     return status;
   }
 
@@ -149,7 +151,7 @@ struct Server::Impl {
     // A client that waits for "100 Continue" may send its body after this answer, or not.
     close = close || (!body.begun && !body.ended && request.header("expect"));
     // Closing with a body unread could destroy the answer.
-    close = close || (body.ended && !connections->may_keep());
+    if (peer != nullptr && body.ended && !connections->may_keep()) close = peer->is_closing = true;
     const Sent sent = send_response(connection, request, response, version == "1.0", close);
     if (!close && !body.ended && !sent.broken_off) skip_body(connection, request);
     if (options.done) {
@@ -305,7 +307,7 @@ void Server::Impl::start(const std::string& listen) {
                             "enable_directory_listing",
                             "no",
                             "listen_backlog",
-                            "1024",
+                            "4096",
                             "connection_queue",
                             queue.c_str(),
                             nullptr};

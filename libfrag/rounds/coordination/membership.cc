@@ -14,6 +14,7 @@ namespace {
 
 constexpr std::size_t kNameLimit = 200;
 constexpr std::size_t kTokenBytes = 32;
+constexpr Millis kSearchPause = 5'000;
 constexpr double kHereSeconds = 30;  // for a worker that has no job yet
 
 void check_worker_name(const std::string& name) {
@@ -40,6 +41,7 @@ void Membership::forget(std::int64_t worker) {
 // Numbers of workers are not used again, so the newest record stays.
 void Membership::make_room(Change& change) const {
   if (state_.workers.size() < kUsualWorkers) return;
+  if (state_.workers.size() < kMostWorkers && change.now < next_search_) return;
   const JobRecord* job = state_.unfinished_job();
   WorkerIds needed{state_.workers.rbegin()->first};
   for (const auto& [id, task] : state_.tasks) needed.insert(task.worker);
@@ -52,6 +54,7 @@ void Membership::make_room(Change& change) const {
     if (!needed.contains(id) && !is_here(id, change.now))
       silent.emplace_back(last_heard(id).value_or(0), id);
   }
+  if (silent.empty()) next_search_ = change.now + kSearchPause;
   std::sort(silent.begin(), silent.end());
   silent.resize(std::min(silent.size(), state_.workers.size() - kUsualWorkers + 1));
   for (const auto& [heard, id] : silent) change.batch.forgotten.push_back(id);

@@ -84,6 +84,8 @@ class Membership {
   const State& state_;
   std::map<std::int64_t, Heard> heard_;
   std::map<std::int64_t, Millis> resting_;  // until when
+  // After a search that found none gone, so that a crowd that joins does not search each time.
+  mutable Millis next_search_ = 0;
 };
 
 }  // namespace frag::rounds

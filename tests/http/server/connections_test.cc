@@ -43,6 +43,22 @@ TEST_CASE("connections over the limit use the reserve, and release their places"
   CHECK(connections.stats().open == 3);
 }
 
+TEST_CASE("a burst queues for places while others end, but not behind stuck connections") {
+  ConnectionLimits caps = limits(1, 0, 2);
+  caps.queueing = caps.slow_after = std::chrono::hours(1);
+  Connections connections(caps, drop);
+  const auto first = connections.open("a", 1);
+  connections.set_state(first, State::busy);
+  CHECK(connections.open("b", 2)->place == Place::reserved);
+  connections.close(first);
+  const auto second = connections.open("c", 3);
+  const std::jthread ends([&] {
+    while (connections.stats().accepted < 4) std::this_thread::yield();
+    connections.close(second);
+  });
+  CHECK(connections.open("d", 4)->place == Place::regular);
+}
+
 TEST_CASE("an address has its own limit, except for proxies") {
   ConnectionLimits caps = limits(100, 2, 10);
   caps.unlimited = {"proxy"};

@@ -24,7 +24,7 @@ from programs import program
 from services import Service, until
 
 JOB = """mirrors = ["images.frag"]
-model = "small"
+model = "mobilenet_v3_small"
 input = 32
 nodes = 5
 quorum = 1.0
@@ -107,7 +107,7 @@ def run(line):
 def train(url, job):
     """Returns the accuracy and the status."""
     run(f"fragtrain submit job.toml --aggregator {url} --wait -o {job}.safetensors")
-    measured = json.loads(run(f"fragtrain eval {job}.safetensors images.frag --count 1000 --json"))
+    measured = json.loads(run(f"fragtrain eval {job}.safetensors images.frag --json"))
     return measured["accuracy"], json.loads(run(f"fragtrain status --aggregator {url} --json"))
 
 
