@@ -7,7 +7,7 @@
 
 Options after "--" go to the server, which comes from PATH. The limit per address is off, because
 all clients have one address. A run ends after --seconds, or when the server has used --cpu seconds.
-It prints one line of JSON. Needs only Linux and Python's standard library.
+It stops the job and prints one line of JSON. Needs only Linux and Python's standard library.
 
 Workers behave like `fragtrain worker`: they keep their connection, poll for 4 s, send heartbeats on
 a second connection every third of a lease, and obey Retry-After. They sleep instead of training.
@@ -31,6 +31,7 @@ import time
 
 HOST = "127.0.0.1"
 Usage = collections.namedtuple("Usage", "rounds cpu written")
+LEARNING_ROUNDS = 5  # in which the aggregator gets to know a slow worker
 answers = collections.Counter()
 
 
@@ -148,8 +149,9 @@ async def worker(number, port, args):
                     link, lease, args.train * slowness * count / 600 * chance.uniform(0.8, 1.2)
                 )
                 report = {"task": lease["task"], "fragments": count, "loss": 0.5, "accuracy": 0.5}
+                counts_apart = number < args.slow and lease["round"] > LEARNING_ROUNDS
                 await link.ask(
-                    "result",
+                    "result of a slow worker" if counts_apart else "result",
                     "PUT",
                     f"/v1/tasks/{lease['task']}/result",
                     tensor_file(args.elements, 0.001, report),
@@ -158,11 +160,11 @@ async def worker(number, port, args):
         link.close()
 
 
-async def probe(server, path):
+async def probe(server, path, method="GET"):
     """What an operator gets on a new connection."""
     link = Link(server.port)
     try:
-        return (await asyncio.wait_for(link.once("GET", path), 10))[:2]
+        return (await asyncio.wait_for(link.once(method, path), 10))[:2]
     except asyncio.TimeoutError:
         return "timeout", b""
     finally:
@@ -262,6 +264,7 @@ async def rounds(server, args, folder):
                 mark = {"round": closed, "at_s": round(time.monotonic() - start)}
                 marks.append(mark | costs_between(last, now, server, folder))
                 last = now
+    answers[f"operator stop {(await probe(server, '/v1/jobs/1/stop', 'POST'))[0]}"] += 1
     out.update(
         closed=closed,
         seconds=round(time.monotonic() - start),
@@ -270,9 +273,8 @@ async def rounds(server, args, folder):
         peak_mib=server.number("status", "VmHWM") >> 10,
         answers=dict(sorted(answers.items())),
     )
-    for task in tasks:
-        task.cancel()
-    await asyncio.gather(*tasks, return_exceptions=True)
+    while tasks := [task for task in tasks if task.cancel()]:  # wait_for() may swallow the first
+        await asyncio.wait(tasks, timeout=1)
     if server.cpu() < args.cpu:
         await asyncio.sleep(0 if closed >= args.rounds else 5)
         out |= await final_status(server)

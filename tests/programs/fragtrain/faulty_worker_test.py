@@ -24,15 +24,17 @@ from programs import program
 from services import Service, until
 
 JOB = """mirrors = ["images.frag"]
-model = "mobilenet_v3_small"
+model = "fast"
 input = 32
 nodes = 5
 quorum = 1.0
 rounds = 12
 lease_s = 60
 [sample]
-count = 96
+count = 24
 [local]
+batch = 12
+learning_rate = 0.003
 state = "mean"
 optimizer = "adam"
 schedule = "cosine"
@@ -73,6 +75,8 @@ class Damaging(http.server.BaseHTTPRequestHandler):
         else:
             change = sent[name] - start[name] if name in buffers else sent[name]
             noise = np.random.default_rng(number).standard_normal(change.size)
+            if not change.any():  # the tensor is fixed
+                return
             sent[name] += 1000 * np.linalg.norm(change) * noise / np.linalg.norm(noise)
         self.server.damaged.append((job, number, name))
 
@@ -82,13 +86,13 @@ class Damaging(http.server.BaseHTTPRequestHandler):
         if task and body and task[1] != "1":
             self.damage(body, int(task[1]), int(task[2]))
         headers = {key: value for key, value in self.headers.items() if key != "Expect"}
-        with contextlib.closing(http.client.HTTPConnection("127.0.0.1", self.server.port)) as link:
+        link = http.client.HTTPConnection("127.0.0.1", self.server.port)
+        with contextlib.closing(link), contextlib.suppress(ConnectionError):  # a program has ended
             link.request(self.command, self.path, body, headers)
             answer = link.getresponse()
             data = answer.read()
-        if self.path.startswith("/v1/weights/"):
-            self.server.weights = data
-        with contextlib.suppress(ConnectionError):  # the worker has ended
+            if self.path.startswith("/v1/weights/"):
+                self.server.weights = data
             self.send_response(answer.status)
             self.send_header("Content-Length", str(len(data)))
             self.end_headers()
@@ -132,12 +136,14 @@ def main():
         ]
         until(lambda: all("waiting" in one.log.read_text() for one in workers), "the workers")
         honest, status = train(url, 1)
+        assert honest > 1.5 / len(os.listdir(images)), "the job has learned nothing"
         assert not any(one["refused"] for one in status["history"]), status["events"]
         for job in 2, 3:
             accuracy, status = train(url, job)
             refused = [event["text"] for event in status["events"] if event["kind"] == "refused"]
             damaged = [one for one in proxy.damaged if one[0] == job]
             print(f"accuracy {accuracy:.4f} ({honest:.4f} without); {len(refused)} of {len(damaged)} refused")
+            assert len(refused) == len(damaged), (damaged, refused)
             assert refused and all(text.startswith("faulty,") for text in refused), refused
             assert abs(accuracy - honest) <= 0.01, (damaged, refused)
 
