@@ -126,7 +126,7 @@ frag_library(dataset
   SOURCES dataset/catalog.cc dataset/folder.cc dataset/fragment_bits.cc dataset/fragment_shape.cc
           dataset/made_for_version.cc dataset/mixed_scales.cc dataset/origin.cc dataset/renderer.cc
           dataset/source_cache.cc dataset/source_pixels.cc dataset/source_rows.cc
-          dataset/source_store.cc dataset/source_table.cc dataset/tables.cc
+          dataset/source_store.cc dataset/source_table.cc dataset/tables.cc dataset/versions.cc
   USES recipe
   LIBRARIES simdjson::simdjson)
 
@@ -181,7 +181,9 @@ frag_library(cutting O1
           cutting/plan_cost.cc cutting/prepared_file.cc cutting/remarks.cc cutting/resplit.cc
           cutting/resume.cc cutting/splits.cc cutting/staging.cc cutting/store_writer.cc
           cutting/survey.cc cutting/synth_set.cc cutting/table_builder.cc cutting/tile_classes.cc
-          cutting/tile_notes.cc
+          cutting/tile_notes.cc cutting/checked_files.cc cutting/moved_splits.cc
+          cutting/new_version.cc cutting/old_sources.cc cutting/revised_groups.cc
+          cutting/revision.cc cutting/store_repack.cc
   USES exporting labels split
   LIBRARIES TBB::tbb)
 

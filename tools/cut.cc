@@ -114,7 +114,8 @@ void add_cut(cli::Command& program) {
                 "Dataset folder to create, or an existing dataset to add the images to")
       .required();
   command.explain_surplus("give one folder of images that has a subfolder for each class");
-  command.flag("--force", arguments->force, "Replace the dataset if it was cut from these images");
+  command.flag("--force", arguments->force,
+               "Replace the dataset if it was cut from these images; they may change their splits");
   command.flag("--survey", arguments->cut.survey,
                "Choose classes, splits, groups, files and pixels by a survey of the images");
   command.flag("--strict", arguments->strict,

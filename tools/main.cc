@@ -22,6 +22,7 @@ int main(int argc, char** argv) {
   frag::add_plan(program);
   frag::add_synth(program);
   frag::add_cut(program);
+  frag::add_update(program);
   frag::add_split(program);
   frag::add_check(program);
   frag::add_info(program);
@@ -38,7 +39,7 @@ int main(int argc, char** argv) {
   frag::add_cache(program);
   frag::add_workbench(program);
   program.group_commands("to begin with", {"workbench", "synth"});
-  program.group_commands("to make a dataset", {"plan", "cut", "split"});
+  program.group_commands("to make a dataset", {"plan", "cut", "update", "split"});
   program.group_commands("to inspect a dataset",
                          {"info", "check", "preview", "report", "diff", "verify"});
   program.group_commands("to export and share", {"sample", "pack", "fetch", "mirror", "sign"});

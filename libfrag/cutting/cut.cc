@@ -4,6 +4,7 @@
 #include <oneapi/tbb/parallel_pipeline.h>
 
 #include <algorithm>
+#include <functional>
 #include <memory>
 #include <utility>
 
@@ -21,12 +22,17 @@
 #include "libfrag/cutting/group_notes.h"
 #include "libfrag/cutting/journal.h"
 #include "libfrag/cutting/label_notes.h"
+#include "libfrag/cutting/moved_splits.h"
+#include "libfrag/cutting/new_version.h"
 #include "libfrag/cutting/remarks.h"
 #include "libfrag/cutting/resume.h"
+#include "libfrag/cutting/revision.h"
 #include "libfrag/cutting/splits.h"
 #include "libfrag/cutting/staging.h"
+#include "libfrag/cutting/store_repack.h"
 #include "libfrag/cutting/table_builder.h"
 #include "libfrag/cutting/tile_notes.h"
+#include "libfrag/cutting/update.h"
 #include "libfrag/dataset/folder.h"
 #include "libfrag/dataset/layout.h"
 #include "libfrag/dataset/mixed_scales.h"
@@ -62,7 +68,8 @@ Recipe recipe_of(const CutOptions& options, const DatasetFolder* old) {
 
 class Cutter {
  public:
-  Cutter(const CutOptions& options, const DatasetFolder* old)
+  // With `update`, the sources of `old` may change too.
+  Cutter(const CutOptions& options, const DatasetFolder* old, const UpdateOptions* update = nullptr)
       : options_(options),
         recipe_(recipe_of(options, old)),
         angles_(old != nullptr ? old->catalog().angles() : recipe_.make_angles()),
@@ -81,15 +88,17 @@ class Cutter {
       if (broken && options.on_bad_image == OnBadImage::stop)
         throw Error(Errc::bad_input, left.name + ": " + left.text);
     }
+    if (update != nullptr) revision_.emplace(*old, *update, scan_);
     KnownFiles* known = builder_.known();
     for (const FileEntries& entries : by_file(scan_.files)) {
-      if (known == nullptr || !known->has(entries.front().name)) {
+      if (revision_ ? !revision_->keeps(entries)
+                    : known == nullptr || !known->has(entries.front().name)) {
         for (const LabelledFile& entry : entries) builder_.require_group(entry);
         jobs_.push_back(entries);
         continue;
       }
       ++result_.known;
-      known->compare(entries);
+      if (!revision_) known->compare(entries);
       report_.add_known(entries.front().name);
     }
     if (known != nullptr) {
@@ -107,21 +116,47 @@ class Cutter {
                                                        : Staging::Target::fresh;
     if (old != nullptr && jobs_.empty()) return without_images(*old);
     Staging staging(options_.dataset, target);
-    try {
+    resumable(staging, [&] {
       read_all(staging);
       note(note_on_small_images(result_.skipped));
-      if (old != nullptr && result_.added == 0) return without_images(*old);
-      finish(staging);
+      if (old != nullptr && result_.added == 0) {
+        result_ = without_images(*old);
+      } else {
+        finish(staging, old);
+      }
+    });
+    return std::move(result_);
+  }
+
+  UpdateResult run(const DatasetFolder& old, const UpdateOptions& update) {
+    SourceChanges changes;
+    if (update.dry_run) {
+      read_from(0, [this](Examination& examined) { revision_->finds_stored(examined); });
+      const Catalog planned(old.catalog().id(), revise(update, changes));
+      changes.any() ? conclude(planned) : describe(planned);
+      result_.parent = old.catalog().parent();
+    } else {
+      Staging staging(options_.dataset, Staging::Target::grown);
+      resumable(staging, [&] {
+        read_all(staging);
+        finish_update(staging, old, update, changes);
+      });
+    }
+    return {old.catalog().id(), std::move(result_), std::move(changes)};
+  }
+
+ private:
+  static void resumable(Staging& staging, const std::function<void()>& work) {
+    try {
+      work();
     } catch (const Error& error) {
       if (!staging.give_up(error.code())) throw;
       throw Error(error.code(), error.what() +
                                     ("; finished work is kept in " + staging.folder().string()) +
                                     ", run the same command again to resume");
     }
-    return std::move(result_);
   }
 
- private:
   void note(const std::string& text) {
     if (!text.empty()) result_.notes.push_back(text);
   }
@@ -134,7 +169,7 @@ class Cutter {
       Tables tables = old.read_tables();
       tables.parent = old.catalog().id();
       tables.recipe.about = recipe_.about;
-      const std::string id = replace_metadata(options_.dataset, tables);
+      const std::string id = publish_version(old, tables, kUsualKeepDays);
       describe(Catalog(id, std::move(tables)));
     }
     report_.save(report_file_of(options_.dataset));
@@ -169,14 +204,18 @@ class Cutter {
       take(std::move(entry.examined));
     }
     result_.resumed = done.entries.size();
-    read_from(done.entries.size(), journal, store);
+    read_from(done.entries.size(), [&](Examination& examined) {
+      if (!revision_ || !revision_->finds_stored(examined)) put_or_leave_out(examined, store);
+      require_good(examined);
+      journal.add({examined, store.position()});
+    });
     store.finish();
   }
 
   // Decodes in parallel and writes the store in name order. Files in flight are a window of
   // consecutive files, held in a ring of slots, because the pipeline itself would leak its items on
   // an error.
-  void read_from(std::size_t next, JournalWriter& journal, StoreWriter& store) {
+  void read_from(std::size_t next, const std::function<void(Examination&)>& write) {
     namespace tbb = oneapi::tbb;
     Progress progress("cut", jobs_.size(), "images");
     progress.add(next);
@@ -203,9 +242,7 @@ class Cutter {
     const auto finish = [&](Slot* slot) {
       throw_if_stopped();
       require_good(slot->examined);
-      put_or_leave_out(slot->examined, store);
-      require_good(slot->examined);
-      journal.add({slot->examined, store.position()});
+      write(slot->examined);
       take(std::move(slot->examined));
       progress.add(1);
     };
@@ -268,13 +305,40 @@ class Cutter {
     label_notes_.add(examined);
     report_.add(examined);
     result_.added += examined.sources.size();
-    for (ExaminedSource& source : examined.sources) {
+    for (const ExaminedSource& source : examined.sources)
       ++sizes_[{source.row.width, source.row.height}];
-      builder_.add(std::move(source));
-    }
+    if (revision_) return revision_->add(std::move(examined));
+    for (ExaminedSource& source : examined.sources) builder_.add(std::move(source));
   }
 
-  void finish(Staging& staging) {
+  // The tables of the next version, with the store as it was read.
+  Tables revise(const UpdateOptions& update, SourceChanges& changes) {
+    builder_.replace_old(revision_->settle());
+    Tables tables;
+    explain_groups(scan_, [&] { tables = builder_.finish(); });
+    changes = revision_->changes(tables, builder_.originals());
+    for (const std::string& text : revision_->notes()) note(text);
+    if (update.show) update.show(changes);
+    return tables;
+  }
+
+  void finish_update(Staging& staging, const DatasetFolder& old, const UpdateOptions& update,
+                     SourceChanges& changes) {
+    Tables tables = revise(update, changes);
+    if (changes.any()) {
+      repack_store(old, staging.folder(), tables);
+      builder_.save_key();
+      const std::string id = staging.publish_next(old, tables, update.keep_days);
+      conclude(Catalog(id, std::move(tables)));
+    } else {
+      staging.tidy(old);
+      describe(old.catalog());
+    }
+    report_.save(report_file_of(options_.dataset));
+    revision_->save_checked();
+  }
+
+  void finish(Staging& staging, const DatasetFolder* old) {
     if (result_.added == 0) {
       report_.save(report_file_of(options_.dataset));
       const std::string small = note_on_small_images(result_.skipped);
@@ -285,9 +349,15 @@ class Cutter {
     }
     Tables tables;
     explain_groups(scan_, [&] { tables = build(); });
-    const std::string id = staging.publish(tables);
+    builder_.save_key();
+    if (old == nullptr) note(note_on_moved_splits(options_.dataset, tables));
+    const std::string id = old != nullptr ? staging.publish_next(*old, tables, kUsualKeepDays)
+                                          : staging.publish(tables);
     report_.save(report_file_of(options_.dataset));
-    const Catalog catalog(id, std::move(tables));
+    conclude(Catalog(id, std::move(tables)));
+  }
+
+  void conclude(const Catalog& catalog) {
     describe(catalog);
     const bool stated = std::any_of(scan_.files.begin(), scan_.files.end(),
                                     [](const LabelledFile& file) { return !!file.split; });
@@ -327,6 +397,7 @@ class Cutter {
   const SourceScan scan_;
   std::vector<FileEntries> jobs_;
   TableBuilder builder_;
+  std::optional<Revision> revision_;  // only in an update
   CutReport report_;
   Remarks remarks_;
   LabelNotes label_notes_;
@@ -356,6 +427,24 @@ CutResult cut(const CutOptions& options) {
   if (old == nullptr) return Cutter(options, nullptr).run(nullptr);
   const CutOptions adopted = adopt(options, *old);
   return Cutter(adopted, old.get()).run(old.get());
+}
+
+UpdateResult update(const UpdateOptions& options) {
+  const DatasetFolder old(options.dataset);
+  const CutOptions adopted = adopt({.images = options.images,
+                                    .dataset = options.dataset,
+                                    .recipe = old.catalog().recipe(),
+                                    .asked_keys = std::nullopt,
+                                    .on_bad_image = options.on_bad_image,
+                                    .groups = options.groups},
+                                   old);
+  const std::string& place = old.catalog().in_place();
+  std::error_code absent;
+  if (!place.empty() && fs::canonical(options.images, absent) != place) {
+    throw Error(Errc::usage, options.dataset.string() + ": its sources are used in place in " +
+                                 place + "; name that folder");
+  }
+  return Cutter(adopted, &old, &options).run(old, options);
 }
 
 }  // namespace frag

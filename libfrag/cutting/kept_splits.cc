@@ -7,6 +7,7 @@
 #include "libfrag/base/error.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/signature.h"
+#include "libfrag/cutting/new_version.h"
 #include "libfrag/dataset/layout.h"
 #include "libfrag/dataset/made_for_version.h"
 
@@ -26,8 +27,22 @@ std::string read_if_there(const fs::path& path) {
 bool have_equal_stores(const Catalog& one, const Tables& other) {
   return std::equal(one.shards().begin(), one.shards().end(), other.shards.begin(),
                     other.shards.end(),
-                    [](const Shard& a, const Shard& b) { return a.sha256 == b.sha256; }) &&
+                    [](const Shard& a, const Shard& b) {
+                      return a.sha256 == b.sha256 && a.file == b.file;
+                    }) &&
          one.in_place() == other.in_place && one.sources().size() == other.sources.size();
+}
+
+// An update may change names, labels and pixels although the store stays.
+bool have_equal_rows(const Catalog& one, const Tables& other) {
+  for (std::size_t i = 0; i < other.sources.size(); ++i) {
+    const Source a = one.sources()[i], b = other.sources[i];
+    if (a.name != b.name || a.class_number != b.class_number || a.kept != b.kept ||
+        a.file != b.file || a.pixels != b.pixels ||
+        a.micrometres_per_pixel != b.micrometres_per_pixel)
+      return false;
+  }
+  return one.classes() == other.classes;
 }
 
 }  // namespace
@@ -66,22 +81,23 @@ MetadataFiles KeptSplits::read(const std::string& id) const {
   files.sha256sums = read_file(kept / kSumsFile);
   files.signature = read_if_there(kept / kSignatureFile);
   if (!labels_file_of(files.dataset_json).empty())
-    files.labels = read_file(dataset_.path() / kLabelsFile);
+    files.labels = read_if_there(dataset_.path() / kLabelsFile);
   return files;
 }
 
 Tables KeptSplits::tables(const std::string& id) const {
   Tables tables = decode_tables(read(id));
-  if (!have_equal_stores(dataset_.catalog(), tables))
-    throw Error(Errc::bad_input, (folder_ / id).string() + " is for other images than " +
+  if (!have_equal_stores(dataset_.catalog(), tables) ||
+      !have_equal_rows(dataset_.catalog(), tables))
+    throw Error(Errc::bad_input, (folder_ / id).string() + " is for other images or labels than " +
                                      dataset_.path().string() + " has now");
   return tables;
 }
 
 void KeptSplits::restore(const std::string& id) const {
-  tables(id);  // refuses what does not fit
+  const Tables restored = tables(id);  // refuses what does not fit
   keep();
-  replace_metadata(dataset_.path(), read(id));
+  publish_version(dataset_, read(id), keep_days_of_split(dataset_, restored));
   if (const fs::path croissant = folder_ / id / kCroissantFile; fs::exists(croissant))
     write_file_atomic(dataset_.path() / kCroissantFile, read_file(croissant));
 }

@@ -135,7 +135,7 @@ KnownFiles::Found KnownFiles::gone_from(const fs::path& images) const {
 }
 
 std::vector<std::string> KnownFiles::notes(const fs::path& images) const {
-  static const std::string kWayOut = ", cut again with the recipe and --force";
+  static const std::string kWayOut = ", run frag update";
   std::vector<std::string> notes;
   if (replaced_.files > 0) {
     notes.push_back("changed since the dataset was cut: " + replaced_.text() +
@@ -155,7 +155,7 @@ std::vector<std::string> KnownFiles::notes(const fs::path& images) const {
   const Found gone = gone_from(images);
   if (gone.files > 0) {
     notes.push_back("in the dataset but no longer in " + images.string() + ": " + gone.text() +
-                    "; the dataset keeps them; to remove them" + kWayOut);
+                    "; the dataset keeps them; to remove them" + kWayOut + " --remove");
   }
   return notes;
 }

@@ -6,6 +6,8 @@
 #include "libfrag/cutting/group_rule.h"
 #include "libfrag/cutting/group_table.h"
 #include "libfrag/cutting/kept_splits.h"
+#include "libfrag/cutting/new_version.h"
+#include "libfrag/cutting/old_sources.h"
 #include "libfrag/cutting/splits.h"
 #include "libfrag/dataset/folder.h"
 
@@ -15,15 +17,7 @@ namespace {
 // Without a group expression, a file forms a group with all its pages and boxes, which follow a '#'
 // in source names. A set is different: its images merely share a file.
 std::string file_of(const Source& source, const Recipe& recipe) {
-  std::string name = source.name;
-  if (recipe.labels.from == LabelsFrom::set) return name;
-  for (std::size_t at = name.rfind('#');
-       at != std::string::npos &&
-       name.find_first_not_of("0123456789,", at + 1) == std::string::npos;
-       at = name.rfind('#')) {
-    name.resize(at);
-  }
-  return name;
+  return recipe.labels.from == LabelsFrom::set ? source.name : file_of_source(source.name);
 }
 
 void group_anew(Tables& tables) {
@@ -107,7 +101,7 @@ std::string resplit(const std::filesystem::path& folder, const ResplitOptions& o
   tables.splitter = kNewestSplitter;
   assign_splits(tables, parse_split(recipe.split), recipe.seed);
   kept.keep();
-  return replace_metadata(folder, tables);
+  return publish_version(old, tables, keep_days_of_split(old, tables));
 }
 
 std::string undo_resplit(const std::filesystem::path& folder) {

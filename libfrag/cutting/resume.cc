@@ -32,7 +32,7 @@ class StoredBytes {
 
  private:
   bool holds(const SourceFile& file) {
-    if (last_ == file) return true;
+    if (last_ == file || file.shard < first_shard_) return true;  // or the dataset stores it
     const FileReader* reader = open(file.shard);
     if (reader == nullptr || file.bytes > reader->size() ||
         file.offset > reader->size() - file.bytes)

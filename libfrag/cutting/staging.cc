@@ -10,9 +10,11 @@
 #include "libfrag/base/note.h"
 #include "libfrag/base/signature.h"
 #include "libfrag/base/text.h"
+#include "libfrag/cutting/new_version.h"
 #include "libfrag/dataset/folder.h"
 #include "libfrag/dataset/layout.h"
 #include "libfrag/dataset/made_for_version.h"
+#include "libfrag/dataset/versions.h"
 
 namespace frag {
 namespace {
@@ -107,7 +109,6 @@ bool Staging::give_up(Errc why) {
 }
 
 std::string Staging::publish(const Tables& tables) {
-  if (target_ == Target::grown) return publish_grown(tables);
   const std::string id = write_metadata(folder_, tables);
   checked("remove " + journal().string(), [&] { return fs::remove(journal()); });
   sync_directory(folder_ / kStore);
@@ -122,15 +123,25 @@ std::string Staging::publish(const Tables& tables) {
   return id;
 }
 
-// New shards have numbers that the old table does not use: they can be moved in before it is
+// New shards have names that the old table does not use: they can be moved in before it is
 // replaced.
-std::string Staging::publish_grown(const Tables& tables) {
+std::string Staging::publish_next(const DatasetFolder& old, const Tables& tables,
+                                  double keep_days) {
+  require_newest(old);
   checked("add to " + (dataset_ / kStore).string(), [&] {
     for (const auto& entry : fs::directory_iterator(folder_ / kStore))
       fs::rename(entry.path(), dataset_ / kStore / entry.path().filename());
   });
   sync_directory(dataset_ / kStore);
-  return replace_metadata(dataset_, tables);
+  const std::string id = publish_version(old, tables, keep_days);
+  delete_unlisted_files(dataset_);
+  return id;
+}
+
+void Staging::tidy(const DatasetFolder& old) const {
+  require_newest(old);
+  delete_unlisted_files(dataset_);
+  delete_ended_versions(dataset_);
 }
 
 }  // namespace frag

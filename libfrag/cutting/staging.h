@@ -12,6 +12,7 @@
 
 #include "libfrag/base/error.h"
 #include "libfrag/base/file_lock.h"
+#include "libfrag/dataset/folder.h"
 #include "libfrag/dataset/layout.h"
 #include "libfrag/dataset/tables.h"
 
@@ -21,7 +22,7 @@ class Staging {
  public:
   enum class Target {
     fresh,     // there is no dataset yet
-    grown,     // the cut is added to the dataset
+    grown,     // the cut becomes the dataset's next version
     replaced,  // the cut replaces the dataset
   };
 
@@ -41,12 +42,14 @@ class Staging {
 
   // Writes the metadata and makes the cut the dataset, in one step; returns its id.
   std::string publish(const Tables& tables);
+  // The same for Target::grown; see publish_version().
+  std::string publish_next(const DatasetFolder& old, const Tables& tables, double keep_days);
+  // Deletes what an interrupted publish_next() has left in the dataset, and versions that ended.
+  void tidy(const DatasetFolder& old) const;
   // Call after `why` ended the cut: true, and the folder is kept, if the same command can resume.
   bool give_up(Errc why);
 
  private:
-  std::string publish_grown(const Tables& tables);
-
   const std::filesystem::path dataset_, folder_;
   const Target target_;
   std::optional<FileLock> lock_;  // of the folder itself

@@ -65,6 +65,11 @@ StorePosition TableBuilder::store_begin() const {
   StorePosition position;
   position.shards = static_cast<std::uint32_t>(tables_.shards.size());
   position.files = tables_.sources.files();
+  for (const Source& row : tables_.sources) {  // removed files leave gaps
+    const auto number = parse_integer(row.file.name.substr(0, row.file.name.find('.')));
+    if (row.file.shard != kNoShard && number && *number >= 0)
+      position.files = std::max(position.files, static_cast<std::uint64_t>(*number) + 1);
+  }
   return position;
 }
 
@@ -84,6 +89,43 @@ void TableBuilder::add(ExaminedSource source) {
     row.group = anonymiser_->hide(row.group);
   }
   added_.push_back(std::move(source));
+}
+
+void TableBuilder::replace_old(std::vector<ExaminedSource> sources) {
+  replaces_old_ = true;
+  tables_.sources = SourceTable();
+  tables_.labels = std::make_shared<LabelBits>();
+  std::set<std::string> used;
+  for (ExaminedSource& source : sources) {
+    used.insert(source.class_name);
+    for (const ClassBits& kept : source.kept) used.insert(kept.class_name);
+    add(std::move(source));
+  }
+  std::erase_if(tables_.classes, [&used](const std::string& name) {
+    return !used.contains(name) && !used.contains(normal_form(name));
+  });
+}
+
+void TableBuilder::require_one_split_per_group(
+    const std::vector<std::optional<std::string>>& stated) const {
+  const SourceTable& sources = tables_.sources;
+  const auto shown = [this](std::string_view text) {
+    return anonymiser_ ? originals().at(std::string(text)) : std::string(text);
+  };
+  std::map<std::string_view, std::size_t> first_of;
+  for (std::size_t i = 0; i < sources.size(); ++i) {
+    if (!stated[i]) continue;
+    const std::size_t first = first_of.emplace(sources.group(i), i).first->second;
+    if (stated[first] == stated[i]) continue;
+    throw Error(Errc::bad_input,
+                "the group " + in_quotes(shown(sources.group(i))) +
+                    " would lie in two splits: " + shown(sources.name(first)) + " is in " +
+                    *stated[first] + ", and " + shown(sources.name(i)) + " in " + *stated[i] +
+                    "; nothing was changed. If the group is wrong, correct it. Otherwise take the "
+                    "images of one split out of the folder or table, update with --remove, then "
+                    "put them back and update again: they join the others, and earlier tests do "
+                    "not hold for them. To divide all images again, use frag cut --force");
+  }
 }
 
 // Old classes keep their numbers; new ones follow, in the recipe's order or by name.
@@ -148,15 +190,21 @@ Tables TableBuilder::finish() {
   added_.clear();
   labels->seal();
   tables_.labels = labels;
-  if (group_table_) {
-    group_table_->apply(tables_, settled,
-                        anonymiser_ ? anonymiser_->hidden() : std::map<std::string, std::string>());
-  }
+  if (group_table_) group_table_->apply(tables_, settled, originals());
+  if (replaces_old_) require_one_split_per_group(stated);
   // A group of the old dataset keeps its split, whatever a label table says about its new members:
   // a group in two splits would be an error.
   assign_splits(tables_, parse_split(tables_.recipe.split), tables_.recipe.seed, stated);
-  if (anonymiser_) anonymiser_->save();
   return std::move(tables_);
+}
+
+const std::map<std::string, std::string>& TableBuilder::originals() const {
+  static const std::map<std::string, std::string> kNone;
+  return anonymiser_ ? anonymiser_->hidden() : kNone;
+}
+
+void TableBuilder::save_key() const {
+  if (anonymiser_) anonymiser_->save();
 }
 
 }  // namespace frag

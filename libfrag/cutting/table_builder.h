@@ -48,19 +48,27 @@ class TableBuilder {
   void require_group(const LabelledFile& file) const;
   void add(ExaminedSource source);
   void add(const Shard& shard) { tables_.shards.push_back(shard); }
+  // Instead of add(): takes `sources` in place of those of the old dataset. Its classes keep their
+  // order, but only those that still have a source remain.
+  void replace_old(std::vector<ExaminedSource> sources);
 
-  // Numbers the classes and assigns a split to every source; also writes the key file of an
-  // anonymous dataset. Errc::bad_input if there are too few groups. Do not use the builder
-  // afterwards.
+  // Numbers the classes and assigns a split to every source. Errc::bad_input if there are too few
+  // groups, or if one would lie in two splits. Afterwards, use only the next two functions.
   Tables finish();
+  // The original names and groups of an anonymous dataset, by their hashes; otherwise empty.
+  const std::map<std::string, std::string>& originals() const;
+  // Writes the key file of an anonymous dataset.
+  void save_key() const;
 
  private:
   void take_old(const DatasetFolder& old);
   void keep_spelling(const std::string& group);
   void number_classes();
+  void require_one_split_per_group(const std::vector<std::optional<std::string>>& stated) const;
   std::uint32_t class_number(const std::string& name) const;
 
   Tables tables_;
+  bool replaces_old_ = false;
   const GroupRule groups_;
   std::optional<GroupTable> group_table_;
   std::optional<Anonymiser> anonymiser_;

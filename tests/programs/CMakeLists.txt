@@ -5,6 +5,7 @@ frag_script_test("frag cuts, splits and samples a dataset" SCRIPT frag/frag_test
 frag_script_test("frag reports errors and leaves no incomplete files" SCRIPT frag/faults_test.sh)
 frag_script_test("frag doctor says what is in the way" RELEASE_ONLY SCRIPT frag/doctor_test.py)
 frag_script_test("frag cut extends and replaces datasets" SCRIPT frag/cut_options_test.sh)
+frag_script_test("frag update follows the folder and the labels" SCRIPT frag/update_test.py)
 frag_script_test("frag cut reads files of other programs"
   SCRIPT frag/cut_formats_test.py ARGS files)
 frag_script_test("frag cut reads every kind of TIFF as tifffile does" RELEASE_ONLY
@@ -70,7 +71,8 @@ endfunction()
 frag_document_test("the guides" RELEASE_ONLY
   docs/tutorials/guide.md docs/reference/recipes.md docs/reference/labels.md docs/how-to/checking.md
   docs/reference/dataset-format.md docs/how-to/mirror-operator.md docs/how-to/fetching.md
-  docs/how-to/aggregator.md docs/how-to/slurm.md docs/reference/outlines.md)
+  docs/how-to/aggregator.md docs/how-to/slurm.md docs/reference/outlines.md
+  docs/how-to/updating.md)
 
 if(FRAG_TRAINER)
   frag_script_test("the reference has every option, job key and variable" RELEASE_ONLY
