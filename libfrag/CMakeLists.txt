@@ -214,7 +214,7 @@ frag_library(fetching O1
           fetching/mirror_address.cc fetching/mirror_copy.cc fetching/mirror_provider.cc
           fetching/mirrors.cc fetching/neighbours.cc fetching/places.cc fetching/relay.cc
           fetching/remote_store.cc fetching/sample_fetch.cc fetching/shard_set.cc fetching/spool.cc
-          fetching/store_reader.cc
+          fetching/store_reader.cc fetching/shard_patch.cc
   USES http_client shards)
 
 # Implements the public headers in libfrag/include/frag/.

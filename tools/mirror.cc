@@ -20,10 +20,11 @@ struct MirrorArguments {
   std::string folder;
   bool force = false;
   bool dry_run = false;
+  double keep_days = kUsualKeepDays;
 };
 
-MirrorCopy copy_with_progress(const Mirrors& mirrors, const std::string& folder,
-                              OtherDataset other) {
+MirrorCopy copy_with_progress(const Mirrors& mirrors, const std::string& folder, OtherDataset other,
+                              double keep_days) {
   std::optional<Progress> progress;
   return copy_dataset(
       mirrors, folder, other,
@@ -32,7 +33,8 @@ MirrorCopy copy_with_progress(const Mirrors& mirrors, const std::string& folder,
         left += bytes;
         progress->add(left >> 10);
         left &= 1023;
-      });
+      },
+      keep_days);
 }
 
 void run(MirrorArguments& arguments) {
@@ -46,7 +48,8 @@ void run(MirrorArguments& arguments) {
       mirrors_for_copy(arguments.mirrors.urls, arguments.mirrors.options(), arguments.folder);
   const OtherDataset other = arguments.force ? OtherDataset::move_aside : OtherDataset::refuse;
   const MirrorCopy copy = arguments.dry_run ? plan_copy(*mirrors, arguments.folder, other)
-                                            : copy_with_progress(*mirrors, arguments.folder, other);
+                                            : copy_with_progress(*mirrors, arguments.folder, other,
+                                                                 arguments.keep_days);
   for (const std::string& note : copy.notes) std::cerr << "frag: note: " << note << "\n";
   const std::string would = arguments.dry_run ? "would copy dataset " : "copied dataset ";
   std::cout << arguments.folder << ": " << (copy.changed ? would : "already has dataset ")
@@ -75,6 +78,11 @@ void add_mirror(cli::Command& program) {
   command.flag("--force", arguments->force,
                "Rename another dataset in the folder to FOLDER.old instead of refusing it");
   command.flag("--dry-run", arguments->dry_run, "Print what would be copied, and copy nothing");
+  command
+      .option("--keep-days", arguments->keep_days,
+              "Days for which the replaced version is kept and served, for running jobs")
+      .value_name("DAYS")
+      .range(0, kMostKeepDays);
   command.action([arguments] { run(*arguments); });
 }
 

@@ -24,6 +24,7 @@
 #include "libfrag/dataset/made_for_version.h"
 #include "libfrag/fetching/at_once.h"
 #include "libfrag/fetching/file_transfer.h"
+#include "libfrag/fetching/shard_patch.h"
 
 namespace frag {
 namespace {
@@ -57,6 +58,14 @@ bool contains_all_of(const Mirrors& mirrors, const DatasetFolder& old) {
          std::equal(classes.begin(), classes.end(), all_classes.begin()) &&
          continues(mirrors.files().sources_jsonl, kSourcesFile) &&
          continues(mirrors.files().labels, kLabelsFile);
+}
+
+// The version before images were removed has all of `old` too, but is not a newer one.
+bool is_newer_than(const Mirrors& mirrors, const DatasetFolder& old) {
+  if (history_of(mirrors.dataset_json()).has(old.catalog().id())) return true;
+  const bool had_more = history_of(old.dataset_json()).has(mirrors.dataset()) &&
+                        mirrors.catalog().sources().size() > old.catalog().sources().size();
+  return !had_more && contains_all_of(mirrors, old);
 }
 
 // The ids of all datasets on mirrors that are a fragd.
@@ -113,17 +122,20 @@ class Copier {
         transfer_(mirrors) {}
 
   MirrorCopy run(const std::function<void(std::uint64_t)>& begin,
-                 const std::function<void(std::uint64_t)>& step) {
+                 const std::function<void(std::uint64_t)>& step, double keep_days) {
     open_old();
+    delete_ended_versions(folder_);
     if (old_ && old_->catalog().id() == mirrors_.dataset()) {
       if (has_new_signature())
         write_file_atomic(folder_ / kSignatureFile, mirrors_.files().signature);
+      delete_replaced();
       return finish();
     }
     const FileLock lock = lock_copy(part_);
     fetch_shards(begin, step);
     write_metadata_files();
-    put_in_place();
+    delete_leftovers();
+    put_in_place(keep_days);
     result_.changed = true;
     return finish();
   }
@@ -139,13 +151,17 @@ class Copier {
     MirrorCopy planned = finish();
     planned.changed = true;
     if (moves_aside_) planned.moved_to = free_name_beside(folder_);
+    std::uint64_t written = 0;
     for (const Shard& shard : mirrors_.catalog().shards()) {
       const bool is_here = old.count(shard.sha256) > 0 || fs::exists(part_ / shard.file);
-      (is_here ? planned.kept_bytes : planned.fetched_bytes) += shard.bytes;
+      const std::uint64_t kept = is_here ? shard.bytes : local_bytes(shard);
+      planned.kept_bytes += kept;
+      planned.fetched_bytes += shard.bytes - kept;
+      if (!is_here) written += shard.bytes;
     }
     std::error_code unknown;
     const std::uint64_t available = fs::space(place, unknown).available;
-    if (!unknown && available < planned.fetched_bytes) {
+    if (!unknown && available < written) {
       planned.notes.push_back(place.string() + " has only " + format_bytes(available) +
                               " free; remove files there, or choose another folder");
     }
@@ -180,7 +196,9 @@ class Copier {
     }
     const std::string &its = old_->catalog().id(), &wanted = mirrors_.dataset();
     if (its == wanted) return;
-    if (its == mirrors_.catalog().parent() || contains_all_of(mirrors_, *old_)) {
+    patcher_.emplace(mirrors_.catalog(), *old_);
+    is_update_ = is_newer_than(mirrors_, *old_);
+    if (is_update_) {
       moves_aside_ = !foreign_file_in(folder_).empty();
     } else {
       require_aside(Errc::usage, "dataset " + its +
@@ -210,6 +228,10 @@ class Copier {
     for (const std::string& note : mirrors_.notes()) result_.notes.push_back(note);
     for (const std::string& note : transfer_.notes()) result_.notes.push_back(note);
     return std::move(result_);
+  }
+
+  std::uint64_t local_bytes(const Shard& shard) const {
+    return patcher_ ? patcher_->local_bytes(shard) : 0;
   }
 
   // The shards of the old dataset by SHA-256.
@@ -259,7 +281,10 @@ class Copier {
                     const std::function<void(std::uint64_t)>& step) {
     const std::vector<Shard> missing = missing_shards();
     std::uint64_t bytes = 0;
-    for (const Shard& shard : missing) bytes += shard.bytes;
+    for (const Shard& shard : missing) {
+      bytes += shard.bytes - local_bytes(shard);
+      result_.kept_bytes += local_bytes(shard);
+    }
     begin(bytes);
     std::mutex mutex;  // for step
     const auto count = [&](std::uint64_t came) {
@@ -274,6 +299,8 @@ class Copier {
   void fetch_shard(const Shard& shard, const std::function<void(std::uint64_t)>& step) {
     const fs::path path = part_ / shard.file, coming = path.string() + kUnfinished;
     fs::create_directories(path.parent_path());
+    if (local_bytes(shard) > 0) patcher_->write(shard, coming, transfer_, step);
+    // After that, it only verifies, and fetches the whole shard if it is wrong.
     transfer_.fetch({shard.file, {0, shard.bytes}, shard.sha256}, coming, step);
     rename_durable(coming, path);
   }
@@ -291,9 +318,36 @@ class Copier {
     write_file_atomic(part_ / kSumsFile, files.sha256sums);
   }
 
-  void put_in_place() {
+  // An interrupted copy may have been of another version.
+  void delete_leftovers() const {
+    delete_unlisted_files(part_);
+    fs::remove(part_ / kCroissantFile);
+  }
+
+  // A kill right after the exchange leaves the replaced version in FOLDER.part.
+  void delete_replaced() const {
+    if (!fs::is_directory(part_)) return;
+    const auto lock = FileLock::try_lock(part_, {.target = LockTarget::folder});
+    if (!lock || !foreign_file_in(part_).empty() || !fs::exists(part_ / kDatasetFile)) return;
+    if (history_of(old_->dataset_json()).has(sha256_hex(read_file(part_ / kDatasetFile))))
+      delete_part();
+  }
+
+  // dataset.json goes last, so that the rest can be recognised.
+  void delete_part() const {
+    std::vector<fs::path> others;
+    for (const auto& entry : fs::directory_iterator(part_)) {
+      if (entry.path().filename() != kDatasetFile) others.push_back(entry.path());
+    }
+    for (const fs::path& other : others) fs::remove_all(other);
+    fs::remove_all(part_);
+  }
+
+  void put_in_place(double keep_days) {
     const DatasetFolder check(part_);  // an incomplete dataset is never moved into place
     const fs::path path = beside(folder_, "");
+    if (is_update_ && read_file(path / kDatasetFile) == old_->dataset_json())
+      keep_version(*old_, keep_days);
     if (moves_aside_) {
       result_.moved_to = free_name_beside(folder_);
       rename_durable(path, result_.moved_to);
@@ -315,7 +369,7 @@ class Copier {
                   RENAME_EXCHANGE) != 0)
       throw_errno("exchange " + part_.string() + " with", path);
     sync_directory(path.parent_path());
-    fs::remove_all(part_);
+    delete_part();
   }
 
   const Mirrors& mirrors_;
@@ -324,6 +378,8 @@ class Copier {
   const fs::path part_;
   FileTransfer transfer_;
   std::optional<DatasetFolder> old_;
+  std::optional<ShardPatcher> patcher_;
+  bool is_update_ = false;    // old_ is an earlier version of the dataset
   bool moves_aside_ = false;  // the folder, because the copy must not replace what it contains
   MirrorCopy result_;
 };
@@ -347,7 +403,7 @@ std::unique_ptr<const Mirrors> mirrors_for_copy(const std::vector<std::string>& 
     for (const std::string& id : served_datasets(urls, options.client)) {
       options.dataset = id;
       auto mirrors = std::make_unique<const Mirrors>(urls, options);
-      if (contains_all_of(*mirrors, *copy)) return mirrors;
+      if (is_newer_than(*mirrors, *copy)) return mirrors;
     }
     throw;
   }
@@ -359,8 +415,8 @@ MirrorCopy plan_copy(const Mirrors& mirrors, const fs::path& folder, OtherDatase
 
 MirrorCopy copy_dataset(const Mirrors& mirrors, const fs::path& folder, OtherDataset other,
                         const std::function<void(std::uint64_t)>& begin,
-                        const std::function<void(std::uint64_t)>& step) {
-  return Copier(mirrors, folder, other).run(begin, step);
+                        const std::function<void(std::uint64_t)>& step, double keep_days) {
+  return Copier(mirrors, folder, other).run(begin, step, keep_days);
 }
 
 }  // namespace frag

@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "libfrag/dataset/versions.h"
 #include "libfrag/fetching/mirrors.h"
 
 namespace frag {
@@ -37,19 +38,20 @@ std::unique_ptr<const Mirrors> mirrors_for_copy(const std::vector<std::string>& 
 // Makes `folder` a copy of the dataset of `mirrors`. Files are verified by SHA-256 in FOLDER.part,
 // which is moved into place at once when complete; an interrupted copy resumes there.
 //
-// An earlier version of the dataset in `folder` is replaced: the parent, or one to which images
-// were added since. If its folder has other files too, the folder is moved aside instead; its
-// croissant.json, and a signature without a successor, are kept (made_for_version.h). `other`
-// applies to all other datasets. Shared files are not fetched again, and processes that have old
-// files open can still read them. `begin` is called with the bytes to fetch, `step` with bytes as
-// they arrive.
+// An earlier version of the dataset in `folder` is replaced, and kept for `keep_days`: one that the
+// dataset names as its ancestor, or one to which images were added since. If its folder has other
+// files too, the folder is moved aside instead; its croissant.json, and a signature without a
+// successor, are kept (made_for_version.h). `other` applies to all other datasets. Shared files are
+// not fetched again, and processes that have old files open can still read them. `begin` is called
+// with the bytes to fetch, `step` with bytes as they arrive.
 //
 // Errc::usage if `folder` contains something that is not a dataset, or FOLDER.part an unfinished
 // cut; with OtherDataset::refuse, Errc::bad_input or Errc::not_found if `folder` contains a damaged
 // dataset. Other errors as FileTransfer::fetch.
 MirrorCopy copy_dataset(const Mirrors& mirrors, const std::filesystem::path& folder,
                         OtherDataset other, const std::function<void(std::uint64_t bytes)>& begin,
-                        const std::function<void(std::uint64_t bytes)>& step);
+                        const std::function<void(std::uint64_t bytes)>& step,
+                        double keep_days = kUsualKeepDays);
 
 // What copy_dataset() would do: its result if nothing changes before. Tries whether it can
 // write, but leaves nothing behind. Files of an

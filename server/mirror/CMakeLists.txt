@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 frag_library(mirror O1
   SOURCES access_log.cc files.cc fragments.cc front.cc metrics.cc mirror.cc render_gate.cc
-          rendered_body.cc samples.cc served_dataset.cc sources.cc tokens.cc warmer.cc
+          rendered_body.cc samples.cc served_dataset.cc served_versions.cc sources.cc tokens.cc
+          warmer.cc
   USES exporting http_server)
 
 include(Embed)

@@ -35,15 +35,14 @@ constexpr const char* kExamples =
     "  fragd gels.frag --trust-proxy 127.0.0.1        run behind nginx\n"
     "  fragd --config fragd.toml --port 0             read the options from a file\n"
     "\n"
+    "A new version in a dataset's folder is served without a restart.\n"
     "SIGHUP reloads the tokens and reopens the access log.\n"
     "SIGTERM lets running streams finish.";
 
-using Folders = std::vector<std::unique_ptr<const DatasetFolder>>;
-
-Folders open_folders(const std::vector<std::string>& paths) {
-  Folders folders;
+Mirror::Folders open_folders(const std::vector<std::string>& paths) {
+  Mirror::Folders folders;
   for (const std::string& path : paths) {
-    folders.push_back(std::make_unique<const DatasetFolder>(path));
+    folders.push_back(std::make_shared<const DatasetFolder>(path));
     const Catalog& catalog = folders.back()->catalog();
     if (catalog.in_place().empty()) continue;
     throw Error(Errc::usage,
@@ -102,9 +101,7 @@ void run(const FragdOptions& options) {
   install_hangup_handler();
   raise_file_limit();
   const ThreadLimit threads(0);
-  const Folders folders = open_folders(options.datasets);
-  std::vector<const DatasetFolder*> served;
-  for (const auto& folder : folders) served.push_back(folder.get());
+  const auto mirror = Mirror::owning(open_folders(options.datasets), mirror_options(options));
   std::optional<Tokens> tokens;
   if (!options.tokens.empty()) tokens.emplace(options.tokens);
   std::optional<AccessLog> log;
@@ -112,15 +109,17 @@ void run(const FragdOptions& options) {
   Tokens* const who = tokens ? &*tokens : nullptr;
   AccessLog* const lines = log ? &*log : nullptr;
 
-  const Mirror mirror(served, mirror_options(options));
-  const Warmer warmer(mirror);
-  Front front(mirror, warmer, front_options(options, who));
+  const Warmer warmer(*mirror);
+  Front front(*mirror, warmer, front_options(options, who));
   const http::Server server(server_options(options, front, lines),
                             [&front](http::Request& request) { return front.handle(request); });
   front.watch([&server] { return server.connections(); });
   std::cout << "fragd: listening on " << server.url() << std::endl;
   while (!wait_for_stop(milliseconds(200))) {
-    if (take_hangup()) on_hangup(who, lines);
+    const bool hangup = take_hangup();
+    if (hangup) on_hangup(who, lines);
+    for (const std::string& line : mirror->follow(hangup))
+      std::cerr << "fragd: " << line << std::endl;
   }
   front.drain();
   drain(server, options.drain_seconds);

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <set>
+#include <utility>
 
 #include "libfrag/base/digest.h"
 #include "libfrag/base/error.h"
@@ -35,22 +36,56 @@ int slots_of(const MirrorOptions& options) {
   return options.renders > 0 ? options.renders : usable_processors();
 }
 
+Mirror::Folders borrowed(const std::vector<const DatasetFolder*>& folders) {
+  Mirror::Folders shared;
+  for (const DatasetFolder* folder : folders) shared.emplace_back(folder, [](const auto*) {});
+  return shared;
+}
+
+// A streamed body reads the dataset after the handler has returned.
+Response holding(Mirror::Version version, Response response) {
+  if (response.stream) {
+    response.stream = [held = std::pair(std::move(version), std::move(response.stream))](
+                          const http::Sink& sink) { held.second(sink); };
+  }
+  return response;
+}
+
 }  // namespace
 
+std::unique_ptr<Mirror> Mirror::owning(const Folders& folders, const MirrorOptions& options) {
+  return std::unique_ptr<Mirror>(new Mirror(options, folders));
+}
+
 Mirror::Mirror(const std::vector<const DatasetFolder*>& folders, const MirrorOptions& options)
+    : Mirror(options, borrowed(folders)) {}
+
+Mirror::Mirror(const MirrorOptions& options, const Folders& folders)
     : instance_(random_hex(kInstanceBytes)),
       cache_(options.cache_bytes),
       gate_(slots_of(options), options.queue) {
   if (folders.empty()) throw Error(Errc::usage, "no dataset to serve");
   std::set<std::string> ids;
-  for (const DatasetFolder* folder : folders) {
+  for (const auto& folder : folders) {
     if (!ids.insert(folder->catalog().id()).second)
       throw Error(Errc::usage, folder->path().string() + ": dataset " + folder->catalog().id() +
                                    " is already served from another folder; name it once");
-    const auto number = static_cast<std::uint32_t>(datasets_.size());
-    datasets_.push_back(std::make_unique<ServedDataset>(*folder, cache_, number));
+    folders_.push_back(std::make_unique<ServedVersions>(folder, cache_));
   }
   add_routes();
+}
+
+std::vector<std::string> Mirror::follow(bool at_once) {
+  std::vector<std::string> lines;
+  for (const auto& folder : folders_) lines.push_back(folder->follow(at_once));
+  std::erase(lines, "");
+  return lines;
+}
+
+std::vector<Mirror::Version> Mirror::datasets() const {
+  std::vector<Version> versions;
+  for (const auto& folder : folders_) versions.push_back(folder->newest());
+  return versions;
 }
 
 // If two patterns match a path, the longer one must be added first.
@@ -58,11 +93,11 @@ void Mirror::add_routes() {
   router_.add("GET", "/healthz", [](Request&) { return Response::text("ok\n"); });
   router_.add("GET", "/v1/datasets", [this](Request&) {
     Json list = Json::array();
-    for (const auto& dataset : datasets_) list.push_back(dataset->describe());
+    for (const auto& dataset : datasets()) list.push_back(dataset->describe());
     return Response::json({{"datasets", list}});
   });
   router_.add("GET", "/v1/dataset", [this](Request& request) {
-    Json description = dataset_of(request).describe();
+    Json description = dataset_of(request)->describe();
     description["instance"] = instance_;
     return Response::json(description);
   });
@@ -71,7 +106,7 @@ void Mirror::add_routes() {
   add("/v1/sample/digests", sample_digests_answer);
   add("/v1/sources", without_gate<sources_answer>);
   router_.add("GET", "/v1/sources/{id}/picture.jpg", [this](Request& request) {
-    return picture_answer(dataset_of(request), gate_, pictures_, request);
+    return picture_answer(*dataset_of(request), gate_, pictures_, request);
   });
   add("/v1/sources/{id}/tiles", tiles_answer);
   add("/v1/sources/{id}", without_gate<source_answer>);
@@ -87,72 +122,91 @@ void Mirror::add_routes() {
 Response Mirror::file(const Request& request) const {
   const auto captured = request.captures.find("path");
   const std::string path = captured == request.captures.end() ? "" : captured->second;
-  for (const auto& dataset : datasets_) {
-    const std::string folder = dataset->catalog().id() + "/";
-    if (path.starts_with(folder)) return file_answer(*dataset, request, path.substr(folder.size()));
+  if (const std::size_t slash = path.find('/'); slash != std::string::npos) {
+    if (const Version version = with_id(path.substr(0, slash)))
+      return holding(version, file_answer(*version, request, path.substr(slash + 1)));
   }
-  if (path.empty() && datasets_.size() > 1 && !request.param("dataset")) return folder_list(ids());
-  return file_answer(dataset_of(request), request, path);
+  if (path.empty() && folders_.size() > 1 && !request.param("dataset")) return folder_list(ids());
+  const Version version = dataset_of(request);
+  return holding(version, file_answer(*version, request, path));
 }
 
 void Mirror::add(const std::string& pattern, Answer answer) {
   router_.add("GET", pattern, [this, answer](Request& request) {
-    return answer(dataset_of(request), gate_, request);
+    const Version version = dataset_of(request);
+    return holding(version, answer(*version, gate_, request));
   });
 }
 
 std::vector<std::string> Mirror::ids() const {
   std::vector<std::string> ids;
-  for (const auto& dataset : datasets_) ids.push_back(dataset->catalog().id());
+  for (const auto& dataset : datasets()) ids.push_back(dataset->catalog().id());
   return ids;
 }
 
 std::string Mirror::list() const {
   std::vector<std::string> shown;
-  for (const auto& dataset : datasets_)
-    shown.push_back(dataset->catalog().id() + " (" + dataset->folder().name() + ")");
+  for (const auto& dataset : datasets())
+    shown.push_back(dataset->catalog().id() + " (" + dataset->name() + ")");
   return join(shown, ", ");
 }
 
-const ServedDataset& Mirror::dataset_of(const Request& request) const {
+Mirror::Version Mirror::with_id(const std::string& id) const {
+  for (const Version& version : datasets())
+    if (version->catalog().id() == id) return version;
+  for (const auto& folder : folders_)
+    if (Version version = folder->earlier(id)) return version;
+  return nullptr;
+}
+
+Mirror::Version Mirror::dataset_of(const Request& request) const {
   if (const auto wanted = request.param("newest")) return newest_of(*wanted);
-  const auto wanted = request.param("dataset");
-  if (wanted)
+  if (const auto wanted = request.param("dataset")) {
+    if (Version version = with_id(*wanted)) return version;
     return only_one(*wanted, [&](const ServedDataset& one) { return one.is_called(*wanted); });
-  if (datasets_.size() == 1) return *datasets_.front();
+  }
+  if (folders_.size() == 1) return folders_.front()->newest();
   throw HttpError(
       400,
-      "this mirror serves " + std::to_string(datasets_.size()) +
+      "this mirror serves " + std::to_string(folders_.size()) +
           " datasets; name one with --dataset NAME, or ?dataset=NAME after the address: " + list());
 }
 
 // Another split of a dataset is derived from it too, but is not a newer version while both are
 // here.
-const ServedDataset& Mirror::newest_of(const std::string& wanted) const {
-  const bool is_here = std::any_of(datasets_.begin(), datasets_.end(),
-                                   [&](const auto& one) { return one->is_called(wanted); });
-  const ServedDataset* newest = &only_one(wanted, [&](const ServedDataset& one) {
-    return is_here ? one.is_called(wanted) : one.catalog().parent() == wanted;
+Mirror::Version Mirror::newest_of(const std::string& wanted) const {
+  const std::vector<Version> all = datasets();
+  const bool is_here =
+      std::ranges::any_of(all, [&](const auto& one) { return one->is_called(wanted); });
+  const bool is_parent =
+      std::ranges::any_of(all, [&](const auto& one) { return one->catalog().parent() == wanted; });
+  Version newest = only_one(wanted, [&](const ServedDataset& one) {
+    if (is_here) return one.is_called(wanted);
+    return is_parent ? one.catalog().parent() == wanted : one.history().has(wanted);
   });
   while (true) {
-    const auto next = std::find_if(datasets_.begin(), datasets_.end(), [&](const auto& one) {
+    const auto next = std::find_if(all.begin(), all.end(), [&](const auto& one) {
       return one->catalog().parent() == newest->catalog().id() &&
              one->catalog().recipe().cuts_as(newest->catalog().recipe());
     });
-    if (next == datasets_.end()) return *newest;
-    newest = next->get();
+    if (next == all.end()) return newest;
+    newest = *next;
   }
 }
 
-const ServedDataset& Mirror::only_one(
-    const std::string& wanted, const std::function<bool(const ServedDataset&)>& is_wanted) const {
-  std::vector<const ServedDataset*> found;
-  for (const auto& dataset : datasets_)
-    if (is_wanted(*dataset)) found.push_back(dataset.get());
-  if (found.size() == 1) return *found.front();
+Mirror::Version Mirror::only_one(const std::string& wanted,
+                                 const std::function<bool(const ServedDataset&)>& is_wanted) const {
+  std::vector<Version> found;
+  std::string ended;
+  for (const auto& dataset : datasets()) {
+    if (is_wanted(*dataset)) found.push_back(dataset);
+    if (dataset->history().has(wanted))
+      ended = "; that earlier version of " + dataset->name() + " has ended, so use the newest";
+  }
+  if (found.size() == 1) return found.front();
   throw HttpError(
-      409, "this mirror serves dataset" + std::string(datasets_.size() == 1 ? " " : "s ") + list() +
-               (found.empty() ? ", not " + wanted
+      409, "this mirror serves dataset" + std::string(folders_.size() == 1 ? " " : "s ") + list() +
+               (found.empty() ? ", not " + wanted + ended
                               : "; " + wanted + " means several, so name one by its id"));
 }
 

@@ -14,6 +14,7 @@
 #include "libfrag/http/server/router.h"
 #include "server/mirror/render_gate.h"
 #include "server/mirror/served_dataset.h"
+#include "server/mirror/served_versions.h"
 #include "server/mirror/sources.h"
 
 namespace frag {
@@ -24,10 +25,15 @@ struct MirrorOptions {
   std::size_t queue = 64;  // requests that may wait for a render; more are refused
 };
 
-// Immutable after construction except for its cache and its gate; thread-safe.
+// Immutable after construction except for its cache, its gate and its versions; thread-safe.
 class Mirror {
  public:
-  // The folders must outlive the mirror. Errc::usage if there are none, or two of one dataset.
+  using Folders = std::vector<std::shared_ptr<const DatasetFolder>>;
+  using Version = ServedVersions::Version;
+
+  // Errc::usage if there are no folders, or two of one dataset.
+  static std::unique_ptr<Mirror> owning(const Folders& folders, const MirrorOptions& options);
+  // The same for folders that outlive the mirror.
   Mirror(const std::vector<const DatasetFolder*>& folders, const MirrorOptions& options);
   // For a single dataset.
   Mirror(const DatasetFolder& folder, std::size_t cache_bytes) : Mirror({&folder}, {cache_bytes}) {}
@@ -35,22 +41,29 @@ class Mirror {
   // Never throws.
   http::Response handle(http::Request& request) const { return router_.handle(request); }
 
-  const std::vector<std::unique_ptr<ServedDataset>>& datasets() const { return datasets_; }
+  // ServedVersions::follow() for every folder; returns the lines for the log.
+  std::vector<std::string> follow(bool at_once);
+
+  // The newest version of each folder.
+  std::vector<Version> datasets() const;
   const SourceCache& cache() const { return cache_; }
   RenderGate& gate() const { return gate_; }
 
  private:
+  Mirror(const MirrorOptions& options, const Folders& folders);
   using Answer = http::Response (*)(const ServedDataset&, RenderGate&, const http::Request&);
   void add(const std::string& pattern, Answer answer);
   void add_routes();
   // The dataset that a request names by id or name: as dataset=, exactly that one; as newest=, its
   // newest successor. HttpError 409 if it is not served, 400 if several are served and the request
   // names none.
-  const ServedDataset& dataset_of(const http::Request& request) const;
-  const ServedDataset& newest_of(const std::string& wanted) const;
+  Version dataset_of(const http::Request& request) const;
+  Version newest_of(const std::string& wanted) const;
+  // The newest or earlier version with this id; null if there is none.
+  Version with_id(const std::string& id) const;
   // HttpError 409, with a list of the datasets, unless exactly one is `wanted`.
-  const ServedDataset& only_one(const std::string& wanted,
-                                const std::function<bool(const ServedDataset&)>& is_wanted) const;
+  Version only_one(const std::string& wanted,
+                   const std::function<bool(const ServedDataset&)>& is_wanted) const;
   std::vector<std::string> ids() const;
   std::string list() const;  // "ID (gels), ID (fibres)"
   http::Response file(const http::Request& request) const;
@@ -60,7 +73,7 @@ class Mirror {
   mutable SourceCache cache_;  // these have their own locks
   mutable RenderGate gate_;
   mutable PictureCache pictures_;
-  std::vector<std::unique_ptr<ServedDataset>> datasets_;
+  std::vector<std::unique_ptr<ServedVersions>> folders_;
   http::Router router_;
 };
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "server/mirror/served_dataset.h"
 
+#include <unordered_map>
+
 #include "libfrag/base/error.h"
 #include "libfrag/dataset/renderer.h"
 #include "libfrag/http/message.h"
@@ -13,16 +15,37 @@ constexpr std::size_t kMostDrawn = 4;
 
 }  // namespace
 
-ServedDataset::ServedDataset(const DatasetFolder& folder, SourceCache& cache, std::uint32_t number)
-    : folder_(folder),
+ServedDataset::ServedDataset(std::shared_ptr<const DatasetFolder> folder, std::string name,
+                             SourceCache& cache, std::uint32_t number, const ServedDataset* like)
+    : owned_(std::move(folder)),
+      folder_(*owned_),
+      name_(std::move(name)),
+      history_(history_of(folder_.dataset_json())),
       cache_(cache),
-      number_(number),
-      sampler_(folder.catalog()),
-      texts_(folder.catalog()),
-      description_(describe_anew()) {}
+      sampler_(folder_.catalog()),
+      texts_(folder_.catalog()),
+      description_(describe_anew()) {
+  const SourceTable& sources = catalog().sources();
+  for (std::uint32_t i = 0; i < sources.size(); ++i) keys_.push_back(SourceCache::key(number, i));
+  if (like == nullptr) return;
+  const auto identity = [](const Source& row) {
+    return row.pixels + " " + std::to_string(row.width) + " " + std::to_string(row.height) + " " +
+           std::to_string(row.channels) + " " + std::to_string(row.bits);
+  };
+  std::unordered_map<std::string, std::uint64_t> known;
+  for (std::size_t i = 0; i < like->keys_.size(); ++i)
+    known.emplace(identity(like->catalog().sources()[i]), like->keys_[i]);
+  for (std::size_t i = 0; i < sources.size(); ++i) {
+    if (const auto same = known.find(identity(sources[i])); same != known.end())
+      keys_[i] = same->second;
+  }
+}
 
 std::shared_ptr<const DecodedSource> ServedDataset::pixels(std::uint32_t source) const {
-  return cache_.get(SourceCache::key(number_, source), [this, source] { return load(source); });
+  const auto read = [this, source] { return load(source); };
+  if (catalog().sources().pixel_bytes(source) <= std::uint64_t{SourcePixels::kWholeBytes})
+    return cache_.get(keys_[source], read);
+  return regions_.get(source, read);
 }
 
 std::shared_ptr<const DecodedSource> ServedDataset::load(std::uint32_t source) const {
@@ -124,7 +147,7 @@ Json ServedDataset::describe_anew() const {
     splits[split] = {
         {"sources", side.sources}, {"fragments", sampler_.fragments(split)}, {"classes", classes}};
   }
-  return {{"name", folder_.name()},
+  return {{"name", name_},
           {"id", catalog().id()},
           {"parent", catalog().parent().empty() ? Json(nullptr) : Json(catalog().parent())},
           {"sources", sources.size()},

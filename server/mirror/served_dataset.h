@@ -2,7 +2,7 @@
 //
 // One dataset as served by a mirror: its table, its sampler, and its pixels from the shared cache.
 //
-// Thread-safe. Serves the metadata read at startup. After `frag split`, restart the mirror.
+// Thread-safe. It is one version; served_versions.h follows the folder.
 #pragma once
 
 #include <cstdint>
@@ -13,9 +13,11 @@
 #include <optional>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "libfrag/dataset/folder.h"
 #include "libfrag/dataset/source_cache.h"
+#include "libfrag/dataset/versions.h"
 #include "libfrag/exporting/member_texts.h"
 #include "libfrag/sampling/sampler.h"
 #include "server/mirror/render_gate.h"
@@ -24,15 +26,17 @@ namespace frag {
 
 class ServedDataset {
  public:
-  // `folder` and `cache` must outlive it; `number` identifies the dataset within the cache.
-  ServedDataset(const DatasetFolder& folder, SourceCache& cache, std::uint32_t number);
+  // `cache` must outlive it; `number` identifies the dataset within the cache. If `like` is another
+  // version of it, the two share the cached pixels of equal sources.
+  ServedDataset(std::shared_ptr<const DatasetFolder> folder, std::string name, SourceCache& cache,
+                std::uint32_t number, const ServedDataset* like);
 
+  const std::string& name() const { return name_; }
+  const History& history() const { return history_; }
   const DatasetFolder& folder() const { return folder_; }
   const Catalog& catalog() const { return folder_.catalog(); }
   // Whether a text is its id or name.
-  bool is_called(const std::string& text) const {
-    return text == catalog().id() || text == folder_.name();
-  }
+  bool is_called(const std::string& text) const { return text == catalog().id() || text == name_; }
   const MemberTexts& texts() const { return texts_; }
 
   // HttpError 503, naming the source, if this host does not decode it to the table's pixels.
@@ -61,9 +65,14 @@ class ServedDataset {
   std::shared_ptr<const DecodedSource> load(std::uint32_t source) const;
   void disagree(std::uint32_t source, const std::string& why) const;
 
+  const std::shared_ptr<const DatasetFolder> owned_;
   const DatasetFolder& folder_;
+  const std::string name_;
+  const History history_;
   SourceCache& cache_;
-  const std::uint32_t number_;
+  std::vector<std::uint64_t> keys_;  // in the cache, by source
+  // Sources that are read by region hold their files open, so they must end with this version.
+  mutable SourceCache regions_{0};
   const Sampler sampler_;
   const MemberTexts texts_;
   const Json description_;

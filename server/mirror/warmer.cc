@@ -25,7 +25,7 @@ Warmer::Warmer(const Mirror& mirror, int most_threads) : mirror_(mirror) {
           sources.pixel_bytes(i) > static_cast<std::uint64_t>(SourcePixels::kWholeBytes);
       if (!by_region && bytes + own > mirror.cache().limit()) continue;
       if (!by_region) bytes += own;  // sources read by region are checked but not kept
-      todo_.emplace_back(dataset.get(), i);
+      todo_.emplace_back(dataset, i);
     }
   }
   const int threads = std::min(most_threads, mirror.gate().stats().slots);
@@ -41,8 +41,8 @@ void Warmer::work() {
   while (!stop_) {
     const std::uint64_t number = next_++;
     if (number >= todo_.size()) return;
-    const auto& [dataset, source] = todo_[number];
-    {
+    const auto& [version, source] = todo_[number];
+    if (const auto dataset = version.lock()) {
       const RenderGate::Slot slot = mirror_.gate().resume("(warming)");
       dataset->check(source);
     }

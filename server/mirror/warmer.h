@@ -5,6 +5,7 @@
 
 #include <atomic>
 #include <cstdint>
+#include <memory>
 #include <thread>
 #include <utility>
 #include <vector>
@@ -31,7 +32,7 @@ class Warmer {
   void work();
 
   const Mirror& mirror_;
-  std::vector<std::pair<const ServedDataset*, std::uint32_t>> todo_;
+  std::vector<std::pair<std::weak_ptr<const ServedDataset>, std::uint32_t>> todo_;
   std::atomic<std::uint64_t> next_{0}, warmed_{0};
   std::atomic<bool> stop_{false};
   std::vector<std::thread> threads_;

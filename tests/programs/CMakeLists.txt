@@ -34,6 +34,8 @@ frag_script_test("recipes in manifests/ fit the real images" RELEASE_ONLY
 # ./check --full runs the tests that begin with "fragd" under ThreadSanitizer.
 frag_script_test("fragd gives equal answers on every mirror" SCRIPT fragd/fragd_test.sh)
 frag_script_test("fragd reloads, drains and stops" SCRIPT fragd/fragd_service_test.sh)
+frag_script_test("fragd and frag mirror follow the versions of a dataset"
+  SCRIPT fragd/versions_test.py)
 frag_script_test("fragd serves many clients within its limits" SCRIPT fragd/fragd_load_test.py)
 frag_script_test("fragd refuses hostile requests" SCRIPT fragd/fragd_hostile_test.py)
 frag_script_test("fragd works behind nginx" SCRIPT fragd/fragd_nginx_test.sh)
