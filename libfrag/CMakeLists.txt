@@ -127,6 +127,7 @@ frag_library(dataset
           dataset/made_for_version.cc dataset/mixed_scales.cc dataset/origin.cc dataset/renderer.cc
           dataset/source_cache.cc dataset/source_pixels.cc dataset/source_rows.cc
           dataset/source_store.cc dataset/source_table.cc dataset/tables.cc dataset/versions.cc
+          dataset/withdrawn.cc
   USES recipe
   LIBRARIES simdjson::simdjson)
 
@@ -183,7 +184,8 @@ frag_library(cutting O1
           cutting/survey.cc cutting/synth_set.cc cutting/table_builder.cc cutting/tile_classes.cc
           cutting/tile_notes.cc cutting/checked_files.cc cutting/moved_splits.cc
           cutting/new_version.cc cutting/old_sources.cc cutting/revised_groups.cc
-          cutting/revision.cc cutting/store_repack.cc
+          cutting/revision.cc cutting/store_repack.cc cutting/key_pruning.cc cutting/withdraw.cc
+          cutting/withdrawn_filter.cc
   USES exporting labels split
   LIBRARIES TBB::tbb)
 

@@ -11,6 +11,7 @@ void add_plan(cli::Command& program);
 void add_synth(cli::Command& program);
 void add_cut(cli::Command& program);
 void add_update(cli::Command& program);
+void add_withdraw(cli::Command& program);
 void add_split(cli::Command& program);
 void add_cache(cli::Command& program);
 void add_check(cli::Command& program);

@@ -23,6 +23,7 @@ int main(int argc, char** argv) {
   frag::add_synth(program);
   frag::add_cut(program);
   frag::add_update(program);
+  frag::add_withdraw(program);
   frag::add_split(program);
   frag::add_check(program);
   frag::add_info(program);
@@ -39,7 +40,7 @@ int main(int argc, char** argv) {
   frag::add_cache(program);
   frag::add_workbench(program);
   program.group_commands("to begin with", {"workbench", "synth"});
-  program.group_commands("to make a dataset", {"plan", "cut", "update", "split"});
+  program.group_commands("to make a dataset", {"plan", "cut", "update", "split", "withdraw"});
   program.group_commands("to inspect a dataset",
                          {"info", "check", "preview", "report", "diff", "verify"});
   program.group_commands("to export and share", {"sample", "pack", "fetch", "mirror", "sign"});

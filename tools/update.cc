@@ -155,6 +155,11 @@ void add_update(cli::Command& program) {
       .value_name("FILE");
   command.flag("--divide-groups", options.divide_groups,
                "Follow the table also if it divides a group of the dataset");
+  command
+      .option("--admit", options.admit,
+              "Withdrawn image, or a folder of such, that may come back; may be repeated")
+      .value_name("NAME")
+      .one_value_each();
   command.flag("--strict", arguments->strict,
                "Stop at the first unusable image instead of leaving it out");
   command.flag("--skip-bad", arguments->skip_bad, "Exit with 0 although images were left out");

@@ -23,6 +23,8 @@ class Anonymiser {
   std::string hide(const std::string& text);
   // The names hidden so far, including those of earlier cuts.
   const std::map<std::string, std::string>& hidden() const { return text_of_; }
+  // Takes a hidden name out of the key.
+  void forget(const std::string& name) { text_of_.erase(name); }
 
   // Writes the key file (CSV: anonymous, original), readable by its owner only.
   void save() const;

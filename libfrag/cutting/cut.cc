@@ -33,6 +33,7 @@
 #include "libfrag/cutting/table_builder.h"
 #include "libfrag/cutting/tile_notes.h"
 #include "libfrag/cutting/update.h"
+#include "libfrag/cutting/withdrawn_filter.h"
 #include "libfrag/dataset/folder.h"
 #include "libfrag/dataset/layout.h"
 #include "libfrag/dataset/mixed_scales.h"
@@ -74,7 +75,8 @@ class Cutter {
         recipe_(recipe_of(options, old)),
         angles_(old != nullptr ? old->catalog().angles() : recipe_.make_angles()),
         scan_(scan_for_split(options.images, recipe_, old)),
-        builder_(recipe_, angles_, options, old) {
+        builder_(recipe_, angles_, options, old),
+        withdrawn_(options) {
     result_.notes = scan_.notes;
     note(note_on_unlisted(scan_));
     if (old == nullptr) require_replaceable(options.dataset, scan_.files);
@@ -88,7 +90,10 @@ class Cutter {
       if (broken && options.on_bad_image == OnBadImage::stop)
         throw Error(Errc::bad_input, left.name + ": " + left.text);
     }
-    if (update != nullptr) revision_.emplace(*old, *update, scan_);
+    if (update != nullptr) {
+      withdrawn_.admit(update->admit, scan_);
+      revision_.emplace(*old, *update, scan_);
+    }
     KnownFiles* known = builder_.known();
     for (const FileEntries& entries : by_file(scan_.files)) {
       if (revision_ ? !revision_->keeps(entries)
@@ -184,6 +189,7 @@ class Cutter {
                  {"storage", static_cast<int>(options_.storage)},
                  {"adds_to", builder_.parent()}};
     if (builder_.decoder() != Decoder::v1) json["decoder"] = static_cast<int>(builder_.decoder());
+    if (!withdrawn_.admitted().empty()) json["admits"] = withdrawn_.admitted();
     return json;
   }
 
@@ -241,6 +247,7 @@ class Cutter {
     };
     const auto finish = [&](Slot* slot) {
       throw_if_stopped();
+      withdrawn_.apply(slot->examined);
       require_good(slot->examined);
       write(slot->examined);
       take(std::move(slot->examined));
@@ -251,6 +258,7 @@ class Cutter {
                            tbb::make_filter<void, Slot*>(filter_mode::serial_in_order, start) &
                                tbb::make_filter<Slot*, Slot*>(filter_mode::parallel, decode) &
                                tbb::make_filter<Slot*, void>(filter_mode::serial_in_order, finish));
+    for (const std::string& text : withdrawn_.notes()) note(text);
   }
 
   void require_good(const Examination& examined) const {
@@ -299,6 +307,7 @@ class Cutter {
   }
 
   void take(Examination examined) {
+    if (withdrawn_.skips(examined)) return;
     for (const std::string& problem : examined.problems)
       result_.skipped.push_back({examined.name, problem});
     remarks_.add(examined);
@@ -341,6 +350,10 @@ class Cutter {
   void finish(Staging& staging, const DatasetFolder* old) {
     if (result_.added == 0) {
       report_.save(report_file_of(options_.dataset));
+      if (result_.skipped.empty())
+        throw Error(Errc::bad_input, options_.images.string() +
+                                         ": all of its images were withdrawn from " +
+                                         options_.dataset.string());
       const std::string small = note_on_small_images(result_.skipped);
       throw Error(Errc::bad_input,
                   options_.images.string() + ": none of its " + std::to_string(jobs_.size()) +
@@ -352,7 +365,7 @@ class Cutter {
     builder_.save_key();
     if (old == nullptr) note(note_on_moved_splits(options_.dataset, tables));
     const std::string id = old != nullptr ? staging.publish_next(*old, tables, kUsualKeepDays)
-                                          : staging.publish(tables);
+                                          : staging.publish(tables, withdrawn_.marks());
     report_.save(report_file_of(options_.dataset));
     conclude(Catalog(id, std::move(tables)));
   }
@@ -397,6 +410,7 @@ class Cutter {
   const SourceScan scan_;
   std::vector<FileEntries> jobs_;
   TableBuilder builder_;
+  WithdrawnFilter withdrawn_;
   std::optional<Revision> revision_;  // only in an update
   CutReport report_;
   Remarks remarks_;

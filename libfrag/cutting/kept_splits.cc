@@ -86,8 +86,10 @@ MetadataFiles KeptSplits::read(const std::string& id) const {
 }
 
 Tables KeptSplits::tables(const std::string& id) const {
-  Tables tables = decode_tables(read(id));
-  if (!have_equal_stores(dataset_.catalog(), tables) ||
+  const MetadataFiles files = read(id);
+  Tables tables = decode_tables(files);
+  if (history_of(files.dataset_json).withdrawn != history_of(dataset_.dataset_json()).withdrawn ||
+      !have_equal_stores(dataset_.catalog(), tables) ||
       !have_equal_rows(dataset_.catalog(), tables))
     throw Error(Errc::bad_input, (folder_ / id).string() + " is for other images or labels than " +
                                      dataset_.path().string() + " has now");

@@ -9,7 +9,7 @@
 #include "libfrag/base/file.h"
 #include "libfrag/base/file_lock.h"
 #include "libfrag/dataset/layout.h"
-#include "libfrag/dataset/versions.h"
+#include "libfrag/dataset/withdrawn.h"
 
 namespace frag {
 
@@ -21,9 +21,15 @@ void require_newest(const DatasetFolder& old) {
 }
 
 std::string publish_version(const DatasetFolder& old, const Tables& tables,
-                            std::optional<double> keep_days) {
+                            std::optional<double> keep_days, const Marks& withdrawn) {
   History history = history_of(old.dataset_json());
   history.ancestors.push_back(old.catalog().id());
+  history.withdrawn.insert(withdrawn.begin(), withdrawn.end());
+  for (std::size_t i = 0; i < tables.sources.size() && !history.withdrawn.empty(); ++i) {
+    const Source admitted = tables.sources[i];
+    history.withdrawn.erase(withdrawal_mark(admitted.file.sha256));
+    history.withdrawn.erase(withdrawal_mark(admitted.pixels));
+  }
   MetadataFiles files = encode(tables);
   files.dataset_json = with_history(files.dataset_json, history);
   files.sha256sums = encode_sums(files.dataset_json);
@@ -43,6 +49,7 @@ void publish_version(const DatasetFolder& old, const MetadataFiles& files,
   }
   if (!files.labels.empty()) make_folders((old.path() / kLabelsFile).parent_path());
   replace_metadata(old.path(), files);
+  delete_withdrawn_versions(old.path());
   delete_ended_versions(old.path());
 }
 

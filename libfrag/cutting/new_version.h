@@ -6,7 +6,7 @@
 #include <optional>
 #include <string>
 
-#include "libfrag/dataset/folder.h"
+#include "libfrag/dataset/versions.h"
 
 namespace frag {
 
@@ -15,9 +15,10 @@ void require_newest(const DatasetFolder& old);
 
 // Replaces `old` by `tables`, whose parent it must be and whose shards must be in its folder, and
 // returns the new id. Keeps `old` for `keep_days`; nullopt: deletes all kept versions instead.
-// Errors as require_newest(); Errc::io.
+// Adds `withdrawn` to the marks of `old`, and drops those of sources in `tables`. Errors as
+// require_newest(); Errc::io.
 std::string publish_version(const DatasetFolder& old, const Tables& tables,
-                            std::optional<double> keep_days);
+                            std::optional<double> keep_days, const Marks& withdrawn = {});
 // The same for a version that the dataset had before.
 void publish_version(const DatasetFolder& old, const MetadataFiles& files,
                      std::optional<double> keep_days);

@@ -79,7 +79,9 @@ class StoredBytes {
 // True if the entry describes this image file as it is now.
 bool same_file(const JournalEntry& entry, std::span<const LabelledFile> job,
                const LabelRule& rule) {
-  return entry.examined.name == job.front().name && entry.examined.state == state_of(job, rule);
+  const std::string &name = entry.examined.name, &file = job.front().name;
+  const bool is_its = name == file || name == sha256_hex(file);  // hashed if it is withdrawn
+  return is_its && entry.examined.state == state_of(job, rule);
 }
 
 // The part of `state` that is still valid.

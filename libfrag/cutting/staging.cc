@@ -6,15 +6,17 @@
 #include <cerrno>
 #include <cstdio>
 
+#include "libfrag/base/digest.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/note.h"
 #include "libfrag/base/signature.h"
 #include "libfrag/base/text.h"
+#include "libfrag/cutting/key_pruning.h"
 #include "libfrag/cutting/new_version.h"
 #include "libfrag/dataset/folder.h"
 #include "libfrag/dataset/layout.h"
 #include "libfrag/dataset/made_for_version.h"
-#include "libfrag/dataset/versions.h"
+#include "libfrag/dataset/withdrawn.h"
 
 namespace frag {
 namespace {
@@ -108,8 +110,14 @@ bool Staging::give_up(Errc why) {
   return keep_;
 }
 
-std::string Staging::publish(const Tables& tables) {
-  const std::string id = write_metadata(folder_, tables);
+std::string Staging::publish(const Tables& tables, const Marks& withdrawn) {
+  std::string id = write_metadata(folder_, tables);
+  if (!withdrawn.empty()) {
+    const std::string json = with_history(read_file(folder_ / kDatasetFile), {{}, withdrawn});
+    write_file_atomic(folder_ / kDatasetFile, json);
+    write_file_atomic(folder_ / kSumsFile, encode_sums(json));
+    id = sha256_hex(json);
+  }
   checked("remove " + journal().string(), [&] { return fs::remove(journal()); });
   sync_directory(folder_ / kStore);
   sync_directory(folder_);
@@ -125,23 +133,26 @@ std::string Staging::publish(const Tables& tables) {
 
 // New shards have names that the old table does not use: they can be moved in before it is
 // replaced.
-std::string Staging::publish_next(const DatasetFolder& old, const Tables& tables,
-                                  double keep_days) {
+std::string Staging::publish_next(const DatasetFolder& old, const Tables& tables, double keep_days,
+                                  const Marks& withdrawn) {
   require_newest(old);
   checked("add to " + (dataset_ / kStore).string(), [&] {
     for (const auto& entry : fs::directory_iterator(folder_ / kStore))
       fs::rename(entry.path(), dataset_ / kStore / entry.path().filename());
   });
   sync_directory(dataset_ / kStore);
-  const std::string id = publish_version(old, tables, keep_days);
+  const std::string id = publish_version(old, tables, keep_days, withdrawn);
   delete_unlisted_files(dataset_);
+  finish_key_pruning(dataset_);
   return id;
 }
 
 void Staging::tidy(const DatasetFolder& old) const {
   require_newest(old);
   delete_unlisted_files(dataset_);
+  delete_withdrawn_versions(dataset_);
   delete_ended_versions(dataset_);
+  finish_key_pruning(dataset_);
 }
 
 }  // namespace frag

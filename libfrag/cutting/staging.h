@@ -15,6 +15,7 @@
 #include "libfrag/dataset/folder.h"
 #include "libfrag/dataset/layout.h"
 #include "libfrag/dataset/tables.h"
+#include "libfrag/dataset/versions.h"
 
 namespace frag {
 
@@ -41,10 +42,11 @@ class Staging {
   void keep_only(const std::set<std::string>& shards) const;
 
   // Writes the metadata and makes the cut the dataset, in one step; returns its id.
-  std::string publish(const Tables& tables);
+  std::string publish(const Tables& tables, const Marks& withdrawn);
   // The same for Target::grown; see publish_version().
-  std::string publish_next(const DatasetFolder& old, const Tables& tables, double keep_days);
-  // Deletes what an interrupted publish_next() has left in the dataset, and versions that ended.
+  std::string publish_next(const DatasetFolder& old, const Tables& tables, double keep_days,
+                           const Marks& withdrawn = {});
+  // Deletes what an interrupted publish_next() has left, and the versions that have ended.
   void tidy(const DatasetFolder& old) const;
   // Call after `why` ended the cut: true, and the folder is kept, if the same command can resume.
   bool give_up(Errc why);

@@ -41,6 +41,7 @@ struct UpdateOptions {
   bool dry_run = false;        // writes nothing
   OnBadImage on_bad_image = OnBadImage::skip;
   std::filesystem::path groups{};     // as in CutOptions, but for all sources
+  std::vector<std::string> admit{};   // withdrawn files, or their folders, that may come back
   double keep_days = kUsualKeepDays;  // of the replaced version
   // Called once the changes are known, before the dataset changes.
   std::function<void(const SourceChanges&)> show{};

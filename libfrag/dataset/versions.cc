@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "libfrag/dataset/versions.h"
 
+#include <sys/stat.h>
+#include <unistd.h>
+
 #include <algorithm>
 #include <cmath>
 #include <set>
@@ -53,7 +56,19 @@ void delete_versions_if(const fs::path& dataset, const IsOver& is_over) {
   if (!over.empty()) fs::remove(folder, not_empty);
 }
 
+// Otherwise a version of a private dataset could be read by all users.
+void make_folder_like(const fs::path& dataset, const fs::path& folder) {
+  struct stat status {};
+  if (::stat(dataset.c_str(), &status) != 0) throw_errno("stat", dataset);
+  make_folders(folder);
+  auto mode = static_cast<fs::perms>(status.st_mode) & fs::perms::mask;
+  if (::chown(folder.c_str(), static_cast<uid_t>(-1), status.st_gid) != 0)
+    mode &= ~fs::perms::group_all;
+  fs::permissions(folder, mode | fs::perms::owner_all);
+}
+
 void link_version(const DatasetFolder& dataset, const fs::path& folder) {
+  make_folder_like(dataset.path(), folder);
   for (const DatasetFile& file : dataset.files()) {
     make_folders((folder / file.name).parent_path());
     fs::create_hard_link(fs::canonical(dataset.path() / file.name), folder / file.name);
@@ -74,6 +89,9 @@ History history_of(const std::string& dataset_json) {
   const Json json = parse_json(dataset_json, kDatasetFile);
   History history;
   history.ancestors = json_get_or<std::vector<std::string>>(json, "earlier", {}, kDatasetFile);
+  for (std::string& mark :
+       json_get_or<std::vector<std::string>>(json, "withdrawn", {}, kDatasetFile))
+    history.withdrawn.insert(std::move(mark));
   const auto parent = json_get<Json>(json, "parent", kDatasetFile);
   if (parent.is_string()) history.ancestors.push_back(parent.get<std::string>());
   return history;
@@ -83,6 +101,7 @@ std::string with_history(const std::string& dataset_json, const History& history
   Json json = parse_json(dataset_json, kDatasetFile);
   const std::vector<std::string>& ids = history.ancestors;
   if (ids.size() > 1) json["earlier"] = std::vector<std::string>(ids.begin(), ids.end() - 1);
+  if (!history.withdrawn.empty()) json["withdrawn"] = history.withdrawn;
   return json.dump(1) + "\n";
 }
 
@@ -128,6 +147,15 @@ bool is_version_kept(const fs::path& dataset, const std::string& id) {
   std::error_code unknown;
   return end_of_version(dataset, id).value_or(0) > std::time(nullptr) &&
          fs::exists(kept_versions_of(dataset) / id / kDatasetFile, unknown);
+}
+
+std::vector<fs::path> kept_version_folders(const fs::path& dataset) {
+  std::vector<fs::path> folders = paths_in(kept_versions_of(dataset));
+  std::erase_if(folders, [](const fs::path& path) {
+    return !is_version_id(path.filename().string().substr(0, kIdDigits)) || !fs::is_directory(path);
+  });
+  std::ranges::sort(folders);
+  return folders;
 }
 
 // A record outlives its version, so that a fragd that still has the version open learns of its end.

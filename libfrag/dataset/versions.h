@@ -7,6 +7,7 @@
 #include <ctime>
 #include <filesystem>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -17,9 +18,13 @@ namespace frag {
 inline constexpr double kUsualKeepDays = 7;
 inline constexpr double kMostKeepDays = 3650;
 
+// Of withdrawn images; see withdrawn.h.
+using Marks = std::set<std::string>;
+
 // What a dataset.json says about earlier versions.
 struct History {
   std::vector<std::string> ancestors;  // ids, the oldest first and the parent last
+  Marks withdrawn{};
 
   bool has(const std::string& id) const;
 };
@@ -41,6 +46,9 @@ std::optional<std::time_t> end_of_version(const std::filesystem::path& dataset,
                                           const std::string& id);
 // True if that version is kept and has not ended.
 bool is_version_kept(const std::filesystem::path& dataset, const std::string& id);
+
+// The folders of all kept versions, also of unfinished ones and those that have ended; sorted.
+std::vector<std::filesystem::path> kept_version_folders(const std::filesystem::path& dataset);
 
 // Deletes the versions that have ended. Prints a note if it cannot.
 void delete_ended_versions(const std::filesystem::path& dataset);

@@ -22,6 +22,7 @@
 #include "libfrag/dataset/folder.h"
 #include "libfrag/dataset/layout.h"
 #include "libfrag/dataset/made_for_version.h"
+#include "libfrag/dataset/withdrawn.h"
 #include "libfrag/fetching/at_once.h"
 #include "libfrag/fetching/file_transfer.h"
 #include "libfrag/fetching/shard_patch.h"
@@ -60,12 +61,13 @@ bool contains_all_of(const Mirrors& mirrors, const DatasetFolder& old) {
          continues(mirrors.files().labels, kLabelsFile);
 }
 
-// The version before images were removed has all of `old` too, but is not a newer one.
+// The version before images left has all of `old` too, but is not a newer one.
 bool is_newer_than(const Mirrors& mirrors, const DatasetFolder& old) {
-  if (history_of(mirrors.dataset_json()).has(old.catalog().id())) return true;
-  const bool had_more = history_of(old.dataset_json()).has(mirrors.dataset()) &&
+  const History theirs = history_of(mirrors.dataset_json()), ours = history_of(old.dataset_json());
+  if (theirs.has(old.catalog().id())) return true;
+  const bool had_more = ours.has(mirrors.dataset()) &&
                         mirrors.catalog().sources().size() > old.catalog().sources().size();
-  return !had_more && contains_all_of(mirrors, old);
+  return !had_more && theirs.withdrawn == ours.withdrawn && contains_all_of(mirrors, old);
 }
 
 // The ids of all datasets on mirrors that are a fragd.
@@ -129,6 +131,7 @@ class Copier {
       if (has_new_signature())
         write_file_atomic(folder_ / kSignatureFile, mirrors_.files().signature);
       delete_replaced();
+      delete_withdrawn();
       return finish();
     }
     const FileLock lock = lock_copy(part_);
@@ -136,6 +139,7 @@ class Copier {
     write_metadata_files();
     delete_leftovers();
     put_in_place(keep_days);
+    delete_withdrawn();
     result_.changed = true;
     return finish();
   }
@@ -331,6 +335,23 @@ class Copier {
     if (!lock || !foreign_file_in(part_).empty() || !fs::exists(part_ / kDatasetFile)) return;
     if (history_of(old_->dataset_json()).has(sha256_hex(read_file(part_ / kDatasetFile))))
       delete_part();
+  }
+
+  // Folders that were moved aside belong to the user, so they only get a note.
+  void delete_withdrawn() {
+    delete_withdrawn_versions(folder_);
+    const Marks withdrawn = history_of(mirrors_.dataset_json()).withdrawn;
+    const std::string start = beside(folder_, ".old").filename().string();
+    std::error_code unlisted;
+    for (const auto& entry :
+         fs::directory_iterator(fs::absolute(beside(folder_, "")).parent_path(), unlisted)) {
+      if (entry.path().filename().string().starts_with(start) &&
+          fs::exists(entry.path() / kSourcesFile, unlisted) &&
+          may_hold_withdrawn(entry.path(), withdrawn))
+        result_.notes.push_back(
+            entry.path().string() +
+            " holds withdrawn images; save your own files from it, and delete it");
+    }
   }
 
   // dataset.json goes last, so that the rest can be recognised.

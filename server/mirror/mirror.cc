@@ -45,8 +45,13 @@ Mirror::Folders borrowed(const std::vector<const DatasetFolder*>& folders) {
 // A streamed body reads the dataset after the handler has returned.
 Response holding(Mirror::Version version, Response response) {
   if (response.stream) {
-    response.stream = [held = std::pair(std::move(version), std::move(response.stream))](
-                          const http::Sink& sink) { held.second(sink); };
+    response.stream =
+        [held = std::pair(std::move(version), std::move(response.stream))](const http::Sink& sink) {
+          held.second([&](std::string_view bytes) {
+            if (held.first->is_withdrawn()) throw Error(Errc::refused, "images were withdrawn");
+            sink(bytes);
+          });
+        };
   }
   return response;
 }
@@ -201,7 +206,9 @@ Mirror::Version Mirror::only_one(const std::string& wanted,
   for (const auto& dataset : datasets()) {
     if (is_wanted(*dataset)) found.push_back(dataset);
     if (dataset->history().has(wanted))
-      ended = "; that earlier version of " + dataset->name() + " has ended, so use the newest";
+      ended = "; that earlier version of " + dataset->name() + " has ended" +
+              (dataset->history().withdrawn.empty() ? "" : ", or holds withdrawn images") +
+              ", so use the newest";
   }
   if (found.size() == 1) return found.front();
   throw HttpError(

@@ -5,6 +5,7 @@
 // Thread-safe. It is one version; served_versions.h follows the folder.
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <deque>
 #include <map>
@@ -37,6 +38,9 @@ class ServedDataset {
   const Catalog& catalog() const { return folder_.catalog(); }
   // Whether a text is its id or name.
   bool is_called(const std::string& text) const { return text == catalog().id() || text == name_; }
+  // Marks it as holding withdrawn images, which ends its running streams.
+  void withdraw() const { withdrawn_ = true; }
+  bool is_withdrawn() const { return withdrawn_; }
   const MemberTexts& texts() const { return texts_; }
 
   // HttpError 503, naming the source, if this host does not decode it to the table's pixels.
@@ -76,6 +80,7 @@ class ServedDataset {
   const Sampler sampler_;
   const MemberTexts texts_;
   const Json description_;
+  mutable std::atomic<bool> withdrawn_{false};
 
   mutable std::mutex mutex_;  // guards all below
   mutable std::map<std::uint32_t, std::string> disagreeing_;

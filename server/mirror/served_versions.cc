@@ -10,7 +10,7 @@
 #include "libfrag/base/file.h"
 #include "libfrag/base/signature.h"
 #include "libfrag/dataset/layout.h"
-#include "libfrag/dataset/versions.h"
+#include "libfrag/dataset/withdrawn.h"
 #include "libfrag/http/dates.h"
 #include "libfrag/http/message.h"
 
@@ -66,10 +66,20 @@ ServedVersions::ServedVersions(std::shared_ptr<const DatasetFolder> folder, Sour
 }
 
 ServedVersions::Version ServedVersions::serve(std::shared_ptr<const DatasetFolder> folder,
-                                              const ServedDataset* like,
-                                              const std::string& name) const {
+                                              const ServedDataset* like, const std::string& name) {
   static std::atomic<std::uint32_t> numbers{0};
-  return std::make_shared<const ServedDataset>(std::move(folder), name, cache_, numbers++, like);
+  auto version =
+      std::make_shared<const ServedDataset>(std::move(folder), name, cache_, numbers++, like);
+  std::erase_if(opened_, [](const auto& one) { return one.expired(); });
+  opened_.emplace_back(version);
+  return version;
+}
+
+void ServedVersions::withdraw(const Marks& withdrawn) {
+  for (const auto& one : opened_) {
+    const Version version = one.lock();
+    if (version && holds_withdrawn(version->catalog(), withdrawn)) version->withdraw();
+  }
 }
 
 ServedVersions::Version ServedVersions::newest() const {
@@ -78,6 +88,7 @@ ServedVersions::Version ServedVersions::newest() const {
 }
 
 bool ServedVersions::has_ended(const std::string& id, const Earlier& earlier) const {
+  if (earlier.version->is_withdrawn()) return true;
   return earlier.end ? *earlier.end <= std::time(nullptr) : !is_version_kept(path_, id);
 }
 
@@ -102,7 +113,9 @@ ServedVersions::Version ServedVersions::earlier(const std::string& id) {
     throw http::HttpError(503, "this earlier version cannot be served here, use another mirror: " +
                                    std::string(error.what()));
   }
-  if (version->catalog().id() != id) return nullptr;
+  if (version->catalog().id() != id ||
+      holds_withdrawn(version->catalog(), like->history().withdrawn))
+    return nullptr;
   const std::lock_guard lock(mutex_);
   earlier_[id] = {version, Clock::now()};
   return version;
@@ -134,7 +147,9 @@ std::string ServedVersions::follow(bool at_once) {
     if (state_of_metadata(path_) != state) return {};  // its files may be of two versions
     if (!folder->catalog().in_place().empty())
       throw Error(Errc::usage, "its images are used in place; cut it without --in-place");
+    const std::lock_guard opening(opening_);
     const Version next = serve(folder, old.get(), folder->name());
+    if (next->history().withdrawn != old->history().withdrawn) withdraw(next->history().withdrawn);
     served_state_ = state;
     return switch_to(next);
   } catch (const std::exception& error) {

@@ -14,6 +14,7 @@
 #include <mutex>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "server/mirror/served_dataset.h"
 
@@ -45,9 +46,10 @@ class ServedVersions {
   };
 
   Version serve(std::shared_ptr<const DatasetFolder> folder, const ServedDataset* like,
-                const std::string& name) const;
+                const std::string& name);
   bool has_ended(const std::string& id, const Earlier& earlier) const;
   void close_unused();
+  void withdraw(const Marks& withdrawn);
   std::string switch_to(const Version& next);
 
   const std::filesystem::path path_;
@@ -57,7 +59,9 @@ class ServedVersions {
   std::string served_state_, failed_state_;  // of the folder's files
   Clock::time_point failed_at_;
 
-  std::mutex opening_;        // held while an earlier version is opened
+  std::mutex opening_;  // held while a version is opened; guards the next
+  std::vector<std::weak_ptr<const ServedDataset>> opened_;  // also those that only streams use
+
   mutable std::mutex mutex_;  // guards all below
   Version newest_;
   std::map<std::string, Earlier> earlier_;

@@ -1,11 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Seeded series of changes to a dataset and its copy, with kills of frag update and frag mirror.
+"""Seeded series of changes to a dataset and its copy, with kills of the commands.
 
     series_test.py [--series 200] [--seed 1]
 
 No image changes its split, the dataset agrees with the folder and the table, a kill leaves the old
-or the new version, and the copy equals the origin. The seed fixes the changes, and the number of
-writes after which a kill is sent.
+or the new version, and the copy equals the origin. After a withdrawal, no file next to them has the
+image or its name. The seed fixes the changes, and the number of writes after which a kill is sent.
 """
 import argparse
 import collections
@@ -52,6 +52,8 @@ class Series:
         self.has_table = self.random.random() < 0.6
         self.numbers = iter(range(1000, 10000))
         self.folder = {}
+        self.swapped = set()  # names that earlier versions may have for other images
+        self.withdrawn = []  # their files stay in the folder
         for _ in range(12):
             self.add()
         self.write()
@@ -88,6 +90,7 @@ class Series:
                 self.folder[key] = replace(image, pixels=next(self.numbers))
             elif kind == "swap":
                 other = self.folder[partner]
+                self.swapped |= {image.name, other.name}
                 self.folder[key] = replace(image, name=other.name, label=other.label)
                 self.folder[partner] = replace(other, name=image.name, label=image.label)
             elif kind == "group" and self.has_table:
@@ -98,14 +101,15 @@ class Series:
             COUNTS[kind] += 1
 
     def write(self):
-        wanted = {image.name: picture(image.pixels) for image in self.folder.values()}
+        images = [*self.folder.values(), *self.withdrawn]
+        wanted = {image.name: picture(image.pixels) for image in images}
         present = files_of("im")
         for name in present.keys() - wanted.keys():
             os.remove(f"im/{name}")
         for name, data in wanted.items() - present.items():
             put(f"im/{name}", data)
         if self.has_table:
-            lines = [f"{one.name},{one.label},{one.patient}\n" for one in self.folder.values()]
+            lines = [f"{one.name},{one.label},{one.patient}\n" for one in images]
             put("im/labels.csv", "".join(["path,class,patient\n", *lines]).encode())
 
     def joins_splits(self, images):
@@ -144,6 +148,23 @@ class Series:
         self.dataset = dict(wanted)
         self.compare()
 
+    def withdraw(self):
+        key = self.random.choice(sorted(self.folder))
+        image = self.folder.pop(key)
+        del self.dataset[key]
+        self.withdrawn.append(image)
+        arguments, before = ["withdraw", "d", "--image", image.name], id_of("d")
+        program("frag", *arguments, status=0 if self.killed(arguments, "d") == before else 4)
+        COUNTS["withdrawals"] += 1
+        self.compare()
+
+    def require_no_trace(self, *datasets):
+        traces = [one.name.encode() for one in self.withdrawn if one.name not in self.swapped]
+        traces += [picture(one.pixels) for one in self.withdrawn]
+        for path, data in files_of(".").items():
+            if path.startswith(datasets):
+                assert not any(trace in data for trace in traces), path
+
     def compare(self):
         require_whole("d")
         rows = rows_of("d")
@@ -155,6 +176,7 @@ class Series:
             assert row["sha256"] == digest(picture(image.pixels)), image
             assert (row["class"], row["group"]) == (image.label, image.patient or image.name), row
         assert not self.joins_splits(self.dataset)
+        self.require_no_trace("d")
 
     def mirror(self, url):
         wait_for_version(url, "d")
@@ -162,6 +184,7 @@ class Series:
         assert self.killed(["mirror", url, "copy"], "copy") in (before, id_of("d"))
         program("frag", "mirror", url, "copy")
         assert files_of("copy") == files_of("d"), (files_of("copy").keys(), files_of("d").keys())
+        self.require_no_trace("copy")
 
     def run(self):
         shutil.copytree("d", "copy")
@@ -169,11 +192,15 @@ class Series:
             tables = {}
             for step in range(STEPS):
                 tables[id_of("d")] = Path("d/sources.jsonl").read_bytes()
-                self.update()
+                self.withdraw() if self.random.random() < 0.2 else self.update()
                 if step == STEPS - 1 or self.random.random() < 0.5:
                     self.mirror(url)
             for version, table in tables.items():
-                assert get(f"{url}/files/{version}/sources.jsonl") == (200, table)
+                status, body = get(f"{url}/files/sources.jsonl?dataset={version}")
+                if any(digest(picture(one.pixels)).encode() in table for one in self.withdrawn):
+                    assert status == 409
+                elif not any(one.name.encode() in table for one in self.withdrawn):
+                    assert (status, body) == (200, table)
 
 
 def main():

@@ -21,6 +21,12 @@ from changing_images import (
 from programs import BIN, program
 
 KINDS = ("added", "removed", "moved", "replaced", "labelled", "regrouped", "gone")
+MASKS = """
+[labels]
+from = "mask"
+mask = "masks/{stem}.png"
+values = { one = 1, two = 2 }
+"""
 
 
 def cut(*options):
@@ -66,6 +72,7 @@ def patients(*options):
 
 def check_changes_are_shown_first_and_nothing_leaves_unasked():
     before = folders()
+    os.chmod("d", 0o750)
     os.remove("im/a/0.png")
     os.rename("im/a/2.png", "im/b/two.png")
     put("im/a/4.png", picture(104))
@@ -96,6 +103,7 @@ def check_changes_are_shown_first_and_nothing_leaves_unasked():
         require_whole(dataset)
         program("frag", "verify", dataset)
     assert rows_of(f"d.versions/{first}") == before
+    assert os.stat(f"d.versions/{first}").st_mode & 0o777 == 0o750
 
 
 def check_only_changed_files_are_read_again():
@@ -260,14 +268,6 @@ def check_a_new_mask_labels_again():
     assert splits(rows_of("d")).items() < splits(before).items()
     program("frag", "cut", "im", "fresh", *RECIPE, "--recipe", "recipe.toml")
     assert files_of("d/labels") == files_of("fresh/labels")
-
-
-MASKS = """
-[labels]
-from = "mask"
-mask = "masks/{stem}.png"
-values = { one = 1, two = 2 }
-"""
 
 
 def check_every_storage_follows():

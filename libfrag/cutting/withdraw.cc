@@ -1,0 +1,220 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "libfrag/cutting/withdraw.h"
+
+#include <algorithm>
+#include <map>
+#include <optional>
+#include <set>
+
+#include "libfrag/base/error.h"
+#include "libfrag/base/file.h"
+#include "libfrag/base/text.h"
+#include "libfrag/base/unicode.h"
+#include "libfrag/cutting/existing.h"
+#include "libfrag/cutting/key_pruning.h"
+#include "libfrag/cutting/old_sources.h"
+#include "libfrag/cutting/staging.h"
+#include "libfrag/cutting/store_repack.h"
+#include "libfrag/cutting/table_builder.h"
+#include "libfrag/dataset/withdrawn.h"
+
+namespace frag {
+namespace {
+
+namespace fs = std::filesystem;
+
+class Withdrawer {
+ public:
+  explicit Withdrawer(const WithdrawOptions& options)
+      : options_(options), old_(options.dataset), sources_(sources_of_version(old_)) {
+    if (old_.catalog().anonymous()) key_ = Anonymiser(key_file_of(options.dataset)).hidden();
+    for (const std::string& group : options.groups) groups_[normal_form(group)] = false;
+    for (const std::string& image : options.images) images_[normal_form(image)] = false;
+    result_.id = result_.before = old_.catalog().id();
+  }
+
+  Withdrawal run() {
+    mark_named();
+    require_found();
+    list_sources();
+    if (options_.show) options_.show(result_);
+    return std::move(result_);
+  }
+
+  // Call after run(). Returns the id of the next version.
+  std::string publish(Staging& staging) {
+    std::erase_if(sources_, [this](const auto& one) { return is_withdrawn(one.row, marks_); });
+    rename_groups();
+    const Catalog& catalog = old_.catalog();
+    CutOptions cutting;
+    cutting.images = catalog.in_place().empty() ? "" : ".";  // the old tables name the folder
+    cutting.dataset = options_.dataset;
+    TableBuilder builder(catalog.recipe(), catalog.angles(), adopt(cutting, old_), &old_);
+    builder.replace_old(std::move(sources_));
+    Tables tables = builder.finish();
+    repack_store(old_, staging.folder(), tables);
+    builder.save_key();
+    if (catalog.anonymous())
+      plan_key_pruning(options_.dataset, *marks_.begin(), {hashes_.begin(), hashes_.end()});
+    for (const char* suffix : {"", kUnfinished})
+      fs::remove(report_file_of(options_.dataset).string() + suffix);
+    return staging.publish_next(old_, tables, kUsualKeepDays, marks_);
+  }
+
+ private:
+  // With its original name and group, as far as the key has them.
+  Source revealed(Source row) const {
+    for (std::string* text : {&row.name, &row.group}) {
+      if (const auto found = key_.find(*text); found != key_.end()) *text = found->second;
+    }
+    return row;
+  }
+
+  bool is_named(const Source& row) {
+    const auto finds = [](std::map<std::string, bool>& names, const std::string& name) {
+      const auto found = names.find(normal_form(name));
+      return found != names.end() && (found->second = true);
+    };
+    const bool by_group = finds(groups_, row.group), by_name = finds(images_, row.name);
+    return finds(images_, file_of_source(row.name)) || by_group || by_name;
+  }
+
+  // Passes over versions that are damaged.
+  void for_each_earlier(const std::function<void(const Catalog&)>& visit) const {
+    for (const fs::path& path : kept_version_folders(options_.dataset)) {
+      std::optional<DatasetFolder> version;
+      try {
+        version.emplace(path);
+      } catch (const Error& error) {
+        if (error.code() == Errc::io) throw;
+        continue;
+      }
+      if (version->catalog().id() != result_.before) visit(version->catalog());
+    }
+  }
+
+  void mark_named() {
+    std::set<std::string> present;
+    std::map<std::string, std::string> named_of_file;  // by SHA-256
+    for (const ExaminedSource& source : sources_) {
+      const Source& row = source.row;
+      present.insert({row.pixels, row.file.sha256});
+      if (!is_named(row)) continue;
+      marks_.insert(withdrawal_mark(row.pixels));
+      named_of_file.emplace(row.file.sha256, row.name);
+    }
+    for (const ExaminedSource& source : sources_) {
+      const auto named = named_of_file.find(source.row.file.sha256);
+      if (named == named_of_file.end() || is_withdrawn(source.row, marks_)) continue;
+      throw Error(Errc::usage,
+                  named->second + " is stored in one file with " + source.row.name +
+                      ", so its pixels would remain; withdraw the whole file with --image " +
+                      file_of_source(source.row.name) +
+                      ", or first cut with --strip, which stores each source by itself");
+    }
+    for (const auto& file : named_of_file) marks_.insert(withdrawal_mark(file.first));
+    // What the dataset still has under another name or group was corrected since, and stays.
+    for_each_earlier([&](const Catalog& version) {
+      for (const Source& stored : version.sources()) {
+        if (present.contains(stored.pixels) || !is_named(revealed(stored))) continue;
+        marks_.insert(withdrawal_mark(stored.pixels));
+        if (present.contains(stored.file.sha256)) {
+          note_remainder(revealed(stored).name);
+        } else {
+          marks_.insert(withdrawal_mark(stored.file.sha256));
+        }
+      }
+    });
+  }
+
+  void note_remainder(const std::string& name) {
+    const std::string note = "the pixels of " + name +
+                             " remain in a stored file that has other sources too; to delete them, "
+                             "withdraw that file with --image";
+    if (std::ranges::count(result_.notes, note) == 0) result_.notes.push_back(note);
+  }
+
+  void require_found() const {
+    for (const auto& [names, kind] : {std::pair(&groups_, "group "), {&images_, "image "}}) {
+      for (const auto& [name, is_found] : *names) {
+        if (is_found) continue;
+        throw Error(Errc::not_found,
+                    options_.dataset.string() + " and its earlier versions have no " + kind +
+                        in_quotes(name) +
+                        "; nothing was withdrawn now; unless it was withdrawn before, check the "
+                        "name in the table of sources");
+      }
+    }
+  }
+
+  void list_sources() {
+    std::set<std::string> staying_files, listed;
+    for (const ExaminedSource& source : sources_) {
+      if (!is_withdrawn(source.row, marks_)) staying_files.insert(source.row.file.sha256);
+    }
+    if (staying_files.empty()) {
+      throw Error(Errc::usage, options_.dataset.string() +
+                                   " would have no source left; delete it, the files next to it "
+                                   "and its copies instead");
+    }
+    const auto list = [&](const Catalog& version, bool is_earlier) {
+      if (holds_withdrawn(version, marks_)) result_.ended.push_back(version.id());
+      for (const Source& stored : version.sources()) {
+        if (!is_withdrawn(stored, marks_)) continue;
+        const Source row = revealed(stored);
+        names_.insert({row.name, file_of_source(row.name)});
+        hashes_.insert({stored.name, stored.group});
+        if (!listed.insert(row.name).second) continue;
+        result_.sources.push_back({row.name, row.split, is_earlier});
+        if (staying_files.contains(row.file.sha256)) note_remainder(row.name);
+      }
+    };
+    list(old_.catalog(), false);
+    for_each_earlier([&](const Catalog& version) { list(version, true); });
+  }
+
+  // A group that was joined may have the name of a withdrawn file; it gets that of another member.
+  void rename_groups() {
+    std::set<std::string> taken;
+    for (const ExaminedSource& source : sources_) taken.insert(source.row.group);
+    std::map<std::string, std::string> renamed;
+    for (ExaminedSource& source : sources_) {
+      const Source& row = source.row;
+      if (!names_.contains(row.group) || row.group == file_of_source(row.name)) continue;
+      const auto [entry, is_new] = renamed.emplace(row.group, file_of_source(row.name));
+      while (is_new && !taken.insert(entry->second).second) entry->second += "+";
+      source.group = entry->second;
+    }
+  }
+
+  const WithdrawOptions& options_;
+  const DatasetFolder old_;
+  std::vector<ExaminedSource> sources_;
+  std::map<std::string, std::string> key_;
+  std::map<std::string, bool> groups_, images_;  // whether a source has the name
+  Marks marks_;
+  std::set<std::string> names_;   // of withdrawn sources and their files
+  std::set<std::string> hashes_;  // their names and groups as the tables have them
+  Withdrawal result_;
+};
+
+}  // namespace
+
+Withdrawal withdraw(const WithdrawOptions& options) {
+  if (options.groups.empty() && options.images.empty())
+    throw Error(Errc::usage, "name what to withdraw with --group NAME or --image NAME");
+  if (options.dry_run) return Withdrawer(options).run();
+  std::optional<Staging> staging;
+  {
+    const DatasetFolder old(options.dataset);
+    staging.emplace(options.dataset, Staging::Target::grown);
+    staging->keep_only({});
+    staging->tidy(old);
+  }
+  Withdrawer withdrawer(options);
+  Withdrawal result = withdrawer.run();
+  result.id = withdrawer.publish(*staging);
+  return result;
+}
+
+}  // namespace frag

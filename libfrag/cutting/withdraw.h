@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Withdraws images from a dataset: their pixels and names leave it and its earlier versions, and
+// later cuts skip them. The user's own files are never touched.
+#pragma once
+
+#include <filesystem>
+#include <functional>
+#include <string>
+#include <vector>
+
+namespace frag {
+
+struct WithdrawnSource {
+  std::string name;  // the original one if the dataset is anonymous
+  std::string split;
+  bool is_earlier = false;  // only an earlier version has it
+};
+
+struct Withdrawal {
+  std::string before, id;  // of the dataset; equal after a dry run
+  std::vector<WithdrawnSource> sources;
+  std::vector<std::string> ended;  // the ids of the versions here that hold them
+  std::vector<std::string> notes;  // what may remain of them in this dataset
+};
+
+struct WithdrawOptions {
+  std::filesystem::path dataset;
+  std::vector<std::string> groups;
+  std::vector<std::string> images;  // names of files or of sources
+  bool dry_run = false;             // writes nothing
+  // Called once the sources are known, before anything changes.
+  std::function<void(const Withdrawal&)> show{};
+};
+
+// Sources with the same pixels as a named one leave too. The dataset changes in one step; if the
+// deleting after it is interrupted, the next withdraw() or update() finishes it.
+//
+// Errc::not_found if no version has one of the names; Errc::usage if a stored file also has sources
+// that are not named, or if no source would remain; other errors as update().
+Withdrawal withdraw(const WithdrawOptions& options);
+
+}  // namespace frag

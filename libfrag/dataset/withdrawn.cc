@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "libfrag/dataset/withdrawn.h"
+
+#include <algorithm>
+#include <vector>
+
+#include "libfrag/base/digest.h"
+#include "libfrag/base/error.h"
+#include "libfrag/base/file.h"
+#include "libfrag/base/text.h"
+#include "libfrag/dataset/layout.h"
+#include "libfrag/dataset/made_for_version.h"
+#include "libfrag/dataset/source_rows.h"
+
+namespace frag {
+
+namespace fs = std::filesystem;
+
+std::string withdrawal_mark(const std::string& digest) {
+  return sha256_hex("libfrag/withdrawn/1|" + digest);
+}
+
+bool is_withdrawn(const Source& source, const Marks& withdrawn) {
+  return !withdrawn.empty() && (withdrawn.contains(withdrawal_mark(source.file.sha256)) ||
+                                withdrawn.contains(withdrawal_mark(source.pixels)));
+}
+
+bool holds_withdrawn(const Catalog& catalog, const Marks& withdrawn) {
+  for (std::size_t i = 0; i < catalog.sources().size() && !withdrawn.empty(); ++i) {
+    if (is_withdrawn(catalog.sources()[i], withdrawn)) return true;
+  }
+  return false;
+}
+
+bool may_hold_withdrawn(const fs::path& folder, const Marks& withdrawn) {
+  if (withdrawn.empty()) return false;
+  try {
+    return std::ranges::any_of(
+        split_text(read_file(folder / kSourcesFile), '\n'), [&](const std::string& line) {
+          return !line.empty() && is_withdrawn(source_from_line(line), withdrawn);
+        });
+  } catch (const Error& error) {
+    if (error.code() == Errc::io) throw;
+    return true;
+  }
+}
+
+void delete_withdrawn_versions(const fs::path& dataset) {
+  const Marks withdrawn = history_of(read_file(dataset / kDatasetFile)).withdrawn;
+  // Says for which marks this was done, so that the tables are not read at every update.
+  const fs::path done = kept_versions_of(dataset) / "withdrawn";
+  const std::string digest = sha256_hex(join({withdrawn.begin(), withdrawn.end()}, "\n")) + "\n";
+  try {
+    if (fs::exists(done) && read_file(done) == digest) return;
+    if (fs::exists(done)) fs::remove(done);
+    if (withdrawn.empty()) return;
+    for (const fs::path& version : kept_version_folders(dataset)) {
+      if (may_hold_withdrawn(version, withdrawn)) fs::remove_all(version);
+    }
+    std::error_code absent;
+    for (const auto& split : fs::directory_iterator(earlier_versions_of(dataset), absent)) {
+      if (!split.is_directory() || !may_hold_withdrawn(split.path(), withdrawn)) continue;
+      for (const std::string name : {kSumsFile, kSourcesFile}) {
+        fs::remove(split.path() / name);
+        fs::remove(split.path() / (name + kUnfinished));
+      }
+    }
+    if (fs::exists(done.parent_path())) write_file_atomic(done, digest);
+  } catch (const fs::filesystem_error& error) {
+    throw Error(Errc::io, "delete withdrawn images in " + error.path1().string() + ": " +
+                              error.code().message());
+  }
+}
+
+}  // namespace frag
