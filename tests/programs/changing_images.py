@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """For tests of datasets that change: small images, their rows, and kills at a chosen write."""
+
 import ctypes
 import hashlib
 import json
@@ -22,7 +23,9 @@ RECIPE = ["--tile", 16, "--overlap", 0, "--angles", 0]
 
 def png(rows):
     def chunk(kind, data):
-        return struct.pack(">I", len(data)) + kind + data + struct.pack(">I", zlib.crc32(kind + data))
+        return (
+            struct.pack(">I", len(data)) + kind + data + struct.pack(">I", zlib.crc32(kind + data))
+        )
 
     head = struct.pack(">IIBBBBB", len(rows[0]), len(rows), 8, 0, 0, 0, 0)
     data = zlib.compress(b"".join(b"\0" + row for row in rows))

@@ -7,6 +7,7 @@ No image changes its split, the dataset agrees with the folder and the table, a 
 or the new version, and the copy equals the origin. After a withdrawal, no file next to them has the
 image or its name. The seed fixes the changes, and the number of writes after which a kill is sent.
 """
+
 import argparse
 import collections
 import json
@@ -30,6 +31,7 @@ from changing_images import (
     rows_of,
     wait_for_version,
 )
+
 from programs import fragd, program
 
 STEPS = 4
@@ -78,7 +80,9 @@ class Series:
         partner = keys.pop()
         for key in keys[: self.random.randint(1, 4)]:
             image, label = self.folder[key], self.random.choice("abc")
-            kind = self.random.choice(["add", "remove", "move", "label", "replace", "swap", "group"])
+            kind = self.random.choice(
+                ["add", "remove", "move", "label", "replace", "swap", "group"]
+            )
             if kind == "remove" and len(self.folder) > 8:
                 del self.folder[key]
             elif kind == "move":
@@ -113,7 +117,9 @@ class Series:
             put("im/labels.csv", "".join(["path,class,patient\n", *lines]).encode())
 
     def joins_splits(self, images):
-        pairs = {(one.patient, self.splits[key]) for key, one in images.items() if key in self.splits}
+        pairs = {
+            (one.patient, self.splits[key]) for key, one in images.items() if key in self.splits
+        }
         return self.has_table and len(pairs) > len(dict(pairs))
 
     def killed(self, arguments, dataset):
@@ -125,7 +131,9 @@ class Series:
             if kill_frag(arguments, folders, self.random.randint(1, 32)):
                 program("frag", "info", dataset)  # any reader completes a committed change
                 require_whole(dataset)
-                COUNTS[f"kills of {arguments[0]}, {'old' if id_of(dataset) == before else 'new'}"] += 1
+                COUNTS[
+                    f"kills of {arguments[0]}, {'old' if id_of(dataset) == before else 'new'}"
+                ] += 1
         return id_of(dataset)
 
     def update(self):

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """frag update: each kind of change, groups, and every way of storing images."""
+
 import json
 import os
 import shutil
@@ -18,6 +19,7 @@ from changing_images import (
     rows_of,
     update,
 )
+
 from programs import BIN, program
 
 KINDS = ("added", "removed", "moved", "replaced", "labelled", "regrouped", "gone")
@@ -139,7 +141,9 @@ def check_unusable_files_and_other_folders_remove_nothing():
     put("im/a/0.png", b"no image")
     os.remove("im/a/2.png")
     os.symlink("absent.png", "im/a/2.png")
-    assert "keeps what it had: 2 sources" in program("frag", "update", "im", "d", "--remove", status=8)
+    assert "keeps what it had: 2 sources" in program(
+        "frag", "update", "im", "d", "--remove", status=8
+    )
     put("other/a/x.png", picture(77))
     assert "none of the images" in program("frag", "update", "other", "d", "--remove", status=2)
     assert "frag cut" in program("frag", "update", "im", "absent", status=4)

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """frag withdraw: nothing of the images remains in a dataset or its copy, and they stay out."""
+
 import http.client
 import json
 import os
@@ -20,6 +21,7 @@ from changing_images import (
     update,
     wait_for_version,
 )
+
 from programs import fragd, program
 
 
@@ -129,6 +131,17 @@ def check_copies_of_an_image_and_its_name_as_a_group_leave_too():
     assert rows_of("d")["a/scan1.png"]["group"] == "a/scan0.png"
     assert len(withdraw("--image", "a/scan0.png")["withdrawn"]) == 2
     assert holders(b"scan0", b"twin", picture(0)) == []
+
+
+def check_groups_that_a_survey_finds_do_not_admit_an_image():
+    for i in range(8):
+        put(f"im/{'ab'[i % 2]}/scan{i}.png", picture(i, 96))
+    put("im/a/twin.png", picture(2, 96))
+    program("frag", "cut", "im", "d", *RECIPE)
+    withdraw("--image", "a/scan0.png")
+    program("frag", "cut", "im", "d", *RECIPE, "--force", "--survey")
+    assert rows_of("d")["a/twin.png"]["group"] == rows_of("d")["a/scan2.png"]["group"]
+    assert not update("im", "d")["added"] and holders(b"scan0") == []
 
 
 def check_what_cannot_be_withdrawn_is_refused():

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """fragd and frag mirror follow a dataset that changes."""
+
 import http.client
 import json
 import os
@@ -20,6 +21,7 @@ from changing_images import (
     wait_for_version,
     wait_until,
 )
+
 from programs import fragd, program
 
 
@@ -141,7 +143,10 @@ def check_a_copy_fetches_only_the_images_that_it_lacks():
         wait_until(lambda: sample(url, newest)[0] == 200, "the newest version")
         planned = program("frag", "mirror", url, "copy", "--dry-run")
         done = program("frag", "mirror", url, "copy", "--keep-days", 30)
-        assert planned.split(", ")[1].split()[:2] == done.split(", ")[1].split()[:2], (planned, done)
+        assert planned.split(", ")[1].split()[:2] == done.split(", ")[1].split()[:2], (
+            planned,
+            done,
+        )
     requests = [line.split() for line in Path("log").read_text().splitlines()]
     fetched = [int(words[9]) for words in requests if "/store/" in words[6] and newest in words[6]]
     assert 2 * len(picture(21, 128)) <= sum(fetched) < 2.2 * len(picture(21, 128)), fetched
@@ -170,7 +175,9 @@ def check_damage_and_leftovers_do_not_reach_the_copy():
 
 
 def earlier(dataset):
-    return Path(f"{dataset}.versions", json.loads(Path(dataset, "dataset.json").read_text())["parent"])
+    return Path(
+        f"{dataset}.versions", json.loads(Path(dataset, "dataset.json").read_text())["parent"]
+    )
 
 
 def check_a_mirror_that_lags_brings_no_image_back():
