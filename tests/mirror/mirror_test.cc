@@ -61,7 +61,7 @@ TEST_CASE("of several datasets, one is found by its name or by an earlier versio
   CHECK(found("dataset", "gels") == "gels");
   CHECK(found("newest", "gels") == "gels");
   CHECK(found("newest", parent) == "gels");
-  CHECK(found("dataset", parent) == "409");
+  CHECK(found("dataset", parent) == "cells");  // both keep it; the first answers
   CHECK(found("newest", "textures") == "409");
 
   // while the original is served too, another split is not its newest version

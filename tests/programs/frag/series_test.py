@@ -41,7 +41,7 @@ COUNTS = collections.Counter()
 @dataclass(frozen=True)
 class Image:
     name: str
-    pixels: int  # the seed of its picture
+    pixels: int  # the seed of its noise
     label: str
     patient: str
 
