@@ -3,6 +3,7 @@
 
 import ctypes
 import hashlib
+import http.client
 import json
 import os
 import random
@@ -100,7 +101,14 @@ def wait_until(condition, what):
 
 def wait_for_version(url, dataset):
     wanted = Path(dataset, "dataset.json").read_bytes()
-    wait_until(lambda: get(f"{url}/files/dataset.json") == (200, wanted), f"{url} serves {dataset}")
+
+    def is_served():
+        try:
+            return get(f"{url}/files/dataset.json") == (200, wanted)
+        except (http.client.IncompleteRead, ConnectionError):  # a withdrawal cuts running answers
+            return False
+
+    wait_until(is_served, f"{url} serves {dataset}")
 
 
 def kill_frag(arguments, folders, events):
