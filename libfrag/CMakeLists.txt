@@ -217,6 +217,7 @@ frag_library(fetching O1
           fetching/mirrors.cc fetching/neighbours.cc fetching/places.cc fetching/relay.cc
           fetching/remote_store.cc fetching/sample_fetch.cc fetching/shard_set.cc fetching/spool.cc
           fetching/store_reader.cc fetching/shard_patch.cc
+          fetching/withdrawals.cc
   USES http_client shards)
 
 # Implements the public headers in libfrag/include/frag/.

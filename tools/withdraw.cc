@@ -21,7 +21,8 @@ struct WithdrawArguments {
 
 constexpr const char* kBeyondReach =
     "a copy loses these images at its next frag mirror; this command cannot reach your own files "
-    "and tables, exports, reports, trained models, caches of sources and features, backups, or "
+    "and tables, exports, reports, trained models, caches of features (frag cache --clear), "
+    "backups, or "
     "copies that other programs made";
 
 void print_withdrawn(const Withdrawal& withdrawal) {

@@ -20,6 +20,7 @@
 #include "libfrag/base/error.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
+#include "libfrag/dataset/withdrawn.h"
 
 namespace frag {
 namespace {
@@ -159,6 +160,21 @@ void FileCache::drop(const fs::path& file) const {
 
 // Returns the bytes in the folder. Another process may remove files at the same time: a missing
 // file takes no space.
+void FileCache::drop_withdrawn(const std::set<std::string>& marks) const {
+  constexpr std::size_t kDigits = 64;
+  if (marks.empty()) return;
+  std::error_code absent;
+  for (const fs::directory_entry& entry : fs::directory_iterator(folder_, absent)) {
+    if (!marks.contains(withdrawal_mark(entry.path().filename().string().substr(0, kDigits))))
+      continue;
+    std::error_code error;
+    fs::remove(entry.path(), error);
+    if (error)
+      throw Error(Errc::io,
+                  "delete the withdrawn image " + entry.path().string() + ": " + error.message());
+  }
+}
+
 std::uint64_t FileCache::count_files() {
   constexpr auto kForgotten = std::chrono::hours(24);
   oldest_.clear();

@@ -10,6 +10,7 @@
 #include <filesystem>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <string>
 
 namespace frag {
@@ -38,6 +39,8 @@ class FileCache {
                              const std::string& extension);
   // Removes a damaged file.
   void drop(const std::filesystem::path& file) const;
+  // Removes the files that have one of these marks (libfrag/dataset/withdrawn.h). Errc::io.
+  void drop_withdrawn(const std::set<std::string>& marks) const;
 
   std::uint64_t most_bytes() const { return most_bytes_; }
   // How many files it has looked at to learn the size of the folder.

@@ -7,6 +7,7 @@
 #include "libfrag/base/digest.h"
 #include "libfrag/base/error.h"
 #include "libfrag/base/file.h"
+#include "libfrag/dataset/versions.h"
 #include "libfrag/fetching/at_once.h"
 
 namespace frag {
@@ -27,7 +28,9 @@ std::string extension_of(const SourceFile& file) {
 }  // namespace
 
 RemoteStore::RemoteStore(const Mirrors& mirrors, FileCache& cache, std::function<bool()> cancelled)
-    : mirrors_(mirrors), cache_(cache), transfer_(mirrors, std::move(cancelled)) {}
+    : mirrors_(mirrors), cache_(cache), transfer_(mirrors, std::move(cancelled)) {
+  if (mirrors.has_tables()) cache.drop_withdrawn(history_of(mirrors.dataset_json()).withdrawn);
+}
 
 SourcePixels RemoteStore::open_source(std::uint32_t source) const {
   const Source row = catalog().sources()[source];

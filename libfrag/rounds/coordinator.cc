@@ -337,6 +337,14 @@ void Coordinator::give_up(std::int64_t worker, const std::string& id) {
   ++openings_;
 }
 
+std::pair<std::int64_t, std::string> Coordinator::holder_of(std::int64_t worker,
+                                                            const std::string& id) const {
+  const TaskRecord* task = leases_.held_by(worker);
+  if (task == nullptr || task->id != id)
+    throw Error(Errc::refused, "the lease of task " + id + " is no longer held");
+  return {task->job, state_.workers.at(worker).name};
+}
+
 TaskRecord Coordinator::judge(std::int64_t worker, const std::string& id) {
   advance();
   hear(worker, 0);

@@ -29,6 +29,7 @@
 #include <functional>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "libfrag/rounds/coordination/acceptance.h"
@@ -144,6 +145,9 @@ class Coordinator {
   // Frees the task's part at once, for a worker that cannot finish it. Does nothing if the worker
   // no longer holds the task.
   void give_up(std::int64_t worker, const std::string& task);
+  // The job of a task, and the name of its worker. Refused unless the worker holds the task.
+  std::pair<std::int64_t, std::string> holder_of(std::int64_t worker,
+                                                 const std::string& task) const;
 
   // Called before the bytes of a result are read; throws if the result cannot count.
   Admission admit(std::int64_t worker, const std::string& task);

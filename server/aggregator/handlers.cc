@@ -129,6 +129,7 @@ void Service::add_routes() {
   router_.add("POST", "/v1/workers", to(&Service::join));
   router_.add("POST", "/v1/tasks", to(&Service::next_task));
   router_.add("POST", "/v1/tasks/{task}/heartbeat", to(&Service::heartbeat));
+  router_.add("POST", "/v1/tasks/{task}/withdrawn", to(&Service::stop_for_withdrawal));
   router_.add("DELETE", "/v1/tasks/{task}", to(&Service::give_up));
   router_.add("PUT", "/v1/tasks/{task}/result", to(&Service::put_result));
   router_.add("GET", "/v1/tasks/{task}/result", to(&Service::result_offset));

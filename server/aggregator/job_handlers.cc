@@ -137,6 +137,18 @@ Response Service::control_job(Request& request, const std::string& verb) {
   return Response::json(answer);
 }
 
+// The aggregator knows no datasets, so it takes a worker's word.
+Response Service::stop_for_withdrawal(Request& request) {
+  const std::int64_t worker = require_worker(request, kWorker);
+  const auto why = json_get<std::string>(read_json(request), "reason", "the request's body");
+  const auto [job, name] = coordinate(
+      [&](rounds::Coordinator& c) { return c.holder_of(worker, request.captures.at("task")); });
+  const std::string reason = "by the worker " + name + ": " + one_line(why, kJsonLimit);
+  stop_job(job, reason);
+  std::fprintf(stderr, "fragagg: job %s: stop, %s\n", std::to_string(job).c_str(), reason.c_str());
+  return Response::json({{"job", job}, {"stopped", true}});
+}
+
 // The files go first: after a crash the job is still listed, and can be removed again.
 Response Service::remove_job(Request& request) {
   authorizer_.require(request, kSubmit | kOperate);
@@ -161,7 +173,8 @@ void Service::remove_files_of(const rounds::JobRecord& job) {
   }
   const std::string prefix = std::to_string(job.id) + "-";
   for (const auto& result : std::filesystem::directory_iterator(directory_.results())) {
-    if (result.path().filename().string().starts_with(prefix)) std::filesystem::remove(result.path());
+    if (result.path().filename().string().starts_with(prefix))
+      std::filesystem::remove(result.path());
   }
   const std::lock_guard lock(layout_mutex_);
   meters_.clear();  // an open file would keep its space

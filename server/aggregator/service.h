@@ -94,6 +94,7 @@ class Service {
   http::Response next_task(http::Request& request);
   http::Response heartbeat(http::Request& request);
   http::Response give_up(http::Request& request);
+  http::Response stop_for_withdrawal(http::Request& request);
   http::Response put_result(http::Request& request);
   http::Response control_job(http::Request& request, const std::string& verb);
   http::Response remove_job(http::Request& request);

@@ -8,6 +8,7 @@
 
 #include "libfrag/base/text.h"
 #include "libfrag/fetching/places.h"
+#include "libfrag/fetching/withdrawals.h"
 #include "libfrag/sampling/sampler.h"
 #include "trainer/data/input_match.h"
 
@@ -74,6 +75,7 @@ SampleReader::SampleReader(SampleReaderOptions options) : options_(std::move(opt
 
 TaskSample SampleReader::open(const WantedSet& wanted, const ModelCard& card) {
   const Catalog& catalog = connect(wanted).catalog();
+  look_for_withdrawals(wanted);
   print_new_notes();
   check_classes(card, catalog.classes(),
                 options_.data.empty() ? "dataset " + catalog.id() : options_.data);
@@ -194,13 +196,30 @@ Access& SampleReader::connect(const WantedSet& wanted) {
     dataset.clear();  // its own dataset may have another id
   }
   if (!access_ || dataset_ != dataset || places_ != places) {
-    access_ = open_access(places, dataset);
+    try {
+      access_ = open_access(places, dataset);
+    } catch (const Error& error) {
+      if (options_.data.empty() && error.code() == Errc::unavailable)
+        heed_withdrawals(wanted.mirrors, dataset, nullptr);
+      throw;
+    }
+    next_look_ = {};
     sampler_ = std::make_shared<const Sampler>(access_->catalog());
     dataset_ = dataset;
     places_ = places;
     notes_.clear();
   }
   return *access_;
+}
+
+// With all sources in its cache, a worker would not ask the mirrors anything again. Short tasks and
+// silent mirrors must not spend much time on it.
+void SampleReader::look_for_withdrawals(const WantedSet& wanted) {
+  constexpr int kPauseFactor = 50;
+  const auto start = std::chrono::steady_clock::now();
+  if (!options_.data.empty() || start < next_look_) return;
+  heed_withdrawals(wanted.mirrors, wanted.dataset, &access_->catalog());
+  next_look_ = start + kPauseFactor * (std::chrono::steady_clock::now() - start);
 }
 
 void SampleReader::print_new_notes() {

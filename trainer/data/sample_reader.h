@@ -6,6 +6,7 @@
 // One thread at a time.
 #pragma once
 
+#include <chrono>
 #include <functional>
 #include <memory>
 #include <set>
@@ -46,7 +47,8 @@ class SampleReader {
   // Draws the sample. If the worker's own dataset is a copy of the job's, it draws it unchanged.
   // Otherwise it draws as sample_of_own() says, without the groups that the job reserves (for an
   // evaluation: trains on), and names how the dataset differs from the card. Throws Errc::bad_input
-  // if the dataset's classes are not the card's; otherwise errors as open_access and Sampler::draw.
+  // if the dataset's classes are not the card's; Withdrawn if the job's mirrors say so
+  // (withdrawals.h); otherwise errors as open_access and Sampler::draw.
   //
   // The sample reads through this object. After an error its next read starts with the first mirror
   // again, except after Errc::interrupted.
@@ -60,6 +62,7 @@ class SampleReader {
 
  private:
   Access& connect(const WantedSet& wanted);
+  void look_for_withdrawals(const WantedSet& wanted);
   void use(const WantedSet& wanted, const std::function<void(Access&)>& work);
   TaskSample draw_own(const WantedSet& wanted, const ModelCard& card);
   void compare(const TaskSample& sample, const ModelCard& card);
@@ -72,7 +75,8 @@ class SampleReader {
   std::string compared_;                    // the card that the own dataset was last compared with
   std::string dataset_;                     // of access_
   std::vector<std::string> places_;         // of access_
-  std::set<std::string> notes_;             // already printed
+  std::chrono::steady_clock::time_point next_look_;  // for withdrawals
+  std::set<std::string> notes_;                      // already printed
 };
 
 }  // namespace frag::trainer

@@ -1,10 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
 """A grid that stays up: two owners, a private mirror, TLS, and workers that stay.
 
-Every process is killed once, the dataset grows, a token is replaced and a backup is restored.
+Every process is killed once, the dataset grows, a token is replaced, a backup is restored and an
+image is withdrawn.
 """
 
 import contextlib
+import hashlib
 import json
 import os
 import pathlib
@@ -147,6 +149,25 @@ def check_new_token_and_backup(grid):
     assert jobs()[8]["owner"] == "ben"
 
 
+def check_withdrawal(grid):
+    job = JOB.format(mirror=grid.url).replace("rounds = 4", "rounds = 100000")
+    pathlib.Path("job.toml").write_text(job + '[local]\naugment = "rotate"\n')  # it needs sources
+    sources = map(json.loads, pathlib.Path("gels.frag/sources.jsonl").read_text().splitlines())
+    name = next(one["name"] for one in sources if one["split"] == "train")
+    cached = hashlib.sha256(pathlib.Path("images", name).read_bytes()).hexdigest()
+
+    def caches():
+        return {file.parts[0] for file in pathlib.Path().glob(f"*/libfrag/sources/{cached}*")}
+
+    submit("anna")
+    until(lambda: caches() >= {"left", "right"}, "the image in both caches")
+    run(f"frag withdraw gels.frag --image {name}")
+    until(lambda: jobs()[9]["stopped"], "the stop")
+    assert "withdrawn" in jobs()[9]["reason"], jobs()[9]
+    submit("anna")
+    until(lambda: not caches(), "empty caches")
+
+
 def main():
     with tempfile.TemporaryDirectory() as folder, Department() as grid:
         os.chdir(folder)
@@ -156,6 +177,7 @@ def main():
         check_limits(grid)
         workers = check_kills(grid)
         check_new_token_and_backup(grid)
+        check_withdrawal(grid)
         assert all(service.runs() for service in (*workers, grid.mirror, grid.aggregator))
 
 

@@ -203,6 +203,11 @@ void AggregatorLink::give_up(const std::string& path) {
   client_.remove(at(path)).expect_ok(url_ + ": giving up a lease");
 }
 
+void AggregatorLink::report_withdrawal(const std::string& path, const std::string& why) {
+  const http::Answer answer = client_.post_json(at(path + "/withdrawn"), {{"reason", why}});
+  if (answer.status != 409) answer.expect_ok(url_ + ": stopping the job, since " + why);
+}
+
 Offered<rounds::EvaluationLease> AggregatorLink::ask_for_evaluation(double wait_s) {
   const std::string what = url_ + ": asking for a version to measure";
   return offer_in(client_.post_json(at("/v1/evaluations"), {{"wait_s", wait_s}}),

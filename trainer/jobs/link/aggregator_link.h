@@ -79,6 +79,8 @@ class AggregatorLink {
   bool heartbeat(const std::string& path);
   // Frees the lease at once, so that another worker can take it.
   void give_up(const std::string& path);
+  // Stops the job of this lease, because its dataset must no longer be used.
+  void report_withdrawal(const std::string& path, const std::string& why);
 
   // Asks for a version to measure; waits as ask_for_task.
   Offered<rounds::EvaluationLease> ask_for_evaluation(double wait_s);

@@ -9,6 +9,7 @@
 
 #include "libfrag/base/stop.h"
 #include "libfrag/base/text.h"
+#include "libfrag/fetching/withdrawals.h"
 #include "libfrag/rounds/result_writer.h"
 #include "trainer/jobs/link/heartbeat.h"
 #include "trainer/jobs/worker/lease_checks.h"
@@ -78,6 +79,7 @@ class Worker {
   void run();
 
  private:
+  void do_or_stop(const rounds::Lease& lease);
   void do_lease(const rounds::Lease& lease);
   HeartbeatOptions beating(const TaskPlan& plan);
   TaskResult train(const TaskInput& input, const AfterStep& after_step);
@@ -100,10 +102,22 @@ void Worker::run() {
         check_();
         return membership_.link().ask_for_task(wait_s);
       },
-      [this](const rounds::Lease& lease) { do_lease(lease); });
+      [this](const rounds::Lease& lease) { do_or_stop(lease); });
   membership_.say("the job has ended; " + count_of(static_cast<std::uint64_t>(taken_), "result") +
                   " taken, " + std::to_string(late_) + " late");
   memory_.forget_others(TaskMemory::kNoJob);
+}
+
+void Worker::do_or_stop(const rounds::Lease& lease) {
+  try {
+    do_lease(lease);
+  } catch (const Withdrawn& error) {
+    membership_.persist([&] {
+      membership_.link().report_withdrawal(path_of(lease), error.what());
+      return true;
+    });
+    throw GivenUp{error.what()};
+  }
 }
 
 void Worker::do_lease(const rounds::Lease& lease) {

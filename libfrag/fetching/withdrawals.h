@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Learns from mirrors that images of a dataset were withdrawn, for readers that keep using one
+// version and would otherwise go on with the sources in their cache.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "libfrag/base/error.h"
+#include "libfrag/dataset/catalog.h"
+
+namespace frag {
+
+// The version of a dataset must no longer be used. Errc::refused.
+class Withdrawn : public Error {
+ public:
+  explicit Withdrawn(const std::string& message) : Error(Errc::refused, message) {}
+};
+
+// Asks each fragd among `urls` for the newest version of the dataset `id`, and deletes what that
+// has withdrawn from the usual cache of sources. Mirrors that do not answer soon are passed over.
+//
+// Throws Withdrawn if `catalog` has such an image. Without a catalog, because no mirror serves
+// `id`, it does so if the version has ended after any withdrawal.
+void heed_withdrawals(const std::vector<std::string>& urls, const std::string& id,
+                      const Catalog* catalog);
+
+}  // namespace frag
