@@ -341,6 +341,7 @@ class Cutter {
       conclude(Catalog(id, std::move(tables)));
     } else {
       staging.tidy(old);
+      delete_ended_versions(options_.dataset);
       describe(old.catalog());
     }
     report_.save(report_file_of(options_.dataset));

@@ -42,11 +42,8 @@ void publish_version(const DatasetFolder& old, const MetadataFiles& files,
   const FileLock lock =
       FileLock::wait(old.path(), {.target = LockTarget::folder, .without = WithoutLocks::proceed});
   require_newest(old);
-  if (keep_days) {
-    keep_version(old, *keep_days);
-  } else {
-    delete_kept_versions(old.path());
-  }
+  if (!keep_days) delete_kept_versions(old.path());
+  keep_version(old, keep_days.value_or(0));  // also tells a running fragd when it ends
   if (!files.labels.empty()) make_folders((old.path() / kLabelsFile).parent_path());
   replace_metadata(old.path(), files);
   delete_withdrawn_versions(old.path());

@@ -85,8 +85,9 @@ bool Revision::keeps(std::span<const LabelledFile> entries) {
   const bool is_uniform = std::ranges::all_of(entries, [&first](const LabelledFile& entry) {
     return entry.group == first.group && entry.split == first.split;
   });
-  if (!checked_.is_unchanged(entries, dataset_.catalog().recipe().labels, sources) || !is_uniform)
-    return false;
+  // Pages or boxes that are admitted again may lie in a file that has not changed.
+  if (!options_.admit.empty() || !is_uniform) return false;
+  if (!checked_.is_unchanged(entries, dataset_.catalog().recipe().labels, sources)) return false;
   for (const std::size_t i : numbers) {
     old_[i].fate = Fate::kept;
     old_[i].stated_group = first.group;

@@ -67,6 +67,31 @@ FileLock lock_folder(const fs::path& folder) {
   return std::move(*lock);
 }
 
+// Lists the shards that a change of the dataset may leave unused, so that no other file in its
+// store is ever deleted.
+fs::path shard_list_of(const fs::path& dataset) {
+  return dataset.string() + ".shards";
+}
+
+void list_shards(const DatasetFolder& old, const fs::path& dataset, const fs::path& added) {
+  const fs::path list = shard_list_of(dataset);
+  std::string text = fs::exists(list) ? read_file(list) : "";
+  for (const Shard& shard : old.catalog().shards())
+    text += fs::path(shard.file).filename().string() + "\n";
+  for (const auto& entry : fs::directory_iterator(added))
+    text += entry.path().filename().string() + "\n";
+  write_file_atomic(list, text);
+}
+
+void delete_unused_shards(const fs::path& dataset) {
+  const fs::path list = shard_list_of(dataset);
+  if (!fs::exists(list)) return;
+  const std::vector<std::string> lines = split_text(read_file(list), '\n');
+  const std::set<std::string> ours(lines.begin(), lines.end());
+  delete_unlisted_files(dataset, [&](const std::string& name) { return ours.contains(name); });
+  checked("remove " + list.string(), [&] { return fs::remove(list); });
+}
+
 // Exchanges two folders, in one step if the file system supports it.
 void exchange(const fs::path& fresh, const fs::path& dataset) {
   if (::renameat2(AT_FDCWD, fresh.c_str(), AT_FDCWD, dataset.c_str(), RENAME_EXCHANGE) == 0) {
@@ -121,6 +146,7 @@ std::string Staging::publish(const Tables& tables, const Marks& withdrawn) {
   checked("remove " + journal().string(), [&] { return fs::remove(journal()); });
   sync_directory(folder_ / kStore);
   sync_directory(folder_);
+  delete_kept_versions(dataset_);  // they may have names that this cut hides
   if (target_ == Target::replaced) {
     const auto notes = keep_made_for_version(dataset_, {kSignatureFile, kCroissantFile});
     exchange(folder_, dataset_);
@@ -137,21 +163,21 @@ std::string Staging::publish_next(const DatasetFolder& old, const Tables& tables
                                   const Marks& withdrawn) {
   require_newest(old);
   checked("add to " + (dataset_ / kStore).string(), [&] {
+    list_shards(old, dataset_, folder_ / kStore);
     for (const auto& entry : fs::directory_iterator(folder_ / kStore))
       fs::rename(entry.path(), dataset_ / kStore / entry.path().filename());
   });
   sync_directory(dataset_ / kStore);
   const std::string id = publish_version(old, tables, keep_days, withdrawn);
-  delete_unlisted_files(dataset_);
+  delete_unused_shards(dataset_);
   finish_key_pruning(dataset_);
   return id;
 }
 
 void Staging::tidy(const DatasetFolder& old) const {
   require_newest(old);
-  delete_unlisted_files(dataset_);
+  delete_unused_shards(dataset_);
   delete_withdrawn_versions(dataset_);
-  delete_ended_versions(dataset_);
   finish_key_pruning(dataset_);
 }
 

@@ -46,7 +46,7 @@ class Staging {
   // The same for Target::grown; see publish_version().
   std::string publish_next(const DatasetFolder& old, const Tables& tables, double keep_days,
                            const Marks& withdrawn = {});
-  // Deletes what an interrupted publish_next() has left, and the versions that have ended.
+  // Deletes what an interrupted publish_next() has left.
   void tidy(const DatasetFolder& old) const;
   // Call after `why` ended the cut: true, and the folder is kept, if the same command can resume.
   bool give_up(Errc why);

@@ -16,6 +16,7 @@
 #include "libfrag/cutting/staging.h"
 #include "libfrag/cutting/store_repack.h"
 #include "libfrag/cutting/table_builder.h"
+#include "libfrag/dataset/made_for_version.h"
 #include "libfrag/dataset/withdrawn.h"
 
 namespace frag {
@@ -37,6 +38,7 @@ class Withdrawer {
     mark_named();
     require_found();
     list_sources();
+    note_consequences();
     if (options_.show) options_.show(result_);
     return std::move(result_);
   }
@@ -162,6 +164,9 @@ class Withdrawer {
       for (const Source& stored : version.sources()) {
         if (!is_withdrawn(stored, marks_)) continue;
         const Source row = revealed(stored);
+        // A copy may have the same pixels in other bytes.
+        if (!staying_files.contains(row.file.sha256))
+          marks_.insert(withdrawal_mark(row.file.sha256));
         names_.insert({row.name, file_of_source(row.name)});
         hashes_.insert({stored.name, stored.group});
         if (!listed.insert(row.name).second) continue;
@@ -171,6 +176,38 @@ class Withdrawer {
     };
     list(old_.catalog(), false);
     for_each_earlier([&](const Catalog& version) { list(version, true); });
+  }
+
+  void note_consequences() {
+    const Catalog& catalog = old_.catalog();
+    std::set<std::string> classes, splits;
+    for (std::uint32_t i = 0; i < catalog.sources().size(); ++i) {
+      const Source row = catalog.sources()[i];
+      if (is_withdrawn(row, marks_)) continue;
+      splits.insert(row.split);
+      for (const ClassRun& run : catalog.runs(i))
+        classes.insert(catalog.classes()[run.class_number]);
+    }
+    std::vector<std::string>& notes = result_.notes;
+    for (const std::string& name : catalog.classes()) {
+      if (!classes.contains(name))
+        notes.push_back("no fragment has the class " + in_quotes(name) +
+                        " any more; later classes may get lower numbers");
+    }
+    for (const std::string& split : catalog.splits()) {
+      if (!splits.contains(split))
+        notes.push_back("the split " + split + " has no source any more");
+    }
+    if (!groups_.empty()) {
+      notes.emplace_back(
+          "groups that --groups or --survey has joined have one name, so check that this list has "
+          "all images of the patient, and no others");
+    }
+    if (catalog.stripped()) {
+      notes.emplace_back(
+          "a stripped dataset recognises only these pixels, so take the images out of your folder "
+          "or table: another box or crop of them would be added");
+    }
   }
 
   // A group that was joined may have the name of a withdrawn file; it gets that of another member.
@@ -198,11 +235,24 @@ class Withdrawer {
   Withdrawal result_;
 };
 
+// Reports, splits and keys lie next to the name under which a command was given the dataset.
+void require_no_link(const fs::path& dataset) {
+  if (!fs::is_symlink(dataset.has_filename() ? dataset : dataset.parent_path())) return;
+  const fs::path real = fs::canonical(dataset);
+  for (const fs::path& beside :
+       {report_file_of(real), earlier_versions_of(real), key_file_of(real)}) {
+    if (!fs::exists(beside)) continue;
+    throw Error(Errc::usage, dataset.string() + " is a link, so names would remain in " +
+                                 beside.string() + "; withdraw from " + real.string());
+  }
+}
+
 }  // namespace
 
 Withdrawal withdraw(const WithdrawOptions& options) {
   if (options.groups.empty() && options.images.empty())
     throw Error(Errc::usage, "name what to withdraw with --group NAME or --image NAME");
+  require_no_link(options.dataset);
   if (options.dry_run) return Withdrawer(options).run();
   std::optional<Staging> staging;
   {

@@ -177,19 +177,16 @@ void delete_kept_versions(const fs::path& dataset) {
   delete_versions_if(dataset, [](const std::string&, bool) { return true; });
 }
 
-void delete_unlisted_files(const fs::path& folder) {
+void delete_unlisted_files(const fs::path& folder,
+                           const std::function<bool(const std::string&)>& is_ours) {
   const std::string dataset_json = read_file(folder / kDatasetFile);
   std::set<fs::path> listed;
   for (const Json& shard :
        json_get<Json>(parse_json(dataset_json, kDatasetFile), "store", kDatasetFile))
     listed.insert(folder / json_get<std::string>(shard, "file", kDatasetFile));
-  constexpr std::size_t kShardDigits = 5;
   for (const fs::path& path : paths_in((folder / shard_file(0)).parent_path())) {
-    const std::string name = path.filename().string();
-    const std::size_t digits = name.find_first_not_of("0123456789");
-    const bool is_shard = digits != name.npos && digits >= kShardDigits &&
-                          (name[digits] == '.' || name[digits] == '-');
-    if (is_shard && !listed.contains(path) && fs::is_regular_file(path)) delete_whole(path);
+    if (!listed.contains(path) && is_ours(path.filename()) && fs::is_regular_file(path))
+      delete_whole(path);
   }
   if (!labels_file_of(dataset_json).empty()) return;
   delete_whole(folder / kLabelsFile);

@@ -6,6 +6,7 @@
 
 #include <ctime>
 #include <filesystem>
+#include <functional>
 #include <optional>
 #include <set>
 #include <string>
@@ -55,7 +56,9 @@ void delete_ended_versions(const std::filesystem::path& dataset);
 // Deletes all kept versions. Errc::io.
 void delete_kept_versions(const std::filesystem::path& dataset);
 
-// Deletes the shards and labels in `folder` that its dataset.json does not name. Errc::io.
-void delete_unlisted_files(const std::filesystem::path& folder);
+// Deletes the labels in `folder` that its dataset.json does not name, and such files of its store
+// if `is_ours(name)`. Errc::io.
+void delete_unlisted_files(const std::filesystem::path& folder,
+                           const std::function<bool(const std::string&)>& is_ours);
 
 }  // namespace frag

@@ -61,6 +61,14 @@ bool contains_all_of(const Mirrors& mirrors, const DatasetFolder& old) {
          continues(mirrors.files().labels, kLabelsFile);
 }
 
+// "00003.tar" or "00003-0123456789ab.svs"; for the unfinished copy, which has no files of the user.
+bool is_named_as_shard(const std::string& name) {
+  constexpr std::size_t kShardDigits = 5;
+  const std::size_t digits = name.find_first_not_of("0123456789");
+  return digits != std::string::npos && digits >= kShardDigits &&
+         (name[digits] == '.' || name[digits] == '-');
+}
+
 // The version before images left has all of `old` too, but is not a newer one.
 bool is_newer_than(const Mirrors& mirrors, const DatasetFolder& old) {
   const History theirs = history_of(mirrors.dataset_json()), ours = history_of(old.dataset_json());
@@ -205,7 +213,10 @@ class Copier {
     if (is_update_) {
       moves_aside_ = !foreign_file_in(folder_).empty();
     } else {
+      const bool must_go =
+          holds_withdrawn(old_->catalog(), history_of(mirrors_.dataset_json()).withdrawn);
       require_aside(Errc::usage, "dataset " + its +
+                                     (must_go ? " with images that were withdrawn" : "") +
                                      ", which is not known to be an earlier version of " + wanted);
     }
   }
@@ -324,7 +335,7 @@ class Copier {
 
   // An interrupted copy may have been of another version.
   void delete_leftovers() const {
-    delete_unlisted_files(part_);
+    delete_unlisted_files(part_, is_named_as_shard);
     fs::remove(part_ / kCroissantFile);
   }
 

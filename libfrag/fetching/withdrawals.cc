@@ -16,31 +16,44 @@ namespace {
 
 constexpr std::chrono::seconds kBriefly{2};
 
-// Of dataset.json; nullopt without an answer.
-std::optional<http::Answer> ask_briefly(const std::string& mirror, const char* key,
-                                        const std::string& id) {
+// nullopt without an answer.
+std::optional<http::Answer> ask_briefly(const std::string& mirror, const std::string& path) {
   if (!mirror.starts_with("http")) return std::nullopt;
   try {
     http::Client client({.connect_timeout = kBriefly,
                          .stall_timeout = kBriefly,
                          .bearer_token = "",
                          .cancelled = stop_requested});
-    const std::string base = http::normalise_base_url(mirror.substr(0, mirror.find('?')));
-    return client.get(base + "/files/" + kDatasetFile + http::make_query({{key, id}}));
+    return client.get(http::normalise_base_url(mirror.substr(0, mirror.find('?'))) + path);
   } catch (const Error& error) {
     if (error.code() == Errc::interrupted) throw;
     return std::nullopt;
   }
 }
 
-// Empty unless the mirror has a later version of that dataset.
-Marks withdrawn_since(const std::string& mirror, const std::string& id) {
-  const auto newest = ask_briefly(mirror, "newest", id);
-  if (!newest || newest->status != 200) return {};
+std::optional<http::Answer> ask_for_version(const std::string& mirror, const char* key,
+                                            const std::string& id) {
+  return ask_briefly(mirror, std::string("/files/") + kDatasetFile + http::make_query({{key, id}}));
+}
+
+// Of the newest version of `id`. If the mirror knows none, because the dataset was cut again or its
+// split undone, the marks of all its datasets: they stand for content, whatever version has it.
+History newest_history(const std::string& mirror, const std::string& id) {
+  const auto newest = ask_for_version(mirror, "newest", id);
+  if (!newest) return {};
   try {
-    History history = history_of(newest->body);
-    return history.has(id) ? std::move(history.withdrawn) : Marks();
-  } catch (const Error&) {
+    if (newest->status == 200) return history_of(newest->body);
+    const auto list = newest->status == 409 ? ask_briefly(mirror, "/v1/datasets") : std::nullopt;
+    if (!list) return {};
+    History all;
+    for (const Json& one : json_get<Json>(list->json(mirror), "datasets", mirror)) {
+      const auto other =
+          ask_for_version(mirror, "dataset", json_get<std::string>(one, "id", mirror));
+      if (other && other->status == 200) all.withdrawn.merge(history_of(other->body).withdrawn);
+    }
+    return all;
+  } catch (const Error& error) {
+    if (error.code() == Errc::interrupted) throw;
     return {};  // a page for people
   }
 }
@@ -50,7 +63,8 @@ Marks withdrawn_since(const std::string& mirror, const std::string& id) {
 void heed_withdrawals(const std::vector<std::string>& urls, const std::string& id,
                       const Catalog* catalog) {
   for (const std::string& url : urls) {
-    const Marks marks = withdrawn_since(url, id);
+    const History newest = newest_history(url, id);
+    const Marks& marks = newest.withdrawn;
     if (marks.empty()) continue;
     FileCache(usual_cache_folder(), kUsualCacheBytes).drop_withdrawn(marks);
     const std::string version = "dataset " + id.substr(0, 12), at = http::shown_url(url);
@@ -58,7 +72,8 @@ void heed_withdrawals(const std::vector<std::string>& urls, const std::string& i
     if (catalog != nullptr) {
       if (holds_withdrawn(*catalog, marks))
         throw Withdrawn(version + " holds images that were withdrawn, says " + at + kWayOut);
-    } else if (const auto own = ask_briefly(url, "dataset", id); own && own->status == 409) {
+    } else if (const auto own = ask_for_version(url, "dataset", id);
+               newest.has(id) && own && own->status == 409) {
       throw Withdrawn(version + " has ended at " + at + ", where images were withdrawn" + kWayOut);
     }
   }

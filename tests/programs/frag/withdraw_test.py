@@ -164,6 +164,53 @@ def check_what_cannot_be_withdrawn_is_refused():
     withdraw("--group", "p0")
     assert not update("im", "d")["differs"]
     assert sorted(row["group"] for row in rows_of("d").values()) == ["p1", "p2"]
+    assert len(update("im", "d", "--admit", "0.png")["added"]) == 1
+
+
+def check_files_that_the_user_put_into_the_store_stay():
+    make()
+    theirs = ["d/store/00000.tar.idx", "d/store/20240101-notes.txt", "d/store/00009.txt"]
+    for path in theirs:
+        put(path, b"mine")
+    put(f"im/{name(12)}", picture(12))
+    program("frag", "cut", "im", "d")
+    withdraw("--image", name(0))
+    update("im", "d")
+    assert holders(b"mine") == sorted(theirs) and holders(picture(0)) == []
+
+
+def check_a_copy_in_other_bytes_stays_out_with_another_recipe():
+    put("im/a/patient9x_twin.png", picture(0) + b"more")
+    make()
+    assert len(withdraw("--image", name(0))["withdrawn"]) == 2
+    program("frag", "cut", "im", "d", *RECIPE, "--force", "--crop", "top=2")
+    assert len(rows_of("d")) == 11 and holders(picture(0)) == []
+
+
+def check_a_version_that_has_ended_is_still_searched():
+    make("--anonymous")
+    os.remove(f"im/{name(0)}")
+    update("im", "d", "--remove")
+    for record in Path("d.versions").glob("*.until"):
+        record.write_text("1")
+    assert [one["name"] for one in withdraw("--image", name(0))["withdrawn"]] == [name(0)]
+    assert holders(name(0).encode()) == []
+
+
+def check_a_link_and_a_lost_class_are_named():
+    make()
+    os.symlink("d", "link")
+    assert "d.report.csv" in program("frag", "withdraw", "link", "--image", name(0), status=2)
+    everything = [word for i in range(0, 12, 2) for word in ("--image", name(i))]
+    assert 'class "a"' in " ".join(withdraw(*everything)["notes"])
+
+
+def check_an_anonymous_cut_leaves_no_version_with_names():
+    make()
+    put(f"im/{name(12)}", picture(12))
+    update("im", "d")
+    program("frag", "cut", "im", "d", *RECIPE, "--force", "--anonymous")
+    assert not [path for path in holders(b"patient") if path.startswith("d.versions")]
 
 
 def check_a_dataset_in_place_keeps_the_users_files():
