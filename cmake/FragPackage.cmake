@@ -2,8 +2,9 @@
 #
 # libfrag.a: one archive with the modules behind the public headers. It is installed with these
 # headers and package files for find_package(libfrag) and pkg-config, as component `development`.
-set(FRAG_PACKAGED api base archive checking comparing cutting dataset exporting fetching geometry
-    http http_client image labels recipe sample_spec sampling shards split surveying tiff toml)
+set(FRAG_PACKAGED api base archive checking comparing cutting dataset exporting features fetching
+    geometry http http_client image labels recipe sample_spec sampling seen shards split surveying
+    tiff toml weights)
 list(TRANSFORM FRAG_PACKAGED REPLACE "(.+)" "$<TARGET_OBJECTS:frag_\\1>" OUTPUT_VARIABLE objects)
 add_library(libfrag STATIC ${objects})
 set_target_properties(libfrag PROPERTIES OUTPUT_NAME frag LINKER_LANGUAGE CXX)

@@ -5,7 +5,7 @@ frag_library(base
   SOURCES base/child_process.cc base/csv_cell.cc base/digest.cc base/energy.cc base/environment.cc
           base/error.cc base/fields.cc base/file.cc base/file_lock.cc base/json.cc base/note.cc
           base/permutation.cc base/processors.cc base/programs.cc base/progress.cc base/signature.cc
-          base/stop.cc base/temporary_folder.cc base/text.cc base/unicode.cc
+          base/stop.cc base/temporary_folder.cc base/text.cc base/unicode.cc base/user_cache.cc
   LIBRARIES OpenSSL::Crypto PkgConfig::UTF8PROC PkgConfig::XXHASH)
 target_link_libraries(frag_base PUBLIC nlohmann_json::nlohmann_json)
 if(FRAG_SANITIZE MATCHES "undefined")
@@ -131,6 +131,21 @@ frag_library(dataset
   USES recipe
   LIBRARIES simdjson::simdjson)
 
+frag_library(weights
+  SOURCES weights/half.cc weights/model_weights.cc weights/optimiser_tensors.cc
+          weights/safetensors.cc weights/weights_reader.cc
+  USES base)
+
+frag_library(features O1
+  SOURCES features/encoder_folder.cc features/feature_block.cc features/feature_file.cc
+          features/feature_cache.cc features/feature_store.cc features/upright_tiles.cc
+          features/withdrawn_features.cc
+  USES dataset weights)
+
+# Which sources a model has seen.
+frag_library(seen SOURCES seen/key_set.cc seen/model_record.cc seen/seen_sources.cc
+  USES dataset weights)
+
 frag_library(labels
   SOURCES labels/annotations.cc labels/csv.cc labels/draw_annotations.cc labels/file_walk.cc
           labels/image_files.cc labels/image_sets.cc labels/imagej_outlines.cc
@@ -186,7 +201,7 @@ frag_library(cutting O1
           cutting/new_version.cc cutting/old_sources.cc cutting/revised_groups.cc
           cutting/revision.cc cutting/store_repack.cc cutting/key_pruning.cc cutting/withdraw.cc
           cutting/withdrawn_filter.cc
-  USES exporting labels split
+  USES exporting labels seen split
   LIBRARIES TBB::tbb)
 
 frag_library(surveying O1
@@ -216,9 +231,8 @@ frag_library(fetching O1
           fetching/mirror_address.cc fetching/mirror_copy.cc fetching/mirror_provider.cc
           fetching/mirrors.cc fetching/neighbours.cc fetching/places.cc fetching/relay.cc
           fetching/remote_store.cc fetching/sample_fetch.cc fetching/shard_set.cc fetching/spool.cc
-          fetching/store_reader.cc fetching/shard_patch.cc
-          fetching/withdrawals.cc
-  USES http_client shards)
+          fetching/store_reader.cc fetching/shard_patch.cc fetching/withdrawals.cc
+  USES features http_client shards)
 
 # Implements the public headers in libfrag/include/frag/.
 frag_library(api O1
@@ -226,16 +240,6 @@ frag_library(api O1
           api/split_counts.cc
   USES checking cutting fetching surveying
   LIBRARIES TBB::tbb)
-
-frag_library(weights
-  SOURCES weights/half.cc weights/model_weights.cc weights/optimiser_tensors.cc
-          weights/safetensors.cc weights/weights_reader.cc
-  USES base)
-
-frag_library(features O1
-  SOURCES features/encoder_folder.cc features/feature_block.cc features/feature_file.cc
-          features/feature_cache.cc features/feature_store.cc features/upright_tiles.cc
-  USES fetching weights)
 
 frag_library(rounds
   SOURCES rounds/aggregate.cc rounds/coordination/acceptance.cc rounds/coordination/change.cc

@@ -104,7 +104,8 @@ if(FRAG_TESTS)
             fetching/mirrors_test.cc fetching/neighbours_test.cc fetching/sample_fetch_test.cc
             fetching/shard_set_test.cc shards/local_shards_test.cc shards/shard_store_test.cc
     USES checking fetching http_client http_server mirror test_support)
-  frag_test(features SOURCES features/feature_store_test.cc USES features test_support)
+  frag_test(features SOURCES features/feature_store_test.cc seen/key_set_test.cc
+    USES fetching seen test_support)
   frag_test(http
     SOURCES http/client/client_test.cc http/client/file_request_test.cc http/client/limits_test.cc
             http/client/rate_limits_test.cc http/client/s3_test.cc http/client/known_servers_test.cc

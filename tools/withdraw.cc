@@ -6,24 +6,32 @@
 #include <iostream>
 #include <memory>
 
+#include "libfrag/base/error.h"
 #include "libfrag/base/json.h"
 #include "libfrag/base/text.h"
+#include "libfrag/dataset/layout.h"
+#include "libfrag/dataset/withdrawn.h"
+#include "libfrag/features/encoder_folder.h"
+#include "libfrag/features/withdrawn_features.h"
+#include "libfrag/fetching/file_cache.h"
 #include "libfrag/recipe_options/recipe_options.h"
 #include "tools/commands.h"
 
 namespace frag {
 namespace {
 
+namespace fs = std::filesystem;
+
 struct WithdrawArguments {
   WithdrawOptions withdraw;
+  std::vector<std::string> models, features;
   bool json = false;
 };
 
 constexpr const char* kBeyondReach =
     "a copy loses these images at its next frag mirror; this command cannot reach your own files "
-    "and tables, exports, reports, trained models, caches of features (frag cache --clear), "
-    "backups, or "
-    "copies that other programs made";
+    "and tables, exports, reports, trained models, backups, other folders of features, or copies "
+    "that other programs made";
 
 void print_withdrawn(const Withdrawal& withdrawal) {
   for (const WithdrawnSource& source : withdrawal.sources) {
@@ -33,29 +41,117 @@ void print_withdrawn(const Withdrawal& withdrawal) {
   std::cout.flush();
 }
 
-void run(const WithdrawArguments& arguments) {
-  WithdrawOptions options = arguments.withdraw;
-  if (!arguments.json) options.show = print_withdrawn;
-  Withdrawal done = withdraw(options);
-  done.notes.emplace_back(kBeyondReach);
-  print_notes(done.notes);
-  if (arguments.json) {
-    Json sources = Json::array();
-    for (const WithdrawnSource& one : done.sources)
-      sources.push_back({{"name", one.name}, {"split", one.split}, {"earlier", one.is_earlier}});
-    std::cout << json_text({{"id", done.id},
-                            {"before", done.before},
-                            {"withdrawn", sources},
-                            {"ended", done.ended},
-                            {"notes", done.notes}})
-              << "\n";
-    return;
+std::string text_of_use(const ModelUse& use) {
+  std::vector<std::string> parts;
+  if (!use.trained.empty()) parts.push_back("trained on " + count_of(use.trained.size(), "source"));
+  if (!use.validated.empty())
+    parts.push_back("was validated on " + count_of(use.validated.size(), "source"));
+  if (!use.unknown.empty())
+    parts.push_back("may have seen " + count_of(use.unknown.size(), "source") + ", because " +
+                    use.doubt);
+  return use.model.string() + ": " + (parts.empty() ? "has seen none of them" : join(parts, "; "));
+}
+
+// A model of `fragtrain auto` has a dataset of its own.
+void note_datasets_of_models(Withdrawal& done, const fs::path& dataset) {
+  for (const ModelUse& use : done.models) {
+    const fs::path own = use.model / "dataset.frag";
+    std::error_code absent;
+    if (!fs::exists(own / kDatasetFile, absent) || fs::equivalent(own, dataset, absent) ||
+        !may_hold_withdrawn(own, done.marks))
+      continue;
+    done.notes.push_back(own.string() +
+                         " holds withdrawn images too; withdraw them there, and train again with "
+                         "--force, which also replaces the model's tables and report");
   }
+}
+
+// Returns the number of files that it has deleted.
+std::uint64_t delete_features(const fs::path& root, const Marks& marks,
+                              std::vector<std::string>& notes) {
+  const DeletedFeatures deleted = delete_withdrawn_features(root, marks);
+  if (deleted.unmarked == 0) return deleted.withdrawn;
+  notes.push_back("features of 0.3.0, and damaged ones, do not name their image: " + root.string() +
+                  (deleted.kept_unmarked ? " still has " : " has lost ") +
+                  count_of(deleted.unmarked, "such file") +
+                  (deleted.kept_unmarked ? "; to be sure, delete that folder"
+                                         : ", which will be computed again"));
+  return deleted.withdrawn + (deleted.kept_unmarked ? 0 : deleted.unmarked);
+}
+
+Json json_of(const Withdrawal& done, std::uint64_t feature_files) {
+  Json sources = Json::array(), models = Json::array();
+  for (const WithdrawnSource& one : done.sources)
+    sources.push_back({{"name", one.name}, {"split", one.split}, {"earlier", one.is_earlier}});
+  for (const ModelUse& use : done.models) {
+    models.push_back({{"model", use.model.string()},
+                      {"trained", use.trained},
+                      {"validated", use.validated},
+                      {"unknown", use.unknown},
+                      {"doubt", use.doubt}});
+  }
+  return {{"id", done.id},       {"before", done.before},          {"withdrawn", sources},
+          {"ended", done.ended}, {"feature_files", feature_files}, {"models", models},
+          {"notes", done.notes}};
+}
+
+void print_result(const Withdrawal& done, const WithdrawOptions& options,
+                  std::uint64_t feature_files) {
+  for (const ModelUse& use : done.models) std::cout << text_of_use(use) << "\n";
   std::cout << options.dataset.string() << (options.dry_run ? ": would withdraw " : ": withdrew ")
             << count_of(done.sources.size(), "source")
             << (options.dry_run ? " and end " : " and ended ")
             << count_of(done.ended.size(), "version") << "\n";
-  if (!options.dry_run) std::cout << "id " << done.id << "\n";
+  if (options.dry_run) return;
+  std::cout << "deleted " << count_of(feature_files, "file") << " of features\nid " << done.id
+            << "\n";
+}
+
+// What was withdrawn before.
+Withdrawal earlier_withdrawals(const fs::path& dataset) {
+  const DatasetFolder folder(dataset);
+  Withdrawal earlier;
+  earlier.id = earlier.before = folder.catalog().id();
+  earlier.marks = history_of(folder.dataset_json()).withdrawn;
+  if (!earlier.marks.empty()) return earlier;
+  throw Error(Errc::usage, "nothing was withdrawn from " + dataset.string() +
+                               " so far; name the images with --group NAME or --image NAME");
+}
+
+void run(const WithdrawArguments& arguments) {
+  WithdrawOptions options = arguments.withdraw;
+  options.models = {arguments.models.begin(), arguments.models.end()};
+  std::vector<fs::path> roots(arguments.features.begin(), arguments.features.end());
+  for (const fs::path& root : roots) {
+    if (EncoderFolder::all_in(root).empty())
+      throw Error(Errc::not_found,
+                  "--features " + root.string() +
+                      " has no features; give the folder that fragtrain was given");
+  }
+  const bool only_features =
+      !roots.empty() && options.groups.empty() && options.images.empty() && options.models.empty();
+  roots.push_back(usual_features_folder());
+  std::uint64_t feature_files = 0;
+  std::vector<std::string> notes;
+  // Before the dataset changes, so that an interrupted command can be repeated.
+  options.show = [&](const Withdrawal& known) {
+    if (!arguments.json) print_withdrawn(known);
+    if (options.dry_run) return;
+    for (const fs::path& root : roots) feature_files += delete_features(root, known.marks, notes);
+    if (fs::exists(usual_cache_folder()))
+      FileCache(usual_cache_folder(), kUsualCacheBytes).drop_withdrawn(known.marks);
+  };
+  Withdrawal done = only_features ? earlier_withdrawals(options.dataset) : withdraw(options);
+  if (only_features) options.show(done);
+  note_datasets_of_models(done, options.dataset);
+  done.notes.insert(done.notes.end(), notes.begin(), notes.end());
+  done.notes.emplace_back(kBeyondReach);
+  print_notes(done.notes);
+  if (arguments.json) {
+    std::cout << json_text(json_of(done, feature_files)) << "\n";
+  } else {
+    print_result(done, options, feature_files);
+  }
 }
 
 }  // namespace
@@ -65,7 +161,7 @@ void add_withdraw(cli::Command& program) {
   WithdrawOptions& options = arguments->withdraw;
   cli::Command& command = program.command(
       "withdraw", "Delete a patient's images from a dataset and its versions, and keep them out",
-      "frag withdraw gels.frag --group patient-17 --dry-run\n"
+      "frag withdraw gels.frag --group patient-17 --model gels.model --dry-run\n"
       "  frag withdraw gels.frag --image cells/a.png --image cells/b.png");
   command.argument("dataset", options.dataset, "Dataset folder").required();
   command.option("--group", options.groups, "Group whose images leave; may be repeated")
@@ -73,6 +169,16 @@ void add_withdraw(cli::Command& program) {
       .one_value_each();
   command.option("--image", options.images, "Image that leaves, by its name; may be repeated")
       .value_name("NAME")
+      .one_value_each();
+  command
+      .option("--model", arguments->models,
+              "Tell whether this model has seen them; may be repeated")
+      .value_name("MODEL")
+      .one_value_each();
+  command
+      .option("--features", arguments->features,
+              "Delete their features here too, not only in the cache; may be repeated")
+      .value_name("FOLDER")
       .one_value_each();
   command.flag("--dry-run", options.dry_run, "Print what would leave, and write nothing");
   command.flag("--json", arguments->json, "Print JSON");

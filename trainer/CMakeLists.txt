@@ -97,9 +97,6 @@ frag_library(torch_file
   USES hub weights
   LIBRARIES PkgConfig::LIBARCHIVE)
 
-# How weights store the sources that they have seen.
-frag_library(key_set SOURCES settings/key_set.cc USES base)
-
 # Where the ranks of a training meet.
 frag_library(meeting O1
   SOURCES ranks/addresses.cc settings/host_list.cc settings/rank_place.cc
@@ -116,9 +113,9 @@ frag_library(batches
   SOURCES data/batch.cc data/batch_feed.cc data/data_card.cc data/dyes.cc data/fragment_loader.cc
           data/fragment_set.cc data/input_match.cc data/sample_reader.cc data/task_sample.cc
           data/texture.cc settings/augmentation.cc settings/class_weights.cc settings/model_card.cc
-          settings/module_file.cc settings/schedule.cc settings/seen_sources.cc
+          settings/module_file.cc settings/schedule.cc
           settings/texture_distribution.cc settings/training_sources.cc settings/view_plan.cc
-  USES fetching key_set meeting records transformer_shape
+  USES fetching meeting records seen transformer_shape
   LIBRARIES opencv_core)
 
 # A job's settings and a worker, apart from the network. The Python package links them too.

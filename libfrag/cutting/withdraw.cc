@@ -18,6 +18,7 @@
 #include "libfrag/cutting/table_builder.h"
 #include "libfrag/dataset/made_for_version.h"
 #include "libfrag/dataset/withdrawn.h"
+#include "libfrag/seen/model_record.h"
 
 namespace frag {
 namespace {
@@ -39,6 +40,9 @@ class Withdrawer {
     require_found();
     list_sources();
     note_consequences();
+    for (const fs::path& model : options_.models) result_.models.push_back(use_by(model));
+    result_.marks = history_of(old_.dataset_json()).withdrawn;
+    result_.marks.insert(marks_.begin(), marks_.end());
     if (options_.show) options_.show(result_);
     return std::move(result_);
   }
@@ -176,6 +180,39 @@ class Withdrawer {
     };
     list(old_.catalog(), false);
     for_each_earlier([&](const Catalog& version) { list(version, true); });
+  }
+
+  // Each version is asked, because one may know a source by other pixels, or be the model's own.
+  ModelUse use_by(const fs::path& model) const {
+    const SeenSources seen = seen_by_model(model);
+    ModelUse use{model};
+    std::set<std::string> trained, validated, unknown;
+    const auto ask = [&](const Catalog& version) {
+      const SeenCheck check(seen, version);
+      for (std::uint32_t i = 0; i < version.sources().size(); ++i) {
+        if (!is_withdrawn(version.sources()[i], marks_)) continue;
+        const std::string name = revealed(version.sources()[i]).name;
+        const Answer answer = check.trained(i);
+        if (answer == Answer::yes) trained.insert(name);
+        if (check.validated(i)) validated.insert(name);
+        if (answer != Answer::cannot_tell) continue;
+        unknown.insert(name);
+        use.doubt = check.doubt();
+      }
+    };
+    ask(old_.catalog());
+    for_each_earlier(ask);
+    for (const WithdrawnSource& source : result_.sources) {
+      if (trained.contains(source.name)) {
+        use.trained.push_back(source.name);
+      } else if (validated.contains(source.name)) {
+        use.validated.push_back(source.name);
+      } else if (unknown.contains(source.name)) {
+        use.unknown.push_back(source.name);
+      }
+    }
+    if (use.unknown.empty()) use.doubt.clear();
+    return use;
   }
 
   void note_consequences() {

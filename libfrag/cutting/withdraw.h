@@ -9,6 +9,8 @@
 #include <string>
 #include <vector>
 
+#include "libfrag/dataset/versions.h"
+
 namespace frag {
 
 struct WithdrawnSource {
@@ -17,18 +19,28 @@ struct WithdrawnSource {
   bool is_earlier = false;  // only an earlier version has it
 };
 
+struct ModelUse {
+  std::filesystem::path model;
+  // Names of withdrawn sources. `validated` ones only chose an epoch, a decay or the temperature.
+  std::vector<std::string> trained{}, validated{}, unknown{};
+  std::string doubt{};  // why some are unknown
+};
+
 struct Withdrawal {
   std::string before, id;  // of the dataset; equal after a dry run
   std::vector<WithdrawnSource> sources;
   std::vector<std::string> ended;  // the ids of the versions here that hold them
+  std::vector<ModelUse> models;    // in the order of the options
+  Marks marks;  // of all images that are withdrawn from the dataset, now and before
   std::vector<std::string> notes;  // what may remain of them in this dataset
 };
 
 struct WithdrawOptions {
   std::filesystem::path dataset;
   std::vector<std::string> groups;
-  std::vector<std::string> images;  // names of files or of sources
-  bool dry_run = false;             // writes nothing
+  std::vector<std::string> images;              // names of files or of sources
+  std::vector<std::filesystem::path> models{};  // as for seen_by_model(); only read
+  bool dry_run = false;                         // writes nothing
   // Called once the sources are known, before anything changes.
   std::function<void(const Withdrawal&)> show{};
 };

@@ -20,6 +20,10 @@ std::string withdrawal_mark(const std::string& digest) {
   return sha256_hex("libfrag/withdrawn/1|" + digest);
 }
 
+std::string marks_of(const Source& source) {
+  return withdrawal_mark(source.pixels) + " " + withdrawal_mark(source.file.sha256);
+}
+
 bool is_withdrawn(const Source& source, const Marks& withdrawn) {
   return !withdrawn.empty() && (withdrawn.contains(withdrawal_mark(source.file.sha256)) ||
                                 withdrawn.contains(withdrawal_mark(source.pixels)));

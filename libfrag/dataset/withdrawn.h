@@ -14,6 +14,9 @@ namespace frag {
 // The mark of a stored file's SHA-256, or of a source's digest of pixels.
 std::string withdrawal_mark(const std::string& digest);
 
+// Both marks that would withdraw the source, separated by a space.
+std::string marks_of(const Source& source);
+
 // True if the source's file or pixels are marked.
 bool is_withdrawn(const Source& source, const Marks& withdrawn);
 bool holds_withdrawn(const Catalog& catalog, const Marks& withdrawn);

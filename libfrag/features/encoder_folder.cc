@@ -10,7 +10,7 @@
 #include "libfrag/base/note.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
-#include "libfrag/fetching/file_cache.h"
+#include "libfrag/base/user_cache.h"
 
 namespace frag {
 namespace {
@@ -46,7 +46,8 @@ std::string list_encoders(const fs::path& root) {
 }  // namespace
 
 fs::path usual_features_folder() {
-  return usual_cache_folder().parent_path() / "features";
+  const fs::path cache = user_cache_folder();
+  return (cache.empty() ? fs::temp_directory_path() : cache) / "features";
 }
 
 EncoderFolder::EncoderFolder(fs::path root, std::string digest, Json description)

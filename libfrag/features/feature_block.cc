@@ -5,6 +5,7 @@
 
 #include "libfrag/base/digest.h"
 #include "libfrag/base/error.h"
+#include "libfrag/base/text.h"
 #include "libfrag/weights/model_weights.h"
 
 namespace frag {
@@ -33,7 +34,7 @@ Json card_of_block(const std::vector<std::int64_t>& numbers, const std::vector<f
 }  // namespace
 
 std::string write_feature_block(const FeatureBlock& block, std::int64_t width,
-                                const std::string& key) {
+                                const std::string& key, const std::string& marks) {
   std::vector<std::int64_t> numbers;
   std::vector<float> features;
   for (const auto& [number, row] : block) {
@@ -44,7 +45,16 @@ std::string write_feature_block(const FeatureBlock& block, std::int64_t width,
   return rounds::write_tensors(
       {numbers_tensor(rows), features_tensor(rows, width)},
       {{"numbers", rounds::bytes_of(numbers)}, {"features", rounds::bytes_of(features)}},
-      card_of_block(numbers, features, key));
+      card_of_block(numbers, features, key),
+      // Not in the card, which 0.3.0 compares whole.
+      marks.empty() ? Json() : Json{{"marks", marks}});
+}
+
+std::vector<std::string> marks_in(const rounds::TensorLayout& file) {
+  if (!file.report.is_object()) return {};
+  const auto marks = file.report.find("marks");
+  if (marks == file.report.end() || !marks->is_string()) return {};
+  return split_text(marks->get<std::string>(), ' ');
 }
 
 std::optional<FeatureBlock> parse_feature_block(std::string file, std::int64_t width,

@@ -44,7 +44,8 @@ FeatureBlock read_feature_file(const EncoderFolder& folder, const std::string& n
 
 // Not synced: that would take longer than small encoders do, and the digest shows what a power cut
 // leaves.
-void write_feature_file(const EncoderFolder& folder, const std::string& name, FeatureBlock& block) {
+void write_feature_file(const EncoderFolder& folder, const std::string& name,
+                        const std::string& marks, FeatureBlock& block) {
   const std::filesystem::path file = feature_file_of(folder, name);
   make_folders(file.parent_path());
   const FileLock only_writer = folder.lock();
@@ -53,7 +54,7 @@ void write_feature_file(const EncoderFolder& folder, const std::string& name, Fe
   std::error_code failure;
   try {
     FileWriter writer(unfinished);
-    writer.write(write_feature_block(block, folder.width(), folder.digest() + name));
+    writer.write(write_feature_block(block, folder.width(), folder.digest() + name, marks));
     writer.flush();
   } catch (const Error&) {
     std::filesystem::remove(unfinished, failure);

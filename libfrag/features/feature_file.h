@@ -17,6 +17,7 @@ FeatureBlock read_feature_file(const EncoderFolder& folder, const std::string& n
                                FeatureDamage damage);
 
 // Adds the rows that the file has to `block`, and then replaces it. Errc::io.
-void write_feature_file(const EncoderFolder& folder, const std::string& name, FeatureBlock& block);
+void write_feature_file(const EncoderFolder& folder, const std::string& name,
+                        const std::string& marks, FeatureBlock& block);
 
 }  // namespace frag

@@ -7,6 +7,7 @@
 
 #include "libfrag/base/digest.h"
 #include "libfrag/base/error.h"
+#include "libfrag/dataset/withdrawn.h"
 #include "libfrag/image/render.h"
 
 namespace frag {
@@ -34,10 +35,11 @@ FeaturePlace FragmentPlaces::operator()(FragmentId id) {
   if (id < first_ || id >= end_) {
     const Source source = catalog_.sources()[catalog_.locate(id).source];
     series_ = xxh3_128_hex(pixels_key(source) + tiling_);
+    marks_ = marks_of(source);
     first_ = source.first_fragment;
     end_ = first_ + source.fragments;
   }
-  return {series_, static_cast<std::int64_t>(id - first_)};
+  return {series_, static_cast<std::int64_t>(id - first_), marks_};
 }
 
 FeatureStore::FeatureStore(EncoderFolder folder, Damage damage, std::optional<EncoderFolder> twin)
@@ -78,7 +80,7 @@ void FeatureStore::add(const FeaturePlace& place, std::span<const float> feature
 }
 
 void FeatureStore::flush() {
-  if (std::exchange(changed_, false)) write_feature_file(folder_, name_, block_);
+  if (std::exchange(changed_, false)) write_feature_file(folder_, name_, marks_, block_);
 }
 
 void FeatureStore::move_to(const FeaturePlace& place) {
@@ -89,6 +91,7 @@ void FeatureStore::move_to(const FeaturePlace& place) {
   block_ = read_feature_file(folder_, name, damage_);
   if (twin_) of_twin_ = read_feature_file(*twin_, name, Damage::unsaid);
   name_ = std::move(name);
+  marks_ = place.marks;
 }
 
 }  // namespace frag

@@ -21,6 +21,7 @@ namespace frag {
 struct FeaturePlace {
   std::string series;       // a digest of a source's pixels and of the grid
   std::int64_t number = 0;  // of the tile in that grid
+  std::string marks{};      // marks_of() the source, by which a withdrawal finds its features
 };
 
 // What identifies the pixels of a source.
@@ -38,7 +39,7 @@ class FragmentPlaces {
   const Catalog& catalog_;
   const std::string tiling_;        // what decides the fragments of a source, apart from its pixels
   FragmentId first_ = 0, end_ = 0;  // of the last source
-  std::string series_;              // the same
+  std::string series_, marks_;      // the same
 };
 
 class FeatureStore {
@@ -70,7 +71,8 @@ class FeatureStore {
   const Damage damage_;
   const std::optional<EncoderFolder> twin_;
 
-  std::string name_;  // of the block in memory: its file, without folders and extension
+  std::string name_;   // of the block in memory: its file, without folders and extension
+  std::string marks_;  // of its source
   FeatureBlock block_, of_twin_;
   bool changed_ = false;
 };

@@ -16,10 +16,10 @@
 #include <utility>
 
 #include "libfrag/base/digest.h"
-#include "libfrag/base/environment.h"
 #include "libfrag/base/error.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
+#include "libfrag/base/user_cache.h"
 #include "libfrag/dataset/withdrawn.h"
 
 namespace frag {
@@ -87,11 +87,8 @@ bool is_named_by_digest(std::string_view name) {
 }  // namespace
 
 fs::path usual_cache_folder() {
-  if (const std::string cache = environment("XDG_CACHE_HOME"); !cache.empty())
-    return fs::path(cache) / "libfrag" / "sources";
-  if (const std::string home = environment("HOME"); !home.empty())
-    return fs::path(home) / ".cache" / "libfrag" / "sources";
-  return fs::temp_directory_path() / "libfrag-sources";
+  const fs::path cache = user_cache_folder();
+  return cache.empty() ? fs::temp_directory_path() / "libfrag-sources" : cache / "sources";
 }
 
 FileCache::FileCache(fs::path folder, std::uint64_t most_bytes)
@@ -158,8 +155,6 @@ void FileCache::drop(const fs::path& file) const {
   fs::remove(file, ignored);
 }
 
-// Returns the bytes in the folder. Another process may remove files at the same time: a missing
-// file takes no space.
 void FileCache::drop_withdrawn(const std::set<std::string>& marks) const {
   constexpr std::size_t kDigits = 64;
   if (marks.empty()) return;
@@ -175,6 +170,8 @@ void FileCache::drop_withdrawn(const std::set<std::string>& marks) const {
   }
 }
 
+// Returns the bytes in the folder. Another process may remove files at the same time: a missing
+// file takes no space.
 std::uint64_t FileCache::count_files() {
   constexpr auto kForgotten = std::chrono::hours(24);
   oldest_.clear();

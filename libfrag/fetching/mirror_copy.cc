@@ -23,6 +23,7 @@
 #include "libfrag/dataset/layout.h"
 #include "libfrag/dataset/made_for_version.h"
 #include "libfrag/dataset/withdrawn.h"
+#include "libfrag/features/withdrawn_features.h"
 #include "libfrag/fetching/at_once.h"
 #include "libfrag/fetching/file_transfer.h"
 #include "libfrag/fetching/shard_patch.h"
@@ -351,14 +352,15 @@ class Copier {
   // Folders that were moved aside belong to the user, so they only get a note.
   void delete_withdrawn() {
     delete_withdrawn_versions(folder_);
-    const Marks withdrawn = history_of(mirrors_.dataset_json()).withdrawn;
+    const History history = history_of(mirrors_.dataset_json());
+    heed_in_feature_cache(history);
     const std::string start = beside(folder_, ".old").filename().string();
     std::error_code unlisted;
     for (const auto& entry :
          fs::directory_iterator(fs::absolute(beside(folder_, "")).parent_path(), unlisted)) {
       if (entry.path().filename().string().starts_with(start) &&
           fs::exists(entry.path() / kSourcesFile, unlisted) &&
-          may_hold_withdrawn(entry.path(), withdrawn))
+          may_hold_withdrawn(entry.path(), history.withdrawn))
         result_.notes.push_back(
             entry.path().string() +
             " holds withdrawn images; save your own files from it, and delete it");

@@ -8,6 +8,7 @@
 #include "libfrag/base/error.h"
 #include "libfrag/base/file.h"
 #include "libfrag/dataset/versions.h"
+#include "libfrag/features/withdrawn_features.h"
 #include "libfrag/fetching/at_once.h"
 
 namespace frag {
@@ -29,7 +30,10 @@ std::string extension_of(const SourceFile& file) {
 
 RemoteStore::RemoteStore(const Mirrors& mirrors, FileCache& cache, std::function<bool()> cancelled)
     : mirrors_(mirrors), cache_(cache), transfer_(mirrors, std::move(cancelled)) {
-  if (mirrors.has_tables()) cache.drop_withdrawn(history_of(mirrors.dataset_json()).withdrawn);
+  if (!mirrors.has_tables()) return;
+  const History history = history_of(mirrors.dataset_json());
+  cache.drop_withdrawn(history.withdrawn);
+  heed_in_feature_cache(history);
 }
 
 SourcePixels RemoteStore::open_source(std::uint32_t source) const {

@@ -7,6 +7,7 @@
 #include "libfrag/base/stop.h"
 #include "libfrag/dataset/layout.h"
 #include "libfrag/dataset/withdrawn.h"
+#include "libfrag/features/withdrawn_features.h"
 #include "libfrag/fetching/file_cache.h"
 #include "libfrag/http/client/client.h"
 #include "libfrag/http/client/url.h"
@@ -67,6 +68,7 @@ void heed_withdrawals(const std::vector<std::string>& urls, const std::string& i
     const Marks& marks = newest.withdrawn;
     if (marks.empty()) continue;
     FileCache(usual_cache_folder(), kUsualCacheBytes).drop_withdrawn(marks);
+    heed_in_feature_cache(newest);
     const std::string version = "dataset " + id.substr(0, 12), at = http::shown_url(url);
     constexpr const char* kWayOut = "; submit the job again, for the newest version";
     if (catalog != nullptr) {

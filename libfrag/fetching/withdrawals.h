@@ -19,7 +19,7 @@ class Withdrawn : public Error {
 };
 
 // Asks each fragd among `urls` for the newest version of the dataset `id`, and deletes what that
-// has withdrawn from the usual cache of sources. Mirrors that do not answer soon are passed over.
+// has withdrawn from the usual caches. Mirrors that do not answer soon are passed over.
 //
 // Throws Withdrawn if `catalog` has such an image. Without a catalog, because no mirror serves
 // `id`, it does so if the version has ended after any withdrawal.

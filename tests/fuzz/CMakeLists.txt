@@ -7,7 +7,7 @@ add_custom_target(fuzzers)
 # The modules with parsers tell libFuzzer which branches an input takes. Others do not, because the
 # same build runs the tests, which that would slow down.
 foreach(module aggregator archive base bridge dataset exporting http http_client http_server hub
-               image key_set labels meeting recipe rounds sample_spec standing sums tiff toml
+               image labels meeting recipe rounds sample_spec seen standing sums tiff toml
                torch_file weights)
   target_compile_options(frag_${module} PRIVATE -fsanitize=fuzzer-no-link)
 endforeach()
@@ -52,7 +52,7 @@ frag_fuzzer(tiff_pixels USES image)
 frag_fuzzer(bmp USES image)
 frag_fuzzer(control_groups USES base)
 frag_fuzzer(host_list USES meeting)
-frag_fuzzer(key_set USES key_set)
+frag_fuzzer(key_set USES seen)
 frag_fuzzer(foreign_safetensors USES torch_file)
 frag_fuzzer(hub_listing USES hub)
 frag_fuzzer(transformer_weights USES torch_file)

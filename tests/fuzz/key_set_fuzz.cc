@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "libfrag/seen/key_set.h"
 #include "tests/fuzz/fuzz.h"
-#include "trainer/settings/key_set.h"
 
 FRAG_FUZZ(bytes) {
-  using frag::trainer::KeySet;
+  using frag::KeySet;
   const KeySet set = KeySet::from_json(frag::parse_json(bytes, "set"), "set");
   if (KeySet::from_json(set.json(), "set") != set) __builtin_trap();
   set.contains(bytes.size());

@@ -20,7 +20,7 @@ frag_test(trainer
           reporting/report_test.cc reporting/reporting_test.cc runs/run_folder_test.cc
           runs/sweeping/sweep_bag_test.cc
           runs/sweeping/sweep_file_test.cc runs/sweeping/sweep_plan_test.cc
-          runs/sweeping/sweep_table_test.cc settings/augmentation_test.cc settings/key_set_test.cc
+          runs/sweeping/sweep_table_test.cc settings/augmentation_test.cc
           settings/model_card_test.cc settings/schedule_test.cc settings/seen_sources_test.cc
           training/loss_test.cc training/training_test.cc training/tuning_test.cc
           transfer/pretrained/pretrained_test.cc transfer/pretrained/torch_file_test.cc

@@ -9,6 +9,7 @@
 #include "libfrag/base/progress.h"
 #include "libfrag/base/stop.h"
 #include "libfrag/dataset/renderer.h"
+#include "libfrag/dataset/withdrawn.h"
 #include "trainer/viewing/views.h"
 
 namespace frag::trainer {
@@ -150,7 +151,8 @@ ItemEmbedder::Views ItemEmbedder::views_of(const Job& job, const DecodedSource& 
   const ViewScale& shown = scales_[scale];
   const Tiling& fragments = catalog.tiling(source);
   const Tiling grid = view_grid(fragments.width(), fragments.height(), shown.tile);
-  const std::string series = series_of_views(pixels_key(catalog.sources()[source]), shown);
+  const Source row = catalog.sources()[source];
+  const std::string series = series_of_views(pixels_key(row), shown), marks = marks_of(row);
   const auto render = [&](std::span<const std::uint64_t> some) {
     FragmentSet views(samples_[scale].shape());
     for (const std::uint64_t tile : some)
@@ -162,7 +164,8 @@ ItemEmbedder::Views ItemEmbedder::views_of(const Job& job, const DecodedSource& 
     if (all.features.empty() && shown.tile == 0) all.moments = views.moments();
     if (all.features.empty() && sampled_[item])
       all.sampled.emplace(views.shape()).add(views, item % views.size());
-    std::ranges::copy(keeper_.of_views(views, series, some), std::back_inserter(all.features));
+    std::ranges::copy(keeper_.of_views(views, series, marks, some),
+                      std::back_inserter(all.features));
   };
   in_batches(tiles_to_view(catalog, source, grid, shown), render, take);
   return all;

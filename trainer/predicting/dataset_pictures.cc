@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "libfrag/base/text.h"
+#include "libfrag/dataset/withdrawn.h"
 #include "libfrag/features/feature_store.h"
 #include "trainer/data/dyes.h"
 #include "trainer/predicting/page_cutter.h"
@@ -156,6 +157,7 @@ class DatasetPictures : public PictureSource {
     const bool again = cuts_again_ || (!rules_.as_cut &&
                                        (other_dyes || differs_in(differences, Aspect::pixel_size)));
     Picture picture = again ? cut_again(row, pixels) : as_cut(source, footprint);
+    picture.marks = marks_of(row);
     if (row.page > 0) picture.slice.reset();
     for (const Difference& difference : differences) {
       if (rules_.for_views && difference.aspect == Aspect::tile) continue;

@@ -10,6 +10,7 @@
 #include "libfrag/base/error.h"
 #include "libfrag/base/text.h"
 #include "libfrag/cutting/examine.h"
+#include "libfrag/dataset/withdrawn.h"
 #include "libfrag/features/feature_store.h"
 #include "trainer/data/dyes.h"
 
@@ -162,6 +163,7 @@ class PageCutter {
     const SourcePixels pixels(file_, row, recipe);
     picture.footprint = pixels.footprint();
     picture.pixels_key = pixels_key(row);
+    picture.marks = marks_of(row);
     auto decoded = std::make_shared<DecodedSource>();
     if (pixels.by_region()) {
       decoded->by_region = pixels;

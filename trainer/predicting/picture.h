@@ -45,6 +45,7 @@ struct Picture {
   std::string group{};
   std::optional<StackSlice> slice = StackSlice();  // of its page; absent if unknown
   std::string pixels_key{};                        // as pixels_key() gives it; empty if unknown
+  std::string marks{};                             // marks_of() the same source
 };
 
 // The part of the image that is nearer to a tile's centre than to any other's. Without a neighbour

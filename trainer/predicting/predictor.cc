@@ -142,8 +142,8 @@ void Predictor::answer(const Picture& scaled, std::size_t scale, Viewed& viewed,
       std::ranges::copy(answers.unfamiliar, std::back_inserter(viewed.unfamiliar));
     } else {
       const std::string& key = scaled.pixels_key;
-      const std::vector<float> features =
-          keeper_.of_views(set, key.empty() ? key : series_of_views(key, scales_[scale]), tiles);
+      const std::vector<float> features = keeper_.of_views(
+          set, key.empty() ? key : series_of_views(key, scales_[scale]), scaled.marks, tiles);
       const std::size_t width = features.size() / set.size();
       viewed.feature_sums.resize(scales_.size() * width);
       for (std::size_t i = 0; i < features.size(); ++i)

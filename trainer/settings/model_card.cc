@@ -2,6 +2,7 @@
 #include "trainer/settings/model_card.h"
 
 #include <cmath>
+#include "libfrag/seen/model_record.h"
 
 #include "libfrag/base/text.h"
 #include "libfrag/image/image.h"
@@ -76,14 +77,9 @@ Json to_json(const ModelCard& card) {
 
 SeenSources seen_by(const ModelCard& card) {
   if (!card.seen.trainings.empty()) return card.seen;
-  std::vector<std::uint64_t> keys;
-  for (const std::string& digest : card.sources.digests()) keys.push_back(pixel_key(digest));
-  return {.trainings = {
-              {.dataset = card.dataset,
-               .preparation = card.recipe ? preparation_of(*card.recipe, card.decoder) : "",
-               .unrecorded = card.sources.known() && card.sources.complete() ? Unrecorded::none
-                                                                             : Unrecorded::any,
-               .trained = KeySet(std::move(keys))}}};
+  return seen_by_digests(card.dataset,
+                         card.recipe ? preparation_of(*card.recipe, card.decoder) : "",
+                         card.sources.digests(), card.sources.known() && card.sources.complete());
 }
 
 ModelCard model_card_from_json(const Json& json, const std::string& what) {

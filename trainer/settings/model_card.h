@@ -10,7 +10,7 @@
 // Some keys are present only if they apply:
 //   "bits": 16      the network takes 16-bit pixels; absent: they are reduced to 8 bits
 //   "decoder": 2    how images are decoded, as in dataset.json; absent: 1
-//   "seen"          the sources that it and its ancestors have seen (seen_sources.h)
+//   "seen"          the sources that it and its ancestors have seen (libfrag/seen/)
 //   "sources"       up to 1,000 of them, for programs of 0.2.0 (training_sources.h)
 //   "pixel_sizes"   least, median and largest of its training sources, in micrometres
 //   "levels"        {"low", "high", "dimmest", "coloured"} of its training fragments
@@ -39,8 +39,8 @@
 #include "libfrag/dataset/origin.h"
 #include "libfrag/image/page.h"
 #include "libfrag/recipe/recipe.h"
+#include "libfrag/seen/seen_sources.h"
 #include "libfrag/train_spec/train_spec.h"
-#include "trainer/settings/seen_sources.h"
 #include "trainer/settings/texture_distribution.h"
 #include "trainer/settings/training_sources.h"
 #include "trainer/settings/transformer_shape.h"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "trainer/settings/seen_sources.h"
+#include "libfrag/seen/seen_sources.h"
 
 #include <catch2/catch.hpp>
 #include <filesystem>

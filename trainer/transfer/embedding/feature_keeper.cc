@@ -89,6 +89,7 @@ std::vector<float> FeatureKeeper::of_fragments(const FragmentSet& set, const Cat
 }
 
 std::vector<float> FeatureKeeper::of_views(const FragmentSet& set, const std::string& series,
+                                           const std::string& marks,
                                            std::span<const std::uint64_t> numbers) {
   if (series.empty()) return network_.view_features(set);
   std::vector<float> rows;
@@ -97,7 +98,7 @@ std::vector<float> FeatureKeeper::of_views(const FragmentSet& set, const std::st
   if (!rows.empty()) return rows;
   std::vector<FeaturePlace> places;
   for (const std::uint64_t number : numbers)
-    places.push_back({series, static_cast<std::int64_t>(number)});
+    places.push_back({series, static_cast<std::int64_t>(number), marks});
   return rows_at(set, places, &Network::view_features);
 }
 

@@ -43,8 +43,9 @@ class FeatureKeeper {
   // [size, features] row by row. Errors as Network::features(); Errc::io if the home is required.
   std::vector<float> of_fragments(const FragmentSet& set, const Catalog& catalog);
   // The same for the views of one image, with these numbers in `series`. Empty: it is unknown.
+  // `marks` are those of a FeaturePlace.
   std::vector<float> of_views(const FragmentSet& set, const std::string& series,
-                              std::span<const std::uint64_t> numbers);
+                              const std::string& marks, std::span<const std::uint64_t> numbers);
   // Writes what is left, and trims the usual folder.
   void finish();
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "trainer/settings/key_set.h"
+#include "libfrag/seen/key_set.h"
 
 #include <catch2/catch.hpp>
 #include <map>
@@ -8,7 +8,6 @@
 #include "tests/support/support.h"
 
 using namespace frag;
-using namespace frag::trainer;
 
 namespace {
 

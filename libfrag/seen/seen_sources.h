@@ -12,9 +12,9 @@
 
 #include "libfrag/base/json.h"
 #include "libfrag/dataset/origin.h"
-#include "trainer/settings/key_set.h"
+#include "libfrag/seen/key_set.h"
 
-namespace frag::trainer {
+namespace frag {
 
 // Whether a training also saw images that its record lacks.
 enum class Unrecorded {
@@ -88,4 +88,4 @@ class SeenCheck {
   const TrainingRecord own_;  // of a training on the catalogue, without sources
 };
 
-}  // namespace frag::trainer
+}  // namespace frag

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "trainer/settings/seen_sources.h"
+#include "libfrag/seen/seen_sources.h"
 
 #include <algorithm>
 #include <utility>
@@ -7,7 +7,7 @@
 #include "libfrag/base/digest.h"
 #include "libfrag/base/error.h"
 
-namespace frag::trainer {
+namespace frag {
 namespace {
 
 // The header of a weights file may have 16 MiB.
@@ -205,4 +205,4 @@ Answer SeenCheck::reserved_by_job(std::uint32_t source) const {
   return found == Answer::no && !can_compare(job) ? Answer::cannot_tell : found;
 }
 
-}  // namespace frag::trainer
+}  // namespace frag

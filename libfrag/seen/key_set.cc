@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "trainer/settings/key_set.h"
+#include "libfrag/seen/key_set.h"
 
 #include <algorithm>
 #include <string_view>
@@ -7,7 +7,7 @@
 
 #include "libfrag/base/error.h"
 
-namespace frag::trainer {
+namespace frag {
 namespace {
 
 constexpr int kUsualKeyBits = 24, kSureKeyBits = 20;
@@ -116,4 +116,4 @@ KeySet KeySet::from_json(const Json& json, const std::string& what) {
   return set;
 }
 
-}  // namespace frag::trainer
+}  // namespace frag

@@ -11,7 +11,7 @@
 
 #include "libfrag/base/json.h"
 
-namespace frag::trainer {
+namespace frag {
 
 // In this order, so that the larger of two answers is the one that counts.
 enum class Answer { no, cannot_tell, yes };
@@ -46,4 +46,4 @@ class KeySet {
   std::vector<std::uint64_t> values_;  // ascending
 };
 
-}  // namespace frag::trainer
+}  // namespace frag

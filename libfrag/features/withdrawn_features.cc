@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "libfrag/features/withdrawn_features.h"
+
+#include <algorithm>
+#include <string>
+#include <vector>
+
+#include "libfrag/base/digest.h"
+#include "libfrag/base/error.h"
+#include "libfrag/base/file.h"
+#include "libfrag/base/note.h"
+#include "libfrag/base/stop.h"
+#include "libfrag/base/text.h"
+#include "libfrag/features/encoder_folder.h"
+#include "libfrag/features/feature_block.h"
+#include "libfrag/weights/weights_reader.h"
+
+namespace frag {
+namespace {
+
+namespace fs = std::filesystem;
+
+// Also those that a killed program left unfinished.
+std::vector<fs::path> block_files_in(const EncoderFolder& folder) {
+  std::vector<fs::path> files;
+  for (const fs::directory_entry& entry : fs::recursive_directory_iterator(folder.path())) {
+    const std::string name = entry.path().filename();
+    if (name.ends_with(".safetensors") || name.ends_with(std::string(".safetensors") + kUnfinished))
+      files.push_back(entry.path());
+  }
+  return files;
+}
+
+std::vector<std::string> marks_in_file(const fs::path& file) {
+  try {
+    return marks_in(rounds::WeightsReader(file).layout());
+  } catch (const Error& error) {
+    if (error.code() == Errc::io) throw;
+    return {};
+  }
+}
+
+}  // namespace
+
+DeletedFeatures delete_withdrawn_features(const fs::path& root, const Marks& marks) {
+  std::error_code absent;
+  DeletedFeatures deleted{.kept_unmarked = !fs::equivalent(root, usual_features_folder(), absent)};
+  if (marks.empty()) return deleted;
+  const auto is_marked = [&marks](const std::string& mark) { return marks.contains(mark); };
+  try {
+    for (const EncoderFolder& folder : EncoderFolder::all_in(root)) {
+      const FileLock no_writer = folder.lock();
+      for (const fs::path& file : block_files_in(folder)) {
+        throw_if_stopped();
+        const std::vector<std::string> its = marks_in_file(file);
+        if (its.empty()) {
+          ++deleted.unmarked;
+          if (!deleted.kept_unmarked) fs::remove(file);
+        } else if (std::ranges::any_of(its, is_marked)) {
+          ++deleted.withdrawn;
+          fs::remove(file);
+        }
+      }
+    }
+  } catch (const fs::filesystem_error& error) {
+    throw Error(Errc::io, "delete withdrawn features in " + error.path1().string() + ": " +
+                              error.code().message());
+  }
+  return deleted;
+}
+
+void heed_in_feature_cache(const History& history) {
+  const fs::path root = usual_features_folder(), record = root / "withdrawn";
+  std::error_code absent;
+  if (history.withdrawn.empty() || !fs::exists(root, absent)) return;
+  const std::string line =
+      xxh3_128_hex(join(history.ancestors, "") +
+                   join({history.withdrawn.begin(), history.withdrawn.end()}, "")) +
+      "\n";
+  try {
+    const std::string done = fs::exists(record, absent) ? read_file(record) : "";
+    if (done.find(line) != std::string::npos) return;
+    const DeletedFeatures deleted = delete_withdrawn_features(root, history.withdrawn);
+    if (const std::uint64_t files = deleted.withdrawn + deleted.unmarked; files > 0) {
+      print_note("images were withdrawn from this dataset, so the cache of features lost " +
+                 count_of(files, "file") + " that may be theirs");
+    }
+    write_file_atomic(record, done + line);
+  } catch (const Error& error) {
+    if (error.code() == Errc::interrupted) throw;
+    print_note("features of withdrawn images may remain in the cache: " +
+               std::string(error.what()));
+  }
+}
+
+}  // namespace frag
