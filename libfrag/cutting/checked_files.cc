@@ -52,18 +52,24 @@ CheckedFiles::CheckedFiles(const fs::path& dataset) : path_(checked_file_of(data
 
 bool CheckedFiles::is_unchanged(std::span<const LabelledFile> entries, const LabelRule& rule,
                                 const Sources& sources) {
+  look_at(entries, rule);
+  const auto state = states_.find(entries.front().name);
+  return state != states_.end() && before_.contains(checked_digest(state->second, sources));
+}
+
+void CheckedFiles::look_at(std::span<const LabelledFile> entries, const LabelRule& rule) {
   const LabelledFile& first = entries.front();
   FileState file;
   try {
     file = state_of(entries, rule);
   } catch (const Error&) {
-    return false;  // reading it will say why
+    return;  // reading it will say why
   }
   std::string state = std::to_string(file.bytes) + " " + std::to_string(file.changed) + " " +
                       file.labels + inode_state(first.path);
   for (const LabelledFile& entry : entries) state += inode_state(entry.labels);
   for (const fs::path& channel : first.channel_files) state += inode_state(channel);
-  return before_.contains(checked_digest(states_[first.name] = xxh3_128_hex(state), sources));
+  states_[first.name] = xxh3_128_hex(state);
 }
 
 void CheckedFiles::confirm(const std::string& file, const Sources& sources) {

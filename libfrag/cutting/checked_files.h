@@ -30,7 +30,9 @@ class CheckedFiles {
   // neither has changed since confirm().
   bool is_unchanged(std::span<const LabelledFile> entries, const LabelRule& rule,
                     const Sources& sources);
-  // The file, as is_unchanged() found it, gives exactly these sources.
+  // The same if the dataset does not have the file.
+  void look_at(std::span<const LabelledFile> entries, const LabelRule& rule);
+  // The file, as one of those found it, gives exactly these sources.
   void confirm(const std::string& file, const Sources& sources);
   // Writes what was confirmed. Errc::io.
   void save() const;

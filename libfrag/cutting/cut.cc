@@ -79,7 +79,8 @@ class Cutter {
         withdrawn_(options) {
     result_.notes = scan_.notes;
     note(note_on_unlisted(scan_));
-    if (old == nullptr) require_replaceable(options.dataset, scan_.files);
+    if (old == nullptr && !options.replaces_any) require_replaceable(options.dataset, scan_.files);
+    if (old == nullptr && options.expects_updates) checked_.emplace(options.dataset);
     for (const PassedOver& passed : scan_.passed) report_.add_left_out(passed.name, passed.text);
     for (const LeftOut& left : scan_.left_out) {
       report_.add_left_out(left.name, left.text);
@@ -99,6 +100,7 @@ class Cutter {
       if (revision_ ? !revision_->keeps(entries)
                     : known == nullptr || !known->has(entries.front().name)) {
         for (const LabelledFile& entry : entries) builder_.require_group(entry);
+        if (checked_) checked_->look_at(entries, recipe_.labels);
         jobs_.push_back(entries);
         continue;
       }
@@ -317,12 +319,18 @@ class Cutter {
     for (const ExaminedSource& source : examined.sources)
       ++sizes_[{source.row.width, source.row.height}];
     if (revision_) return revision_->add(std::move(examined));
+    if (checked_ && examined.problems.empty()) {
+      CheckedFiles::Sources sources;
+      for (const ExaminedSource& source : examined.sources) sources.push_back(&source);
+      checked_->confirm(examined.name, sources);
+    }
     for (ExaminedSource& source : examined.sources) builder_.add(std::move(source));
   }
 
   // The tables of the next version, with the store as it was read.
   Tables revise(const UpdateOptions& update, SourceChanges& changes) {
     builder_.replace_old(revision_->settle());
+    if (update.as_cut) builder_.renumber_classes();
     Tables tables;
     explain_groups(scan_, [&] { tables = builder_.finish(); });
     changes = revision_->changes(tables, builder_.originals());
@@ -334,7 +342,11 @@ class Cutter {
   void finish_update(Staging& staging, const DatasetFolder& old, const UpdateOptions& update,
                      SourceChanges& changes) {
     Tables tables = revise(update, changes);
-    if (changes.any()) {
+    if (update.as_cut && !changes.any_but_groups()) {
+      staging.tidy(old);
+      const std::string id = amend_version(old, tables);
+      conclude(Catalog(id, std::move(tables)));
+    } else if (changes.any()) {
       repack_store(old, staging.folder(), tables);
       builder_.save_key();
       const std::string id = staging.publish_next(old, tables, update.keep_days);
@@ -367,6 +379,7 @@ class Cutter {
     if (old == nullptr) note(note_on_moved_splits(options_.dataset, tables));
     const std::string id = old != nullptr ? staging.publish_next(*old, tables, kUsualKeepDays)
                                           : staging.publish(tables, withdrawn_.marks());
+    if (checked_) checked_->save();
     report_.save(report_file_of(options_.dataset));
     conclude(Catalog(id, std::move(tables)));
   }
@@ -412,7 +425,8 @@ class Cutter {
   std::vector<FileEntries> jobs_;
   TableBuilder builder_;
   WithdrawnFilter withdrawn_;
-  std::optional<Revision> revision_;  // only in an update
+  std::optional<Revision> revision_;     // only in an update
+  std::optional<CheckedFiles> checked_;  // only if a new dataset expects updates
   CutReport report_;
   Remarks remarks_;
   LabelNotes label_notes_;

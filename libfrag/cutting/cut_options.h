@@ -32,6 +32,10 @@ struct CutOptions {
   std::filesystem::path groups{};  // a table of images that belong together; see group_table.h
   // Sources with more bytes of pixels are read by region; the result is the same for any value.
   std::int64_t whole_bytes = SourcePixels::kWholeBytes;
+  // A new dataset gets its checked_files.h, so that already its first update reads only new files.
+  bool expects_updates = false;
+  // With OnExisting::replace, also a dataset that has none of the images' names.
+  bool replaces_any = false;
 };
 
 }  // namespace frag

@@ -50,6 +50,15 @@ void publish_version(const DatasetFolder& old, const MetadataFiles& files,
   delete_ended_versions(old.path());
 }
 
+std::string amend_version(const DatasetFolder& old, Tables& tables) {
+  tables.parent = old.catalog().parent();
+  MetadataFiles files = encode(tables);
+  files.dataset_json = with_history(files.dataset_json, history_of(old.dataset_json()));
+  files.sha256sums = encode_sums(files.dataset_json);
+  replace_metadata(old.path(), files);
+  return sha256_hex(files.dataset_json);
+}
+
 std::optional<double> keep_days_of_split(const DatasetFolder& old, const Tables& tables) {
   std::unordered_set<std::string_view> groups;
   for (std::size_t i = 0; i < tables.sources.size(); ++i) groups.insert(tables.sources.group(i));

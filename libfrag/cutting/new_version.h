@@ -23,6 +23,11 @@ std::string publish_version(const DatasetFolder& old, const Tables& tables,
 void publish_version(const DatasetFolder& old, const MetadataFiles& files,
                      std::optional<double> keep_days);
 
+// Gives the version `old` other groups, splits or order, in place. It keeps its parent and its
+// marks, so undoing the change restores its id. Only for a dataset that nobody reads yet. Returns
+// the id.
+std::string amend_version(const DatasetFolder& old, Tables& tables);
+
 // How long `old` is kept when a new split gives it `tables`. nullopt if names of groups disappear
 // that are not part of their source's name: they may be names of patients.
 std::optional<double> keep_days_of_split(const DatasetFolder& old, const Tables& tables);

@@ -2,6 +2,7 @@
 #include "libfrag/cutting/revision.h"
 
 #include <algorithm>
+#include <numeric>
 
 #include "libfrag/base/error.h"
 #include "libfrag/base/text.h"
@@ -70,6 +71,8 @@ Revision::Revision(const DatasetFolder& old, const UpdateOptions& options, const
     old_of_digest_.emplace(source.row.file.sha256, old_.size());
     old_.push_back({std::move(source)});
   }
+  for (std::size_t i = 0; i < scan.files.size() && options.as_cut; ++i)
+    places_.emplace(scan.files[i].name, Place(i, 0));
   for (const LeftOut& left : scan.left_out) {
     if (left.reason == LeftOutFor::dead_link || left.reason == LeftOutFor::unreadable ||
         left.reason == LeftOutFor::bad_field)
@@ -85,9 +88,12 @@ bool Revision::keeps(std::span<const LabelledFile> entries) {
   const bool is_uniform = std::ranges::all_of(entries, [&first](const LabelledFile& entry) {
     return entry.group == first.group && entry.split == first.split;
   });
+  if (!checked_.is_unchanged(entries, dataset_.catalog().recipe().labels, sources)) return false;
   // Pages or boxes that are admitted again may lie in a file that has not changed.
   if (!options_.admit.empty() || !is_uniform) return false;
-  if (!checked_.is_unchanged(entries, dataset_.catalog().recipe().labels, sources)) return false;
+  // Only the file tells whether its pages are one group, and a set's splits.
+  if (options_.as_cut && (sources.size() != 1 || sources.front()->row.name != first.name))
+    return false;
   for (const std::size_t i : numbers) {
     old_[i].fate = Fate::kept;
     old_[i].stated_group = first.group;
@@ -126,7 +132,11 @@ bool Revision::finds_stored(Examination& examined) const {
 void Revision::add(Examination examined) {
   if (examined.sources.empty()) unreadable_.insert(examined.name);
   if (!examined.problems.empty()) unsettled_.insert(examined.name);
-  for (ExaminedSource& source : examined.sources) found_.push_back(std::move(source));
+  for (ExaminedSource& source : examined.sources) {
+    if (options_.as_cut)
+      places_[source.row.name] = {places_.at(examined.name).first, found_.size()};
+    found_.push_back(std::move(source));
+  }
 }
 
 // Pairs the open sources that have equal keys, in their order.
@@ -167,6 +177,10 @@ bool Revision::is_unreadable(const std::string& file) const {
 void Revision::decide_the_rest() {
   std::set<std::string_view> taken;
   for (const ExaminedSource& source : found_) taken.insert(source.row.name);
+  if (options_.as_cut) {
+    for (Old& old : old_) old.fate = old.fate == Fate::open ? Fate::removed : old.fate;
+    return;
+  }
   if (options_.remove &&
       std::ranges::all_of(old_, [](const Old& old) { return old.fate == Fate::open; })) {
     throw Error(Errc::usage, options_.images.string() + " has none of the images of " +
@@ -207,23 +221,39 @@ std::vector<ExaminedSource> Revision::settle() {
     if (old.fate == Fate::paired) continue;
     source.group = old.stated_group;
     source.split = old.stated_split;
+    if (options_.as_cut) source.row.group = source.row.name;
   }
   for (std::size_t i = 0; i < found_.size(); ++i) {
     if (is_paired_[i]) continue;
     origins_.push_back(nullptr);
     next.push_back(std::move(found_[i]));
   }
+  if (options_.as_cut) order_as_scanned(next);
   for (const ExaminedSource& source : next) names_.push_back(source.row.name);
   keep_splits(next);
-  set_groups(next);
+  if (!options_.as_cut) set_groups(next);
   confirm_files(next);
   return next;
+}
+
+void Revision::order_as_scanned(std::vector<ExaminedSource>& next) {
+  std::vector<std::size_t> order(next.size());
+  std::iota(order.begin(), order.end(), 0);
+  std::ranges::sort(order, {}, [&](std::size_t i) { return places_.at(next[i].row.name); });
+  std::vector<ExaminedSource> sources;
+  std::vector<const Old*> origins;
+  for (const std::size_t i : order) {
+    sources.push_back(std::move(next[i]));
+    origins.push_back(origins_[i]);
+  }
+  next = std::move(sources);
+  origins_ = std::move(origins);
 }
 
 void Revision::keep_splits(std::vector<ExaminedSource>& next) {
   std::vector<std::string> overruled;
   for (std::size_t i = 0; i < next.size(); ++i) {
-    if (origins_[i] == nullptr) continue;
+    if (origins_[i] == nullptr || (options_.as_cut && next[i].split)) continue;
     const std::string& split = origins_[i]->source.row.split;
     if (next[i].split.value_or(split) != split) overruled.push_back(names_[i]);
     next[i].split = split;

@@ -61,6 +61,7 @@ class Revision {
   void pair_all();
   bool is_unreadable(const std::string& file) const;
   void decide_the_rest();
+  void order_as_scanned(std::vector<ExaminedSource>& next);
   void keep_splits(std::vector<ExaminedSource>& next);
   void set_groups(std::vector<ExaminedSource>& next);
   void confirm_files(const std::vector<ExaminedSource>& next);
@@ -68,6 +69,8 @@ class Revision {
   const DatasetFolder& dataset_;
   const UpdateOptions& options_;
   CheckedFiles checked_;
+  using Place = std::pair<std::size_t, std::size_t>;  // of a file in the scan, and within it
+  std::map<std::string, Place> places_;               // by file and source; only for `as_cut`
   std::vector<Old> old_;
   std::map<std::string, std::vector<std::size_t>> old_of_file_;
   std::map<std::string, std::size_t> old_of_digest_;  // by SHA-256 of its stored file

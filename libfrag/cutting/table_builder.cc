@@ -106,6 +106,10 @@ void TableBuilder::replace_old(std::vector<ExaminedSource> sources) {
   });
 }
 
+void TableBuilder::renumber_classes() {
+  tables_.classes.clear();
+}
+
 void TableBuilder::require_one_split_per_group(
     const std::vector<std::optional<std::string>>& stated) const {
   const SourceTable& sources = tables_.sources;

@@ -51,6 +51,8 @@ class TableBuilder {
   // Instead of add(): takes `sources` in place of those of the old dataset. Its classes keep their
   // order, but only those that still have a source remain.
   void replace_old(std::vector<ExaminedSource> sources);
+  // Call after that, if the classes need not keep their numbers.
+  void renumber_classes();
 
   // Numbers the classes and assigns a split to every source. Errc::bad_input if there are too few
   // groups, or if one would lie in two splits. Afterwards, use only the next two functions.

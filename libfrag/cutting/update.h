@@ -27,10 +27,11 @@ struct SourceChanges {
   std::vector<SourceChange> gone;
   std::uint64_t unchanged = 0;  // sources in none of the lists
 
-  bool any() const {
+  bool any_but_groups() const {
     return !added.empty() || !removed.empty() || !moved.empty() || !replaced.empty() ||
-           !labelled.empty() || !regrouped.empty();
+           !labelled.empty();
   }
+  bool any() const { return any_but_groups() || !regrouped.empty(); }
 };
 
 struct UpdateOptions {
@@ -43,6 +44,9 @@ struct UpdateOptions {
   std::filesystem::path groups{};     // as in CutOptions, but for all sources
   std::vector<std::string> admit{};   // withdrawn files, or their folders, that may come back
   double keep_days = kUsualKeepDays;  // of the replaced version
+  // The dataset becomes what a cut would make, in order, classes, groups and stated splits; only
+  // splits that nothing states stay. Implies `remove`, also for files that cannot be read.
+  bool as_cut = false;
   // Called once the changes are known, before the dataset changes.
   std::function<void(const SourceChanges&)> show{};
 };

@@ -6,13 +6,12 @@
 #include <set>
 
 #include "libfrag/base/csv_cell.h"
-#include "libfrag/base/digest.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
 #include "libfrag/checking/check.h"
 #include "libfrag/cutting/group_table.h"
+#include "libfrag/cutting/new_version.h"
 #include "libfrag/cutting/splits.h"
-#include "libfrag/dataset/versions.h"
 
 namespace frag {
 namespace {
@@ -130,13 +129,7 @@ std::string regroup(const DatasetFolder& folder, const SourceNames& groups, bool
   }
   if (!changed) return folder.catalog().id();
   if (!keeps_splits) assign_splits(tables, parse_split(tables.recipe.split), tables.recipe.seed);
-  const History history = history_of(folder.dataset_json());
-  if (history.withdrawn.empty()) return replace_metadata(folder.path(), tables);
-  MetadataFiles files = encode(tables);
-  files.dataset_json = with_history(files.dataset_json, history);
-  files.sha256sums = encode_sums(files.dataset_json);
-  replace_metadata(folder.path(), files);
-  return sha256_hex(files.dataset_json);
+  return amend_version(folder, tables);
 }
 
 std::string table_of_groups(const SourceTable& sources, const SourceNames& groups) {

@@ -118,6 +118,8 @@ if(FRAG_TRAINER)
     SCRIPT fragtrain/checkpoints_test.py)
   frag_script_test("vision transformers equal timm's and learn" FULL
     SCRIPT fragtrain/transformer_test.py)
+  frag_script_test("a withdrawal reaches features, names models, and holds in auto"
+    SCRIPT fragtrain/withdrawal_test.py)
   frag_script_test("models come from the hub by name" FULL SCRIPT fragtrain/hub_test.py)
   if(FRAG_PYTHON_PACKAGE)
     frag_script_test("fragtrain embed computes each feature once" FULL

@@ -154,6 +154,16 @@ void store_groups(const std::filesystem::path& file, const DataRequest& request,
   } else {
     std::filesystem::remove(file);
   }
+  if (data.is_updated && !keeps_splits) {
+    const SourceTable& sources = data.folder->catalog().sources();
+    keeps_splits = std::ranges::all_of(pairs_of(partition_of(groups)), [&](const SourcePair& pair) {
+      return sources.split(pair.first) == sources.split(pair.second);
+    });
+    if (!keeps_splits)
+      data.notes.emplace_back(
+          "images of different splits have turned out to be one group, so all images were divided "
+          "again");
+  }
   if (regroup(*data.folder, groups, keeps_splits) != data.folder->catalog().id())
     data.folder = std::make_unique<const DatasetFolder>(data.folder->path());
 }

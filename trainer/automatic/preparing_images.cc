@@ -7,18 +7,15 @@
 #include <string_view>
 #include <utility>
 
-#include "libfrag/base/digest.h"
 #include "libfrag/base/error.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
 #include "libfrag/cutting/auto_tile.h"
-#include "libfrag/cutting/cut.h"
-#include "libfrag/cutting/existing.h"
-#include "libfrag/dataset/layout.h"
 #include "libfrag/image/formats/formats.h"
 #include "libfrag/labels/scan_notes.h"
 #include "libfrag/surveying/folder_survey.h"
 #include "libfrag/surveying/given_images.h"
+#include "trainer/automatic/model_dataset.h"
 
 namespace frag::trainer {
 namespace {
@@ -121,39 +118,6 @@ void require_two_classes_in(const Survey& survey, const LabelRule& rule) {
   std::vector<std::string> hints = survey.scan.notes;
   std::erase(hints, "all images are of one class, " + in_quotes(*classes.begin()));
   require_two_classes({classes.begin(), classes.end()}, rule, hints);
-}
-
-bool has_a_file_of(const fs::path& dataset, const std::vector<LabelledFile>& files) {
-  const DatasetFolder old(dataset);
-  std::set<std::uint64_t> sizes;
-  std::set<std::string> digests;
-  for (const Source& source : old.catalog().sources()) {
-    sizes.insert(source.file.bytes);
-    digests.insert(source.file.sha256);
-  }
-  return std::ranges::any_of(files, [&](const LabelledFile& file) {
-    std::error_code ignored;
-    if (!sizes.contains(fs::file_size(file.path, ignored)) || !may_read(file.path)) return false;
-    const FileReader reader(file.path);
-    return digests.contains(sha256_of(reader, 0, reader.size()));
-  });
-}
-
-// cut() replaces only a dataset that has one of the names; here all images may have moved.
-bool holds_renamed(const fs::path& dataset, const SourceScan& scan, bool force) {
-  if (!fs::exists(dataset / kDatasetFile)) return false;
-  try {
-    require_replaceable(dataset, scan.files);
-  } catch (const Error& error) {
-    if (error.code() != Errc::usage || !foreign_file_in(dataset).empty()) throw;
-    if (!force && !has_a_file_of(dataset, scan.files)) {
-      throw Error(Errc::usage, dataset.string() +
-                                   " is a dataset of other images; choose another folder with -o, "
-                                   "or replace it with --force");
-    }
-    return true;
-  }
-  return false;
 }
 
 void tell_tile(const SettledRecipe& settled, Choices& choices, PreparedData& data) {
@@ -266,7 +230,8 @@ bool cut_for_model(const DataRequest& asked, const fs::path& model, Choices& cho
   if (slides.slides > 0 && !slides.needs_storing && !is_image_archive(asked.places.front()))
     options.storage = Storage::in_place;
   options.groups = request.groups;
-  const bool is_renamed = holds_renamed(options.dataset, survey.scan, request.force);
+  options.expects_updates = true;
+  options.replaces_any = holds_renamed(options.dataset, survey.scan, request.force);
   data.stated_tile = settled.reason.empty() && settled.recipe.fit != Fit::whole;
   data.stated_angles = AskedRecipe(request.recipe, request.keys).states("angles");
   tell_tile(settled, choices, data);
@@ -276,8 +241,8 @@ bool cut_for_model(const DataRequest& asked, const fs::path& model, Choices& cho
 
   make_folders(model);
   request.before_writing();
-  if (is_renamed) fs::remove_all(options.dataset);
-  CutResult result = cut(options);
+  auto [result, is_updated] = cut_or_update(options, choices);
+  data.is_updated = is_updated;
   data.folder = std::make_unique<const DatasetFolder>(options.dataset);
   const Catalog& catalog = data.folder->catalog();
   std::vector<std::string> hints;

@@ -66,6 +66,8 @@ struct PreparedData {
   // If the survey has found a test folder: the other splits, as in "train,val".
   std::string learned_splits;
   bool searched_groups = false;
+  bool is_updated =
+      false;  // the model's folder had the dataset, and its sources have kept their splits
 };
 
 }  // namespace frag::trainer

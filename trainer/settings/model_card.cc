@@ -2,10 +2,10 @@
 #include "trainer/settings/model_card.h"
 
 #include <cmath>
-#include "libfrag/seen/model_record.h"
 
 #include "libfrag/base/text.h"
 #include "libfrag/image/image.h"
+#include "libfrag/seen/model_record.h"
 #include "trainer/settings/module_file.h"
 
 namespace frag::trainer {

@@ -1,11 +1,13 @@
 # SPDX-License-Identifier: Apache-2.0
 """Seeded series of changes to a dataset and its copy, with kills of the commands.
 
-    series_test.py [--series 200] [--seed 1]
+    series_test.py [--series 200] [--seed 1] [--features]
 
 No image changes its split, the dataset agrees with the folder and the table, a kill leaves the old
 or the new version, and the copy equals the origin. After a withdrawal, no file next to them has the
-image or its name. The seed fixes the changes, and the number of writes after which a kill is sent.
+image or its name. With --features, which needs fragtrain, a reader of the mirror caches images and
+their features, and loses the withdrawn ones. The seed fixes the changes, and the number of writes
+after which a kill is sent.
 """
 
 import argparse
@@ -49,7 +51,8 @@ class Image:
 class Series:
     """The images are kept by a number that stays through moves and replacements."""
 
-    def __init__(self, seed):
+    def __init__(self, seed, encoder):
+        self.encoder = encoder
         self.random = random.Random(seed)
         self.has_table = self.random.random() < 0.6
         self.numbers = iter(range(1000, 10000))
@@ -156,7 +159,17 @@ class Series:
         self.dataset = dict(wanted)
         self.compare()
 
-    def withdraw(self):
+    def read(self, url):
+        """As another machine. Returns the numbers of images and of features in its cache."""
+        wait_for_version(url, "d")
+        os.environ["XDG_CACHE_HOME"] = os.path.abspath("reader")
+        program("fragtrain", "embed", url, "--from", self.encoder, "--threads", 1)
+        os.environ["XDG_CACHE_HOME"] = os.path.abspath("cache")
+        patterns = ("sources/*.png", "features/*/*/*")
+        return [len(list(Path("reader/libfrag").glob(one))) for one in patterns]
+
+    def withdraw(self, url):
+        cached = self.read(url) if self.encoder else []
         key = self.random.choice(sorted(self.folder))
         image = self.folder.pop(key)
         del self.dataset[key]
@@ -165,6 +178,12 @@ class Series:
         program("frag", *arguments, status=0 if self.killed(arguments, "d") == before else 4)
         COUNTS["withdrawals"] += 1
         self.compare()
+        if self.encoder:
+            assert self.read(url) == [count - 1 for count in cached], cached
+            self.require_no_trace("reader")
+            mark = digest(b"libfrag/withdrawn/1|" + digest(picture(image.pixels)).encode())
+            features = files_of("reader/libfrag/features").values()
+            assert not any(mark.encode() in data for data in features)
 
     def require_no_trace(self, *datasets):
         traces = [one.name.encode() for one in self.withdrawn if one.name not in self.swapped]
@@ -200,7 +219,7 @@ class Series:
             tables = {}
             for step in range(STEPS):
                 tables[id_of("d")] = Path("d/sources.jsonl").read_bytes()
-                self.withdraw() if self.random.random() < 0.2 else self.update()
+                self.withdraw(url) if self.random.random() < 0.2 else self.update()
                 if step == STEPS - 1 or self.random.random() < 0.5:
                     self.mirror(url)
             for version, table in tables.items():
@@ -211,17 +230,29 @@ class Series:
                     assert (status, body) == (200, table)
 
 
+def train_encoder(home):
+    for i in range(4):
+        put(home / f"im/{i % 2}/{i}.png", picture(i))
+    program("frag", "cut", "im", "d", *RECIPE, "--split", "train", cwd=home)
+    program("fragtrain", "fit", "d", "-o", "run", "--input", 32, "--epochs", 1, cwd=home)
+    return home / "run"
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--series", type=int, default=5)
     parser.add_argument("--seed", type=int, default=1)
+    parser.add_argument("--features", action="store_true")
     options = parser.parse_args()
-    for seed in range(options.seed, options.seed + options.series):
-        print("seed", seed, flush=True)
-        with tempfile.TemporaryDirectory() as work:
-            os.chdir(work)
-            Series(seed).run()
-            os.chdir("/")
+    with tempfile.TemporaryDirectory() as home:
+        encoder = train_encoder(Path(home)) if options.features else None
+        for seed in range(options.seed, options.seed + options.series):
+            print("seed", seed, flush=True)
+            with tempfile.TemporaryDirectory() as work:
+                os.chdir(work)
+                os.environ["XDG_CACHE_HOME"] = os.path.abspath("cache")
+                Series(seed, encoder).run()
+                os.chdir("/")
     print(json.dumps(dict(sorted(COUNTS.items()))))
 
 

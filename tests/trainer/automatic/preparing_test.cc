@@ -32,6 +32,21 @@ std::string id_of(const PreparedData& data) {
   return data.folder->catalog().id();
 }
 
+// All that a classifier learns from, in the order of the sources.
+std::vector<std::string> content_of(const PreparedData& data) {
+  std::vector<std::string> lines = data.folder->catalog().classes();
+  for (const Source& row : data.folder->catalog().sources())
+    lines.push_back(
+        join({row.name, row.pixels, std::to_string(row.class_number), row.group, row.split}, " "));
+  return lines;
+}
+
+std::map<std::string, std::string> splits_of(const PreparedData& data) {
+  std::map<std::string, std::string> splits;
+  for (const Source& row : data.folder->catalog().sources()) splits[row.name] = row.split;
+  return splits;
+}
+
 }  // namespace
 
 TEST_CASE("copies among real images get one group, and the model's recipe repeats the dataset") {
@@ -149,7 +164,58 @@ TEST_CASE("another run gives the dataset of the images as they are now") {
   test::write_png(images / "c/alone.png", test::noise_image(64, 64, 1, 77));
   const PreparedData data = prepared({{images}}, model);
   CHECK(join(data.folder->catalog().classes(), " ") == "a b c");
-  CHECK(id_of(data) == id_of(prepared({{images}}, dir / "fresh")));
+  CHECK(data.folder->catalog().parent() == first);
+  CHECK(content_of(data) == content_of(prepared({{images}}, dir / "fresh")));
+}
+
+TEST_CASE("an updated dataset loses groups, splits and images that no longer hold") {
+  const TempDir dir;
+  const fs::path images = dir / "images";
+  test::write_image_set(images, 2, 4, 64, 64);
+  const auto list = [&](const std::string& rows) {
+    test::write_text(images / "labels.csv",
+                     "path,class,patient,split\n"
+                     "class0/0.png,z,p0,train\nclass1/0.png,m,p1,train\n" +
+                         rows);
+  };
+  const DataRequest request{.places = {images}, .keys = {{"labels", "labels.csv"}}};
+  int run = 0;
+  const auto require_as_fresh = [&] {
+    const PreparedData data = prepared(request, dir / "model");
+    CHECK(data.is_updated == (run > 0));
+    CHECK(content_of(data) == content_of(prepared(request, dir / std::to_string(run++))));
+    CHECK(id_of(prepared(request, dir / "model")) == id_of(data));
+  };
+  list("class0/1.png,z,p0,train\nclass1/1.png,m,p2,test\nclass1/3.png,m,p3,test\n");
+  require_as_fresh();
+  list("class0/1.png,z,p4,test\nclass1/1.png,m,p2,train\nclass1/3.png,m,p2,train\n");
+  require_as_fresh();
+  fs::copy_file(images / "class0/0.png", images / "class0/2.png",
+                fs::copy_options::overwrite_existing);
+  list("class0/2.png,z,p5,train\nclass1/2.png,a,p6,train\nclass1/3.png,m,p2,train\n");
+  require_as_fresh();
+  test::write_png(images / "class0/2.png", test::noise_image(64, 64, 1, 99));
+  test::write_text(images / "class1/3.png", "no longer an image");
+  require_as_fresh();
+}
+
+TEST_CASE("an update keeps the splits that it has drawn, and another recipe cuts again") {
+  const TempDir dir;
+  const fs::path images = dir / "images";
+  test::write_image_set(images, 2, 10, 64, 64);
+  DataRequest request{.places = {images}, .keys = {{"split", "50/0/50"}}};
+  fs::copy_file(images / "class0/5.png", images / "class0/copy.png");
+  auto splits = splits_of(prepared(request, dir / "model"));
+  fs::remove(images / "class0/0.png");
+  splits.erase("class0/0.png");
+  test::write_png(images / "class1/new.png", test::noise_image(64, 64, 1, 99));
+  auto later = splits_of(prepared(request, dir / "model"));
+  CHECK(later.erase("class1/new.png") == 1);
+  CHECK(later == splits);
+  request.keys.emplace_back("tile", "16");
+  Choices choices;
+  CHECK_FALSE(prepare_data(request, dir / "model", choices).is_updated);
+  CHECK_THAT(to_json(choices).dump(), Contains("cut again") && Contains("tile"));
 }
 
 TEST_CASE("the stored images of an unfinished cut among the images are no class") {

@@ -1,0 +1,125 @@
+# SPDX-License-Identifier: Apache-2.0
+"""frag withdraw deletes kept features and names the models that saw the images; auto skips them."""
+
+import json
+import os
+import shutil
+import struct
+import tempfile
+from pathlib import Path
+
+from changing_images import RECIPE, picture, put, rows_of, wait_for_version
+
+from programs import fragd, program
+
+CACHE = Path("cache/libfrag/features")
+FIT = ["--model", "mlp", "--epochs", 1, "--threads", 1]
+
+
+def train(*words):
+    return program("fragtrain", *words, "--from", "run", "--threads", 1)
+
+
+def withdraw(*words, dataset="d"):
+    return json.loads(program("frag", "withdraw", dataset, "--json", *words))
+
+
+def feature_files(folder):
+    return {path.name for path in Path(folder).glob("*/*/*")}
+
+
+def first_of(split):
+    return next(name for name, row in rows_of("d").items() if row["split"] == split)
+
+
+def check_features():
+    """The files that go are those which an embedding of all other images lacks."""
+    for words in [], ["--features", "named"], ["--features", "forgotten"]:
+        train("embed", "d", *words)
+    shutil.copytree("cache", "reader")
+    assert len(feature_files(CACHE)) == 24
+    name = first_of("test")
+    assert withdraw("--image", name, "--dry-run")["feature_files"] == 0
+    assert "no features" in program("frag", "withdraw", "d", "--features", "im", status=4)
+    assert withdraw("--image", name, "--features", "named")["feature_files"] == 2
+    train("embed", "d", "--features", "fresh")
+    staying = feature_files("fresh")
+    assert len(staying) == 23 and feature_files(CACHE) == feature_files("named") == staying
+    assert withdraw("--features", "forgotten")["feature_files"] == 1
+    assert feature_files("forgotten") == staying
+    with fragd("d") as (_, url):
+        wait_for_version(url, "d")
+        os.environ["XDG_CACHE_HOME"] = os.path.abspath("reader")
+        program("frag", "mirror", url, "copy")
+        os.environ["XDG_CACHE_HOME"] = os.path.abspath("cache")
+    assert feature_files("reader/libfrag/features") == staying
+
+
+def check_features_without_marks():
+    for folder in CACHE, Path("named"):
+        path = min(folder.glob("*/*/*"))
+        data = path.read_bytes()
+        end = 8 + struct.unpack_from("<Q", data)[0]
+        path.write_bytes(data[:end].replace(b"marks", b"other") + data[end:])
+    notes = " ".join(withdraw("--features", "named")["notes"])
+    assert "named still has 1 such file" in notes and "has lost 1 such file" in notes, notes
+    assert (len(feature_files(CACHE)), len(feature_files("named"))) == (22, 23)
+
+
+def check_models():
+    names = {split: first_of(split) for split in ("train", "val", "test")}
+    words = [word for name in names.values() for word in ("--image", name)]
+    for i in range(6):
+        put(f"others/{'ab'[i % 2]}/{i}.png", picture(100 + i))
+    program("frag", "cut", "others", "others.frag", *RECIPE, "--split", "train")
+    program("fragtrain", "fit", "others.frag", "-o", "apart", *FIT)
+    program("fragtrain", "fit", "others.frag", "-o", "heir", "--from", "run", "--epochs", 1)
+    models = ["--model", "run/weights.safetensors", "--model", "heir", "--model", "apart"]
+    before = rows_of("d")
+    assert "model card" in program(
+        "frag", "withdraw", "d", *words, "--model", f"im/{names['val']}", status=3
+    )
+    assert rows_of("d") == before
+    text = program("frag", "withdraw", "d", *words, *models, "--dry-run")
+    assert "heir: trained on 1 source" in text and "apart: has seen none" in text, text
+    own, heir, apart = withdraw(*words, *models)["models"]
+    for use in own, heir:
+        assert (use["trained"], use["validated"]) == ([names["train"]], [names["val"]]), use
+        assert use["unknown"] == []
+    assert apart["trained"] == apart["validated"] == apart["unknown"] == []
+
+
+def check_auto():
+    """Its dataset is another one, with the same files."""
+    auto = ["auto", "im", "-o", "model", "--force", "--independent", "--json"]
+    train(*auto, "--features", "views")
+    name = first_of("train")
+    done = withdraw("--image", name, "--model", "model", "--features", "views")
+    assert done["models"][0]["trained"] == [name] and done["feature_files"] > 0
+    assert any("model/dataset.frag holds" in note for note in done["notes"]), done
+    kept = feature_files("views")
+    withdraw("--image", name, dataset="model/dataset.frag")
+    for words in [], ["--tile", 24]:
+        made = json.loads(train(*auto, "--features", "views", *words))
+        assert any("withdrawn" in note for note in made["notes"]), made["notes"]
+        for path in Path("model").rglob("*"):
+            assert path.is_dir() or name.encode() not in path.read_bytes(), path
+        assert words or feature_files("views") == kept
+
+
+def main():
+    with tempfile.TemporaryDirectory() as work:
+        os.chdir(work)
+        os.environ["XDG_CACHE_HOME"] = os.path.abspath("cache")
+        for i in range(24):
+            put(f"im/{'ab'[i % 2]}/patient{i}x.png", picture(i, 64))
+        program("frag", "cut", "im", "d", *RECIPE, "--split", "50/25/25")
+        program("fragtrain", "fit", "d", "-o", "run", "--input", 32, "--epochs", 1)
+        check_features()
+        check_features_without_marks()
+        check_models()
+        check_auto()
+        os.chdir("/")
+
+
+main()
