@@ -10,6 +10,7 @@
 #include "libfrag/base/error.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
+#include "libfrag/cutting/label_notes.h"
 
 namespace frag {
 namespace {
@@ -43,6 +44,10 @@ std::string checked_digest(const std::string& state, const CheckedFiles::Sources
 
 fs::path checked_file_of(const fs::path& dataset) {
   return (dataset.has_filename() ? dataset : dataset.parent_path()).string() + ".checked";
+}
+
+bool is_unremarkable(const Examination& examined) {
+  return examined.problems.empty() && examined.remarks.empty() && notes_on_labels(examined).empty();
 }
 
 CheckedFiles::CheckedFiles(const fs::path& dataset) : path_(checked_file_of(dataset)) {

@@ -20,6 +20,9 @@ namespace frag {
 
 std::filesystem::path checked_file_of(const std::filesystem::path& dataset);
 
+// Whether reading the file tells the user nothing. Other files must be read again to tell it again.
+bool is_unremarkable(const Examination& examined);
+
 class CheckedFiles {
  public:
   using Sources = std::vector<const ExaminedSource*>;

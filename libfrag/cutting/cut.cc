@@ -74,7 +74,8 @@ class Cutter {
       : options_(options),
         recipe_(recipe_of(options, old)),
         angles_(old != nullptr ? old->catalog().angles() : recipe_.make_angles()),
-        scan_(scan_for_split(options.images, recipe_, old)),
+        scan_(scan_for_split(options.images, recipe_,
+                             update != nullptr && update->as_cut ? nullptr : old)),
         builder_(recipe_, angles_, options, old),
         withdrawn_(options) {
     result_.notes = scan_.notes;
@@ -319,7 +320,7 @@ class Cutter {
     for (const ExaminedSource& source : examined.sources)
       ++sizes_[{source.row.width, source.row.height}];
     if (revision_) return revision_->add(std::move(examined));
-    if (checked_ && examined.problems.empty()) {
+    if (checked_ && is_unremarkable(examined)) {
       CheckedFiles::Sources sources;
       for (const ExaminedSource& source : examined.sources) sources.push_back(&source);
       checked_->confirm(examined.name, sources);
@@ -341,7 +342,9 @@ class Cutter {
 
   void finish_update(Staging& staging, const DatasetFolder& old, const UpdateOptions& update,
                      SourceChanges& changes) {
+    note(note_on_small_images(result_.skipped));
     Tables tables = revise(update, changes);
+    if (update.as_cut) note(note_on_moved_splits(options_.dataset, tables));
     if (update.as_cut && !changes.any_but_groups()) {
       staging.tidy(old);
       const std::string id = amend_version(old, tables);

@@ -10,6 +10,7 @@
 #include "libfrag/cutting/group_rule.h"
 #include "libfrag/cutting/old_sources.h"
 #include "libfrag/cutting/revised_groups.h"
+#include "libfrag/split/assign.h"
 
 namespace frag {
 namespace {
@@ -131,7 +132,8 @@ bool Revision::finds_stored(Examination& examined) const {
 
 void Revision::add(Examination examined) {
   if (examined.sources.empty()) unreadable_.insert(examined.name);
-  if (!examined.problems.empty()) unsettled_.insert(examined.name);
+  if (options_.as_cut ? !is_unremarkable(examined) : !examined.problems.empty())
+    unsettled_.insert(examined.name);
   for (ExaminedSource& source : examined.sources) {
     if (options_.as_cut)
       places_[source.row.name] = {places_.at(examined.name).first, found_.size()};
@@ -251,10 +253,14 @@ void Revision::order_as_scanned(std::vector<ExaminedSource>& next) {
 }
 
 void Revision::keep_splits(std::vector<ExaminedSource>& next) {
+  if (options_.as_cut && std::ranges::any_of(next, [](const auto& one) { return !!one.split; }))
+    return;
+  const std::vector<SplitShare> drawn = parse_split(dataset_.catalog().recipe().split);
   std::vector<std::string> overruled;
   for (std::size_t i = 0; i < next.size(); ++i) {
-    if (origins_[i] == nullptr || (options_.as_cut && next[i].split)) continue;
+    if (origins_[i] == nullptr) continue;
     const std::string& split = origins_[i]->source.row.split;
+    if (options_.as_cut && std::ranges::count(drawn, split, &SplitShare::name) == 0) continue;
     if (next[i].split.value_or(split) != split) overruled.push_back(names_[i]);
     next[i].split = split;
   }

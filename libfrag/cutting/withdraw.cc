@@ -192,9 +192,15 @@ class Withdrawer {
       for (std::uint32_t i = 0; i < version.sources().size(); ++i) {
         if (!is_withdrawn(version.sources()[i], marks_)) continue;
         const std::string name = revealed(version.sources()[i]).name;
-        const Answer answer = check.trained(i);
+        // The check passes over other boxes and scales of a file in the model's own dataset.
+        const auto has_file = [&, key = keys_of(version, i).file](KeySet TrainingRecord::*set) {
+          return std::ranges::any_of(seen.trainings, [&](const TrainingRecord& record) {
+            return (record.*set).contains(key) == Answer::yes;
+          });
+        };
+        const Answer answer = has_file(&TrainingRecord::trained) ? Answer::yes : check.trained(i);
         if (answer == Answer::yes) trained.insert(name);
-        if (check.validated(i)) validated.insert(name);
+        if (check.validated(i) || has_file(&TrainingRecord::validated)) validated.insert(name);
         if (answer != Answer::cannot_tell) continue;
         unknown.insert(name);
         use.doubt = check.doubt();

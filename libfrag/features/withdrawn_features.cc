@@ -2,6 +2,7 @@
 #include "libfrag/features/withdrawn_features.h"
 
 #include <algorithm>
+#include <chrono>
 #include <string>
 #include <vector>
 
@@ -21,12 +22,19 @@ namespace {
 namespace fs = std::filesystem;
 
 // Also those that a killed program left unfinished.
-std::vector<fs::path> block_files_in(const EncoderFolder& folder) {
+std::vector<fs::path> block_files_in(const EncoderFolder& folder, fs::file_time_type since) {
+  const auto is_new = [since](const fs::directory_entry& entry) {
+    std::error_code gone;
+    return entry.last_write_time(gone) >= since;
+  };
   std::vector<fs::path> files;
-  for (const fs::directory_entry& entry : fs::recursive_directory_iterator(folder.path())) {
-    const std::string name = entry.path().filename();
-    if (name.ends_with(".safetensors") || name.ends_with(std::string(".safetensors") + kUnfinished))
-      files.push_back(entry.path());
+  for (const fs::directory_entry& part : fs::directory_iterator(folder.path())) {
+    if (!part.is_directory() || !is_new(part)) continue;
+    for (const fs::directory_entry& entry : fs::directory_iterator(part)) {
+      if (entry.path().filename().string().find(".safetensors") != std::string::npos &&
+          is_new(entry))
+        files.push_back(entry.path());
+    }
   }
   return files;
 }
@@ -42,7 +50,8 @@ std::vector<std::string> marks_in_file(const fs::path& file) {
 
 }  // namespace
 
-DeletedFeatures delete_withdrawn_features(const fs::path& root, const Marks& marks) {
+DeletedFeatures delete_withdrawn_features(const fs::path& root, const Marks& marks,
+                                          fs::file_time_type since) {
   std::error_code absent;
   DeletedFeatures deleted{.kept_unmarked = !fs::equivalent(root, usual_features_folder(), absent)};
   if (marks.empty()) return deleted;
@@ -50,7 +59,7 @@ DeletedFeatures delete_withdrawn_features(const fs::path& root, const Marks& mar
   try {
     for (const EncoderFolder& folder : EncoderFolder::all_in(root)) {
       const FileLock no_writer = folder.lock();
-      for (const fs::path& file : block_files_in(folder)) {
+      for (const fs::path& file : block_files_in(folder, since)) {
         throw_if_stopped();
         const std::vector<std::string> its = marks_in_file(file);
         if (its.empty()) {
@@ -69,23 +78,25 @@ DeletedFeatures delete_withdrawn_features(const fs::path& root, const Marks& mar
   return deleted;
 }
 
-void heed_in_feature_cache(const History& history) {
-  const fs::path root = usual_features_folder(), record = root / "withdrawn";
+void heed_in_feature_cache(const Marks& marks) {
+  constexpr std::chrono::seconds kCoarseClock{2};
+  const fs::path root = usual_features_folder();
   std::error_code absent;
-  if (history.withdrawn.empty() || !fs::exists(root, absent)) return;
-  const std::string line =
-      xxh3_128_hex(join(history.ancestors, "") +
-                   join({history.withdrawn.begin(), history.withdrawn.end()}, "")) +
-      "\n";
+  if (marks.empty() || !fs::exists(root, absent)) return;
+  const fs::path record = root / "withdrawn" / xxh3_128_hex(join({marks.begin(), marks.end()}, ""));
   try {
-    const std::string done = fs::exists(record, absent) ? read_file(record) : "";
-    if (done.find(line) != std::string::npos) return;
-    const DeletedFeatures deleted = delete_withdrawn_features(root, history.withdrawn);
+    // The record is dated by the file system, whose clock may not be ours.
+    const fs::path next = record.string() + "." + random_hex(8) + kUnfinished;
+    make_folders(record.parent_path());
+    FileWriter(next).flush();
+    const fs::file_time_type last = fs::last_write_time(record, absent);
+    const DeletedFeatures deleted = delete_withdrawn_features(
+        root, marks, absent ? fs::file_time_type::min() : last - kCoarseClock);
     if (const std::uint64_t files = deleted.withdrawn + deleted.unmarked; files > 0) {
       print_note("images were withdrawn from this dataset, so the cache of features lost " +
                  count_of(files, "file") + " that may be theirs");
     }
-    write_file_atomic(record, done + line);
+    fs::rename(next, record, absent);
   } catch (const Error& error) {
     if (error.code() == Errc::interrupted) throw;
     print_note("features of withdrawn images may remain in the cache: " +

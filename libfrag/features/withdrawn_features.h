@@ -16,12 +16,14 @@ struct DeletedFeatures {
   bool kept_unmarked = false;
 };
 
-// Reads the header of every file below `root`. Unmarked files are deleted only in the usual folder,
-// which is a cache. Errc::io.
-DeletedFeatures delete_withdrawn_features(const std::filesystem::path& root, const Marks& marks);
+// Reads the header of every file below `root` that was written `since`. Unmarked files are deleted
+// only in the usual folder, which is a cache. Errc::io.
+DeletedFeatures delete_withdrawn_features(
+    const std::filesystem::path& root, const Marks& marks,
+    std::filesystem::file_time_type since = std::filesystem::file_time_type::min());
 
-// The same for the usual folder, unless that was done for this version of a dataset. For readers of
-// mirrors: what fails is only noted.
-void heed_in_feature_cache(const History& history);
+// The same for what the usual folder has gained since the last call with these marks. For readers
+// of mirrors: what fails is only noted.
+void heed_in_feature_cache(const Marks& marks);
 
 }  // namespace frag

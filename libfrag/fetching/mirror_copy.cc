@@ -352,15 +352,15 @@ class Copier {
   // Folders that were moved aside belong to the user, so they only get a note.
   void delete_withdrawn() {
     delete_withdrawn_versions(folder_);
-    const History history = history_of(mirrors_.dataset_json());
-    heed_in_feature_cache(history);
+    const Marks withdrawn = history_of(mirrors_.dataset_json()).withdrawn;
+    heed_in_feature_cache(withdrawn);
     const std::string start = beside(folder_, ".old").filename().string();
     std::error_code unlisted;
     for (const auto& entry :
          fs::directory_iterator(fs::absolute(beside(folder_, "")).parent_path(), unlisted)) {
       if (entry.path().filename().string().starts_with(start) &&
           fs::exists(entry.path() / kSourcesFile, unlisted) &&
-          may_hold_withdrawn(entry.path(), history.withdrawn))
+          may_hold_withdrawn(entry.path(), withdrawn))
         result_.notes.push_back(
             entry.path().string() +
             " holds withdrawn images; save your own files from it, and delete it");

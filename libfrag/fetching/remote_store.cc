@@ -31,9 +31,9 @@ std::string extension_of(const SourceFile& file) {
 RemoteStore::RemoteStore(const Mirrors& mirrors, FileCache& cache, std::function<bool()> cancelled)
     : mirrors_(mirrors), cache_(cache), transfer_(mirrors, std::move(cancelled)) {
   if (!mirrors.has_tables()) return;
-  const History history = history_of(mirrors.dataset_json());
-  cache.drop_withdrawn(history.withdrawn);
-  heed_in_feature_cache(history);
+  const Marks marks = history_of(mirrors.dataset_json()).withdrawn;
+  cache.drop_withdrawn(marks);
+  heed_in_feature_cache(marks);
 }
 
 SourcePixels RemoteStore::open_source(std::uint32_t source) const {

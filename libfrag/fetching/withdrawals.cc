@@ -68,7 +68,7 @@ void heed_withdrawals(const std::vector<std::string>& urls, const std::string& i
     const Marks& marks = newest.withdrawn;
     if (marks.empty()) continue;
     FileCache(usual_cache_folder(), kUsualCacheBytes).drop_withdrawn(marks);
-    heed_in_feature_cache(newest);
+    heed_in_feature_cache(marks);
     const std::string version = "dataset " + id.substr(0, 12), at = http::shown_url(url);
     constexpr const char* kWayOut = "; submit the job again, for the newest version";
     if (catalog != nullptr) {

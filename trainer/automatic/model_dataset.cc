@@ -83,7 +83,8 @@ bool holds_renamed(const fs::path& dataset, const SourceScan& scan, bool force) 
 }
 
 ModelDataset cut_or_update(const CutOptions& options, Choices& choices) {
-  if (!fs::exists(options.dataset / kDatasetFile)) return {cut(options)};
+  if (!options.expects_updates || !fs::exists(options.dataset / kDatasetFile))
+    return {cut(options)};
   std::string reason;
   try {
     reason = reason_to_cut(options);

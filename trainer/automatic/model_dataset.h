@@ -18,8 +18,9 @@ struct ModelDataset {
   bool is_updated = false;  // so its sources have kept their splits
 };
 
-// Updates the dataset of `options` if that was cut in the same way, and otherwise cuts it. Either
-// way it then has just the images, classes and groups that are stated now, in the same order.
+// Updates the dataset if `options` expect that and it was cut in the same way, or else cuts it.
+// Either way it then has just the images, classes and groups that are stated now, in the same
+// order.
 ModelDataset cut_or_update(const CutOptions& options, Choices& choices);
 
 }  // namespace frag::trainer

@@ -230,7 +230,7 @@ bool cut_for_model(const DataRequest& asked, const fs::path& model, Choices& cho
   if (slides.slides > 0 && !slides.needs_storing && !is_image_archive(asked.places.front()))
     options.storage = Storage::in_place;
   options.groups = request.groups;
-  options.expects_updates = true;
+  options.expects_updates = request.updates;
   options.replaces_any = holds_renamed(options.dataset, survey.scan, request.force);
   data.stated_tile = settled.reason.empty() && settled.recipe.fit != Fit::whole;
   data.stated_angles = AskedRecipe(request.recipe, request.keys).states("angles");

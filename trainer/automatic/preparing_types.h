@@ -37,6 +37,7 @@ struct DataRequest {
   bool keeps_groups = false;            // the dataset does not get the united groups of copies
   std::function<void()> before_writing = [] {};  // called once, when the images are accepted
   bool allows_one_class = false;
+  bool updates = true;  // else it always cuts, so that the dataset's id depends only on the images
   bool independent = false;            // do not look for overlaps and hidden specimens
   std::vector<std::string> classes{};  // if they are known, they tell the survey their level
   bool surveys_layout = true, surveys_pixels = true;  // the second needs the first

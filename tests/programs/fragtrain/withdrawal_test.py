@@ -36,7 +36,7 @@ def check_features():
     """The files that go are those which an embedding of all other images lacks."""
     for words in [], ["--features", "named"], ["--features", "forgotten"]:
         train("embed", "d", *words)
-    shutil.copytree("cache", "reader")
+    shutil.copytree("d", "old")
     assert len(feature_files(CACHE)) == 24
     name = first_of("test")
     assert withdraw("--image", name, "--dry-run")["feature_files"] == 0
@@ -50,9 +50,15 @@ def check_features():
     with fragd("d") as (_, url):
         wait_for_version(url, "d")
         os.environ["XDG_CACHE_HOME"] = os.path.abspath("reader")
+        for _ in range(2):  # the second time after a program that still used the old version
+            train("embed", "old")
+            assert len(feature_files("reader/libfrag/features")) == 24
+            train("embed", url)
+            assert feature_files("reader/libfrag/features") == staying
+        train("embed", "old")
         program("frag", "mirror", url, "copy")
+        assert feature_files("reader/libfrag/features") == staying
         os.environ["XDG_CACHE_HOME"] = os.path.abspath("cache")
-    assert feature_files("reader/libfrag/features") == staying
 
 
 def check_features_without_marks():
@@ -89,6 +95,21 @@ def check_models():
     assert apart["trained"] == apart["validated"] == apart["unknown"] == []
 
 
+def check_another_box_of_the_same_file():
+    def list_boxes(left):
+        rows = [f"{path},{path[0]},{left},0,48,48\n" for path in rows_of("d")]
+        put("boxes.csv", "".join(["path,class,x,y,width,height\n", *rows]).encode())
+
+    list_boxes(0)
+    labels = ["--labels", os.path.abspath("boxes.csv"), "--split", "train"]
+    program("frag", "cut", "im", "boxes", *RECIPE, *labels)
+    program("fragtrain", "fit", "boxes", "-o", "boxed", *FIT)
+    list_boxes(8)
+    program("frag", "update", "im", "boxes", "--remove", "--keep-days", 0)
+    done = withdraw("--image", first_of("train"), "--model", "boxed", dataset="boxes")
+    assert len(done["models"][0]["trained"]) == 1, done
+
+
 def check_auto():
     """Its dataset is another one, with the same files."""
     auto = ["auto", "im", "-o", "model", "--force", "--independent", "--json"]
@@ -118,6 +139,7 @@ def main():
         check_features()
         check_features_without_marks()
         check_models()
+        check_another_box_of_the_same_file()
         check_auto()
         os.chdir("/")
 

@@ -197,6 +197,22 @@ TEST_CASE("an updated dataset loses groups, splits and images that no longer hol
   test::write_png(images / "class0/2.png", test::noise_image(64, 64, 1, 99));
   test::write_text(images / "class1/3.png", "no longer an image");
   require_as_fresh();
+  list("class0/1.png,z,p4,test\nclass1/1.png,m,p2,test\n");
+  require_as_fresh();
+  test::write_text(images / "labels.csv",
+                   "path,class\nclass0/0.png,z\nclass0/1.png,z\nclass1/1.png,m\n");
+  require_as_fresh();
+}
+
+TEST_CASE("an update repeats what the cut has said about a file") {
+  const TempDir dir;
+  test::write_image_set(dir / "images", 2, 2, 64, 64);
+  Image dark(64, 64, 1, 16);
+  std::ranges::fill(dark.bytes(), 1);
+  test::write_png(dir / "images/class0/dark.png", dark);
+  const DataRequest request{.places = {dir / "images"}, .surveys_pixels = false};
+  for (int run = 0; run < 3; ++run)
+    CHECK_THAT(join(prepared(request, dir / "model").notes, " "), Contains("dark.png"));
 }
 
 TEST_CASE("an update keeps the splits that it has drawn, and another recipe cuts again") {

@@ -38,6 +38,7 @@ void require_recipe_of_job(const Catalog& catalog, const SiteTask& task) {
 PreparedData prepare_site(DataRequest request, const SiteTask& task,
                           const std::filesystem::path& work, Choices& told) {
   request.allows_one_class = true;
+  request.updates = false;  // a job knows the site by its dataset's id
   request.classes = task.classes;
   request.surveys_pixels = false;
   if (!std::filesystem::exists(std::filesystem::path(request.places.at(0)) / kDatasetFile)) {
