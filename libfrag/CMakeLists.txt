@@ -131,21 +131,6 @@ frag_library(dataset
   USES recipe
   LIBRARIES simdjson::simdjson)
 
-frag_library(weights
-  SOURCES weights/half.cc weights/model_weights.cc weights/optimiser_tensors.cc
-          weights/safetensors.cc weights/weights_reader.cc
-  USES base)
-
-frag_library(features O1
-  SOURCES features/encoder_folder.cc features/feature_block.cc features/feature_file.cc
-          features/feature_cache.cc features/feature_store.cc features/upright_tiles.cc
-          features/withdrawn_features.cc
-  USES dataset weights)
-
-# Which sources a model has seen.
-frag_library(seen SOURCES seen/key_set.cc seen/model_record.cc seen/seen_sources.cc
-  USES dataset weights)
-
 frag_library(labels
   SOURCES labels/annotations.cc labels/csv.cc labels/draw_annotations.cc labels/file_walk.cc
           labels/image_files.cc labels/image_sets.cc labels/imagej_outlines.cc
@@ -181,6 +166,21 @@ frag_library(exporting O1
           exporting/threads.cc
   USES archive sampling
   LIBRARIES TBB::tbb)
+
+frag_library(weights
+  SOURCES weights/half.cc weights/model_weights.cc weights/optimiser_tensors.cc
+          weights/safetensors.cc weights/weights_reader.cc
+  USES base)
+
+frag_library(features O1
+  SOURCES features/encoder_folder.cc features/feature_block.cc features/feature_file.cc
+          features/feature_cache.cc features/feature_store.cc features/upright_tiles.cc
+          features/withdrawn_features.cc
+  USES exporting weights)
+
+# Which sources a model has seen.
+frag_library(seen SOURCES seen/key_set.cc seen/model_record.cc seen/seen_sources.cc
+  USES dataset weights)
 
 frag_library(checking O1
   SOURCES checking/check.cc checking/diff.cc checking/verify.cc checking/verify_dataset.cc

@@ -24,7 +24,7 @@ void publish_version(const DatasetFolder& old, const MetadataFiles& files,
                      std::optional<double> keep_days);
 
 // Gives the version `old` other groups, splits or order, in place. It keeps its parent and its
-// marks, so undoing the change restores its id. Only for a dataset that nobody reads yet. Returns
+// marks, so undoing the change restores its id. Only for a dataset that is not published. Returns
 // the id.
 std::string amend_version(const DatasetFolder& old, Tables& tables);
 

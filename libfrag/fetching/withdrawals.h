@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Learns from mirrors that images of a dataset were withdrawn, for readers that keep using one
-// version and would otherwise go on with the sources in their cache.
+// version and would otherwise continue with the sources in their cache.
 #pragma once
 
 #include <string>

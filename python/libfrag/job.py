@@ -77,7 +77,8 @@ class Job:
         measured = 0
         for looks, status in enumerate(self._statuses()):
             news = self._link.news()
-            if looks == 0 and status["state"] not in ("finished", "queued") and not status["workers"]:
+            needs_workers = status["state"] not in ("finished", "queued")
+            if looks == 0 and needs_workers and not status["workers"]:
                 news.append("no workers yet; start one with libfrag.Worker")
             for one in status["measurements"][measured:]:
                 figures = f"accuracy {one['accuracy']:.3f}, loss {one['loss']:.3f}"

@@ -42,7 +42,7 @@ class WaitingRoom {
   static constexpr int kReturnsPerSecond = 200;
   static constexpr int kLongestAbsence = 60;  // seconds
 
-  // Free again when its last copy is destroyed, which must happen before the room is.
+  // Free again when its last copy is destroyed, which must happen before this object is.
   using Seat = std::shared_ptr<const void>;
 
   // There are no limits until this is called.

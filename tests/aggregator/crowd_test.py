@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""More workers wait than there are connections; heartbeats, results and the operator get through."""
+"""More workers wait than there are connections; heartbeats, results and the operator pass."""
 
 import http.client
 import json
@@ -15,7 +15,9 @@ CONNECTIONS, SEATS, CROWD = 16, 10, 40
 
 def start_poll(port, session):
     connection = http.client.HTTPConnection("127.0.0.1", port, timeout=60)
-    connection.request("POST", "/v1/tasks", '{"wait_s": 25}', {"Authorization": f"Bearer {session}"})
+    connection.request(
+        "POST", "/v1/tasks", '{"wait_s": 25}', {"Authorization": f"Bearer {session}"}
+    )
     return connection
 
 

@@ -40,7 +40,9 @@ class Grid:
         session = self.call("desk", "POST", "workers", {"name": "desk"})["token"]
         lease = self.call(session, "POST", "tasks", {})["lease"]
         path = f"/v1/weights/{lease['weights']}"
-        assert numbers_of(request(self.aggregator.port, "GET", path, None, session)[1]) == [lease["job"]]
+        assert numbers_of(request(self.aggregator.port, "GET", path, None, session)[1]) == [
+            lease["job"]
+        ]
         self.call(session, "PUT", f"tasks/{lease['task']}/result", weights_file([0.5]))
         assert self.call(session, "POST", "tasks", {})["state"] == "finished"
         return lease["job"]

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Runs the first rounds of the jobs of manifests/ with three real workers, and counts refusals.
 
-    honest_results.py IMAGES      a folder with a folder per class, such as CIFAR-10's train/
+honest_results.py IMAGES      a folder with a folder per class, such as CIFAR-10's train/
 """
 
 import contextlib
@@ -56,7 +56,9 @@ def main():
             Path("job.toml").write_text(short_job(name))
             program("fragtrain", "submit", "job.toml", "--aggregator", url, "--wait")
             status = json.loads(program("fragtrain", "status", "--aggregator", url, "--json"))
-            taken, refused = (sum(r[key] for r in status["history"]) for key in ("taken", "refused"))
+            taken, refused = (
+                sum(r[key] for r in status["history"]) for key in ("taken", "refused")
+            )
             print(f"{name}: {taken} results taken, {refused} refused", flush=True)
 
 

@@ -58,7 +58,7 @@ std::string text_of_changes(const SourceChanges& changes) {
                                    {&changes.removed, " removed"},
                                    {&changes.moved, " moved"},
                                    {&changes.replaced, " replaced"},
-                                   {&changes.labelled, " labelled anew"}}) {
+                                   {&changes.labelled, " labelled again"}}) {
     if (!list->empty()) parts.push_back(count_of(list->size(), "image") + what);
   }
   return parts.empty() ? "no image has changed" : join(parts, ", ");

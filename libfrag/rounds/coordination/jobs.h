@@ -29,7 +29,7 @@ enum class StopCause {
   other,  // a user, or results that are all refused
 };
 
-// Who submits a job, and how.
+// The sender of a job, and how it is submitted.
 struct Submitter {
   std::string name = {};  // empty if there is none
   bool queues = false;    // the job waits for its turn; otherwise it is refused while another runs

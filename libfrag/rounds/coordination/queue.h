@@ -3,7 +3,7 @@
 // Decides in which order queued jobs start.
 //
 // Invariants: owners take turns. The one whose last job started longest ago comes first, and one
-// who has had none before all others. Each owner's jobs start in the order of their submission.
+// that has had none before all others. Each owner's jobs start in the order of their submission.
 //
 // Pure functions of the state; any thread while the state does not change.
 #pragma once

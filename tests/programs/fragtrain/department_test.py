@@ -15,8 +15,9 @@ import socket
 import tempfile
 
 from ports import free_port
-from programs import program
 from services import Service, until
+
+from programs import program
 
 TOKEN = "0123456789abcdef0123456789abcdef"
 JOB = """mirrors = ["{mirror}"]

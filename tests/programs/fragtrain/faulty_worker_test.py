@@ -20,8 +20,9 @@ import threading
 
 import numpy as np
 from ports import free_port
-from programs import program
 from services import Service, until
+
+from programs import program
 
 JOB = """mirrors = ["images.frag"]
 model = "fast"
@@ -128,10 +129,13 @@ def main():
         threading.Thread(target=proxy.serve_forever, daemon=True).start()
         url = f"http://127.0.0.1:{proxy.port}"
         stack.enter_context(Service("fragagg", f"fragagg --state s --port {proxy.port}")).says(url)
-        line = "fragtrain worker --stay --priority normal --on-battery --threads 1 --mirror images.frag"
+        line = "fragtrain worker --stay --priority normal --on-battery --threads 1"
+        line += " --mirror images.frag"
         places = dict.fromkeys("abcd", url) | {"faulty": f"http://127.0.0.1:{proxy.server_port}"}
         workers = [
-            stack.enter_context(Service(name, f"{line} --aggregator {place} --name {name} --keep {name}"))
+            stack.enter_context(
+                Service(name, f"{line} --aggregator {place} --name {name} --keep {name}")
+            )
             for name, place in places.items()
         ]
         until(lambda: all("waiting" in one.log.read_text() for one in workers), "the workers")
@@ -142,7 +146,8 @@ def main():
             accuracy, status = train(url, job)
             refused = [event["text"] for event in status["events"] if event["kind"] == "refused"]
             damaged = [one for one in proxy.damaged if one[0] == job]
-            print(f"accuracy {accuracy:.4f} ({honest:.4f} without); {len(refused)} of {len(damaged)} refused")
+            share = f"{len(refused)} of {len(damaged)} refused"
+            print(f"accuracy {accuracy:.4f} ({honest:.4f} without); {share}")
             assert len(refused) == len(damaged), (damaged, refused)
             assert refused and all(text.startswith("faulty,") for text in refused), refused
             assert abs(accuracy - honest) <= 0.01, (damaged, refused)

@@ -208,7 +208,7 @@ TEST_CASE("an update repeats what the cut has said about a file") {
   const TempDir dir;
   test::write_image_set(dir / "images", 2, 2, 64, 64);
   Image dark(64, 64, 1, 16);
-  std::ranges::fill(dark.bytes(), 1);
+  dark.row16(5)[5] = 200;
   test::write_png(dir / "images/class0/dark.png", dark);
   const DataRequest request{.places = {dir / "images"}, .surveys_pixels = false};
   for (int run = 0; run < 3; ++run)
