@@ -105,7 +105,7 @@ frag_library(meeting O1
 # The data of `fragtrain auto`, without LibTorch.
 frag_library(preparing O1
   SOURCES automatic/choices.cc automatic/preparing.cc automatic/preparing_groups.cc
-          automatic/preparing_images.cc
+          automatic/preparing_images.cc automatic/model_dataset.cc
   USES fetching surveying)
 
 # Turns fragments into batches.
@@ -172,7 +172,7 @@ if(FRAG_TRAINER)
     SOURCES automatic/automatic.cc automatic/budget.cc automatic/explaining.cc
             automatic/from_scratch.cc automatic/heads/held_out.cc automatic/heads/selection.cc
             automatic/item_features.cc automatic/item_map.cc automatic/items.cc
-            automatic/model_dataset.cc automatic/model_folder.cc
+            automatic/model_folder.cc
             automatic/scratch_fragments.cc automatic/scratch_plan.cc automatic/usual_encoder.cc
             automatic/with_encoder.cc automatic/sketches.cc automatic/heads/candidate.cc
             automatic/eight_bits.cc automatic/heads/chooser.cc
