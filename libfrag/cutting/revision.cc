@@ -183,7 +183,10 @@ void Revision::decide_the_rest() {
     for (Old& old : old_) old.fate = old.fate == Fate::open ? Fate::removed : old.fate;
     return;
   }
-  if (options_.remove &&
+  const auto is_of_old_file = [this](const ExaminedSource& source) {
+    return old_of_digest_.contains(source.row.file.sha256);
+  };
+  if (options_.remove && std::ranges::none_of(found_, is_of_old_file) &&
       std::ranges::all_of(old_, [](const Old& old) { return old.fate == Fate::open; })) {
     throw Error(Errc::usage, options_.images.string() + " has none of the images of " +
                                  options_.dataset.string() + ", for example " +

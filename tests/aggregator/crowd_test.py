@@ -4,7 +4,6 @@
 import http.client
 import json
 import pathlib
-import socket
 import tempfile
 import time
 
@@ -21,6 +20,14 @@ def start_poll(port, session):
     return connection
 
 
+def wait_until(condition):
+    for _ in range(400):
+        if condition():
+            return
+        time.sleep(0.05)
+    raise AssertionError("it never became true")
+
+
 def metric(port, name):
     lines = request(port, "GET", "/metrics")[1].decode().splitlines()
     return next(float(line.split()[1]) for line in lines if line.startswith(f"{name} "))
@@ -32,8 +39,7 @@ def check_crowd(port):
     sessions = [call(port, "POST", "/v1/workers", {"name": str(n)})["token"] for n in range(CROWD)]
     tasks = [call(port, "POST", "/v1/tasks", {}, busy)["lease"]["task"] for busy in sessions[:2]]
     seated = [start_poll(port, session) for session in sessions[2 : 2 + SEATS]]
-    while metric(port, "fragagg_waiting") < SEATS:
-        time.sleep(0.01)
+    wait_until(lambda: metric(port, "fragagg_waiting") == SEATS)
     for session in sessions[2 + SEATS :]:
         answer = start_poll(port, session).getresponse()
         assert answer.status == 429 and int(answer.getheader("Retry-After")) >= 1, answer.read()
@@ -47,25 +53,31 @@ def check_crowd(port):
 
 
 def check_health_shows_refusals(port):
-    silent = [socket.create_connection(("127.0.0.1", port)) for _ in range(CONNECTIONS + 1)]
-    while request(port, "GET", "/v1/jobs")[0] != 503:
-        silent.append(socket.create_connection(("127.0.0.1", port)))
+    """Waiting workers take both connections that this address may have."""
+    session = call(port, "POST", "/v1/workers", {"name": "waiting"})["token"]
+    polls = []
+
+    def is_refused():
+        polls.append(start_poll(port, session))
+        return request(port, "GET", "/v1/jobs")[0] == 503
+
+    wait_until(is_refused)
     health = call(port, "GET", "/healthz")
     assert health["status"] == "degraded" and "--threads" in health["warnings"]["connections"]
     assert metric(port, "fragagg_connections_refused_total") >= 1
-    for connection in silent:
+    for connection in polls:
         connection.close()
 
 
 def main():
-    with tempfile.TemporaryDirectory() as folder:
-        limits = "--threads", str(CONNECTIONS), "--connections-per-address", "0"
-        aggregator = Fragagg(pathlib.Path(folder, "state"), *limits)
-        try:
-            check_crowd(aggregator.port)
-            check_health_shows_refusals(aggregator.port)
-        finally:
-            aggregator.stop()
+    for check, per_address in (check_crowd, "0"), (check_health_shows_refusals, "2"):
+        with tempfile.TemporaryDirectory() as folder:
+            limits = "--threads", str(CONNECTIONS), "--connections-per-address", per_address
+            aggregator = Fragagg(pathlib.Path(folder, "state"), *limits)
+            try:
+                check(aggregator.port)
+            finally:
+                aggregator.stop()
 
 
 if __name__ == "__main__":

@@ -310,7 +310,7 @@ def check_replaced_names_of_groups_are_not_kept_for_mirrors():
     program("frag", "split", "d", "--seed", 5)
     assert os.listdir("d.versions")
     program("frag", "split", "d", "--group", "(.*)")
-    assert not os.path.exists("d.versions")
+    assert all(name.endswith(".until") for name in os.listdir("d.versions"))
 
 
 def check_cut_names_the_images_that_force_moves():

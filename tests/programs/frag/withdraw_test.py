@@ -243,6 +243,7 @@ if __name__ == "__main__":
     for check in [check for key, check in list(globals().items()) if key.startswith("check_")]:
         with tempfile.TemporaryDirectory() as work:
             os.chdir(work)
+            os.environ["XDG_CACHE_HOME"] = os.path.abspath("cache")
             print(check.__name__, flush=True)
             check()
             os.chdir("/")

@@ -8,7 +8,7 @@ import struct
 import tempfile
 from pathlib import Path
 
-from changing_images import RECIPE, picture, put, rows_of, wait_for_version
+from changing_images import RECIPE, digest, files_of, picture, put, rows_of, wait_for_version
 
 from programs import fragd, program
 
@@ -98,7 +98,7 @@ def check_models():
 def check_another_box_of_the_same_file():
     def list_boxes(left):
         rows = [f"{path},{path[0]},{left},0,48,48\n" for path in rows_of("d")]
-        put("boxes.csv", "".join(["path,class,x,y,width,height\n", *rows]).encode())
+        put("boxes.csv", "".join(["path,class,x,y,w,h\n", *rows]).encode())
 
     list_boxes(0)
     labels = ["--labels", os.path.abspath("boxes.csv"), "--split", "train"]
@@ -115,17 +115,22 @@ def check_auto():
     auto = ["auto", "im", "-o", "model", "--force", "--independent", "--json"]
     train(*auto, "--features", "views")
     name = first_of("train")
+    mark = digest(f"libfrag/withdrawn/1|{rows_of('d')[name]['sha256']}".encode()).encode()
+
+    def has_views():
+        return any(mark in data for data in files_of("views").values())
+
+    assert has_views()
     done = withdraw("--image", name, "--model", "model", "--features", "views")
     assert done["models"][0]["trained"] == [name] and done["feature_files"] > 0
     assert any("model/dataset.frag holds" in note for note in done["notes"]), done
-    kept = feature_files("views")
     withdraw("--image", name, dataset="model/dataset.frag")
     for words in [], ["--tile", 24]:
         made = json.loads(train(*auto, "--features", "views", *words))
         assert any("withdrawn" in note for note in made["notes"]), made["notes"]
         for path in Path("model").rglob("*"):
             assert path.is_dir() or name.encode() not in path.read_bytes(), path
-        assert words or feature_files("views") == kept
+        assert not has_views()
 
 
 def main():
