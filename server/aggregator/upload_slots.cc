@@ -14,6 +14,8 @@ namespace {
 
 // Time for a cut upload to end and to save its part.
 constexpr std::chrono::seconds kCutTimeout{1};
+// How long an upload waits for a slot while others keep ending.
+constexpr std::chrono::seconds kLongestQueueing{5};
 
 }  // namespace
 
@@ -27,11 +29,15 @@ std::unique_ptr<UploadSlots::Slot> UploadSlots::enter(const std::string& name,
   disk_.require();
   std::unique_lock lock(mutex_);
   cut_sender_of(name);
+  if (receives(name)) ended_.wait_for(lock, kCutTimeout, [&] { return !receives(name); });
   // Those that are being checked end within moments, and a refused result might be late next time.
-  const bool ends =
-      receives(name) ||
-      (is_full() && (cut_slowest() || std::ranges::any_of(senders_, &Sender::complete)));
-  if (ends) ended_.wait_for(lock, kCutTimeout, [&] { return !is_full() && !receives(name); });
+  if (is_full() && (cut_slowest() || std::ranges::any_of(senders_, &Sender::complete))) {
+    const Clock::time_point began = Clock::now();
+    const auto until = [&] {
+      return std::min(began + kLongestQueueing, std::max(began, last_left_) + kCutTimeout);
+    };
+    while (is_full() && Clock::now() < until()) freed_.wait_until(lock, until());
+  }
   if (is_full()) {
     throw http::try_later(
         std::to_string(senders_.size()) + " uploads are in progress, the maximum; try again later",
@@ -59,7 +65,9 @@ bool UploadSlots::Slot::was_cut() const {
 void UploadSlots::leave(Senders::iterator sender) {
   const std::lock_guard lock(mutex_);
   senders_.erase(sender);
+  last_left_ = Clock::now();
   ended_.notify_all();
+  freed_.notify_one();
 }
 
 bool UploadSlots::receives(const std::string& name) const {

@@ -114,6 +114,8 @@ class UploadSlots {
 
   std::mutex mutex_;  // guards all below
   std::condition_variable ended_;
+  std::condition_variable freed_;  // wakes one, since hundreds may wait for a slot
+  Clock::time_point last_left_{};
   Senders senders_;
   Parts parts_;
 };
