@@ -13,6 +13,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -42,6 +43,12 @@ class SampleList {
     if (lanes_.empty()) return (*chosen_)[position];
     const LanePlace place = order_.at(chosen_ ? (*chosen_)[position] : position);
     return lanes_[place.lane].at(place.number, steps);
+  }
+
+  // Positions with the same answer have the same class; nullopt: only at() can tell. Much faster.
+  std::optional<std::uint32_t> class_lane(std::uint64_t position) const {
+    if (lanes_.size() < 2) return std::nullopt;
+    return order_.at(chosen_ ? (*chosen_)[position] : position).lane;
   }
 
   // The sample of its first `count` fragments, or of all if it has fewer.

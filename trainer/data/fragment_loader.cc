@@ -36,8 +36,13 @@ std::size_t most_batches(const LoaderPlan& plan) {
 
 std::vector<std::uint64_t> count_classes(const Catalog& catalog, const SampleList& list) {
   std::vector<std::uint64_t> counts(catalog.classes().size());
+  std::vector<std::optional<std::uint32_t>> of_lane(counts.size());
   for (std::uint64_t position = 0; position < list.size(); ++position) {
-    ++counts.at(catalog.class_of(list.at(position)).value());
+    const auto lane = list.class_lane(position);
+    std::optional<std::uint32_t> number = lane ? of_lane.at(*lane) : std::nullopt;
+    if (!number) number = catalog.class_of(list.at(position)).value();
+    if (lane) of_lane[*lane] = number;
+    ++counts.at(*number);
   }
   return counts;
 }
