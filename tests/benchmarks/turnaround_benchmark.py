@@ -7,7 +7,8 @@
 One worker takes the tasks of a job from a real aggregator. `fragtrain worker` does tasks of one
 step and of three; what does not grow with the steps is its time between tasks. The worker in
 PyTorch does not train: it fetches the weights, loads them, subtracts, and sends the result.
-Both keep their optimizer in memory. Figures are means of 20 tasks after the first five.
+Both keep their optimizer in memory. Figures are means of 20 tasks after the first five. A
+difference of two runs is noisy, so it prints the median and the range of five alternating runs.
 
   FRAG_BIN_DIR  folder of the built programs (default: build/test/bin)
 """
@@ -17,6 +18,7 @@ import http.client
 import json
 import os
 import re
+import statistics
 import subprocess
 import sys
 import tempfile
@@ -33,7 +35,7 @@ import torch  # noqa: E402
 import torchvision  # noqa: E402
 from fast_network import Fast  # noqa: E402
 
-CLASSES, FIRST, TASKS = 3, 5, 20
+CLASSES, FIRST, TASKS, RUNS = 3, 5, 20, 5
 TYPES = {"F32": torch.float32, "I64": torch.int64}
 
 
@@ -119,6 +121,11 @@ def pytorch(model):
     return (times[-1] - times[FIRST - 1]) / TASKS
 
 
+def summary(seconds):
+    figures = (1000 * pick(seconds) for pick in (statistics.median, min, max))
+    return "{:.0f} ms ({:.0f} to {:.0f})".format(*figures)
+
+
 def main():
     torch.set_num_threads(1)
     warnings.filterwarnings("ignore", "The given buffer is not writable")
@@ -127,10 +134,12 @@ def main():
         run("frag synth images --size 160x128 --per-class 4")
         run("frag cut images images.frag --tile 32 --channels rgb --split train")
         for model in sys.argv[1:] or ["fast", "resnet18"]:
-            theirs, one, three = pytorch(model), ours(model, 1), ours(model, 3)
-            between = one - (three - one) / 2
-            print(f"{model}, PyTorch {torch.__version__}: {1000 * theirs:.0f} ms")
-            print(f"{model}, fragtrain worker: {1000 * between:.0f} ms, {between / theirs:.2f}")
+            runs = [(pytorch(model), ours(model, 1), ours(model, 3)) for _ in range(RUNS)]
+            theirs = [run[0] for run in runs]
+            between = [one - (three - one) / 2 for _, one, three in runs]
+            ratio = statistics.median(between) / statistics.median(theirs)
+            print(f"{model}, PyTorch {torch.__version__}: {summary(theirs)}")
+            print(f"{model}, fragtrain worker: {summary(between)}, {ratio:.2f}")
 
 
 if __name__ == "__main__":
