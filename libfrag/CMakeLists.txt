@@ -200,7 +200,7 @@ frag_library(cutting O1
           cutting/tile_notes.cc cutting/checked_files.cc cutting/moved_splits.cc
           cutting/new_version.cc cutting/old_sources.cc cutting/revised_groups.cc
           cutting/revision.cc cutting/store_repack.cc cutting/key_pruning.cc cutting/withdraw.cc
-          cutting/withdrawn_filter.cc
+          cutting/withdrawn_filter.cc cutting/named_sources.cc
   USES exporting labels seen split
   LIBRARIES TBB::tbb)
 

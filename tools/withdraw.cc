@@ -13,7 +13,7 @@
 #include "libfrag/dataset/withdrawn.h"
 #include "libfrag/features/encoder_folder.h"
 #include "libfrag/features/withdrawn_features.h"
-#include "libfrag/fetching/file_cache.h"
+#include "libfrag/fetching/withdrawals.h"
 #include "libfrag/recipe_options/recipe_options.h"
 #include "tools/commands.h"
 
@@ -52,10 +52,34 @@ std::string text_of_use(const ModelUse& use) {
   return use.model.string() + ": " + (parts.empty() ? "has seen none of them" : join(parts, "; "));
 }
 
-// A model of `fragtrain auto` has a dataset of its own.
+// `fragtrain auto` keeps a dataset of this name in its model's folder.
+constexpr const char* kDatasetOfModel = "dataset.frag";
+
+bool is_of_model(const fs::path& dataset) {
+  const fs::path full = fs::weakly_canonical(fs::absolute(dataset) / kDatasetFile).parent_path();
+  return full.filename() == kDatasetOfModel && fs::exists(full.parent_path() / "recipe.toml");
+}
+
+void require_clear(const WithdrawOptions& options) {
+  const fs::path own = options.dataset / kDatasetOfModel;
+  if (fs::exists(own / kDatasetFile))
+    throw Error(Errc::usage,
+                options.dataset.string() + " is a model; its dataset is " + own.string());
+  if (options.groups.empty() || !options.folder.empty() || !is_of_model(options.dataset)) return;
+  throw Error(
+      Errc::usage,
+      "fragtrain auto joins groups that share an image, so a name here may stand for several "
+      "patients; give the folder of images with --images, or name each one with --image");
+}
+
 void note_datasets_of_models(Withdrawal& done, const fs::path& dataset) {
+  if (is_of_model(dataset)) {
+    done.notes.emplace_back(
+        "the model's tables and report still name and show these images; run fragtrain auto again "
+        "with --force");
+  }
   for (const ModelUse& use : done.models) {
-    const fs::path own = use.model / "dataset.frag";
+    const fs::path own = use.model / kDatasetOfModel;
     std::error_code absent;
     if (!fs::exists(own / kDatasetFile, absent) || fs::equivalent(own, dataset, absent) ||
         !may_hold_withdrawn(own, done.marks))
@@ -120,6 +144,7 @@ Withdrawal earlier_withdrawals(const fs::path& dataset) {
 
 void run(const WithdrawArguments& arguments) {
   WithdrawOptions options = arguments.withdraw;
+  require_clear(options);
   options.models = {arguments.models.begin(), arguments.models.end()};
   std::vector<fs::path> roots(arguments.features.begin(), arguments.features.end());
   for (const fs::path& root : roots) {
@@ -138,8 +163,7 @@ void run(const WithdrawArguments& arguments) {
     if (!arguments.json) print_withdrawn(known);
     if (options.dry_run) return;
     for (const fs::path& root : roots) feature_files += delete_features(root, known.marks, notes);
-    if (fs::exists(usual_cache_folder()))
-      FileCache(usual_cache_folder(), kUsualCacheBytes).drop_withdrawn(known.marks);
+    forget_withdrawn_sources(known.marks);
   };
   Withdrawal done = only_features ? earlier_withdrawals(options.dataset) : withdraw(options);
   if (only_features) options.show(done);
@@ -170,6 +194,10 @@ void add_withdraw(cli::Command& program) {
   command.option("--image", options.images, "Image that leaves, by its name; may be repeated")
       .value_name("NAME")
       .one_value_each();
+  command
+      .option("--images", options.folder,
+              "Take the groups from this folder's table or paths, not from the dataset")
+      .value_name("FOLDER");
   command
       .option("--model", arguments->models,
               "Tell whether this model has seen them; may be repeated")

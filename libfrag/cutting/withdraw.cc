@@ -9,9 +9,9 @@
 #include "libfrag/base/error.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
-#include "libfrag/base/unicode.h"
 #include "libfrag/cutting/existing.h"
 #include "libfrag/cutting/key_pruning.h"
+#include "libfrag/cutting/named_sources.h"
 #include "libfrag/cutting/old_sources.h"
 #include "libfrag/cutting/staging.h"
 #include "libfrag/cutting/store_repack.h"
@@ -28,16 +28,17 @@ namespace fs = std::filesystem;
 class Withdrawer {
  public:
   explicit Withdrawer(const WithdrawOptions& options)
-      : options_(options), old_(options.dataset), sources_(sources_of_version(old_)) {
+      : options_(options),
+        old_(options.dataset),
+        sources_(sources_of_version(old_)),
+        named_(options, old_.catalog().recipe()) {
     if (old_.catalog().anonymous()) key_ = Anonymiser(key_file_of(options.dataset)).hidden();
-    for (const std::string& group : options.groups) groups_[normal_form(group)] = false;
-    for (const std::string& image : options.images) images_[normal_form(image)] = false;
     result_.id = result_.before = old_.catalog().id();
   }
 
   Withdrawal run() {
     mark_named();
-    require_found();
+    named_.require_found();
     list_sources();
     note_consequences();
     for (const fs::path& model : options_.models) result_.models.push_back(use_by(model));
@@ -76,15 +77,6 @@ class Withdrawer {
     return row;
   }
 
-  bool is_named(const Source& row) {
-    const auto finds = [](std::map<std::string, bool>& names, const std::string& name) {
-      const auto found = names.find(normal_form(name));
-      return found != names.end() && (found->second = true);
-    };
-    const bool by_group = finds(groups_, row.group), by_name = finds(images_, row.name);
-    return finds(images_, file_of_source(row.name)) || by_group || by_name;
-  }
-
   // Passes over versions that are damaged.
   void for_each_earlier(const std::function<void(const Catalog&)>& visit) const {
     for (const fs::path& path : kept_version_folders(options_.dataset)) {
@@ -105,7 +97,7 @@ class Withdrawer {
     for (const ExaminedSource& source : sources_) {
       const Source& row = source.row;
       present.insert({row.pixels, row.file.sha256});
-      if (!is_named(row)) continue;
+      if (!named_.has(row)) continue;
       marks_.insert(withdrawal_mark(row.pixels));
       named_of_file.emplace(row.file.sha256, row.name);
     }
@@ -122,7 +114,7 @@ class Withdrawer {
     // What the dataset still has under another name or group was corrected since, and stays.
     for_each_earlier([&](const Catalog& version) {
       for (const Source& stored : version.sources()) {
-        if (present.contains(stored.pixels) || !is_named(revealed(stored))) continue;
+        if (present.contains(stored.pixels) || !named_.has(revealed(stored))) continue;
         marks_.insert(withdrawal_mark(stored.pixels));
         if (present.contains(stored.file.sha256)) {
           note_remainder(revealed(stored).name);
@@ -138,19 +130,6 @@ class Withdrawer {
                              " remain in a stored file that has other sources too; to delete them, "
                              "withdraw that file with --image";
     if (std::ranges::count(result_.notes, note) == 0) result_.notes.push_back(note);
-  }
-
-  void require_found() const {
-    for (const auto& [names, kind] : {std::pair(&groups_, "group "), {&images_, "image "}}) {
-      for (const auto& [name, is_found] : *names) {
-        if (is_found) continue;
-        throw Error(Errc::not_found,
-                    options_.dataset.string() + " and its earlier versions have no " + kind +
-                        in_quotes(name) +
-                        "; nothing was withdrawn now; unless it was withdrawn before, check the "
-                        "name in the table of sources");
-      }
-    }
   }
 
   void list_sources() {
@@ -241,10 +220,10 @@ class Withdrawer {
       if (!splits.contains(split))
         notes.push_back("the split " + split + " has no source any more");
     }
-    if (!groups_.empty()) {
+    if (!options_.groups.empty() && options_.folder.empty()) {
       notes.emplace_back(
-          "groups that --groups or --survey has joined have one name, so check that this list has "
-          "all images of the patient, and no others");
+          "groups that --groups or --survey has joined have one name; --images FOLDER takes them "
+          "from your table instead");
     }
     if (catalog.stripped()) {
       notes.emplace_back(
@@ -253,14 +232,16 @@ class Withdrawer {
     }
   }
 
-  // A group that was joined may have the name of a withdrawn file; it gets that of another member.
+  // A group that was joined may have the name of a withdrawn file or patient; it gets that of
+  // another member.
   void rename_groups() {
     std::set<std::string> taken;
     for (const ExaminedSource& source : sources_) taken.insert(source.row.group);
     std::map<std::string, std::string> renamed;
     for (ExaminedSource& source : sources_) {
       const Source& row = source.row;
-      if (!names_.contains(row.group) || row.group == file_of_source(row.name)) continue;
+      const bool must_go = names_.contains(row.group) || named_.has_group(row.group);
+      if (!must_go || row.group == file_of_source(row.name)) continue;
       const auto [entry, is_new] = renamed.emplace(row.group, file_of_source(row.name));
       while (is_new && !taken.insert(entry->second).second) entry->second += "+";
       source.group = entry->second;
@@ -270,8 +251,8 @@ class Withdrawer {
   const WithdrawOptions& options_;
   const DatasetFolder old_;
   std::vector<ExaminedSource> sources_;
+  NamedSources named_;
   std::map<std::string, std::string> key_;
-  std::map<std::string, bool> groups_, images_;  // whether a source has the name
   Marks marks_;
   std::set<std::string> names_;   // of withdrawn sources and their files
   std::set<std::string> hashes_;  // their names and groups as the tables have them

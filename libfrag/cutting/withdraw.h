@@ -38,7 +38,9 @@ struct Withdrawal {
 struct WithdrawOptions {
   std::filesystem::path dataset;
   std::vector<std::string> groups;
-  std::vector<std::string> images;              // names of files or of sources
+  std::vector<std::string> images;  // names of files or of sources
+  // Of the images. Its table or paths then say which are of `groups`, whatever was joined since.
+  std::filesystem::path folder{};
   std::vector<std::filesystem::path> models{};  // as for seen_by_model(); only read
   bool dry_run = false;                         // writes nothing
   // Called once the sources are known, before anything changes.

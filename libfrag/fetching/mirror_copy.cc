@@ -27,6 +27,7 @@
 #include "libfrag/fetching/at_once.h"
 #include "libfrag/fetching/file_transfer.h"
 #include "libfrag/fetching/shard_patch.h"
+#include "libfrag/fetching/withdrawals.h"
 
 namespace frag {
 namespace {
@@ -144,6 +145,7 @@ class Copier {
       return finish();
     }
     const FileLock lock = lock_copy(part_);
+    note_withdrawal();
     fetch_shards(begin, step);
     write_metadata_files();
     delete_leftovers();
@@ -349,10 +351,23 @@ class Copier {
       delete_part();
   }
 
+  void note_withdrawal() {
+    if (!old_) return;
+    const Marks withdrawn = history_of(mirrors_.dataset_json()).withdrawn;
+    std::uint64_t count = 0;
+    for (std::size_t i = 0; i < old_->catalog().sources().size() && !withdrawn.empty(); ++i)
+      count += is_withdrawn(old_->catalog().sources()[i], withdrawn) ? 1 : 0;
+    if (count == 0) return;
+    result_.notes.push_back(
+        "withdrawn at the origin, and so deleted here with the versions that held them: " +
+        count_of(count, "source"));
+  }
+
   // Folders that were moved aside belong to the user, so they only get a note.
   void delete_withdrawn() {
     delete_withdrawn_versions(folder_);
     const Marks withdrawn = history_of(mirrors_.dataset_json()).withdrawn;
+    forget_withdrawn_sources(withdrawn);
     heed_in_feature_cache(withdrawn);
     const std::string start = beside(folder_, ".old").filename().string();
     std::error_code unlisted;

@@ -61,16 +61,23 @@ History newest_history(const std::string& mirror, const std::string& id) {
 
 }  // namespace
 
+void forget_withdrawn_sources(const Marks& marks) {
+  std::error_code absent;
+  if (std::filesystem::exists(usual_cache_folder(), absent))
+    FileCache(usual_cache_folder(), kUsualCacheBytes).drop_withdrawn(marks);
+}
+
 void heed_withdrawals(const std::vector<std::string>& urls, const std::string& id,
                       const Catalog* catalog) {
   for (const std::string& url : urls) {
     const History newest = newest_history(url, id);
     const Marks& marks = newest.withdrawn;
     if (marks.empty()) continue;
-    FileCache(usual_cache_folder(), kUsualCacheBytes).drop_withdrawn(marks);
+    forget_withdrawn_sources(marks);
     heed_in_feature_cache(marks);
     const std::string version = "dataset " + id.substr(0, 12), at = http::shown_url(url);
-    constexpr const char* kWayOut = "; submit the job again, for the newest version";
+    constexpr const char* kWayOut =
+        "; update any copy among the mirrors with frag mirror, and submit the job again";
     if (catalog != nullptr) {
       if (holds_withdrawn(*catalog, marks))
         throw Withdrawn(version + " holds images that were withdrawn, says " + at + kWayOut);

@@ -9,6 +9,7 @@
 
 #include "libfrag/base/error.h"
 #include "libfrag/dataset/catalog.h"
+#include "libfrag/dataset/versions.h"
 
 namespace frag {
 
@@ -17,6 +18,9 @@ class Withdrawn : public Error {
  public:
   explicit Withdrawn(const std::string& message) : Error(Errc::refused, message) {}
 };
+
+// Deletes those images from the usual cache of sources. Errc::io.
+void forget_withdrawn_sources(const Marks& marks);
 
 // Asks each fragd among `urls` for the newest version of the dataset `id`, and deletes what that
 // has withdrawn from the usual caches. Mirrors that do not answer soon are passed over.

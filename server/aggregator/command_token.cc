@@ -7,6 +7,7 @@
 #include <string>
 
 #include "libfrag/base/error.h"
+#include "libfrag/base/note.h"
 #include "server/aggregator/state_directory.h"
 #include "server/aggregator/token_file.h"
 
@@ -76,7 +77,9 @@ void add_list(cli::Command& program, const Shared& arguments) {
   add_state(command, arguments);
   command.flag("--json", arguments->json, "Print JSON, with the SHA-256 of each token");
   command.action([arguments] {
-    const auto tokens = read_tokens(file_of(*arguments)).value_or(std::vector<Token>());
+    const auto listed = read_tokens(file_of(*arguments));
+    if (!listed) print_note("there is no " + file_of(*arguments).string() + "; check --state");
+    const auto tokens = listed.value_or(std::vector<Token>());
     if (arguments->json) {
       std::printf("%s\n", to_json(tokens).dump(1).c_str());
     } else {

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "libfrag/fetching/withdrawals.h"
 #include "trainer/jobs/job_check.h"
 #include "trainer/jobs/job_defaults.h"
 
@@ -23,6 +24,7 @@ JobData::JobData(const JobSettings& settings, const std::vector<std::string>& pl
       access(open_access(places.empty() ? job.mirrors : places, job.dataset)),
       sampler(std::make_shared<const Sampler>(access->catalog())) {
   job.dataset = access->catalog().id();
+  heed_withdrawals(job.mirrors, job.dataset, &access->catalog());  // a copy may lag behind
   if (settings.dirichlet) {
     SampleSpec& sample = job.sample;
     sample.part_weights =

@@ -46,6 +46,11 @@ http {
     proxy_buffers 4 256k;
     client_body_buffer_size 256k;
     proxy_read_timeout 120s;
+    error_page 497 = @plain;
+    location @plain {
+      default_type application/problem+json;
+      return 400 '{"status": 400, "detail": "this port needs https; give --invitation FILE"}';
+    }
 )";
 
 // The default of nginx names a group of the system that it was built on.

@@ -213,6 +213,23 @@ def check_an_anonymous_cut_leaves_no_version_with_names():
     assert not [path for path in holders(b"patient") if path.startswith("d.versions")]
 
 
+def check_joined_patients_are_told_apart_by_the_table():
+    rows = [f"{i}.png,{'ab'[i % 2]},p{i // 2}\n" for i in range(12)]
+    for i in range(12):
+        put(f"im/{i}.png", picture(i))
+    put("im/labels.csv", "".join(["path,class,patient\n", *rows]).encode())
+    put("joined.csv", b"source,group\n0.png,x\n2.png,x\n4.png,x\n")
+    program("frag", "cut", "im", "d", *RECIPE, "--labels", "labels.csv", "--groups", "joined.csv")
+    assert len(withdraw("--group", "p0", "--dry-run")["withdrawn"]) == 6
+    assert "--images" in program("frag", "withdraw", "d", "--group", "p1", status=4)
+    assert 'mean "p3"' in program("frag", "withdraw", "d", "--group", "P3", status=4)
+    for patient, names in ("p1", ["2.png", "3.png"]), ("p0", ["0.png", "1.png"]):
+        done = withdraw("--group", patient, "--images", "im")
+        assert [one["name"] for one in done["withdrawn"]] == names
+    assert rows_of("d")["4.png"]["group"] == rows_of("d")["5.png"]["group"]
+    assert holders(b'"p0"', b'"p1"') == []
+
+
 def check_a_dataset_in_place_keeps_the_users_files():
     make("--in-place")
     images = files_of("im")

@@ -95,6 +95,8 @@ def check_access(grid):
     assert "--mirror-tokens" in run(fit, status=6)
     run(f"{fit} --mirror-tokens mirrors.txt")
     assert "needs the role" in run("fragtrain submit job.toml --invitation desks.json", status=7)
+    plain = f"fragtrain job list --aggregator http://127.0.0.1:{grid.tls_port}"
+    assert "needs https" in run(plain, status=3)
 
 
 def check_limits(grid):

@@ -55,6 +55,10 @@ def check_features():
             assert len(feature_files("reader/libfrag/features")) == 24
             train("embed", url)
             assert feature_files("reader/libfrag/features") == staying
+        with fragd("old") as (_, stale):
+            put("job.toml", f'mirrors = ["{stale}", "{url}"]\nrounds = 1\n'.encode())
+            refusal = program("fragtrain", "simulate", "job.toml", status=7)
+            assert "withdrawn" in refusal and "frag mirror" in refusal, refusal
         train("embed", "old")
         program("frag", "mirror", url, "copy")
         assert feature_files("reader/libfrag/features") == staying
@@ -124,7 +128,10 @@ def check_auto():
     done = withdraw("--image", name, "--model", "model", "--features", "views")
     assert done["models"][0]["trained"] == [name] and done["feature_files"] > 0
     assert any("model/dataset.frag holds" in note for note in done["notes"]), done
-    withdraw("--image", name, dataset="model/dataset.frag")
+    assert "model/dataset.frag" in program("frag", "withdraw", "model", "--image", name, status=2)
+    own = "model/dataset.frag"
+    assert "--images" in program("frag", "withdraw", own, "--group", name, status=2)
+    assert "--force" in " ".join(withdraw("--group", name, "--images", "im", dataset=own)["notes"])
     for words in [], ["--tile", 24]:
         made = json.loads(train(*auto, "--features", "views", *words))
         assert any("withdrawn" in note for note in made["notes"]), made["notes"]
