@@ -55,7 +55,7 @@ LIBRARIES = {
     "simdjson": r"simdjson\.h$",
     "utf8proc": r"utf8proc\.h$",
     "toml++": r"toml\+\+/",
-    "xxHash": r"xxhash\.h$",
+    "xxHash": r"xxh(ash|_x86dispatch)\.h$",
 }
 
 

@@ -119,7 +119,7 @@ def fake_aggregator(url):
                 keys = ("job", "name", "state", "reason", "rounds", "weights")
                 listed = {key: status[key] for key in keys}
                 listed["closed"] = len(status["history"]) - 1
-                body = json.dumps({"jobs": [listed]}).encode()
+                body = json.dumps({"jobs": [listed], "current": status["job"]}).encode()
             elif self.path == "/v1/jobs/1":
                 body = json.dumps(shown["status"]).encode()
                 tag = f'"{hashlib.md5(body).hexdigest()}"'
@@ -247,6 +247,10 @@ def check_live(address, url, shown):
     assert text_of(tab, "attention") == "Lost: bench-3, bench-7, bench-11. Others do their work."
     shown["status"] = status_of(5) | {"workers": [worker_of(0, 5)]}
     wait_text(tab, "attention", "Nothing needs attention")
+    shown["status"] = status_of(5) | {"stranded": "no mirror has its dataset"}
+    wait_text(tab, "attention", "stranded: no mirror has its dataset")
+    shown["status"] = status_of(5) | {"state": "queued", "owner": "anna", "ahead": 2}
+    wait_text(tab, "state", "by anna, queued with 2 ahead")
     shown["status"] = status_of(18) | {"workers": []}
     wait_text(tab, "attention", "No worker is connected")
     assert "Refused results in the newest rounds: 1" in text_of(tab, "attention")
