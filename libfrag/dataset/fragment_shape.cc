@@ -6,6 +6,7 @@
 #include "libfrag/base/error.h"
 #include "libfrag/base/text.h"
 #include "libfrag/image/convert.h"
+#include "libfrag/image/ground.h"
 #include "libfrag/image/resize.h"
 
 namespace frag {
@@ -51,7 +52,16 @@ Image in_samples(const Image& fragment, InputShape shape) {
   return shape.bits == 16 ? to_16_bit(converted) : std::move(converted);
 }
 
+// Rotating at twice the size blurs less than the resizing does.
+Image turned_in_shape(const Image& fragment, InputShape shape, const Angle& angle) {
+  InputShape larger = shape;
+  larger.edge *= 2;
+  return resize_area(turned_on_ground(in_shape(fragment, larger), angle), shape.edge, shape.edge);
+}
+
 Image in_shape(const Image& fragment, InputShape shape) {
+  if (shape.pads && fragment.width() != fragment.height())
+    return in_shape(padded_to_square(fragment), shape);
   if (fragment.bits() == shape.bits && fragment.channels() == shape.channels) {
     return resize_area(fragment, shape.edge, shape.edge);
   }

@@ -17,6 +17,7 @@ struct InputShape {
   std::int64_t edge = 64;     // pixels
   std::int64_t channels = 1;  // 1 (grey), 3 (RGB), or up to 16 dyes
   int bits = 8;               // 8 or 16
+  bool pads = false;          // an oblong fragment keeps its shape, by padded_to_square()
 
   bool operator==(const InputShape&) const = default;
 };
@@ -26,6 +27,8 @@ struct InputShape {
 // and either has more than three.
 Image in_samples(const Image& fragment, InputShape shape);
 Image in_shape(const Image& fragment, InputShape shape);
+// The same for an object on a plain ground, which is rotated by `angle`.
+Image turned_in_shape(const Image& fragment, InputShape shape, const Angle& angle);
 
 // The channels needed to represent the dataset: the most that a source has.
 std::int64_t natural_channels(const Catalog& catalog);
