@@ -84,7 +84,7 @@ frag_library(image
           image/formats/tiff_pixels.cc image/formats/vips_file.cc image/formats/vips_misread.cc
           image/formats/vips_open.cc image/formats/vips_page.cc image/image.cc
           image/kernel/render_kernel.cc image/metadata.cc image/pixel_scale.cc image/part.cc
-          image/png_filter.cc
+          image/ground.cc image/png_filter.cc
           image/pyramid.cc image/render.cc image/resize.cc image/scaling.cc image/synth.cc
           image/turned_rows.cc image/vips_session.cc
           image/formats/jpeg_padding.cc image/formats/vendor_input.cc
@@ -229,7 +229,8 @@ frag_library(fetching O1
   SOURCES fetching/access.cc fetching/at_once.cc fetching/cross_check.cc fetching/fetch_output.cc
           fetching/file_cache.cc fetching/file_transfer.cc fetching/health.cc
           fetching/mirror_address.cc fetching/mirror_copy.cc fetching/mirror_provider.cc
-          fetching/mirrors.cc fetching/neighbours.cc fetching/places.cc fetching/relay.cc
+          fetching/mirrors.cc fetching/neighbours.cc fetching/places.cc
+          fetching/private_folder.cc fetching/relay.cc
           fetching/remote_store.cc fetching/sample_fetch.cc fetching/shard_set.cc fetching/spool.cc
           fetching/store_reader.cc fetching/shard_patch.cc fetching/withdrawals.cc
   USES features http_client shards)
@@ -267,3 +268,7 @@ frag_library(sums
           sums/participant.cc sums/status.cc sums/sum.cc sums/total.cc
   USES base http
   LIBRARIES PkgConfig::SODIUM PkgConfig::GFSHARE)
+
+frag_library(hosting O1
+  SOURCES hosting/known_copies.cc hosting/nameless_copy.cc
+  USES cutting http_client sums)

@@ -29,7 +29,7 @@ if(FRAG_TESTS)
             image/formats/vips_faults_test.cc image/formats/vips_file_test.cc
             image/formats/vips_misread_test.cc image/metadata_test.cc image/pixel_scale_test.cc
             image/pyramid_test.cc image/render_test.cc image/scaling_test.cc image/synth_test.cc
-            image/turned_rows_test.cc
+            image/ground_test.cc image/turned_rows_test.cc
     USES image test_support
     LIBRARIES hwy::hwy opencv_core opencv_imgcodecs opencv_imgproc PkgConfig::VIPS
               PkgConfig::LIBDEFLATE)
@@ -104,6 +104,8 @@ if(FRAG_TESTS)
             fetching/mirrors_test.cc fetching/neighbours_test.cc fetching/sample_fetch_test.cc
             fetching/shard_set_test.cc shards/local_shards_test.cc shards/shard_store_test.cc
     USES checking fetching http_client http_server mirror test_support)
+  frag_test(hosting SOURCES hosting/known_copies_test.cc hosting/nameless_copy_test.cc
+    USES hosting test_support)
   frag_test(features SOURCES features/feature_store_test.cc seen/key_set_test.cc
     USES fetching seen test_support)
   frag_test(http

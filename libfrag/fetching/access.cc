@@ -54,9 +54,11 @@ std::vector<std::uint64_t> runs_of(const ReadRequest& request, std::uint64_t end
 class MirrorAccess : public Access {
  public:
   MirrorAccess(const std::vector<std::string>& urls, const std::string& dataset_id,
-               std::vector<std::string> notes, std::size_t cache_bytes)
+               std::vector<std::string> notes, std::size_t cache_bytes,
+               const std::filesystem::path& cache_folder)
       : mirrors_(urls, {.dataset = dataset_id}),
-        fetcher_(mirrors_, {.cancelled = [this] { return cancelled_ && cancelled_(); }}),
+        fetcher_(mirrors_, {.cache = cache_folder.empty() ? usual_cache_folder() : cache_folder,
+                            .cancelled = [this] { return cancelled_ && cancelled_(); }}),
         reader_(fetcher_.store(), cache_bytes),
         notes_(std::move(notes)) {}
 
@@ -187,13 +189,15 @@ class MirrorAccess : public Access {
 }  // namespace
 
 std::unique_ptr<Access> open_access(const std::vector<std::string>& places,
-                                    const std::string& dataset_id, std::size_t cache_bytes) {
+                                    const std::string& dataset_id, std::size_t cache_bytes,
+                                    const std::filesystem::path& cache_folder) {
   OpenedPlaces opened = open_places(places, dataset_id);
   if (opened.local)
     return std::make_unique<StoreAccess>(std::move(opened.local), std::move(opened.notes),
                                          cache_bytes);
   try {
-    return std::make_unique<MirrorAccess>(opened.mirrors, dataset_id, opened.notes, cache_bytes);
+    return std::make_unique<MirrorAccess>(opened.mirrors, dataset_id, opened.notes, cache_bytes,
+                                          cache_folder);
   } catch (const Error& error) {
     throw with_notes(error, opened.notes);
   }

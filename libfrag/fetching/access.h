@@ -6,6 +6,7 @@
 #pragma once
 
 #include <cstdint>
+#include <filesystem>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -93,8 +94,10 @@ class Access {
 // Opens the places as open_places() does. Of mirrors, those of another dataset than `dataset_id`
 // are skipped and named in notes(). Errors as open_places(); Errc::unavailable if no mirror
 // answers. It keeps up to `cache_bytes` of decoded sources.
+// Files from mirrors are kept in `cache_folder`; empty: the one that all programs share.
 std::unique_ptr<Access> open_access(const std::vector<std::string>& places,
                                     const std::string& dataset_id = "",
-                                    std::size_t cache_bytes = SourceCache::kDefaultBytes);
+                                    std::size_t cache_bytes = SourceCache::kDefaultBytes,
+                                    const std::filesystem::path& cache_folder = {});
 
 }  // namespace frag

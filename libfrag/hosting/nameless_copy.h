@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// A dataset for other people's machines: it has only the sources that their work needs, and
+// numbers instead of the names of files and groups. The stored files keep their bytes.
+#pragma once
+
+#include <cstdint>
+#include <filesystem>
+#include <string>
+#include <vector>
+
+#include "libfrag/dataset/folder.h"
+
+namespace frag {
+
+struct CopiedSource {
+  std::uint32_t source = 0;
+  std::string split = {};  // empty: its own
+  std::string group = {};  // the same
+};
+
+enum class CopiedFragments {
+  as_cut,
+  whole,  // one per source, which must have one class
+};
+
+// Replaces `folder`. The sources keep the order of the list, and equal arguments give an equal id.
+// Errors as DatasetFolder::read_source(); Errc::io; Errc::interrupted.
+void write_nameless_copy(const DatasetFolder& dataset, const std::vector<CopiedSource>& sources,
+                         CopiedFragments fragments, const std::filesystem::path& folder);
+
+}  // namespace frag
