@@ -233,10 +233,11 @@ void Coordinator::hear(std::int64_t worker, Millis wait) {
   membership_.hear(worker, wait, clock_());
 }
 
-const JobRecord* Coordinator::job_of_worker(std::int64_t worker) {
-  if (state_.workers.at(worker).job == 0) {
+const JobRecord* Coordinator::job_of_worker(std::int64_t worker, const Abilities& can) {
+  if (membership_.is_free(worker, clock_())) {
     const JobRecord* open = state_.unfinished_job();
     if (open == nullptr || open->state == JobState::awaiting_weights) return nullptr;
+    if (!open->spec.suits(can)) return nullptr;
     Change entered = change();
     membership_.enter(entered, worker, open->id);
     commit(entered);
@@ -247,14 +248,16 @@ const JobRecord* Coordinator::job_of_worker(std::int64_t worker) {
 OfferKind Coordinator::present(std::int64_t worker, Millis wait, bool evaluates) {
   hear(worker, wait);
   const auto job = state_.jobs.find(state_.workers.at(worker).job);
-  const bool over = job != state_.jobs.end() && job->second.state == JobState::finished &&
+  const bool over = !membership_.is_free(worker, clock_()) &&
+                    job->second.state == JobState::finished &&
                     (!evaluates || due_measurements(state_, job->second).empty());
   return over ? OfferKind::finished : OfferKind::wait;
 }
 
-Offer<Lease> Coordinator::next_task(std::int64_t worker, Millis wait) {
+Offer<Lease> Coordinator::next_task(std::int64_t worker, Millis wait, const Abilities& can) {
   advance();
-  const JobRecord* job = job_of_worker(worker);
+  membership_.set_able(worker, std::ranges::count(can, kReadsHosted) > 0);
+  const JobRecord* job = job_of_worker(worker, can);
   hear(worker, wait);
   if (job == nullptr) return {};
   if (job->state == JobState::finished) return {OfferKind::finished, {}};
@@ -438,7 +441,7 @@ void Coordinator::reject(std::int64_t worker, const std::string& id, const std::
 
 Offer<EvaluationLease> Coordinator::next_evaluation(std::int64_t worker, Millis wait) {
   advance();
-  const JobRecord* job = job_of_worker(worker);
+  const JobRecord* job = job_of_worker(worker, {});
   hear(worker, wait);
   if (job == nullptr) return {};
   const std::optional<WeightsRecord> next = measurements_.next_for(*job, worker);

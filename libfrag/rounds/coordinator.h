@@ -137,7 +137,7 @@ class Coordinator {
   OfferKind present(std::int64_t worker, Millis wait, bool evaluates);
   // Returns the lease that the worker holds, or a new one for the part that Parts chooses. The
   // worker stays in its call for `wait` and does not count as gone meanwhile.
-  Offer<Lease> next_task(std::int64_t worker, Millis wait);
+  Offer<Lease> next_task(std::int64_t worker, Millis wait, const Abilities& can = {});
   bool has_delivered(std::int64_t worker) const { return parts_.has_delivered(worker); }
   // Renews a lease and returns its length in seconds. Also revives a dead lease if its part is
   // still free. Refused if the lease is lost.
@@ -196,6 +196,8 @@ class Coordinator {
   // Returns what Retention no longer keeps: weights, now marked as pruned, and the results of one
   // round. The caller then deletes the files.
   Prunable prune();
+  // The results that count so far in a job with a Computation.
+  std::vector<TaskRecord> computed(std::int64_t job) const { return store_.accepted(job, 1); }
   // Whether the file of a task's result must be kept.
   bool keeps(const TaskRecord& task) const { return retention_.keeps(task); }
   // Adds bytes of received results and sent weights to the current round.
@@ -214,6 +216,10 @@ class Coordinator {
   // Of the kept jobs, the one that started last or, without one, the newest; else Errc::not_found.
   std::int64_t newest_job() const;
   JobNumbers numbers() const;
+  // nullptr if none does. Valid until the state changes.
+  const JobRecord* running_job() const { return state_.unfinished_job(); }
+  // The number of workers that are here, and have said that they read hosted datasets.
+  std::int64_t able_workers() const { return membership_.able(clock_()); }
   // JobStatus::stranded of the job that runs.
   std::string stranded() const { return report().stranded(progress_, clock_()); }
   // nullopt for an unknown version.
@@ -235,8 +241,9 @@ class Coordinator {
 
   void run();
   void hear(std::int64_t worker, Millis wait);
-  // The worker's job. A worker without a job first enters the open one; nullptr if there is none.
-  const JobRecord* job_of_worker(std::int64_t worker);
+  // The worker's job. A worker without one first enters the open one if that suits it; nullptr if
+  // there is none.
+  const JobRecord* job_of_worker(std::int64_t worker, const Abilities& can);
   TaskRecord task_of(const std::string& id);
   // Returns the task if this worker's result for it counts or still could. Otherwise counts the
   // refusal and throws it.

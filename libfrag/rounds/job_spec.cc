@@ -159,11 +159,22 @@ void check_ema(const JobSpec& job) {
 }
 
 bool may_limit_norms(const JobSpec& job) {
-  return job.compression.wire != Wire::dgc && !local_pull(job.rule, job.local).elastic;
+  return !job.compute && job.compression.wire != Wire::dgc &&
+         !local_pull(job.rule, job.local).elastic;
+}
+
+void check_computation(const JobSpec& job) {
+  if (std::ssize(job.compute->parts) != job.nodes)
+    refuse("\"compute\" must have one part for each of the \"nodes\"");
+  if (job.rounds != 1 || job.asynchronous() || job.needed() != job.nodes || job.evaluation ||
+      job.below_quorum != BelowQuorum::extend || job.norm_factor > 0)
+    refuse("with \"compute\", a job has one round that waits for all parts, and measures nothing");
 }
 
 // Refuses keys that contradict each other.
 void check_job(const JobSpec& job) {
+  if (job.compute) check_computation(job);
+  if (job.hosted && !job.mirrors.empty()) refuse("a \"hosted\" dataset has no \"mirrors\"");
   check_evaluation(job);
   const std::size_t rows = job.sample.part_weights.size();
   if (rows > 0 && rows != static_cast<std::size_t>(job.nodes)) {
@@ -199,6 +210,28 @@ void check_job(const JobSpec& job) {
 }
 
 }  // namespace
+
+bool JobSpec::suits(const Abilities& worker) const {
+  return (!hosted || std::ranges::count(worker, kReadsHosted) > 0) &&
+         (!compute || std::ranges::count(worker, compute->kind) > 0);
+}
+
+Json to_json(const Computation& compute) {
+  return {{"kind", compute.kind},
+          {"common", compute.common},
+          {"parts", compute.parts},
+          {"result_bytes", compute.result_bytes}};
+}
+
+Computation computation_from_json(const Json& json, const std::string& what) {
+  constexpr std::int64_t kLargestResult = std::int64_t{4} << 30;
+  const Fields fields(json, what);
+  fields.refuse_others({"kind", "common", "parts", "result_bytes"});
+  const Json& parts = fields.at("parts");
+  if (!parts.is_array() || parts.empty()) fields.fail("parts", "must be a list that is not empty");
+  return {fields.filled_text("kind"), fields.at("common"), parts.get<std::vector<Json>>(),
+          static_cast<std::uint64_t>(fields.integer("result_bytes", 1, kLargestResult))};
+}
 
 bool JobSpec::asynchronous() const {
   return rule_info(rule.name).pace == Pace::results;
@@ -289,6 +322,9 @@ Json to_json(const JobSpec& job) {
             {"keep", job.keep},
             {"keep_weights", job.keep_weights}};
   if (!job.module_sha256.empty()) json["module_sha256"] = job.module_sha256;
+  if (job.compute) json["compute"] = to_json(*job.compute);
+  if (job.hosted) json["hosted"] = true;
+  if (job.continued) json["continued"] = true;
   if (job.evaluation) json["evaluation"] = to_json(*job.evaluation);
   return json;
 }
@@ -306,7 +342,8 @@ JobSpec stored_job_spec_from_json(const Json& json) {
                         "nodes",        "rounds",      "quorum",        "deadline_s", "lease_s",
                         "below_quorum", "at_least",    "work",          "local",      "sample",
                         "rule",         "compression", "evaluation",    "stop",       "norm_limit",
-                        "norm_factor",  "keep",        "keep_weights"});
+                        "norm_factor",  "keep",        "keep_weights",  "compute",    "hosted",
+                        "continued"});
   JobSpec job;
   job.name = fields.filled_text("name");
   job.model = fields.filled_text("model");
@@ -332,6 +369,10 @@ JobSpec stored_job_spec_from_json(const Json& json) {
     job.compression = compression_from_json(fields.at("compression"), "job: compression");
   }
   if (fields.has("evaluation")) job.evaluation = evaluation_from_json(fields.at("evaluation"));
+  if (fields.has("compute"))
+    job.compute = computation_from_json(fields.at("compute"), "job: compute");
+  job.hosted = fields.has("hosted") && fields.truth("hosted");
+  job.continued = fields.has("continued") && fields.truth("continued");
   if (fields.has("stop")) job.stop = stop_from_json(fields.at("stop"));
   if (fields.has("norm_limit")) job.norm_limit = fields.number("norm_limit", 0, 1e12);
   if (fields.has("norm_factor")) job.norm_factor = fields.number("norm_factor", 0, 1e12);

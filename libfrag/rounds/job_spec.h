@@ -73,6 +73,20 @@ struct StopRule {
   bool operator==(const StopRule&) const = default;
 };
 
+// Work other than training. The job has one round, in which each part gives a file that the job's
+// owner fetches. Only the owner and the workers understand `common` and `parts`.
+struct Computation {
+  std::string kind;  // only workers that name it get its tasks
+  Json common = Json::object();
+  std::vector<Json> parts = {};    // one per node; in a lease, that of its task
+  std::uint64_t result_bytes = 0;  // the most of a part
+  bool operator==(const Computation&) const = default;
+};
+
+// What a worker can do besides training on mirrors: kinds of a Computation, and kReadsHosted.
+using Abilities = std::vector<std::string>;
+inline constexpr char kReadsHosted[] = "hosted";
+
 struct JobSpec {
   std::string name;
   std::string model;                 // a name listed by `fragtrain models`, or "torchscript"
@@ -100,7 +114,12 @@ struct JobSpec {
   std::int64_t keep = 2;          // closed rounds whose results are kept on disk; 0: all
   std::int64_t keep_weights = 5;  // newest versions to keep, besides the best and the first; 0: all
 
+  std::optional<Computation> compute;
+  bool hosted = false;     // the aggregator has a copy of the dataset, instead of mirrors
+  bool continued = false;  // its owner may submit another job, for which its workers wait
   bool operator==(const JobSpec&) const = default;
+
+  bool suits(const Abilities& worker) const;
 
   // The number of results that closes a round: ceil(quorum x nodes), at least 1, each for a
   // different part. For an asynchronous rule, the number of results per server step.
@@ -121,6 +140,8 @@ JobSpec job_spec_from_json(const Json& json);
 JobSpec stored_job_spec_from_json(const Json& json);
 
 // These are also part of leases. Messages begin with `what`.
+Json to_json(const Computation& compute);
+Computation computation_from_json(const Json& json, const std::string& what);
 Json to_json(const RuleSpec& rule);
 RuleSpec rule_from_json(const Json& json, const std::string& what);
 Json to_json(const Compression& compression);

@@ -151,6 +151,8 @@ Json to_json(const Lease& lease) {
                                {"accepted", lease.accepted}},
                           lease.module_sha256);
   if (lease.rounds > 0) json["rounds"] = lease.rounds;
+  if (lease.compute) json["compute"] = to_json(*lease.compute);
+  if (lease.hosted) json["hosted"] = true;
   if (!lease.weights_digest.empty()) json["weights_digest"] = lease.weights_digest;
   return json;
 }
@@ -176,6 +178,9 @@ Lease lease_from_json(const Json& json) {
   lease.compression =
       compression_from_json(without_notice(fields.at("compression")), "lease: compression");
   lease.accepted = fields.text("accepted");
+  if (fields.has("compute"))
+    lease.compute = computation_from_json(fields.at("compute"), "lease: compute");
+  lease.hosted = fields.has("hosted") && fields.truth("hosted");
   return lease;
 }
 

@@ -11,7 +11,8 @@
 //   GET  /v1/jobs/{J}                    -> 200 JobStatus
 //   GET  /v1/status                      -> 200 JobStatus of the job that started last
 //   POST /v1/workers                     {"name": N} -> 201 {"worker": W, "token": T}
-//   POST /v1/tasks                       {"wait_s": 20}
+//   GET  /v1/jobs/{J}/results/{P}        -> 200 the file of part P of a Computation
+//   POST /v1/tasks                       {"wait_s": 20, "can": Abilities}
 //                                        -> 200 {"state": "task", "lease": Lease}
 //                                         | 200 {"state": "wait"}: ask again
 //                                         | 200 {"state": "finished"}: the job has ended
@@ -27,9 +28,10 @@
 // Calls about tasks and evaluations have the header "Authorization: Bearer T".
 //
 // A worker belongs to the job that is open when it first asks for a task, or else to the next one
-// that opens. Versions of weights are numbered over all jobs of an aggregator, so no two jobs share
-// a number. "W" is a number. A worker that joins again under the same name keeps its number, gets a
-// new token, and loses its old lease.
+// that opens, if that suits it. It goes on to the next job after one that is `continued`. Versions
+// of weights are numbered over all jobs of an aggregator, so no two jobs share a number. "W" is a
+// number. A worker that joins again under the same name keeps its number, gets a new token, and
+// loses its old lease.
 #pragma once
 
 #include <cstdint>
@@ -93,6 +95,9 @@ struct Lease {
   // be undone.
   std::string accepted;
   std::string weights_digest;  // XXH3-128 of the version's file; empty from aggregators of 0.2.0
+
+  std::optional<Computation> compute = {};  // with its own part alone
+  bool hosted = false;                      // as in JobSpec
 
   // How many samples the partition has drawn, with this one. The first sample of even batches has
   // round 0, as in `fragtrain fit`; otherwise it has round 1.

@@ -208,6 +208,15 @@ std::string header_fault(const std::filesystem::path& path, const TensorLayout& 
          " are enough for a result of these weights";
 }
 
+ResultCheck check_computed(const std::filesystem::path& path) {
+  try {
+    return {.fault = "", .report = result_report_from_json(WeightsReader(path).layout().report)};
+  } catch (const Error& error) {
+    if (error.code() != Errc::bad_input) throw;
+    return {.fault = error.what(), .report = {}};
+  }
+}
+
 }  // namespace
 
 std::uint64_t header_limit(const TensorLayout& base) {
@@ -238,7 +247,8 @@ ResultCheck check_result(const std::filesystem::path& path, const TensorLayout& 
 
 ResultCheck check_result(const std::filesystem::path& path, const TensorLayout& base,
                          const Admission& admission) {
-  ResultCheck check = check_result(path, base);
+  ResultCheck check =
+      admission.computed_bytes > 0 ? check_computed(path) : check_result(path, base);
   if (check.fault.empty()) check.fault = misfit(check, admission);
   return check;
 }

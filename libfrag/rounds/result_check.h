@@ -46,10 +46,12 @@ struct Admission {
   // For ChangeMeter: the factor, 0 if tensors are not measured, and the version to measure from.
   double tensor_factor = 0;
   std::int64_t measured_from = 0;
+  std::uint64_t computed_bytes = 0;  // Computation::result_bytes; 0: the result is one of training
 };
 
-// As above. Also a fault: a report that names another task, other weights, another dataset or more
-// fragments than were asked for, and a norm above the limit.
+// As above, but a computed result may have any tensors. Also a fault: a report that names another
+// task, other weights, another dataset or more fragments than were asked for, and a norm above the
+// limit.
 ResultCheck check_result(const std::filesystem::path& path, const TensorLayout& base,
                          const Admission& admission);
 

@@ -6,6 +6,7 @@ frag_test(rounds
           coordination/retention_test.cc coordination/rounds_test.cc coordination/speeds_test.cc
           coordination/queue_test.cc coordination/screening_test.cc tensor_changes_test.cc
           coordinator_async_random_test.cc coordinator_async_test.cc coordinator_control_test.cc
+          coordinator_computing_test.cc
           coordinator_evaluation_test.cc coordinator_keeping_test.cc coordinator_parts_test.cc
           coordinator_random_test.cc coordinator_results_test.cc coordinator_test.cc dgc_test.cc
           local_settings_test.cc messages_test.cc ordered_work_test.cc result_check_test.cc

@@ -65,6 +65,7 @@ Admission Acceptance::admission_of(const TaskRecord& task) const {
   admission.fragments = task.count > 0 ? task.count : spec.sample.count.value_or(0);
   admission.start = state_.weights.at(task.base).digest;
   admission.dataset = spec.dataset;
+  if (spec.compute) admission.computed_bytes = spec.compute->result_bytes;
   const JobRecord& job = state_.jobs.at(task.job);
   if (job.screened) admission.tensor_factor = spec.norm_factor;
   admission.measured_from = state_.weights.at(task.base).pruned ? job.weights : task.base;

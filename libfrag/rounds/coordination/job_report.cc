@@ -81,7 +81,7 @@ void JobReport::add_rounds(JobStatus& status, std::int64_t most_rounds, const Tr
 void JobReport::add_workers(JobStatus& status, const JobRecord& job, Millis now) const {
   for (const auto& [id, worker] : state_.workers) {
     const bool is_member = state_.members.contains({job.id, id});
-    if (is_member || (worker.job == 0 && job.state != JobState::finished)) {
+    if (is_member || (job.state != JobState::finished && membership_.is_free(id, now))) {
       status.workers.push_back(worker_status(worker, state_.member(job.id, id), now));
     }
   }
@@ -96,7 +96,13 @@ std::string JobReport::stranded(Millis progress, Millis now) const {
   const auto is_here = [&](const auto& entry) { return membership_.is_here(entry.first, now); };
   if (idle > job->spec.lease_s && std::ranges::none_of(state_.workers, is_here))
     return "no worker is connected";
-  if (idle <= job->spec.deadline_s) return {};
+  const auto takes_part = [&](const auto& entry) {
+    return is_here(entry) && entry.second.job == job->id;
+  };
+  if (idle > job->spec.lease_s && !job->spec.suits({}) &&
+      std::ranges::none_of(state_.workers, takes_part))
+    return "no worker that is connected can take its tasks; start fragtrain worker of this release";
+  if (idle <= job->spec.deadline_s || job->spec.compute) return {};
   return "no result has counted for longer than deadline_s; see in a worker's output whether it "
          "reaches the dataset, and how long a task takes";
 }

@@ -35,6 +35,7 @@ void Membership::restart(Millis now) {
 
 void Membership::forget(std::int64_t worker) {
   heard_.erase(worker);
+  able_.erase(worker);
   resting_.erase(worker);
 }
 
@@ -89,6 +90,20 @@ void Membership::enter(Change& change, std::int64_t worker, std::int64_t job) co
   change.batch.members.push_back(state_.member(job, worker));
 }
 
+bool Membership::is_free(std::int64_t worker, Millis now) const {
+  const std::int64_t id = state_.workers.at(worker).job;
+  if (id == 0) return true;
+  const JobRecord& job = state_.jobs.at(id);
+  if (!job.spec.continued || job.state != JobState::finished) return false;
+  if (job.removed) {
+    return std::any_of(state_.jobs.upper_bound(id), state_.jobs.end(), [&](const auto& later) {
+      return later.second.owner == job.owner && later.second.state != JobState::finished;
+    });
+  }
+  if (job.stopped) return false;
+  return now < std::prev(state_.rounds.lower_bound({id + 1, 0}))->second.closed + kSequelWait;
+}
+
 const WorkerRecord* Membership::named(const std::string& name) const {
   const auto found = state_.worker_by_name.find(name);
   return found == state_.worker_by_name.end() ? nullptr : &state_.workers.at(found->second);
@@ -109,6 +124,18 @@ void Membership::hear(std::int64_t worker, Millis wait, Millis now) {
 bool Membership::is_here(std::int64_t worker, Millis now) const {
   const auto heard = heard_.find(worker);
   return heard != heard_.end() && heard->second.until > now;
+}
+
+void Membership::set_able(std::int64_t worker, bool is_able) {
+  if (is_able) {
+    able_.insert(worker);
+  } else {
+    able_.erase(worker);
+  }
+}
+
+std::int64_t Membership::able(Millis now) const {
+  return std::ranges::count_if(able_, here(now));
 }
 
 IsHere Membership::here(Millis now) const {

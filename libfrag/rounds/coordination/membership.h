@@ -50,6 +50,11 @@ class Membership {
   // Adds the records that make the worker a member of the job.
   void enter(Change& change, std::int64_t worker, std::int64_t job) const;
 
+  // Whether the worker may enter a job: it has had none, or its job is `continued` and has done its
+  // work less than kSequelWait ago. Removing the last job of that owner ends the wait.
+  bool is_free(std::int64_t worker, Millis now) const;
+  static constexpr Millis kSequelWait = 3'600'000;
+
   // nullptr for an unknown name. Valid until the state changes.
   const WorkerRecord* named(const std::string& name) const;
   // The worker with this token; nullopt if the token is unknown or was replaced.
@@ -60,6 +65,9 @@ class Membership {
   bool is_here(std::int64_t worker, Millis now) const;
   // is_here() at that time; valid as long as this object.
   IsHere here(Millis now) const;
+  // For Coordinator::able_workers().
+  void set_able(std::int64_t worker, bool is_able);
+  std::int64_t able(Millis now) const;
   // Call when the worker's record has been removed.
   void forget(std::int64_t worker);
   // When the worker was last heard from; nullopt if not since the start.
@@ -83,6 +91,7 @@ class Membership {
 
   const State& state_;
   std::map<std::int64_t, Heard> heard_;
+  WorkerIds able_;
   std::map<std::int64_t, Millis> resting_;  // until when
   // After a search that found none gone, so that a crowd that joins does not search each time.
   mutable Millis next_search_ = 0;

@@ -135,6 +135,13 @@ Lease Parts::lease_of(const TaskRecord& task) const {
   lease.module_sha256 = spec.module_sha256;
   lease.dataset = spec.dataset;
   lease.mirrors = spec.mirrors;
+  lease.hosted = spec.hosted;
+  if (const auto& all = spec.compute) {
+    lease.compute = {all->kind,
+                     all->common,
+                     {all->parts.at(static_cast<std::size_t>(task.part))},
+                     all->result_bytes};
+  }
   lease.local = spec.local;
   if (spec.local.scheduled()) lease.rounds = spec.rounds;
   const std::int64_t first = spec.local.batches == BatchOrder::even ? 0 : 1;

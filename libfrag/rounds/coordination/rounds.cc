@@ -151,7 +151,7 @@ void Rounds::pass_deadline(Change& change) const {
     change.batch.jobs.back().state = JobState::paused;
     change.batch.jobs.back().reason = have;
     change.tell(round.job, round.round, "paused", have);
-  } else {
+  } else if (!job.spec.compute) {  // whose deadline only lets others take over from slow workers
     change.tell(round.job, round.round, "extended", have);
   }
 }
