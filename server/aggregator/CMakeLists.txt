@@ -4,7 +4,7 @@
 # tests can run it in their own process.
 add_library(frag_aggregator STATIC
   authorizer.cc disk_reserve.cc handlers.cc job_files.cc job_tables.cc rate_limit.cc replay.cc
-  job_handlers.cc requests.cc vitals.cc
+  hosted_data.cc job_handlers.cc owner_handlers.cc requests.cc vitals.cc
   service.cc sites/centre.cc sites/certificate.cc sites/replay_sums.cc sites/site_service.cc
   sites/tls_front.cc sqlite.cc sqlite_rows.cc sqlite_store.cc state_directory.cc token_file.cc
   upload.cc upload_slots.cc waiting_room.cc watch_handlers.cc watch_metrics.cc)

@@ -34,8 +34,7 @@ constexpr std::size_t kMetersKept = 2;
 // Time between two checks of a full disk.
 constexpr std::chrono::seconds kDiskPause{1};
 
-double poll_seconds(const http::Request& request) {
-  const Json json = read_optional_json(request);
+double poll_seconds(const Json& json) {
   return std::clamp(json_get_or<double>(json, "wait_s", kUsualPoll, "the request's body"), 0.0,
                     kLongestPoll);
 }
@@ -54,15 +53,17 @@ std::string upload_name(std::int64_t worker, const std::string& task) {
 
 }  // namespace
 
-// Calls `ask(worker, wait)` and, if it offers nothing, waits for an opening. Both happen under the
-// same lock, so that no opening is missed. While the disk is full, workers get no task but stay
+// Calls `ask(worker, wait, can)` and, if it offers nothing, waits for an opening. Both happen under
+// the same lock, so that no opening is missed. While the disk is full, workers get no task but stay
 // connected. Freed disk space wakes no thread, so waiting threads check it every kDiskPause.
 template <class Ask>
 http::Response Service::offer(http::Request& request, Roles roles, const Ask& ask) {
   using std::chrono::duration;
   using Steady = std::chrono::steady_clock;
   const std::int64_t worker = require_worker(request, roles);
-  const double seconds = poll_seconds(request);
+  const Json asked = read_optional_json(request);
+  const double seconds = poll_seconds(asked);
+  const auto can = json_get_or<rounds::Abilities>(asked, "can", {}, "the request's body");
   const auto until =
       Steady::now() + std::chrono::duration_cast<Steady::duration>(duration<double>(seconds));
   const auto wait = static_cast<rounds::Millis>(seconds * 1000);
@@ -71,9 +72,9 @@ http::Response Service::offer(http::Request& request, Roles roles, const Ask& as
   for (bool in_time = true;; in_time = Steady::now() < until) {
     const std::uint64_t changes = coordinator_.changes(), openings = coordinator_.openings();
     const bool has_space = disk_.trouble().empty();
-    decltype(ask(worker, wait)) offered{};
+    decltype(ask(worker, wait, can)) offered{};
     if (has_space) {
-      offered = ask(worker, wait);
+      offered = ask(worker, wait, can);
     } else {
       offered.kind = coordinator_.present(worker, wait, roles == kEvaluate);
     }
@@ -117,6 +118,12 @@ void Service::add_routes() {
   router_.add("PUT", "/v1/jobs/{job}/weights", to(&Service::put_weights));
   router_.add("GET", "/v1/jobs/{job}", to(&Service::job_status));
   router_.add("DELETE", "/v1/jobs/{job}", to(&Service::remove_job));
+  router_.add("GET", "/v1/jobs/{job}/results", to(&Service::list_computed));
+  router_.add("GET", "/v1/jobs/{job}/results/{part}", to(&Service::get_computed));
+  router_.add("GET", "/v1/owner", to(&Service::owner_status));
+  router_.add("PUT", "/v1/data/{id}/{name...}", to(&Service::put_data));
+  router_.add("GET", "/v1/data/{id}/{name...}", to(&Service::get_data));
+  router_.add("DELETE", "/v1/data/{id}", to(&Service::remove_data));
   router_.add("GET", "/v1/status", to(&Service::job_status));
   for (const char* verb : {"pause", "resume", "stop"}) {
     router_.add("POST", std::string("/v1/jobs/{job}/") + verb,
@@ -196,8 +203,8 @@ Response Service::join(Request& request) {
 }
 
 Response Service::next_task(Request& request) {
-  return offer(request, kWorker, [this](std::int64_t worker, rounds::Millis wait) {
-    return coordinator_.next_task(worker, wait);
+  return offer(request, kWorker, [this](std::int64_t worker, rounds::Millis wait, const auto& can) {
+    return coordinator_.next_task(worker, wait, can);
   });
 }
 
@@ -301,7 +308,9 @@ Response Service::put_result(Request& request) {
   const auto meter = admission.tensor_factor > 0 ? meter_of(admission.measured_from) : nullptr;
   std::optional<Upload> upload;
   try {
-    upload.emplace(request, slots_, upload_name(worker, task), layout->file_bytes + kResultSlack);
+    upload.emplace(request, slots_, upload_name(worker, task),
+                   admission.computed_bytes > 0 ? admission.computed_bytes
+                                                : layout->file_bytes + kResultSlack);
   } catch (const HttpError& error) {
     if (error.status() == 413) refuse_result(worker, task, error.what());
     throw;
@@ -335,7 +344,7 @@ Response Service::result_offset(Request& request) {
 }
 
 Response Service::next_evaluation(Request& request) {
-  return offer(request, kEvaluate, [this](std::int64_t worker, rounds::Millis wait) {
+  return offer(request, kEvaluate, [this](std::int64_t worker, rounds::Millis wait, const auto&) {
     return coordinator_.next_evaluation(worker, wait);
   });
 }

@@ -63,7 +63,10 @@ Response Service::submit(Request& request) {
   const rounds::Submitter by{
       .name = token ? token->name : one_line(request.param("owner").value_or(""), kOwnerBytes),
       .queues = queues == "1"};
-  const std::int64_t job = coordinate([&](rounds::Coordinator& c) { return c.submit(spec, by); });
+  const std::int64_t job = coordinate([&](rounds::Coordinator& c) {
+    require_room(spec, by.name, token && !token->name.empty());
+    return c.submit(spec, by);
+  });
   return Response::json({{"job", job}, {"state", "awaiting_weights"}}, 201);
 }
 
@@ -87,18 +90,22 @@ Response Service::put_weights(Request& request) {
   return Response::json({{"job", job}, {"state", record.by_queue ? "queued" : "open"}});
 }
 
+void Service::repeat_weights(const std::filesystem::path& file, std::int64_t version) {
+  const std::filesystem::path place = directory_.weights(version);
+  std::filesystem::remove(place);
+  std::error_code no_links;
+  std::filesystem::create_hard_link(file, place, no_links);
+  if (no_links) write_file_atomic(place, read_file(file));
+  sync_directory(place.parent_path());
+}
+
 // The file stays in the queue until the start is recorded, so a crash cannot lose it.
 void Service::start_queued(std::int64_t job) {
   namespace fs = std::filesystem;
-  const fs::path queued = directory_.queued(job),
-                 first = directory_.weights(coordinator_.next_version());
+  const fs::path queued = directory_.queued(job);
   if (!fs::exists(queued))
     return coordinator_.stop(job, "the file of its first weights is missing; submit it again");
-  fs::remove(first);
-  std::error_code no_links;
-  fs::create_hard_link(queued, first, no_links);
-  if (no_links) write_file_atomic(first, read_file(queued));
-  sync_directory(first.parent_path());
+  repeat_weights(queued, coordinator_.next_version());
   coordinator_.start(job);
   fs::remove(queued);
   std::fprintf(stderr, "fragagg: job %s starts\n", std::to_string(job).c_str());
@@ -149,19 +156,28 @@ Response Service::stop_for_withdrawal(Request& request) {
   return Response::json({{"job", job}, {"stopped", true}});
 }
 
-// The files go first: after a crash the job is still listed, and can be removed again.
 Response Service::remove_job(Request& request) {
   authorizer_.require(request, kSubmit | kOperate);
   const std::int64_t job = number_in_path(request, "job");
   const auto token = authorizer_.shown(request);
   coordinate([&](rounds::Coordinator& c) {
     require_owner(token, c.job(job));
-    if (c.job(job).state == rounds::JobState::finished) remove_files_of(c.job(job));
-    c.remove(job);
+    forget_job(job);
   });
   std::fprintf(stderr, "fragagg: job %s: remove, by %s\n", std::to_string(job).c_str(),
                who_is(token, request).c_str());
   return Response::json({{"job", job}, {"state", "removed"}});
+}
+
+// The files go first: after a crash the job is still listed, and can be removed again.
+void Service::forget_job(std::int64_t job) {
+  const rounds::JobRecord& record = coordinator_.job(job);
+  if (record.state == rounds::JobState::finished) {
+    remove_files_of(record);
+    const CopyName copy{record.owner, record.spec.dataset};
+    if (jobs_on(copy) == std::vector{job}) hosted_.remove(copy);
+  }
+  coordinator_.remove(job);
 }
 
 void Service::remove_files_of(const rounds::JobRecord& job) {

@@ -64,6 +64,7 @@ ServiceOptions service_options(const Options& options) {
   service.uploads.at_once = options.uploads;
   service.min_free = options.min_free_mib << 20;
   service.rate = options.rate;
+  service.quota = options.quota;
   service.trusted = {options.listen.trust_proxy.begin(), options.listen.trust_proxy.end()};
   service.hosts = options.listen.allow_host;
   return service;

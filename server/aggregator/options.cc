@@ -50,6 +50,12 @@ void add_options(cli::Command& program, Options& options) {
           "--min-free", options.min_free_mib,
           "Free disk space below which jobs pause, in MiB (0: twice the newest weights + 64 MiB)")
       .range(0, std::uint64_t{1} << 40);
+  program
+      .option("--quota", options.quota,
+              "Disk space of each owner for images and computed results; 0: they may keep none")
+      .bytes(cli::KiloIs::thousand)
+      .value_name("SIZE")
+      .default_text("10GiB");
   add_proxy_options(program, options.listen);
 }
 

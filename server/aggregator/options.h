@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <string>
 
+#include "server/aggregator/hosted_data.h"
 #include "server/listen.h"
 
 namespace frag::aggregator {
@@ -19,6 +20,7 @@ struct Options {
   int tls_port = 0;          // 0: that of the address
   int threads = 512;
   int uploads = 32;
+  std::uint64_t quota = kUsualQuota;
   int rate = 100;                  // requests per second per client; 0: no limit
   std::uint64_t min_free_mib = 0;  // 0: twice the newest weights plus 64 MiB
 };

@@ -100,6 +100,10 @@ Replay replay(const std::filesystem::path& state, std::optional<std::int64_t> wa
   const rounds::Coordinator coordinator(store, [] { return rounds::Millis{0}; });
   Replay replay;
   replay.job = wanted ? *wanted : coordinator.newest_job();
+  if (coordinator.job(replay.job).spec.compute) {
+    throw Error(Errc::usage, "job " + std::to_string(replay.job) +
+                                 " averages no weights, so there is nothing to replay");
+  }
   const std::vector<Closing> kept =
       kept_rounds(directory, coordinator, replay.job, replay.not_kept);
   if (kept.empty()) {

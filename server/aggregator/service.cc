@@ -138,6 +138,10 @@ http::Response Service::handle(http::Request& request) {
 void Service::admit(http::Request& request) {
   request.remote = http::client_address(request, options_.trusted);
   if (http::is_loopback(request.remote) || request.path == "/healthz") return;
+  // All desktops may share one token, and each reads many images. The waiting room limits them.
+  if (request.method == "GET" && request.path.starts_with("/v1/data/") &&
+      authorizer_.may_read(request))
+    return;
   rate_.admit(authorizer_.client_of(request));
 }
 
@@ -190,6 +194,7 @@ void Service::run_background() {
         openings_.notify_all();
         continue;
       }
+      expire_copies();
       if (const auto due = coordinator_.next_due()) {
         pause =
             milliseconds(std::clamp<rounds::Millis>(*due - coordinator_.now(), 0, pause.count()));
@@ -242,12 +247,19 @@ void Service::average(const rounds::Closing& closing, std::unique_lock<std::mute
     averaging_ = false;
     tried_.notify_all();
   };
+  // A job that computes changes no weights.
+  const bool computes = coordinator_.job(closing.job).spec.compute.has_value();
+  const rounds::WeightsRecord base = coordinator_.weights(closing.base).value();
   averaging_ = true;
   lock.unlock();
-  rounds::Aggregated written;
+  rounds::Aggregated written{base.digest, base.bytes};
   try {
-    const auto rule = rounds::make_rule(closing.rule, closing.step);
-    written = rounds::aggregate(step_files(closing), *rule);
+    if (computes) {
+      repeat_weights(directory_.weights(closing.base), closing.version);
+    } else {
+      const auto rule = rounds::make_rule(closing.rule, closing.step);
+      written = rounds::aggregate(step_files(closing), *rule);
+    }
   } catch (...) {
     back();
     throw;

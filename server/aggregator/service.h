@@ -11,6 +11,7 @@
 #pragma once
 
 #include <atomic>
+#include <chrono>
 #include <condition_variable>
 #include <cstdint>
 #include <filesystem>
@@ -29,6 +30,7 @@
 #include "libfrag/weights/safetensors.h"
 #include "server/aggregator/authorizer.h"
 #include "server/aggregator/disk_reserve.h"
+#include "server/aggregator/hosted_data.h"
 #include "server/aggregator/job_files.h"
 #include "server/aggregator/rate_limit.h"
 #include "server/aggregator/sites/site_service.h"
@@ -49,6 +51,7 @@ struct ServiceOptions {
   std::string join_token;  // a token with all roles; empty: none
   // Maximum size of a job's first weights, in bytes.
   std::uint64_t weights_limit = std::uint64_t{4} << 30;
+  std::uint64_t quota = kUsualQuota;  // bytes of copies and computed results, per owner
   UploadLimits uploads;
   std::uint64_t min_free = 0;  // bytes of disk to keep free; 0: the default of DiskReserve
   DiskReserve::FreeBytes free_bytes = free_bytes_of;
@@ -104,6 +107,25 @@ class Service {
   http::Response put_measurement(http::Request& request);
   http::Response result_offset(http::Request& request);
 
+  http::Response owner_status(http::Request& request);
+  http::Response put_data(http::Request& request);
+  http::Response get_data(http::Request& request);
+  http::Response remove_data(http::Request& request);
+  http::Response list_computed(http::Request& request);
+  http::Response get_computed(http::Request& request);
+
+  // The name in the request's invitation. HttpError 401 or 403 unless it is that of an owner.
+  std::string invited_owner(const http::Request& request);
+  // The results of the request's job, if it comes from that job's owner.
+  std::vector<rounds::TaskRecord> computed_for(const http::Request& request);
+  // These need the mutex. An owner without an invitation only claims a name, and has no copies.
+  std::vector<std::int64_t> jobs_on(const CopyName& copy) const;
+  std::uint64_t bytes_of_owner(const std::string& owner, bool with_copies = true) const;
+  void require_quota(std::uint64_t used, std::uint64_t more) const;
+  void require_room(const rounds::JobSpec& spec, const std::string& owner, bool is_invited);
+  void forget_job(std::int64_t job);
+  void expire_copies();
+
   void admit(http::Request& request);
   std::int64_t require_worker(const http::Request& request, Roles roles = kAnyRole);
 
@@ -140,6 +162,7 @@ class Service {
   void prune();
 
   void run_background();
+  void repeat_weights(const std::filesystem::path& file, std::int64_t version);
   void start_queued(std::int64_t job);
   void average(const rounds::Closing& closing, std::unique_lock<std::mutex>& lock);
   std::string trouble_text(const std::exception& error) const;
@@ -151,6 +174,7 @@ class Service {
   http::Router router_;
 
   StateDirectory directory_;
+  const HostedData hosted_{directory_.data()};
   Authorizer authorizer_;
   RateLimit rate_;
   DiskReserve disk_;
@@ -168,6 +192,7 @@ class Service {
   std::set<std::string> settling_;      // tasks with a TaskLock
   std::atomic<bool> stopping_ = false;  // also read without the mutex
   bool averaging_ = false;
+  std::chrono::steady_clock::time_point next_expiry_{};
   std::string trouble_;  // why the last computation of weights failed; empty if it succeeded
 
   std::mutex layout_mutex_;  // guards the most recently used layout and meters

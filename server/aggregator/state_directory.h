@@ -8,6 +8,7 @@
 //   memory/00000007.safetensors      state of the aggregation rule at version 7, if it has any
 //   results/TASK-DIGEST.safetensors  a result; DIGEST is its XXH3-128
 //   queue/00000003.safetensors       the first weights of job 3, until it starts
+//   data/                            copies of datasets (hosted_data.h)
 //   incoming/                        uploads in progress; emptied at startup
 //   jobs/                            tables of each job for other programs (job_files.h)
 //   sites/                           jobs of sites (libfrag/sums/board.h)
@@ -45,6 +46,7 @@ class StateDirectory {
   std::filesystem::path queued(std::int64_t job) const;
   std::filesystem::path results() const { return root_ / "results"; }
   std::filesystem::path result(const std::string& task, const std::string& digest) const;
+  std::filesystem::path data() const { return root_ / "data"; }
   std::filesystem::path jobs() const { return root_ / "jobs"; }
   std::filesystem::path sites() const { return root_ / "sites"; }
   // A new path at each call. Thread-safe.

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 frag_test(aggregator
   SOURCES authorizer_test.cc job_tables_test.cc limits_test.cc options_test.cc
+          owner_handlers_test.cc
           service_results_test.cc service_test.cc service_tokens_test.cc sqlite_store_test.cc
           state_directory_test.cc waiting_room_test.cc watch_handlers_test.cc
   USES aggregator fragagg_options http_client)

@@ -38,6 +38,7 @@ class Aggregator {
     options.join_token = token_;
     options.weights_limit = 4 << 20;
     options.min_free = 1000;
+    options.quota = 10000;
     options.free_bytes = [this](const auto&) { return free_.load(); };
     service_ = std::make_unique<Service>(options);
     http::ServerOptions listen;

@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The copies of datasets that owners of jobs have sent for the workers:
+//
+//   data/OWNER/ID/dataset.json, sources.jsonl, store/00000.tar, ...
+//
+// They are only files here. A copy is complete once it has its dataset.json, which comes last.
+// Thread-safe.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <filesystem>
+#include <functional>
+#include <map>
+#include <string>
+
+namespace frag::aggregator {
+
+inline constexpr std::uint64_t kUsualQuota = std::uint64_t{10} << 30;
+
+// `owner` is the name of a token.
+struct CopyName {
+  std::string owner, id;
+};
+
+class HostedData {
+ public:
+  explicit HostedData(std::filesystem::path root) : root_(std::move(root)) {}
+
+  // HttpError 404 unless the id is a SHA-256 and `name` is a file that a dataset may have.
+  std::filesystem::path file(const CopyName& copy, const std::string& name) const;
+  bool is_complete(const CopyName& copy) const;
+  // By id.
+  std::map<std::string, std::uint64_t> bytes_of(const std::string& owner) const;
+
+  // Errors as file(), and Errc::io.
+  void remove(const CopyName& copy) const;
+  // Removes the copies that were last written more than `age` ago, unless a job needs them.
+  void expire(std::chrono::seconds age,
+              const std::function<bool(const CopyName&)>& is_needed) const;
+
+ private:
+  std::filesystem::path folder(const CopyName& copy) const;
+
+  const std::filesystem::path root_;
+};
+
+}  // namespace frag::aggregator

@@ -1,0 +1,177 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The endpoints for what an owner of jobs keeps here: copies of datasets, and computed results.
+#include <algorithm>
+
+#include "libfrag/base/file.h"
+#include "libfrag/base/text.h"
+#include "libfrag/http/ranges.h"
+#include "server/aggregator/requests.h"
+#include "server/aggregator/service.h"
+
+namespace frag::aggregator {
+namespace {
+
+using http::HttpError;
+using http::Request;
+using http::Response;
+
+// Lets an owner who was stopped after the upload go on the next morning.
+constexpr std::chrono::hours kLifeOfUnusedCopy{24};
+
+std::uint64_t bytes_to_compute(const rounds::JobSpec& spec) {
+  return spec.compute ? spec.compute->result_bytes * spec.compute->parts.size() : 0;
+}
+
+bool reads_copy(const rounds::JobRecord& job, const CopyName& copy) {
+  return job.spec.hosted && job.owner == copy.owner && job.spec.dataset == copy.id;
+}
+
+Response serve_kept(const Request& request, const std::filesystem::path& path,
+                    const std::string& tag, const WaitingRoom::Seat& seat = {}) {
+  if (!std::filesystem::is_regular_file(path)) throw HttpError(404, "there is no such file");
+  const auto file = std::make_shared<const FileReader>(path);
+  const auto read = [file, seat](auto offset, auto count) { return file->read(offset, count); };
+  return http::serve(request, http::readable(file->size(), tag, "application/octet-stream", read));
+}
+
+}  // namespace
+
+std::string Service::invited_owner(const Request& request) {
+  authorizer_.require(request, kSubmit);
+  const auto token = authorizer_.shown(request);
+  if (token && !token->name.empty()) return token->name;
+  throw HttpError(403,
+                  "only an owner may keep images here; the operator invites one with fragagg "
+                  "invite NAME --role submit");
+}
+
+std::vector<std::int64_t> Service::jobs_on(const CopyName& copy) const {
+  std::vector<std::int64_t> jobs = coordinator_.numbers().kept;
+  std::erase_if(jobs, [&](std::int64_t job) { return !reads_copy(coordinator_.job(job), copy); });
+  return jobs;
+}
+
+std::uint64_t Service::bytes_of_owner(const std::string& owner, bool with_copies) const {
+  std::uint64_t used = 0;
+  for (const auto& [id, bytes] : hosted_.bytes_of(with_copies ? owner : "")) used += bytes;
+  for (const std::int64_t number : coordinator_.numbers().kept) {
+    const rounds::JobRecord& job = coordinator_.job(number);
+    if (job.owner == owner) used += bytes_to_compute(job.spec);
+  }
+  return used;
+}
+
+void Service::require_quota(std::uint64_t used, std::uint64_t more) const {
+  if (more == 0 || used + more <= options_.quota) return;
+  throw HttpError(413, "this needs " + format_bytes(more) + ", but " + format_bytes(used) +
+                           " of your quota of " + format_bytes(options_.quota) +
+                           " are in use; remove old jobs with fragtrain job remove, or ask the "
+                           "operator for a larger --quota");
+}
+
+void Service::require_room(const rounds::JobSpec& spec, const std::string& owner, bool is_invited) {
+  if (spec.hosted && !(is_invited && hosted_.is_complete({owner, spec.dataset})))
+    throw HttpError(409, "you have no complete copy of this dataset here; send it first");
+  require_quota(bytes_of_owner(owner, is_invited), bytes_to_compute(spec));
+}
+
+Response Service::owner_status(Request& request) {
+  const std::string owner = invited_owner(request);
+  return Response::json(coordinate([&](rounds::Coordinator& c) {
+    return Json{{"owner", owner},
+                {"quota", options_.quota},
+                {"used", bytes_of_owner(owner)},
+                {"copies", hosted_.bytes_of(owner)},
+                {"workers", c.able_workers()}};
+  }));
+}
+
+Response Service::put_data(Request& request) {
+  const CopyName copy{invited_owner(request), request.captures.at("id")};
+  const std::string& name = request.captures.at("name");
+  const std::filesystem::path place = hosted_.file(copy, name);
+  // Only under the mutex are two uploads counted one after the other.
+  const auto used = [&] {
+    if (hosted_.is_complete(copy)) throw HttpError(409, "this copy is complete, and cannot change");
+    return bytes_of_owner(copy.owner);
+  };
+  const std::uint64_t before = coordinate([&](rounds::Coordinator&) { return used(); });
+  require_quota(before, 1);
+  Upload upload(request, slots_, copy.owner + "/" + copy.id + "/" + name, options_.quota - before);
+  if (!upload.whole()) return with_offset(202, upload.bytes());
+  coordinate([&](rounds::Coordinator&) {
+    require_quota(used(), upload.bytes());
+    make_folders(place.parent_path());
+    upload.move_to(place);
+  });
+  return Response::json({{"state", "stored"}}, 201);
+}
+
+// A worker reads only the copy of the job that runs.
+Response Service::get_data(Request& request) {
+  authorizer_.require(request, kSubmit | kWorker | kEvaluate);
+  const Token token = authorizer_.shown(request).value_or(Token());
+  CopyName copy{token.name, request.captures.at("id")};
+  if ((token.roles & (kWorker | kEvaluate)) != 0) {
+    coordinate([&](rounds::Coordinator& c) {
+      const rounds::JobRecord* job = c.running_job();
+      if (job != nullptr && job->spec.hosted && job->spec.dataset == copy.id)
+        copy.owner = job->owner;
+    });
+  }
+  return serve_kept(request, hosted_.file(copy, request.captures.at("name")), copy.id,
+                    room_.take(Errand::download, request.remote, coordinator_.now()));
+}
+
+// Features stand for the images too, so the jobs that hold any go with them.
+Response Service::remove_data(Request& request) {
+  const CopyName copy{invited_owner(request), request.captures.at("id")};
+  hosted_.remove(copy);
+  const auto jobs = coordinate([&](rounds::Coordinator&) { return jobs_on(copy); });
+  for (const std::int64_t job : jobs) {
+    stop_job(job, "by " + copy.owner + ", who has deleted its images");
+    if (!coordinate([&](rounds::Coordinator& c) { return c.job(job).spec.compute.has_value(); }))
+      continue;
+    stop_job(job, "");  // waits for a round that is closing
+    coordinate([&](rounds::Coordinator&) { forget_job(job); });
+  }
+  std::fprintf(stderr, "fragagg: copy %s: remove, by %s\n", copy.id.c_str(), copy.owner.c_str());
+  return Response::json({{"state", "removed"}, {"jobs", jobs}});
+}
+
+void Service::expire_copies() {
+  const auto now = std::chrono::steady_clock::now();
+  if (now < next_expiry_) return;
+  next_expiry_ = now + std::chrono::minutes(30);
+  hosted_.expire(kLifeOfUnusedCopy, [&](const CopyName& copy) { return !jobs_on(copy).empty(); });
+}
+
+std::vector<rounds::TaskRecord> Service::computed_for(const Request& request) {
+  authorizer_.require(request, kSubmit);
+  const std::int64_t number = number_in_path(request, "job");
+  const auto token = authorizer_.shown(request);
+  return coordinate([&](rounds::Coordinator& c) {
+    const rounds::JobRecord& job = c.job(number);
+    if (!job.spec.compute) throw HttpError(404, "a job that trains has weights instead of results");
+    if (token && token->name != job.owner)
+      throw HttpError(403, "only the owner of a job may read its results");
+    return c.computed(number);
+  });
+}
+
+Response Service::list_computed(Request& request) {
+  Json parts = Json::array();
+  for (const rounds::TaskRecord& task : computed_for(request)) parts.push_back(task.part);
+  return Response::json({{"parts", parts}});
+}
+
+Response Service::get_computed(Request& request) {
+  const std::vector<rounds::TaskRecord> done = computed_for(request);
+  const auto task =
+      std::ranges::find(done, number_in_path(request, "part"), &rounds::TaskRecord::part);
+  if (task == done.end()) throw HttpError(404, "this part has no result");
+  return serve_kept(request, directory_.result(task->id, task->digest), task->digest);
+}
+
+}  // namespace frag::aggregator
