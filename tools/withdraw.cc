@@ -8,12 +8,15 @@
 
 #include "libfrag/base/error.h"
 #include "libfrag/base/json.h"
+#include "libfrag/base/shell_word.h"
 #include "libfrag/base/text.h"
 #include "libfrag/dataset/layout.h"
 #include "libfrag/dataset/withdrawn.h"
 #include "libfrag/features/encoder_folder.h"
 #include "libfrag/features/withdrawn_features.h"
+#include "libfrag/fetching/private_folder.h"
 #include "libfrag/fetching/withdrawals.h"
+#include "libfrag/hosting/known_copies.h"
 #include "libfrag/recipe_options/recipe_options.h"
 #include "tools/commands.h"
 
@@ -103,6 +106,23 @@ std::uint64_t delete_features(const fs::path& root, const Marks& marks,
   return deleted.withdrawn + (deleted.kept_unmarked ? 0 : deleted.unmarked);
 }
 
+// Returns why some remain. The list keeps those for the next call.
+std::vector<std::string> delete_copies(const fs::path& dataset, std::vector<std::string>& notes) {
+  remove_abandoned_folders();
+  std::vector<std::string> problems;
+  for (const KnownCopy& copy : known_copies(dataset)) {
+    try {
+      delete_copy(copy);
+      forget_copy(dataset, copy);
+      notes.push_back("deleted " + describe(copy));
+    } catch (const Error& error) {
+      if (error.code() == Errc::interrupted) throw;
+      problems.push_back(describe(copy) + " remains: " + error.what());
+    }
+  }
+  return problems;
+}
+
 Json json_of(const Withdrawal& done, std::uint64_t feature_files) {
   Json sources = Json::array(), models = Json::array();
   for (const WithdrawnSource& one : done.sources)
@@ -153,20 +173,22 @@ void run(const WithdrawArguments& arguments) {
                   "--features " + root.string() +
                       " has no features; give the folder that fragtrain was given");
   }
-  const bool only_features =
-      !roots.empty() && options.groups.empty() && options.images.empty() && options.models.empty();
+  const bool only_leftovers = (!roots.empty() || !known_copies(options.dataset).empty()) &&
+                              options.groups.empty() && options.images.empty() &&
+                              options.models.empty();
   roots.push_back(usual_features_folder());
   std::uint64_t feature_files = 0;
-  std::vector<std::string> notes;
+  std::vector<std::string> notes, remaining;
   // Before the dataset changes, so that an interrupted command can be repeated.
   options.show = [&](const Withdrawal& known) {
     if (!arguments.json) print_withdrawn(known);
     if (options.dry_run) return;
     for (const fs::path& root : roots) feature_files += delete_features(root, known.marks, notes);
     forget_withdrawn_sources(known.marks);
+    remaining = delete_copies(options.dataset, notes);
   };
-  Withdrawal done = only_features ? earlier_withdrawals(options.dataset) : withdraw(options);
-  if (only_features) options.show(done);
+  Withdrawal done = only_leftovers ? earlier_withdrawals(options.dataset) : withdraw(options);
+  if (only_leftovers) options.show(done);
   note_datasets_of_models(done, options.dataset);
   done.notes.insert(done.notes.end(), notes.begin(), notes.end());
   done.notes.emplace_back(kBeyondReach);
@@ -176,6 +198,10 @@ void run(const WithdrawArguments& arguments) {
   } else {
     print_result(done, options, feature_files);
   }
+  if (remaining.empty()) return;
+  throw Error(Errc::partial, join(remaining, "; ") +
+                                 "; once that is repaired, run: frag withdraw " +
+                                 shell_word(options.dataset.string()));
 }
 
 }  // namespace
