@@ -225,6 +225,11 @@ std::vector<TrainKey> table() {
                "(any angle), shift (by up to 2 px), light, blur, "
                "noise, colour (of the stain) and erase (a rectangle); light:0.3 sets a strength",
        .value_name = "LIST"},
+      {.name = "pad",
+       .value = truth(&S::pad),
+       .help = "For whole images of one object on a plain ground: pad them to a square with that "
+               "ground instead of stretching them; rotate then fills the corners with it",
+       .value_name = "BOOL"},
       {.name = "freeze",
        .value = {.read = read_freeze, .write = write_freeze},
        .help =
@@ -259,9 +264,10 @@ std::vector<TrainKey> table() {
        .jobs_only = true},
       {.name = "logit_adjustment",
        .value = number(&S::logit_adjustment, 0, 10),
-       .help = "Lets nodes with different classes learn the same network; 0: off",
-       .usual = "1 with balance \"class\", unless class_weights is balanced; otherwise 0",
-       .jobs_only = true},
+       .help = "Add this times the logarithm of each class's share to its logit in the loss, so "
+               "that rare classes count as much as frequent ones; 1 is usual with --balance none",
+       .job_help = "Lets nodes with different classes learn the same network; 0: off",
+       .job_usual = "1 with balance \"class\", unless class_weights is balanced; otherwise 0"},
       {.name = "onward",
        .value = truth(&S::onward),
        .help = "With steps, each task begins in its sample where the partition's last task ended",

@@ -92,6 +92,7 @@ struct TrainSpec {
   OptimizerState state = OptimizerState::fresh;
   double logit_adjustment = 0;
   bool onward = false;
+  bool pad = false;
 
   bool operator==(const TrainSpec&) const = default;
 

@@ -76,9 +76,22 @@ void add_fragments(cli::Command& command, FitConfig& config) {
               "RUN/fold1, ...")
       .range(2, 100)
       .excludes(split);
-  command.option("--count", config.count, "Fragments per epoch, balanced over classes")
+  command.option("--count", config.count, "Fragments per epoch")
       .positive()
       .default_text("up to 3000");
+  command
+      .option("--balance", config.balance,
+              "class: equally many fragments of each; none: as frequent as in the dataset, also in "
+              "the validation")
+      .value_name("NAME")
+      .choices({"class", "none"});
+  command
+      .on(
+          "--repeats", [&config](const std::string& text) { config.repeats = text == "true"; },
+          "Let a class that has too few fragments for an epoch begin again")
+      .value_name("BOOL")
+      .choices({"false", "true"})
+      .default_text("false");
   command.option("--input", config.input, "Edge of the network's input in pixels")
       .range(1, 4096)
       .default_text("that of --from, or the model's");

@@ -101,9 +101,13 @@ class FragmentLoader::EpochReader {
       request.skip = 0;
       request.end = positions_.size();
     }
-    if (plan_.augment.rotate) request.free_turns = augmentation_seed(plan_.seed, pass_.number, 0);
-    request.prepare = [this](const Fragment& fragment, const Image& pixels) {
-      Image shaped = in_shape(pixels, plan_.shape);
+    const bool turns_whole = plan_.augment.rotate && catalog_.recipe().fit == Fit::whole;
+    if (plan_.augment.rotate && !turns_whole)
+      request.free_turns = augmentation_seed(plan_.seed, pass_.number, 0);
+    request.prepare = [this, turns_whole](const Fragment& fragment, const Image& pixels) {
+      Image shaped = turns_whole
+                         ? turned_in_shape(pixels, plan_.shape, drawn_angle(seed_of(fragment)))
+                         : in_shape(pixels, plan_.shape);
       change_pixels(shaped, plan_.augment, seed_of(fragment));
       return shaped;
     };

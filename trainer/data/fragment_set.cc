@@ -11,7 +11,6 @@
 #include "libfrag/base/progress.h"
 #include "libfrag/base/stop.h"
 #include "libfrag/base/text.h"
-#include "libfrag/image/resize.h"
 
 namespace frag::trainer {
 namespace {
@@ -78,7 +77,7 @@ void FragmentSet::add(const Image& fragment, std::uint32_t class_number, std::ui
     moments_.push_back(static_cast<float>(sums.mean() / unit));
     moments_.push_back(static_cast<float>(sums.variance() / (unit * unit)));
   }
-  const Image resized = resize_area(image, shape_.edge, shape_.edge);
+  const Image resized = in_shape(image, shape_);
   for (std::int64_t y = 0; y < shape_.edge; ++y) {
     const std::uint8_t* row = resized.row(y);
     pixels_.insert(pixels_.end(), row, row + shape_.edge * resized.pixel_bytes());

@@ -19,7 +19,14 @@ namespace frag::trainer {
 
 // The input shape of the card's network.
 inline InputShape shape_of(const ModelCard& card) {
-  return {.edge = card.input, .channels = card.channels, .bits = card.bits};
+  return {.edge = card.input, .channels = card.channels, .bits = card.bits, .pads = card.pads};
+}
+
+// That of a new network for the dataset.
+inline InputShape shape_to_train(const Catalog& catalog, std::int64_t edge, const TrainSpec& spec) {
+  InputShape shape = natural_shape(catalog, edge);
+  shape.pads = spec.pad;
+  return shape;
 }
 
 class FragmentSet {

@@ -81,7 +81,7 @@ TaskSample SampleReader::open(const WantedSet& wanted, const ModelCard& card) {
                 options_.data.empty() ? "dataset " + catalog.id() : options_.data);
   const auto read_on = [this, wanted](const ReadRequest& request,
                                       const std::function<void(Fragment)>& visit) {
-    use(wanted, [&](Access& access) { access.read(request, visit); });
+    use(wanted, [&](const auto& access) { access->read(request, visit); });
   };
   if (options_.data.empty() || catalog.id() == wanted.dataset) {
     return {.access = access_,
@@ -159,9 +159,12 @@ void SampleReader::compare(const TaskSample& sample, const ModelCard& card) {
   compared_ = trained;
 }
 
-void SampleReader::use(const WantedSet& wanted, const std::function<void(Access&)>& work) {
+void SampleReader::use(const WantedSet& wanted,
+                       const std::function<void(const std::shared_ptr<Access>&)>& work) {
   try {
-    work(connect(wanted));
+    connect(wanted);
+    look_for_withdrawals(wanted);
+    work(access_);
     print_new_notes();
   } catch (const Error& error) {
     if (access_) print_new_notes();
@@ -174,15 +177,16 @@ FragmentSet SampleReader::read(const WantedSet& wanted, const ModelCard& card,
                                const std::function<bool()>& cancelled) {
   const TaskSample sample = open(wanted, card);
   FragmentSet set(shape_of(card));
-  use(wanted, [&](Access& access) {
-    set = read_fragments(access, sample.spec, set.shape(), wanted.title, cancelled,
+  use(wanted, [&](const auto& access) {
+    set = read_fragments(*access, sample.spec, set.shape(), wanted.title, cancelled,
                          sample.instead ? &sample.list : nullptr);
   });
   return set;
 }
 
 Access& SampleReader::connect(const WantedSet& wanted) {
-  std::vector<std::string> places = options_.mirrors;
+  std::vector<std::string> places;
+  if (!wanted.hosted) places = options_.mirrors;
   // The submitter of a job must not choose what is read from this machine's disk.
   std::ranges::copy_if(wanted.mirrors, std::back_inserter(places), is_mirror);
   if (places.empty() && !wanted.mirrors.empty()) {
@@ -196,10 +200,14 @@ Access& SampleReader::connect(const WantedSet& wanted) {
     dataset.clear();  // its own dataset may have another id
   }
   if (!access_ || dataset_ != dataset || places_ != places) {
+    access_.reset();
+    if (dataset_ != dataset || !wanted.hosted) private_.reset();
+    if (wanted.hosted && !private_) private_.emplace();
     try {
-      access_ = open_access(places, dataset);
+      access_ = open_access(places, dataset, SourceCache::kDefaultBytes,
+                            private_ ? private_->path() : std::filesystem::path());
     } catch (const Error& error) {
-      if (options_.data.empty() && error.code() == Errc::unavailable)
+      if (options_.data.empty() && !wanted.hosted && error.code() == Errc::unavailable)
         heed_withdrawals(wanted.mirrors, dataset, nullptr);
       throw;
     }
@@ -217,7 +225,7 @@ Access& SampleReader::connect(const WantedSet& wanted) {
 void SampleReader::look_for_withdrawals(const WantedSet& wanted) {
   constexpr int kPauseFactor = 50;
   const auto start = std::chrono::steady_clock::now();
-  if (!options_.data.empty() || start < next_look_) return;
+  if (!options_.data.empty() || wanted.hosted || start < next_look_) return;
   heed_withdrawals(wanted.mirrors, wanted.dataset, &access_->catalog());
   next_look_ = start + kPauseFactor * (std::chrono::steady_clock::now() - start);
 }

@@ -9,10 +9,12 @@
 #include <chrono>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
 
+#include "libfrag/fetching/private_folder.h"
 #include "trainer/data/fragment_set.h"
 #include "trainer/data/task_sample.h"
 
@@ -26,6 +28,7 @@ struct WantedSet {
   std::string title;      // for the progress bar
   bool measures = false;  // the fragments are for an evaluation
 
+  bool hosted = false;  // the mirror is an owner's copy, whose images this machine must not keep
   bool operator==(const WantedSet&) const = default;
 };
 
@@ -58,18 +61,22 @@ class SampleReader {
   FragmentSet read(const WantedSet& wanted, const ModelCard& card,
                    const std::function<bool()>& cancelled = {});
 
+  // Calls `work` with the dataset, for other reads than those of a sample. Errors as open().
+  void use(const WantedSet& wanted,
+           const std::function<void(const std::shared_ptr<Access>&)>& work);
+
   const SampleReaderOptions& options() const { return options_; }
 
  private:
   Access& connect(const WantedSet& wanted);
   void look_for_withdrawals(const WantedSet& wanted);
-  void use(const WantedSet& wanted, const std::function<void(Access&)>& work);
   TaskSample draw_own(const WantedSet& wanted, const ModelCard& card);
   void compare(const TaskSample& sample, const ModelCard& card);
   void print_new_notes();
   void say_once(const std::string& note);
 
   const SampleReaderOptions options_;
+  std::optional<PrivateFolder> private_;  // the cache of access_, if that is hosted
   std::shared_ptr<Access> access_;
   std::shared_ptr<const Sampler> sampler_;  // of access_
   std::string compared_;                    // the card that the own dataset was last compared with

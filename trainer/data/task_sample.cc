@@ -89,12 +89,18 @@ std::int64_t distinct_fragments(const LoaderPlan& plan) {
 }
 
 void check_rotation(const TrainSpec& local, const Catalog& catalog) {
-  if (!parse_augmentation(local.augment).rotate || catalog.recipe().fit != Fit::whole) return;
+  const bool is_whole = catalog.recipe().fit == Fit::whole;
+  if (local.pad && !is_whole) {
+    throw Error(Errc::bad_input,
+                "pad is for fragments that are whole images, but these are tiles; leave it out, or "
+                "cut with --fit whole");
+  }
+  if (!parse_augmentation(local.augment).rotate || !is_whole || local.pad) return;
   throw Error(
       Errc::bad_input,
       std::string("the augmentation rotate needs the surroundings of a fragment, but ") +
           (catalog.packing() != nullptr ? "tars lack them" : "here a fragment is a whole image") +
-          "; use turns instead");
+          "; use turns instead, or set pad if each shows one object on a plain ground");
 }
 
 }  // namespace frag::trainer

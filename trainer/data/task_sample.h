@@ -44,7 +44,7 @@ LoaderPlan plan_of_task(const TaskSample& sample, const TrainSettings& settings,
 // The number of different fragments that such a plan reads.
 std::int64_t distinct_fragments(const LoaderPlan& plan);
 
-// Throws Errc::bad_input if `local` rotates fragments that are whole images.
+// Throws Errc::bad_input if `local` pads tiles, or rotates whole images without padding them.
 void check_rotation(const TrainSpec& local, const Catalog& catalog);
 
 }  // namespace frag::trainer

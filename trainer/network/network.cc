@@ -211,6 +211,7 @@ ModelCard make_card(const ModuleFile& module, const Catalog& catalog, const Frag
 
 ModelCard make_card(const std::string& model, const Catalog& catalog, const FragmentSet& sample) {
   ModelCard card = card_of_data(model, catalog, sample);
+  card.pads = sample.shape().pads;
   if (model_info(model).subtracts_mean_only) {
     for (double& deviation : card.deviation)
       deviation = card.bits == 16 ? deviation / kUsualDeviation : 1.0;

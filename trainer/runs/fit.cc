@@ -172,6 +172,11 @@ void Fit::train() {
 }
 
 std::string Fit::reason_to_stop() const {
+  const auto& hurdles = task_.config().hurdles;
+  if (const std::size_t done = history_.size();
+      done > 0 && done <= hurdles.size() &&
+      hurdles[done - 1] > score_of(history_.back(), task_.watch()))
+    return "most earlier runs were better after " + count_of(done, "epoch");
   return trainer::reason_to_stop(history_, task_.watch(), task_.config().patience);
 }
 
@@ -219,6 +224,7 @@ void Fit::after_batch(Progress& progress, std::int64_t fragments) {
   reached_ = training_->position();
   const std::int64_t every = task_.config().checkpoint_every;
   if (every > 0 && reached_.step % every == 0) save_step();
+  if (task_.config().after_step) task_.config().after_step(fragments);
 }
 
 // After a stop or a read error: save the steps since the last checkpoint. If validation was

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -35,9 +36,16 @@ struct FitConfig {
   int threads = 0;
   std::string device = "auto";
   Existing existing = Existing::refuse;
-  std::string command = {};  // the command that resumes the run
-  bool quiet = false;        // nothing on standard output
-  std::string pooling = {};  // of a transformer in `from`; empty: its own
+  std::string command = {};       // the command that resumes the run
+  bool quiet = false;             // nothing on standard output
+  std::string pooling = {};       // of a transformer in `from`; empty: its own
+  std::string balance = "class";  // or "none"; also of the validation
+  bool repeats = false;
+  // Per epoch, the score_of() below which the run ends early. They change no weights, so a run may
+  // resume with others.
+  std::vector<std::optional<double>> hurdles = {};
+  // Gets the fragments of each step. An exception from it ends the run.
+  std::function<void(std::int64_t)> after_step = {};
 };
 
 // "--weight-decay"

@@ -2,8 +2,10 @@
 #include "trainer/runs/fit_task.h"
 
 #include <cstdio>
+#include "libfrag/base/note.h"
 #include "libfrag/base/text.h"
 #include "trainer/data/dyes.h"
+#include "trainer/data/task_sample.h"
 #include "trainer/ranks/group.h"
 #include "trainer/runs/fit_toml.h"
 #include "trainer/transfer/probing/probe.h"
@@ -14,6 +16,7 @@ namespace {
 constexpr std::uint64_t kValidationCount = 1000;
 constexpr std::uint64_t kStatisticsCount = 1000;
 
+constexpr std::uint64_t kShortEpochFactor = 4;
 constexpr char kUsualModel[] = "small";
 
 std::optional<Pretrained> pretrained_for(const FitConfig& config) {
@@ -31,10 +34,18 @@ std::optional<ModuleFile> module_named(const std::string& model) {
   return read_module_file(model);
 }
 
+SampleSpec drawn_as(const FitConfig& config, SampleSpec pool) {
+  if (config.balance == "none") pool.balance = Balance::none;
+  pool.seed = config.seed;
+  return pool;
+}
+
 std::uint64_t count_of_epoch(const FitConfig& config, const Catalog& catalog,
                              const SampleSpec& pool) {
+  SampleSpec all = pool;
+  if (config.repeats) all.balance = Balance::none;
   // Also checks that the pool exists.
-  const std::uint64_t usual = usual_count(catalog, pool, kUsualFragments);
+  const std::uint64_t usual = usual_count(catalog, drawn_as(config, all), kUsualFragments);
   return config.count.value_or(usual);
 }
 
@@ -47,10 +58,11 @@ FitTask::FitTask(const FitConfig& config, Access& access, const FitPlan& plan)
       pretrained_(pretrained_for(config)),
       module_(module_named(name_of_model(config, pretrained_))),
       model_(model_info(module_ ? kTorchScript : name_of_model(config, pretrained_))),
-      shape_(natural_shape(
-          access.catalog(),
-          config.input.value_or(pretrained_ ? input_of(*pretrained_, model_.name) : model_.input))),
       settings_(train_settings(config, model_, access.catalog().classes())),
+      shape_(shape_to_train(
+          access.catalog(),
+          config.input.value_or(pretrained_ ? input_of(*pretrained_, model_.name) : model_.input),
+          settings_)),
       watch_(plan.chooses() || config.patience > 0 ? watch_of(config) : Watch::nothing),
       count_(count_of_epoch(config, access.catalog(), plan.training)) {
   if (config.patience > 0 && !plan.validation) {
@@ -66,12 +78,14 @@ FitTask::FitTask(const FitConfig& config, Access& access, const FitPlan& plan)
   }
   if (settings_.freeze != 0 && !pretrained_ && !module_)
     throw Error(Errc::usage, "--freeze would keep random weights; give learned ones with --from");
-  if (parse_augmentation(settings_.augment).rotate &&
+  if (!settings_.pad && parse_augmentation(settings_.augment).rotate &&
       access.catalog().recipe().fit == frag::Fit::whole) {
     throw Error(Errc::usage,
                 "--augment rotate needs the surroundings of a fragment, but here a fragment is a "
-                "whole image; use turns instead");
+                "whole image; use turns instead, or add --pad true if each shows one object on a "
+                "plain ground");
   }
+  check_rotation(settings_, access.catalog());
 }
 
 Json FitTask::identity() const {
@@ -81,6 +95,8 @@ Json FitTask::identity() const {
             {"input", shape_.edge},
             {"split", plan_.training.fold ? describe_pool(plan_.training) : config_.split},
             {"count", count_}};
+  if (config_.balance != FitConfig().balance) json["balance"] = config_.balance;
+  if (config_.repeats) json["repeats"] = true;
   if (module_) json["module_sha256"] = module_->sha256;
   if (pretrained_) json["from"] = pretrained_->digest;
   if (pretrained_ && pretrained_->transformer)
@@ -100,6 +116,13 @@ void FitTask::warn() const {
   }
   if (!plan_.validation && has_split(access_.catalog(), "val"))
     std::fputs("fragtrain: note: no validation, because split \"val\" trains\n", stderr);
+  SampleSpec all = plan_.training;
+  all.balance = Balance::none;
+  const std::uint64_t most = usual_count(access_.catalog(), all, kUsualFragments);
+  if (!config_.count && kShortEpochFactor * count_ < most) {
+    print_note("the smallest class limits an epoch to " + count_of(count_, "fragment") +
+               "; use --balance none --logit-adjustment 1, or --repeats true");
+  }
   warn_about_pool(access_.catalog(), plan_.training,
                   pretrained_ ? pretrained_->seen() : SeenSources());
 }
@@ -111,13 +134,13 @@ std::string FitTask::toml() const {
 
 FragmentSet FitTask::draw(SampleSpec pool, std::uint64_t most, InputShape shape,
                           const std::string& what) const {
+  pool = drawn_as(config_, pool);
   pool.count = usual_count(access_.catalog(), pool, most);
-  pool.seed = config_.seed;
   return read_fragments(access_, pool, shape, what);
 }
 
 LoaderPlan FitTask::loader_plan(InputShape shape) const {
-  LoaderPlan plan{.sample = plan_.training,
+  LoaderPlan plan{.sample = drawn_as(config_, plan_.training),
                   .epochs = settings_.epochs,
                   .batch = settings_.batch,
                   .shape = shape,
@@ -129,13 +152,21 @@ LoaderPlan FitTask::loader_plan(InputShape shape) const {
     plan.ranks = group->ranks();
   }
   plan.sample.count = count_;
-  plan.sample.seed = config_.seed;
+  if (config_.repeats) plan.sample.repeats = Repeats::allow;
   return plan;
 }
 
 std::optional<FragmentSet> FitTask::draw_validation(InputShape shape) const {
   if (!plan_.validation) return std::nullopt;
   return draw(*plan_.validation, kValidationCount, shape, "validation");
+}
+
+ModelSize FitTask::size() const {
+  if (!pretrained_ && !module_)
+    return model_size(model_.name, shape_.channels, std::ssize(access_.catalog().classes()),
+                      shape_.edge);
+  const Network network = new_network();
+  return {network.parameters(), module_ ? 0 : network.operations(shape_.edge)};
 }
 
 Network FitTask::new_network() const {

@@ -61,6 +61,8 @@ class FitTask {
   // 1,000 fragments of the training pool.
   Network new_network() const;
 
+  // Of that network. A TorchScript module has 0 operations.
+  ModelSize size() const;
   Access& access() const { return access_; }
 
  private:
@@ -73,8 +75,8 @@ class FitTask {
   const std::optional<Pretrained> pretrained_;
   const std::optional<ModuleFile> module_;
   const ModelInfo& model_;
-  const InputShape shape_;  // of a new network
   const TrainSettings settings_;
+  const InputShape shape_;  // of a new network
   const Watch watch_;
   const std::uint64_t count_;
 };

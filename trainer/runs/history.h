@@ -56,6 +56,11 @@ enum class Watch {
 };
 inline constexpr const char* kWatchNames[] = {"accuracy", "loss", "efficiency"};
 
+// The watched result of a validated epoch; higher is better.
+inline double score_of(const HistoryLine& line, Watch watch) {
+  return watch == Watch::loss ? -line.val_loss : line.val_accuracy;
+}
+
 // The index of the best validation, the first among equals; nullopt if nothing was measured.
 std::optional<std::size_t> best_of(const History& history, Watch watch);
 

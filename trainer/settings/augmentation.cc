@@ -18,7 +18,16 @@ namespace frag::trainer {
 namespace {
 
 // Each effect draws from a stream of its own, so adding one does not change the others.
-enum class Purpose : std::uint64_t { symmetry = 1, blur, light, noise, colour, erase, shift };
+enum class Purpose : std::uint64_t {
+  symmetry = 1,
+  blur,
+  light,
+  noise,
+  colour,
+  erase,
+  shift,
+  angle
+};
 
 SplitMix64 stream_for(std::uint64_t seed, Purpose purpose) {
   return SplitMix64(mix64(seed + static_cast<std::uint64_t>(purpose)));
@@ -283,6 +292,10 @@ std::uint8_t drawn_symmetry(const Augmentation& augmentation, std::uint64_t seed
   SplitMix64 stream = stream_for(seed, Purpose::symmetry);
   if (augmentation.turns) return static_cast<std::uint8_t>(stream.below(8));
   return augmentation.mirror && stream.below(2) == 1 ? kMirrorX : std::uint8_t{0};
+}
+
+Angle drawn_angle(std::uint64_t seed) {
+  return make_angle(static_cast<std::int64_t>(stream_for(seed, Purpose::angle).below(360'000)));
 }
 
 std::uint8_t alternating_symmetry(std::uint64_t seed, std::uint64_t fragment,

@@ -8,6 +8,7 @@
 #include <string>
 #include <string_view>
 
+#include "libfrag/geometry/angle.h"
 #include "libfrag/image/image.h"
 
 namespace frag::trainer {
@@ -20,7 +21,7 @@ inline constexpr std::uint8_t kTranspose = 4;  // x and y swapped, before mirror
 struct Augmentation {
   bool mirror = false;  // swap left and right, with probability 1/2
   bool turns = false;   // one of the eight symmetries, for images without an "up"
-  bool rotate = false;  // any angle, rendered from the source
+  bool rotate = false;  // any angle, rendered from the source, or on an object's ground
   // Strengths refer to a range of levels: 255, or for 16 bits four standard deviations of the
   // fragment.
   double light = 0;  // contrast factor in 1 +- light, brightness shift up to +-light * range / 2
@@ -56,6 +57,9 @@ std::uint64_t augmentation_seed(std::uint64_t seed, std::int64_t epoch, std::uin
 
 // A random symmetry; 0 if neither `mirror` nor `turns` is on.
 std::uint8_t drawn_symmetry(const Augmentation& augmentation, std::uint64_t seed);
+
+// For `rotate`, if the fragment is a whole image.
+Angle drawn_angle(std::uint64_t seed);
 
 // For `alternate`: the symmetry of a fragment that has trained `visits` times.
 std::uint8_t alternating_symmetry(std::uint64_t seed, std::uint64_t fragment, std::uint64_t visits);

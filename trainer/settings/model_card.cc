@@ -56,6 +56,7 @@ Json to_json_for_others(const ModelCard& card) {
   if (!card.depths.empty()) json["depths"] = card.depths;
   if (!card.views.empty()) json["views"] = to_json(card.views);
   if (card.pixel_sizes) json["pixel_sizes"] = to_json(*card.pixel_sizes);
+  if (card.pads) json["pad"] = true;
   if (card.scales_to_nearest) json["scaling"] = "nearest";
   if (!card.dyes.empty()) json["dyes"] = card.dyes;
   if (!card.verdict.is_null()) json["verdict"] = card.verdict;
@@ -122,6 +123,7 @@ ModelCard model_card_from_json(const Json& json, const std::string& what) {
   require(scaling == "median" || scaling == "nearest", what,
           "key \"scaling\" names a rule that this program does not know; use a newer one");
   card.scales_to_nearest = scaling == "nearest";
+  card.pads = json_get_or(json, "pad", false, what);
   card.dyes = json_get_or<std::vector<std::string>>(json, "dyes", {}, what);
   require(card.dyes.empty() || (card.recipe && card.dyes.size() == card.recipe->picked.size()),
           what, "key \"dyes\" must name each picked channel");

@@ -14,6 +14,7 @@
 //   "sources"       up to 1,000 of them, for programs of 0.2.0 (training_sources.h)
 //   "pixel_sizes"   least, median and largest of its training sources, in micrometres
 //   "levels"        {"low", "high", "dimmest", "coloured"} of its training fragments
+//   "pad": true     an oblong fragment is padded to a square (libfrag/image/ground.h)
 //   "resizing"      how fragments are brought to the size of the input
 //   "textures"      what its training fragments look like (texture_distribution.h)
 //   "temperature"   logits are divided by it before they become probabilities; absent: 1
@@ -51,6 +52,9 @@ namespace frag::trainer {
 // As in libfrag/image/resize.h.
 inline constexpr char kResizing[] =
     "area means (cv2.INTER_AREA) if no edge grows, otherwise bilinear (cv2.INTER_LINEAR)";
+
+inline constexpr char kPadding[] =
+    "padding to a square with the median of the outermost pixels, then ";
 
 // The model of jobs from Python's libfrag.submit(). Only the user's code knows its layers.
 inline constexpr char kOwnModel[] = "python";
@@ -93,6 +97,7 @@ struct ModelCard {
   std::vector<std::string> dyes = {};     // empty if unknown
   Json verdict = {};                      // null if unknown
   std::vector<std::int64_t> depths = {};  // ascending; empty: the model's own features
+  bool pads = false;                      // as in InputShape
 
   bool operator==(const ModelCard&) const = default;
 };
@@ -107,8 +112,9 @@ inline const char* name_of(Precision precision) {
   return precision == Precision::int8 ? "int8" : kPrecisionNames[static_cast<int>(precision)];
 }
 
-inline const char* resizing_of(const ModelCard& card) {
-  return card.views.empty() ? kResizing : kViewResizing;
+inline std::string resizing_of(const ModelCard& card) {
+  if (!card.views.empty()) return kViewResizing;
+  return std::string(card.pads ? kPadding : "") + kResizing;
 }
 
 // "blocks 3, 6", "stage 4". The card has depths.

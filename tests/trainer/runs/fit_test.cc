@@ -147,3 +147,32 @@ TEST_CASE("random weights cannot be frozen") {
   config.training["freeze"] = "backbone";
   CHECK_THROWS_WITH(train(config), Catch::Contains("--from"));
 }
+
+TEST_CASE("a rare class limits an epoch only if classes are balanced without repeats") {
+  const test::TempDir dir;
+  test::write_image_set(dir / "images", 2, 20, 40, 24);
+  for (int i = 2; i < 20; ++i)
+    std::filesystem::remove(dir / ("images/class1/" + std::to_string(i) + ".png"));
+  CutOptions options = test::small_cut(dir);
+  options.recipe = parse_recipe("fit = 'whole'\nangles = '0'\nsplit = 'train'", "recipe");
+  cut(options);
+  FitConfig config{.places = {(dir / "dataset").string()},
+                   .run = (dir / "run").string(),
+                   .input = 16,
+                   .training = {{"epochs", 1}, {"augment", "rotate"}, {"pad", true}},
+                   .quiet = true};
+  const auto access = open_access(config.places);
+  const FitPlan plan{.training = {.count = {}}, .run = config.run};
+  CHECK(FitTask(config, *access, plan).count() == 4);
+  config.repeats = true;
+  CHECK(FitTask(config, *access, plan).count() == 22);
+  config.repeats = false;
+  config.balance = "none";
+  config.training["logit_adjustment"] = 1;
+  CHECK(FitTask(config, *access, plan).count() == 22);
+
+  train(config);
+  CHECK(open_classifier(dir / "run/weights.safetensors").card().pads);
+  config.training["pad"] = false;
+  CHECK_THAT(test::error_of([&] { train(config); }).what(), Catch::Matchers::Contains("--pad"));
+}

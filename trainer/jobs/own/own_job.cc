@@ -128,6 +128,8 @@ OwnJob prepare_own_job(const Json& keys, const OwnInput& input, rounds::ModelWei
   check_first_weights(weights);
   const JobSettings settings = own_settings(keys);
   const JobData data(settings);
+  if (data.job.local.pad)
+    throw Error(Errc::usage, std::string(kSubmit) + ": pad is only for the models of fragtrain");
   const Catalog& catalog = data.access->catalog();
   const InputShape shape = own_shape(settings, input, catalog);
   const ModelCard card = own_card(data, shape, input);

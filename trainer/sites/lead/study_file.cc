@@ -161,6 +161,8 @@ void refuse_beyond_sums(const TomlValue& file) {
   }
   if (const TomlEntry* state = entry_in("local", "state"); state && state->value.scalar == "mean")
     refuse_entry(*state, "an optimizer's memory is too small for sums; use state = \"worker\"");
+  if (const TomlEntry* pad = entry_in("local", "pad"); pad && pad->value.scalar == true)
+    refuse_entry(*pad, "sites do not pad their images; remove pad");
   if (const TomlEntry* sample = file.find("sample")) {
     for (const TomlEntry& entry : sample->value.table) {
       if (!is_among(kSiteSampleKeys, entry.key))
