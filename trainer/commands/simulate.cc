@@ -14,6 +14,7 @@
 #include "trainer/jobs/final_weights.h"
 #include "trainer/jobs/link/aggregator_link.h"
 #include "trainer/jobs/prepared_job.h"
+#include "trainer/jobs/simulation/kept_simulation.h"
 #include "trainer/jobs/simulation/recommendation.h"
 #include "trainer/jobs/simulation/simulated_training.h"
 #include "trainer/jobs/simulation/trade_table.h"
@@ -36,6 +37,7 @@ struct SimulateArguments {
   bool times_only = false;
   std::string page;
   std::string weights;
+  std::string keep;
   bool json = false;
   int threads = 0;
   std::string device = "auto";
@@ -53,7 +55,8 @@ FleetSettings fleet_of(const SimulateArguments& arguments, const rounds::JobSpec
   return fleet;
 }
 
-SimulatedJob simulate(const PreparedJob& prepared, const FleetSettings& fleet, SimulatedWork& work,
+SimulatedJob simulate(const PreparedJob& prepared,
+                      const std::function<VirtualOutcome(const RoundReport&)>& run_rounds,
                       bool shows_progress = true) {
   SimulatedJob simulated{.needed = prepared.job.needed(),
                          .has_quorum = !prepared.job.asynchronous(),
@@ -67,11 +70,10 @@ SimulatedJob simulate(const PreparedJob& prepared, const FleetSettings& fleet, S
     progress.emplace(simulated.rule + ", quorum " + std::to_string(simulated.needed),
                      static_cast<std::uint64_t>(prepared.job.rounds), "rounds");
   }
-  simulated.outcome =
-      run_virtual_rounds(prepared.job, fleet, work, [&](const rounds::JobStatus&, double seconds) {
-        simulated.round_ends.push_back(seconds);
-        if (progress) progress->add(1);
-      });
+  simulated.outcome = run_rounds([&](const rounds::JobStatus&, double seconds) {
+    simulated.round_ends.push_back(seconds);
+    if (progress) progress->add(1);
+  });
   return simulated;
 }
 
@@ -79,13 +81,20 @@ SimulatedJob compute_times(PreparedJob prepared, const FleetSettings& fleet, boo
   prepared.job.evaluation.reset();
   prepared.job.stop = {};
   UndoneWork work(prepared.weights.size(), prepared.sampler);
-  return simulate(prepared, fleet, work, shows_progress);
+  const auto run_rounds = [&](const RoundReport& report) {
+    return run_virtual_rounds(prepared.job, fleet, work, report);
+  };
+  return simulate(prepared, run_rounds, shows_progress);
 }
 
 SimulatedJob train(const SimulateArguments& arguments, const std::optional<ModuleFile>& module,
                    const PreparedJob& prepared, const FleetSettings& fleet) {
   SimulatedTraining work(prepared, arguments.places, module);
-  SimulatedJob simulated = simulate(prepared, fleet, work);
+  SimulatedJob simulated = simulate(prepared, [&](const RoundReport& report) {
+    return arguments.keep.empty()
+               ? run_virtual_rounds(prepared.job, fleet, work, report)
+               : KeptSimulation(arguments.keep, prepared, fleet, work).run(report);
+  });
   if (!arguments.weights.empty())
     write_final_weights(arguments.weights, work.newest_weights(), prepared.job, module);
   return simulated;
@@ -272,9 +281,14 @@ void add_simulate(cli::Command& program) {
       .option("--weights", arguments->weights,
               "Write the trained weights to this file, for `fragtrain eval` and `predict`")
       .value_name("FILE");
+  command
+      .option("--keep", arguments->keep,
+              "Folder for its progress; after an interruption, the same command resumes")
+      .value_name("DIR");
   command.flag("--json", arguments->json, "Print JSON");
   add_compute(command, arguments->threads, arguments->device);
-  command.main_options({"--data", "--workers", "--speeds", "--quorum", "--rule", "--output"});
+  command.main_options(
+      {"--data", "--workers", "--speeds", "--quorum", "--rule", "--output", "--keep"});
   set_action(command, [arguments] { run(*arguments); });
 }
 

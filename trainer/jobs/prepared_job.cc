@@ -26,7 +26,7 @@ Network first_network(const JobFile& file, const JobData& data) {
   const Catalog& catalog = data.access->catalog();
   const std::int64_t usual = file.pretrained ? input_of(*file.pretrained, file.job.model)
                                              : model_info(file.job.model).input;
-  const InputShape shape = natural_shape(catalog, file.input.value_or(usual));
+  const InputShape shape = shape_to_train(catalog, file.input.value_or(usual), file.job.local);
   if (const std::string note = bits_note(catalog, shape); !note.empty())
     std::fprintf(stderr, "fragtrain: note: %s\n", note.c_str());
   const FragmentSet fragments =
@@ -74,6 +74,9 @@ PreparedJob prepare_job(const JobFile& file, const std::vector<std::string>& pla
     std::fprintf(stderr, "fragtrain: warning: %s\n", warning.c_str());
   Network network = first_network(file, data);
   prepared.weights = first_weights(network, prepared.job);
+  const ModelCard& card = network.card();
+  prepared.start = {card.input, file.pretrained ? file.pretrained->digest : "",
+                    to_json(card.transformer)};
   return prepared;
 }
 

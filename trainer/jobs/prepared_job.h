@@ -19,6 +19,7 @@ struct PreparedJob {
   std::string weights;                     // the first weights: a safetensors file
   std::shared_ptr<const Sampler> sampler;  // for its dataset
   bool usual_schedule = true;              // choose_schedule() may change the schedule
+  Json start = {};                         // what decides the first weights, apart from `job`
 };
 
 // If `places` (a dataset folder, tars, or mirrors) is not empty, the dataset comes from there

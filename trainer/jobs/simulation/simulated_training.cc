@@ -20,6 +20,15 @@ void remove_file(const std::filesystem::path& path) {
   std::filesystem::remove(path, ignored);
 }
 
+void link_files(const std::filesystem::path& from, const std::filesystem::path& to) {
+  for (const auto& file : std::filesystem::directory_iterator(from)) {
+    std::error_code no_link;
+    std::filesystem::create_hard_link(file, to / file.path().filename(), no_link);
+    if (no_link) write_file_atomic(to / file.path().filename(), read_file(file));
+  }
+  sync_directory(to);
+}
+
 }  // namespace
 
 SimulatedTraining::SimulatedTraining(const PreparedJob& job, const std::vector<std::string>& places,
@@ -127,6 +136,27 @@ void SimulatedTraining::keep_only(const std::set<std::int64_t>& versions) {
     remove_file(weights_path(version));
     return true;
   });
+}
+
+// No file changes once it is written, so a link is as good as a copy.
+void SimulatedTraining::save_to(const std::filesystem::path& folder) const {
+  make_folders(folder / "files");
+  link_files(folder_.path(), folder / "files");
+  make_folders(folder / "workers");
+  for (const auto& [worker, memory] : memories_)
+    memory.save_to(folder / "workers" / std::to_string(worker));
+}
+
+void SimulatedTraining::load_from(const std::filesystem::path& folder) {
+  constexpr std::int64_t kOnlyJob = 1;
+  constexpr std::string_view kOfWeights = "weights";
+  link_files(folder / "files", folder_.path());
+  for (const auto& file : std::filesystem::directory_iterator(folder_.path())) {
+    const std::string name = file.path().filename();
+    if (name.starts_with(kOfWeights)) versions_.insert(std::stoll(name.substr(kOfWeights.size())));
+  }
+  for (const auto& worker : std::filesystem::directory_iterator(folder / "workers"))
+    memories_[std::stoll(worker.path().filename())].load_from(worker.path(), kOnlyJob);
 }
 
 std::string SimulatedTraining::newest_weights() const {

@@ -38,6 +38,10 @@ class SimulatedTraining : public SimulatedWork {
   void keep_only(const std::set<std::int64_t>& versions) override;
   rounds::Measurement measure(const rounds::EvaluationLease& lease) override;
 
+  // All that later calls depend on: into a new folder, and from there in place of first_weights().
+  void save_to(const std::filesystem::path& folder) const;
+  void load_from(const std::filesystem::path& folder);
+
   // The file of the newest version.
   std::string newest_weights() const;
 
