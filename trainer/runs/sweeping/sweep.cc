@@ -65,16 +65,41 @@ std::vector<SweepRun> settle_runs(std::vector<SweepRun> runs, const std::string&
 }
 
 Sweep::Sweep(const std::vector<SweepRun>& runs, const SweepBag& bag, Access& access,
-             FailedRuns failed, std::FILE* lines)
-    : runs_(runs), bag_(bag), access_(access), lines_(lines) {
-  for (const SweepRun& run : runs_) {
-    if (failed == FailedRuns::keep) break;
-    const auto record = bag_.record(run.name);
-    if (record && record->failed()) to_retry_.emplace(run.name, *record);
+             FailedRuns failed, std::FILE* lines, Elsewhere elsewhere)
+    : bag_(bag), access_(access), failed_(failed), lines_(lines), elsewhere_(std::move(elsewhere)) {
+  for (const SweepRun& run : runs) add(run);
+}
+
+bool Sweep::add(const SweepRun& run) {
+  if (std::ranges::count(runs_, run.name, &SweepRun::name) > 0) return false;
+  runs_.push_back(run);
+  if (failed_ == FailedRuns::keep) return true;
+  const auto record = bag_.record(run.name);
+  if (record && record->failed()) to_retry_.emplace(run.name, *record);
+  return true;
+}
+
+// Each claim is an open file.
+void Sweep::hand_out() {
+  constexpr std::size_t kMostClaims = 500;
+  for (std::size_t next = 0; next < runs_.size();) {
+    std::vector<FileLock> claims;
+    std::vector<const SweepRun*> claimed;
+    for (; next < runs_.size() && claims.size() < kMostClaims; ++next) {
+      auto claim = is_over(runs_[next]) ? std::nullopt : bag_.claim(runs_[next].name);
+      if (!claim || is_over(runs_[next])) continue;
+      claims.push_back(std::move(*claim));
+      claimed.push_back(&runs_[next]);
+    }
+    if (claimed.empty()) return;
+    elsewhere_(claimed, [this](const SweepRun& run, const SweepRecord& record) {
+      keep(static_cast<std::size_t>(&run - runs_.data()), record);
+    });
   }
 }
 
 void Sweep::train() {
+  if (elsewhere_) hand_out();
   // Repeat while there was a run to take: another process may have been killed during its run.
   for (bool taken = true; taken;) {
     taken = false;
@@ -86,7 +111,7 @@ void Sweep::train() {
 std::vector<SweepRow> Sweep::rows() const {
   std::vector<SweepRow> rows;
   for (const SweepRun& run : runs_) {
-    rows.push_back({.run = run.name, .settings = run.settings, .record = bag_.record(run.name)});
+    rows.push_back({run.name, run.settings, bag_.record(run.name), run.operations});
   }
   return rows;
 }
@@ -98,6 +123,7 @@ Watch Sweep::watch() const {
 bool Sweep::is_over(const SweepRun& run) const {
   const auto record = bag_.record(run.name);
   if (!record) return false;
+  if (record->result.stopped && !run.operations) return false;  // only an evolution stops runs
   const auto retried = to_retry_.find(run.name);
   return retried == to_retry_.end() || retried->second != *record;
 }
@@ -111,18 +137,25 @@ bool Sweep::take(std::size_t index) {
   const auto claim = bag_.claim(run.name);
   // Another process may have finished it in the meantime.
   if (!claim || is_over(run)) return false;
-  const SweepRecord record = train_run(run);
-  bag_.keep(run.name, record);
-  to_retry_.erase(run.name);
-  say(index, record);
-  write_table();
+  keep(index, train_run(run, access_));
   return true;
 }
 
-SweepRecord Sweep::train_run(const SweepRun& run) {
+void Sweep::keep(std::size_t index, const SweepRecord& record) {
+  bag_.keep(runs_[index].name, record);
+  to_retry_.erase(runs_[index].name);
+  say(index, record);
+  write_table();
+}
+
+SweepRecord train_run(const SweepRun& run, Access& access) {
   SweepRecord record{.settings = to_json(run.settings), .failure = {}, .ended = 0, .result = {}};
   try {
-    record.result = result_of(fit_all(run.config, access_), watch());
+    SweepResult& result = record.result;
+    result = result_of(fit_all(run.config, access), watch_of(run.config));
+    const auto& hurdles = run.config.hurdles;
+    result.stopped = !result.scores.empty() && result.scores.size() <= hurdles.size() &&
+                     hurdles[result.scores.size() - 1] > result.scores.back();
   } catch (const Error& error) {
     if (!is_of_one_run(error.code())) throw;
     record.failure = error.what();
@@ -140,7 +173,8 @@ void Sweep::say(std::size_t index, const SweepRecord& record) const {
   const std::string outcome = record.failed() ? "failed: " + record.failure
                                               : "val " + format_fixed(result.val_accuracy, 3) +
                                                     ", loss " + format_fixed(result.val_loss, 4) +
-                                                    "  " + format_seconds(result.seconds);
+                                                    "  " + format_seconds(result.seconds) +
+                                                    (result.stopped ? ", stopped early" : "");
   std::fprintf(lines_, "%s: %s -> %s\n", run_label(index, runs_.size()).c_str(),
                describe(runs_[index].settings).c_str(), outcome.c_str());
 }

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdio>
+#include <functional>
 #include <map>
 #include <string>
 #include <vector>
@@ -18,6 +19,7 @@ struct SweepRun {
   std::string name;        // in the bag
   SweptSettings settings;  // contained in `config`
   FitConfig config;
+  std::optional<std::int64_t> operations = {};  // as in SweepRow
 };
 
 // Gives each run its name and folder, and keeps only the first of equal runs, with a note on
@@ -27,14 +29,25 @@ struct SweepRun {
 std::vector<SweepRun> settle_runs(std::vector<SweepRun> runs, const std::string& file,
                                   const SweepBag& bag, Access& access);
 
+// The record holds a failure that is due to the run's own settings or files; others are thrown.
+SweepRecord train_run(const SweepRun& run, Access& access);
+
 enum class FailedRuns { keep, retry };
 
-// One thread at a time; the constructor's arguments must outlive it.
+// One thread at a time; the bag and the access must outlive it.
 class Sweep {
  public:
-  // `runs`: at least one, settled. `lines` receives a line for each run.
+  // Gets runs that this process has claimed, and may have others train them. For each of those, it
+  // fills the folder and calls `finished`.
+  using Finished = std::function<void(const SweepRun&, const SweepRecord&)>;
+  using Elsewhere = std::function<void(const std::vector<const SweepRun*>&, const Finished&)>;
+
+  // `runs` are settled. `lines` receives a line for each run.
   Sweep(const std::vector<SweepRun>& runs, const SweepBag& bag, Access& access, FailedRuns failed,
-        std::FILE* lines);
+        std::FILE* lines, Elsewhere elsewhere = {});
+
+  // False, and nothing changes, if it has a run of that name.
+  bool add(const SweepRun& run);
 
   // Trains until every run is finished or taken by another process. If a run fails because of its
   // own settings or files, the failure is recorded and the next run starts. An error that would
@@ -48,14 +61,17 @@ class Sweep {
  private:
   bool is_over(const SweepRun& run) const;
   bool take(std::size_t index);
-  SweepRecord train_run(const SweepRun& run);
+  void hand_out();
+  void keep(std::size_t index, const SweepRecord& record);
   void say(std::size_t index, const SweepRecord& record) const;
   void write_table() const;
 
-  const std::vector<SweepRun>& runs_;
+  std::vector<SweepRun> runs_;
   const SweepBag& bag_;
   Access& access_;
+  const FailedRuns failed_;
   std::FILE* const lines_;
+  const Elsewhere elsewhere_;
   std::map<std::string, SweepRecord> to_retry_;  // per run: earlier failures to retry
 };
 

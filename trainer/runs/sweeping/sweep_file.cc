@@ -16,6 +16,7 @@ namespace {
 constexpr std::uint64_t kSweepFileLimit = std::uint64_t{1} << 20;
 constexpr std::int64_t kMostDrawnRuns = 10000;
 
+constexpr std::uint64_t kUsualPopulation = 6;
 constexpr char kUniform[] = "uniform";
 constexpr char kLogUniform[] = "log_uniform";
 constexpr char kIntegers[] = "integers";
@@ -120,7 +121,7 @@ std::vector<SweptKey> swept_keys(const std::vector<TomlEntry>& table, bool range
 
 std::int64_t whole_number(const Json& number, const std::string& key, std::int64_t most,
                           const std::string& where) {
-  const std::int64_t lowest = key == "runs" ? 1 : 0;
+  const std::int64_t lowest = key == "seed" ? 0 : key == "runs" ? 1 : 2;
   if (number.is_number_integer() && number.get<std::int64_t>() >= lowest &&
       number.get<std::int64_t>() <= most)
     return number.get<std::int64_t>();
@@ -128,7 +129,9 @@ std::int64_t whole_number(const Json& number, const std::string& key, std::int64
                        " to " + std::to_string(most));
 }
 
-void read_random(const std::vector<TomlEntry>& table, const std::string& place, SweepFile& file) {
+void read_random(const std::vector<TomlEntry>& table, const std::string& place,
+                 const std::string& name, SweepFile& file) {
+  const bool evolves = name == "evolve";
   file.random = RandomSearch{};
   for (const auto& [word, key_place, value] : table) {
     const std::string where = key_place.by_line();
@@ -138,16 +141,36 @@ void read_random(const std::vector<TomlEntry>& table, const std::string& place, 
     } else if (word == "seed") {
       file.random->seed = static_cast<std::uint64_t>(
           whole_number(value.scalar, word, std::numeric_limits<std::int64_t>::max(), where));
+    } else if (word == "population" && evolves) {
+      file.random->population =
+          static_cast<std::uint64_t>(whole_number(value.scalar, word, kMostDrawnRuns, where));
     } else if (word == "choices" && value.is_table()) {
       file.swept = swept_keys(value.table, true);
     } else {
-      refuse_at(where,
-                in_quotes(word) +
-                    " is not a key of [random]; use runs, seed and the table [random.choices]");
+      refuse_at(where, in_quotes(word) + " is not a key of [" + name + "]; use runs, seed" +
+                           (evolves ? ", population" : "") + " and the table [" + name +
+                           ".choices]");
     }
   }
-  if (file.random->runs == 0)
-    refuse_at(place, "[random] needs \"runs\", the number of runs to draw");
+  RandomSearch& search = *file.random;
+  if (search.runs == 0)
+    refuse_at(place, "[" + name + "] needs \"runs\", the number of runs to draw");
+  if (evolves && search.population == 0) search.population = kUsualPopulation;
+}
+
+// Its budget is a number of epochs, and it stops runs by their validation.
+void check_evolution(const SweepFile& file) {
+  for (const SweptKey& swept : file.swept) {
+    if (swept.key == "epochs" || swept.key == "count")
+      refuse_at(swept.where, "[evolve] needs the same " + in_quotes(swept.key) +
+                                 " in all runs; move it above the tables");
+  }
+  for (const cli::Setting& fixed : file.fixed) {
+    if (fixed.key == "folds") {
+      refuse_at(fixed.where,
+                "[evolve] would stop runs by their tested folds; use a split \"val\", or [random]");
+    }
+  }
 }
 
 // `lr` is learning_rate's name in 0.1.0. A key keeps its spelling, because the folders of runs
@@ -193,25 +216,28 @@ SweepFile parse_sweep_file(std::string_view toml, const std::string& name) {
   for (const TomlEntry& entry : table.table) {
     const std::string& word = entry.key;
     const std::string where = entry.place.by_line();
-    const bool search = entry.value.is_table() && (word == "grid" || word == "random");
+    const bool search =
+        entry.value.is_table() && (word == "grid" || word == "random" || word == "evolve");
     if (search && !place.empty())
-      refuse_at(where, "a sweep has either [grid] or [random]; remove one");
+      refuse_at(where, "a sweep has one of [grid], [random] and [evolve]; remove one");
     if (search) place = where;
     if (!search) {
       if (entry.value.is_table())
-        refuse_at(where, "unknown table [" + word + "]; use [grid] or [random]");
+        refuse_at(where, "unknown table [" + word + "]; use [grid], [random] or [evolve]");
       check_place(word, where);
       file.fixed.push_back(cli::setting_of(entry));
     } else if (word == "grid") {
       file.swept = swept_keys(entry.value.table, false);
     } else {
-      read_random(entry.value.table, where, file);
+      read_random(entry.value.table, where, word, file);
     }
   }
   if (place.empty())
-    refuse_at(name,
-              "a sweep needs a table [grid] or [random]; use `fragtrain fit` for a single run");
+    refuse_at(
+        name,
+        "a sweep needs a table [grid], [random] or [evolve]; use `fragtrain fit` for a single run");
   check_keys(file, place);
+  if (file.evolves()) check_evolution(file);
   return file;
 }
 

@@ -17,6 +17,8 @@
 //   momentum = { uniform = [0.5, 0.95] }
 //   batch = { integers = [8, 64] }
 //   optimizer = ["sgd", "nesterov"]
+//
+// or the same as [evolve] and [evolve.choices], which may also set `population` (evolution.h).
 #pragma once
 
 #include <cstdint>
@@ -58,6 +60,7 @@ struct SweptKey {
 struct RandomSearch {
   std::uint64_t runs = 0;
   std::uint64_t seed = 0;
+  std::uint64_t population = 0;  // above 0 only for [evolve]
 };
 
 struct SweepFile {
@@ -65,6 +68,8 @@ struct SweepFile {
   std::vector<cli::Setting> fixed;     // in file order
   std::vector<SweptKey> swept;         // in file order
   std::optional<RandomSearch> random;  // absent: a grid; every SweptKey has a list
+
+  bool evolves() const { return random && random->population > 0; }
 };
 
 // Throws Errc::bad_input with file, line and key for invalid TOML, unknown keys and tables, empty

@@ -42,12 +42,6 @@ double place_in_interval(const SweepInterval& interval, std::uint64_t word) {
   return value;
 }
 
-std::uint64_t word_of(const RandomSearch& random, std::uint64_t run, const std::string& key) {
-  return SplitMix64(sha256_word("sweep " + std::to_string(random.seed) + " " + std::to_string(run) +
-                                " " + key))
-      .next();
-}
-
 std::vector<SweptSettings> grid_runs(const SweepFile& file) {
   std::vector<SweptSettings> runs{{}};
   for (const SweptKey& swept : file.swept) {
@@ -73,7 +67,7 @@ SweptSettings drawn_run(const SweepFile& file, std::uint64_t number) {
   SweptSettings settings;
   for (const SweptKey& swept : file.swept) {
     settings.push_back({.key = swept.key,
-                        .value = choose(swept.choices, word_of(*file.random, number, swept.key)),
+                        .value = choose(swept.choices, drawn_word(*file.random, number, swept.key)),
                         .where = swept.where});
   }
   return settings;
@@ -89,6 +83,12 @@ SweepList extremes_of(const SweepChoices& choices) {
 }
 
 }  // namespace
+
+std::uint64_t drawn_word(const RandomSearch& random, std::uint64_t run, const std::string& key) {
+  return SplitMix64(sha256_word("sweep " + std::to_string(random.seed) + " " + std::to_string(run) +
+                                " " + key))
+      .next();
+}
 
 std::string describe(const SweptSettings& settings) {
   std::vector<std::string> words;

@@ -38,6 +38,9 @@ std::vector<SweptSettings> plan_runs(const SweepFile& file);
 // training.
 std::vector<cli::Setting> values_to_check(const SweepFile& file);
 
+// What the run with that number, from 1, draws for a key.
+std::uint64_t drawn_word(const RandomSearch& random, std::uint64_t run, const std::string& key);
+
 // One of the choices, uniform on the choices' scale; a number from an interval has five significant
 // digits. `word` is uniform over 64 bits. Uses only arithmetic that IEEE 754 rounds correctly,
 // hence no logarithm: the position in a logarithmic interval is computed with square roots.

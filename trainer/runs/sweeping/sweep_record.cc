@@ -39,7 +39,9 @@ SweepResult result_from_json(const Json& json, const std::string& what) {
           .epochs = json_get<std::int64_t>(json, "trained_epochs", what),
           .images_per_second = json_get<double>(json, "images_per_second", what),
           .seconds = json_get<double>(json, "seconds", what),
-          .joules = json_get_or<double>(json, "joules", -1, what)};
+          .joules = json_get_or<double>(json, "joules", -1, what),
+          .scores = json_get_or<std::vector<double>>(json, "scores", {}, what),
+          .stopped = json_get_or(json, "stopped", false, what)};
 }
 
 }  // namespace
@@ -61,6 +63,8 @@ SweepResult result_of(const std::vector<History>& histories, Watch watch) {
     result.deviation = watch == Watch::loss ? loss.deviation : accuracy.deviation;
   }
   add_effort(result, histories);
+  if (histories.size() > 1) return result;
+  for (const HistoryLine& line : histories.front()) result.scores.push_back(score_of(line, watch));
   return result;
 }
 
@@ -80,6 +84,8 @@ Json to_json(const SweepResult& result) {
   json["images_per_second"] = result.images_per_second;
   json["seconds"] = result.seconds;
   if (result.joules >= 0) json["joules"] = result.joules;
+  if (!result.scores.empty()) json["scores"] = result.scores;
+  if (result.stopped) json["stopped"] = true;
   return json;
 }
 

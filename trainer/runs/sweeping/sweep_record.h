@@ -24,6 +24,9 @@ struct SweepResult {
   double seconds = 0;  // all epochs of all folds
   double joules = -1;  // the same; below 0: not measured
 
+  // Only without folds: the score_of() each epoch, and whether a hurdle has ended the run.
+  std::vector<double> scores = {};
+  bool stopped = false;
   bool operator==(const SweepResult&) const = default;
 };
 

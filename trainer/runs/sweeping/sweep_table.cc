@@ -17,13 +17,38 @@ constexpr const char* kResultColumns[] = {"val_accuracy", "val_loss",       "dev
                                           "best_epoch",   "trained_epochs", "images_per_second",
                                           "seconds",      "joules"};
 
-int class_of(const SweepRow& row) {
-  return !row.record ? 2 : row.record->failed() ? 1 : 0;
+enum class RunState { finished, stopped, failed, open };
+
+RunState state_of(const SweepRow& row) {
+  if (!row.record) return RunState::open;
+  if (row.record->failed()) return RunState::failed;
+  return row.record->result.stopped ? RunState::stopped : RunState::finished;
+}
+
+bool has_result(const SweepRow& row) {
+  return state_of(row) <= RunState::stopped;
 }
 
 bool before(const SweepRow& a, const SweepRow& b, Watch watch) {
-  if (class_of(a) != class_of(b)) return class_of(a) < class_of(b);
-  return class_of(a) == 0 && better(a.record->result, b.record->result, watch);
+  if (state_of(a) != state_of(b)) return state_of(a) < state_of(b);
+  return has_result(a) && better(a.record->result, b.record->result, watch);
+}
+
+bool is_in(const std::vector<std::size_t>& front, std::size_t row) {
+  return std::ranges::count(front, row) > 0;
+}
+
+std::string front_text(const std::vector<SweepRow>& rows, Watch watch) {
+  TextTable table({"run", "val acc", "val loss", "multiply-adds"});
+  for (const std::size_t i : front_of(rows, watch)) {
+    const SweepResult& result = rows[i].record->result;
+    table.add({rows[i].run, format_fixed(result.val_accuracy, 3), format_fixed(result.val_loss, 4),
+               format_count(static_cast<std::uint64_t>(rows[i].operations.value()))});
+  }
+  const auto stopped = std::ranges::count(rows, RunState::stopped, state_of);
+  return count_of(static_cast<std::uint64_t>(stopped), "poor run") +
+         " ended early\n\nThe front: no run is better than these at the same cost or less.\n" +
+         table.text();
 }
 
 bool has_folds(const std::vector<SweepRow>& rows) {
@@ -52,8 +77,17 @@ std::vector<std::string> text_cells(const SweepRow& row, std::size_t rank, bool 
 }  // namespace
 
 const char* status_of(const SweepRow& row) {
-  constexpr const char* kStatuses[] = {"finished", "failed", "open"};
-  return kStatuses[class_of(row)];
+  constexpr const char* kStatuses[] = {"finished", "stopped", "failed", "open"};
+  return kStatuses[static_cast<int>(state_of(row))];
+}
+
+std::vector<std::size_t> front_of(const std::vector<SweepRow>& rows, Watch watch) {
+  std::vector<std::size_t> front;
+  for (const std::size_t i : ranked(rows, watch)) {
+    if (state_of(rows[i]) != RunState::finished) break;
+    if (front.empty() || rows[i].operations < rows[front.back()].operations) front.push_back(i);
+  }
+  return front;
 }
 
 std::vector<std::size_t> ranked(const std::vector<SweepRow>& rows, Watch watch) {
@@ -74,13 +108,14 @@ std::string sweep_text(const std::vector<SweepRow>& rows, Watch watch) {
   std::size_t rank = 0;
   for (const std::size_t i : ranked(rows, watch)) {
     const SweepRow& row = rows[i];
-    if (class_of(row) == 0) table.add(text_cells(row, ++rank, folds));
-    if (class_of(row) == 1) {
+    if (state_of(row) == RunState::finished) table.add(text_cells(row, ++rank, folds));
+    if (state_of(row) == RunState::failed) {
       failures +=
           "failed: " + row.run + ", " + describe(row.settings) + ": " + row.record->failure + "\n";
     }
   }
-  return (rank > 0 ? table.text() : "") + failures;
+  if (rank == 0) return failures;
+  return table.text() + failures + (rows.front().operations ? front_text(rows, watch) : "");
 }
 
 std::string sweep_csv(const std::vector<SweepRow>& rows, Watch watch) {
@@ -88,18 +123,22 @@ std::string sweep_csv(const std::vector<SweepRow>& rows, Watch watch) {
   for (const SweptSetting& setting : rows.front().settings) header.push_back(setting.key);
   header.insert(header.end(), std::begin(kResultColumns), std::end(kResultColumns));
   header.push_back("reason");
+  if (rows.front().operations) header.insert(header.end(), {"operations", "front"});
+  const std::vector<std::size_t> front = front_of(rows, watch);
   std::string text = csv_line(header);
   std::size_t rank = 0;
   for (const std::size_t i : ranked(rows, watch)) {
     const SweepRow& row = rows[i];
-    const bool finished = class_of(row) == 0;
+    const bool finished = state_of(row) == RunState::finished;
     std::vector<std::string> cells{finished ? std::to_string(++rank) : "", row.run, status_of(row)};
     for (const SweptSetting& setting : row.settings) cells.push_back(cli::text_of(setting.value));
-    const Json result = finished ? to_json(row.record->result) : Json::object();
+    const Json result = has_result(row) ? to_json(row.record->result) : Json::object();
     for (const char* column : kResultColumns) {
       cells.push_back(result.contains(column) ? result[column].dump() : "");
     }
-    cells.push_back(class_of(row) == 1 ? row.record->failure : "");
+    cells.push_back(state_of(row) == RunState::failed ? row.record->failure : "");
+    if (row.operations)
+      cells.insert(cells.end(), {std::to_string(*row.operations), is_in(front, i) ? "1" : "0"});
     text += csv_line(cells);
   }
   return text;
@@ -107,16 +146,18 @@ std::string sweep_csv(const std::vector<SweepRow>& rows, Watch watch) {
 
 Json sweep_json(const std::vector<SweepRow>& rows, Watch watch) {
   Json list = Json::array();
+  const std::vector<std::size_t> front = front_of(rows, watch);
   std::size_t rank = 0;
   for (const std::size_t i : ranked(rows, watch)) {
     const SweepRow& row = rows[i];
     Json json = Json::object();
-    if (class_of(row) == 0) json["rank"] = ++rank;
+    if (state_of(row) == RunState::finished) json["rank"] = ++rank;
     json["run"] = row.run;
     json["status"] = status_of(row);
     json["settings"] = to_json(row.settings);
-    if (class_of(row) == 0) json["result"] = to_json(row.record->result);
-    if (class_of(row) == 1) json["reason"] = row.record->failure;
+    if (has_result(row)) json["result"] = to_json(row.record->result);
+    if (state_of(row) == RunState::failed) json["reason"] = row.record->failure;
+    if (row.operations) json.update({{"operations", *row.operations}, {"front", is_in(front, i)}});
     list.push_back(std::move(json));
   }
   return {{"watch", kWatchNames[static_cast<std::size_t>(watch)]}, {"runs", std::move(list)}};

@@ -16,14 +16,19 @@ struct SweepRow {
   std::string run;                    // folder name
   SweptSettings settings;             // the same keys in all rows
   std::optional<SweepRecord> record;  // absent: not finished
+  // Multiply-adds for one fragment, in all rows of an evolution; the tables then show its front.
+  std::optional<std::int64_t> operations = {};
 };
 
-// "finished", "failed" or "open"
+// "finished", "stopped", "failed" or "open"
 const char* status_of(const SweepRow& row);
 
-// The index of the row at each rank: first the rows with a result, from the best on, then failed
-// ones, then the rest; among equals the first.
+// The index of the row at each rank: first the rows with a result, from the best on, then stopped
+// and failed ones, then the rest; among equals the first.
 std::vector<std::size_t> ranked(const std::vector<SweepRow>& rows, Watch watch);
+
+// The finished rows than which none is both better and at most as costly, from the best on.
+std::vector<std::size_t> front_of(const std::vector<SweepRow>& rows, Watch watch);
 
 // A row for each result, in a table of at most 80 columns; then the failures with their reasons.
 std::string sweep_text(const std::vector<SweepRow>& rows, Watch watch);
