@@ -23,4 +23,7 @@ struct AggregatorAccess {
 // --aggregator, --invitation, --token and the options of connections. `role` as for add_token().
 void add_aggregator(cli::Command& command, AggregatorAccess& access, const std::string& role);
 
+// --invitation alone, for a command that can give its `work` to a grid.
+void add_grid(cli::Command& command, std::string& invitation, const std::string& work);
+
 }  // namespace frag::trainer

@@ -1,22 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "libfrag/cli/connection_options.h"
 #include "libfrag/http/client/known_servers.h"
+#include "libfrag/http/client/url.h"
 #include "libfrag/sums/invitation.h"
 #include "trainer/commands/aggregator_access.h"
 #include "trainer/commands/commands.h"
+#include "trainer/jobs/link/aggregator_link.h"
+#include "trainer/jobs/link/known_grid.h"
 
 namespace frag::trainer {
 
 void AggregatorAccess::open() {
   if (invitation.empty()) {
     if (url.empty()) throw cli::MissingError("--aggregator is required, or --invitation");
-    return http::know_servers({});
+    return http::know_servers(
+        {{.address = hosted_at(http::normalise_base_url(url)), .token = token}});
   }
-  sums::Invitation invited = sums::read_invitation(invitation);
+  const sums::Invitation invited = sums::read_invitation(invitation);
   url = invited.address;
   token = invited.token;
-  invited.mirrors.push_back({.address = url, .certificate = invited.certificate});
-  http::know_servers(invited.mirrors);
+  know_grid(invited);
 }
 
 void add_aggregator(cli::Command& command, AggregatorAccess& access, const std::string& role) {
@@ -30,6 +33,15 @@ void add_aggregator(cli::Command& command, AggregatorAccess& access, const std::
       .excludes(url);
   add_token(command, access.token, role);
   cli::add_connection_options(command);
+}
+
+void add_grid(cli::Command& command, std::string& invitation, const std::string& work) {
+  command
+      .option("--invitation", invitation,
+              "Let the workers of a grid " + work +
+                  "; the images leave this machine. FILE is an "
+                  "owner's invitation")
+      .value_name("FILE");
 }
 
 cli::Option add_job(cli::Command& command, std::optional<std::int64_t>& job) {

@@ -6,7 +6,9 @@
 #include <memory>
 
 #include "libfrag/base/text.h"
+#include "trainer/commands/aggregator_access.h"
 #include "trainer/commands/commands.h"
+#include "trainer/grid/feature_parts.h"
 #include "trainer/network/compute.h"
 
 namespace frag::trainer {
@@ -16,14 +18,24 @@ struct EmbedArguments {
   std::vector<std::string> places;
   EncoderRequest encoder;
   SelectionRequest selection;
+  std::string invitation;
   int threads = 0;
   std::string device = "auto";
   bool json = false;
 };
 
-Embedded embed_or_advise(const EmbedArguments& arguments, Access& access) {
+Embedded embed_or_advise(const EmbedArguments& arguments, Access& access, Grid* grid) {
+  const auto on_grid = [&](const Network& network, FeatureKeeper& keeper,
+                           const std::vector<FragmentId>& missing) {
+    const std::string& split = arguments.selection.split;
+    const GridData data(arguments.places, access.store(),
+                        split.empty() ? std::vector<std::string>() : std::vector{split});
+    GridFeatures(*grid, data, network, keeper).compute(missing);
+    grid->finish();
+  };
   try {
-    return embed(arguments.encoder, arguments.selection, access);
+    return embed(arguments.encoder, arguments.selection, access,
+                 grid != nullptr ? on_grid : EmbedElsewhere());
   } catch (const Error& error) {
     const std::string resumes = "the same command resumes with what is kept";
     if (error.code() == Errc::interrupted) throw Error(error.code(), "stopped; " + resumes);
@@ -36,9 +48,12 @@ Embedded embed_or_advise(const EmbedArguments& arguments, Access& access) {
 void run(const EmbedArguments& arguments) {
   use_compute(arguments.threads, arguments.device);
   if (!arguments.json) print_device();
+  std::optional<Grid> grid;
+  if (!arguments.invitation.empty()) grid.emplace(arguments.invitation);
   const auto access = open_access(arguments.places, "", kEmbeddingCacheBytes);
   const auto began = std::chrono::steady_clock::now();
-  const auto [folder, fragments, computed] = embed_or_advise(arguments, *access);
+  const auto [folder, fragments, computed] =
+      embed_or_advise(arguments, *access, grid ? &*grid : nullptr);
   const std::chrono::duration<double> took = std::chrono::steady_clock::now() - began;
   for (const std::string& note : access->notes())
     std::fprintf(stderr, "fragtrain: %s\n", note.c_str());
@@ -84,6 +99,7 @@ void add_embed(cli::Command& program) {
           "Embed only part k of n, as in 1/8, to share the work between machines")
       .value_name("K/N")
       .default_text("1/1");
+  add_grid(command, arguments->invitation, "compute the features");
   add_compute(command, arguments->threads, arguments->device);
   command.flag("--json", arguments->json, "Print JSON");
   command.main_options({"--from", "--features", "--split", "--angles", "--device"});

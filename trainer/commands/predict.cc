@@ -12,7 +12,10 @@
 #include "libfrag/base/progress.h"
 #include "libfrag/base/stop.h"
 #include "libfrag/base/text.h"
+#include "libfrag/dataset/layout.h"
+#include "trainer/commands/aggregator_access.h"
 #include "trainer/commands/commands.h"
+#include "trainer/grid/viewed_parts.h"
 #include "trainer/network/compute.h"
 #include "trainer/predicting/open_pictures.h"
 #include "trainer/predicting/picture_files.h"
@@ -53,6 +56,7 @@ struct PredictArguments {
   std::string channel_files;  // empty: as in training
   std::string group;          // the same
   bool shares = false;
+  std::string invitation;
 };
 
 // What the fragments of an image give besides its class.
@@ -106,6 +110,7 @@ class Predict {
 
  private:
   void check_options();
+  void ask_grid();
   void write_row(const std::string& line);
   Predictor::Done counter(const Picture& picture, Progress& progress) const;
   void take(std::span<const Picture> pictures, Progress& progress);
@@ -118,6 +123,9 @@ class Predict {
   Classifier classifier_;
   Network& network_;
   Predictor predictor_;
+  std::optional<DatasetFolder> dataset_;  // these three only with an invitation
+  std::optional<GridData> on_grid_;
+  std::optional<GridViewings> viewings_;
   std::optional<PictureGroups> group_rule_;  // if it classifies groups
   std::map<std::string, Viewed> groups_;
   std::vector<std::unique_ptr<PictureSource>> sources_;
@@ -150,7 +158,25 @@ void Predict::check_options() {
     group_rule_.emplace(arguments_.places, is_stated ? arguments_.group : plan.group, is_stated);
 }
 
+void Predict::ask_grid() {
+  const std::vector<std::string>& places = arguments_.places;
+  if (places.size() != 1 || !fs::exists(fs::path(places.front()) / kDatasetFile)) {
+    throw Error(
+        Errc::usage,
+        "--invitation needs one dataset; make one of the images with frag cut, or leave it out");
+  }
+  Grid grid(arguments_.invitation);
+  const std::string& split = arguments_.split;
+  on_grid_.emplace(places, dataset_.emplace(places.front()),
+                   split.empty() ? std::vector<std::string>() : std::vector{split});
+  viewings_.emplace(grid, *on_grid_, classifier_,
+                    ViewingOptions{arguments_.angles, arguments_.pixel_size, arguments_.as_cut,
+                                   arguments_.views, arguments_.precision});
+  grid.finish();
+}
+
 void Predict::run() {
+  if (!arguments_.invitation.empty()) ask_grid();
   std::uint64_t all = 0;
   for (const auto& source : sources_) all += source->size();
   write_row(picture_header(network_.card(), arguments_.shares));
@@ -189,8 +215,15 @@ Predictor::Done Predict::counter(const Picture& picture, Progress& progress) con
 }
 
 void Predict::take(std::span<const Picture> pictures, Progress& progress) {
-  std::vector<std::future<Viewed>> viewed =
-      predictor_.view(pictures, [&](const Picture& one) { return counter(one, progress); });
+  std::vector<std::future<Viewed>> viewed;
+  if (!viewings_)
+    viewed = predictor_.view(pictures, [&](const Picture& one) { return counter(one, progress); });
+  for (const Picture& one : pictures.subspan(viewed.size())) {
+    viewed.push_back(std::async(std::launch::deferred, [&] {
+      std::optional<Viewed> known = viewings_->of(one);
+      return known ? std::move(*known) : predictor_.view(one, counter(one, progress));
+    }));
+  }
   for (std::size_t i = 0; i < pictures.size(); ++i) {
     try {
       classify(pictures[i], std::move(viewed[i]), progress);
@@ -372,6 +405,7 @@ void add_predict(cli::Command& program) {
   command.option("--split", arguments->split, "Classify only this split of datasets")
       .value_name("SPLIT");
   add_precision(command, arguments->precision);
+  add_grid(command, arguments->invitation, "classify a dataset");
   add_compute(command, arguments->threads, arguments->device);
   command.flag("--skip-bad", arguments->skip_bad, "Exit with 0 although images were left out");
   command.flag("--json", arguments->json, "Print JSON");

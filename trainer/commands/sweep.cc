@@ -6,8 +6,11 @@
 
 #include "libfrag/base/text.h"
 #include "libfrag/cli/connection_options.h"
+#include "trainer/commands/aggregator_access.h"
 #include "trainer/commands/commands.h"
+#include "trainer/grid/fit_parts.h"
 #include "trainer/network/compute.h"
+#include "trainer/runs/sweeping/evolving.h"
 #include "trainer/runs/sweeping/sweep.h"
 #include "trainer/runs/sweeping/sweep_file.h"
 
@@ -29,12 +32,16 @@ constexpr const char* kSweepExample =
     "  runs = 20\n"
     "  [random.choices]\n"
     "  learning_rate = { log_uniform = [0.001, 0.1] }\n"
-    "  batch = [16, 32, 64]";
+    "  batch = [16, 32, 64]\n"
+    "\n"
+    "With [evolve] and [evolve.choices], later runs descend from good and cheap ones,\n"
+    "and poor runs end early.";
 
 struct SweepArguments {
   std::string file;
   std::string folder;
   std::optional<int> threads;
+  std::string invitation;
   bool retry_failed = false;
   bool dry_run = false;
   bool json = false;
@@ -60,9 +67,10 @@ void check_values(const SweepFile& file) {
   }
 }
 
-std::vector<SweepRun> runs_of(const SweepArguments& arguments, const SweepFile& file) {
+std::vector<SweepRun> runs_of(const SweepArguments& arguments, const SweepFile& file,
+                              std::vector<SweptSettings> planned) {
   std::vector<SweepRun> runs;
-  for (SweptSettings& settings : plan_runs(file)) {
+  for (SweptSettings& settings : planned) {
     SweepRun run{.name = {}, .settings = std::move(settings), .config = {}};
     try {
       run.config = fit_config_of(entries_of(file, run.settings));
@@ -78,9 +86,9 @@ std::vector<SweepRun> runs_of(const SweepArguments& arguments, const SweepFile& 
   return runs;
 }
 
-void name_others(const std::vector<SweepRun>& runs, const SweepBag& bag) {
+void name_others(const Sweep& sweep, const SweepBag& bag) {
   std::vector<std::string> names;
-  for (const SweepRun& run : runs) names.push_back(run.name);
+  for (const SweepRow& row : sweep.rows()) names.push_back(row.run);
   const std::vector<std::string> others = bag.others(names);
   if (others.empty()) return;
   std::fprintf(stderr, "fragtrain: note: ignoring %s that %s not belong to this sweep: %s\n",
@@ -129,21 +137,41 @@ void report(const SweepArguments& arguments, const Sweep& sweep, const SweepBag&
   }
 }
 
+// Those that a run trains or is validated on; empty: all.
+std::vector<std::string> splits_read(const SweepFile& file, const FitConfig& config) {
+  if (config.folds || std::ranges::count(file.swept, "split", &SweptKey::key) > 0) return {};
+  return {config.split, "val"};
+}
+
 void run(const SweepArguments& arguments) {
   const SweepFile file = read_sweep_file(arguments.file);
   check_values(file);
-  std::vector<SweepRun> planned = runs_of(arguments, file);
-  const FitConfig& first = planned.front().config;
+  std::vector<SweepRun> planned = runs_of(arguments, file, plan_runs(file));
+  const FitConfig first = planned.front().config;
   use_compute(first.threads, first.device);
+  std::optional<Grid> grid;
+  if (!arguments.invitation.empty()) grid.emplace(arguments.invitation);
   const auto access = open_access(first.places);
   const SweepBag bag(arguments.folder);
-  const std::vector<SweepRun> runs = settle_runs(std::move(planned), file.name, bag, *access);
-  name_others(runs, bag);
-  Sweep sweep(runs, bag, *access, arguments.retry_failed ? FailedRuns::retry : FailedRuns::keep,
-              arguments.json ? stderr : stdout);
+  std::optional<GridData> data;
+  const auto on_grid = [&](const auto& runs, const Sweep::Finished& finished) {
+    if (!data) data.emplace(first.places, access->store(), splits_read(file, first));
+    train_on_grid(*grid, *data, *access, runs, finished);
+  };
+  if (file.evolves()) planned.clear();
+  Sweep sweep(settle_runs(std::move(planned), file.name, bag, *access), bag, *access,
+              arguments.retry_failed ? FailedRuns::retry : FailedRuns::keep,
+              arguments.json ? stderr : stdout, grid ? on_grid : Sweep::Elsewhere());
+  const auto settle = [&](const SweptSettings& settings) {
+    return settle_runs(runs_of(arguments, file, {settings}), file.name, bag, *access).front();
+  };
+  if (!arguments.dry_run) bag.make();
+  if (file.evolves())
+    evolve(file, settle, *access, sweep, arguments.dry_run ? Evolving::list : Evolving::train);
+  name_others(sweep, bag);
   if (arguments.dry_run) return list_runs(sweep, arguments.json);
-  bag.make();
   sweep.train();
+  if (grid) grid->finish();
   for (const std::string& note : access->notes())
     std::fprintf(stderr, "fragtrain: %s\n", note.c_str());
   report(arguments, sweep, bag);
@@ -156,7 +184,8 @@ void add_sweep(cli::Command& program) {
   const auto arguments = std::make_shared<SweepArguments>();
   command
       .argument("file", arguments->file,
-                "TOML file: settings as for `fragtrain fit --config`, and [grid] or [random]")
+                "TOML file: settings as for `fragtrain fit --config`, and [grid], [random] or "
+                "[evolve]")
       .required();
   command
       .option("-o,--output", arguments->folder,
@@ -166,6 +195,7 @@ void add_sweep(cli::Command& program) {
   command.option("--threads", arguments->threads, "Threads to compute with; 0: one per core")
       .range(0, 1024)
       .default_text("the file's");
+  add_grid(command, arguments->invitation, "train the runs");
   command.flag("--retry-failed", arguments->retry_failed, "Train failed runs again");
   command.flag("--dry-run", arguments->dry_run, "List the runs without training");
   command.flag("--json", arguments->json, "Print the table as JSON");

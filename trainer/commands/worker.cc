@@ -5,10 +5,10 @@
 #include "libfrag/base/environment.h"
 #include "trainer/commands/aggregator_access.h"
 #include "trainer/commands/commands.h"
+#include "trainer/grid/grid_learner.h"
 #include "trainer/jobs/standing/standing.h"
 #include "trainer/jobs/worker/helper.h"
 #include "trainer/jobs/worker/lease_checks.h"
-#include "trainer/jobs/worker/network_learner.h"
 #include "trainer/jobs/worker/worker.h"
 #include "trainer/network/compute.h"
 #include "trainer/ranks/group.h"
@@ -49,7 +49,7 @@ void serve_jobs(WorkerArguments arguments, const std::vector<ModuleFile>& module
   stand_by(standing, [&](const std::function<void()>& check) {
     arguments.aggregator.open();
     worker.check = check;
-    NetworkLearner learner(modules);  // its network is freed between jobs
+    GridLearner learner(modules);  // its network is freed between jobs
     serve_job(arguments, learner);
   });
 }
@@ -61,6 +61,8 @@ void read_leave(WorkerArguments& arguments) {
       (!arguments.hours.empty() || standing.memory > 0 || standing.on_battery))
     throw Error(Errc::usage,
                 "--hours, --memory and --on-battery are for a worker that stays; add --stay");
+  if (arguments.stays() && arguments.worker.wait)
+    throw Error(Errc::usage, "--wait is for a worker that does not stay; add --once");
   if (arguments.priority.empty() ? arguments.stays() : arguments.priority == "idle")
     yield_to_others();
 }
@@ -117,7 +119,7 @@ void run(WorkerArguments arguments) {
   worker = with_defaults(worker);
   const std::vector<ModuleFile> modules = read_modules(arguments.sources.modules);
   if (arguments.stays()) return serve_jobs(arguments, modules);
-  NetworkLearner learner(modules);
+  GridLearner learner(modules);
   serve_job(arguments, learner);
   if (group) dismiss_helpers(*group);
 }
@@ -154,6 +156,10 @@ void add_worker(cli::Command& program) {
               "Largest share of the time to spend on training; less keeps a desktop responsive")
       .range(0.01, 1.0)
       .excludes(evaluate);
+  command.option("--wait", worker.wait, "End if no first task has come within this time")
+      .range(0.0, 100000.0)
+      .value_name("MINUTES")
+      .default_text("no limit");
   add_standing(command, *arguments, distributed);
   command.main_options(
       {"--aggregator", "--token", "--invitation", "--data", "--name", "--threads", "--device"});

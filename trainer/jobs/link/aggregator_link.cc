@@ -126,18 +126,21 @@ std::string AggregatorLink::join(const std::string& name) {
   return token;
 }
 
-Offered<rounds::Lease> AggregatorLink::ask_for_task(double wait_s) {
+Offered<rounds::Lease> AggregatorLink::ask_for_task(double wait_s, const rounds::Abilities& can) {
   const std::string what = url_ + ": asking for a task";
-  return offer_in(client_.post_json(at("/v1/tasks"), {{"wait_s", wait_s}}), rounds::lease_from_json,
-                  what);
+  Json asked{{"wait_s", wait_s}};
+  if (!can.empty()) asked["can"] = can;
+  return offer_in(client_.post_json(at("/v1/tasks"), asked), rounds::lease_from_json, what);
 }
 
 std::string AggregatorLink::weights(std::int64_t version) {
-  const std::string what = url_ + ": weights version " + std::to_string(version);
-  if (arriving_version_ != version) arriving_ = {};
-  arriving_version_ = version;
-  const http::Answer answer =
-      client_.get_rest(at("/v1/weights/" + std::to_string(version)), arriving_, kMostWeightBytes);
+  const std::string number = std::to_string(version);
+  return download("/v1/weights/" + number, url_ + ": weights version " + number);
+}
+
+std::string AggregatorLink::download(const std::string& path, const std::string& what) {
+  if (std::exchange(arriving_path_, path) != path) arriving_ = {};
+  const http::Answer answer = client_.get_rest(at(path), arriving_, kMostWeightBytes);
   if (answer.status != 416) answer.expect_ok(what);  // before the partial body is dropped
   http::PartialBody whole = std::exchange(arriving_, {});
   if (answer.status == 416)
@@ -269,6 +272,48 @@ rounds::JobStatus AggregatorLink::status(std::optional<std::int64_t> job) {
                        .when = now,
                        .status = status};
   return status;
+}
+
+std::vector<std::int64_t> AggregatorLink::computed_parts(std::int64_t job) {
+  const std::string number = std::to_string(job), what = url_ + ": results of job " + number;
+  const http::Answer answer =
+      ask([&] { return client_.get(at("/v1/jobs/" + number + "/results")); });
+  return json_get<std::vector<std::int64_t>>(answer.expect_ok(what).json(what), "parts", what);
+}
+
+std::string AggregatorLink::computed(std::int64_t job, std::int64_t part) {
+  const std::string number = std::to_string(job);
+  return download("/v1/jobs/" + number + "/results/" + std::to_string(part),
+                  url_ + ": a result of job " + number);
+}
+
+Json AggregatorLink::owner() {
+  try {
+    return ask([&] { return client_.get(at("/v1/owner")); }).expect_ok(url_).json(url_);
+  } catch (const Error& error) {
+    if (error.code() != Errc::not_found) throw;
+    throw Error(Errc::refused, url_ + " cannot keep images; its operator must update fragagg");
+  }
+}
+
+void AggregatorLink::send_data(const std::string& id, const std::string& name,
+                               const FileReader& file,
+                               const std::function<void(std::uint64_t)>& sent) {
+  constexpr std::uint64_t kAtOnce = std::uint64_t{32} << 20;
+  const std::string place = hosted_at(url_) + "/" + id + "/" + name;
+  const std::string what = url_ + ": sending " + name;
+  if (client_.head(place).status == 200) return sent(file.size());
+  for (std::uint64_t first = 0; first < file.size(); first += kAtOnce) {
+    const std::uint64_t count = std::min(kAtOnce, file.size() - first);
+    const std::string range = "Content-Range: bytes " + std::to_string(first) + "-" +
+                              std::to_string(first + count - 1) + "/" + std::to_string(file.size());
+    const http::Answer answer = client_.put(place, file.read(first, count),
+                                            {"Content-Type: application/octet-stream", range});
+    if (answer.status == 409 && answer.headers.contains("upload-offset"))
+      throw Error(Errc::unavailable, what + ": the aggregator has lost its first part");
+    answer.expect_ok(what);
+    sent(count);
+  }
 }
 
 void AggregatorLink::remove(std::int64_t job) {

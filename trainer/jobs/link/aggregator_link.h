@@ -14,6 +14,7 @@
 #include <optional>
 #include <string>
 
+#include "libfrag/base/file.h"
 #include "libfrag/http/client/client.h"
 #include "libfrag/rounds/messages.h"
 
@@ -52,6 +53,11 @@ struct JobBrief {
 std::string path_of(const rounds::Lease& lease);
 std::string path_of(const rounds::EvaluationLease& lease);
 
+// Where the copies of datasets lie; each is a mirror at this address, a slash and its id.
+inline std::string hosted_at(const std::string& aggregator) {
+  return aggregator + "/v1/data";
+}
+
 class AggregatorLink {
  public:
   // Errc::usage if `url` is not http:// or https://. `token` may be empty.
@@ -69,7 +75,7 @@ class AggregatorLink {
   // links.
   std::string join(const std::string& name);
   // Asks for a task; the aggregator may wait up to `wait_s` seconds before it answers.
-  Offered<rounds::Lease> ask_for_task(double wait_s);
+  Offered<rounds::Lease> ask_for_task(double wait_s, const rounds::Abilities& can = {});
   // Version `version` as a safetensors file. Throws AnswerError with status 410 if it is no longer
   // kept. After Errc::unavailable the next call for the same version resumes the transfer; so does
   // send_result for the same task.
@@ -97,6 +103,16 @@ class AggregatorLink {
   // The status of `job`, default: the one that started last. Parts unchanged since the last call
   // are not sent again.
   rounds::JobStatus status(std::optional<std::int64_t> job = std::nullopt);
+  // For the owner of a job with a Computation: the parts that have a result, and one of them.
+  std::vector<std::int64_t> computed_parts(std::int64_t job);
+  std::string computed(std::int64_t job, std::int64_t part);
+
+  // What an invited owner keeps there, as GET /v1/owner has it.
+  Json owner();
+  // Adds a file to the copy of that dataset, unless it is there. `sent` gets its bytes in steps.
+  void send_data(const std::string& id, const std::string& name, const FileReader& file,
+                 const std::function<void(std::uint64_t)>& sent);
+
   // Forgets a finished job and deletes its files.
   void remove(std::int64_t job);
   // The list of jobs, as GET /v1/jobs has it.
@@ -108,6 +124,7 @@ class AggregatorLink {
   // Sends a request that shows the user's token. If no aggregator answers or the token is not
   // accepted, the error says what the user can do.
   http::Answer ask(const std::function<http::Answer()>& send) const;
+  std::string download(const std::string& path, const std::string& what);
   http::Answer put_result(const std::string& path, const std::string& file);
   std::uint64_t kept_of(const std::string& path);
   std::string at(const std::string& path) const { return url_ + path; }
@@ -116,7 +133,7 @@ class AggregatorLink {
   bool has_token_;  // the user gave one
   http::Client client_;
   // Left by an interrupted transfer, for the next attempt.
-  std::int64_t arriving_version_ = -1;
+  std::string arriving_path_;
   http::PartialBody arriving_;
   std::string broken_upload_;  // its path
   // The last status received.

@@ -18,7 +18,7 @@ std::vector<std::string> JobNews::lines(const rounds::JobStatus& status) {
     news.push_back("queued with " + std::to_string(status.ahead) + " ahead");
   for (const rounds::RoundStatus& round : status.history) {
     if (round.round <= round_ || round.state != "closed") continue;
-    news.push_back(format_round_line(round));
+    if (rounds_ == Rounds::said) news.push_back(format_round_line(round));
     round_ = round.round;
   }
   for (const rounds::EventStatus& event : status.events) {

@@ -13,10 +13,14 @@ namespace frag::trainer {
 
 class JobNews {
  public:
+  enum class Rounds { said, unsaid };
+  explicit JobNews(Rounds rounds = Rounds::said) : rounds_(rounds) {}
+
   // A line for each round that has closed, and for each problem that keeps rounds from closing.
   std::vector<std::string> lines(const rounds::JobStatus& status);
 
  private:
+  Rounds rounds_;
   // The newest of each that was told.
   std::int64_t round_ = 0;
   std::int64_t event_ = 0;

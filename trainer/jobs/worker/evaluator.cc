@@ -16,6 +16,7 @@ class Evaluator {
   Evaluator(const WorkerOptions& options, Learner& learner)
       : learner_(learner),
         check_(options.check),
+        wait_(options.wait),
         reader_({.mirrors = options.mirrors, .data = options.data, .who = options.name}),
         membership_(options.aggregator, options.token, options.name, options.say) {}
 
@@ -29,6 +30,7 @@ class Evaluator {
 
   Learner& learner_;
   const std::function<void()> check_;
+  const std::optional<double> wait_;
   SampleReader reader_;
   Membership membership_;
 
@@ -40,12 +42,13 @@ class Evaluator {
 };
 
 void Evaluator::run() {
-  membership_.serve<rounds::EvaluationLease>(
+  const bool has_ended = membership_.serve<rounds::EvaluationLease>(
       [this](double wait_s) {
         check_();
         return membership_.link().ask_for_evaluation(wait_s);
       },
-      [this](const rounds::EvaluationLease& lease) { measure(lease); });
+      [this](const rounds::EvaluationLease& lease) { measure(lease); }, wait_);
+  if (!has_ended) return;
   membership_.say("the job has ended; " +
                   count_of(static_cast<std::uint64_t>(measured_), "version") + " measured");
 }

@@ -13,6 +13,7 @@
 
 #include "libfrag/rounds/messages.h"
 #include "libfrag/weights/model_weights.h"
+#include "trainer/jobs/worker/computed_part.h"
 #include "trainer/jobs/worker/task_memory.h"
 #include "trainer/jobs/worker/task_plan.h"
 #include "trainer/settings/module_file.h"
@@ -64,6 +65,13 @@ class Learner {
   // Called after train(). May adapt what was learned to the classes that this worker has seen
   // (class_shares.h).
   virtual void weigh(rounds::ModelWeights& /*change*/, const TaskInput& /*input*/) {}
+
+  // The kinds of rounds::Computation that compute() takes.
+  virtual rounds::Abilities kinds() const { return {}; }
+  // Errc::bad_input if the part or its images are at fault.
+  virtual ComputedPart compute(const std::string& kind, const PartInput& /*input*/) {
+    throw Error(Errc::bad_input, "this worker cannot compute " + kind);
+  }
 
   virtual rounds::Measurement measure(const rounds::EvaluationLease& lease,
                                       const rounds::ModelWeights& weights, const FragmentSet& set,

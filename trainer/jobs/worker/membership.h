@@ -9,6 +9,7 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 
 #include "libfrag/base/stop.h"
@@ -38,10 +39,11 @@ class Membership {
   }
 
   // Asks for leases with `ask(wait_s)` and passes each to `work(lease)`, until the job has ended.
-  // If `work` fails, gives up the lease first, so that another worker gets it at once.
+  // If `work` fails, gives up the lease first, so that another worker gets it at once. Returns
+  // false if no first lease has come within `minutes`.
   template <class Lease>
-  void serve(const std::function<Offered<Lease>(double)>& ask,
-             const std::function<void(const Lease&)>& work);
+  bool serve(const std::function<Offered<Lease>(double)>& ask,
+             const std::function<void(const Lease&)>& work, std::optional<double> minutes);
 
   // The weights of a version, valid until the next call. Throws GivenUp if the aggregator no longer
   // keeps them; errors as check_digest() for the lease's `digest`.
@@ -73,18 +75,24 @@ class Membership {
 };
 
 template <class Lease>
-void Membership::serve(const std::function<Offered<Lease>(double)>& ask,
-                       const std::function<void(const Lease&)>& work) {
+bool Membership::serve(const std::function<Offered<Lease>(double)>& ask,
+                       const std::function<void(const Lease&)>& work,
+                       std::optional<double> minutes) {
+  const auto began = std::chrono::steady_clock::now();
   bool first = true;
   while (true) {
     throw_if_stopped();
     const auto asked = std::chrono::steady_clock::now();
     const Offered<Lease> answer = persist([&] { return ask(kPollSeconds); });
-    if (answer.state == TaskState::finished) return;
+    if (answer.state == TaskState::finished) return true;
     if (first && answer.state == TaskState::wait) say("waiting for a task");
     first = false;
     if (answer.state == TaskState::task) {
+      minutes.reset();
       do_or_give_up([&] { work(answer.lease); }, path_of(answer.lease));
+    } else if (minutes && asked - began >= std::chrono::duration<double>(60 * *minutes)) {
+      say("leaving, since no task has come");
+      return false;
     } else if (answer.come_back.count() > 0) {
       wait_for_stop(answer.come_back);
     } else if (std::chrono::steady_clock::now() - asked < kShortestPoll) {

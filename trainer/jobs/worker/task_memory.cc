@@ -183,6 +183,17 @@ void TaskMemory::keep_only(const std::string& task, KeptNumbers KeptTask::*state
   kept_ = std::move(one);
 }
 
+void TaskMemory::save_to(const std::filesystem::path& folder) const {
+  if (newest_) TaskMemory(folder).keep(*newest_, kept_);
+}
+
+void TaskMemory::load_from(const std::filesystem::path& folder, std::int64_t job) {
+  const rounds::WeightsReader file(TaskMemory(folder).path_of(job));
+  newest_ = key_from_json(job, file.layout().card);
+  kept_ = {};
+  for (const auto& [prefix, state] : kStates) kept_.*state = read_state(file, prefix);
+}
+
 void TaskMemory::forget_others(std::int64_t job) {
   if (newest_ && newest_->job != job) {
     newest_.reset();

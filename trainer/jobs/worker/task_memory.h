@@ -56,6 +56,9 @@ class TaskMemory {
   // Files keep all states, because another process may need them.
   void keep_only(const std::string& task, KeptNumbers KeptTask::*state);
 
+  // Writes state that is in memory to a folder, and reads it from there. Errc::io; Errc::bad_input.
+  void save_to(const std::filesystem::path& folder) const;
+  void load_from(const std::filesystem::path& folder, std::int64_t job);
   // Removes the state of all jobs but `job`.
   void forget_others(std::int64_t job);
 

@@ -86,7 +86,8 @@ WantedSet wanted_of(const rounds::Lease& lease) {
   return {.dataset = lease.dataset,
           .mirrors = lease.mirrors,
           .sample = lease.sample,
-          .title = "round " + std::to_string(lease.round)};
+          .title = "round " + std::to_string(lease.round),
+          .hosted = lease.hosted};
 }
 
 }  // namespace frag::trainer

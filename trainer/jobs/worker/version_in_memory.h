@@ -15,18 +15,18 @@ namespace frag::trainer {
 
 class VersionInMemory {
  public:
-  // The weights, valid until the next call. Calls `read()` for the file's bytes if the last call
-  // was for another version, or if `digest` is given and not theirs.
+  // The weights, valid until the next call. Calls `read()` for the file's bytes unless the last
+  // call had weights with this `digest` or, without one, was for this version.
   template <class Read>
   const rounds::ModelWeights& get(std::int64_t version, const Read& read,
                                   const std::string& digest = {}) {
-    if (version_ != version || (!digest.empty() && digest != digest_)) {
+    if (version_ == kNone || (digest.empty() ? version_ != version : digest != digest_)) {
       version_ = kNone;  // in case reading fails
       std::string file = read();
       digest_ = xxh3_128_hex(file);
       weights_ = rounds::read_weights(rounds::parse_weights(std::move(file)));
-      version_ = version;
     }
+    version_ = version;
     return weights_;
   }
 

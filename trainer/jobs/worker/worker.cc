@@ -66,11 +66,20 @@ ReadFragments patient(ReadFragments read, const Heartbeat& heartbeat) {
   };
 }
 
+// A worker with data of its own reads no other.
+rounds::Abilities abilities_of(const WorkerOptions& options, const Learner& learner) {
+  rounds::Abilities can = options.data.empty() ? learner.kinds() : rounds::Abilities();
+  if (!can.empty()) can.emplace_back(rounds::kReadsHosted);
+  return can;
+}
+
 class Worker {
  public:
   Worker(const WorkerOptions& options, Learner& learner)
       : learner_(learner),
         check_(options.check),
+        wait_(options.wait),
+        can_(abilities_of(options, learner)),
         memory_(options.keep),
         throttle_(options.throttle),
         reader_({.mirrors = options.mirrors, .data = options.data, .who = options.name}),
@@ -79,14 +88,17 @@ class Worker {
   void run();
 
  private:
-  void do_or_stop(const rounds::Lease& lease);
+  void do_or_stop(rounds::Lease lease);
   void do_lease(const rounds::Lease& lease);
+  void do_part(const rounds::Lease& lease);
+  void send(const rounds::Lease& lease, const std::string& file, const std::string& summary);
   HeartbeatOptions beating(const TaskPlan& plan);
   TaskResult train(const TaskInput& input, const AfterStep& after_step);
-  void report(const rounds::Lease& lease, const TaskResult& result, const ResultAnswer& answer);
 
   Learner& learner_;
   const std::function<void()> check_;
+  const std::optional<double> wait_;
+  const rounds::Abilities can_;
   TaskMemory memory_;
   Throttle throttle_;
   SampleReader reader_;
@@ -97,20 +109,22 @@ class Worker {
 };
 
 void Worker::run() {
-  membership_.serve<rounds::Lease>(
+  const bool has_ended = membership_.serve<rounds::Lease>(
       [this](double wait_s) {
         check_();
-        return membership_.link().ask_for_task(wait_s);
+        return membership_.link().ask_for_task(wait_s, can_);
       },
-      [this](const rounds::Lease& lease) { do_or_stop(lease); });
+      [this](const rounds::Lease& lease) { do_or_stop(lease); }, wait_);
+  if (!has_ended) return;
   membership_.say("the job has ended; " + count_of(static_cast<std::uint64_t>(taken_), "result") +
                   " taken, " + std::to_string(late_) + " late");
   memory_.forget_others(TaskMemory::kNoJob);
 }
 
-void Worker::do_or_stop(const rounds::Lease& lease) {
+void Worker::do_or_stop(rounds::Lease lease) {
+  if (lease.hosted) lease.mirrors = {hosted_at(membership_.link().url()) + "/" + lease.dataset};
   try {
-    do_lease(lease);
+    lease.compute ? do_part(lease) : do_lease(lease);
   } catch (const Withdrawn& error) {
     membership_.persist([&] {
       membership_.link().report_withdrawal(path_of(lease), error.what());
@@ -144,9 +158,51 @@ void Worker::do_lease(const rounds::Lease& lease) {
                         .module = module,
                         .start_digest = membership_.weights_digest()};
   const TaskResult result = train(input, after_step);
-  report(lease, result, membership_.persist([&] {
-    return membership_.link().send_result(lease.task, result.file);
-  }));
+  send(lease, result.file, format_task(result));
+}
+
+// A part that fails here would stop the job at every worker, so its owner gets the reason instead.
+void Worker::do_part(const rounds::Lease& lease) {
+  const rounds::Computation& compute = *lease.compute;
+  const ModuleFile* module = learner_.admit(lease.job, lease.model, lease.module_sha256);
+  const TaskPlan plan = plan_task(lease);
+  const Heartbeat heartbeat(beating(plan));
+  const rounds::ModelWeights& weights = membership_.weights(lease.weights, lease.weights_digest);
+  const auto began = std::chrono::steady_clock::now();
+  const auto check = [&] {
+    throw_if_stopped();
+    check_();
+    heartbeat.expect_wanted();
+    throttle_.pause();
+  };
+  throttle_.start();
+  ComputedPart part;
+  try {
+    heartbeat.read_while_wanted([&](const std::function<bool()>&) {
+      reader_.use(plan.wanted, [&](const std::shared_ptr<Access>& access) {
+        part = learner_.compute(compute.kind, {compute.common, compute.parts.front(), weights,
+                                               lease.weights_digest, access, module, check});
+      });
+      return true;
+    });
+  } catch (const Error& error) {
+    if (error.code() != Errc::bad_input && error.code() != Errc::usage) throw;
+    part = ComputedPart::failed(error.what());
+  }
+  const std::chrono::duration<double> took = std::chrono::steady_clock::now() - began;
+  const rounds::ResultReport report{.task = lease.task,
+                                    .fragments = part.fragments,
+                                    .seconds = took.count(),
+                                    .start = lease.weights_digest,
+                                    .dataset = lease.dataset};
+  std::string file = write_part(part, report);
+  if (file.size() > compute.result_bytes) {
+    part = ComputedPart::failed("its result is larger than the job allows");
+    file = write_part(part, report);
+  }
+  const std::string done = count_of(static_cast<std::uint64_t>(part.fragments), "fragment") +
+                           " in " + format_seconds(took.count());
+  send(lease, file, compute.kind + ", " + (part.failure().empty() ? done : part.failure()));
 }
 
 TaskResult Worker::train(const TaskInput& input, const AfterStep& after_step) {
@@ -179,10 +235,11 @@ HeartbeatOptions Worker::beating(const TaskPlan& plan) {
           .why_over = why_over};
 }
 
-void Worker::report(const rounds::Lease& lease, const TaskResult& result,
-                    const ResultAnswer& answer) {
+void Worker::send(const rounds::Lease& lease, const std::string& file, const std::string& summary) {
+  const ResultAnswer answer =
+      membership_.persist([&] { return membership_.link().send_result(lease.task, file); });
   std::string line = "round " + std::to_string(lease.round) + ", part " +
-                     std::to_string(lease.part) + ": " + format_task(result) + ", ";
+                     std::to_string(lease.part) + ": " + summary + ", ";
   switch (answer.verdict) {
     case Reception::accepted:
       ++taken_;

@@ -6,6 +6,7 @@
 
 #include <filesystem>
 #include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -25,6 +26,7 @@ struct WorkerOptions {
   // Called between steps, polls and attempts to reach mirrors. An exception from it ends the
   // worker, which gives up its lease.
   std::function<void()> check = [] {};
+  std::optional<double> wait = {};  // minutes after which it ends if no first task has come
 };
 
 // Without a name, a worker gets one and keeps its state in memory; otherwise in a folder.

@@ -45,7 +45,8 @@ ModelCard card_for(const Encoder& encoder, Access& access) {
   return card;
 }
 
-Embedded embed(const EncoderRequest& request, const SelectionRequest& selected, Access& access) {
+Embedded embed(const EncoderRequest& request, const SelectionRequest& selected, Access& access,
+               const EmbedElsewhere& elsewhere) {
   Selection selection(access.catalog(), selected);
   std::optional<Encoder> encoder(std::in_place, request, access.catalog());
   Network network = encoder->network(card_for(*encoder, access));
@@ -53,8 +54,15 @@ Embedded embed(const EncoderRequest& request, const SelectionRequest& selected, 
   home.required = true;
   encoder.reset();  // frees a copy of the weights
   FeatureKeeper keeper(network, home);
-  FeatureStore known(keeper.folder());
   FragmentPlaces place_of(access.catalog());
+  if (elsewhere) {
+    std::vector<FragmentId> missing;
+    for (Selection all = selection; const auto id = all.next();) {
+      if (!keeper.has(place_of(*id))) missing.push_back(*id);
+    }
+    elsewhere(network, keeper, missing);
+  }
+  FeatureStore known(keeper.folder());
   Progress progress("embed", selection.size(), "fragments");
   const auto render_missing = [&] {
     std::vector<FragmentId> ids;

@@ -38,7 +38,8 @@ Encoder::Encoder(EncoderRequest request, Pretrained pretrained, const Catalog& c
     : request_(std::move(request)),
       pretrained_(std::move(pretrained)),
       model_(model_of(pretrained_, request_.model)),
-      shape_(natural_shape(catalog, request_.input.value_or(input_of(pretrained_, model_)))) {}
+      shape_(shape_to_train(catalog, request_.input.value_or(input_of(pretrained_, model_)),
+                            {.pad = pretrained_.card && pretrained_.card->pads})) {}
 
 Network Encoder::network(ModelCard card) const {
   Network network = network_from(pretrained_, std::move(card), std::nullopt);

@@ -36,6 +36,7 @@ Json facts_of_features(const ModelCard& card, Precision precision) {
              {"std", card.deviation},
              {"precision", name_of(precision)}};
   if (!card.depths.empty()) facts["depths"] = card.depths;
+  if (card.pads) facts["pad"] = true;
   if (card.norm_epsilon) facts["norm_epsilon"] = *card.norm_epsilon;
   if (card.model == kTransformer) facts["transformer"] = to_json(card.transformer);
   return facts;
@@ -131,6 +132,24 @@ std::vector<float> FeatureKeeper::rows_at(const FragmentSet& set,
     written_ = now;
   }
   return rows;
+}
+
+bool FeatureKeeper::has(const FeaturePlace& place) {
+  bool is_kept = false;
+  if (store_) with_store([&] { is_kept = !store_->find(place).empty(); });
+  return is_kept;
+}
+
+void FeatureKeeper::keep(const std::vector<FeaturePlace>& places, std::span<const float> rows) {
+  if (!store_) {
+    throw Error(Errc::io,
+                "there is no place for the features of the grid; name a folder with --features");
+  }
+  const auto width = static_cast<std::size_t>(network_.feature_count());
+  for (std::size_t i = 0; i < places.size(); ++i)
+    store_->add(places[i], rows.subspan(i * width, width));
+  store_->flush();
+  computed_ += places.size();
 }
 
 void FeatureKeeper::finish() {

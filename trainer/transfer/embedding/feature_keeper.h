@@ -46,6 +46,10 @@ class FeatureKeeper {
   // `marks` are those of a FeaturePlace.
   std::vector<float> of_views(const FragmentSet& set, const std::string& series,
                               const std::string& marks, std::span<const std::uint64_t> numbers);
+  // For features that another machine computes. keep() throws Errc::io if they cannot be kept.
+  bool has(const FeaturePlace& place);
+  void keep(const std::vector<FeaturePlace>& places, std::span<const float> rows);
+
   // Writes what is left, and trims the usual folder.
   void finish();
 

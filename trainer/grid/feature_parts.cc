@@ -1,0 +1,245 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// A part is a list of entries. [FIRST, COUNT] stands for fragments with these ids, and
+// [SOURCE, TILE, INPUT, TURNED, [NUMBER, ...]] for views. Its result repeats the list, and has a
+// row of features for each fragment and view.
+#include "trainer/grid/feature_parts.h"
+
+#include <cmath>
+#include <numeric>
+
+#include "libfrag/base/digest.h"
+#include "libfrag/dataset/withdrawn.h"
+#include "libfrag/image/render.h"
+#include "trainer/grid/part_sizes.h"
+#include "trainer/viewing/views.h"
+
+namespace frag::trainer {
+namespace {
+
+// These keep a job's description below the aggregator's limit, and its results within a quota.
+constexpr std::size_t kMostBytesOfEntries = 800'000, kMostBytesOfRows = std::size_t{512} << 20;
+// Sending the weights for fewer would take longer than computing them.
+constexpr std::size_t kFewestRowsOfJob = 16;
+constexpr std::uint64_t kFragmentsOfEntry = 16, kMostViewsOfEntry = 1 << 16;
+constexpr std::int64_t kLargestInput = 4096;
+
+[[noreturn]] void refuse_entry() {
+  throw Error(Errc::bad_input, "an entry of the part does not fit the dataset");
+}
+
+std::uint64_t entry_number(const Json& entry, std::size_t place, std::uint64_t end) {
+  const Json& number = entry.at(place);
+  if (!number.is_number_integer() || number < 0 || number >= end) refuse_entry();
+  return number.get<std::uint64_t>();
+}
+
+bool is_of_fragments(const Json& entry) {
+  if (!entry.is_array() || (entry.size() != 2 && entry.size() != 5)) refuse_entry();
+  return entry.size() == 2;
+}
+
+std::vector<FragmentId> fragments_in(const Json& entry, const Catalog& catalog) {
+  const FragmentId first = entry_number(entry, 0, catalog.fragments());
+  std::vector<FragmentId> ids(
+      entry_number(entry, 1, std::min(kFragmentsOfEntry, catalog.fragments() - first) + 1));
+  std::iota(ids.begin(), ids.end(), first);
+  return ids;
+}
+
+WantedViews views_in(const Json& entry, const Catalog& catalog) {
+  WantedViews views{static_cast<std::uint32_t>(entry_number(entry, 0, catalog.sources().size())),
+                    {.tile = static_cast<std::int64_t>(entry_number(entry, 1, kMaxTile + 1)),
+                     .input = static_cast<std::int64_t>(entry_number(entry, 2, kLargestInput + 1)),
+                     .turned = entry_number(entry, 3, 2) == 1},
+                    {}};
+  const Json& tiles = entry.at(4);
+  if (views.scale.input == 0 || !tiles.is_array() || tiles.size() > kMostViewsOfEntry)
+    refuse_entry();
+  for (std::size_t i = 0; i < tiles.size(); ++i)
+    views.tiles.push_back(entry_number(tiles, i, INT64_MAX));
+  return views;
+}
+
+// Whoever may read a job's weights need not learn which images it has seen.
+std::string weights_for_workers(const Network& network) {
+  rounds::ModelWeights weights = network.numbers();
+  weights.layout.card.erase("seen");
+  weights.layout.card.erase("sources");
+  return rounds::write_weights(weights);
+}
+
+std::vector<float> features_of_views(Network& network, const SourceStore& store,
+                                     const WantedViews& wanted) {
+  const auto pixels = read_source(store, wanted.source);
+  const SourceTable& sources = store.catalog().sources();
+  const Tiling grid =
+      view_grid(sources.width(wanted.source), sources.height(wanted.source), wanted.scale.tile);
+  const auto render = [&](std::span<const std::uint64_t> some) {
+    FragmentSet views({wanted.scale.input, network.card().channels, network.card().bits});
+    for (const std::uint64_t tile : some)
+      views.add(render_view(*pixels, grid, tile, wanted.scale), 0, wanted.source);
+    return views;
+  };
+  std::vector<float> rows;
+  in_batches(wanted.tiles, render, [&](std::span<const std::uint64_t>, const FragmentSet& views) {
+    std::ranges::copy(network.view_features(views), std::back_inserter(rows));
+  });
+  return rows;
+}
+
+void add_fragments_of(const PartInput& input, Network& network, std::vector<float>& rows) {
+  std::vector<FragmentId> ids;
+  for (const Json& entry : input.part)
+    std::ranges::copy(fragments_in(entry, input.access->catalog()), std::back_inserter(ids));
+  const auto render = [&](std::span<const FragmentId> some) {
+    const SampleList list({some.begin(), some.end()});
+    FragmentSet set(network.input());
+    input.access->read({.spec = {}, .instead = &list},
+                       [&](const Fragment& one) { set.add(one.pixels, 0, one.source, one.id); });
+    return set;
+  };
+  in_batches(ids, render, [&](std::span<const FragmentId>, const FragmentSet& set) {
+    std::ranges::copy(network.features(set), std::back_inserter(rows));
+    input.check();
+  });
+}
+
+void add_views_of(const PartInput& input, Network& network, std::vector<float>& rows) {
+  const SourceStore& store = input.access->store();
+  const SourceTable& sources = store.catalog().sources();
+  for (auto entry = input.part.begin(); entry != input.part.end();) {
+    std::vector<WantedViews> some;
+    std::int64_t pixels = 0;
+    do {
+      if (is_of_fragments(*entry)) refuse_entry();
+      const std::uint32_t source = some.emplace_back(views_in(*entry, store.catalog())).source;
+      pixels += sources.width(source) * sources.height(source);
+    } while (++entry != input.part.end() && !fills_threads(some.size(), pixels));
+    std::vector<std::vector<float>> features(some.size());
+    network.side_by_side(some.size(), [&](std::size_t i) {
+      features[i] = features_of_views(network, store, some[i]);
+    });
+    for (const std::vector<float>& one : features) std::ranges::copy(one, std::back_inserter(rows));
+    input.check();
+  }
+}
+
+}  // namespace
+
+GridFeatures::GridFeatures(Grid& grid, const GridData& data, const Network& network,
+                           FeatureKeeper& keeper)
+    : grid_(grid), data_(data), network_(network), keeper_(keeper), place_of_(data.catalog()) {
+  work_.weights = weights_for_workers(network);
+  work_.model = network.card().model;
+  work_.name =
+      "features " + sha256_hex(data.catalog().id() + xxh3_128_hex(work_.weights)).substr(0, 12);
+  work_.compute.kind = kFeatureParts;
+  work_.seconds_of_part = kSecondsOfPart;
+  grid_.rejoin(work_.name, std::bind_front(&GridFeatures::keep, this));
+}
+
+void GridFeatures::compute(const std::vector<WantedViews>& views) {
+  compute(views.size(), [&](std::size_t i) {
+    const auto& [source, scale, tiles] = views[i];
+    return Json::array(
+        {data_.source(source), scale.tile, scale.input, scale.turned ? 1 : 0, tiles});
+  });
+}
+
+void GridFeatures::compute(const std::vector<FragmentId>& fragments) {
+  std::vector<std::array<std::uint64_t, 2>> runs;
+  for (const FragmentId original : fragments) {
+    const FragmentId id = data_.fragment(original);
+    if (runs.empty() || runs.back()[0] + runs.back()[1] != id ||
+        runs.back()[1] == kFragmentsOfEntry)
+      runs.push_back({id, 0});
+    ++runs.back()[1];
+  }
+  compute(runs.size(), [&](std::size_t i) { return Json(runs[i]); });
+}
+
+std::vector<FeaturePlace> GridFeatures::places_of(const Json& entry) {
+  std::vector<FeaturePlace> places;
+  if (is_of_fragments(entry)) {
+    for (const FragmentId id : fragments_in(entry, data_.catalog()))
+      places.push_back(place_of_(id));
+    return places;
+  }
+  const WantedViews views = views_in(entry, data_.catalog());
+  const Source row = data_.catalog().sources()[views.source];
+  const std::string series = series_of_views(pixels_key(row), views.scale), marks = marks_of(row);
+  for (const std::uint64_t tile : views.tiles)
+    places.push_back({series, static_cast<std::int64_t>(tile), marks});
+  return places;
+}
+
+void GridFeatures::compute(std::size_t count, const std::function<Json(std::size_t)>& entry_at) {
+  const std::size_t row_bytes = static_cast<std::size_t>(network_.feature_count()) * sizeof(float);
+  std::vector<Entry> entries;
+  std::size_t rows = 0, bytes = 0;
+  for (std::size_t i = 0; i < count; ++i) {
+    Json json = entry_at(i);
+    const std::vector<FeaturePlace> places = places_of(json);
+    if (std::ranges::all_of(places, std::bind_front(&FeatureKeeper::has, &keeper_))) continue;
+    const std::int64_t input = is_of_fragments(json) ? network_.card().input : json[2].get<int>();
+    const auto [known, is_new] = seconds_.try_emplace(input);
+    if (is_new)
+      known->second = seconds_of_operations(static_cast<double>(network_.operations(input)));
+    rows += places.size();
+    bytes += json.dump().size() + 1;
+    entries.push_back(
+        {std::move(json), places.size(), known->second * static_cast<double>(places.size())});
+    if (bytes < kMostBytesOfEntries && rows * row_bytes < kMostBytesOfRows) continue;
+    submit(std::exchange(entries, {}));
+    rows = bytes = 0;
+  }
+  if (rows >= (has_begun_ ? kFewestRowsOfJob : 1)) submit(entries);
+}
+
+void GridFeatures::submit(const std::vector<Entry>& entries) {
+  constexpr std::uint64_t kBytesOfHead = 4096;
+  const std::size_t row_bytes = static_cast<std::size_t>(network_.feature_count()) * sizeof(float);
+  std::vector<double> seconds(entries.size());
+  std::ranges::transform(entries, seconds.begin(), &Entry::seconds);
+  rounds::Computation& compute = work_.compute;
+  compute.parts.clear();
+  compute.result_bytes = 0;
+  std::size_t next = 0;
+  for (const std::size_t end : ends_of_parts(seconds, grid_.workers())) {
+    Json& part = compute.parts.emplace_back(Json::array());
+    std::uint64_t rows = 0;
+    for (; next < end; ++next) {
+      part.push_back(entries[next].json);
+      rows += entries[next].rows;
+    }
+    compute.result_bytes =
+        std::max(compute.result_bytes, kBytesOfHead + part.dump().size() + rows * row_bytes);
+  }
+  work_.seconds_of_part = std::max(kSecondsOfPart, std::ranges::max(seconds));
+  has_begun_ = true;
+  grid_.compute(data_, work_, std::bind_front(&GridFeatures::keep, this));
+}
+
+void GridFeatures::keep(const ComputedPart& part) {
+  std::vector<FeaturePlace> places;
+  for (const Json& entry : json_get<std::vector<Json>>(part.head, "entries", "its result"))
+    std::ranges::move(places_of(entry), std::back_inserter(places));
+  const std::vector<float> rows = part.get<float>("features");
+  if (rows.size() != places.size() * static_cast<std::size_t>(network_.feature_count()) ||
+      !std::ranges::all_of(rows, [](float one) { return std::isfinite(one); }))
+    throw Error(Errc::bad_input, "its result lacks features, or has some that are not finite");
+  keeper_.keep(places, rows);
+}
+
+ComputedPart compute_features(Network& network, const PartInput& input) {
+  if (!input.part.is_array() || input.part.empty() || network.feature_count() == 0) refuse_entry();
+  std::vector<float> rows;
+  (is_of_fragments(input.part.front()) ? add_fragments_of : add_views_of)(input, network, rows);
+  ComputedPart part{.head = {{"entries", input.part}},
+                    .fragments = std::ssize(rows) / network.feature_count()};
+  part.set("features", rows);
+  return part;
+}
+
+}  // namespace frag::trainer

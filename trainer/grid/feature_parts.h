@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Features as parts of a job: an owner's side, and a worker's. They end up among the kept features,
+// where the owner's command finds them as if it had computed them before.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "trainer/grid/grid.h"
+#include "trainer/transfer/embedding/feature_keeper.h"
+
+namespace frag::trainer {
+
+inline constexpr char kFeatureParts[] = "features";
+
+// Tiles of view_grid() for that scale.
+struct WantedViews {
+  std::uint32_t source = 0;
+  ViewScale scale;
+  std::vector<std::uint64_t> tiles;
+};
+
+// Sources and fragments are those of the original dataset. What is kept already, or is too little
+// for a job, is left to the caller. Errors as Grid; Errc::io if features cannot be kept.
+class GridFeatures {
+ public:
+  // All must outlive it; `network` is that of `keeper`.
+  GridFeatures(Grid& grid, const GridData& data, const Network& network, FeatureKeeper& keeper);
+
+  void compute(const std::vector<WantedViews>& views);
+  void compute(const std::vector<FragmentId>& fragments);
+
+ private:
+  struct Entry {
+    Json json;
+    std::size_t rows = 0;
+    double seconds = 0;
+  };
+
+  std::vector<FeaturePlace> places_of(const Json& entry);
+  void compute(std::size_t count, const std::function<Json(std::size_t)>& entry_at);
+  void submit(const std::vector<Entry>& entries);
+  void keep(const ComputedPart& part);
+
+  Grid& grid_;
+  const GridData& data_;
+  const Network& network_;
+  FeatureKeeper& keeper_;
+  FragmentPlaces place_of_;
+  std::map<std::int64_t, double> seconds_;  // of a view, by its input
+  GridWork work_;
+  bool has_begun_ = false;
+};
+
+// `network` has the job's weights, and is packed.
+ComputedPart compute_features(Network& network, const PartInput& input);
+
+}  // namespace frag::trainer

@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The runs of a sweep as parts of a job: an owner's side, and a worker's.
+#pragma once
+
+#include "trainer/grid/grid.h"
+#include "trainer/runs/sweeping/sweep.h"
+
+namespace frag::trainer {
+
+inline constexpr char kFitParts[] = "fit";
+
+// As Sweep::Elsewhere; `access` reads the original of `data`. Errors as Grid; Errc::usage for a
+// TorchScript module.
+void train_on_grid(Grid& grid, const GridData& data, Access& access,
+                   const std::vector<const SweepRun*>& runs, const Sweep::Finished& finished);
+
+ComputedPart compute_fit(const PartInput& input);
+
+}  // namespace frag::trainer

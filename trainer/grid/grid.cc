@@ -1,0 +1,286 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/grid/grid.h"
+
+#include <set>
+
+#include "libfrag/base/note.h"
+#include "libfrag/base/progress.h"
+#include "libfrag/base/shell_word.h"
+#include "libfrag/base/stop.h"
+#include "libfrag/base/text.h"
+#include "libfrag/base/unicode.h"
+#include "libfrag/dataset/layout.h"
+#include "libfrag/hosting/known_copies.h"
+#include "libfrag/rounds/rules/catalog.h"
+#include "trainer/jobs/link/job_start.h"
+#include "trainer/jobs/link/known_grid.h"
+#include "trainer/jobs/link/retry_policy.h"
+#include "trainer/jobs/watching/job_news.h"
+
+namespace frag::trainer {
+namespace {
+
+constexpr std::chrono::milliseconds kLookAtJobEvery{250};
+constexpr std::size_t kLongestReason = 400;
+
+std::string stand_in_for_weights() {
+  return rounds::write_weights(
+      {{.tensors = {{.name = "none", .shape = {1}}}, .card = {}, .report = {}}, {{{0}, {}}}});
+}
+
+// The aggregator takes a copy for complete once it has the last of these.
+std::vector<const DatasetFile*> files_to_send(const DatasetFolder& copy) {
+  std::vector<const DatasetFile*> files;
+  for (const DatasetFile& file : copy.files()) {
+    if (file.name != kSumsFile) files.push_back(&file);
+  }
+  std::ranges::stable_partition(files,
+                                [](const DatasetFile* one) { return one->name != kDatasetFile; });
+  return files;
+}
+
+bool has_a_worker(const rounds::JobStatus& status) {
+  return std::ranges::any_of(status.workers, [](const auto& one) { return one.state != "gone"; });
+}
+
+void require_not_stopped(const rounds::JobStatus& status) {
+  if (!status.stopped) return;
+  throw Error(Errc::refused, "job " + std::to_string(status.job) + " was stopped " +
+                                 one_line(status.reason, kLongestReason) +
+                                 "; the same command submits it again");
+}
+
+}  // namespace
+
+template <class Ask>
+auto Grid::persist(const Ask& ask) {
+  return RetryPolicy(address()).persist(ask);
+}
+
+Grid::Grid(const std::filesystem::path& invitation)
+    : file_(invitation),
+      invited_(sums::read_invitation(invitation)),
+      link_(invited_.address, invited_.token) {
+  if (!invited_.of_grid || !address().starts_with("https://")) {
+    throw Error(Errc::refused, file_.string() +
+                                   " is not an invitation to a grid with TLS; its "
+                                   "operator writes one with fragagg invite");
+  }
+  know_grid(invited_);
+  try {
+    link_.owner();
+  } catch (const http::AnswerError& error) {
+    if (error.status() != 403) throw;
+    throw Error(Errc::refused, file_.string() +
+                                   " is not the invitation of an owner; ask the operator for one: "
+                                   "fragagg invite NAME --role submit");
+  }
+}
+
+Grid::~Grid() {
+  const auto job = running_ ? running_ : computed_;
+  if (!job) return;
+  const std::string which =
+      " --job " + std::to_string(*job) + " --invitation " + shell_word(file_.string());
+  print_note("job " + std::to_string(*job) +
+             " stays on the grid, and the same command continues with it. To give it up and "
+             "delete its images: fragtrain job stop" +
+             which + " && fragtrain job remove" + which);
+}
+
+// Workers that are started together arrive one by one, so the first is not taken for all.
+std::int64_t Grid::workers() {
+  constexpr std::chrono::minutes kRemindEvery{10};
+  constexpr std::chrono::seconds kGatherFor{3};
+  const auto count = [this] {
+    return json_get<std::int64_t>(persist([&] { return link_.owner(); }), "workers", address());
+  };
+  std::int64_t present = count(), before = present;
+  for (std::chrono::steady_clock::time_point next_note{}; present == 0 || present > before;) {
+    if (const auto now = std::chrono::steady_clock::now(); present == 0 && now >= next_note) {
+      next_note = now + kRemindEvery;
+      print_note("no worker that can take this work is connected to " + address() +
+                 ", so it waits. Start one with fragtrain worker --invitation FILE, or leave out "
+                 "--invitation to compute here");
+    }
+    if (wait_for_stop(present == 0 ? kLookAtJobEvery : kGatherFor)) throw_if_stopped();
+    before = std::exchange(present, count());
+  }
+  return present;
+}
+
+std::optional<Json> Grid::job_named(const std::string& name) {
+  const std::string what = address() + ": list of jobs";
+  std::optional<Json> newest;
+  for (const Json& job : json_get<Json>(link_.jobs(), "jobs", what)) {
+    if (json_get_or<std::string>(job, "owner", "", what) != invited_.name || job.at("name") != name)
+      continue;
+    if (!newest || job.at("job") > newest->at("job")) newest = job;
+  }
+  return newest;
+}
+
+void Grid::remove(std::int64_t job) {
+  try {
+    persist([&] {
+      if (link_.brief(job).state != "finished") link_.control(job, "stop", "it was replaced");
+      link_.remove(job);
+      return true;
+    });
+  } catch (const Error& error) {
+    if (error.code() != Errc::not_found) throw;
+  }
+}
+
+void Grid::host(const GridData& data) {
+  const DatasetFolder& copy = *data.copy();
+  const std::string& id = copy.catalog().id();
+  const std::vector<const DatasetFile*> files = files_to_send(copy);
+  std::uint64_t bytes = 0;
+  for (const DatasetFile* file : files) bytes += file->reader->size();
+
+  const Json owner = link_.owner();
+  const auto number = [&](const Json& json, const char* key) {
+    return json_get_or<std::uint64_t>(json, key, 0, address());
+  };
+  const std::uint64_t there = number(json_get<Json>(owner, "copies", address()), id.c_str());
+  const std::uint64_t used = number(owner, "used") - there, quota = number(owner, "quota");
+  if (there < bytes && used + bytes > quota) {
+    throw Error(Errc::refused, "the images have " + format_bytes(bytes) + ", but " +
+                                   format_bytes(used) + " of your quota of " + format_bytes(quota) +
+                                   " at " + address() +
+                                   " are in use; remove old jobs with fragtrain job remove, or ask "
+                                   "the operator for a larger --quota");
+  }
+  if (hosted_.emplace(id, data.original()).second) {
+    remember_copy(data.original(), {{}, file_, address(), id});
+    print_note(count_of(copy.catalog().sources().size(), "image") + " (" + format_bytes(bytes) +
+               ") leave this machine for " + address() +
+               ", where its operator and workers can read them. Their names stay here");
+  }
+  if (there == bytes) return;
+  Progress progress("send", bytes, "bytes");
+  for (const DatasetFile* file : files)
+    link_.send_data(id, file->name, *file->reader, [&](std::uint64_t some) { progress.add(some); });
+}
+
+std::int64_t Grid::submit(const GridData& data, rounds::JobSpec job, const std::string& weights) {
+  job.dataset = data.catalog().id();
+  job.hosted = data.copy() != nullptr;
+  job.mirrors = data.mirrors();
+  running_ = persist([&] {
+    if (job.hosted) host(data);
+    const std::optional<Json> before = job_named(job.name);
+    const std::int64_t number = start_job(link_, job, weights, Turn::in_queue);
+    // Only now, or the copy would go with it.
+    if (before && before->at("job") != computed_.value_or(0)) remove(before->at("job"));
+    return number;
+  });
+  if (const auto last = std::exchange(computed_, {})) remove(*last);
+  return *running_;
+}
+
+void Grid::hand_over(std::int64_t job, std::int64_t part, const Take& take) {
+  std::string file = persist([&] { return link_.computed(job, part); }), failure;
+  try {
+    const ComputedPart result = read_part(std::move(file));
+    failure = result.failure();
+    if (failure.empty()) return take(result);
+  } catch (const Error& error) {
+    if (error.code() != Errc::bad_input) throw;
+    failure = error.what();
+  }
+  print_note("part " + std::to_string(part) + " of job " + std::to_string(job) +
+             " has failed on the grid, and is computed here: " + one_line(failure, kLongestReason));
+}
+
+// Without `take`, it is a job that trains.
+rounds::JobStatus Grid::follow(std::int64_t job, const Take& take) {
+  std::optional<Progress> progress;
+  std::set<std::int64_t> fetched;
+  std::int64_t shown = 0;
+  bool had_worker = true;
+  for (JobNews news(JobNews::Rounds::unsaid);;) {
+    const rounds::JobStatus status = persist([&] { return link_.status(job); });
+    const std::string name = "job " + std::to_string(job);
+    for (const std::string& line : news.lines(status)) print_note(name + ": " + line);
+    if (status.state == "open" && std::exchange(had_worker, has_a_worker(status)) && !had_worker)
+      print_note(name + " waits, because no worker is connected to " + address());
+
+    const rounds::RoundTotals totals = totals_of(status);
+    const std::int64_t done = take ? totals.taken : totals.closed;
+    if (!progress) {
+      progress.emplace(name, static_cast<std::uint64_t>(take ? status.nodes : status.rounds),
+                       take ? "parts" : "rounds");
+    }
+    if (take && done > shown) {
+      for (const std::int64_t part : persist([&] { return link_.computed_parts(job); })) {
+        if (fetched.insert(part).second) hand_over(job, part, take);
+      }
+    }
+    progress->add(static_cast<std::uint64_t>(std::max<std::int64_t>(0, done - shown)));
+    shown = std::max(shown, done);
+    if (status.state == "finished") return status;
+    if (wait_for_stop(kLookAtJobEvery)) throw_if_stopped();
+  }
+}
+
+bool Grid::rejoin(const std::string& name, const Take& take) {
+  const std::optional<Json> job = persist([&] { return job_named(name); });
+  if (!job || job->at("state") == "awaiting_weights" || job->at("job") == computed_.value_or(0))
+    return false;
+  running_ = job->at("job").get<std::int64_t>();
+  const rounds::JobStatus status = follow(*running_, take);
+  if (const auto last = std::exchange(computed_, std::exchange(running_, {}))) remove(*last);
+  if (job->at("stopped") != true) require_not_stopped(status);
+  return !status.stopped;
+}
+
+void Grid::compute(const GridData& data, const GridWork& work, const Take& take) {
+  constexpr double kPatience = 3, kShortestDeadline = 15;
+  rounds::JobSpec job;
+  job.name = work.name;
+  job.model = work.model;
+  job.module_sha256 = work.module_sha256;
+  job.nodes = std::ssize(work.compute.parts);
+  job.quorum = 1;
+  job.deadline_s = std::max(kShortestDeadline, kPatience * work.seconds_of_part);
+  job.rule = rounds::complete({});
+  job.compute = work.compute;
+  job.continued = true;
+  const rounds::JobStatus status =
+      follow(submit(data, job, work.weights.empty() ? stand_in_for_weights() : work.weights), take);
+  computed_ = std::exchange(running_, {});
+  require_not_stopped(status);
+}
+
+std::string Grid::train(const GridData& data, const rounds::JobSpec& job,
+                        const std::string& weights) {
+  const std::optional<Json> before = persist([&] { return job_named(job.name); });
+  if (before && before->at("state") != "awaiting_weights" && before->at("stopped") != true) {
+    running_ = before->at("job").get<std::int64_t>();
+    if (const auto last = std::exchange(computed_, {})) remove(*last);
+  } else {
+    submit(data, job, weights);
+  }
+  const rounds::JobStatus status = follow(running_.value(), {});
+  trained_ = std::exchange(running_, {});
+  require_not_stopped(status);
+  return persist([&] { return link_.weights(status.weights); });
+}
+
+void Grid::finish() {
+  if (const auto last = std::exchange(computed_, {})) remove(*last);
+  const Json copies = json_get<Json>(persist([&] { return link_.owner(); }), "copies", address());
+  for (const auto& [id, original] : std::exchange(hosted_, {})) {
+    if (copies.contains(id)) continue;
+    forget_copy(original, {{}, file_, address(), id});
+    print_note("the grid has deleted its copy of the images");
+  }
+  if (const auto job = std::exchange(trained_, {})) {
+    print_note("the grid keeps the images until: fragtrain job remove --job " +
+               std::to_string(*job) + " --invitation " + shell_word(file_.string()));
+  }
+}
+
+}  // namespace frag::trainer

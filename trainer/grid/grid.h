@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// An owner's side of a grid, for commands that give work to it. Jobs have names that follow from
+// their work, so a command that was stopped finds them again.
+//
+// Every call outlasts a restart of the aggregator. Errors as AggregatorLink; Errc::refused if
+// somebody has stopped a job. One thread at a time.
+#pragma once
+
+#include <filesystem>
+#include <functional>
+#include <optional>
+#include <string>
+
+#include "libfrag/sums/invitation.h"
+#include "trainer/grid/grid_data.h"
+#include "trainer/jobs/link/aggregator_link.h"
+#include "trainer/jobs/worker/computed_part.h"
+
+namespace frag::trainer {
+
+struct GridWork {
+  std::string name;
+  rounds::Computation compute;
+  double seconds_of_part = 0;  // after a few times as long, idle workers do a part again
+  // The weights that its workers get, and what their card says. Default: none that matter.
+  std::string weights = {};
+  std::string model = "none";
+  std::string module_sha256 = {};
+};
+
+class Grid {
+ public:
+  // Errc::bad_input from it is noted, like a part that a worker could not compute; the caller must
+  // compute what is missing in the end.
+  using Take = std::function<void(const ComputedPart&)>;
+
+  // Errc::refused unless it is the invitation of an owner.
+  explicit Grid(const std::filesystem::path& invitation);
+  // Says what remains on the grid if finish() was not called.
+  ~Grid();
+  Grid(const Grid&) = delete;
+  Grid& operator=(const Grid&) = delete;
+
+  const std::string& address() const { return invited_.address; }
+  // The number of workers that can take such work. While there is none, it says so and waits.
+  std::int64_t workers();
+
+  // Takes the results of the job of that name that an earlier command has left, if there is one.
+  // Returns whether it has come to its end.
+  bool rejoin(const std::string& name, const Take& take);
+  void compute(const GridData& data, const GridWork& work, const Take& take);
+  // Follows the job of that name, or else submits it. Returns its last version.
+  std::string train(const GridData& data, const rounds::JobSpec& job, const std::string& weights);
+
+  // Removes the jobs that have computed, and with them the copies that no training has read.
+  void finish();
+
+ private:
+  std::optional<Json> job_named(const std::string& name);
+  void remove(std::int64_t job);
+  void host(const GridData& data);
+  std::int64_t submit(const GridData& data, rounds::JobSpec job, const std::string& weights);
+  rounds::JobStatus follow(std::int64_t job, const Take& take);
+  void hand_over(std::int64_t job, std::int64_t part, const Take& take);
+  template <class Ask>
+  auto persist(const Ask& ask);
+
+  const std::filesystem::path file_;
+  const sums::Invitation invited_;
+  AggregatorLink link_;
+  std::optional<std::int64_t> computed_;  // its workers wait for the next job until it is removed
+  std::optional<std::int64_t> running_, trained_;
+  std::map<std::string, std::filesystem::path> hosted_;  // the originals of copies, by id
+};
+
+}  // namespace frag::trainer

@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/grid/grid_data.h"
+
+#include "libfrag/fetching/places.h"
+#include "libfrag/hosting/known_copies.h"
+
+namespace frag::trainer {
+
+GridData::GridData(const DatasetFolder& dataset, const std::vector<CopiedSource>& sources,
+                   CopiedFragments fragments, const std::filesystem::path& folder)
+    : original_(dataset) {
+  make_copy(dataset, sources, fragments, folder);
+}
+
+GridData::GridData(const std::vector<std::string>& places, const SourceStore& store,
+                   const std::vector<std::string>& splits)
+    : original_(store) {
+  if (std::ranges::all_of(places, is_mirror)) {
+    mirrors_ = places;
+    return;
+  }
+  const auto* dataset = dynamic_cast<const DatasetFolder*>(&store);
+  if (dataset == nullptr) {
+    throw Error(Errc::usage,
+                "a grid takes a dataset or mirrors, but no tars; leave out --invitation, or give "
+                "the dataset that they were packed from");
+  }
+  std::vector<CopiedSource> sources;
+  for (std::uint32_t i = 0; i < store.catalog().sources().size(); ++i) {
+    if (splits.empty() || std::ranges::count(splits, store.catalog().sources().split(i)) > 0)
+      sources.push_back({i});
+  }
+  make_copy(*dataset, sources, CopiedFragments::as_cut, {});
+}
+
+void GridData::make_copy(const DatasetFolder& dataset, const std::vector<CopiedSource>& sources,
+                         CopiedFragments fragments, std::filesystem::path folder) {
+  path_ = dataset.path();
+  if (folder.empty()) {
+    folder = private_.emplace().path() / kFolderOfCopy;
+  } else {
+    remember_copy(path_, {folder});
+  }
+  write_nameless_copy(dataset, sources, fragments, folder);
+  copy_ = std::make_unique<DatasetFolder>(folder);
+  for (std::uint32_t i = 0; i < sources.size(); ++i) sources_[sources[i].source] = i;
+}
+
+std::uint32_t GridData::source(std::uint32_t original) const {
+  return copy_ ? sources_.at(original) : original;
+}
+
+FragmentId GridData::fragment(FragmentId original) const {
+  const std::uint32_t own = original_.catalog().source_of(original);
+  return original - original_.catalog().sources().first_fragment(own) +
+         catalog().sources().first_fragment(source(own));
+}
+
+}  // namespace frag::trainer

@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/grid/grid_learner.h"
+
+#include "trainer/grid/feature_parts.h"
+#include "trainer/grid/fit_parts.h"
+#include "trainer/grid/viewed_parts.h"
+#include "trainer/ranks/group.h"
+
+namespace frag::trainer {
+
+// The other ranks of a worker help only with rounds.
+rounds::Abilities GridLearner::kinds() const {
+  if (Group::current() != nullptr) return {kFeatureParts, kViewedParts};
+  return {kFeatureParts, kViewedParts, kFitParts};
+}
+
+Classifier& GridLearner::classifier_for(const PartInput& input,
+                                        std::optional<Precision> precision) {
+  if (classifier_ && made_from_ == std::pair(input.digest, precision)) return *classifier_;
+  const std::string what = "the weights of the job";
+  classifier_.reset();
+  Classifier made = classifier_of(model_card_from_json(input.weights.layout.card, what),
+                                  input.weights, what, input.module);
+  made.network.pack(precision);
+  made_from_ = {input.digest, precision};
+  return classifier_.emplace(std::move(made));
+}
+
+ComputedPart GridLearner::compute(const std::string& kind, const PartInput& input) {
+  if (kind == kFeatureParts) return compute_features(classifier_for(input, {}).network, input);
+  if (kind == kViewedParts)
+    return compute_viewings(classifier_for(input, viewing_options(input.common).precision), input);
+  return kind == kFitParts ? compute_fit(input) : Learner::compute(kind, input);
+}
+
+}  // namespace frag::trainer

@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// What `fragtrain worker` can do: train in rounds, and compute the parts of other jobs.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "trainer/jobs/worker/network_learner.h"
+#include "trainer/viewing/classifier.h"
+
+namespace frag::trainer {
+
+class GridLearner : public NetworkLearner {
+ public:
+  using NetworkLearner::NetworkLearner;
+
+  rounds::Abilities kinds() const override;
+  ComputedPart compute(const std::string& kind, const PartInput& input) override;
+
+ private:
+  Classifier& classifier_for(const PartInput& input, std::optional<Precision> precision);
+
+  // That of the last part, with the digest of its weights and its precision.
+  std::optional<Classifier> classifier_;
+  std::pair<std::string, std::optional<Precision>> made_from_;
+};
+
+}  // namespace frag::trainer
