@@ -121,7 +121,8 @@ frag_library(batches
 # A job's settings and a worker, apart from the network. The Python package links them too.
 frag_library(working O1
   SOURCES jobs/job_check.cc jobs/job_data.cc jobs/job_defaults.cc jobs/job_keys.cc
-          jobs/job_settings.cc jobs/worker/elastic_pull.cc jobs/worker/evaluator.cc
+          jobs/job_settings.cc jobs/worker/computed_part.cc
+          jobs/worker/elastic_pull.cc jobs/worker/evaluator.cc
           jobs/worker/lease_checks.cc jobs/worker/local_task.cc jobs/worker/membership.cc
           jobs/worker/optimiser_numbers.cc jobs/worker/task_key.cc jobs/worker/task_memory.cc
           jobs/worker/task_plan.cc jobs/worker/unsent_change.cc jobs/worker/worker.cc
@@ -156,6 +157,7 @@ if(FRAG_TRAINER)
     reporting/paper_sections.cc reporting/item_sections.cc reporting/report.cc
     reporting/thumbnail.cc
      reporting/settings_section.cc runs/run_folder.cc
+    runs/sweeping/evolution.cc runs/sweeping/evolving.cc jobs/simulation/kept_simulation.cc
     runs/sweeping/sweep.cc runs/sweeping/sweep_bag.cc runs/sweeping/sweep_file.cc
     runs/sweeping/sweep_plan.cc runs/sweeping/sweep_record.cc runs/sweeping/sweep_table.cc
     transfer/embedding/embed.cc transfer/embedding/encoder.cc transfer/embedding/selection.cc
@@ -168,6 +170,11 @@ if(FRAG_TRAINER)
                                       PRIVATE frag_options frag_image)
   frag_precompile(frag_training O1)
 
+  # The commands of an owner give their work to the workers of a grid.
+  frag_library(grid O1
+    SOURCES grid/feature_parts.cc grid/fit_parts.cc grid/grid.cc grid/grid_data.cc
+            grid/grid_learner.cc grid/viewed_parts.cc
+    USES hosting training)
   frag_library(automatic O1
     SOURCES automatic/automatic.cc automatic/budget.cc automatic/explaining.cc
             automatic/from_scratch.cc automatic/heads/held_out.cc automatic/heads/selection.cc
@@ -176,7 +183,10 @@ if(FRAG_TRAINER)
             automatic/scratch_fragments.cc automatic/scratch_plan.cc automatic/usual_encoder.cc
             automatic/with_encoder.cc automatic/sketches.cc automatic/heads/candidate.cc
             automatic/eight_bits.cc automatic/heads/chooser.cc
-    USES training preparing recipe_options)
+            automatic/training/first_stage.cc automatic/training/held_back.cc
+            automatic/training/joining.cc automatic/training/network_stage.cc
+            automatic/training/training_plan.cc
+    USES grid preparing recipe_options)
 
   frag_library(sites O1
     SOURCES sites/lead/joint_model.cc sites/lead/lead.cc sites/lead/sites_report.cc

@@ -18,6 +18,7 @@ frag_test(trainer
           predicting/picture_test.cc runs/checkpoint_test.cc runs/cross_validation_test.cc
           runs/fit_report_test.cc runs/fit_test.cc runs/fit_toml_test.cc runs/history_test.cc
           reporting/report_test.cc reporting/reporting_test.cc runs/run_folder_test.cc
+          jobs/simulation/kept_simulation_test.cc runs/sweeping/evolution_test.cc
           runs/sweeping/sweep_bag_test.cc
           runs/sweeping/sweep_file_test.cc runs/sweeping/sweep_plan_test.cc
           runs/sweeping/sweep_table_test.cc settings/augmentation_test.cc
@@ -35,6 +36,8 @@ frag_test(automatic
   SOURCES automatic/budget_test.cc automatic/from_scratch_test.cc automatic/heads/selection_test.cc
           automatic/heads/neighbour_map_test.cc automatic/items_test.cc
           sites/lead/study_file_test.cc sites/numbers/summed_ridge_test.cc viewing/views_test.cc
+          automatic/training/held_back_test.cc automatic/training/joining_test.cc
+          automatic/training/training_plan_test.cc grid/part_sizes_test.cc
           heads/familiarity_test.cc
   USES sites test_support)
 add_subdirectory(../gpu gpu)

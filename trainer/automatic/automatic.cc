@@ -6,6 +6,7 @@
 #include <set>
 #include <utility>
 
+#include "libfrag/base/digest.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/note.h"
 #include "libfrag/base/shell_word.h"
@@ -19,6 +20,8 @@
 #include "trainer/automatic/model_folder.h"
 #include "trainer/automatic/preparing.h"
 #include "trainer/automatic/sketches.h"
+#include "trainer/automatic/training/first_stage.h"
+#include "trainer/automatic/training/network_stage.h"
 #include "trainer/automatic/usual_encoder.h"
 #include "trainer/automatic/with_encoder.h"
 #include "trainer/evaluation/trials.h"
@@ -30,12 +33,14 @@ namespace {
 
 constexpr std::size_t kFoldsFromScratch = 3;  // each trains a network
 constexpr std::uint64_t kMostFragmentItems = 3000;
+// If a network may train, the views get half of the time, but no less than this.
+constexpr double kSecondsOfViewsAlone = 1800;
 
 // Cutting and grouping many images takes minutes, so this comes before them. Unless the usual
 // encoder sees all of them, only that time is known.
 void tell_time(const AutoRequest& request, const Workload& work, const Recipe& recipe,
                Choices& choices) {
-  if (work.images.empty()) return;
+  if (work.images.empty() || !request.invitation.empty()) return;
   const double seconds = 60 * request.minutes;
   const EncoderRequest& encoder = request.encoder;
   const bool is_known = encoder.from.empty() && !encoder.input && encoder.depths.empty() &&
@@ -60,10 +65,11 @@ DataRequest data_request(const AutoRequest& request, const std::optional<Pretrai
 
 class AutoRun {
  public:
-  // A wrong --from is found before the images are cut.
+  // A wrong --from or invitation is found before the images are cut.
   AutoRun(const AutoRequest& request, Choices& choices)
       : request_(request),
         choices_(choices),
+        grid_(request.invitation.empty() ? nullptr : std::make_unique<Grid>(request.invitation)),
         named_(request.encoder.from.empty() ? std::nullopt
                                             : std::optional(read_encoder(request.encoder))),
         data_(prepare_data(data_request(request, named_, choices), request.model, choices)),
@@ -78,17 +84,33 @@ class AutoRun {
 
   Json run() {
     const Unit unit = choose_unit();
-    const bool has_all_classes = check_classes_present();
-    const SeenCounts seen = seen_by_encoder();
-    const Learned learned = learn(unit);
+    has_all_classes_ = check_classes_present();
+    seen_ = seen_by_encoder();
+    Learned learned = learn(unit);
     choices_.add({"device", compute_device(), reason_for_device()});
-    const Trial trial = trial_of(learned);
+    const bool trains = has_time_to_train(learned);
+    Json record = write_model(learned, all_rows(learned.items.all.size()));
+    if (trains) {
+      print_note(request_.model.string() + " can be used now; a network trains to improve it");
+      const double seconds = seconds_ - learned.planned_seconds;
+      record = write_model(learned, stage_->run(learned, seconds, key_, choices_));
+    }
+    if (grid_) grid_->finish();
+    end_training(request_.model, data_.folder->path(), trains);
+    return record;
+  }
+
+ private:
+  // The verdict rests on those rows.
+  Json write_model(const Learned& learned, const ItemRows& rows) {
+    const Trial all = trial_of(learned);
+    const Trial trial = rows.size() == all.truth.size() ? all : part_of(all, rows);
     Verdict verdict = judge(trial);
     verdict.seconds_per_image = learned.seconds_per_image;
-    warn_if_seen(verdict, seen);
-    verdict.has_flawed_data = !has_all_classes || has_image_in_two_classes();
+    warn_if_seen(verdict, seen_);
+    verdict.has_flawed_data = !has_all_classes_ || has_image_in_two_classes();
     const Json record = record_of(learned.classifier.card(), verdict);
-    const auto image_of = [&](std::size_t item) { return shown(learned.items, item); };
+    const auto image_of = [&](std::size_t item) { return shown(learned.items, rows[item]); };
     const std::string report =
         write_report({.title = request_.model.string(),
                       .card = learned.classifier.card(),
@@ -100,7 +122,7 @@ class AutoRun {
     write_file_atomic(request_.model / kModelRecord, json_text(record, 2) + "\n");
     write_file_atomic(request_.model / kModelHeldOut,
                       trial_csv(trial, verdict, FirstColumns::of_images));
-    write_file_atomic(request_.model / kModelMap, map_csv(learned, trial, *data_.folder));
+    write_file_atomic(request_.model / kModelMap, map_csv(learned, all, *data_.folder));
     write_file_atomic(request_.model / kModelReport, report);
     write_file_atomic(request_.model / kModelWeights,
                       learned.classifier.weights(figures_of(verdict)));
@@ -108,7 +130,6 @@ class AutoRun {
     return record;
   }
 
- private:
   void warn(std::string warning) {
     std::fprintf(stderr, "warning: %s\n", warning.c_str());
     data_.warnings.push_back(std::move(warning));
@@ -205,22 +226,99 @@ class AutoRun {
             request_.encoder.input.has_value()};
   }
 
+  void consider_training(Unit unit, bool upright) {
+    if (!request_.trains) return;
+    if (unit != Unit::image)
+      return choices_.add(
+          {"training", "none", "a network is trained only for one class per image"});
+    Items items = image_items(from_);
+    items.folds = folds_of_heads(items, request_.seed);
+    std::optional<HeldBack> held =
+        can_be_measured(items) ? hold_back(items, request_.seed) : std::nullopt;
+    if (!held) {
+      return choices_.add({"training", "none",
+                           "to judge a network besides the heads, it takes about 1,000 groups"});
+    }
+    stage_.emplace(NetworkTask{*data_.folder, std::move(items), std::move(*held),
+                               request_.model / kModelTraining, request_.seed, upright,
+                               request_.natural_frequencies, grid_.get()});
+  }
+
+  bool has_time_to_train(const Learned& learned) {
+    if (!stage_) return false;
+    const double needed = learned.planned_seconds + stage_->least_seconds();
+    if (needed <= seconds_) return true;
+    choices_.add({"training", "none",
+                  "there is no time for a network besides the heads; give at least --minutes " +
+                      format_fixed(std::ceil(request_.minutes * needed / seconds_), 0)});
+    return false;
+  }
+
+  // All that decides the first stage, but for the number of workers.
+  std::string key_of(const Encoder& encoder, AskedViews asked) const {
+    const EncoderRequest& wanted = request_.encoder;
+    return sha256_hex(Json{catalog_.id(), data_.groups, data_.image_groups, from_.sources,
+                           request_.seed, request_.minutes, request_.natural_frequencies,
+                           asked.tile, asked.upright, encoder.pretrained().digest, encoder.model(),
+                           encoder.shape().edge, asked.input, wanted.pooling, wanted.depths,
+                           name_of(wanted.precision), grid_ != nullptr}
+                          .dump());
+  }
+
+  void count_workers() {
+    if (!grid_) return;
+    const std::int64_t workers = grid_->workers();
+    seconds_ *= std::max(1.0, static_cast<double>(workers) / 2);
+    choices_.add(
+        {"grid",
+         count_of(static_cast<std::uint64_t>(workers), "worker") + " at " + grid_->address(),
+         "each counts as one core for --minutes"});
+  }
+
+  Learned learn_heads(std::unique_ptr<Encoder> encoder, const Workload& work, Unit unit) {
+    if (request_.natural_frequencies)
+      choices_.add({"expect", "classes as frequent as here", "as --frequencies says"});
+    const AskedViews asked = asked_views(unit);
+    count_workers();
+    consider_training(unit, asked.upright);
+    if (stage_) {
+      key_ = key_of(*encoder, asked);
+      if (auto kept = kept_first_stage(request_.model, key_, stage_->items(), choices_))
+        return std::move(*kept);
+    }
+    std::optional<GridData> copy;
+    const GridData* on_grid = nullptr;
+    if (grid_ && stage_) {
+      on_grid = &stage_->data();
+    } else if (grid_) {
+      std::vector<CopiedSource> sources;
+      for (const std::uint32_t source : from_.sources) sources.push_back({source});
+      on_grid = &copy.emplace(*data_.folder, sources, CopiedFragments::as_cut);
+    }
+    const double seconds =
+        stage_ ? std::max(std::min(seconds_, kSecondsOfViewsAlone), seconds_ / 2) : seconds_;
+    const std::size_t earlier_choices = choices_.all().size();
+    Learned learned = learn_with_encoder(
+        std::move(encoder),
+        {*data_.folder, from_, work, unit, seconds, request_.seed, request_.encoder, asked,
+         data_.image_groups, request_.natural_frequencies, grid_.get(), on_grid},
+        choices_);
+    if (stage_)
+      keep_first_stage(request_.model, key_, learned,
+                       std::span(choices_.all()).subspan(earlier_choices));
+    return learned;
+  }
+
   Learned learn(Unit unit) {
-    const double seconds = 60 * request_.minutes;
     const Workload work{sizes_of(from_), catalog_.classes().size(), data_.searched_groups};
     std::string problem = "leave out --from-scratch";
     if (request_.from_scratch) {
       choices_.add({"encoder", "none", "as --from-scratch says"});
     } else if (auto encoder = open_encoder(request_.encoder, std::exchange(named_, {}), catalog_,
                                            choices_, problem)) {
-      if (request_.natural_frequencies)
-        choices_.add({"expect", "classes as frequent as here", "as --frequencies says"});
-      return learn_with_encoder(
-          std::move(encoder),
-          {*data_.folder, from_, work, unit, seconds, request_.seed, request_.encoder,
-           asked_views(unit), data_.image_groups, request_.natural_frequencies},
-          choices_);
+      return learn_heads(std::move(encoder), work, unit);
     }
+    if (grid_) throw Error(Errc::usage, "--invitation needs an encoder; " + problem);
     if (unit == Unit::group) throw Error(Errc::usage, "--per group needs an encoder; " + problem);
     if (request_.natural_frequencies)
       throw Error(Errc::usage, "--frequencies natural needs an encoder; " + problem);
@@ -231,7 +329,7 @@ class AutoRun {
         unit == Unit::image ? image_items(from_) : fragment_items(from_, kMostFragmentItems);
     if (can_be_measured(items)) items.folds = folds_of(items, kFoldsFromScratch, request_.seed);
     const auto access = open_access({data_.folder->path().string()});
-    return learn_from_scratch(*access, items, seconds - seconds_to_prepare(work), request_.seed,
+    return learn_from_scratch(*access, items, seconds_ - seconds_to_prepare(work), request_.seed,
                               choices_, request_.model / kModelCurves);
   }
 
@@ -246,7 +344,8 @@ class AutoRun {
     trial.found_groups = !data_.image_groups.empty();
     trial.moments = learned.moments;
     trial.target_accuracy = request_.target_accuracy;
-    if (!trial.probabilities.empty()) trial.folds = learned.items.folds;
+    if (!trial.probabilities.empty() && !learned.classifier.trained)
+      trial.folds = learned.items.folds;
     for (const Item& item : items) {
       trial.sources.push_back(item.sources.front());
       trial.truth.push_back(item.label);
@@ -298,10 +397,16 @@ class AutoRun {
 
   const AutoRequest& request_;
   Choices& choices_;
+  const std::unique_ptr<Grid> grid_;
   std::optional<Pretrained> named_;
   PreparedData data_;
   const Catalog& catalog_;
   const ItemSources from_;
+  bool has_all_classes_ = true;
+  SeenCounts seen_;
+  double seconds_ = 60 * request_.minutes;  // of two cores, with those of the grid's workers
+  std::optional<NetworkStage> stage_;       // if a network may train
+  std::string key_;                         // of the first stage, then
 };
 
 }  // namespace

@@ -25,11 +25,13 @@ struct AutoRequest {
   bool from_scratch = false;  // without an encoder
   double target_accuracy = kUsualTargetAccuracy;  // as in Trial
   bool natural_frequencies = false;               // it expects classes as frequent as in training
+  bool trains = false;                    // a network beside the heads, if images and time allow it
+  std::filesystem::path invitation = {};  // to the grid that computes; empty: none
 };
 
 // Writes the model's folder, and returns the content of its auto.json. Notes, warnings and images
 // that are left out are printed to standard error at once. After an error or a stop signal, the
-// same request continues with the features that were kept.
+// same request continues with the features and rounds that were kept.
 Json make_classifier(const AutoRequest& request, Choices& choices);
 
 }  // namespace frag::trainer

@@ -37,23 +37,24 @@ std::vector<std::uint64_t> upright_fragments(const Catalog& catalog, std::uint32
   return kept_tiles(catalog, source, static_cast<std::size_t>(upright - catalog.angles().begin()));
 }
 
+}  // namespace
+
 std::vector<std::uint64_t> tiles_to_view(const Catalog& catalog, std::uint32_t source,
                                          const Tiling& grid, const ViewScale& scale) {
-  if (scale.tile == 0) return {scale.turned ? 1U : 0U};
-  return some_tiles(tiles_within(grid, catalog.tiling(source), upright_fragments(catalog, source)),
-                    scale.most);
+  if (scale.tile == 0 && scale.network.is_null()) return {scale.turned ? 1U : 0U};
+  return views_among(tiles_within(grid, catalog.tiling(source), upright_fragments(catalog, source)),
+                     scale);
 }
-
-}  // namespace
 
 ItemEmbedder::ItemEmbedder(const SourceStore& store, const Items& items,
                            const std::vector<ViewScale>& scales, Network& network,
-                           FeatureKeeper& keeper)
+                           FeatureKeeper& keeper, GridFeatures* grid)
     : store_(store),
       items_(items),
       scales_(scales),
       network_(network),
       keeper_(keeper),
+      grid_(grid),
       shape_(network.input()),
       sampled_(sampled_items(items)),
       moments_(scales.size(), std::vector<std::vector<float>>(items.all.size())) {
@@ -66,8 +67,32 @@ void ItemEmbedder::embed(const ScaleList& scales, const ItemRows& rows, std::vec
     return std::ranges::any_of(scales, [&](std::size_t scale) { return !bags[scale].has(row); });
   });
   if (lacking.empty()) return;
+  if (grid_ != nullptr) ask_grid(scales, lacking, bags);
   items_.unit == Unit::fragment ? embed_fragments(lacking, bags.front())
                                 : embed_images(scales, lacking, bags);
+}
+
+void ItemEmbedder::ask_grid(const ScaleList& scales, const ItemRows& rows,
+                            const std::vector<Bags>& bags) {
+  const Catalog& catalog = store_.catalog();
+  std::vector<FragmentId> fragments;
+  std::vector<WantedViews> views;
+  for (const std::uint32_t row : rows) {
+    if (items_.unit == Unit::fragment) {
+      fragments.push_back(items_.all[row].fragment);
+      continue;
+    }
+    for (const std::uint32_t source : items_.all[row].sources) {
+      const Tiling& own = catalog.tiling(source);
+      for (const std::size_t scale : scales) {
+        if (bags[scale].has(row)) continue;
+        const Tiling grid = view_grid(own.width(), own.height(), scales_[scale].tile);
+        views.push_back(
+            {source, scales_[scale], tiles_to_view(catalog, source, grid, scales_[scale])});
+      }
+    }
+  }
+  items_.unit == Unit::fragment ? grid_->compute(fragments) : grid_->compute(views);
 }
 
 std::vector<float> ItemEmbedder::moments(std::size_t scale) const {

@@ -11,16 +11,21 @@
 #include "libfrag/dataset/source_store.h"
 #include "trainer/automatic/heads/candidate.h"
 #include "trainer/automatic/items.h"
+#include "trainer/grid/feature_parts.h"
 #include "trainer/transfer/embedding/feature_keeper.h"
 
 namespace frag::trainer {
+
+// The numbers in `grid` of a source's views at that scale.
+std::vector<std::uint64_t> tiles_to_view(const Catalog& catalog, std::uint32_t source,
+                                         const Tiling& grid, const ViewScale& scale);
 
 class ItemEmbedder {
  public:
   // All must outlive it; `network` is that of `keeper`. Items of Unit::fragment have one scale,
   // which is themselves. A scale of the whole image that is `turned` shows it after a quarter turn.
   ItemEmbedder(const SourceStore& store, const Items& items, const std::vector<ViewScale>& scales,
-               Network& network, FeatureKeeper& keeper);
+               Network& network, FeatureKeeper& keeper, GridFeatures* grid = nullptr);
 
   // As LearningSet::embed. Shows progress. Errors as read_source() and FeatureKeeper.
   void embed(const ScaleList& scales, const ItemRows& rows, std::vector<Bags>& bags);
@@ -41,6 +46,7 @@ class ItemEmbedder {
     std::map<std::size_t, Views> scales{};
   };
 
+  void ask_grid(const ScaleList& scales, const ItemRows& rows, const std::vector<Bags>& bags);
   void embed_images(const ScaleList& scales, const ItemRows& rows, std::vector<Bags>& bags);
   void embed_fragments(const ItemRows& rows, Bags& bags);
   Views views_of(const Job& job, const DecodedSource& pixels, std::size_t scale) const;
@@ -51,6 +57,7 @@ class ItemEmbedder {
   const std::vector<ViewScale>& scales_;
   Network& network_;
   FeatureKeeper& keeper_;
+  GridFeatures* const grid_;
   const InputShape shape_;
   const std::vector<bool> sampled_;  // per item
   std::vector<FragmentSet> samples_;

@@ -19,6 +19,7 @@ struct Learned {
   std::vector<float> map;                     // as neighbour_map() gives it
   std::vector<float> by_image{};              // as in Trial
   std::optional<double> seconds_per_image{};  // as in Verdict
+  double planned_seconds = 0;                 // of two cores, for all that it has computed
 };
 
 }  // namespace frag::trainer

@@ -7,6 +7,7 @@
 
 #include "libfrag/base/error.h"
 #include "libfrag/base/file.h"
+#include "libfrag/hosting/known_copies.h"
 #include "trainer/runs/run_folder.h"
 
 namespace frag::trainer {
@@ -32,11 +33,11 @@ void check_model_folder(const fs::path& model, const DataRequest& request) {
   if (!fs::is_directory(model)) refuse("is a file; give -o a new folder");
   if (fs::exists(model / kRunFile)) refuse("holds a training run; give -o a new folder");
   if (is_from_auto(model)) {
-    if (fs::exists(model / kModelWeights) && !request.force)
+    if (fs::exists(model / kModelWeights) && !request.force && !is_unfinished(model))
       refuse("holds a classifier; give -o a new folder, or add --force to replace it");
     return;
   }
-  std::vector<std::string> names{kModelRecipe, kModelPrevious};
+  std::vector<std::string> names{kModelRecipe, kModelPrevious, kModelTraining};
   names.insert(names.end(), kModelResults.begin(), kModelResults.end());
   std::error_code absent;
   if (!fs::equivalent(model / kModelDataset, request.places.at(0), absent))
@@ -54,10 +55,26 @@ void begin_model(const fs::path& model) {
     fs::remove(model / kModelCurves);  // of a run that was stopped
     return;
   }
+  if (is_unfinished(model)) return;
   make_folders(model / kModelPrevious);
   for (const char* name : kModelResults) {
     if (fs::exists(model / name)) rename_durable(model / name, model / kModelPrevious / name);
   }
+}
+
+bool is_unfinished(const fs::path& model) {
+  return fs::exists(model / kModelTraining / kTrainingFirstStage);
+}
+
+void end_training(const fs::path& model, const fs::path& dataset, bool has_trained) {
+  const fs::path folder = model / kModelTraining;
+  if (!fs::exists(folder)) return;
+  fs::remove(folder / kTrainingFirstStage);
+  fs::remove_all(folder / kTrainingProgress);
+  if (has_trained) return;
+  const bool has_copy = fs::exists(folder / kFolderOfCopy);
+  fs::remove_all(folder);
+  if (has_copy) forget_copy(dataset, {folder / kFolderOfCopy});
 }
 
 void end_model(const fs::path& model) {

@@ -16,6 +16,11 @@ inline constexpr const char* kModelMap = "map.csv";
 inline constexpr const char* kModelCurves = "curves.csv";  // only without an encoder
 inline constexpr const char* kModelReport = "report.html";
 
+// The folder of the second stage, and what it has besides the job's dataset.
+inline constexpr const char* kModelTraining = "auto-training";
+inline constexpr const char* kTrainingJob = "job.toml";
+inline constexpr const char* kTrainingProgress = "progress";
+inline constexpr const char* kTrainingFirstStage = "first-stage.safetensors";  // until it has ended
 // Holds the results of the last run until those of the next one are complete.
 inline constexpr const char* kModelPrevious = "previous";
 
@@ -27,5 +32,12 @@ void check_model_folder(const std::filesystem::path& model, const DataRequest& r
 void begin_model(const std::filesystem::path& model);
 // Removes those.
 void end_model(const std::filesystem::path& model);
+
+// Whether its classifier is that of a first stage, and the training has not ended. It then stays
+// where it is, and needs no --force.
+bool is_unfinished(const std::filesystem::path& model);
+// Removes what only served to resume or, if nothing was trained, the whole folder of the training.
+void end_training(const std::filesystem::path& model, const std::filesystem::path& dataset,
+                  bool has_trained);
 
 }  // namespace frag::trainer

@@ -47,13 +47,6 @@ ScratchSources measure_sources(const Catalog& catalog, const Items& items) {
   return sources;
 }
 
-double seconds_of_epoch(const Catalog& catalog, const InputShape& shape) {
-  const ModelSize size =
-      model_size(kScratchModel, shape.channels, std::ssize(catalog.classes()), shape.edge);
-  return kScratchSecondsPerOperation * static_cast<double>(size.operations * kScratchEpoch) +
-         kScratchSecondsPerStep * kScratchStepsPerEpoch;
-}
-
 // Fragments are not enlarged.
 InputShape scratch_shape(const Catalog& catalog, std::int64_t edge) {
   const ModelInfo& model = model_info(kScratchModel);
@@ -81,6 +74,13 @@ Choice scratch_choice(const ScratchPlan& plan, double fitting_epochs, double use
 
 }  // namespace
 
+double seconds_of_step(const InputShape& shape, std::size_t classes, std::int64_t batch) {
+  const ModelSize size =
+      model_size(kScratchModel, shape.channels, static_cast<std::int64_t>(classes), shape.edge);
+  return kScratchSecondsPerOperation * static_cast<double>(size.operations * batch) +
+         kScratchSecondsPerStep;
+}
+
 ScratchPlan plan_scratch(const Catalog& catalog, const Items& items, double seconds,
                          std::uint64_t seed) {
   const ScratchSources sources = measure_sources(catalog, items);
@@ -96,7 +96,9 @@ ScratchPlan plan_scratch(const Catalog& catalog, const Items& items, double seco
       {kScratchFragments, kScratchBytes / bytes, seconds * kScratchReadingShare / rendering});
   plan.per_source = static_cast<std::uint64_t>(std::max(1.0, read / std::max(1.0, sources.count)));
 
-  const double fitting = per_network / seconds_of_epoch(catalog, plan.shape);
+  const double fitting =
+      per_network / (kScratchStepsPerEpoch *
+                     seconds_of_step(plan.shape, catalog.classes().size(), kScratchBatch));
   const double useful =
       std::max(kScratchFragments, kScratchPassesPerSource * sources.count) / kScratchEpoch;
   const double epochs = std::clamp(fitting, kScratchFewestEpochs, useful);

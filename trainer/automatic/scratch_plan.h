@@ -23,6 +23,9 @@ struct ScratchPlan {
   Choice choice = {};            // all this in words
 };
 
+// What two cores take for a step of that model.
+double seconds_of_step(const InputShape& shape, std::size_t classes, std::int64_t batch);
+
 ScratchPlan plan_scratch(const Catalog& catalog, const Items& items, double seconds,
                          std::uint64_t seed);
 

@@ -118,9 +118,12 @@ class EncoderLearner {
   }
 
   Learned run() && {
-    items_.folds = folds_for(items_);
+    items_.folds = folds_of_heads(items_, task_.seed);
     FeatureKeeper keeper(network_, home_);
-    ItemEmbedder embedder(task_.dataset, items_, budget_.scales, network_, keeper);
+    std::optional<GridFeatures> grid;
+    if (task_.grid != nullptr) grid.emplace(*task_.grid, *task_.on_grid, network_, keeper);
+    ItemEmbedder embedder(task_.dataset, items_, budget_.scales, network_, keeper,
+                          grid ? &*grid : nullptr);
     LearningSet set = learning_set();
     set.embed = std::bind_front(&ItemEmbedder::embed, &embedder);
 
@@ -131,6 +134,7 @@ class EncoderLearner {
     std::optional<Familiarity> familiarity = familiarity_of(set, chosen, task_.unit);
     std::vector<float> by_image = measure_by_image(set);
     keeper.finish();
+    const double planned = planned_seconds(set);
 
     // Until here, a fold could ask for more features of all depths.
     if (!network_.card().depths.empty()) network_.set_depths(depths_of(chosen));
@@ -145,7 +149,8 @@ class EncoderLearner {
             embedder.moments(choice.first_scale),
             std::move(map),
             std::move(by_image),
-            seconds};
+            seconds,
+            planned};
   }
 
  private:
@@ -205,8 +210,16 @@ class EncoderLearner {
     return rows * static_cast<std::uint64_t>(network_.feature_count()) * sizeof(float);
   }
 
-  std::vector<std::uint32_t> folds_for(const Items& items) const {
-    return folds_of(items, items.all.size() <= kFewItems ? kFoldsOfFew : kFoldsOfMany, task_.seed);
+  double planned_seconds(const LearningSet& set) const {
+    double seconds = budget_.seconds;
+    for (std::size_t scale = 0; scale < budget_.scales.size(); ++scale) {
+      const ItemRows spared = rows_where(all_rows(items_.all.size()), [&](std::uint32_t row) {
+        return !set.scales[scale].has(row);
+      });
+      seconds -=
+          static_cast<double>(spared.size()) * seconds_of(budget_.scales[scale], encoder_costs());
+    }
+    return seconds;
   }
 
   LearningSet learning_set() const {
@@ -259,7 +272,7 @@ class EncoderLearner {
     const std::optional<Items> items = items_by_image(items_, task_.image_groups);
     if (!items) return {};
     std::ranges::transform(items->all, set.groups.begin(), &Item::group);
-    set.folds = folds_for(*items);
+    set.folds = folds_of_heads(*items, task_.seed);
     Progress progress("by image", std::ranges::max(set.folds) + 1, "folds");
     return measure_choice(set, [&] { progress.add(1); }).probabilities;
   }
@@ -312,6 +325,10 @@ class EncoderLearner {
 };
 
 }  // namespace
+
+std::vector<std::uint32_t> folds_of_heads(const Items& items, std::uint64_t seed) {
+  return folds_of(items, items.all.size() <= kFewItems ? kFoldsOfFew : kFoldsOfMany, seed);
+}
 
 Learned learn_with_encoder(std::unique_ptr<Encoder> encoder, const EncoderTask& task,
                            Choices& choices) {

@@ -11,6 +11,7 @@
 #include "libfrag/dataset/folder.h"
 #include "trainer/automatic/choices.h"
 #include "trainer/automatic/learned.h"
+#include "trainer/grid/grid.h"
 #include "trainer/transfer/embedding/encoder.h"
 
 namespace frag::trainer {
@@ -26,7 +27,13 @@ struct EncoderTask {
   AskedViews asked;
   std::span<const std::uint32_t> image_groups{};  // as in PreparedData
   bool natural_frequencies = false;
+  // Both or none: the grid that computes the features, and what it has of the dataset.
+  Grid* grid = nullptr;
+  const GridData* on_grid = nullptr;
 };
+
+// Those in which learn_with_encoder() measures.
+std::vector<std::uint32_t> folds_of_heads(const Items& items, std::uint64_t seed);
 
 Learned learn_with_encoder(std::unique_ptr<Encoder> encoder, const EncoderTask& task,
                            Choices& choices);

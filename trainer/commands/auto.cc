@@ -7,6 +7,7 @@
 #include "libfrag/cli/program.h"
 #include "libfrag/recipe_options/recipe_options.h"
 #include "trainer/automatic/automatic.h"
+#include "trainer/commands/aggregator_access.h"
 #include "trainer/commands/commands.h"
 
 namespace frag::trainer {
@@ -15,6 +16,8 @@ namespace {
 struct AutoArguments {
   AutoRequest request;
   RecipeOptions recipe;
+  std::optional<double> minutes;
+  std::string invitation;
   std::string per = "image";
   std::string frequencies = "equal";
   int threads = 0;
@@ -29,6 +32,13 @@ AutoRequest auto_request(const AutoArguments& arguments) {
   if (request.from_scratch && !request.encoder.from.empty())
     throw Error(Errc::usage,
                 "--from names an encoder, and --from-scratch uses none; give one of them");
+  if (request.from_scratch && !arguments.invitation.empty()) {
+    throw Error(Errc::usage,
+                "--invitation needs an encoder; leave out --from-scratch, or use fragtrain submit");
+  }
+  request.invitation = arguments.invitation;
+  request.minutes = arguments.minutes.value_or(request.minutes);
+  request.trains = arguments.minutes || !arguments.invitation.empty();
   request.per_group = arguments.per == "group";
   request.natural_frequencies = arguments.frequencies == "natural";
   request.data.command = cli::typed_command();
@@ -77,8 +87,12 @@ void add_auto(cli::Command& program) {
       .value_name("MODEL")
       .required();
   command
-      .option("--minutes", request.minutes, "Time to plan for on two cores; few images take less")
-      .range(0.01, 100000.0);
+      .option("--minutes", arguments->minutes,
+              "Time to plan for on two cores; few images take less. If it is given, what "
+              "the heads leave of it goes to training a network")
+      .range(0.01, 100000.0)
+      .default_text("10");
+  add_grid(command, arguments->invitation, "compute the features and train");
   command
       .option("--per", arguments->per,
               "What has a class: each image, or all images of a group (a patient) together")
@@ -109,8 +123,8 @@ void add_auto(cli::Command& program) {
   add_compute(command, arguments->threads, arguments->device);
   arguments->recipe.add_to(command, {{"tile", "auto"}, {"split", "train"}, {"angles", "0:330:30"}});
   cli::add_connection_options(command);
-  command.main_options({"--output", "--labels", "--group", "--per", "--minutes", "--from",
-                        "--from-scratch", "--device"});
+  command.main_options({"--output", "--labels", "--group", "--per", "--minutes", "--invitation",
+                        "--from", "--from-scratch", "--device"});
   set_action(command, [arguments] { run_auto(*arguments); });
 }
 

@@ -44,6 +44,8 @@ void print_view_inputs(const ViewPlan& plan) {
     std::printf("%s: %s%s, resized to %lld px\n", name_of_scale("pixels", i).c_str(),
                 scale.tile == 0 ? "" : "up to ", describe(scale).c_str(),
                 static_cast<long long>(scale.input));
+    if (!scale.network.is_null())
+      std::printf("  by %s\n", resizing_of(model_card_from_json(scale.network, "network")).c_str());
   }
 }
 
@@ -72,7 +74,7 @@ void run(const ExportArguments& arguments) {
               input.c_str(), join(card.classes, ", ").c_str(), format_bytes(file.size()).c_str());
   if (arguments.form != "onnx") return;
   print_view_inputs(card.views);
-  std::printf("resize fragments by %s\n", resizing_of(card));
+  std::printf("resize fragments by %s\n", resizing_of(card).c_str());
 }
 
 }  // namespace

@@ -55,7 +55,8 @@ PooledScale add_pooling(onnx::Graph& graph, const std::string& rows, const ViewH
 PooledScale add_scale(onnx::Graph& graph, const Classifier& classifier, std::size_t scale) {
   const ModelCard& card = classifier.card();
   const std::int64_t edge = card.views.scales[scale].input;
-  const std::vector<std::int64_t> sizes = {card.channels, edge, edge};
+  const std::vector<std::int64_t> sizes = {classifier.network_of(scale).card().channels, edge,
+                                           edge};
   const std::string pixels =
       graph.input(name_of_scale("pixels", scale), sizes, name_of_scale("views", scale));
   const std::string rows = scale_network(classifier, scale).add_logits(graph, pixels);

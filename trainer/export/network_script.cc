@@ -57,6 +57,7 @@ def levels(self, x: Tensor) -> Tensor:
 
 def forward(self, x: Tensor) -> Tensor:
   assert x.dim() == 4 and x.size(1) == self.channels, "pixels must be [n, channels, h, w]"
+  assert x.size(2) == x.size(3) or not self.pads, "pad the pixels to a square, as the card says"
   pixels = self.resize(self.levels(x))
   x = torch.to(torch.div(torch.sub(pixels, self.mean), self.deviation), 6)
   return torch.div(self.network.forward(x), self.temperature)
@@ -80,6 +81,7 @@ std::string Network::torchscript() const {
   classifier.register_attribute("input_size", c10::IntType::get(), card.input);
   classifier.register_attribute("channels", c10::IntType::get(), card.channels);
   classifier.register_attribute("bits", c10::IntType::get(), std::int64_t{card.bits});
+  classifier.register_attribute("pads", c10::BoolType::get(), card.pads);
   classifier.register_attribute("temperature", c10::FloatType::get(), card.temperature);
   classifier.register_attribute("card", c10::StringType::get(), to_json_for_others(card).dump());
   classifier.register_buffer("mean", by_channel(card.mean, card.bits));

@@ -40,12 +40,13 @@ rounds::ModelWeights weights_of_scale(const Network& network, std::int64_t input
 
 Network scale_network(const Classifier& classifier, std::size_t scale) {
   const LinearHead last = stacked_layers(classifier.heads[scale]);
-  ModelCard card = classifier.card();
-  card.input = card.views.scales[scale].input;
+  const Network& network = classifier.network_of(scale);
+  ModelCard card = network.card();
+  card.input = classifier.card().views.scales[scale].input;
   card.classes.resize(last.bias.size());
   card.temperature = 1;
   card.views = {};
-  return Network(card, weights_of_scale(classifier.network, card.input, last),
+  return Network(card, weights_of_scale(network, card.input, last),
                  "scale " + std::to_string(scale) + " of the views");
 }
 

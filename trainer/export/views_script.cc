@@ -73,7 +73,7 @@ std::string to_torchscript(const Classifier& classifier) {
   for (std::size_t i = 0; i < classifier.heads.size(); ++i) {
     std::istringstream saved(scale_network(classifier, i).torchscript());
     const torch::jit::Module scale = torch::jit::load(saved);
-    if (i > 0) share_equal_tensors(all.attr("scale").toModule(), scale);
+    if (i > 0 && i < card.views.encoded()) share_equal_tensors(all.attr("scale").toModule(), scale);
     all.register_module(name_of_scale("scale", i), scale);
     all.register_buffer(name_of_scale("score", i), at::tensor(classifier.heads[i].attention.score));
   }

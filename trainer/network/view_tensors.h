@@ -13,6 +13,7 @@ namespace frag::trainer {
 
 // What their names begin with.
 inline constexpr const char* kViewTensors = "views.";
+inline constexpr const char* kTrainedTensors = "views.network.";
 inline constexpr const char* kFamiliarMean = "views.familiar.mean";
 inline constexpr const char* kFamiliarScale = "views.familiar.scale";
 inline constexpr const char* kFamiliarDirections = "views.familiar.directions";

@@ -45,9 +45,9 @@ std::optional<Verdict> verdict_in(const ModelCard& card) {
   return verdict_of_figures(card.verdict, card.classes, "the model card");
 }
 
-std::vector<float> mean_features(const Viewed& viewed) {
+std::vector<float> mean_features(const Viewed& viewed, std::size_t scales) {
   std::vector<float> means(viewed.feature_sums.size());
-  const std::size_t width = means.size() / viewed.scales.size();
+  const std::size_t width = means.size() / scales;
   for (std::size_t i = 0; i < means.size(); ++i) {
     const auto views = static_cast<double>(viewed.scales[i / width].attention.size());
     means[i] = static_cast<float>(viewed.feature_sums[i] / views);
@@ -94,7 +94,9 @@ Predictor::Predictor(Classifier& classifier, int symmetries, const std::optional
       shown_(card_.views.shown()),
       symmetries_(symmetries),
       verdict_(verdict_in(card_)),
-      keeper_(classifier.network, home) {}
+      keeper_(classifier.network, home) {
+  if (classifier.trained) classifier.trained->pack();
+}
 
 // With all tiles of the scale that the recipe does not leave out.
 Picture Predictor::at_scale(const Picture& picture, std::size_t scale) const {
@@ -111,8 +113,9 @@ Picture Predictor::at_scale(const Picture& picture, std::size_t scale) const {
 
 FragmentSet Predictor::render(const Picture& scaled, std::span<const std::uint64_t> tiles,
                               std::size_t scale) const {
-  FragmentSet set(
-      {scales_.empty() ? card_.input : scales_[scale].input, card_.channels, card_.bits});
+  InputShape shape = scales_.empty() ? shape_of(card_) : classifier_.network_of(scale).input();
+  if (!scales_.empty()) shape.edge = scales_[scale].input;
+  FragmentSet set(shape);
   for (const std::uint64_t tile : tiles) {
     set.add(scales_.empty() ? render_tile(scaled, tile)
                             : render_view(*scaled.pixels, scaled.tiling, tile, scales_[scale]),
@@ -140,12 +143,15 @@ void Predictor::answer(const Picture& scaled, std::size_t scale, Viewed& viewed,
       FragmentAnswers answers = classifier_.classify(set, symmetries_);
       rows = std::move(answers.probabilities);
       std::ranges::copy(answers.unfamiliar, std::back_inserter(viewed.unfamiliar));
+    } else if (scale == card_.views.encoded()) {
+      viewed.scales[scale].append(
+          apply_head(classifier_.heads[scale], classifier_.trained->view_features(set)));
     } else {
       const std::string& key = scaled.pixels_key;
       const std::vector<float> features = keeper_.of_views(
           set, key.empty() ? key : series_of_views(key, scales_[scale]), scaled.marks, tiles);
       const std::size_t width = features.size() / set.size();
-      viewed.feature_sums.resize(scales_.size() * width);
+      viewed.feature_sums.resize(card_.views.encoded() * width);
       for (std::size_t i = 0; i < features.size(); ++i)
         viewed.feature_sums[scale * width + i % width] += features[i];
       const ViewOutputs outputs = apply_head(classifier_.heads[scale], features);
@@ -163,7 +169,7 @@ Viewed Predictor::view(const Picture& picture, const Done& done) {
   LevelCounter levels;
   for (std::size_t i = 0; i < std::max<std::size_t>(1, scales_.size()); ++i) {
     Picture scaled = at_scale(picture, i);
-    if (!scales_.empty()) scaled.tiles = some_tiles(scaled.tiles, scales_[i].most);
+    if (!scales_.empty()) scaled.tiles = views_among(scaled.tiles, scales_[i]);
     answer(scaled, i, viewed, i == 0 ? &levels : nullptr, done);
   }
   compare_pixels(card_, picture, levels, viewed.remarks);
@@ -193,7 +199,8 @@ PicturePrediction Predictor::predict(const std::string& name, const Viewed& view
   prediction.name = name;
   prediction.unfamiliar = viewed.unfamiliar;
   if (classifier_.familiarity && !scales_.empty())
-    prediction.unfamiliar = {classifier_.familiarity->distance(mean_features(viewed))};
+    prediction.unfamiliar = {
+        classifier_.familiarity->distance(mean_features(viewed, card_.views.encoded()))};
   prediction.remarks = viewed.remarks;
   take_fragments(viewed.probabilities, classes, prediction);
   std::vector<double>& mean = prediction.mean;
@@ -247,6 +254,7 @@ ActivationMaps Predictor::evidence(const Map& map) {
   if (!map.attention.empty()) return {.edge = 1, .values = map.attention};
   const Picture& picture = map.picture;
   const std::uint32_t chosen = map.prediction.class_number;
+  if (card_.pads) return {};  // its maps would cover the padding too
   ActivationMaps maps{.edge = 1, .values = {}};
   // The network's own last layer is the head of the first scale only.
   if (!scales_.empty() && scales_[shown_].tile > 0) {

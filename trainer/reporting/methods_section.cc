@@ -150,7 +150,8 @@ class Methods {
   void describe_views(const std::string& network) {
     std::vector<std::string> views;
     std::set<std::string> heads;
-    for (const ViewScale& scale : card_.views.scales) {
+    const ViewPlan& plan = card_.views;
+    for (const ViewScale& scale : std::span(plan.scales).first(plan.encoded())) {
       views.push_back((scale.tile > 0 ? "up to " : "") + describe(scale) + " (" +
                       (scale.turned ? "by quarter turns, " : "") + "resized to " +
                       std::to_string(scale.input) + " px)");
@@ -169,6 +170,13 @@ class Methods {
         std::string("Each ") + (card_.views.per_group ? "group of images" : "image") +
         " was classified by " + join({heads.begin(), heads.end()}, " and by ") +
         (views.size() > 1 ? ", with one head per scale and the mean of their logits." : "."));
+    if (plan.encoded() == plan.scales.size()) return;
+    const ViewScale& own = plan.scales.back();
+    const std::string trained = chosen("training");
+    sentences_.push_back(
+        "These logits were joined with those of a small convolutional network on " + describe(own) +
+        ", which was trained from random weights" + (trained.empty() ? "" : " (" + trained + ")") +
+        ". Its weight was chosen on held-out groups that were not part of the test.");
   }
 
   void describe_training() {

@@ -28,7 +28,7 @@ std::vector<HardFragment> hardest_of(const Measurement& measured, Network& netwo
     const ActivationMaps maps = network.activation(
         measured.fragments.value().subset(std::array{static_cast<std::uint32_t>(place)}),
         std::array{called[place]});
-    if (maps.edge > 0)
+    if (maps.edge > 0 && !network.card().pads)
       one.evidence = with_evidence(one.pixels, maps, 0, class_colour(called[place]));
     hardest.push_back(std::move(one));
   }

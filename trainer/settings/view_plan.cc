@@ -23,7 +23,7 @@ std::int64_t view_number(const Json& json, const char* key, std::int64_t least, 
 
 std::size_t ViewPlan::shown() const {
   std::size_t i = 0;
-  while (i + 1 < scales.size() && scales[i].attention == 0) ++i;
+  while (i + 1 < encoded() && scales[i].attention == 0) ++i;
   return i;
 }
 
@@ -34,6 +34,7 @@ Json to_json(const ViewScale& scale) {
             {"attention", scale.attention},
             {"turned", scale.turned}};
   if (scale.logistic) json["logistic"] = true;
+  if (!scale.network.is_null()) json["network"] = scale.network;
   return json;
 }
 
@@ -62,12 +63,19 @@ ViewPlan view_plan_from_json(const Json& json, const std::string& what) {
                            .most = view_number(scale, "most", 1, kMostViews, what),
                            .attention = view_number(scale, "attention", 0, kWidestAttention, what),
                            .turned = json_get<bool>(scale, "turned", what),
-                           .logistic = json_get_or(scale, "logistic", false, what)});
+                           .logistic = json_get_or(scale, "logistic", false, what),
+                           .network = scale.value("network", Json())});
+    if (plan.encoded() < plan.scales.size() &&
+        (plan.encoded() == 0 || plan.scales.size() < scales.size()))
+      throw Error(Errc::bad_input,
+                  what + ": only the last of several scales may have a \"network\"");
   }
   return plan;
 }
 
 std::string describe(const ViewScale& scale) {
+  if (scale.tile == 0 && scale.most > 1)
+    return "the whole image in " + count_of(static_cast<std::uint64_t>(scale.most), "quarter turn");
   if (scale.tile == 0) return "the whole image";
   return count_of(static_cast<std::uint64_t>(scale.most),
                   scale.turned ? "rotated fragment" : "fragment") +

@@ -25,6 +25,9 @@ struct ViewScale {
   std::int64_t attention = 0;
   bool turned = false;    // tile number k is rotated by k quarter turns
   bool logistic = false;  // its head was fitted by logistic regression
+  // The card of a network that was trained for this scale alone; null: the classifier's encoder
+  // sees it. Only the last of several scales may have one.
+  Json network = {};
 
   bool operator==(const ViewScale&) const = default;
 };
@@ -38,7 +41,11 @@ struct ViewPlan {
   std::string group = {};
 
   bool empty() const { return scales.empty(); }
-  // The scale that maps show: the one with attention, or else the last one.
+  // The number of scales that the encoder sees.
+  std::size_t encoded() const {
+    return scales.size() - (empty() || scales.back().network.is_null() ? 0 : 1);
+  }
+  // The scale that maps show: the one with attention, or else the last of those.
   std::size_t shown() const;
   bool operator==(const ViewPlan&) const = default;
 };

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <cstring>
 #include <utility>
 
 #include "trainer/network/view_tensors.h"
@@ -14,10 +15,10 @@ namespace {
 // `rank` is that of its familiarity.
 template <class Owner, class Visit>
 void for_each_tensor(Owner& classifier, std::int64_t rank, const Visit& visit) {
-  const Network& network = classifier.network;
   auto& heads = classifier.heads;
-  const ModelCard& card = network.card();
+  const ModelCard& card = classifier.card();
   for (std::size_t i = 0; i < heads.size(); ++i) {
+    const Network& network = classifier.network_of(i);
     const std::string scale = kViewTensors + std::to_string(i) + ".";
     const auto visit_layer = [&](const std::string& name, auto& layer, std::int64_t outputs) {
       visit({.name = scale + name + ".weight", .shape = {outputs, network.feature_count()}},
@@ -33,11 +34,29 @@ void for_each_tensor(Owner& classifier, std::int64_t rank, const Visit& visit) {
   }
   if (auto& familiarity = classifier.familiarity) {
     const std::int64_t width =
-        network.feature_count() * std::max<std::int64_t>(1, std::ssize(heads));
+        classifier.network.feature_count() *
+        std::max<std::int64_t>(1, static_cast<std::int64_t>(card.views.encoded()));
     visit({.name = kFamiliarMean, .shape = {width}}, familiarity->mean);
     visit({.name = kFamiliarScale, .shape = {width}}, familiarity->scale);
     visit({.name = kFamiliarDirections, .shape = {rank, width}}, familiarity->directions);
   }
+}
+
+Network trained_network_in(const rounds::ModelWeights& stored, const ModelCard& card,
+                           const std::string& what) {
+  const ViewScale& scale = card.views.scales.back();
+  ModelCard own = model_card_from_json(scale.network, what + ": the network of its last scale");
+  if (own.classes != card.classes || own.input != scale.input || own.model == kTorchScript ||
+      !own.views.empty() || scale.attention > 0)
+    throw Error(Errc::bad_input, what + ": the network of its last scale does not fit it");
+  rounds::ModelWeights weights;
+  for (std::size_t i = 0; i < stored.numbers.size(); ++i) {
+    const rounds::TensorInfo& tensor = stored.layout.tensors[i];
+    if (!tensor.name.starts_with(kTrainedTensors)) continue;
+    weights.layout.tensors.emplace_back(tensor).name.erase(0, std::strlen(kTrainedTensors));
+    weights.numbers.push_back(stored.numbers[i]);
+  }
+  return {std::move(own), weights, what};
 }
 
 }  // namespace
@@ -66,6 +85,11 @@ std::string Classifier::weights(const Json& verdict) const {
                     all.layout.tensors.push_back(tensor);
                     all.numbers.push_back({.floats = numbers, .integers = {}});
                   });
+  rounds::ModelWeights own = trained ? trained->numbers() : rounds::ModelWeights();
+  for (std::size_t i = 0; i < own.numbers.size(); ++i) {
+    all.layout.tensors.emplace_back(own.layout.tensors[i]).name.insert(0, kTrainedTensors);
+    all.numbers.push_back(std::move(own.numbers[i]));
+  }
   return rounds::write_weights(all);
 }
 
@@ -74,6 +98,8 @@ Classifier classifier_of(ModelCard card, rounds::ModelWeights weights, const std
   const rounds::ModelWeights stored = take_view_tensors(weights, card);
   Classifier classifier{Network(std::move(card), weights, what, module)};
   classifier.heads.resize(classifier.card().views.scales.size());
+  if (classifier.card().views.encoded() < classifier.heads.size())
+    classifier.trained = trained_network_in(stored, classifier.card(), what);
   std::int64_t rank = 1;
   if (const rounds::TensorInfo* directions = stored.layout.find(kFamiliarDirections)) {
     classifier.familiarity.emplace();

@@ -23,12 +23,17 @@ struct Classifier {
   // With views, its own last layer is that of the first scale.
   Network network;
   std::vector<ViewHead> heads = {};  // in the order of the card's scales
-  // Of a fragment's features, or of the mean features of each scale, joined. If it is absent, the
-  // card's textures tell what is unfamiliar.
+  // Of a fragment's features, or of the encoder's mean features of each scale, joined. If it is
+  // absent, the card's textures tell what is unfamiliar.
   std::optional<Familiarity> familiarity = {};
+  std::optional<Network> trained = {};  // of the last scale, if that has a network of its own
 
   const ModelCard& card() const { return network.card(); }
 
+  // Whose features the head of that scale takes.
+  const Network& network_of(std::size_t scale) const {
+    return scale < card().views.encoded() ? network : *trained;
+  }
   // Only without views. `symmetries` are the `views` of Network::probabilities().
   FragmentAnswers classify(const FragmentSet& set, int symmetries);
 

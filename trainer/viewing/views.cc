@@ -91,6 +91,14 @@ std::vector<std::uint64_t> some_tiles(std::span<const std::uint64_t> tiles, std:
   return some;
 }
 
+std::vector<std::uint64_t> views_among(std::span<const std::uint64_t> tiles,
+                                       const ViewScale& scale) {
+  if (scale.tile > 0 || scale.network.is_null()) return some_tiles(tiles, scale.most);
+  std::vector<std::uint64_t> turns(static_cast<std::size_t>(scale.most));
+  std::iota(turns.begin(), turns.end(), 0);
+  return turns;
+}
+
 TileView view_of_tile(const Tiling& grid, std::uint64_t number, bool turned) {
   TileFrame frame = grid.frame(grid.locate(number % grid.tiles()));
   const auto turns = static_cast<std::int64_t>(turned ? number % 4 : 0);
@@ -103,11 +111,11 @@ Image render_view(const DecodedSource& pixels, const Tiling& grid, std::uint64_t
                   const ViewScale& scale) {
   // A slide is not read at full resolution for a view of all of it.
   constexpr std::int64_t kOverviewEdge = 2048;
-  return resize_bicubic(
-      scale.tile == 0 && pixels.by_region
-          ? pixels.by_region->overview(kOverviewEdge)
-          : FragmentRenderer::render(pixels, view_of_tile(grid, number, scale.turned)),
-      scale.input, scale.input);
+  Image view = scale.tile == 0 && pixels.by_region
+                   ? pixels.by_region->overview(kOverviewEdge)
+                   : FragmentRenderer::render(pixels, view_of_tile(grid, number, scale.turned));
+  if (!scale.network.is_null()) return view;
+  return resize_bicubic(view, scale.input, scale.input);
 }
 
 bool fills_threads(std::size_t images, std::int64_t pixels) {

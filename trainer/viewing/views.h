@@ -30,11 +30,16 @@ std::vector<std::uint64_t> tiles_within(const Tiling& grid, const Tiling& fragme
 // At most `most` of the tiles, from all parts of the list, in their order.
 std::vector<std::uint64_t> some_tiles(std::span<const std::uint64_t> tiles, std::int64_t most);
 
+// The same for the views of that scale. A network of its own sees a whole image in `most` turns.
+std::vector<std::uint64_t> views_among(std::span<const std::uint64_t> tiles,
+                                       const ViewScale& scale);
+
 // If `turned`, tile number k is rotated counter-clockwise by k quarter turns. Numbers beyond the
 // grid begin again with its first tile, so 1 is a whole image after one quarter turn.
 TileView view_of_tile(const Tiling& grid, std::uint64_t number, bool turned);
 
-// The same tile as pixels, resized for that scale. Errc::bad_input for damaged pixels.
+// The same tile as pixels, resized for that scale unless that has a network of its own.
+// Errc::bad_input for damaged pixels.
 Image render_view(const DecodedSource& pixels, const Tiling& grid, std::uint64_t number,
                   const ViewScale& scale);
 

@@ -180,7 +180,7 @@ std::optional<std::size_t> scale_like_fragments(const Pretrained& pretrained,
                                                 const SiteTask& task) {
   const std::optional<ModelCard>& card = pretrained.card;
   if (!card || card->views.empty() || card->classes != task.classes) return std::nullopt;
-  const std::vector<ViewScale>& scales = card->views.scales;
+  const std::span scales(card->views.scales.data(), card->views.encoded());
   const std::int64_t tile = task.recipe.fit == Fit::whole ? 0 : task.recipe.tile;
   const auto distance = [&](const ViewScale& scale) { return std::abs(scale.tile - tile); };
   return std::ranges::min_element(scales, {}, distance) - scales.begin();
