@@ -3,11 +3,16 @@
 #
 # The executable of worker.sub: worker.sh AGGREGATOR TOKEN_FILE [options of fragtrain worker]
 #
-# TOKEN_FILE is empty if the aggregator requires no token.
+# TOKEN_FILE is empty if the aggregator requires no token. If AGGREGATOR is "invited", it is an
+# invitation.
 set -euo pipefail
 aggregator=$1 token_file=$2
 shift 2
 mkdir -p keep
+# An owner's command submits its jobs only when it sees workers, so these wait for a while.
+if [[ $aggregator == invited ]]; then
+  exec fragtrain worker --invitation "$token_file" --once --wait 10 --keep keep "$@"
+fi
 if [[ -n $token_file ]]; then
   FRAG_TOKEN=$(<"$token_file")
   export FRAG_TOKEN

@@ -22,14 +22,19 @@ source "${FRAG_ENV:-$HOME/.config/frag.env}"
 set +a
 name=$SLURM_JOB_NAME-$SLURM_ARRAY_TASK_ID
 
-# After the last round, a worker would wait for another job and occupy its node.
-if fragtrain status --aggregator "$FRAG_AGGREGATOR" --json |
+# After the last round, a worker would wait for another job and occupy its node. On a grid, the
+# owner's command submits its jobs only when it sees workers, so these wait for a while.
+if [[ -n ${FRAG_INVITATION:-} ]]; then
+  access=(--invitation "$FRAG_INVITATION" --once --wait "${FRAG_WAIT:-10}")
+elif fragtrain status --aggregator "$FRAG_AGGREGATOR" --json |
   grep '^  "state": "finished"' >/dev/null; then
   echo "$name: the newest job has ended; submit the next job before you start workers"
   exit 0
+else
+  access=(--aggregator "$FRAG_AGGREGATOR")
 fi
 
-fragtrain worker --aggregator "$FRAG_AGGREGATOR" --name "$name" --keep "$FRAG_KEEP/$name" \
+fragtrain worker "${access[@]}" --name "$name" --keep "$FRAG_KEEP/$name" \
   --threads "$SLURM_CPUS_PER_TASK" "$@" &
 worker=$!
 

@@ -64,6 +64,16 @@ def worker(aggregator: str, token: str, name: str, options: list[str], number: i
     return fragtrain("worker", *own, *options, env=env)
 
 
+def invited_worker(invitation: str, name: str, options: list[str], number: int) -> Outcome:
+    """An owner's command submits its jobs only when it sees workers, so these wait for a while."""
+    name = f"{name}-{number}"
+    with tempfile.NamedTemporaryFile("w", encoding="utf-8") as file:
+        print(invitation, file=file, flush=True)
+        own = ["--invitation", file.name, "--once", "--wait", "10", "--name", name]
+        env = {**os.environ, "XDG_CACHE_HOME": os.path.abspath("cache")}
+        return fragtrain("worker", *own, "--keep", f"keep/{name}", *options, env=env)
+
+
 def embed(marker: Path, parts: int, options: list[str], number: int) -> Outcome:
     return in_shared_folder(marker, "embed", *options, "--part", f"{number}/{parts}")
 
@@ -116,8 +126,9 @@ def parse_arguments() -> tuple[argparse.Namespace, list[str]]:
         command.add_argument("--tasks", type=int, required=True, help=f"Number of {tasks}")
         return command
 
-    workers = add_command("worker", "workers")
-    workers.add_argument("--aggregator", required=True, help="Address of the aggregator")
+    workers = add_command("worker", "workers").add_mutually_exclusive_group(required=True)
+    workers.add_argument("--aggregator", help="Address of the aggregator")
+    workers.add_argument("--invitation", type=argparse.FileType(), help="File of fragagg invite")
     parts = add_command("embed", "parts")
     parts.add_argument("--features", type=shared_folder, required=True, help="Folder to fill")
     # Each precision has its own features, and `auto` would follow each executor's processor.
@@ -138,6 +149,10 @@ def main() -> int:
     # A speculative copy of a worker would displace the first, which has the same name.
     conf = SparkConf().set("spark.speculation", "false")
     with SparkContext(conf=conf) as spark:
+        if arguments.command == "worker" and arguments.invitation:
+            invitation = arguments.invitation.read()
+            task = partial(invited_worker, invitation, spark.applicationId, options)
+            return run_tasks(spark, arguments.tasks, task)
         if arguments.command == "worker":
             # The token travels inside the task: Spark shows its settings on command lines.
             token = os.environ.get("FRAG_TOKEN", "")
