@@ -188,6 +188,10 @@ if(FRAG_TRAINER)
     SCRIPT fragtrain/worker_test.py)
   frag_script_test("a department's grid stays up through kills, new tokens and a backup" FULL
     SCRIPT fragtrain/department_test.py)
+  frag_script_test("fragtrain auto trains a network when that pays" FULL
+    SCRIPT fragtrain/auto_training_test.py)
+  frag_script_test("a grid computes for embed, predict, sweep and auto" FULL
+    SCRIPT fragtrain/grid_work_test.py)
   frag_script_test("a faulty worker does not spoil a job" FULL
     SCRIPT fragtrain/faulty_worker_test.py)
   frag_script_test("fragagg works behind nginx" RELEASE_ONLY

@@ -5,19 +5,16 @@ Every process is killed once, the dataset grows, a token is replaced, a backup i
 image is withdrawn.
 """
 
-import contextlib
 import hashlib
 import json
 import os
 import pathlib
 import shutil
-import socket
 import tempfile
 
 from ports import free_port
 from services import Service, until
-
-from programs import program
+from standing_grid import StandingGrid, jobs, run
 
 TOKEN = "0123456789abcdef0123456789abcdef"
 JOB = """mirrors = ["{mirror}"]
@@ -34,25 +31,6 @@ count = 30
 """
 
 
-def run(line, status=0):
-    return program(*line.split(), status=status)
-
-
-def is_free(port):
-    with socket.socket() as probe:
-        return probe.connect_ex(("127.0.0.1", port)) != 0
-
-
-def invite(name, options=""):
-    file = run(f"fragagg invite {name} --state grid --mirror-tokens mirrors.txt {options}").strip()
-    os.replace(shutil.copy(file, "sent"), f"{name}.json")
-
-
-def jobs():
-    listed = json.loads(run("fragtrain job list --invitation anna.json --json"))["jobs"]
-    return {one["job"]: one for one in listed}
-
-
 def submit(owner):
     run(f"fragtrain submit job.toml --invitation {owner}.json --queue")
 
@@ -62,32 +40,18 @@ def await_end(job):
     assert not jobs()[job]["stopped"], jobs()[job]
 
 
-class Department(contextlib.ExitStack):
+class Department(StandingGrid):
     def set_up(self):
         run("frag synth images --size 128x128 --per-class 6")
         run("frag cut images gels.frag --tile 32 --angles 0")
-        port, self.tls_port = free_port(), free_port()
+        port = free_port()
         self.url = f"http://127.0.0.1:{port}"
         pathlib.Path("tokens").write_text(TOKEN)
         pathlib.Path("mirrors.txt").write_text(f"{self.url} {TOKEN}\n")
         pathlib.Path("job.toml").write_text(JOB.format(mirror=self.url))
         line = f"fragd gels.frag --port {port} --tokens tokens"
         self.mirror = self.enter_context(Service("mirror", line)).says("listening")
-        line = f"fragagg --state grid --port 0 --address 127.0.0.1:{self.tls_port}"
-        self.aggregator = self.enter_context(Service("aggregator", line)).says("connect to")
-        invite("desks")
-        for owner in "anna", "ben":
-            invite(owner, "--role submit")
-
-    def worker(self, name, options="--priority normal"):
-        line = f"fragtrain worker --invitation desks.json --name {name} --threads 1 --on-battery"
-        homes = {"XDG_CACHE_HOME": os.path.abspath(name), "XDG_STATE_HOME": os.path.abspath(name)}
-        return Service(name, f"{line} {options}", **homes)
-
-    def start_aggregator(self):
-        until(lambda: is_free(self.tls_port), "the end of nginx")
-        self.aggregator.start()
-        self.aggregator.says("connect to")
+        self.open(of_invitations="--mirror-tokens mirrors.txt")
 
 
 def check_access(grid):
@@ -138,7 +102,7 @@ def check_new_token_and_backup(grid):
     shutil.copytree("grid", "backup")
     grid.start_aggregator()
     before = pathlib.Path("desks.json").read_text()
-    invite("desks", "--renew")
+    grid.invite("desks", "--renew")
     submit("anna")
     await_end(8)
     grid.aggregator.stop()
@@ -146,7 +110,7 @@ def check_new_token_and_backup(grid):
     os.rename("backup", "grid")
     grid.start_aggregator()
     assert pathlib.Path("grid/invitations/desks.json").read_text() == before
-    invite("desks", "--renew")
+    grid.invite("desks", "--renew")
     submit("ben")
     await_end(8)
     assert jobs()[8]["owner"] == "ben"

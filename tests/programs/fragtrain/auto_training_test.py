@@ -1,0 +1,115 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Given time, fragtrain auto trains a network besides its heads, and continues after a kill."""
+
+import csv
+import json
+import os
+import re
+import shutil
+import sys
+import tempfile
+from pathlib import Path
+
+import numpy as np
+from garments import MANY, require_garments, write_garments, write_encoders
+from services import Service, until
+from standing_grid import run
+
+AUTO = "fragtrain auto images --from dim --independent --threads 1"
+AUTO += " --fit whole --frequencies natural"
+TIME = "--minutes 0.85"
+
+
+def table(text):
+    return list(csv.DictReader(text.splitlines()))
+
+
+def chosen(model):
+    record = json.loads(Path(model, "auto.json").read_text())
+    return {one["topic"]: one for one in record["choices"]}
+
+
+def accuracy(model):
+    rows = table(run(f"fragtrain predict {model} new --threads 1"))
+    return sum(row["image"].startswith(row["class"]) for row in rows) / len(rows)
+
+
+def check_without_training():
+    run(f"{AUTO} -o heads")
+    assert "training" not in chosen("heads")
+    run(f"{AUTO} -o hurried --minutes 0.2")
+    assert "give at least --minutes" in chosen("hurried")["training"]["reason"]
+    assert not Path("hurried/auto-training").exists()
+    run(f"{AUTO.replace('images', 'new')} -o few {TIME}")
+    assert "1,000 groups" in chosen("few")["training"]["reason"]
+
+
+def check_training():
+    run(f"{AUTO} -o model {TIME}")
+    assert "whole objects at random angles" in chosen("model")["training"]["chosen"]
+    assert chosen("model")["network"]["chosen"] == "joined with the heads", chosen("model")
+    assert accuracy("model") > accuracy("heads") + 0.1
+
+    # The verdict is about the model that the user gets, on images that it has not trained on.
+    copy = Path("model/auto-training/copy.frag/sources.jsonl").read_text()
+    held_out = table(Path("model/held-out.csv").read_text())
+    assert len(held_out) == [json.loads(line)["split"] for line in copy.splitlines()].count("test")
+    assert "private" not in copy
+    answers = {row["image"]: row["class"] for row in table(run("fragtrain predict model images"))}
+    assert sum(answers[row["name"]] == row["predicted"] for row in held_out) > 0.9 * len(held_out)
+
+
+def check_export():
+    """The program in the manual makes the views of the trained network too."""
+    others = Path(os.environ.get("FRAG_OTHERS", "/nowhere"), "python")
+    if not others.exists():
+        print("SKIPPED: FRAG_OTHERS names no folder with ONNX Runtime")
+        return
+    sys.path.append(str(others))
+    run("fragtrain export model --to onnx -o model.onnx")
+    page = Path(os.environ["FRAG_SOURCE_DIR"], "docs/how-to/keeping.md").read_text()
+    for name in "shirt/private0.png", "bag/private1.png":
+        shutil.copy(f"new/{name}", "image.png")
+        names = {}
+        exec(re.findall("```python\n(.*?)```", page, re.DOTALL)[-1], names)
+        answer = json.loads(run("fragtrain predict model image.png --json"))["images"][0]
+        logits = np.log(list(answer["probabilities"].values()))
+        assert np.ptp(logits - names["logits"][0]) < 0.1, (logits, names["logits"])
+
+
+def check_kills():
+    with Service("auto", f"{AUTO} -o killed {TIME}") as auto:
+        auto.says("can be used now").kill()
+        assert accuracy("killed") == accuracy("heads")
+        auto.start()
+        until(lambda: list(Path("killed").glob("**/journal.json")), "a kept round")
+        auto.kill()
+        auto.start()
+        assert auto.process.wait() == 0
+    assert Path("killed/held-out.csv").read_text() == Path("model/held-out.csv").read_text()
+    assert run("fragtrain predict killed new") == run("fragtrain predict model new")
+
+
+def check_withdrawal():
+    dataset = shutil.move("killed", "moved") + "/dataset.frag"
+    run(f"frag withdraw {dataset} --image bag/private0.png")
+    assert not Path("moved/auto-training/copy.frag").exists()
+
+
+def main():
+    require_garments()
+    with tempfile.TemporaryDirectory() as folder:
+        os.chdir(folder)
+        os.environ["XDG_CACHE_HOME"] = f"{folder}/cache"
+        write_garments("images", MANY)
+        write_garments("new", {name: count // 5 for name, count in MANY.items()}, "t10k")
+        write_encoders()
+        check_without_training()
+        check_training()
+        check_export()
+        check_kills()
+        check_withdrawal()
+
+
+if __name__ == "__main__":
+    main()

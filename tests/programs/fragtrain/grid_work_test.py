@@ -1,0 +1,174 @@
+# SPDX-License-Identifier: Apache-2.0
+"""With an invitation, embed, predict, sweep and auto give what they give on one machine.
+
+That holds when workers, the command and the aggregator are killed. The images reach only the grid's
+workers, without their names, and leave it again.
+"""
+
+import json
+import os
+import signal
+import subprocess
+import tempfile
+from pathlib import Path
+
+from garments import MANY, require_garments, write_garments, write_encoders
+from services import Service, until
+from standing_grid import StandingGrid, jobs, run
+
+from programs import BIN
+
+ANNA = "--invitation anna.json"
+EMBED = "fragtrain embed large.frag --from encoder --input 96 --threads 1"
+AUTO = "fragtrain auto images --from dim --independent --threads 1"
+AUTO += " --fit whole --minutes 0.85 -o model"
+SWEEP = """dataset = "large.frag"
+model = "small"
+input = 16
+epochs = 3
+count = 30
+threads = 1
+[evolve]
+runs = 5
+population = 3
+[evolve.choices]
+learning_rate = { log_uniform = [0.001, 0.1] }
+"""
+
+
+def copies():
+    return list(Path("grid").glob("data/*/*"))
+
+
+def holders(text):
+    files = (file for home in ("grid", "w0", "w1", "w2", "w3") for file in Path(home).rglob("*"))
+    return [file for file in files if file.is_file() and text.encode() in file.read_bytes()]
+
+
+def features_in(folder):
+    """Probing reads every feature, and its weights show each bit."""
+    line = f"fragtrain probe large.frag --from encoder --input 96 --threads 1 --features {folder}"
+    assert json.loads(run(f"{EMBED} --features {folder} --json"))["computed"] == 0
+    run(f"{line} -o {folder}.safetensors")
+    return Path(f"{folder}.safetensors").read_bytes()
+
+
+def running(name):
+    return next((one for one in jobs().values() if one["name"].startswith(name)), None)
+
+
+def check_refusals():
+    assert "not the invitation of an owner" in run(f"{EMBED} --invitation desks.json", status=7)
+    assert "one dataset" in run(f"fragtrain predict encoder large {ANNA}", status=2)
+
+
+def check_features(grid):
+    run(f"{EMBED} --features here")
+    with Service("embed", f"{EMBED} --features there {ANNA}") as embed:
+        embed.says("no worker")
+        with grid.worker("w0") as killed:
+            killed.says("features").kill()
+        with grid.worker("w1") as slow:
+            slow.says("features").process.send_signal(signal.SIGSTOP)
+            steady = [grid.enter_context(grid.worker(name)) for name in ("w2", "w3")]
+            status = embed.process.wait()
+            slow.process.send_signal(signal.SIGCONT)
+        assert status == 0
+        embed.says("leave this machine")
+    assert features_in("there") == features_in("here")
+    assert not jobs() and not copies()
+    return steady
+
+
+def check_predict():
+    for model in "encoder", "heads":
+        line = f"fragtrain predict {model} large.frag --threads 1 --split train"
+        assert run(f"{line} {ANNA}") == run(line)
+    assert not jobs() and not copies()
+
+
+def check_sweep():
+    Path("sweep.toml").write_text(SWEEP)
+    run("fragtrain sweep sweep.toml -o swept-here")
+    run(f"fragtrain sweep sweep.toml -o swept-there {ANNA}")
+
+    def weights(folder):
+        return {file.parent.name: file.read_bytes() for file in Path(folder).glob("*/best.*")}
+
+    assert len(weights("swept-here")) >= 5
+    assert weights("swept-there") == weights("swept-here")
+    assert not jobs() and not copies()
+
+
+def check_auto(grid):
+    with Service("auto", f"{AUTO} {ANNA}") as auto:
+        until(lambda: running("features"), "a job of features")
+        auto.kill()
+        grid.aggregator.kill()
+        grid.start_aggregator()
+        auto.start()
+        job = until(lambda: running("auto"), "the training")["job"]
+        until(lambda: jobs()[job]["closed"] > 0, "a round")
+        auto.kill()
+        auto.start()
+        grid.aggregator.kill()
+        grid.start_aggregator()
+        assert auto.process.wait() == 0
+    assert list(jobs()) == [job], "it has found its job again, and removed the others"
+    record = json.loads(Path("model/auto.json").read_text())
+    assert "joined with the heads" in [one["chosen"] for one in record["choices"]], record
+    assert len(copies()) == 1 and not holders("private1")
+
+    run("frag withdraw model/dataset.frag --image bag/private0.png")
+    assert not copies() and not Path("model/auto-training/copy.frag").exists()
+
+
+def check_clusters():
+    """The scripts that Slurm and HTCondor run; the grid's newest job has ended."""
+    manifests = Path(os.environ["FRAG_SOURCE_DIR"], "manifests")
+    Path("frag.env").write_text("FRAG_INVITATION=desks.json\nFRAG_KEEP=kept\n")
+    slurm = {"SLURM_JOB_NAME": "node", "SLURM_ARRAY_TASK_ID": "0", "SLURM_CPUS_PER_TASK": "1"}
+    variables = os.environ | slurm | {"FRAG_ENV": "./frag.env", "PATH": f"{BIN}:/usr/bin:/bin"}
+    for script in "slurm/worker.sbatch", "htcondor/worker.sh invited desks.json --name slot":
+        file, *words = script.split()
+        with subprocess.Popen(["bash", manifests / file, *words], env=variables) as worker:
+            run(f"{EMBED} --features {Path(file).parent} --split val {ANNA}")
+        assert worker.returncode == 0
+    assert "no task has come" in run("fragtrain worker --invitation desks.json --once --wait 0")
+
+
+def check_quota(grid):
+    grid.aggregator.stop()
+    grid.aggregator.command += ["--quota", "10kB"]
+    grid.start_aggregator()
+    assert "of your quota" in run(f"{EMBED} --features more {ANNA}", status=7)
+    assert not copies()
+    grid.aggregator.stop()
+    del grid.aggregator.command[-2:]
+    grid.start_aggregator()
+
+
+def main():
+    require_garments()
+    with tempfile.TemporaryDirectory() as folder, StandingGrid() as grid:
+        os.chdir(folder)
+        os.environ["XDG_CACHE_HOME"] = f"{folder}/cache"
+        write_garments("images", MANY)
+        write_encoders()
+        run("frag synth large --size 160x128 --per-class 6")
+        run("frag cut large large.frag --tile 32 --angles 0,30 --split 50/25/25")
+        run("fragtrain auto large -o heads --from encoder --input 32 --threads 1")
+        grid.open()
+        check_refusals()
+        workers = check_features(grid)
+        check_predict()
+        check_sweep()
+        check_auto(grid)
+        check_quota(grid)
+        for worker in workers:
+            worker.stop()
+        check_clusters()
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,53 @@
+# SPDX-License-Identifier: Apache-2.0
+"""An aggregator with TLS in the current folder, its invitations, and workers that stay."""
+
+import contextlib
+import json
+import os
+import shutil
+import socket
+
+from ports import free_port
+from services import Service, until
+
+from programs import program
+
+
+def run(line, status=0):
+    return program(*line.split(), status=status)
+
+
+def is_free(port):
+    with socket.socket() as probe:
+        return probe.connect_ex(("127.0.0.1", port)) != 0
+
+
+def jobs():
+    listed = json.loads(run("fragtrain job list --invitation anna.json --json"))["jobs"]
+    return {one["job"]: one for one in listed}
+
+
+class StandingGrid(contextlib.ExitStack):
+    """Workers join with desks.json; the owners have anna.json and ben.json."""
+
+    def open(self, options="", of_invitations=""):
+        self.tls_port, self.of_invitations = free_port(), of_invitations
+        line = f"fragagg --state grid --port 0 --address 127.0.0.1:{self.tls_port} {options}"
+        self.aggregator = self.enter_context(Service("aggregator", line)).says("connect to")
+        self.invite("desks")
+        for owner in "anna", "ben":
+            self.invite(owner, "--role submit")
+
+    def invite(self, name, options=""):
+        file = run(f"fragagg invite {name} --state grid {self.of_invitations} {options}").strip()
+        os.replace(shutil.copy(file, "sent"), f"{name}.json")
+
+    def worker(self, name, options="--priority normal"):
+        line = f"fragtrain worker --invitation desks.json --name {name} --threads 1 --on-battery"
+        homes = {"XDG_CACHE_HOME": os.path.abspath(name), "XDG_STATE_HOME": os.path.abspath(name)}
+        return Service(name, f"{line} {options}", **homes)
+
+    def start_aggregator(self):
+        until(lambda: is_free(self.tls_port), "the end of nginx")
+        self.aggregator.start()
+        self.aggregator.says("connect to")
