@@ -174,6 +174,7 @@ Response Service::get_weights(Request& request) {
     throw HttpError(410, "the job of weights " + std::to_string(version) + " was removed");
   if (!weights) throw HttpError(404, "there are no weights of version " + std::to_string(version));
   if (weights->pruned) refuse_pruned(version);
+  require_no_other_owner(request, weights->job);
   const auto seat = room_.take(Errand::download, request.remote, coordinator_.now());
   const auto file = open_weights(version);
   const auto read = [this, file, seat](auto offset, auto count) {

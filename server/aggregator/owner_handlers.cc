@@ -16,7 +16,7 @@ using http::HttpError;
 using http::Request;
 using http::Response;
 
-// Lets an owner who was stopped after the upload go on the next morning.
+// Lets a command that was stopped after the upload continue the next morning.
 constexpr std::chrono::hours kLifeOfUnusedCopy{24};
 
 std::uint64_t bytes_to_compute(const rounds::JobSpec& spec) {
@@ -76,6 +76,17 @@ void Service::require_room(const rounds::JobSpec& spec, const std::string& owner
   require_quota(bytes_of_owner(owner, is_invited), bytes_to_compute(spec));
 }
 
+// The weights of such a job are a user's own classifier, or have learned from private images.
+void Service::require_no_other_owner(const Request& request, std::int64_t number) {
+  const auto token = authorizer_.shown(request);
+  if (!token || (token->roles & (kWorker | kEvaluate | kOperate)) != 0) return;
+  coordinate([&](rounds::Coordinator& c) {
+    const rounds::JobRecord& job = c.job(number);
+    if ((job.spec.hosted || job.spec.compute) && token->name != job.owner)
+      throw HttpError(403, "only the owner of this job and its workers may read its weights");
+  });
+}
+
 Response Service::owner_status(Request& request) {
   const std::string owner = invited_owner(request);
   return Response::json(coordinate([&](rounds::Coordinator& c) {
@@ -130,7 +141,7 @@ Response Service::remove_data(Request& request) {
   hosted_.remove(copy);
   const auto jobs = coordinate([&](rounds::Coordinator&) { return jobs_on(copy); });
   for (const std::int64_t job : jobs) {
-    stop_job(job, "by " + copy.owner + ", who has deleted its images");
+    stop_job(job, "by " + copy.owner + ": its images were deleted");
     if (!coordinate([&](rounds::Coordinator& c) { return c.job(job).spec.compute.has_value(); }))
       continue;
     stop_job(job, "");  // waits for a round that is closing

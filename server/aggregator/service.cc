@@ -138,7 +138,7 @@ http::Response Service::handle(http::Request& request) {
 void Service::admit(http::Request& request) {
   request.remote = http::client_address(request, options_.trusted);
   if (http::is_loopback(request.remote) || request.path == "/healthz") return;
-  // All desktops may share one token, and each reads many images. The waiting room limits them.
+  // All desktops may share one token, and each reads many images. WaitingRoom limits them.
   if (request.method == "GET" && request.path.starts_with("/v1/data/") &&
       authorizer_.may_read(request))
     return;

@@ -121,6 +121,7 @@ class Service {
   // These need the mutex. An owner without an invitation only claims a name, and has no copies.
   std::vector<std::int64_t> jobs_on(const CopyName& copy) const;
   std::uint64_t bytes_of_owner(const std::string& owner, bool with_copies = true) const;
+  void require_no_other_owner(const http::Request& request, std::int64_t number);
   void require_quota(std::uint64_t used, std::uint64_t more) const;
   void require_room(const rounds::JobSpec& spec, const std::string& owner, bool is_invited);
   void forget_job(std::int64_t job);

@@ -62,6 +62,10 @@ TEST_CASE("a copy is read by its owner, and by workers while its job runs") {
   testing::open_job(grid.aggregator, grid.job(), grid.anna);
   CHECK(grid.get(grid.desks) == 200);
   CHECK(grid.get(grid.ben) == 404);
+  for (const std::string& who : {grid.anna, grid.desks, grid.ben}) {
+    CHECK(testing::client_with(who).get(grid.aggregator.url("/v1/weights/0")).status ==
+          (who == grid.ben ? 403 : 200));
+  }
 
   http::Client owner = testing::client_with(grid.anna);
   owner.post_json(grid.aggregator.url("/v1/jobs/1/stop"), Json::object()).expect_ok("stop");
