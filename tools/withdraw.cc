@@ -182,13 +182,19 @@ void run(const WithdrawArguments& arguments) {
   // Before the dataset changes, so that an interrupted command can be repeated.
   options.show = [&](const Withdrawal& known) {
     if (!arguments.json) print_withdrawn(known);
-    if (options.dry_run) return;
+    if (options.dry_run) {
+      for (const KnownCopy& copy : known_copies(options.dataset))
+        notes.push_back("it would delete " + describe(copy));
+      return;
+    }
     for (const fs::path& root : roots) feature_files += delete_features(root, known.marks, notes);
     forget_withdrawn_sources(known.marks);
     remaining = delete_copies(options.dataset, notes);
   };
   Withdrawal done = only_leftovers ? earlier_withdrawals(options.dataset) : withdraw(options);
   if (only_leftovers) options.show(done);
+  // A command that ran meanwhile may have made another.
+  if (!options.dry_run && remaining.empty()) remaining = delete_copies(options.dataset, notes);
   note_datasets_of_models(done, options.dataset);
   done.notes.insert(done.notes.end(), notes.begin(), notes.end());
   done.notes.emplace_back(kBeyondReach);

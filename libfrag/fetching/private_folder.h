@@ -10,7 +10,7 @@
 
 namespace frag {
 
-// Lies beside the cache of sources, and only this user can enter it. Errc::io.
+// Lies next to the cache of sources, and only this user can enter it. Errc::io.
 class PrivateFolder {
  public:
   PrivateFolder();

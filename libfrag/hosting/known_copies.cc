@@ -91,6 +91,7 @@ void remember_copy(const fs::path& dataset, const KnownCopy& copy) {
 }
 
 void forget_copy(const fs::path& dataset, const KnownCopy& copy) {
+  if (!fs::exists(list_of_copies(dataset))) return;
   change_copies(dataset, [&](std::vector<KnownCopy>& copies) {
     std::erase(copies, copy);
     std::erase(copies, with_full_paths(copy));

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// DATASET.copies.json, beside a dataset's folder: the copies that commands have made of it for
+// DATASET.copies.json, next to a dataset's folder: the copies that commands have made of it for
 // training, so that a withdrawal finds them. It names invitations, but holds no token.
 #pragma once
 

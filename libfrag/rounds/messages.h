@@ -28,7 +28,7 @@
 // Calls about tasks and evaluations have the header "Authorization: Bearer T".
 //
 // A worker belongs to the job that is open when it first asks for a task, or else to the next one
-// that opens, if that suits it. It goes on to the next job after one that is `continued`. Versions
+// that opens, if that suits it. It enters the next job after one that is `continued`. Versions
 // of weights are numbered over all jobs of an aggregator, so no two jobs share a number. "W" is a
 // number. A worker that joins again under the same name keeps its number, gets a new token, and
 // loses its old lease.

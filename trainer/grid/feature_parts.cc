@@ -61,14 +61,6 @@ WantedViews views_in(const Json& entry, const Catalog& catalog) {
   return views;
 }
 
-// Whoever may read a job's weights need not learn which images it has seen.
-std::string weights_for_workers(const Network& network) {
-  rounds::ModelWeights weights = network.numbers();
-  weights.layout.card.erase("seen");
-  weights.layout.card.erase("sources");
-  return rounds::write_weights(weights);
-}
-
 std::vector<float> features_of_views(Network& network, const SourceStore& store,
                                      const WantedViews& wanted) {
   const auto pixels = read_source(store, wanted.source);
@@ -130,7 +122,7 @@ void add_views_of(const PartInput& input, Network& network, std::vector<float>& 
 GridFeatures::GridFeatures(Grid& grid, const GridData& data, const Network& network,
                            FeatureKeeper& keeper)
     : grid_(grid), data_(data), network_(network), keeper_(keeper), place_of_(data.catalog()) {
-  work_.weights = weights_for_workers(network);
+  work_.weights = without_seen_images(network.weights());
   work_.model = network.card().model;
   work_.name =
       "features " + sha256_hex(data.catalog().id() + xxh3_128_hex(work_.weights)).substr(0, 12);

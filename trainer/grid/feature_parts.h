@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Features as parts of a job: an owner's side, and a worker's. They end up among the kept features,
+// Features as parts of a job, for its owner and its workers. They end up among the kept features,
 // where the owner's command finds them as if it had computed them before.
 #pragma once
 

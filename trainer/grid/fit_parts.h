@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The runs of a sweep as parts of a job: an owner's side, and a worker's.
+// The runs of a sweep as parts of a job, for its owner and its workers.
 #pragma once
 
 #include "trainer/grid/grid.h"

@@ -52,6 +52,13 @@ void require_not_stopped(const rounds::JobStatus& status) {
 
 }  // namespace
 
+std::string without_seen_images(std::string weights) {
+  rounds::ModelWeights read = rounds::read_weights(rounds::parse_weights(std::move(weights)));
+  read.layout.card.erase("seen");
+  read.layout.card.erase("sources");
+  return rounds::write_weights(read);
+}
+
 template <class Ask>
 auto Grid::persist(const Ask& ask) {
   return RetryPolicy(address()).persist(ask);
@@ -152,8 +159,8 @@ void Grid::host(const GridData& data) {
                                    " are in use; remove old jobs with fragtrain job remove, or ask "
                                    "the operator for a larger --quota");
   }
+  data.announce({{}, file_, address(), id});
   if (hosted_.emplace(id, data.original()).second) {
-    remember_copy(data.original(), {{}, file_, address(), id});
     print_note(count_of(copy.catalog().sources().size(), "image") + " (" + format_bytes(bytes) +
                ") leave this machine for " + address() +
                ", where its operator and workers can read them. Their names stay here");
@@ -210,10 +217,12 @@ rounds::JobStatus Grid::follow(std::int64_t job, const Take& take) {
     const rounds::RoundTotals totals = totals_of(status);
     const std::int64_t done = take ? totals.taken : totals.closed;
     if (!progress) {
-      progress.emplace(name, static_cast<std::uint64_t>(take ? status.nodes : status.rounds),
+      shown = done;  // by an earlier command, which must not count for the rate
+      progress.emplace(name,
+                       static_cast<std::uint64_t>((take ? status.nodes : status.rounds) - done),
                        take ? "parts" : "rounds");
     }
-    if (take && done > shown) {
+    if (take && done > std::ssize(fetched)) {
       for (const std::int64_t part : persist([&] { return link_.computed_parts(job); })) {
         if (fetched.insert(part).second) hand_over(job, part, take);
       }

@@ -4,7 +4,7 @@
 // their work, so a command that was stopped finds them again.
 //
 // Every call outlasts a restart of the aggregator. Errors as AggregatorLink; Errc::refused if
-// somebody has stopped a job. One thread at a time.
+// a job was stopped. One thread at a time.
 #pragma once
 
 #include <filesystem>
@@ -28,6 +28,9 @@ struct GridWork {
   std::string model = "none";
   std::string module_sha256 = {};
 };
+
+// Weights for workers, whose card does not tell which images they have learned from.
+std::string without_seen_images(std::string weights);
 
 class Grid {
  public:
@@ -71,7 +74,7 @@ class Grid {
   AggregatorLink link_;
   std::optional<std::int64_t> computed_;  // its workers wait for the next job until it is removed
   std::optional<std::int64_t> running_, trained_;
-  std::map<std::string, std::filesystem::path> hosted_;  // the originals of copies, by id
+  std::map<std::string, std::filesystem::path> hosted_;  // the dataset of each copy, by id
 };
 
 }  // namespace frag::trainer

@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "trainer/grid/grid_data.h"
 
+#include "libfrag/base/file.h"
+#include "libfrag/base/note.h"
+#include "libfrag/dataset/layout.h"
+#include "libfrag/dataset/withdrawn.h"
 #include "libfrag/fetching/places.h"
-#include "libfrag/hosting/known_copies.h"
 
 namespace frag::trainer {
 
@@ -36,14 +39,26 @@ GridData::GridData(const std::vector<std::string>& places, const SourceStore& st
 void GridData::make_copy(const DatasetFolder& dataset, const std::vector<CopiedSource>& sources,
                          CopiedFragments fragments, std::filesystem::path folder) {
   path_ = dataset.path();
-  if (folder.empty()) {
-    folder = private_.emplace().path() / kFolderOfCopy;
-  } else {
-    remember_copy(path_, {folder});
-  }
+  const bool lasts = !folder.empty();
+  if (lasts) announce({folder});
+  if (!lasts) folder = private_.emplace().path() / kFolderOfCopy;
   write_nameless_copy(dataset, sources, fragments, folder);
   copy_ = std::make_unique<DatasetFolder>(folder);
   for (std::uint32_t i = 0; i < sources.size(); ++i) sources_[sources[i].source] = i;
+}
+
+void GridData::announce(const KnownCopy& place) const {
+  const Marks withdrawn = history_of(read_file(path_ / kDatasetFile)).withdrawn;
+  if (holds_withdrawn(catalog(), withdrawn)) {
+    throw Error(Errc::refused, "images were withdrawn from " + path_.string() +
+                                   " while this command ran; start it again");
+  }
+  try {
+    remember_copy(path_, place);
+  } catch (const Error& error) {
+    if (error.code() == Errc::interrupted) throw;
+    print_note("frag withdraw will not find " + describe(place) + ": " + error.what());
+  }
 }
 
 std::uint32_t GridData::source(std::uint32_t original) const {

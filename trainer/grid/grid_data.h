@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "libfrag/fetching/private_folder.h"
+#include "libfrag/hosting/known_copies.h"
 #include "libfrag/hosting/nameless_copy.h"
 
 namespace frag::trainer {
@@ -33,6 +34,10 @@ class GridData {
   const DatasetFolder* copy() const { return copy_.get(); }
   const std::filesystem::path& original() const { return path_; }
   const std::vector<std::string>& mirrors() const { return mirrors_; }
+
+  // Call it before the images go there. It lets `frag withdraw` find them, or else warns. Throws
+  // Errc::refused if one of them was withdrawn since the dataset was opened.
+  void announce(const KnownCopy& place) const;
 
  private:
   void make_copy(const DatasetFolder& dataset, const std::vector<CopiedSource>& sources,

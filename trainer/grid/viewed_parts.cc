@@ -95,7 +95,7 @@ GridWork work_of_viewings(const Catalog& catalog, const Classifier& classifier,
                    {"symmetries", options.symmetries},
                    {"precision", options.precision ? static_cast<int>(*options.precision) : -1}}},
       .seconds_of_part = std::max(kSecondsOfPart, std::ranges::max(seconds)),
-      .weights = classifier.weights(),
+      .weights = without_seen_images(classifier.weights()),
       .model = card.model,
       .module_sha256 = card.module_sha256};
   std::size_t first = 0;

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What a classifier makes of a dataset's images, as parts of a job: an owner's side, and a
-// worker's.
+// What a classifier makes of a dataset's images, as parts of a job, for its owner and its workers.
 #pragma once
 
 #include <map>
@@ -29,7 +28,7 @@ class GridViewings {
   GridViewings(Grid& grid, const GridData& data, const Classifier& classifier,
                const ViewingOptions& options);
 
-  // As Predictor::view() for a picture of the original dataset; absent if the grid has failed.
+  // As Predictor::view() for an image of the original dataset; absent if the grid has failed.
   std::optional<Viewed> of(const Picture& picture);
 
  private:

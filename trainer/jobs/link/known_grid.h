@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+//
+// What an invitation tells a process about the servers of a grid.
 #pragma once
 
 #include "libfrag/http/client/known_servers.h"

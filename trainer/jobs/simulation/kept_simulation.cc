@@ -52,10 +52,10 @@ KeptSimulation::KeptSimulation(const fs::path& root, const PreparedJob& job,
     throw Error(Errc::bad_input, std::string("cannot resume: ") + error.what() + "; remove " +
                                      folder_.string() + " to begin again");
   }
-  const auto rounds = std::ranges::count_if(journal_, [](const Json& one) {
+  kept_rounds_ = std::ranges::count_if(journal_, [](const Json& one) {
     return one.is_object() && one.value("call", "") == "close";
   });
-  print_note("resuming after " + count_of(static_cast<std::uint64_t>(rounds), "round"));
+  print_note("resuming after " + count_of(static_cast<std::uint64_t>(kept_rounds_), "round"));
 }
 
 fs::path KeptSimulation::state_after(std::size_t calls) const {

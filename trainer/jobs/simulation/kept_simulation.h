@@ -25,6 +25,8 @@ class KeptSimulation : private SimulatedWork {
   // As run_virtual_rounds(). It saves after a round, unless that would take over a tenth of the
   // time, and when it is stopped. Errc::bad_input if the folder is damaged.
   VirtualOutcome run(const RoundReport& report);
+  // Those that were kept; run() reports them again, at once.
+  std::int64_t kept_rounds() const { return kept_rounds_; }
 
  private:
   using Clock = std::chrono::steady_clock;
@@ -50,6 +52,7 @@ class KeptSimulation : private SimulatedWork {
   std::optional<FileLock> lock_;
   Json journal_ = Json::array();
   std::size_t calls_ = 0, saved_calls_ = 0;
+  std::int64_t kept_rounds_ = 0;
   Clock::time_point next_save_{};
 };
 

@@ -164,7 +164,13 @@ void Worker::do_lease(const rounds::Lease& lease) {
 // A part that fails here would stop the job at every worker, so its owner gets the reason instead.
 void Worker::do_part(const rounds::Lease& lease) {
   const rounds::Computation& compute = *lease.compute;
-  const ModuleFile* module = learner_.admit(lease.job, lease.model, lease.module_sha256);
+  const auto admit = [&] {
+    try {
+      return learner_.admit(lease.job, lease.model, lease.module_sha256);
+    } catch (const Error& error) {
+      throw Error(Errc::bad_input, error.what());
+    }
+  };
   const TaskPlan plan = plan_task(lease);
   const Heartbeat heartbeat(beating(plan));
   const rounds::ModelWeights& weights = membership_.weights(lease.weights, lease.weights_digest);
@@ -178,6 +184,7 @@ void Worker::do_part(const rounds::Lease& lease) {
   throttle_.start();
   ComputedPart part;
   try {
+    const ModuleFile* module = admit();
     heartbeat.read_while_wanted([&](const std::function<bool()>&) {
       reader_.use(plan.wanted, [&](const std::shared_ptr<Access>& access) {
         part = learner_.compute(compute.kind, {compute.common, compute.parts.front(), weights,
