@@ -56,7 +56,9 @@ DataRequest data_request(const AutoRequest& request, const std::optional<Pretrai
   DataRequest data = request.data;
   data.keeps_groups = request.per_group;
   data.blends_dyes = !request.from_scratch && (!named || named->mean.size() <= 3);
-  data.before_writing = [model = request.model] { begin_model(model); };
+  data.before_writing = [model = request.model, command = data.command] {
+    begin_model(model, command);
+  };
   data.before_working = [&](const Workload& work, const Recipe& recipe) {
     tell_time(request, work, recipe, choices);
   };
@@ -89,9 +91,12 @@ class AutoRun {
     Learned learned = learn(unit);
     choices_.add({"device", compute_device(), reason_for_device()});
     const bool trains = has_time_to_train(learned);
+    if (trains) begin_training(request_.model, request_.data.command);
     Json record = write_model(learned, all_rows(learned.items.all.size()));
     if (trains) {
-      print_note(request_.model.string() + " can be used now; a network trains to improve it");
+      print_note(request_.model.string() +
+                 " can be used now. A network trains to improve it; if you stop that, the same "
+                 "command continues");
       const double seconds = seconds_ - learned.planned_seconds;
       record = write_model(learned, stage_->run(learned, seconds, key_, choices_));
     }
@@ -247,7 +252,7 @@ class AutoRun {
   bool has_time_to_train(const Learned& learned) {
     if (!stage_) return false;
     const double needed = learned.planned_seconds + stage_->least_seconds();
-    if (needed <= seconds_) return true;
+    if (needed <= seconds_ || stage_->has_begun(key_)) return true;
     choices_.add({"training", "none",
                   "there is no time for a network besides the heads; give at least --minutes " +
                       format_fixed(std::ceil(request_.minutes * needed / seconds_), 0)});
@@ -272,7 +277,8 @@ class AutoRun {
     choices_.add(
         {"grid",
          count_of(static_cast<std::uint64_t>(workers), "worker") + " at " + grid_->address(),
-         "each counts as one core for --minutes"});
+         workers > 1 ? "each counts as one core for --minutes"
+                     : "--minutes plans for two cores, so it takes longer"});
   }
 
   Learned learn_heads(std::unique_ptr<Encoder> encoder, const Workload& work, Unit unit) {

@@ -25,8 +25,8 @@ struct AutoRequest {
   bool from_scratch = false;  // without an encoder
   double target_accuracy = kUsualTargetAccuracy;  // as in Trial
   bool natural_frequencies = false;               // it expects classes as frequent as in training
-  bool trains = false;                    // a network beside the heads, if images and time allow it
-  std::filesystem::path invitation = {};  // to the grid that computes; empty: none
+  bool trains = false;                            // a network too, if images and time allow it
+  std::filesystem::path invitation = {};          // to the grid that computes; empty: none
 };
 
 // Writes the model's folder, and returns the content of its auto.json. Notes, warnings and images

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "libfrag/base/digest.h"
 #include "libfrag/base/error.h"
 #include "libfrag/base/file.h"
 #include "libfrag/hosting/known_copies.h"
@@ -15,12 +16,19 @@ namespace {
 
 namespace fs = std::filesystem;
 
+constexpr const char* kTrainingCommand = "command.sha256";
+
 constexpr std::array kModelResults{kModelWeights, kModelRecord, kModelHeldOut,
                                    kModelReport,  kModelMap,    kModelCurves};
 
 bool is_from_auto(const fs::path& model) {
   const fs::path recipe = model / kModelRecipe;
   return fs::is_regular_file(recipe) && read_file(recipe).starts_with(kRecipeTitle);
+}
+
+bool continues(const fs::path& model, const std::string& command) {
+  const fs::path file = model / kModelTraining / kTrainingCommand;
+  return fs::exists(file) && read_file(file) == sha256_hex(command);
 }
 
 }  // namespace
@@ -33,7 +41,7 @@ void check_model_folder(const fs::path& model, const DataRequest& request) {
   if (!fs::is_directory(model)) refuse("is a file; give -o a new folder");
   if (fs::exists(model / kRunFile)) refuse("holds a training run; give -o a new folder");
   if (is_from_auto(model)) {
-    if (fs::exists(model / kModelWeights) && !request.force && !is_unfinished(model))
+    if (fs::exists(model / kModelWeights) && !request.force && !continues(model, request.command))
       refuse("holds a classifier; give -o a new folder, or add --force to replace it");
     return;
   }
@@ -48,27 +56,28 @@ void check_model_folder(const fs::path& model, const DataRequest& request) {
   }
 }
 
-void begin_model(const fs::path& model) {
+void begin_model(const fs::path& model, const std::string& command) {
   if (!is_from_auto(model))
     write_file_atomic(model / kModelRecipe, std::string(kRecipeTitle) + "\n");
   if (!fs::exists(model / kModelWeights)) {
     fs::remove(model / kModelCurves);  // of a run that was stopped
     return;
   }
-  if (is_unfinished(model)) return;
+  if (continues(model, command)) return;
   make_folders(model / kModelPrevious);
   for (const char* name : kModelResults) {
     if (fs::exists(model / name)) rename_durable(model / name, model / kModelPrevious / name);
   }
 }
 
-bool is_unfinished(const fs::path& model) {
-  return fs::exists(model / kModelTraining / kTrainingFirstStage);
+void begin_training(const fs::path& model, const std::string& command) {
+  write_file_atomic(model / kModelTraining / kTrainingCommand, sha256_hex(command));
 }
 
 void end_training(const fs::path& model, const fs::path& dataset, bool has_trained) {
   const fs::path folder = model / kModelTraining;
   if (!fs::exists(folder)) return;
+  fs::remove(folder / kTrainingCommand);
   fs::remove(folder / kTrainingFirstStage);
   fs::remove_all(folder / kTrainingProgress);
   if (has_trained) return;

@@ -202,6 +202,8 @@ class Methods {
       how = " of the split " + in_quotes(evaluation->split) + " of the dataset " +
             evaluation->dataset.substr(0, 12);
     sentences_.push_back("The classifier was tested on " + items + how + ".");
+    if (report_.evaluation == nullptr && card_.views.encoded() < card_.views.scales.size())
+      sentences_.emplace_back("Afterwards, its heads were fitted again to all images.");
     sentences_.emplace_back(
         "A group is a set of images that were not taken as independent; by default, one image.");
     if (verdict.found_groups) {

@@ -81,6 +81,7 @@ def check_kills():
     with Service("auto", f"{AUTO} -o killed {TIME}") as auto:
         auto.says("can be used now").kill()
         assert accuracy("killed") == accuracy("heads")
+        assert "--force" in run(f"{AUTO.replace('images', 'new')} -o killed", status=2)
         auto.start()
         until(lambda: list(Path("killed").glob("**/journal.json")), "a kept round")
         auto.kill()

@@ -7,6 +7,7 @@ workers, without their names, and leave it again.
 
 import json
 import os
+import shutil
 import signal
 import subprocess
 import tempfile
@@ -60,6 +61,22 @@ def running(name):
 def check_refusals():
     assert "not the invitation of an owner" in run(f"{EMBED} --invitation desks.json", status=7)
     assert "one dataset" in run(f"fragtrain predict encoder large {ANNA}", status=2)
+
+
+def check_early_withdrawal(grid):
+    """The command has made its copy, but has not sent it yet."""
+    shutil.copytree("large.frag", "early.frag")
+    Path("early.toml").write_text(SWEEP.replace("large", "early"))
+    sources = map(json.loads, Path("early.frag/sources.jsonl").read_text().splitlines())
+    name = next(one["name"] for one in sources if one["split"] == "train")
+    with Service("early", f"fragtrain sweep early.toml -o early {ANNA}") as sweep:
+        sweep.says("no worker")
+        run(f"frag withdraw early.frag --image {name}")
+        with grid.worker("late"):
+            sweep.says("were withdrawn")
+    assert not copies()
+    grid.aggregator.stop()  # so that it forgets that worker
+    grid.start_aggregator()
 
 
 def check_features(grid):
@@ -160,6 +177,7 @@ def main():
         run("fragtrain auto large -o heads --from encoder --input 32 --threads 1")
         grid.open()
         check_refusals()
+        check_early_withdrawal(grid)
         workers = check_features(grid)
         check_predict()
         check_sweep()

@@ -43,8 +43,9 @@ void keep_first_stage(const std::filesystem::path& model, const std::string& key
 
 std::optional<Learned> kept_first_stage(const std::filesystem::path& model, const std::string& key,
                                         Items items, Choices& choices) {
-  if (!is_unfinished(model) || !std::filesystem::exists(model / kModelWeights)) return std::nullopt;
   const std::string file = model / kModelTraining / kTrainingFirstStage;
+  if (!std::filesystem::exists(file) || !std::filesystem::exists(model / kModelWeights))
+    return std::nullopt;
   try {
     const ComputedPart kept = read_part(read_file(file));
     if (json_get<std::string>(kept.head, "key", file) != key) return std::nullopt;

@@ -66,8 +66,10 @@ std::string describe_job(const JobFile& file, const TrainedFragments& fragments)
 std::string train_here(const PreparedJob& job, const fs::path& copy, const fs::path& progress) {
   SimulatedTraining work(job, {copy}, std::nullopt);
   const FleetSettings fleet{.workers = job.job.nodes};
-  Progress bar("training", static_cast<std::uint64_t>(job.job.rounds), "rounds");
-  KeptSimulation(progress, job, fleet, work).run([&](const auto&...) { bar.add(1); });
+  KeptSimulation simulation(progress, job, fleet, work);
+  std::int64_t kept = simulation.kept_rounds();
+  Progress bar("training", static_cast<std::uint64_t>(job.job.rounds - kept), "rounds");
+  simulation.run([&](const auto&...) { bar.add(kept-- > 0 ? 0 : 1); });
   return work.newest_weights();
 }
 
@@ -121,9 +123,10 @@ void add_scale(Classifier& classifier, Network network, const ViewScale& scale,
   classifier.trained = std::move(network);
 }
 
-Choice explain_joining(const Joining& joining, std::size_t images) {
+Choice explain_joining(const Joining& joining, std::size_t images, bool is_natural) {
   const auto percent = [](double share) { return format_fixed(100 * share, 1) + " %"; };
-  const std::string figures = percent(joining.accuracy) + " right with it and " +
+  const std::string figures = (is_natural ? "an accuracy of " : "a balanced accuracy of ") +
+                              percent(joining.accuracy) + " with it and " +
                               percent(joining.accuracy_of_heads) + " without, on " +
                               count_of(images, "held-out image") + " that the verdict leaves out";
   if (joining.is_better) return {"network", "joined with the heads", figures};
@@ -155,12 +158,21 @@ const GridData& NetworkStage::data() {
                        task_.folder / kFolderOfCopy);
 }
 
+std::string NetworkStage::job_name(const std::string& key) {
+  constexpr std::size_t kDigits = 12;
+  return "auto " + sha256_hex(data().catalog().id() + key).substr(0, kDigits);
+}
+
+bool NetworkStage::has_begun(const std::string& key) {
+  const fs::path file = task_.folder / kTrainingJob;
+  return fs::exists(file) && read_file(file).find(Json(job_name(key)).dump()) != std::string::npos;
+}
+
 // A job that has begun keeps its plan, however many workers there are now.
 fs::path NetworkStage::job_file(double seconds, const std::string& key) {
-  constexpr std::size_t kDigits = 12;
-  const fs::path file = task_.folder / kTrainingJob;
-  const std::string name = "auto " + sha256_hex(data().catalog().id() + key).substr(0, kDigits);
-  if (fs::exists(file) && read_file(file).find(Json(name).dump()) != std::string::npos) return file;
+  fs::path file = task_.folder / kTrainingJob;
+  if (has_begun(key)) return file;
+  const std::string name = job_name(key);
   fs::remove_all(task_.folder / kTrainingProgress);
   budget_.workers = task_.grid != nullptr ? task_.grid->workers() : 1;
   write_file_atomic(file, plan_training(budget_, seconds, name));
@@ -170,8 +182,7 @@ fs::path NetworkStage::job_file(double seconds, const std::string& key) {
 Network NetworkStage::train(const fs::path& file, Choices& choices) {
   const fs::path copy = data().copy()->path();
   const JobFile job = read_job_file(file, copy);
-  choices.add({"training", describe_job(job, budget_.fragments),
-               "as " + file.string() + " says; if it is stopped, the same command continues"});
+  choices.add({"training", describe_job(job, budget_.fragments), "as " + file.string() + " says"});
   const PreparedJob prepared = prepare_job(job, {copy});
   return bare_network(task_.grid != nullptr
                           ? task_.grid->train(data(), prepared.job, prepared.weights)
@@ -219,13 +230,15 @@ ItemRows NetworkStage::run(Learned& learned, double seconds, const std::string& 
   groups.reserve(choice.size());
   for (const std::uint32_t row : choice) groups.push_back(task_.items.all[row].group);
   const Joining joining = fit_joining(answers_of(choice), labels, choice, groups);
-  choices.add(explain_joining(joining, choice.size()));
+  choices.add(explain_joining(joining, choice.size(), labels.natural));
   if (!joining.is_better) {
     return rows_where(all_rows(task_.items.all.size()), [&](std::uint32_t row) {
       return !std::ranges::binary_search(task_.held.choice, row);
     });
   }
 
+  choices.add({"test", count_of(verdict.size(), "image") + ", instead of all folds",
+               "the network has learned from the others, so their labels are not checked either"});
   const std::vector<float> joint = joining.probabilities(answers_of(verdict));
   for (std::size_t i = 0; i < verdict.size(); ++i)
     std::copy_n(&joint[i * classes], classes, &learned.probabilities[verdict[i] * classes]);

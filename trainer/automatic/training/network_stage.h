@@ -35,6 +35,7 @@ class NetworkStage {
   const Items& items() const { return task_.items; }
   // In seconds of two cores.
   double least_seconds() const { return least_training_seconds(budget_); }
+  bool has_begun(const std::string& key);
 
   // Trains for about that time, or resumes the training whose `key` was the same. If the network
   // stays, it changes the classifier, and the probabilities of the rows that it returns. Returns
@@ -42,6 +43,7 @@ class NetworkStage {
   ItemRows run(Learned& learned, double seconds, const std::string& key, Choices& choices);
 
  private:
+  std::string job_name(const std::string& key);
   std::filesystem::path job_file(double seconds, const std::string& key);
   Network train(const std::filesystem::path& file, Choices& choices);
   std::vector<float> logits_of(Network& network, const ViewScale& scale,

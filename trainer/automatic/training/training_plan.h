@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The job with which `fragtrain auto` trains a network beside its heads. Pure: no clock is read.
+// The job with which `fragtrain auto` trains a network besides its heads. Pure: no clock is read.
 #pragma once
 
 #include <optional>
