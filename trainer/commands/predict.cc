@@ -153,6 +153,11 @@ void Predict::check_options() {
     throw Error(Errc::usage,
                 arguments_.weights + " chooses its own views; leave out --angles and --views");
   }
+  if (network_.card().pads && !arguments_.maps.empty()) {
+    throw Error(Errc::usage,
+                arguments_.weights +
+                    " sees whole, padded images, of which there are no maps; leave out --map");
+  }
   const bool is_stated = !arguments_.group.empty();
   if (plan.per_group)
     group_rule_.emplace(arguments_.places, is_stated ? arguments_.group : plan.group, is_stated);

@@ -123,6 +123,8 @@ void FitTask::warn() const {
     print_note("the smallest class limits an epoch to " + count_of(count_, "fragment") +
                "; use --balance none --logit-adjustment 1, or --repeats true");
   }
+  if (settings_.logit_adjustment > 0 && config_.balance != "none")
+    print_note("with equal classes, --logit-adjustment changes nothing; add --balance none");
   warn_about_pool(access_.catalog(), plan_.training,
                   pretrained_ ? pretrained_->seen() : SeenSources());
 }

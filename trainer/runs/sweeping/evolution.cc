@@ -37,7 +37,7 @@ SweptSettings Evolution::settings_of(const Genes& genes) const {
   return settings;
 }
 
-// Fronts decide who survives. The survivors follow from the best result on.
+// Fronts decide which runs survive. The survivors follow from the best result on.
 std::vector<std::size_t> Evolution::fittest() const {
   std::vector<std::size_t> order;
   std::vector<SweepRow> left = rows_;

@@ -37,8 +37,8 @@ SweepList list_of(const std::vector<TomlValue>& values, const std::string& key,
                   const std::string& where) {
   SweepList list;
   for (const TomlValue& value : values) {
-    if (!value.is_text_or_number())
-      refuse_at(where, in_quotes(key) + " must be a list of strings or numbers");
+    if (!value.is_text_or_number() && !value.scalar.is_boolean())
+      refuse_at(where, in_quotes(key) + " must be a list of strings, numbers or booleans");
     list.push_back(value.scalar);
   }
   if (list.empty())

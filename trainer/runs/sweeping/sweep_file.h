@@ -34,7 +34,7 @@
 
 namespace frag::trainer {
 
-using SweepList = std::vector<Json>;  // strings and numbers, at least one
+using SweepList = std::vector<Json>;  // strings, numbers and booleans, at least one
 
 struct SweepInterval {
   enum class Scale { linear, logarithmic };

@@ -130,7 +130,7 @@ Network begin_with(const Pretrained& pretrained, ModelCard card, std::uint64_t s
                " reads chosen depths; training begins with the whole encoder and a new last layer");
   }
   if (pretrained.card && pretrained.card->pads && !card.pads)
-    print_note(pretrained.name + " has learned from padded images; set pad to go on with such");
+    print_note(pretrained.name + " has learned from padded images; set pad to continue so");
   const std::size_t classes = card.classes.size();
   Network network = network_from(pretrained, std::move(card), seed);
   if (knows_classes || network.feature_count() == 0) return network;

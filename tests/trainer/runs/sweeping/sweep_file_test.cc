@@ -75,8 +75,9 @@ TEST_CASE("a sweep without a search, or with two, is refused") {
 TEST_CASE("empty and invalid lists are refused by line and key") {
   CHECK(sweep_problem("[grid]\nlr = []\n").find("s.toml:2: \"lr\" is an empty list") == 0);
   CHECK(sweep_problem("[grid]\nlr = 0.1\n").find("s.toml:2: \"lr\" must be a list") == 0);
-  CHECK(sweep_problem("[grid]\nlr = [true]\n")
-            .find("s.toml:2: \"lr\" must be a list of strings or numbers") == 0);
+  CHECK(parse_sweep_file("[grid]\npad = [true, false]\n", "s.toml").swept.size() == 1);
+  CHECK(sweep_problem("[grid]\nlr = [[1]]\n")
+            .find("s.toml:2: \"lr\" must be a list of strings, numbers or booleans") == 0);
   CHECK(sweep_problem("[grid]\nlr = { uniform = [0, 1] }\n").find("[random.choices]") !=
         std::string::npos);
   CHECK(sweep_problem("epochs = true\n[grid]\nlr = [1]\n").find("s.toml:1: \"epochs\" must be") ==
