@@ -101,6 +101,19 @@ def tasks(sets, work, options):
         print(f"{name}: auto {mean(ours):.3f}, script {mean(theirs):.3f}; views", *views)
 
 
+def more_time(sets, work, _):
+    """The same draws as in `tasks`, with the default and with --minutes 20."""
+    for name in "pollen", "herlev":
+        found = {"default": [], "20 minutes": []}
+        for seed in range(1, 6):
+            train, test = sets.tasks()[name].draw(seed)
+            for title, options in zip(found, ([], ["--minutes", 20]), strict=True):
+                folder = work / f"{name}-{seed}-{len(options)}"
+                auto(link(train, folder / "train"), folder / "model", *options)
+                found[title].append(accuracy_on(test, folder / "model", folder))
+        print(name, *(f"{title}: {mean(some):.3f}" for title, some in found.items()), flush=True)
+
+
 def seconds_of(*command, env=None):
     start = time.perf_counter()
     run(*command, env=env)
@@ -254,7 +267,7 @@ def plankton(sets, work, _):
 
 PARTS = {
     part.__name__: part
-    for part in (tasks, estimates, shuffles, swaps, copies, regions, large, plankton)
+    for part in (tasks, more_time, estimates, shuffles, swaps, copies, regions, large, plankton)
 }
 PARTS["time"] = times
 

@@ -28,14 +28,14 @@ def dataset(bench: Bench) -> str:
 
 def job_file(bench: Bench, name: str) -> str:
     """Returns the path of an example job, or for a short bench that of a tiny copy."""
-    path = f"manifests/cifar-10/{name}.toml"
+    path = f"manifests/{name}.toml" if "/" in name else f"manifests/cifar-10/{name}.toml"
     if not bench.short:
         return path
     text = (bench.folder / path).read_text()
     for key, value in {"rounds": 2, "steps": 1, "batch": 10, "count": 10, "nodes": 2}.items():
         text = re.sub(rf"^{key} = \d\d+", f"{key} = {value}", text, flags=re.M)
-    bench.write(f"{name}.toml", text)
-    return f"{name}.toml"
+    bench.write(Path(path).name, text)
+    return Path(path).name
 
 
 def simulated(bench: Bench, name: str) -> Job:
@@ -57,9 +57,10 @@ def images_of_task(bench: Bench, name: str) -> int:
     job = tomllib.loads((bench.folder / job_file(bench, name)).read_text())
     if "steps" in job["local"]:
         return int(job["local"]["steps"] * job["local"]["batch"])
+    if "count" in job["sample"]:
+        return int(job["sample"]["count"])
     splits = bench.json("cifar-png", f"frag info {dataset(bench)} --json")["splits"]
-    whole = sum(one["fragments"] for one in splits["train"].values())
-    return int(job["sample"].get("count", whole))
+    return sum(int(one["fragments"]) for one in splits["train"].values())
 
 
 def row(

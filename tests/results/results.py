@@ -27,11 +27,13 @@ import few_images
 import one_machine
 import page
 import published
+import published_sets
 import rounds
+import searches
 from bench import Bench, folder_of_programs, surroundings
 
 TABLES = {**published.TABLES, **one_machine.TABLES, **few_images.TABLES, **rounds.TABLES}
-TABLES |= equal_time.TABLES
+TABLES |= equal_time.TABLES | published_sets.TABLES | searches.TABLES
 
 
 def processor(cpuinfo, cores):

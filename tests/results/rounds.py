@@ -221,10 +221,9 @@ def unpacked(name):
     return cut
 
 
-CIFAR, TINY = unpacked("cifar-10"), unpacked("tiny-imagenet-20")
+CIFAR = unpacked("cifar-10")
 EVERY = (0, 1, 0.5, 0.1)
 MEAN = {"rule": {"name": "mean"}}
-MOBILE = {"model": "mobilenet_v3_small", "input": 64, "rounds": 20, "count": 300, "tested": 1000}
 
 # The published study of trainers: accuracy and time after one pass over 60,000 images.
 
@@ -320,8 +319,6 @@ TABLES = {
             "small": uneven("default", fashion, seeds=MORE_SEEDS),
             "small, 50 nodes, mean": uneven("mean50", fashion, EVERY, 60, nodes=50, **MEAN),
             "small, 50 nodes": uneven("default50", fashion, EVERY, 60, nodes=50),
-            "MobileNetV3 on Tiny ImageNet, mean": uneven("mobile-mean", TINY, **MOBILE, **MEAN),
-            "MobileNetV3 on Tiny ImageNet": uneven("mobile", TINY, **MOBILE),
         },
     ),
     "trainers": (["job", *(f"batches of {batch:,}" for batch in BATCHES)], study()),

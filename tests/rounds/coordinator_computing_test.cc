@@ -51,7 +51,7 @@ TEST_CASE("the part of a lost worker goes to another, also after a restart") {
   CHECK(campaign.coordinator->computed(1).size() == 2);
 }
 
-TEST_CASE("workers wait for the sequel of a continued job, but not for ever") {
+TEST_CASE("workers wait for the sequel of a continued job, but not forever") {
   JobSpec job = job_that_computes(1);
   job.continued = true;
   testing::Campaign campaign(job);
