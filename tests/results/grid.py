@@ -26,7 +26,7 @@ EMBED = "fragtrain embed pollen.frag --from facebook/dinov2-small --precision fu
 
 def cut_pollen(sets: Sets) -> None:
     link(sets.by_class("pollen"), Path("pollen"))
-    run("frag cut pollen pollen.frag --fit whole --angles 0,90 --split train")
+    run("frag cut pollen pollen.frag --fit whole --split train")
 
 
 def embedded(line: str) -> float:

@@ -34,8 +34,8 @@ std::vector<const DatasetFile*> files_to_send(const DatasetFolder& copy) {
   for (const DatasetFile& file : copy.files()) {
     if (file.name != kSumsFile) files.push_back(&file);
   }
-  std::ranges::stable_partition(files,
-                                [](const DatasetFile* one) { return one->name != kDatasetFile; });
+  std::stable_partition(files.begin(), files.end(),
+                        [](const DatasetFile* one) { return one->name != kDatasetFile; });
   return files;
 }
 

@@ -11,7 +11,7 @@ import tempfile
 from pathlib import Path
 
 import numpy as np
-from garments import MANY, require_garments, write_garments, write_encoders
+from garments import MANY, require_garments, write_encoders, write_garments
 from services import Service, until
 from standing_grid import run
 

@@ -13,7 +13,7 @@ import subprocess
 import tempfile
 from pathlib import Path
 
-from garments import MANY, require_garments, write_garments, write_encoders
+from garments import MANY, require_garments, write_encoders, write_garments
 from services import Service, until
 from standing_grid import StandingGrid, jobs, run
 
