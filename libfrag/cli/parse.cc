@@ -142,6 +142,8 @@ class Parser {
       if (setting.is_list && setting.has_number && option->value.is_list() &&
           option->value.is_text())
         throw Error(Errc::bad_input, in_file(setting) + " must be a list of strings");
+      if (setting.has_boolean && option->value_name != "BOOL")
+        throw Error(Errc::bad_input, in_file(setting) + " must be a string or a number");
       return *option;
     }
     throw Error(Errc::bad_input, about_key(setting, keys));

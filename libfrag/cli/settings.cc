@@ -9,11 +9,12 @@ namespace {
 constexpr std::uint64_t kSettingsLimit = std::uint64_t{1} << 20;
 
 void add_value(Setting& setting, const TomlValue& value) {
-  if (!value.is_text_or_number()) {
+  if (!value.is_text_or_number() && !value.scalar.is_boolean()) {
     throw Error(Errc::bad_input, setting.where + ": \"" + setting.key +
-                                     "\" must be a string, a number or a list of these");
+                                     "\" must be a string, a number, a boolean or a list of these");
   }
   setting.values.push_back(text_of(value.scalar));
+  setting.has_boolean = setting.has_boolean || value.scalar.is_boolean();
   setting.has_number = setting.has_number || value.kind == TomlValue::Kind::number;
 }
 

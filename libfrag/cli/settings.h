@@ -18,16 +18,18 @@ struct Setting {
   std::string where;                // "fit.toml:3", for messages
   bool has_number = false;          // at least one value is a number in the file
   bool is_list = false;
+  bool has_boolean = false;  // only an option whose value is named BOOL takes one
 };
 
-// Errc::bad_input if the value is not a string, a number or a list of these.
+// Errc::bad_input if the value is not a string, a number, a boolean or a list of these.
 Setting setting_of(const TomlEntry& entry);
 
 // A string or a number as written on a command line.
 std::string text_of(const Json& scalar);
 
 // The settings in the order of the file. Messages call the file `name`. Errc::bad_input, with file
-// and line, for invalid TOML and for a value that is not a string, a number or a list of these.
+// and line, for invalid TOML and for a value that is not a string, a number, a boolean or a list of
+// these.
 std::vector<Setting> parse_settings(std::string_view toml, const std::string& name);
 
 // Reads a file of at most 1 MiB. Errors as parse_settings() and read_file().

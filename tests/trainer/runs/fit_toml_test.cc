@@ -44,7 +44,8 @@ TEST_CASE("a settings file is read line by line, like a command line") {
 
 TEST_CASE("an invalid settings file is refused with its line") {
   CHECK(config_problem("epochs = 1\nlr = = 2\n").find("fit.toml:2: ") == 0);
-  CHECK(config_problem("\nlr = true\n").find("fit.toml:2: \"lr\" must be a string, a number") == 0);
+  CHECK(config_problem("\nlr = [[1]]\n").find("fit.toml:2: \"lr\" must be a string, a number") ==
+        0);
   CHECK(config_problem("[local]\nlr = 1\n").find("fit.toml:1: \"local\" must be") == 0);
 }
 
@@ -66,6 +67,7 @@ TEST_CASE("fit.toml has a line for every setting, with the model's defaults fill
   CHECK(value("learning_rate") == "0.02");
   CHECK(value("batch") == "32");
   CHECK(value("count") == "90");
+  CHECK(value("repeats") == "false");
   CHECK(value("warmup") == "5%");
   CHECK(value("step_every") == "none");
   CHECK(value("folds") == "none");

@@ -62,10 +62,9 @@ TEST_CASE("the example of a sweep in manifests/ can be read") {
 }
 
 TEST_CASE("a sweep without a search, or with two, is refused") {
-  CHECK(sweep_problem("epochs = 1\n").find("s.toml: a sweep needs a table [grid] or [random]") ==
-        0);
+  CHECK(sweep_problem("epochs = 1\n").find("s.toml: a sweep needs a table [grid], [random]") == 0);
   CHECK(sweep_problem("[grid]\nlr = [1]\n[random]\nruns = 1\n")
-            .find("s.toml:3: a sweep has either") == 0);
+            .find("s.toml:3: a sweep has one of") == 0);
   CHECK(sweep_problem("[grid]\n").find("s.toml:1: no setting varies") == 0);
   CHECK(sweep_problem("[random]\nruns = 3\n").find("s.toml:1: no setting varies") == 0);
   CHECK(sweep_problem("[random.choices]\nlr = [1]\n").find("needs \"runs\"") != std::string::npos);
@@ -80,7 +79,7 @@ TEST_CASE("empty and invalid lists are refused by line and key") {
             .find("s.toml:2: \"lr\" must be a list of strings, numbers or booleans") == 0);
   CHECK(sweep_problem("[grid]\nlr = { uniform = [0, 1] }\n").find("[random.choices]") !=
         std::string::npos);
-  CHECK(sweep_problem("epochs = true\n[grid]\nlr = [1]\n").find("s.toml:1: \"epochs\" must be") ==
+  CHECK(sweep_problem("epochs = [[1]]\n[grid]\nlr = [1]\n").find("s.toml:1: \"epochs\" must be") ==
         0);
 }
 
