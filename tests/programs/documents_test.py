@@ -45,6 +45,8 @@ def run_commands(document, folder):
         script = re.sub(r"(?m)^fragtrain auto (?!.*--minutes)", r"\g<0>--minutes 1 ", script)
         if "fragtrain lead" in script:  # sites need an encoder, so a small one stands in
             script = ENCODER + script.replace("secure = true", 'secure = true\nfrom = "encoder"')
+        elif "-o model --invitation" in script:  # so does a grid
+            script = ENCODER + script.replace("-o model --inv", "-o model --from encoder --inv")
     for port in ("8080", "8090", "8443"):
         script = script.replace(port, str(free_port()))
     # The output goes to a file: servers that outlive the shell would keep a pipe open.

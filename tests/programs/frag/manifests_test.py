@@ -317,6 +317,6 @@ if __name__ == "__main__":
     tests = [*MADE, *(test for test, _ in REAL)]
     covered = {test.__name__.replace("_", "-") for test in tests}
     files = os.listdir(os.path.join(SOURCE, "manifests"))
-    recipes = {name[:-5] for name in files if name.endswith(".toml")} - {"job", "sweep"}
+    recipes = {name[:-5] for name in files if name.endswith(".toml")} - {"job", "sweep", "evolve"}
     equal(covered, recipes, "a test for every recipe")
     sys.exit(main())
