@@ -12,7 +12,7 @@
 
 namespace frag {
 
-NamedSources::NamedSources(const WithdrawOptions& options, const Recipe& recipe)
+NamedForWithdrawal::NamedForWithdrawal(const WithdrawOptions& options, const Recipe& recipe)
     : options_(options) {
   for (const std::string& group : options.groups) groups_[normal_form(group)] = false;
   for (const std::string& image : options.images) images_[normal_form(image)] = false;
@@ -25,7 +25,7 @@ NamedSources::NamedSources(const WithdrawOptions& options, const Recipe& recipe)
 }
 
 // For a source that the folder no longer lists, only the dataset can tell.
-std::string NamedSources::group_of(const Source& row) const {
+std::string NamedForWithdrawal::group_of(const Source& row) const {
   const auto file = stated_.find(file_of_source(row.name));
   if (file == stated_.end()) return row.group;
   for (const LabelledFile& entry : file->second) {
@@ -34,7 +34,7 @@ std::string NamedSources::group_of(const Source& row) const {
   return row.group;
 }
 
-bool NamedSources::has(const Source& row) {
+bool NamedForWithdrawal::has(const Source& row) {
   const auto finds = [this](std::map<std::string, bool>& names, const std::string& name) {
     const auto found = names.find(normal_form(name));
     if (found == names.end()) others_.insert(name);
@@ -44,11 +44,11 @@ bool NamedSources::has(const Source& row) {
   return finds(images_, file_of_source(row.name)) || by_group || by_name;
 }
 
-bool NamedSources::has_group(const std::string& name) const {
+bool NamedForWithdrawal::has_group(const std::string& name) const {
   return groups_.contains(normal_form(name));
 }
 
-std::string NamedSources::similar_to(const std::string& name) const {
+std::string NamedForWithdrawal::similar_to(const std::string& name) const {
   const std::string wanted = "/" + without_case(name);
   for (const std::string& other : others_) {
     const std::string its = "/" + without_case(other);
@@ -57,7 +57,7 @@ std::string NamedSources::similar_to(const std::string& name) const {
   return {};
 }
 
-void NamedSources::require_found() const {
+void NamedForWithdrawal::require_found() const {
   for (const auto& [names, kind] : {std::pair(&groups_, "group "), {&images_, "image "}}) {
     for (const auto& [name, is_found] : *names) {
       if (is_found) continue;

@@ -14,10 +14,10 @@
 
 namespace frag {
 
-class NamedSources {
+class NamedForWithdrawal {
  public:
   // `options` must outlive it. With their `folder`, errors as scan_for_split().
-  NamedSources(const WithdrawOptions& options, const Recipe& recipe);
+  NamedForWithdrawal(const WithdrawOptions& options, const Recipe& recipe);
 
   // `row` has its original name and group.
   bool has(const Source& row);

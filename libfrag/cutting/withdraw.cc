@@ -251,7 +251,7 @@ class Withdrawer {
   const WithdrawOptions& options_;
   const DatasetFolder old_;
   std::vector<ExaminedSource> sources_;
-  NamedSources named_;
+  NamedForWithdrawal named_;
   std::map<std::string, std::string> key_;
   Marks marks_;
   std::set<std::string> names_;   // of withdrawn sources and their files
