@@ -141,10 +141,11 @@ frag_library(labels
           labels/table_columns.cc labels/table_file.cc labels/table_groups.cc labels/table_notes.cc
           labels/table_paths.cc labels/table_text.cc labels/xlsx.cc labels/xml_outlines.cc
           labels/table_lines.cc labels/table_shapes.cc labels/table_specimens.cc
-          labels/folder_tables.cc
+          labels/folder_tables.cc labels/coco_outlines.cc labels/label_files.cc
+          labels/label_image.cc labels/mask_areas.cc labels/outlines_of_image.cc
   USES dataset
   LIBRARIES PkgConfig::RE2 simdjson::simdjson frag_csv PkgConfig::LIBARCHIVE PkgConfig::LIBPNG
-            PkgConfig::LIBTIFF pugixml::pugixml Iconv::Iconv)
+            PkgConfig::LIBTIFF PkgConfig::LIBDEFLATE pugixml::pugixml Iconv::Iconv)
 
 frag_library(sampling
   SOURCES sampling/draw.cc sampling/id_set.cc sampling/lane.cc sampling/lane_order.cc
@@ -200,7 +201,7 @@ frag_library(cutting O1
           cutting/tile_notes.cc cutting/checked_files.cc cutting/moved_splits.cc
           cutting/new_version.cc cutting/old_sources.cc cutting/revised_groups.cc
           cutting/revision.cc cutting/store_repack.cc cutting/key_pruning.cc cutting/withdraw.cc
-          cutting/withdrawn_filter.cc cutting/named_sources.cc
+          cutting/withdrawn_filter.cc cutting/named_sources.cc cutting/source_labels.cc
   USES exporting labels seen split
   LIBRARIES TBB::tbb)
 
@@ -209,7 +210,7 @@ frag_library(surveying O1
           surveying/partition.cc surveying/source_groups.cc
           surveying/companions.cc surveying/folder_levels.cc surveying/folder_survey.cc
           surveying/given_images.cc surveying/glance.cc surveying/pixel_survey.cc
-          surveying/surveyed_cut.cc
+          surveying/surveyed_cut.cc surveying/mask_survey.cc
   USES checking cutting
   LIBRARIES PkgConfig::RE2)
 

@@ -126,7 +126,8 @@ std::string lack_of(const ClassYield& before, const ClassYield& after) {
 void fit_classes(const Survey& survey, const Rows& rows, Recipe recipe, TileChoice& choice) {
   std::int64_t pixels = 0;
   for (const Source* row : rows) pixels = std::max(pixels, row->width * row->height);
-  recipe.tile = choice.tile;
+  const std::int64_t usual = choice.tile;
+  recipe.tile = usual;
   ClassYield best = yield_of_classes(survey, recipe);
   for (int step = 0; step < kMostHalvings && recipe.tile > kSmallestTile; ++step) {
     if (best.without.empty() && best.scarce.empty()) break;
@@ -137,6 +138,10 @@ void fit_classes(const Survey& survey, const Rows& rows, Recipe recipe, TileChoi
     if (!is_better(yield, best)) continue;
     choice = {recipe.tile, "with " + std::to_string(choice.tile) + " px, " + lack_of(best, yield)};
     best = std::move(yield);
+  }
+  if (4 * choice.tile <= usual) {
+    choice.reason +=
+        "; for strokes and thin phases, lower labels.min_share, or use fragtrain auto --per pixel";
   }
   if (!best.without.empty())
     choice.reason += "; no tile that was tried gives fragments of " + join(best.without, ", ");

@@ -6,82 +6,8 @@
 
 #include "libfrag/base/error.h"
 #include "libfrag/base/text.h"
-#include "libfrag/labels/mask_file.h"
-#include "libfrag/labels/shown_outlines.h"
 
 namespace frag {
-namespace {
-
-// Position of the pixels of `scaled` in the recipe's level of its page, to which masks refer even
-// if the pixels come from a coarser one.
-Placement placement_of(const LabelledFile& entry, const ImageFile& file, Recipe recipe,
-                       const Source& scaled) {
-  Source row = scaled;
-  if (row.level != recipe.level) {
-    recipe.micrometres_per_pixel = 0;
-    row.level = static_cast<std::uint32_t>(recipe.level);
-    row.box = entry.box;
-    lay_out_source(file, recipe, row);
-  }
-  const PageInfo page = file.info(row.page, row.picked);
-  const PageLevel& level = page.levels[row.level];
-  Placement placement;
-  placement.width = scaled.width;
-  placement.height = scaled.height;
-  placement.region = row.box.value_or(Box{0, 0, level.width, level.height});
-  placement.original_width = level.width;
-  placement.original_height = level.height;
-  return placement;
-}
-
-bool is_page_chosen(const LabelledFile& entry, const Recipe& recipe) {
-  return entry.page || recipe.page;
-}
-
-MaskFile open_mask(const LabelledFile& entry, const ImageFile& file, const Recipe& recipe,
-                   const Source& row) {
-  std::vector<MaskColour> values;
-  for (const auto& [name, value] : recipe.labels.values) values.push_back(value);
-  return MaskFile(entry.labels,
-                  {row.page, file.pages(), is_page_chosen(entry, recipe), file.decoder()},
-                  std::move(values));
-}
-
-// A smaller mask may be meant for the scanned area, if that has the slide's proportions.
-bool is_off_scanned_area(const MaskFile& mask, const Placement& placement, const PageInfo& page) {
-  return (page.origin_x > 0 || page.origin_y > 0) && mask.width() != placement.region.width &&
-         mask.width() != placement.original_width;
-}
-
-// Annotations are in level 0 pixels: cells of another level are converted by its scale.
-Placement at_full_resolution(Placement placement, const PageInfo& page) {
-  const auto scale = [](std::int64_t at, std::int64_t from, std::int64_t to) {
-    return (2 * at * to + from) / (2 * from);
-  };
-  const std::int64_t w = placement.original_width, h = placement.original_height;
-  Box& region = placement.region;
-  const std::int64_t right = scale(region.x + region.width, w, page.width);
-  const std::int64_t bottom = scale(region.y + region.height, h, page.height);
-  region.x = scale(region.x, w, page.width);
-  region.y = scale(region.y, h, page.height);
-  region.width = std::max<std::int64_t>(1, right - region.x);
-  region.height = std::max<std::int64_t>(1, bottom - region.y);
-  placement.original_width = page.width;
-  placement.original_height = page.height;
-  return placement;
-}
-
-ShownOutlines open_outlines(const LabelledFile& entry, const ImageFile& file, const Recipe& recipe,
-                            const Source& row) {
-  OutlinedPage page{.info = file.info(row.page, row.picked),
-                    .page = row.page,
-                    .is_chosen = is_page_chosen(entry, recipe),
-                    .decoder = file.decoder()};
-  if (file.pages() > 1) page.slices = slices_of_stack(entry.path, file.pages());
-  return show_outlines(read_annotations(entry.labels, file.decoder()), page, recipe.labels.classes);
-}
-
-}  // namespace
 
 std::string too_small_text(std::int64_t width, std::int64_t height, std::span<const Angle> angles,
                            TilingSpec spec) {
@@ -97,14 +23,6 @@ std::string too_small_text(std::int64_t width, std::int64_t height, std::span<co
   return fits == 0 ? text : text + "; a tile of " + std::to_string(fits) + " would fit";
 }
 
-void require_labels(const LabelledFile& entry, const ImageFile& file, const Recipe& recipe,
-                    const Source& row) {
-  if (recipe.labels.from == LabelsFrom::geojson) open_outlines(entry, file, recipe, row);
-  if (recipe.labels.from != LabelsFrom::mask) return;
-  const MaskFile mask = open_mask(entry, file, recipe, row);
-  mask_grid(placement_of(entry, file, recipe, row), mask.width(), mask.height(), recipe.tile);
-}
-
 TileClasses::TileClasses(const LabelledFile& entry, const ImageFile& file, const Recipe& recipe,
                          const std::vector<Angle>& angles, const Tiling& tiling, const Source& row)
     : recipe_(recipe), angles_(angles), tiling_(tiling) {
@@ -115,26 +33,10 @@ TileClasses::TileClasses(const LabelledFile& entry, const ImageFile& file, const
         CellGrid::for_tile(Placement::whole(row.width, row.height), row.width, row.height, tile),
         file.decoder() >= Decoder::v3 && recipe.detail_rule().seeks_dark_foreground());
   if (!recipe.labels.within_sources()) return;
-  const Placement placement = placement_of(entry, file, recipe, row);
-  const PageInfo page = file.info(row.page, row.picked);
-  if (recipe.labels.from == LabelsFrom::mask) {
-    for (const auto& [name, colour] : recipe.labels.values) classes_.push_back(name);
-    MaskFile mask = open_mask(entry, file, recipe, row);
-    labels_.emplace(mask.read(mask_grid(placement, mask.width(), mask.height(), recipe.tile)));
-    notes_ = mask.notes();
-    if (is_off_scanned_area(mask, placement, page)) {
-      notes_.emplace_back(
-          "its mask is laid on the whole slide; one from QuPath shows only the scanned area, so "
-          "export outlines there instead");
-    }
-    return;
-  }
-  const ShownOutlines shown = open_outlines(entry, file, recipe, row);
-  classes_ = shown.classes;
-  notes_ = shown.notes;
-  const CellGrid grid =
-      CellGrid::for_tile(at_full_resolution(placement, page), page.width, page.height, tile);
-  labels_.emplace(draw_annotations(grid, shown.annotations, classes_));
+  SourceLabels labels = read_source_labels(entry, file, recipe, row);
+  labels_.emplace(std::move(labels.map));
+  classes_ = std::move(labels.classes);
+  notes_ = std::move(labels.notes);
 }
 
 void TileClasses::add_rows(std::int64_t top, const Image& band) {

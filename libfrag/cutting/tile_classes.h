@@ -14,8 +14,7 @@
 #include <vector>
 
 #include "libfrag/cutting/examine.h"
-#include "libfrag/image/formats/read.h"
-#include "libfrag/labels/label_map.h"
+#include "libfrag/cutting/source_labels.h"
 #include "libfrag/recipe/detail_map.h"
 
 namespace frag {
@@ -23,11 +22,6 @@ namespace frag {
 // Why an image of this size gives no fragment, and the largest tile that would fit.
 std::string too_small_text(std::int64_t width, std::int64_t height, std::span<const Angle> angles,
                            TilingSpec spec);
-
-// Errc::bad_input if the size of the mask, or the annotations, show that TileClasses would refuse
-// the source of `entry`. Reads no pixels.
-void require_labels(const LabelledFile& entry, const ImageFile& file, const Recipe& recipe,
-                    const Source& row);
 
 class TileClasses {
  public:

@@ -50,6 +50,7 @@ struct PageInfo {
   // Where the scanned area of a slide begins, in pixels of level 0. QuPath counts from there.
   std::int64_t origin_x = 0;
   std::int64_t origin_y = 0;
+  bool is_turned = false;  // by its orientation tag
 };
 
 // The version of how files are decoded. Increases whenever a file gives other pixels, or is refused

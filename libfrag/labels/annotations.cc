@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "libfrag/labels/annotations.h"
 
+#include <re2/re2.h>
 #include <algorithm>
 
 #include "libfrag/base/error.h"
@@ -33,6 +34,11 @@ void read_unpacked(std::string_view bytes, const std::string& name, OutlineList&
   const std::string_view text = outline_text(bytes, converted);
   if (trimmed(text).empty()) list.refuse("not JSON or XML: the file is empty; export it again");
   if (trimmed(text).starts_with('<')) return read_xml_outlines(trimmed(text), list);
+  static const RE2 kYoloLine(R"(\d+([ \t]+[\d.eE-]+){4,}[ \t\r]*(\n|$))");
+  if (re2::StringPiece start = trimmed(text); RE2::Consume(&start, kYoloLine)) {
+    list.refuse(
+        "a file of YOLO, which names no classes; export the labels as COCO or as masks instead");
+  }
   read_json_outlines(text, list);
 }
 

@@ -201,14 +201,17 @@ class RoiFile {
 };
 
 // The ROI Manager calls further ROIs of one name "tumour-1", "tumour-2", ...
-void join_numbered_names(std::vector<Region>& regions) {
+void join_numbered_names(Annotations& found) {
+  std::vector<Region>& regions = found.regions;
   static const RE2 kNumbered(R"((.+)-\d+)");
   std::set<std::string> names;
   for (const Region& region : regions) names.insert(region.class_name);
   for (Region& region : regions) {
     std::string plain;
-    while (RE2::FullMatch(region.class_name, kNumbered, &plain) && names.contains(plain))
+    while (RE2::FullMatch(region.class_name, kNumbered, &plain) && names.contains(plain)) {
+      if (found.joined.empty()) found.joined = region.class_name;
       region.class_name = plain;
+    }
   }
 }
 
@@ -230,7 +233,7 @@ void read_imagej_outlines(const std::vector<PackedFile>& files, OutlineList& lis
       }
     });
   }
-  join_numbered_names(list.found.regions);
+  join_numbered_names(list.found);
 }
 
 }  // namespace frag

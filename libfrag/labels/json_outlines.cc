@@ -9,38 +9,14 @@
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
 #include "libfrag/geometry/tiling.h"
+#include "libfrag/labels/json_parts.h"
 #include "libfrag/labels/outline_readers.h"
 #include "libfrag/labels/saved_outlines.h"
 
 namespace frag {
 namespace {
 
-using simdjson::dom::array;
-using simdjson::dom::element;
-using simdjson::dom::object;
-// A value that may be missing.
-using JsonPart = simdjson::simdjson_result<element>;
-
-// The string at `key`, or "".
-std::string_view text_at(const object& json, std::string_view key) {
-  std::string_view text;
-  return json[key].get(text) == simdjson::SUCCESS ? text : std::string_view();
-}
-
-array json_list(const JsonPart& json, const char* what) {
-  array list;
-  if (json.get(list) != simdjson::SUCCESS)
-    throw OddOutline(std::string(what) + " is missing or not a list");
-  return list;
-}
-
-double json_number(const JsonPart& json, const char* otherwise) {
-  double number = 0;
-  std::string_view text;
-  if (json.get(number) == simdjson::SUCCESS) return number;
-  if (json.get(text) == simdjson::SUCCESS) return coordinate_in(text);
-  throw OddOutline(otherwise);
-}
+using namespace json_parts;
 
 // Numbers after the second are heights and are ignored.
 OutlineCorners json_corners(const array& points) {
@@ -52,14 +28,6 @@ OutlineCorners json_corners(const array& points) {
                        json_number(numbers.at(1), "a coordinate is not a number")});
   }
   return corners;
-}
-
-// A string, or the text of a whole number; "" for anything else.
-std::string json_name(const JsonPart& json) {
-  std::string_view text;
-  std::int64_t number = 0;
-  if (json.get(text) == simdjson::SUCCESS) return std::string(text);
-  return json.get(number) == simdjson::SUCCESS ? std::to_string(number) : std::string();
 }
 
 class GeoJsonReader {
@@ -227,11 +195,12 @@ void read_json_root(const element& root, OutlineList& list) {
   if (type == "Feature") return reader.take(root);
   if (top["features"].get(items) == simdjson::SUCCESS) return reader.take_features(items);
   if (top["shapes"].get(items) == simdjson::SUCCESS) return read_labelme(top, items, list);
+  if (top["images"].is_array() && top["annotations"].is_array()) return read_coco(top, list);
   if (type == "FeatureCollection") list.refuse("\"features\" is missing or not a list");
   list.refuse((type.empty() ? "it has neither \"features\" nor \"shapes\""
                             : "its \"type\" is " + in_quotes(one_line(type, 40))) +
               "; annotations must be a FeatureCollection, a Feature, a list of features or a file "
-              "of LabelMe: convert them to GeoJSON");
+              "of LabelMe or COCO: convert them to GeoJSON");
 }
 
 // simdjson does not say where an error is.

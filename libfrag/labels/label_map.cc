@@ -155,6 +155,7 @@ void LabelMapBuilder::close_cells() {
   for (std::size_t at = 0; at < counts_.size(); at += kinds) {
     std::uint8_t best = LabelMap::kNone;
     std::uint32_t most = counts_[at + kinds - 1];
+    has_others_ = has_others_ || most > 0;
     for (std::size_t i = 0; i + 1 < kinds; ++i) {
       if (counts_[at + i] <= most) continue;
       most = counts_[at + i];

@@ -34,6 +34,10 @@ class LabelMap {
   std::uint8_t at(std::int64_t column, std::int64_t row) const {
     return cells_[static_cast<std::size_t>(row * grid_.columns() + column)];
   }
+  // The class of a pixel of the source.
+  std::uint8_t of_pixel(std::int64_t x, std::int64_t y) const {
+    return cells_[grid_.cell_at(x, y)];
+  }
   std::span<const std::uint8_t> cells() const { return cells_; }
   // One more than the highest class number on the map.
   std::size_t classes() const { return classes_; }
@@ -72,6 +76,8 @@ class LabelMapBuilder {
   // Call after the last row. A cell gets no class if no class is at least as frequent as any class;
   // else the lowest number among the most frequent classes.
   LabelMap finish();
+  // Whether a pixel so far has no class.
+  bool has_others() const { return has_others_; }
 
  private:
   const std::uint8_t* kinds_of_row(const Image& band, std::int64_t y);
@@ -87,6 +93,7 @@ class LabelMapBuilder {
   std::vector<std::uint32_t> counts_;  // for the open row of cells: pixels per column and class
   std::vector<std::uint8_t> cells_;    // finished rows
   std::int64_t next_row_ = 0;
+  bool has_others_ = false;
 };
 
 // The colours of a mask rule's classes, in class order.

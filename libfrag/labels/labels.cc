@@ -267,11 +267,13 @@ class Scanner {
     const std::string& pattern = rule_.from == LabelsFrom::mask ? rule_.mask : rule_.annotations;
     for (const std::string& name : candidates) sidecars_.insert(sidecar_name(pattern, name));
     std::map<std::string, std::string> owner;
+    std::map<std::pair<fs::path, fs::path>, int> namesakes;  // by file of labels and name
     for (const std::string& name : candidates) {
       if (sidecars_.contains(name)) continue;
       const std::string sidecar = sidecar_name(pattern, name);
       const auto [other, fresh] = owner.emplace(sidecar, name);
-      if (!fresh) {
+      ++namesakes[{images_ / sidecar, fs::path(name).filename()}];
+      if (!fresh && is_per_source(pattern)) {
         throw Error(Errc::bad_input,
                     sidecar + " would have the labels of both " + other->second + " and " + name +
                         "; use {dir} or {name} in its pattern, \"" + pattern + "\"");
@@ -282,6 +284,8 @@ class Scanner {
         leave_out(name, LeftOutFor::no_labels, "its label file does not exist: " + sidecar);
       }
     }
+    for (LabelledFile& file : scan_.files)
+      file.has_namesake = namesakes[{file.labels, file.path.filename()}] > 1;
   }
 
   // Adds a source, or a page or box of one, from its path and its row in the table (an empty row

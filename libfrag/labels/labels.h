@@ -33,6 +33,7 @@ struct LabelledFile {
   // The files of all channels, if `path` is one of them.
   std::vector<std::filesystem::path> channel_files{};
   std::vector<std::string> others{};  // its cells in SourceScan::other_columns; empty: no value
+  bool has_namesake = false;  // an image in another folder has its name and its file of outlines
 };
 
 // Why an image that exists, or that a table lists, is not a source.

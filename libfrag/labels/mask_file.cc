@@ -2,8 +2,6 @@
 #include "libfrag/labels/mask_file.h"
 
 #include <algorithm>
-#include <array>
-#include <cstdio>
 #include <set>
 
 #include "libfrag/base/error.h"
@@ -22,23 +20,29 @@ bool is_colour_value(MaskColour value) {
 
 std::uint32_t page_of_mask(const MaskedPage& source, std::uint32_t pages) {
   if (source.decoder < Decoder::v3) return 0;
-  if (pages == source.pages) return source.page;
+  if (pages == source.pages || source.pages == 0) return source.page;
   if (pages == 1 && (source.page == 0 || source.is_chosen)) return 0;
   throw Error(Errc::bad_input, "it has " + count_of(pages, "page") + " and the image " +
                                    std::to_string(source.pages) +
                                    "; save a mask with one page for each page of the image");
 }
 
-// A pixel as labels.values would name it.
-std::string mask_pixel_text(const Image& band, std::int64_t x, std::int64_t y) {
-  if (band.bits() == 16) return std::to_string(band.row16(y)[x]);
+MaskColour mask_pixel(const Image& band, std::int64_t x, std::int64_t y) {
+  if (band.bits() == 16) return mask_value(band.row16(y)[x]);
   const std::uint8_t* pixel = band.row(y) + x * band.channels();
-  if (band.channels() == 1 || (pixel[0] == pixel[1] && pixel[1] == pixel[2]))
-    return std::to_string(pixel[0]);
-  std::array<char, 8> text{};
-  static_cast<void>(
-      std::snprintf(text.data(), text.size(), "#%02x%02x%02x", pixel[0], pixel[1], pixel[2]));
-  return text.data();
+  if (band.channels() == 1) return mask_value(pixel[0]);
+  return static_cast<MaskColour>(pixel[0] << 16 | pixel[1] << 8 | pixel[2]);
+}
+
+// Calls add(value, length) for each run of equal values.
+template <class ValueAt, class Add>
+void for_each_mask_run(std::int64_t width, const ValueAt& value_at, const Add& add) {
+  for (std::int64_t x = 0; x < width;) {
+    const std::int64_t first = x;
+    const auto value = value_at(x);
+    while (x < width && value_at(x) == value) ++x;
+    add(value, static_cast<std::uint64_t>(x - first));
+  }
 }
 
 }  // namespace
@@ -106,7 +110,7 @@ LabelMap MaskFile::read(const CellGrid& grid) {
     if (map.classes() > 0) return map;
     throw Error(Errc::bad_input,
                 "no area has one of labels.values, so none of the fragments has a class; it has " +
-                    some_values());
+                    areas().text());
   } catch (const Error& error) {
     if (error.code() != Errc::bad_input) throw;
     refuse(error.what());
@@ -132,12 +136,18 @@ LabelMap MaskFile::read_numbers(const CellGrid& grid) {
       out[x] = x > 0 && row[x] == row[x - 1] ? out[x - 1] : class_of(row[x]);
     builder.add_rows(top++, line);
   });
-  return builder.finish();
+  return finish(builder);
 }
 
-LabelMap MaskFile::read_colours(const CellGrid& grid) const {
+LabelMap MaskFile::read_colours(const CellGrid& grid) {
   LabelMapBuilder builder(grid, values_);
   for_each_band([&builder](std::int64_t top, const Image& band) { builder.add_rows(top, band); });
+  return finish(builder);
+}
+
+LabelMap MaskFile::finish(LabelMapBuilder& builder) {
+  if (builder.has_others())
+    notes_.push_back("its mask has values without a class: " + areas().text(values_));
   return builder.finish();
 }
 
@@ -153,32 +163,35 @@ void MaskFile::for_each_band(
           image_->read_region(page_, options, {0, top, width_, std::min(step, height_ - top)}));
 }
 
-std::string MaskFile::some_values() {
-  constexpr std::size_t kShown = 8;
-  std::vector<std::string> texts;
-  const auto add = [&texts](std::string text) {
-    if (texts.size() > kShown || std::find(texts.begin(), texts.end(), text) != texts.end()) return;
-    texts.push_back(texts.size() == kShown ? "..." : std::move(text));
-  };
+MaskAreas MaskFile::areas() {
+  MaskAreas areas;
   if (stored_) {
     stored_->read(page_, [&](std::span<const std::int64_t> row) {
-      for (std::size_t x = 0; x < row.size(); ++x) {
-        if (x == 0 || row[x] != row[x - 1])
-          add(row[x] == StoredMask::kFraction ? "fractions" : std::to_string(row[x]));
-      }
+      for_each_mask_run(
+          std::ssize(row), [&](std::int64_t x) { return row[static_cast<std::size_t>(x)]; },
+          [&](std::int64_t number, std::uint64_t count) { areas.add_number(number, count); });
     });
-    return join(texts, ", ");
+    return areas;
   }
   for_each_band([&](std::int64_t /*top*/, const Image& band) {
-    const std::int64_t step = band.pixel_bytes();
-    for (std::int64_t y = 0; y < band.height() && texts.size() <= kShown; ++y) {
-      const std::uint8_t* pixel = band.row(y);
-      for (std::int64_t x = 0; x < width_; ++x, pixel += step) {
-        if (x == 0 || !std::equal(pixel - step, pixel, pixel)) add(mask_pixel_text(band, x, y));
-      }
+    for (std::int64_t y = 0; y < band.height(); ++y) {
+      for_each_mask_run(
+          width_, [&](std::int64_t x) { return mask_pixel(band, x, y); },
+          [&](MaskColour value, std::uint64_t count) { areas.add(value, count); });
     }
   });
-  return join(texts, ", ");
+  return areas;
+}
+
+MaskAreas MaskFile::areas_of(const std::filesystem::path& path) {
+  MaskAreas all;
+  for (std::uint32_t page = 0, pages = 1; page < pages; ++page) {
+    MaskFile mask(path, {.page = page, .pages = 0}, {});
+    pages = mask.stored_ ? mask.stored_->pages : mask.image_->pages();
+    if (mask.stored_ && mask.numbers_are_greys()) mask.open_image();
+    all.add(mask.areas());
+  }
+  return all;
 }
 
 }  // namespace frag

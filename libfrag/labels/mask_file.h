@@ -15,6 +15,7 @@
 
 #include "libfrag/image/formats/read.h"
 #include "libfrag/labels/label_map.h"
+#include "libfrag/labels/mask_areas.h"
 #include "libfrag/labels/stored_mask.h"
 
 namespace frag {
@@ -22,8 +23,8 @@ namespace frag {
 // The page of a source in its file.
 struct MaskedPage {
   std::uint32_t page = 0;
-  std::uint32_t pages = 1;
-  bool is_chosen = false;  // the recipe or a table names this page
+  std::uint32_t pages = 1;  // 0: as many as the mask has
+  bool is_chosen = false;   // the recipe or a table names this page
   Decoder decoder = kNewestDecoder;
 };
 
@@ -34,6 +35,10 @@ class MaskFile {
 
   std::int64_t width() const { return width_; }
   std::int64_t height() const { return height_; }
+  bool is_turned() const { return image_ && image_->info(page_).is_turned; }
+
+  // The values on all pages of a mask whose classes are not known yet.
+  static MaskAreas areas_of(const std::filesystem::path& path);
 
   // The raster of `grid` must be the mask. Errc::bad_input lists the mask's values if none of them
   // is a class.
@@ -46,9 +51,10 @@ class MaskFile {
   void open_image();
   bool numbers_are_greys();
   LabelMap read_numbers(const CellGrid& grid);
-  LabelMap read_colours(const CellGrid& grid) const;
+  LabelMap read_colours(const CellGrid& grid);
+  LabelMap finish(LabelMapBuilder& builder);
   void for_each_band(const std::function<void(std::int64_t top, const Image& band)>& visit) const;
-  std::string some_values();
+  MaskAreas areas();
   [[noreturn]] void refuse(const std::string& why) const;
 
   std::filesystem::path path_;

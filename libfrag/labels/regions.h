@@ -43,7 +43,7 @@ struct Region {
   AnnotationPlane plane{};
 };
 
-enum class OutlineFormat { geojson, asap, aperio, labelme, imagej };
+enum class OutlineFormat { geojson, asap, aperio, labelme, imagej, coco };
 
 struct Annotations {
   std::vector<Region> regions;  // in file order
@@ -58,6 +58,10 @@ struct Annotations {
   OutlineFormat format = OutlineFormat::geojson;
   std::int64_t width = 0;  // of the image that they were drawn on; 0: the file does not say
   std::int64_t height = 0;
+  std::string joined;  // ImageJ: the first numbered name that was taken for the plain one
+  // A file of COCO has nothing but these: the outlines of each image, with its path.
+  std::vector<Annotations> of_images;
+  std::string image;
 };
 
 }  // namespace frag

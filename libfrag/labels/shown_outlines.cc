@@ -30,7 +30,7 @@ double size_of_region(const Region& region, OutlineFormat format) {
   double size = 0;
   for (const AnnotationRing& ring : region.rings) {
     const double area = doubled_area(ring);
-    const bool is_outer = &ring == &region.rings.front();
+    const bool is_outer = &ring == &region.rings.front() || format == OutlineFormat::coco;
     size += format == OutlineFormat::imagej ? area : std::abs(area) * (is_outer ? 1 : -1);
   }
   return std::abs(size);
@@ -77,6 +77,11 @@ std::vector<std::string> notes_on_outlines(const Annotations& found) {
     notes.push_back("the slash in the class " + in_quotes(printable(found.renamed)) +
                     " becomes \"_\", because classes name folders");
   }
+  if (!found.joined.empty()) {
+    notes.push_back("numbered names such as " + in_quotes(found.joined) + " count as " +
+                    in_quotes(found.joined.substr(0, found.joined.rfind('-'))) +
+                    ", as the ROI Manager numbers them; if they are classes, write _ for -");
+  }
   return notes;
 }
 
@@ -96,6 +101,7 @@ class OutlineShower {
       drop_outside();
       stack();
     }
+    if (!page_.rest.empty()) add_rest();
     number_classes();
     return std::move(shown_);
   }
@@ -212,6 +218,13 @@ class OutlineShower {
     }
     regions().clear();
     for (auto& [size, region] : sized) regions().push_back(std::move(region));
+  }
+
+  void add_rest() {
+    const OutlineCorner end{static_cast<double>(page_.info.width),
+                            static_cast<double>(page_.info.height)};
+    regions().insert(regions().begin(),
+                     {normal_form(page_.rest), {ring_of_corners(rectangle_corners({}, end))}});
   }
 
   void number_classes() {

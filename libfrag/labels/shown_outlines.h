@@ -20,6 +20,7 @@ struct OutlinedPage {
   std::uint32_t page = 0;
   bool is_chosen = false;  // the recipe or a table names this page
   Decoder decoder = kNewestDecoder;
+  std::string rest{};  // as in LabelRule
 };
 
 struct ShownOutlines {

@@ -64,6 +64,11 @@ class CellGrid {
   std::int64_t rows() const { return rows_; }
   std::int64_t cells() const { return columns_ * rows_; }
 
+  // The number of the cell that has the centre of that pixel of the image.
+  std::size_t cell_at(std::int64_t x, std::int64_t y) const {
+    return first_of_[static_cast<std::size_t>(y)] + column_of_[static_cast<std::size_t>(x)];
+  }
+
   // The cells under the lattice of a tile, which must lie in the rotated image.
   void cells_of_tile(const Angle& angle, const TileFrame& frame, TileCells& cells) const;
 

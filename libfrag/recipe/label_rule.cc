@@ -75,7 +75,6 @@ void require_pattern(const std::string& key, const std::string& pattern,
   if (pattern.empty())
     fail(key,
          "is missing; it gives the files' location, as in " + key + " = " + in_quotes(example));
-  bool tells_sources_apart = false;
   for (std::size_t at = pattern.find('{'); at != std::string::npos;
        at = pattern.find('{', at + 1)) {
     const std::string word = pattern.substr(at, pattern.find('}', at) - at + 1);
@@ -83,9 +82,10 @@ void require_pattern(const std::string& key, const std::string& pattern,
       fail(key, "= " + in_quotes(pattern) + " has " + in_quotes(word) +
                     "; use only {dir}, {name} and {stem}");
     }
-    tells_sources_apart = tells_sources_apart || word != "{dir}";
   }
-  if (!tells_sources_apart) {
+  const std::string ending = lower_extension(pattern);
+  const bool may_list_images = key == "annotations" && (ending == ".json" || ending == ".xml");
+  if (!is_per_source(pattern) && !may_list_images) {
     fail(key, "= " + in_quotes(pattern) +
                   " is the same file for all sources; use {name} or {stem} in it");
   }
@@ -93,7 +93,9 @@ void require_pattern(const std::string& key, const std::string& pattern,
 
 void check_mask_classes(const LabelRule& rule) {
   if (rule.values.empty())
-    fail("values", "is missing; it must map each class to its value in the mask");
+    fail("values",
+         "is missing; it must map each class to its value in the mask, as in --values "
+         "matrix=0,pore=255");
   std::map<MaskColour, std::string> owner;
   for (const auto& [name, colour] : rule.values) {
     const std::string problem = class_name_problem(name);
@@ -147,6 +149,39 @@ void set_columns(LabelRule& rule, const Json& value) {
   }
 }
 
+// { tumour = 255 }, or from a command line "tumour=255,stroma=#80ff00".
+void set_values(LabelRule& rule, const Json& value) {
+  if (value.is_object()) {
+    for (const auto& [name, colour] : value.items()) rule.values[name] = colour_of(name, colour);
+    return;
+  }
+  if (!value.is_string())
+    fail("values", "is " + value.dump() + "; write it as in { tumour = 255 }");
+  const std::string text = value.get<std::string>();
+  require_utf8(text, "a dataset");
+  rule.values.clear();
+  rule.classes.clear();
+  for (const std::string& part : split_text(text, ',')) {
+    const std::size_t equals = part.rfind('=');
+    if (equals == std::string::npos)
+      fail("values", "has " + in_quotes(part) + "; write it as in tumour=255,stroma=#80ff00");
+    const std::string name = normal_form(trimmed(part.substr(0, equals)));
+    const std::string written(trimmed(part.substr(equals + 1)));
+    const auto number = static_cast<std::uint64_t>(parse_integer(written).value_or(-1));
+    const Json colour = number < kLargeMaskValue ? Json(number) : Json(written);
+    if (!rule.values.emplace(name, colour_of(name, colour)).second)
+      fail("values", "names " + in_quotes(name) + " twice; a class has one value");
+  }
+}
+
+void check_rest(const LabelRule& rule) {
+  if (rule.rest.empty()) return;
+  if (const std::string problem = class_name_problem(rule.rest); !problem.empty())
+    fail("rest", "is " + in_quotes(printable(rule.rest)) + ", which " + problem);
+  if (!rule.classes.empty() && std::ranges::count(rule.classes, rule.rest) == 0)
+    fail("classes", "does not list " + in_quotes(rule.rest) + ", which is labels.rest; add it");
+}
+
 void check_columns(const LabelRule& rule) {
   const std::vector<std::string> roles(kColumnRoles.begin(), kColumnRoles.end());
   for (const auto& [role, title] : rule.columns) {
@@ -172,6 +207,7 @@ void refuse_strangers(const LabelRule& rule) {
   only("mask", !rule.mask.empty(), LabelsFrom::mask);
   only("values", !rule.values.empty(), LabelsFrom::mask);
   only("annotations", !rule.annotations.empty(), LabelsFrom::geojson);
+  only("rest", !rule.rest.empty(), LabelsFrom::geojson);
   if (rule.min_share != LabelRule().min_share && !rule.within_sources()) {
     fail("min_share",
          "requires from = \"mask\" or \"geojson\", but from is " + in_quotes(name_of(rule.from)));
@@ -266,6 +302,7 @@ void LabelRule::validate() const {
     require_pattern("annotations", annotations, "{dir}/{stem}.geojson");
   check_classes(*this);
   check_columns(*this);
+  check_rest(*this);
   if (min_share < 1 || min_share > kMillion) {
     fail("min_share",
          "is " + std::to_string(min_share) + " millionths; it must be from 1 to 1000000");
@@ -290,8 +327,9 @@ void set_key(LabelRule& rule, const std::string& key, const Json& value) {
   } else if (key == "min_share") {
     rule.min_share = share_of(value);
   } else if (key == "values") {
-    if (!value.is_object()) fail(key, "is " + value.dump() + "; write it as in { tumour = 255 }");
-    for (const auto& [name, colour] : value.items()) rule.values[name] = colour_of(name, colour);
+    set_values(rule, value);
+  } else if (key == "rest") {
+    rule.rest = text_of(key, value);
   } else if (key == "classes") {
     if (!value.is_array()) fail(key, "is " + value.dump() + "; write it as in [\"a\", \"b\"]");
     for (const Json& name : value) rule.classes.push_back(text_of(key, name));
@@ -299,8 +337,25 @@ void set_key(LabelRule& rule, const std::string& key, const Json& value) {
     throw Error(Errc::usage,
                 in_quotes(key) +
                     " is not a key of labels; the keys are from, expression, file, mask, values, " +
-                    "annotations, min_share, classes, columns and sheet");
+                    "annotations, rest, min_share, classes, columns and sheet");
   }
+}
+
+std::string mask_value_text(MaskColour value) {
+  const Json json = colour_json(value);
+  return json.is_string() ? json.get<std::string>() : json.dump();
+}
+
+bool is_per_source(std::string_view pattern) {
+  return pattern.find("{stem}") != std::string_view::npos ||
+         pattern.find("{name}") != std::string_view::npos;
+}
+
+bool is_mask_pattern(std::string_view text) {
+  static const std::set<std::string> kEndings{".png", ".tif",  ".tiff", ".bmp", ".gif",
+                                              ".jpg", ".jpeg", ".pgm",  ".pbm", ".ppm"};
+  return is_per_source(text) &&
+         (text.ends_with("{name}") || kEndings.contains(lower_extension(text)));
 }
 
 bool is_table_name(std::string_view name) {
@@ -324,6 +379,7 @@ Json to_json(const LabelRule& rule) {
   add_text("mask", rule.mask);
   for (const auto& [name, colour] : rule.values) json["values"][name] = colour_json(colour);
   add_text("annotations", rule.annotations);
+  add_text("rest", rule.rest);
   if (rule.min_share != defaults.min_share) {
     json["min_share"] = static_cast<double>(rule.min_share) / static_cast<double>(kMillion);
   }

@@ -12,6 +12,7 @@
 //   mask = "masks/{stem}.png"    # mask: {dir}, {name} and {stem} come from the source's path
 //   values = { tumour = 255, stroma = "#80ff00" }   # mask: grey value or colour of each class
 //   annotations = "{dir}/{stem}.geojson"            # geojson
+//   rest = "background"          # geojson: the class of all that no outline covers
 //   min_share = 0.5              # mask, geojson: least share of a fragment that its class covers
 //   classes = ["a", "b"]         # order of class numbers; sources of other classes are left out
 //
@@ -74,6 +75,7 @@ struct LabelRule {
   // Titles of a table's columns, by kColumnRoles. An empty title: no column has this role.
   std::map<std::string, std::string> columns;
   std::string sheet;  // of a workbook; empty: the first with a table
+  std::string rest;   // the class outside all outlines; empty: none
 
   // True if the class of a fragment depends on its position in the source.
   bool within_sources() const { return from == LabelsFrom::mask || from == LabelsFrom::geojson; }
@@ -88,6 +90,18 @@ struct LabelRule {
 // Sets `key` of the table to `value`, as written in the recipe; Errc::usage for an unknown key or a
 // value of the wrong type.
 void set_key(LabelRule& rule, const std::string& key, const Json& value);
+
+// The keys of the table that a command line gives as options of their own.
+inline constexpr std::array<std::string_view, 4> kLabelOptions{"columns", "values", "rest",
+                                                               "expression"};
+
+// As `values` names it: "3", "#80ff00".
+std::string mask_value_text(MaskColour value);
+
+// Whether the pattern of masks or annotations gives each source a file of its own.
+bool is_per_source(std::string_view pattern);
+// Whether `text` is such a pattern for masks, as in "masks/{stem}.png".
+bool is_mask_pattern(std::string_view text);
 
 // Whether `name` ends like a table, also one in a format that is only refused by name.
 bool is_table_name(std::string_view name);

@@ -189,13 +189,14 @@ void read(const Json& value, std::optional<PixelSize>& out) {
 
 bool is_outlines_pattern(const std::string& text) {
   const std::string end = lower_extension(text);
+  if (end == ".json" || end == ".xml") return true;  // one file may hold those of all images
   return text.find('{') != std::string::npos &&
-         (text.ends_with("json") || end.ends_with("json") || end == ".xml" || end == ".zip" ||
+         (text.ends_with("json") || end.ends_with("json") || end == ".txt" || end == ".zip" ||
           end == ".roi" || end == ".gz" || end == ".qpdata");
 }
 
 // Reads the table or, from a command line, "folder", "set", a CSV's name, an expression with
-// (?P<class>...), or the path of annotations.
+// (?P<class>...), or the path of masks or annotations.
 void read(const Json& value, LabelRule& out) {
   LabelRule rule;
   if (value.is_object()) {
@@ -211,12 +212,17 @@ void read(const Json& value, LabelRule& out) {
     } else if (is_outlines_pattern(text)) {
       rule.from = LabelsFrom::geojson;
       rule.annotations = text;
+    } else if (is_mask_pattern(text)) {
+      out = {};
+      out.from = LabelsFrom::mask;
+      out.mask = text;
+      return;  // the whole recipe is validated once it has the values
     } else if (text == "folder" || text == "set") {
       rule.from = parse_labels_from(text);
     } else {
       must_be(
           "folder, set, a table such as labels.csv, annotations such as {dir}/{stem}.geojson, "
-          "or an expression such as (?P<class>[^/]+)/ (masks need a recipe file)");
+          "masks such as masks/{stem}.png, or an expression such as (?P<class>[^/]+)/");
     }
   }
   rule.validate();
@@ -382,7 +388,8 @@ constexpr RecipeKey kKeys[] = {
     key<&Recipe::labels>(
         "labels",
         "Origin of the classes: folder, set (IDX, CIFAR), labels.csv (columns path and "
-        "class), an expression with (?P<class>...), or {dir}/{stem}.geojson"),
+        "class), an expression with (?P<class>...), masks/{stem}.png, or outlines such as "
+        "{dir}/{stem}.geojson and coco.json"),
     key<&Recipe::group>(
         "group",
         "Regular expression whose capture in a source's path names its group, as in "
@@ -495,14 +502,17 @@ Recipe make_recipe(const std::filesystem::path& path, std::span<const KeyText> k
 }
 
 Recipe with_keys(Recipe recipe, std::span<const KeyText> keys) {
+  const auto is_of_labels = [](const std::string& name) {
+    return std::ranges::count(kLabelOptions, name) > 0;
+  };
   for (const auto& [name, text] : keys) {
     // An overlap replaces the stride of the recipe file, and a stride its overlap.
     if (name == "overlap") recipe.stride = 0;
-    if (name != "columns") set_from_text(recipe, key_named(name), text);
+    if (!is_of_labels(name)) set_from_text(recipe, key_named(name), text);
   }
   // Last, because "labels" replaces the whole rule.
   for (const auto& [name, text] : keys) {
-    if (name == "columns") set_key(recipe.labels, name, text);
+    if (is_of_labels(name)) set_key(recipe.labels, name, text);
   }
   recipe.split = complete_split(recipe.split);
   if (recipe.channels == Channels::keep && recipe.picked.empty()) {

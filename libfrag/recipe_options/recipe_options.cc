@@ -38,13 +38,22 @@ void RecipeOptions::add_to(cli::Command& command,
         .value_name(value_name(key))
         .group("Recipe");
   }
-  command
-      .on(
-          "--columns", [this](const std::string& text) { keys.emplace_back("columns", text); },
-          "Columns of the table of --labels, as in path=File,class=Grade,group=Patient; group= "
-          "uses none (default: by their names)")
-      .value_name("TEXT")
-      .group("Recipe");
+  const auto add_of_labels = [&](const std::string& key, const char* help) {
+    command
+        .on(
+            "--" + key, [this, key](const std::string& text) { keys.emplace_back(key, text); },
+            help)
+        .value_name("TEXT")
+        .group("Recipe");
+  };
+  add_of_labels("columns",
+                "Columns of the table of --labels, as in path=File,class=Grade,group=Patient; "
+                "group= uses none (default: by their names)");
+  add_of_labels("values",
+                "Classes of the masks of --labels, as in matrix=0,pore=255,crack=#ff0000");
+  add_of_labels("rest", "Class of all that the outlines of --labels do not cover (default: none)");
+  add_of_labels("expression",
+                "Regular expression that finds the split in a path, as in (?P<split>train|test)/");
 }
 
 void print_notes(const std::vector<std::string>& notes) {

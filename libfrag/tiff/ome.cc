@@ -171,7 +171,7 @@ std::vector<OmeImage> read_ome(std::string_view description, std::uint32_t direc
 }
 
 std::string write_ome(const std::string& name, std::int64_t width, std::int64_t height,
-                      double micrometres_per_pixel) {
+                      double micrometres_per_pixel, int samples) {
   pugi::xml_document document;
   pugi::xml_node ome = document.append_child("OME");
   ome.append_attribute("xmlns") = "http://www.openmicroscopy.org/Schemas/OME/2016-06";
@@ -184,7 +184,7 @@ std::string write_ome(const std::string& name, std::int64_t width, std::int64_t 
   pixels.append_attribute("Type") = "uint8";
   pixels.append_attribute("SizeX") = static_cast<long long>(width);
   pixels.append_attribute("SizeY") = static_cast<long long>(height);
-  pixels.append_attribute("SizeC") = 3;
+  pixels.append_attribute("SizeC") = samples;
   pixels.append_attribute("SizeZ") = 1;
   pixels.append_attribute("SizeT") = 1;
   if (micrometres_per_pixel > 0) {
@@ -193,7 +193,7 @@ std::string write_ome(const std::string& name, std::int64_t width, std::int64_t 
   }
   pugi::xml_node channel = pixels.append_child("Channel");
   channel.append_attribute("ID") = "Channel:0:0";
-  channel.append_attribute("SamplesPerPixel") = 3;
+  channel.append_attribute("SamplesPerPixel") = samples;
   pixels.append_child("TiffData").append_attribute("IFD") = 0;
   std::ostringstream text;
   document.save(text, "", pugi::format_raw);

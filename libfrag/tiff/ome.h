@@ -34,8 +34,9 @@ struct OmeImage {
 std::vector<OmeImage> read_ome(std::string_view description, std::uint32_t directories,
                                std::uint32_t samples);
 
-// The description of an 8-bit RGB image in one directory. A scale of 0 is left out.
+// The description of an 8-bit image in one directory, with 3 samples per pixel or 1. A scale of 0
+// is left out.
 std::string write_ome(const std::string& name, std::int64_t width, std::int64_t height,
-                      double micrometres_per_pixel);
+                      double micrometres_per_pixel, int samples = 3);
 
 }  // namespace frag

@@ -123,7 +123,8 @@ class TiffFile final : public PagedFile {
     if (hints.description.empty()) hints.description = description_;
     hints.microscope_micrometres = notes.micrometres_per_pixel;
     page.info.micrometres_per_pixel = micrometres_per_pixel(hints);
-    if (Orientation(base.orientation).upright()) page.info.data_bar = notes.data_bar;
+    page.info.is_turned = !Orientation(base.orientation).upright();
+    if (!page.info.is_turned) page.info.data_bar = notes.data_bar;
     return page;
   }
 

@@ -221,6 +221,7 @@ VipsPage describe_page(const VipsInput& input, std::uint32_t page, const VipsPag
   // Decoder 1 takes any extra sample for transparency.
   if (input.decoder >= Decoder::v2) drop_undeclared_alpha(input, page, described.kind);
   described.orientation = Orientation(int_or(base, VIPS_META_ORIENTATION, 1));
+  described.info.is_turned = !described.orientation.upright();
   for (const VipsPart& part : level_parts(input, base, page, pages.are_levels)) {
     const VImage level = part == first ? base : open_header(input, part);
     // The sub-directories of a TIFF may contain any image.
