@@ -7,7 +7,7 @@ frag_library(measures
           evaluation/measures/calibration.cc evaluation/measures/shares.cc
           evaluation/measures/neighbours.cc evaluation/measures/probabilities.cc
           evaluation/measures/ranking.cc evaluation/measures/scores.cc evaluation/measures/spread.cc
-          evaluation/measures/votes.cc
+          evaluation/measures/votes.cc evaluation/measures/point_count.cc
   USES records)
 
 # What held-out predictions mean: in words.
@@ -18,7 +18,12 @@ frag_library(verdict
           evaluation/verdict/verdict_records.cc evaluation/verdict/verdict_text.cc
           evaluation/verdict/wording.cc evaluation/verdict/answerable.cc
           evaluation/verdict/marks.cc evaluation/verdict/trial.cc
+          evaluation/verdict/pixel_records.cc evaluation/verdict/pixel_verdict.cc
+          evaluation/verdict/pixel_wording.cc
   USES measures cli)
+
+# The files of a point count.
+frag_library(counting O1 SOURCES counting/point_record.cc counting/point_table.cc USES labels measures)
 
 # Our own loops for training, without LibTorch.
 set(per_instruction_set
@@ -135,6 +140,12 @@ frag_library(own O1
 if(FRAG_TRAINER)
   include(learning.cmake)
 
+  frag_library(pixels
+    SOURCES pixels/filters.cc pixels/patch_map.cc pixels/pixel_classifier.cc pixels/pixel_map.cc
+            pixels/planes.cc
+    USES labels learning
+    LIBRARIES opencv_core opencv_imgproc)
+
   # Everything else: evaluations, runs, job files, the worker.
   add_library(frag_training STATIC
     evaluation/evaluation.cc
@@ -163,10 +174,12 @@ if(FRAG_TRAINER)
     transfer/embedding/embed.cc transfer/embedding/encoder.cc transfer/embedding/selection.cc
     transfer/pretrained/checkpoint_names.cc transfer/pretrained/pretrained.cc
     transfer/pretrained/timm.cc transfer/probing/probe.cc viewing/classifier.cc
-    transfer/embedding/feature_keeper.cc heads/view_head.cc viewing/views.cc)
+    transfer/embedding/feature_keeper.cc heads/view_head.cc viewing/views.cc
+    predicting/area_table.cc predicting/pixel_pictures.cc predicting/point_draw.cc
+    reporting/pixel_report.cc)
   target_link_libraries(frag_training PUBLIC frag_pages frag_cli frag_learning frag_torch_file
                                              frag_features frag_hub frag_verdict frag_watching
-                                             frag_working
+                                             frag_working frag_counting frag_pixels
                                       PRIVATE frag_options frag_image)
   frag_precompile(frag_training O1)
 
@@ -186,6 +199,10 @@ if(FRAG_TRAINER)
             automatic/training/first_stage.cc automatic/training/held_back.cc
             automatic/training/joining.cc automatic/training/network_stage.cc
             automatic/training/training_plan.cc
+            automatic/pixels/fragment_shares.cc automatic/pixels/labelled_images.cc
+            automatic/pixels/pixel_card.cc automatic/pixels/pixel_choice.cc
+            automatic/pixels/pixel_evaluation.cc automatic/pixels/pixel_learning.cc
+            automatic/pixels/pixel_test.cc automatic/pixels/windows.cc
     USES grid preparing recipe_options)
 
   frag_library(sites O1
@@ -205,6 +222,7 @@ if(FRAG_TRAINER)
             commands/report.cc reporting/leak_warning.cc
             commands/simulate.cc commands/sites.cc commands/submit.cc
             commands/sweep.cc commands/task.cc commands/up.cc commands/worker.cc
+            commands/count.cc commands/predict_pixels.cc commands/predict_run.cc
     USES blas boinc cli image sites standing
     LIBRARIES c10)  # for c10::Error in commands/learn_main.cc
   target_include_directories(fragtrain-learn SYSTEM PRIVATE ${TORCH_INCLUDE_DIRS})

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Wraps the pixels of an Image as an OpenCV matrix, without a copy. Private to libfrag/image.
+// Wraps the pixels of an Image as an OpenCV matrix, without a copy.
 #pragma once
 
 #include <opencv2/core.hpp>

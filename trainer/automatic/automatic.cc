@@ -18,6 +18,8 @@
 #include "trainer/automatic/from_scratch.h"
 #include "trainer/automatic/item_map.h"
 #include "trainer/automatic/model_folder.h"
+#include "trainer/automatic/pixels/fragment_shares.h"
+#include "trainer/automatic/pixels/pixel_learning.h"
 #include "trainer/automatic/preparing.h"
 #include "trainer/automatic/sketches.h"
 #include "trainer/automatic/training/first_stage.h"
@@ -85,10 +87,14 @@ class AutoRun {
   }
 
   Json run() {
+    tell_split();
+    if (data_.per_pixel) return run_for_pixels();
     const Unit unit = choose_unit();
     has_all_classes_ = check_classes_present();
     seen_ = seen_by_encoder();
     Learned learned = learn(unit);
+    if (!data_.label_files.empty())
+      of_shares_ = test_fragment_shares(learned.classifier, {data_, from_.sources}, choices_);
     choices_.add({"device", compute_device(), reason_for_device()});
     const bool trains = has_time_to_train(learned);
     if (trains) begin_training(request_.model, request_.data.command);
@@ -106,6 +112,56 @@ class AutoRun {
   }
 
  private:
+  std::unique_ptr<Encoder> encoder_for_pixels() {
+    if (request_.from_scratch) {
+      choices_.add({"encoder", "none", "as --from-scratch says, so it uses filters alone"});
+      return nullptr;
+    }
+    EncoderRequest wanted = request_.encoder;
+    wanted.depths = "none";
+    std::string problem;
+    auto encoder = open_encoder(wanted, std::exchange(named_, {}), catalog_, choices_, problem);
+    if (!encoder) warn("it uses filters alone; " + problem);
+    return encoder;
+  }
+
+  Json run_for_pixels() {
+    choices_.add({"unit", "one class per pixel",
+                  request_.data.per_pixel ? "as --per says" : "the images have masks"});
+    if (grid_ || request_.natural_frequencies || !request_.encoder.depths.empty()) {
+      throw Error(Errc::usage,
+                  "a classifier of pixels learns on this machine and chooses its features; leave "
+                  "out --invitation, --frequencies and --depths");
+    }
+    seen_ = seen_by_encoder();
+    const LabelledImages images(data_, from_.sources);
+    auto [classifier, test] =
+        learn_pixels({images, encoder_for_pixels().get(),
+                      request_.encoder.precision == Precision::automatic, seconds_, request_.seed},
+                     choices_);
+    choices_.add({"device", compute_device(), reason_for_device()});
+    if (const auto warning = warning_of_seen(seen_)) test.verdict.warnings.push_back(*warning);
+    classifier.card.verdict = to_json(test.verdict);
+    const Json record =
+        record_of(classifier.card, classifier.card.verdict, format_verdict(test.verdict));
+    write_file_atomic(request_.model / kModelRecord, json_text(record, 2) + "\n");
+    write_file_atomic(request_.model / kModelHeldOut, trial_csv(test.trial, data_.group_names));
+    write_file_atomic(
+        request_.model / kModelReport,
+        write_pixel_report(report_of(classifier.card), test.verdict, &test.trial, test.examples));
+    write_file_atomic(request_.model / kModelWeights, classifier.weights());
+    end_model(request_.model);
+    end_training(request_.model, data_.folder->path(), false);
+    return record;
+  }
+
+  Report report_of(const ModelCard& card) const {
+    return {.title = request_.model.string(),
+            .card = card,
+            .record = {.choices = to_json(choices_), .day = day_of(std::time(nullptr))},
+            .warnings = remarks()};
+  }
+
   // The verdict rests on those rows.
   Json write_model(const Learned& learned, const ItemRows& rows) {
     const Trial all = trial_of(learned);
@@ -114,16 +170,14 @@ class AutoRun {
     verdict.seconds_per_image = learned.seconds_per_image;
     warn_if_seen(verdict, seen_);
     verdict.has_flawed_data = !has_all_classes_ || has_image_in_two_classes();
-    const Json record = record_of(learned.classifier.card(), verdict);
-    const auto image_of = [&](std::size_t item) { return shown(learned.items, rows[item]); };
-    const std::string report =
-        write_report({.title = request_.model.string(),
-                      .card = learned.classifier.card(),
-                      .record = {.choices = to_json(choices_), .day = day_of(std::time(nullptr))},
-                      .verdict = &verdict,
-                      .warnings = remarks(),
-                      .trial = &trial,
-                      .image_of = image_of});
+    if (of_shares_) verdict.warnings.push_back(*of_shares_);
+    const Json record =
+        record_of(learned.classifier.card(), to_json(verdict), format_verdict(verdict));
+    Report facts = report_of(learned.classifier.card());
+    facts.verdict = &verdict;
+    facts.trial = &trial;
+    facts.image_of = [&](std::size_t item) { return shown(learned.items, rows[item]); };
+    const std::string report = write_report(facts);
     write_file_atomic(request_.model / kModelRecord, json_text(record, 2) + "\n");
     write_file_atomic(request_.model / kModelHeldOut,
                       trial_csv(trial, verdict, FirstColumns::of_images));
@@ -161,18 +215,23 @@ class AutoRun {
     return all;
   }
 
-  Unit choose_unit() {
+  void tell_split() {
     if (!request_.split.empty()) {
       choices_.add({"split", request_.split, "as --only-split says"});
     } else if (!data_.learned_splits.empty()) {
       choices_.add({"split", data_.learned_splits,
                     "the test folder is kept for: fragtrain eval " +
                         shell_word(request_.model.string()) + " " +
-                        shell_word(data_.folder->path().string()) + " --split test"});
+                        shell_word(data_.per_pixel ? request_.data.places.front()
+                                                   : data_.folder->path().string()) +
+                        " --split test"});
     } else if (catalog_.splits().size() > 1) {
       choices_.add({"split", join(catalog_.splits(), ", "),
                     "it learns from all images; --only-split keeps the others for a test"});
     }
+  }
+
+  Unit choose_unit() {
     const bool within = catalog_.recipe().labels.within_sources();
     if (request_.per_group && (within || !data_.stated_groups)) {
       throw Error(Errc::usage,
@@ -185,7 +244,11 @@ class AutoRun {
                   "fragments of masks and outlines are drawn evenly over the classes; leave out "
                   "--frequencies");
     }
-    if (within) return Unit::fragment;
+    if (within) {
+      choices_.add({"unit", "one class per fragment",
+                    "for maps and shares of area that are right to the pixel, use --per pixel"});
+      return Unit::fragment;
+    }
     if (request_.per_group) {
       choices_.add({"unit", "one class per group", "as --per says"});
     } else if (data_.stated_groups) {
@@ -378,7 +441,7 @@ class AutoRun {
     return FragmentRenderer(*data_.folder).render(one.fragment);
   }
 
-  Json record_of(const ModelCard& card, const Verdict& verdict) const {
+  Json record_of(const ModelCard& card, const Json& verdict, const std::string& text) const {
     Json skipped = Json::array();
     for (const SkippedImage& image : data_.skipped)
       skipped.push_back({{"name", image.name}, {"reason", image.reason}});
@@ -393,8 +456,8 @@ class AutoRun {
             {"device", compute_device()},
             {"choices", to_json(choices_)},
             {"views", card.views.empty() ? Json(nullptr) : to_json(card.views)},
-            {"verdict", to_json(verdict)},
-            {"verdict_text", format_verdict(verdict)},
+            {"verdict", verdict},
+            {"verdict_text", text},
             {"skipped", skipped},
             {"warnings", data_.warnings},
             {"notes", data_.notes},
@@ -410,6 +473,7 @@ class AutoRun {
   const ItemSources from_;
   bool has_all_classes_ = true;
   SeenCounts seen_;
+  std::optional<VerdictWarning> of_shares_;
   double seconds_ = 60 * request_.minutes;  // of two cores, with those of the grid's workers
   std::optional<NetworkStage> stage_;       // if a network may train
   std::string key_;                         // of the first stage, then

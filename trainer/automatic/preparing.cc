@@ -160,7 +160,11 @@ void write_model_recipe(const DataRequest& request, const fs::path& model, const
   const std::string text = to_toml(catalog.recipe());
   // A refused proposal leaves a default, which to_toml() omits and the next survey would replace.
   Json refused = Json::object();
-  const AskedRecipe asked(request.recipe, request.keys), written = AskedRecipe::of_toml(text);
+  std::vector<KeyText> keys = request.keys;  // those of labels may need the survey's
+  std::erase_if(keys, [](const KeyText& key) {
+    return key.first == "labels" || std::ranges::count(kLabelOptions, key.first) > 0;
+  });
+  const AskedRecipe asked(request.recipe, keys), written = AskedRecipe::of_toml(text);
   for (const auto& [key, plain] : std::vector<KeyText>{
            {"exclude", ""}, {"links", "top"}, {"dyes", "keep"}, {"field", "all"}}) {
     if (asked.states(key) && !written.states(key)) refused[key] = plain;
@@ -179,6 +183,11 @@ PreparedData prepare_data(const DataRequest& request, const fs::path& model, Cho
   if (is_own) {
     keeps_splits = cut_unless_tars(request, model, choices, data);
   } else {
+    if (request.per_pixel) {
+      throw Error(Errc::usage,
+                  "a dataset has the classes of fragments, not of pixels; give the folder of the "
+                  "images with their masks or outlines");
+    }
     require_no_recipe(request);
     if (kind == DataKind::mirrors) copy_for_model(request, model, data);
     if (kind == DataKind::dataset) {

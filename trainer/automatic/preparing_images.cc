@@ -13,6 +13,7 @@
 #include "libfrag/cutting/auto_tile.h"
 #include "libfrag/image/formats/formats.h"
 #include "libfrag/labels/scan_notes.h"
+#include "libfrag/recipe/cell_grid.h"
 #include "libfrag/surveying/folder_survey.h"
 #include "libfrag/surveying/given_images.h"
 #include "trainer/automatic/model_dataset.h"
@@ -67,13 +68,8 @@ AskedRecipe with_auto_defaults(const DataRequest& request, bool of_slides) {
   return {request.recipe, std::move(keys)};
 }
 
-// The request with the keys that the survey proposes.
-DataRequest with_proposals(DataRequest request, const fs::path& images, Choices& choices,
-                           PreparedData& data) {
-  if (!request.surveys_layout) return request;
-  SurveyScope scope{.classes = request.classes};
-  if (request.surveys_pixels) scope.pixels = {.blends_dyes = request.blends_dyes};
-  const FolderSurvey survey = survey_folder(images, {request.recipe, request.keys}, scope);
+void take_survey(const FolderSurvey& survey, DataRequest& request, Choices& choices,
+                 PreparedData& data) {
   std::string command = request.command;
   if (!survey.learned_splits.empty() && command.find(" --only-split") == std::string::npos)
     command += " --only-split " + survey.learned_splits;
@@ -83,8 +79,50 @@ DataRequest with_proposals(DataRequest request, const fs::path& images, Choices&
     request.keys.emplace_back(proposal.key, proposal.value);
   }
   data.notes.insert(data.notes.end(), survey.notes.begin(), survey.notes.end());
-  data.learned_splits = survey.learned_splits;
+  if (!survey.learned_splits.empty()) data.learned_splits = survey.learned_splits;
+}
+
+// The request with the keys that the survey proposes.
+DataRequest with_proposals(DataRequest request, const fs::path& images, Choices& choices,
+                           PreparedData& data) {
+  if (!request.surveys_layout) return request;
+  take_survey(survey_masks(images, request.recipe, request.keys, request.masks), request, choices,
+              data);
+  const AskedRecipe asked(request.recipe, request.keys);
+  data.per_pixel =
+      request.per_pixel || (request.masks == MaskSearch::without_classes &&
+                            std::ranges::any_of(request.keys, [](const KeyText& key) {
+                              return key.first == "labels" && is_mask_pattern(key.second);
+                            }));
+  if (request.masks == MaskSearch::always && !asked.provisional().labels.within_sources()) {
+    throw Error(Errc::usage,
+                "found no masks or outlines; put them into a folder masks next to images, or name "
+                "them, as in --labels 'masks/{stem}.png' or --labels '{dir}/{stem}.geojson'");
+  }
+  SurveyScope scope{.classes = request.classes};
+  if (request.surveys_pixels) scope.pixels = {.blends_dyes = request.blends_dyes};
+  take_survey(survey_folder(images, asked, scope), request, choices, data);
   return request;
+}
+
+// The dataset only holds the images and their groups. With such fragments, one labelled pixel
+// keeps an image in it.
+SettledRecipe recipe_for_pixels(const DataRequest& request, const AskedRecipe& completed,
+                                PreparedData& data) {
+  const Recipe stated = completed.provisional();
+  Recipe recipe = with_keys(stated, std::vector<KeyText>{{"tile", std::to_string(kLattice)},
+                                                         {"overlap", "0"},
+                                                         {"angles", "0"},
+                                                         {"fit", "largest"},
+                                                         {"anchor", "spread"},
+                                                         {"min_detail", "0"},
+                                                         {"min_foreground", "0"}});
+  recipe.labels.min_share = 1;
+  const AskedRecipe own(request.recipe, request.keys);
+  if (stated != recipe && (own.states("tile") || own.states("angles") || stated.leaves_out()))
+    data.notes.emplace_back(
+        "pixels need no tile, angles, min_detail or min_foreground; they are not used");
+  return {recipe, "each pixel has its own class"};
 }
 
 Survey survey_for_model(const fs::path& images, const Recipe& recipe) {
@@ -143,23 +181,28 @@ void tell_slides(const SlideCount& count, const CutOptions& options, Choices& ch
                    (count.slides == 1 ? " is a slide" : " are slides") + " or very large"});
 }
 
-std::vector<Column> columns_by_source(const Survey& survey, const SourceTable& sources) {
-  std::vector<Column> columns;
-  for (const std::string& name : survey.scan.other_columns)
-    columns.push_back({name, std::vector<std::string>(sources.size())});
-  if (columns.empty()) return columns;
+// Null for a source that the survey does not have.
+std::vector<const LabelledFile*> entries_by_source(const Survey& survey,
+                                                   const SourceTable& sources) {
   std::map<std::string_view, const LabelledFile*> entry_of;
   for (std::size_t i = 0; i < survey.headers.size(); ++i) {
     for (const ExaminedSource& source : survey.headers[i].sources)
       entry_of[source.row.name] = &survey.scan.files[i];
   }
-  for (std::size_t i = 0; i < sources.size(); ++i) {
-    const auto entry = entry_of.find(sources.name(i));
-    if (entry == entry_of.end()) continue;
-    for (std::size_t k = 0; k < columns.size(); ++k)
-      columns[k].values[i] = entry->second->others[k];
+  std::vector<const LabelledFile*> entries;
+  entries.reserve(sources.size());
+  for (std::size_t i = 0; i < sources.size(); ++i) entries.push_back(entry_of[sources.name(i)]);
+  return entries;
+}
+
+void describe_by_source(const Survey& survey, const Catalog& catalog, PreparedData& data) {
+  for (const std::string& name : survey.scan.other_columns) data.columns.push_back({name, {}});
+  for (const LabelledFile* entry : entries_by_source(survey, catalog.sources())) {
+    for (std::size_t k = 0; k < data.columns.size(); ++k)
+      data.columns[k].values.push_back(entry != nullptr ? entry->others[k] : "");
+    if (catalog.recipe().labels.within_sources())
+      data.label_files.push_back(entry != nullptr ? *entry : LabelledFile());
   }
-  return columns;
 }
 
 // Without a test folder, which `learned_splits` then leaves out.
@@ -200,6 +243,8 @@ void require_two_classes(const std::vector<std::string>& classes, const LabelRul
                      in_quotes(join(classes, "")) + "; ";
   if (rule.within_sources()) {
     text += "mark regions of another class too, such as the background, or give a smaller --tile";
+    if (rule.from == LabelsFrom::geojson)
+      text += "; --rest background names all that is not marked";
   } else if (rule.from == LabelsFrom::folder) {
     text += "add a folder with images of another class, or name the classes with --labels";
   } else {
@@ -211,17 +256,18 @@ void require_two_classes(const std::vector<std::string>& classes, const LabelRul
 
 bool cut_for_model(const DataRequest& asked, const fs::path& model, Choices& choices,
                    PreparedData& data) {
-  const GivenImages given(asked.places.front());
-  const fs::path& images = given.folder();
-  data.notes = given.notes();
+  data.given = std::make_shared<const GivenImages>(asked.places.front());
+  const fs::path& images = data.given->folder();
+  data.notes = data.given->notes();
   const DataRequest request = with_proposals(asked, images, choices, data);
   const Recipe provisional = with_auto_defaults(request, false).provisional();
   const Survey survey = survey_for_model(images, provisional);
   require_apart(images, fs::absolute(model), survey.scan);
   if (!request.allows_one_class) require_two_classes_in(survey, provisional.labels);
   const SlideCount slides = count_slides(survey);
-  const SettledRecipe settled =
-      settle_recipe(with_auto_defaults(request, slides.are_usual()), survey);
+  const AskedRecipe completed = with_auto_defaults(request, slides.are_usual());
+  const SettledRecipe settled = data.per_pixel ? recipe_for_pixels(request, completed, data)
+                                               : settle_recipe(completed, survey);
   CutOptions options;
   options.images = images;
   options.dataset = model / kModelDataset;
@@ -234,7 +280,7 @@ bool cut_for_model(const DataRequest& asked, const fs::path& model, Choices& cho
   options.replaces_any = holds_renamed(options.dataset, survey.scan, request.force);
   data.stated_tile = settled.reason.empty() && settled.recipe.fit != Fit::whole;
   data.stated_angles = AskedRecipe(request.recipe, request.keys).states("angles");
-  tell_tile(settled, choices, data);
+  if (!data.per_pixel) tell_tile(settled, choices, data);
   tell_slides(slides, options, choices);
   request.before_working(workload_of_headers(survey, request, data.learned_splits, settled.recipe),
                          settled.recipe);
@@ -252,11 +298,12 @@ bool cut_for_model(const DataRequest& asked, const fs::path& model, Choices& cho
   }
   if (!request.allows_one_class)
     require_two_classes(catalog.classes(), options.recipe.labels, hints);
-  data.columns = columns_by_source(survey, catalog.sources());
+  describe_by_source(survey, catalog, data);
   data.skipped = std::move(result.skipped);
   data.notes.insert(data.notes.end(), result.notes.begin(), result.notes.end());
   if (const std::string note = note_on_unlisted(survey.scan); std::erase(data.notes, note) > 0)
     data.warnings.push_back(note + "; the classifier does not learn from those");
+  if (data.label_files.empty()) data.given.reset();
   return states_splits(survey);
 }
 

@@ -14,7 +14,10 @@
 
 #include "frag/cut.h"
 #include "libfrag/dataset/folder.h"
+#include "libfrag/labels/labels.h"
 #include "libfrag/split/united_groups.h"
+#include "libfrag/surveying/given_images.h"
+#include "libfrag/surveying/mask_survey.h"
 #include "trainer/automatic/workload.h"
 #include "trainer/evaluation/verdict/trial.h"
 
@@ -45,6 +48,10 @@ struct DataRequest {
   bool blends_dyes = false;  // an encoder takes at most three channels
   // Called once, before the images are cut and grouped. Its groups are not known yet.
   std::function<void(const Workload&, const Recipe&)> before_working = [](auto&&...) {};
+  // Masks that the survey finds, or that the keys name, make a classifier of pixels, unless the
+  // search is `always`; then `per_pixel` decides.
+  MaskSearch masks = MaskSearch::never;
+  bool per_pixel = false;
 
   bool may_search_groups(const Recipe& settled) const {
     return !independent && groups.empty() && settled.group.empty();
@@ -69,6 +76,10 @@ struct PreparedData {
   bool searched_groups = false;
   bool is_updated =
       false;  // the model's folder had the dataset, and its sources have kept their splits
+  bool per_pixel = false;
+  // Per source, if images were cut with masks or outlines. `given` keeps an archive unpacked.
+  std::vector<LabelledFile> label_files;
+  std::shared_ptr<const GivenImages> given;
 };
 
 }  // namespace frag::trainer

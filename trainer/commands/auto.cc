@@ -18,7 +18,7 @@ struct AutoArguments {
   RecipeOptions recipe;
   std::optional<double> minutes;
   std::string invitation;
-  std::string per = "image";
+  std::string per;
   std::string frequencies = "equal";
   int threads = 0;
   std::string device = "auto";
@@ -40,6 +40,10 @@ AutoRequest auto_request(const AutoArguments& arguments) {
   request.minutes = arguments.minutes.value_or(request.minutes);
   request.trains = arguments.minutes || !arguments.invitation.empty();
   request.per_group = arguments.per == "group";
+  request.data.per_pixel = arguments.per == "pixel";
+  if (arguments.per.empty()) request.data.masks = MaskSearch::without_classes;
+  if (arguments.per == "pixel" || arguments.per == "fragment")
+    request.data.masks = MaskSearch::always;
   request.natural_frequencies = arguments.frequencies == "natural";
   request.data.command = cli::typed_command();
   request.data.recipe = arguments.recipe.file;
@@ -61,8 +65,9 @@ void run_auto(const AutoArguments& arguments) {
   if (arguments.json) {
     std::printf("%s\n", json_text(record, 2).c_str());
   } else {
-    std::printf("\n%s\nreport   %s\nnext     fragtrain predict %s NEW_IMAGES\n",
-                text("verdict_text").c_str(), text("report").c_str(), text("model").c_str());
+    std::printf("\n%s\nreport   %s\nnext     fragtrain predict %s NEW_IMAGES%s\n",
+                text("verdict_text").c_str(), text("report").c_str(), text("model").c_str(),
+                record["verdict"]["unit"] == "pixel" ? " --map maps" : "");
   }
   if (record["skipped"].empty() || arguments.skip_bad) return;
   throw Error(Errc::partial, "the classifier is complete, but it lacks " +
@@ -79,7 +84,8 @@ void add_auto(cli::Command& program) {
   AutoRequest& request = arguments->request;
   command
       .argument("images", request.data.places,
-                "Folder of images with a subfolder for each class (see --labels), a dataset, or "
+                "Folder of images with a subfolder for each class or with masks (see --labels), a "
+                "dataset, or "
                 "mirrors")
       .required();
   command
@@ -95,9 +101,11 @@ void add_auto(cli::Command& program) {
   add_grid(command, arguments->invitation, "compute the features and train");
   command
       .option("--per", arguments->per,
-              "What has a class: each image, or all images of a group (a patient) together")
+              "What has a class: each image, all images of a group (a patient) together, or with "
+              "masks and outlines each pixel or fragment")
       .value_name("UNIT")
-      .choices({"image", "group"});
+      .choices({"image", "group", "pixel", "fragment"})
+      .default_text("image; pixel for images/ with masks/");
   command.option("--only-split", request.split, "Learn from these splits alone, as in train,val")
       .value_name("SPLIT")
       .default_text("all but a test folder");
@@ -115,7 +123,8 @@ void add_auto(cli::Command& program) {
       .choices({"equal", "natural"});
   add_target_accuracy(command, request.target_accuracy);
   command.flag("--from-scratch", request.from_scratch,
-               "Use no encoder, and train the model fast from random weights");
+               "Use no encoder, and train the model fast from random weights; for pixels, use "
+               "filters alone");
   command.flag("--force", request.data.force, "Replace the classifier in the folder");
   command.flag("--skip-bad", arguments->skip_bad, "Exit with 0 although images were left out");
   command.flag("--json", arguments->json, "Print JSON");

@@ -6,9 +6,11 @@
 #include "libfrag/base/energy.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
+#include "trainer/automatic/pixels/pixel_evaluation.h"
 #include "trainer/commands/commands.h"
 #include "trainer/network/compute.h"
 #include "trainer/predicting/measuring.h"
+#include "trainer/predicting/pixel_pictures.h"
 #include "trainer/runs/run_folder.h"
 
 namespace frag::trainer {
@@ -22,11 +24,35 @@ struct EvalArguments {
   int threads = 0;
   std::string device = "auto";
   bool json = false;
+  std::vector<KeyText> labels;
 };
+
+void eval_pixels(const EvalArguments& arguments) {
+  PixelClassifier classifier =
+      open_pixel_classifier(arguments.weights, arguments.request.precision);
+  if (!arguments.predictions.empty()) require_writable(arguments.predictions);
+  const PixelEvaluation found =
+      evaluate_pixels(classifier, arguments.places, arguments.labels, arguments.request);
+  if (!arguments.predictions.empty())
+    write_file_atomic(arguments.predictions, trial_csv(found.test.trial, found.group_names));
+  Json left_out = Json::array();
+  for (const SkippedImage& image : found.skipped)
+    left_out.push_back({{"image", image.name}, {"reason", image.reason}});
+  const Json json{{"model", classifier.card.model},
+                  {"verdict", to_json(found.test.verdict)},
+                  {"left_out", left_out},
+                  {"device", compute_device()}};
+  std::fputs(
+      (arguments.json ? json_text(json, 2) + "\n" : "\n" + format_verdict(found.test.verdict))
+          .c_str(),
+      stdout);
+}
 
 void run(const EvalArguments& arguments) {
   use_compute(arguments.threads, arguments.device);
   if (!arguments.json) print_device();
+  if (classifies_pixels(arguments.weights)) return eval_pixels(arguments);
+  require_no_labels(arguments.labels);
   Classifier classifier = open_classifier(arguments.weights);
   const ModelCard& card = classifier.card();
   const auto access = open_access(arguments.places);
@@ -76,6 +102,28 @@ void add_target_accuracy(cli::Command& command, double& target) {
       .range(0.5, 0.9999);
 }
 
+void add_labels(cli::Command& command, std::vector<std::pair<std::string, std::string>>& keys) {
+  for (const auto& [key, help] :
+       {std::pair{"labels",
+                  "For a classifier of pixels: the masks or outlines, as in masks/{stem}.png"},
+        {"values", "The classes of these masks, as in matrix=0,pore=255"},
+        {"rest", "The class of all that these outlines do not cover"},
+        {"group", "Regular expression whose capture in an image's path names its group"}}) {
+    command
+        .on(
+            std::string("--") + key,
+            [&keys, name = key](const std::string& text) { keys.emplace_back(name, text); }, help)
+        .value_name("TEXT");
+  }
+}
+
+void require_no_labels(const std::vector<std::pair<std::string, std::string>>& keys) {
+  if (keys.empty()) return;
+  throw Error(Errc::usage,
+              "--" + keys.front().first +
+                  " is for classifiers of pixels; give it to frag cut, and measure that dataset");
+}
+
 void add_request(cli::Command& command, EvaluationRequest& request) {
   command.option("--split", request.split, "Split to evaluate on").value_name("SPLIT");
   command.option("--count", request.count, "Fragments to sample")
@@ -103,6 +151,7 @@ void add_eval(cli::Command& program) {
   add_weights(command, arguments->weights);
   add_dataset(command, arguments->places);
   add_request(command, arguments->request);
+  add_labels(command, arguments->labels);
   add_views(command, arguments->request.views);
   command
       .option("--predictions", arguments->predictions,

@@ -158,6 +158,7 @@ int main(int argc, char** argv) {
   frag::trainer::add_eval(program);
   frag::trainer::add_export(program);
   frag::trainer::add_predict(program);
+  frag::trainer::add_count(program);
   frag::trainer::add_report(program);
   frag::trainer::add_worker(program);
   frag::trainer::add_task(program);

@@ -25,6 +25,7 @@ inline constexpr LearningCommand kLearningCommands[] = {
     {"eval", "Evaluate a run or weights file on a split and compare it with a baseline"},
     {"export", "Export a network as TorchScript, ONNX or safetensors"},
     {"predict", "Classify images with a run or weights file"},
+    {"count", "Correct shares of area by points that you have named, with intervals"},
     {"report", "Write a run's report as a single HTML page"},
     {"models", "List the available models"},
     {"worker", "Take part in an aggregator's job until it ends"},

@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <algorithm>
-#include <cstdio>
 #include <filesystem>
 #include <functional>
 #include <map>
 #include <memory>
 #include <optional>
-#include <set>
 
 #include "libfrag/base/file.h"
 #include "libfrag/base/progress.h"
@@ -15,49 +13,19 @@
 #include "libfrag/dataset/layout.h"
 #include "trainer/commands/aggregator_access.h"
 #include "trainer/commands/commands.h"
+#include "trainer/commands/predict_run.h"
 #include "trainer/grid/viewed_parts.h"
 #include "trainer/network/compute.h"
-#include "trainer/predicting/open_pictures.h"
-#include "trainer/predicting/picture_files.h"
 #include "trainer/predicting/picture_groups.h"
+#include "trainer/predicting/pixel_pictures.h"
 #include "trainer/predicting/prediction_table.h"
 #include "trainer/predicting/predictor.h"
-#include "trainer/predicting/read_ahead.h"
-#include "trainer/predicting/remark_list.h"
 #include "trainer/runs/run_folder.h"
 
 namespace frag::trainer {
 namespace {
 
 namespace fs = std::filesystem;
-
-constexpr const char *kPng = "png", *kOmeTiff = "ome-tiff";
-constexpr const char *kTiles = "tiles", *kRegions = "regions";
-
-struct PredictArguments {
-  std::string weights;
-  std::vector<std::string> places;
-  std::string output;     // empty: the table goes to standard output
-  std::string fragments;  // file to write; empty: none
-  std::string maps;       // folder to write to; empty: none
-  std::string map_form = kPng;
-  std::string outlines;  // as `maps`
-  std::string outline_form = kTiles;
-  std::string angles = "0";
-  std::string split;
-  double pixel_size = 0;  // micrometres; 0: as the images state
-  bool as_cut = false;
-  int views = 1;
-  int threads = 0;
-  std::string device = "auto";
-  std::optional<Precision> precision;
-  bool skip_bad = false;
-  bool json = false;
-  std::string channel_files;  // empty: as in training
-  std::string group;          // the same
-  bool shares = false;
-  std::string invitation;
-};
 
 // What the fragments of an image give besides its class.
 struct PictureDetails {
@@ -71,37 +39,9 @@ class Predict {
       : arguments_(arguments),
         classifier_(open_classifier(arguments.weights)),
         network_(classifier_.network),
-        predictor_(classifier_, arguments.views) {
-    check_options();
-    PictureRules rules = rules_of(network_.card(), remarks_);
-    rules.angles = arguments.angles;
-    rules.split = arguments.split;
-    rules.whole_paths = arguments.places.size() > 1;
-    rules.pixel_size = arguments.pixel_size;
-    rules.as_cut = arguments.as_cut;
-    rules.fields = &fields_;
-    if (!arguments.channel_files.empty())
-      rules.recipe.channel_files = channel_marks_of(arguments.channel_files);
-    if (arguments.pixel_size > 0 && (!rules.trained.pixel_sizes || rules.trained.tile == 0)) {
-      remarks_.add(
-          {"--pixel-size scales nothing, because the weights record no pixel size of tiles", true});
-    }
-    for (const std::string& place : arguments.places)
-      sources_.push_back(open_pictures(place, rules));
-    if (!arguments.output.empty()) table_.emplace(arguments.output);
-    if (!arguments.fragments.empty()) {
-      if (table_ && fs::weakly_canonical(fs::absolute(arguments.fragments)) ==
-                        fs::weakly_canonical(fs::absolute(arguments.output)))
-        throw Error(Errc::usage,
-                    "--output and --fragments are both " + arguments.output + "; name two files");
-      fragments_.emplace(arguments.fragments);
-    }
-    if (!arguments.maps.empty() || !arguments.outlines.empty()) {
-      const bool joins = arguments.outline_form == kRegions;
-      files_.emplace(PictureFiles::Wanted{arguments.maps, arguments.outlines,
-                                          arguments.map_form == kOmeTiff,
-                                          joins ? OutlineForm::regions : OutlineForm::tiles});
-    }
+        predictor_(classifier_, arguments.views),
+        run_(checked_options(), network_.card(), false) {
+    if (!arguments.fragments.empty()) fragments_.emplace(arguments.fragments);
     network_.pack(arguments.precision);
     called_.resize(network_.card().classes.size());
   }
@@ -109,9 +49,8 @@ class Predict {
   void run();
 
  private:
-  void check_options();
+  const PredictArguments& checked_options();
   void ask_grid();
-  void write_row(const std::string& line);
   Predictor::Done counter(const Picture& picture, Progress& progress) const;
   void take(std::span<const Picture> pictures, Progress& progress);
   void classify(const Picture& picture, std::future<Viewed> coming, Progress& progress);
@@ -128,19 +67,21 @@ class Predict {
   std::optional<GridViewings> viewings_;
   std::optional<PictureGroups> group_rule_;  // if it classifies groups
   std::map<std::string, Viewed> groups_;
-  std::vector<std::unique_ptr<PictureSource>> sources_;
-  std::optional<AtomicFile> table_, fragments_;
-  std::optional<PictureFiles> files_;
-  RemarkList remarks_;
-  std::set<std::string> fields_;
+  PredictRun run_;
+  RemarkList& remarks_ = run_.remarks();
+  std::optional<AtomicFile> fragments_;
   Json pictures_ = Json::array();
   std::vector<std::uint64_t> called_;  // images per class
   std::uint64_t unfamiliar_ = 0;       // images unlike the training images
   std::uint64_t done_ = 0;
-  std::vector<std::pair<std::string, std::string>> left_out_;  // name and reason
 };
 
-void Predict::check_options() {
+const PredictArguments& Predict::checked_options() {
+  if (!arguments_.by_group.empty() || !arguments_.points.empty()) {
+    throw Error(Errc::usage,
+                "--by-group and --points are for classifiers of `fragtrain auto --per pixel`; " +
+                    arguments_.weights + " is none");
+  }
   const ViewPlan& plan = network_.card().views;
   if (!plan.per_group && !arguments_.group.empty()) {
     throw Error(Errc::usage, "--group is for classifiers of `fragtrain auto --per group`; " +
@@ -161,6 +102,7 @@ void Predict::check_options() {
   const bool is_stated = !arguments_.group.empty();
   if (plan.per_group)
     group_rule_.emplace(arguments_.places, is_stated ? arguments_.group : plan.group, is_stated);
+  return arguments_;
 }
 
 void Predict::ask_grid() {
@@ -182,30 +124,11 @@ void Predict::ask_grid() {
 
 void Predict::run() {
   if (!arguments_.invitation.empty()) ask_grid();
-  std::uint64_t all = 0;
-  for (const auto& source : sources_) all += source->size();
-  write_row(picture_header(network_.card(), arguments_.shares));
+  run_.write_row(picture_header(network_.card(), arguments_.shares));
   if (fragments_) fragments_->write(fragment_header(network_.card()));
-  {
-    Progress progress("predict", all, "images");
-    read_ahead(
-        sources_, !network_.card().views.empty(),
-        [&](std::span<const Picture> pictures) { take(pictures, progress); },
-        [&](const std::string& name, const std::string& reason) {
-          left_out_.emplace_back(name, reason);
-        },
-        [&] { progress.add(1); });
-  }
+  run_.read(!network_.card().views.empty(), std::bind_front(&Predict::take, this));
   for (const auto& [name, viewed] : groups_) record(predictor_.predict(name, viewed));
   finish();
-}
-
-void Predict::write_row(const std::string& line) {
-  if (table_) {
-    table_->write(line);
-  } else if (!arguments_.json) {
-    std::fputs(line.c_str(), stdout);
-  }
 }
 
 Predictor::Done Predict::counter(const Picture& picture, Progress& progress) const {
@@ -229,23 +152,15 @@ void Predict::take(std::span<const Picture> pictures, Progress& progress) {
       return known ? std::move(*known) : predictor_.view(one, counter(one, progress));
     }));
   }
-  for (std::size_t i = 0; i < pictures.size(); ++i) {
-    try {
-      classify(pictures[i], std::move(viewed[i]), progress);
-    } catch (const NoNumbers&) {
-      throw;
-    } catch (const Error& error) {
-      if (error.code() != Errc::bad_input) throw;
-      left_out_.emplace_back(pictures[i].name, error.what());  // a slide shows its damage only now
-    }
-  }
+  for (std::size_t i = 0; i < pictures.size(); ++i)
+    run_.attempt(pictures[i], [&] { classify(pictures[i], std::move(viewed[i]), progress); });
 }
 
 void Predict::classify(const Picture& picture, std::future<Viewed> coming, Progress& progress) {
   const std::string group = group_rule_ ? group_rule_->group_of(picture) : "";
   const Viewed viewed = coming.get();
   PictureDetails details;
-  if (fragments_ || files_ || arguments_.shares)
+  if (fragments_ || run_.files() != nullptr || arguments_.shares)
     details = write_details(predictor_.map(picture, viewed, counter(picture, progress)));
   for (const PictureRemark& remark : viewed.remarks) remarks_.add(picture.name, remark);
   group_rule_ ? groups_[group].append(viewed)
@@ -254,7 +169,7 @@ void Predict::classify(const Picture& picture, std::future<Viewed> coming, Progr
 
 void Predict::record(const PicturePrediction& prediction, const PictureDetails& details) {
   const ModelCard& card = network_.card();
-  write_row(picture_line(prediction, card, details.shares));
+  run_.write_row(picture_line(prediction, card, details.shares));
   if (arguments_.json) {
     Json& row = pictures_.emplace_back(to_json(prediction, card));
     for (std::size_t c = 0; c < details.shares.size(); ++c)
@@ -272,9 +187,9 @@ PictureDetails Predict::write_details(const Predictor::Map& map) {
   const ModelCard& card = network_.card();
   if (fragments_) fragments_->write(fragment_lines(picture, prediction, card));
   PictureDetails details;
-  if (files_)
+  if (run_.files() != nullptr)
     details.outlines =
-        files_->write(picture, prediction, card, [&] { return predictor_.evidence(map); });
+        run_.files()->write(picture, prediction, card, [&] { return predictor_.evidence(map); });
   if (!details.outlines.empty() && !picture.slice) {
     remarks_.add(picture.name,
                  {"a dataset does not tell the slice of a page, so its outlines lie on the first "
@@ -287,16 +202,8 @@ PictureDetails Predict::write_details(const Predictor::Map& map) {
 
 // Prints the result, then the images that could not be classified.
 void Predict::finish() {
-  if (table_) table_->commit();
   if (fragments_) fragments_->commit();
   const auto& classes = network_.card().classes;
-  Json ignored = Json::array();
-  for (const auto& source : sources_) {
-    for (const auto& [name, reason] : source->ignored()) {
-      ignored.push_back({{"image", name}, {"reason", reason}});
-      remarks_.add(name, {"ignored: " + reason, true});
-    }
-  }
   if (!network_.card().levels && network_.card().decoder >= Decoder::v3)
     remarks_.add(
         {"these weights do not describe their training images, so none is marked as unfamiliar",
@@ -304,6 +211,13 @@ void Predict::finish() {
   if (const Json& verdict = network_.card().verdict;
       verdict.is_object() && verdict.value("no_better_than_chance", false))
     remarks_.add({"in its test, this model was no better than chance; do not rely on it", true});
+  if (const Json& verdict = network_.card().verdict;
+      arguments_.shares && verdict.is_object() &&
+      std::ranges::count(verdict.value("warnings", Json::array()), "shares") > 0)
+    remarks_.add(
+        {"in its test, this model's fragments did not measure the shares of area in the "
+         "masks; train with fragtrain auto --per pixel",
+         true});
   const bool is_foreign = is_foreign_batch(unfamiliar_, done_);
   if (is_foreign) {
     remarks_.add({"the verdict does not hold for this batch: " + format_count(unfamiliar_) +
@@ -317,30 +231,10 @@ void Predict::finish() {
                       "above 1)",
                   true});
   }
-  if (arguments_.json) {
-    Json left_out = Json::array();
-    for (const auto& [name, reason] : left_out_)
-      left_out.push_back({{"image", name}, {"reason", reason}});
-    const Json json{{"model", network_.card().model}, {"classes", classes},
-                    {"images", std::move(pictures_)}, {"left_out", std::move(left_out)},
-                    {"ignored", std::move(ignored)},  {"warnings", remarks_.lines(true)},
-                    {"notes", remarks_.lines(false)}, {"device", compute_device()},
-                    {"unfamiliar_batch", is_foreign}};
-    std::printf("%s\n", json_text(json, 2).c_str());
-  } else if (!arguments_.output.empty()) {
-    print_device();
-    std::string text = count_of(done_, group_rule_ ? "group" : "image") + ":";
-    for (std::size_t c = 0; c < classes.size(); ++c)
-      text += (c > 0 ? ", " : " ") + classes[c] + " " + format_count(called_[c]);
-    std::printf("%s\n", text.c_str());
-  }
-  remarks_.print();
-  for (const auto& [name, reason] : left_out_)
-    std::fprintf(stderr, "fragtrain: %s: %s\n", name.c_str(), reason.c_str());
-  if (left_out_.empty() || (arguments_.skip_bad && done_ > 0)) return;
-  throw Error(done_ > 0 ? Errc::partial : Errc::bad_input, count_of(left_out_.size(), "image") +
-                                                               " could not be classified, " +
-                                                               format_count(done_) + " could");
+  std::string summary = count_of(done_, group_rule_ ? "group" : "image") + ":";
+  for (std::size_t c = 0; c < classes.size(); ++c)
+    summary += (c > 0 ? ", " : " ") + classes[c] + " " + format_count(called_[c]);
+  run_.finish(std::move(pictures_), {{"unfamiliar_batch", is_foreign}}, summary, done_);
 }
 
 }  // namespace
@@ -364,7 +258,7 @@ void add_predict(cli::Command& program) {
           .option(
               "--map", arguments->maps,
               "Folder for maps: images with the classes of their fragments, and with the evidence "
-              "for their class")
+              "for their class; or with those of their pixels, and an image of labels")
           .value_name("DIR");
   command
       .option("--map-form", arguments->map_form,
@@ -401,9 +295,23 @@ void add_predict(cli::Command& program) {
       .default_text("as in training");
   command
       .option("--group", arguments->group,
-              "For a classifier of groups: expression that finds the group in an image's name")
+              "For a classifier of groups or pixels: expression that finds the group in an image's "
+              "name")
       .value_name("TEXT")
       .default_text("as in training");
+  command
+      .option("--by-group", arguments->by_group,
+              "For a classifier of pixels: CSV file to write, with the areas in each group")
+      .value_name("FILE");
+  const cli::Option points = command
+                                 .option("--points", arguments->points,
+                                         "For a classifier of pixels: CSV file to write, with "
+                                         "random points for fragtrain count")
+                                 .value_name("FILE");
+  command.option("--count", arguments->count, "Number of these points, in all images together")
+      .range(1, 10000)
+      .needs(points);
+  command.option("--seed", arguments->seed, "Seed of these points").needs(points);
   command.flag("--as-cut", arguments->as_cut,
                "Classify the fragments of datasets as they are, even if training cut differently");
   add_views(command, arguments->views);
@@ -415,10 +323,11 @@ void add_predict(cli::Command& program) {
   command.flag("--skip-bad", arguments->skip_bad, "Exit with 0 although images were left out");
   command.flag("--json", arguments->json, "Print JSON");
   command.prints_data([arguments] { return arguments->output.empty(); });
-  command.main_options({"--output", "--map", "--geojson", "--shares", "--fragments", "--device"});
+  command.main_options(
+      {"--output", "--map", "--geojson", "--shares", "--fragments", "--points", "--device"});
   set_action(command, [arguments] {
     use_compute(arguments->threads, arguments->device);
-    Predict(*arguments).run();
+    classifies_pixels(arguments->weights) ? predict_pixels(*arguments) : Predict(*arguments).run();
   });
 }
 

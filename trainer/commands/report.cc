@@ -11,8 +11,10 @@
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
 #include "libfrag/cli/connection_options.h"
+#include "trainer/automatic/pixels/pixel_evaluation.h"
 #include "trainer/commands/commands.h"
 #include "trainer/network/compute.h"
+#include "trainer/predicting/pixel_pictures.h"
 #include "trainer/reporting/figures.h"
 #include "trainer/reporting/leak_warning.h"
 #include "trainer/reporting/report.h"
@@ -30,6 +32,7 @@ struct ReportArguments {
   EvaluationRequest request;
   int threads = 0;
   std::string device = "auto";
+  std::vector<KeyText> labels;
 };
 
 std::string title_of(const ReportArguments& arguments) {
@@ -54,8 +57,31 @@ void write_figures(const Report& report, const std::filesystem::path& folder) {
   }
 }
 
+void report_pixels(const ReportArguments& arguments) {
+  if (!arguments.figures.empty())
+    throw Error(Errc::usage, "a classifier of pixels has no ROC curves; leave out --figures");
+  require_writable(arguments.output);
+  PixelClassifier classifier = open_pixel_classifier(arguments.run, arguments.request.precision);
+  Report report{title_of(arguments), classifier.card, read_run_record(arguments.run)};
+  std::string page;
+  if (arguments.places.empty()) {
+    page = write_pixel_report(
+        report, pixel_verdict_from_json(classifier.card.verdict, arguments.run), nullptr, {});
+  } else {
+    const PixelEvaluation found =
+        evaluate_pixels(classifier, arguments.places, arguments.labels, arguments.request);
+    for (const SkippedImage& image : found.skipped)
+      report.warnings.push_back("Left out " + image.name + ": " + image.reason);
+    page = write_pixel_report(report, found.test.verdict, &found.test.trial, found.test.examples);
+  }
+  write_file_atomic(arguments.output, page);
+  std::printf("%s: %s\n", arguments.output.c_str(), format_bytes(page.size()).c_str());
+}
+
 void run(const ReportArguments& arguments) {
   use_compute(arguments.threads, arguments.device);
+  if (classifies_pixels(arguments.run)) return report_pixels(arguments);
+  require_no_labels(arguments.labels);
   Classifier classifier = open_classifier(arguments.run);
   Report report{title_of(arguments), classifier.card(), read_run_record(arguments.run)};
   AtomicFile file(arguments.output);
@@ -104,6 +130,7 @@ void add_report(cli::Command& program) {
       .value_name("TEXT")
       .default_text("the name of the run's folder");
   add_request(command, arguments->request);
+  add_labels(command, arguments->labels);
   cli::add_connection_options(command);
   add_precision(command, arguments->request.precision);
   add_compute(command, arguments->threads, arguments->device);

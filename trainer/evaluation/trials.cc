@@ -93,24 +93,27 @@ Trial by_source(const Trial& trial) {
   return joined;
 }
 
-void warn_if_seen(Verdict& verdict, const SeenCounts& seen) {
+std::optional<VerdictWarning> warning_of_seen(const SeenCounts& seen) {
   const std::uint64_t surely = seen.trained + seen.validated;
-  if (verdict.accuracy && surely + seen.cannot_tell == 0 && seen.related > 0) {
-    verdict.warnings.insert(
-        verdict.warnings.begin(),
-        {"seen", "Training has used the groups of " + format_count(seen.related) + " of the " +
-                     count_of(seen.all(), "measured image") +
-                     ". The accuracy on new specimens may be lower; test on other groups."});
+  const std::string of_all = " of the " + count_of(seen.all(), "measured image");
+  if (surely + seen.cannot_tell > 0) {
+    return VerdictWarning{
+        "seen", (surely > 0 ? "Training has used " + format_count(surely)
+                            : "Training may have used " + format_count(seen.cannot_tell)) +
+                    of_all + ". The accuracy on new images may be lower."};
   }
-  if (!verdict.accuracy || surely + seen.cannot_tell == 0) return;
-  const std::string text =
-      (surely > 0 ? "Training has used " + format_count(surely)
-                  : "Training may have used " + format_count(seen.cannot_tell)) +
-      " of the " + count_of(seen.all(), "measured image") +
-      ". The accuracy on new images may be lower.";
-  verdict.on_seen_items = surely > 0;
+  if (seen.related == 0) return std::nullopt;
+  return VerdictWarning{"seen",
+                        "Training has used the groups of " + format_count(seen.related) + of_all +
+                            ". The accuracy on new specimens may be lower; test on other groups."};
+}
+
+void warn_if_seen(Verdict& verdict, const SeenCounts& seen) {
+  const std::optional<VerdictWarning> warning = warning_of_seen(seen);
+  if (!verdict.accuracy || !warning) return;
+  verdict.on_seen_items = seen.trained + seen.validated > 0;
   if (verdict.on_seen_items) verdict.answerable.reset();
-  verdict.warnings.insert(verdict.warnings.begin(), {"seen", text});
+  verdict.warnings.insert(verdict.warnings.begin(), *warning);
 }
 
 }  // namespace frag::trainer

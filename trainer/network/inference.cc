@@ -6,10 +6,12 @@
 #include <c10/core/GradMode.h>
 
 #include <algorithm>
+#include <array>
 #include <atomic>
 #include <bit>
 #include <cmath>
 #include <functional>
+#include <numeric>
 #include <utility>
 
 #include "libfrag/base/note.h"
@@ -80,6 +82,10 @@ Precision Network::pack(std::optional<Precision> precision) {
 
 void Network::side_by_side(std::size_t count, const std::function<void(std::size_t)>& work) {
   impl_->model->eval();
+  trainer::side_by_side(count, work);
+}
+
+void side_by_side(std::size_t count, const std::function<void(std::size_t)>& work) {
   std::atomic<std::size_t> next = 0;
   const auto take_calls = [&](std::int64_t /*first thread*/, std::int64_t /*end*/) {
     try {
@@ -91,8 +97,9 @@ void Network::side_by_side(std::size_t count, const std::function<void(std::size
   };
   // On LibTorch's own threads, because it and oneDNN start no more within them.
   const vectors::Threads threads = kernels::threads_of_libtorch();
-  const bool shares = std::cmp_greater_equal(count, std::min(threads.count, kEnoughSideBySide)) &&
-                      Group::current() == nullptr;
+  const bool shares =
+      std::cmp_greater_equal(count, std::min(threads.count, Network::kEnoughSideBySide)) &&
+      Group::current() == nullptr;
   shares ? threads.share(threads.count, take_calls) : take_calls(0, 1);
 }
 
@@ -101,6 +108,36 @@ std::vector<float> Network::view_features(const FragmentSet& set) {
   if (!impl_->packed) lock.lock();
   return impl_->rows_of(set, 0, static_cast<std::size_t>(feature_count()), &models::Model::features,
                         Impl::Filling::none);
+}
+
+std::vector<float> Network::patch_features(const FragmentSet& set,
+                                           const std::vector<std::int64_t>& depths,
+                                           std::int64_t grid) {
+  std::unique_lock lock(impl_->computing, std::defer_lock);
+  if (!impl_->packed) lock.lock();
+  const c10::NoGradGuard no_grad;
+  if (!at::in_parallel_region()) impl_->model->eval();
+  std::vector<at::Tensor> parts;
+  impl_->model->visit_depths(impl_->tensor_of(set, std::array{0U}), depths,
+                             [&](const models::AtDepth<at::Tensor>& one) {
+                               at::Tensor maps = one.maps.to(at::kFloat, false, true);
+                               if (maps.size(2) > grid)
+                                 maps = at::adaptive_avg_pool2d(maps, {grid, grid});
+                               if (maps.size(2) < grid)
+                                 maps = at::upsample_bilinear2d(maps, {grid, grid}, false);
+                               parts.push_back(maps[0].flatten(1).t());
+                             });
+  const at::Tensor all = at::cat(parts, 1).cpu().contiguous();
+  if (!std::isfinite(all.sum().item<double>())) throw NoNumbers(kNotFinite);
+  return {all.data_ptr<float>(), all.data_ptr<float>() + all.numel()};
+}
+
+std::int64_t Network::patch_width(const std::vector<std::int64_t>& depths) const {
+  const ModelCard& own = card();
+  const std::vector<std::int64_t> widths = models::feature_widths(
+      *models::find_kind(own.model), {own.channels, 2, own.input, own.transformer}, depths);
+  // A depth has a mean and a deviation of each map, and in a transformer its class token.
+  return std::reduce(widths.begin(), widths.end()) / (own.model == kTransformer ? 3 : 2);
 }
 
 void Network::Impl::unpack() {

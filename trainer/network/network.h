@@ -185,6 +185,14 @@ class Network {
   // Up to four, evenly spaced and ending with the last; empty if the model offers none.
   std::vector<std::int64_t> usual_depths() const;
 
+  // The maps of these ascending depths for the one view in `set`, each resized to `grid` x `grid`
+  // patches: [patches row by row, maps of all depths]. As view_features() otherwise; the card
+  // itself must have no depths.
+  std::vector<float> patch_features(const FragmentSet& set, const std::vector<std::int64_t>& depths,
+                                    std::int64_t grid);
+  // The number of those maps.
+  std::int64_t patch_width(const std::vector<std::int64_t>& depths) const;
+
   // The softmax of logits() / temperature; each row sums to 1. With several views, the mean over
   // the fragment and its mirror image (2), these also moved by a pixel up and down a diagonal (6),
   // or all its quarter turns and mirror images (8).
@@ -213,6 +221,9 @@ class Network {
   struct Impl;
   std::unique_ptr<Impl> impl_;
 };
+
+// As Network::side_by_side(), for work that needs no network.
+void side_by_side(std::size_t count, const std::function<void(std::size_t)>& work);
 
 // The learned positions of a transformer, [from * from, width], for a grid of `to` * `to` patches.
 std::vector<float> resized_positions(std::vector<float> positions, std::int64_t from,

@@ -2,6 +2,7 @@
 #include "trainer/predicting/class_map.h"
 
 #include <algorithm>
+#include <array>
 #include <cmath>
 #include <numeric>
 
@@ -177,6 +178,22 @@ class OverlayPainter {
   std::int64_t width_ = 0, height_ = 0;
 };
 
+Overlay tint_of_classes(const Image& numbers, std::size_t classes) {
+  constexpr double kTint = 0.75;
+  Overlay overlay{
+      Image(numbers.width(), numbers.height(), 3), Image(numbers.width(), numbers.height(), 1), {}};
+  for (std::int64_t y = 0; y < numbers.height(); ++y) {
+    for (std::int64_t x = 0; x < numbers.width(); ++x) {
+      const std::uint8_t number = numbers.row(y)[x];
+      const Colour colour = class_colour(number);
+      std::ranges::copy(std::array{colour.red, colour.green, colour.blue},
+                        overlay.colours.row(y) + 3 * x);
+      overlay.opacity.row(y)[x] = number < classes ? opacity_of(kTint) : 0;
+    }
+  }
+  return overlay;
+}
+
 std::int64_t text_width(const Picture& picture, const std::vector<Overlay::Line>& legend) {
   std::int64_t width = Canvas::text_width(picture.name, kTextScale);
   for (const Overlay::Line& line : legend)
@@ -204,6 +221,29 @@ std::vector<double> area_shares(const Picture& picture, const PicturePrediction&
   const double all = std::accumulate(shares.begin(), shares.end(), 0.0);
   for (double& share : shares) share /= all;
   return shares;
+}
+
+Overlay overlay_of_pixels(const PixelMap& map, const std::vector<std::string>& classes,
+                          bool is_fine) {
+  const std::int64_t width = map.labels.width(), height = map.labels.height();
+  const std::int64_t longer = std::max(width, height);
+  const std::int64_t edge =
+      is_fine ? std::min(longer, 2 * kMapEdge) : std::clamp(longer, kLeastEdge, kMapEdge);
+  Overlay overlay =
+      tint_of_classes(map.labels.resized(std::max<std::int64_t>(1, width * edge / longer),
+                                         std::max<std::int64_t>(1, height * edge / longer)),
+                      classes.size());
+  for (std::size_t c = 0; c < classes.size(); ++c) {
+    if (map.pixels[c] == 0) continue;
+    const double share = static_cast<double>(map.pixels[c]) / static_cast<double>(width * height);
+    overlay.legend.push_back(
+        {class_colour(c), classes[c] + "  " + format_fixed(100 * share, 1) + " %"});
+  }
+  return overlay;
+}
+
+Image with_classes(const Image& image, const Image& numbers, std::size_t classes) {
+  return laid_over(to_rgb(image), 0, 0, image.width(), tint_of_classes(numbers, classes));
 }
 
 Overlay overlay_of_evidence(const Picture& picture, const PicturePrediction& prediction,

@@ -10,6 +10,7 @@
 
 #include "libfrag/image/draw.h"
 #include "libfrag/image/image.h"
+#include "trainer/pixels/pixel_map.h"
 #include "trainer/predicting/prediction.h"
 
 namespace frag::trainer {
@@ -38,6 +39,14 @@ Overlay overlay_of_classes(const Picture& picture, const PicturePrediction& pred
 // By class: its share of the area that overlay_of_classes() colours.
 std::vector<double> area_shares(const Picture& picture, const PicturePrediction& prediction,
                                 std::size_t classes);
+
+// Each pixel in the colour of its class. It has the size of a map, or with `is_fine` that of the
+// image, up to 4,096 pixels per edge.
+Overlay overlay_of_pixels(const PixelMap& map, const std::vector<std::string>& classes,
+                          bool is_fine);
+
+// `image` as RGB, with each pixel tinted by its class. Numbers from `classes` on have no class.
+Image with_classes(const Image& image, const Image& numbers, std::size_t classes);
 
 // The evidence for the image's class in its colour, the more opaque the stronger. `maps` are for
 // the fragments of the first angle.

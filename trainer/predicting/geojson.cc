@@ -97,6 +97,17 @@ class Corners {
   std::vector<double> x_, y_;
 };
 
+template <class PointAt>
+Json polygon_of(const ClassRegion& region, const PointAt& point_at) {
+  Json polygon = Json::array();
+  for (const std::vector<GridCorner>& ring : region.rings) {
+    polygon.push_back(Json::array());
+    for (const GridCorner& corner : ring) polygon.back().push_back(point_at(corner));
+    polygon.back().push_back(point_at(ring.front()));
+  }
+  return polygon;
+}
+
 std::vector<std::string> region_features(const Picture& picture,
                                          const PicturePrediction& prediction,
                                          const ModelCard& card) {
@@ -111,12 +122,7 @@ std::vector<std::string> region_features(const Picture& picture,
   const Corners corners(picture, grid);
   std::vector<std::string> features;
   for (const ClassRegion& region : join_cells(classes, grid.columns(0))) {
-    Json polygon = Json::array();
-    for (const std::vector<GridCorner>& ring : region.rings) {
-      polygon.push_back(Json::array());
-      for (const GridCorner& corner : ring) polygon.back().push_back(corners.at(corner));
-      polygon.back().push_back(corners.at(ring.front()));
-    }
+    Json polygon = polygon_of(region, [&](const GridCorner& corner) { return corners.at(corner); });
     double sum = 0;
     for (const std::size_t cell : region.cells) sum += sure[cell];
     const Json measurements{{"probability", sum / static_cast<double>(region.cells.size())},
@@ -128,22 +134,54 @@ std::vector<std::string> region_features(const Picture& picture,
   return features;
 }
 
+const Footprint& footprint_for_outlines(const Picture& picture) {
+  if (picture.footprint) return *picture.footprint;
+  throw Error(Errc::usage, "a stripped dataset does not record where its pixels were in " +
+                               picture.name + "; for --geojson, give the image files");
+}
+
+std::string feature_collection(const std::vector<std::string>& features) {
+  return "{\"type\": \"FeatureCollection\", \"features\": [\n" + join(features, ",\n") + "\n]}\n";
+}
+
 }  // namespace
+
+std::string geojson_of(const Picture& picture, const LabelImage& labels,
+                       const std::vector<std::string>& classes) {
+  const Footprint& footprint = footprint_for_outlines(picture);
+  std::int64_t columns = labels.width(), rows = labels.height();
+  for (std::int64_t step = 2; columns * rows > kMostOutlinedPixels; ++step) {
+    columns = (labels.width() + step - 1) / step;
+    rows = (labels.height() + step - 1) / step;
+  }
+  const std::string numbers = labels.resized(columns, rows).packed();
+  std::vector<std::optional<std::uint32_t>> cells;
+  cells.reserve(numbers.size());
+  for (const char number : numbers) cells.emplace_back(static_cast<std::uint8_t>(number));
+  const double width = static_cast<double>(labels.width()) / static_cast<double>(columns);
+  const double height = static_cast<double>(labels.height()) / static_cast<double>(rows);
+  const auto point_at = [&](const GridCorner& corner) {
+    return point_of(footprint, static_cast<double>(corner.column) * width,
+                    static_cast<double>(corner.row) * height);
+  };
+  std::vector<std::string> features;
+  for (const ClassRegion& region : join_cells(cells, static_cast<std::size_t>(columns))) {
+    features.push_back(feature_of(picture, "annotation", polygon_of(region, point_at),
+                                  classes[region.class_number], region.class_number,
+                                  Json::object()));
+  }
+  return feature_collection(features);
+}
 
 std::string geojson_of(const Picture& picture, const PicturePrediction& prediction,
                        const ModelCard& card, OutlineForm form) {
-  if (!picture.footprint) {
-    throw Error(Errc::usage, "a stripped dataset does not record where its pixels were in " +
-                                 picture.name + "; for --geojson, give the image files");
-  }
+  footprint_for_outlines(picture);
   const std::uint32_t angle = picture.tiling.locate(picture.tiles.front()).angle;
   if (form == OutlineForm::regions && picture.angles[angle].millidegrees != 0)
     throw Error(Errc::usage, "regions need upright fragments; leave out --angles");
-  return "{\"type\": \"FeatureCollection\", \"features\": [\n" +
-         join(form == OutlineForm::tiles ? tile_features(picture, prediction, card)
-                                         : region_features(picture, prediction, card),
-              ",\n") +
-         "\n]}\n";
+  return feature_collection(form == OutlineForm::tiles
+                                ? tile_features(picture, prediction, card)
+                                : region_features(picture, prediction, card));
 }
 
 }  // namespace frag::trainer

@@ -5,7 +5,9 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
+#include "libfrag/labels/label_image.h"
 #include "trainer/predicting/prediction.h"
 
 namespace frag::trainer {
@@ -19,5 +21,11 @@ enum class OutlineForm {
 // first angle is used. Errc::usage for regions if it is not 0, and without a footprint.
 std::string geojson_of(const Picture& picture, const PicturePrediction& prediction,
                        const ModelCard& card, OutlineForm form);
+
+// The regions of a map of pixels, along their edges. A map of over kMostOutlinedPixels is reduced
+// first.
+inline constexpr std::int64_t kMostOutlinedPixels = std::int64_t{1} << 23;
+std::string geojson_of(const Picture& picture, const LabelImage& labels,
+                       const std::vector<std::string>& classes);
 
 }  // namespace frag::trainer

@@ -111,7 +111,8 @@ class FilePictures : public PictureSource {
 
 // An earlier prediction may have left them among the images.
 bool is_map(const std::string& name) {
-  constexpr std::array kEndings{".map.png", ".evidence.png", ".map.ome.tif", ".evidence.ome.tif"};
+  constexpr std::array kEndings{".map.png",          ".evidence.png", ".map.ome.tif",
+                                ".evidence.ome.tif", ".labels.png",   ".labels.ome.tif"};
   return std::ranges::any_of(kEndings, [&](const char* ending) { return name.ends_with(ending); });
 }
 

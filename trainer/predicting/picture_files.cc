@@ -33,6 +33,29 @@ std::filesystem::path PictureFiles::write(const Picture& picture,
   return outlines;
 }
 
+PictureFiles::Written PictureFiles::write(const Picture& picture, const PixelMap& map,
+                                          const PixelClassifier& classifier) {
+  constexpr std::int64_t kMostPngPixels = std::int64_t{1} << 26;
+  const std::string stem = next_stem(picture.name);
+  const std::vector<std::string>& classes = classifier.card.classes;
+  Written written;
+  if (!wanted_.outlines.empty()) {
+    written.outlines = wanted_.outlines / (stem + ".geojson");
+    write_file_atomic(written.outlines, geojson_of(picture, map.labels, classes));
+  }
+  if (wanted_.maps.empty()) return written;
+  if (wanted_.ome_tiff || map.labels.width() * map.labels.height() > kMostPngPixels) {
+    written.labels = wanted_.maps / (stem + ".labels.ome.tif");
+    write_label_tiff(written.labels, map.labels, classifier.palette(), picture.name,
+                     picture.footprint ? picture.footprint->micrometres_per_pixel : 0);
+  } else {
+    written.labels = wanted_.maps / (stem + ".labels.png");
+    write_label_png(written.labels, map.labels, classifier.palette());
+  }
+  write_overlaid(stem + ".map", picture, overlay_of_pixels(map, classes, wanted_.ome_tiff));
+  return written;
+}
+
 // A unique name without an extension; folders become part of it.
 std::string PictureFiles::next_stem(const std::string& picture) {
   constexpr std::size_t kLongestStem = 220;  // file systems allow 255 bytes

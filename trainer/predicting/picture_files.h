@@ -30,6 +30,12 @@ class PictureFiles {
                               const ModelCard& card,
                               const std::function<ActivationMaps()>& evidence);
 
+  // The same for a map of pixels. Very large labels are an OME-TIFF in any case.
+  struct Written {
+    std::filesystem::path labels, outlines;
+  };
+  Written write(const Picture& picture, const PixelMap& map, const PixelClassifier& classifier);
+
  private:
   std::string next_stem(const std::string& picture);
   void write_overlaid(const std::string& stem, const Picture& picture,

@@ -35,14 +35,6 @@ std::vector<HardFragment> hardest_of(const Measurement& measured, Network& netwo
   return hardest;
 }
 
-// Keeps a number and its percent sign on one line.
-std::string html_sentences(const std::vector<std::string>& sentences) {
-  std::string html = html_text(join(sentences, " "));
-  for (std::size_t at = html.find(" %"); at != std::string::npos; at = html.find(" %", at))
-    html.replace(at, 1, "\u00a0");
-  return html;
-}
-
 std::string accuracy_chart(const Verdict& verdict) {
   if (!verdict.accuracy) return "";
   std::vector<ChartBar> bars{{"This model", verdict.accuracy->value, verdict.accuracy->interval}};
@@ -126,6 +118,13 @@ std::string warnings_section(const Report& report) {
 }
 
 }  // namespace
+
+std::string html_sentences(const std::vector<std::string>& sentences) {
+  std::string html = html_text(join(sentences, " "));
+  for (std::size_t at = html.find(" %"); at != std::string::npos; at = html.find(" %", at))
+    html.replace(at, 1, "\u00a0");
+  return html;
+}
 
 std::vector<std::size_t> hardest_places(const Trial& trial, std::size_t most) {
   const Probabilities rows(trial.probabilities, trial.classes.size());

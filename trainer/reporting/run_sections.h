@@ -13,6 +13,9 @@ namespace frag::trainer {
 extern const char* const kRunStyle;
 extern const char* const kItemStyle;
 
+// Escapes them, and keeps a number and its percent sign on one line.
+std::string html_sentences(const std::vector<std::string>& sentences);
+
 // The network, its training settings, and the course of the training.
 std::string settings_section(const Report& report);
 std::string curves_section(const RunRecord& record);

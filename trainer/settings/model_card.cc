@@ -85,6 +85,8 @@ SeenSources seen_by(const ModelCard& card) {
 
 ModelCard model_card_from_json(const Json& json, const std::string& what) {
   require(json.is_object(), what, "it has no model card; it may come from another program");
+  require(!json.contains("pixels"), what,
+          "it is a classifier of pixels, which only predict, eval and report take");
   ModelCard card;
   card.model = json_get<std::string>(json, "model", what);
   card.classes = json_get<std::vector<std::string>>(json, "classes", what);

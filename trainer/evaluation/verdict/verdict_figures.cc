@@ -41,6 +41,7 @@ std::string text_of_kind(const std::string& kind) {
       {"mark", "A mark in a fixed place of the images went with the class."},
       {"margin", "The margin of the images alone gave the class away."},
       {"column", "A column of the table of labels went with the class."},
+      {"shares", "Its fragments did not measure the shares of area in the masks."},
       {"seen", "Training has used measured images, or may have."}};
   return texts.contains(kind) ? texts.at(kind) : "There was a warning of the kind " + kind + ".";
 }

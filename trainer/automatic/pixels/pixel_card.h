@@ -1,0 +1,13 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// A classifier of pixels before it has learned: its card, its filters and its encoder.
+#pragma once
+
+#include "trainer/automatic/pixels/pixel_learning.h"
+
+namespace frag::trainer {
+
+// An encoder without depths is left out.
+PixelClassifier unfitted_classifier(const PixelTask& task, Choices& choices);
+
+}  // namespace frag::trainer

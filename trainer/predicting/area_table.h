@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The area of each class in an image or a group, as CSV and JSON. Values and pure functions.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "libfrag/base/json.h"
+
+namespace frag::trainer {
+
+class ClassAreas {
+ public:
+  // Per class, of an image. A pixel size of 0 is unknown.
+  void add(const std::vector<std::uint64_t>& pixels, double micrometres_per_pixel);
+
+  std::uint64_t images() const { return images_; }
+  std::uint64_t all_pixels() const;
+  // Of the square micrometres if all images have a pixel size, else of the pixels.
+  std::vector<double> shares() const;
+  std::vector<double> shares_of_pixels() const;
+
+  // These follow the cells or keys in `first`. Unknown areas are empty, or null.
+  static std::string header(std::vector<std::string> first,
+                            const std::vector<std::string>& classes);
+  std::string line(std::vector<std::string> first) const;
+  Json json(Json first, const std::vector<std::string>& classes) const;
+
+ private:
+  std::uint64_t images_ = 0;
+  std::vector<std::uint64_t> pixels_;
+  std::vector<double> square_micrometres_;
+  bool is_measured_ = true;
+};
+
+}  // namespace frag::trainer
