@@ -9,8 +9,9 @@ FRAG_FUZZ(bytes) {
   frag::OutlinedPage page;
   page.info.width = 50;
   page.info.height = 30;
+  const frag::Annotations all = frag::parse_annotations(bytes, "a.geojson");
   const frag::ShownOutlines shown =
-      frag::show_outlines(frag::parse_annotations(bytes, "a.geojson"), page, {});
+      frag::show_outlines(all.of_images.empty() ? all : all.of_images.front(), page, {});
   const frag::CellGrid grid(frag::Placement::whole(50, 30), 50, 30, 4);
   const frag::LabelMap map = frag::draw_annotations(grid, shown.annotations, shown.classes);
   for (const std::uint8_t cell : map.cells()) {

@@ -190,6 +190,7 @@ if(FRAG_TRAINER)
     SCRIPT fragtrain/department_test.py)
   frag_script_test("fragtrain auto trains a network when that pays" FULL
     SCRIPT fragtrain/auto_training_test.py)
+  frag_script_test("fragtrain learns, maps and counts pixels" FULL SCRIPT fragtrain/pixels_test.py)
   frag_script_test("a grid computes for embed, predict, sweep and auto" FULL
     SCRIPT fragtrain/grid_work_test.py)
   frag_script_test("a faulty worker does not spoil a job" FULL

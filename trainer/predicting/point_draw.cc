@@ -18,9 +18,9 @@ namespace {
 constexpr std::int64_t kPointReach = 52, kPointPicture = 3 * (2 * kPointReach + 1);
 
 const char* const kPointStyle = R"(
-.points { display: grid; gap: 1rem; grid-template-columns: repeat(auto-fill, minmax(15rem, 1fr)); }
-.points figure { margin: 0; break-inside: avoid; }
-.points b { color: var(--ink); }
+.sheet { display: grid; gap: 1rem; grid-template-columns: repeat(auto-fill, minmax(15rem, 1fr)); }
+.sheet figure { margin: 0; break-inside: avoid; }
+.sheet b { color: var(--ink); }
 )";
 
 // The cross leaves the point itself free. Beyond the image there is paper.
@@ -88,7 +88,7 @@ void PointDraw::write() {
   record_.images = areas_.images();
   record_.shares = areas_.shares_of_pixels();
   const std::string name = table_.filename().string();
-  std::string body = "<div class=\"points\">\n";
+  std::string body = "<div class=\"sheet\">\n";
   for (std::size_t i = 0; i < pictures_.size(); ++i) {
     const DrawnPoint& point = record_.points[i];
     body += "<figure>" + pictures_[i] + "<figcaption><b>" + std::to_string(i + 1) + "</b> " +

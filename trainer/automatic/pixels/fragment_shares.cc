@@ -16,7 +16,7 @@ namespace frag::trainer {
 namespace {
 
 constexpr std::uint64_t kImagesForShares = 8, kTilesForShares = 32;
-constexpr double kFarOff = 0.03, kFarOffOfShare = 0.25;
+constexpr double kFarOff = 0.03, kFarOffOfShare = 0.25, kShareToTest = 0.01;
 
 // Adds the pixels of some upright tiles that have enough labels.
 void count_tiles(Classifier& classifier, const LabelledImages& images, std::uint32_t source,
@@ -76,12 +76,18 @@ std::optional<VerdictWarning> test_fragment_shares(Classifier& classifier,
     const double labelled = counts.labelled(c) / counts.all(),
                  mapped = counts.predicted(c) / counts.all();
     most = std::max(most, std::abs(mapped - labelled));
-    if (std::abs(mapped - labelled) > std::max(kFarOff, kFarOffOfShare * labelled))
-      wrong.push_back(short_name(classes[c]) + " covers " + percent_text(labelled) + " and gets " +
-                      percent_text(mapped));
+    // Errors that cancel here need not do so in other images.
+    const double iou = counts.iou(c).value_or(1);
+    if (std::abs(mapped - labelled) <= std::max(kFarOff, kFarOffOfShare * labelled) &&
+        (iou >= kGoodIou || labelled < kShareToTest))
+      continue;
+    wrong.push_back(short_name(classes[c]) + " covers " + percent_text(labelled) + " and gets " +
+                    percent_text(mapped) + ", with an IoU of " + format_fixed(iou, 2));
   }
   choices.add(
-      {"shares", "off by up to " + format_fixed(100 * most, 1) + " points",
+      {"shares",
+       "off by up to " + format_fixed(100 * most, 1) + " points, at a mean IoU of " +
+           format_fixed(counts.mean_iou(), 2),
        "in fragments of " + count_of(some.size(), "training image") + ", against their labels"});
   if (wrong.empty()) return std::nullopt;
   return VerdictWarning{

@@ -88,6 +88,8 @@ struct PixelVerdict {
 
 PixelVerdict judge(const PixelTrial& trial);
 
+inline constexpr double kGoodIou = 0.7;
+
 // The Dice coefficient that goes with an IoU.
 inline double dice_of(double iou) {
   return 2 * iou / (1 + iou);

@@ -41,7 +41,7 @@ std::string sentence_on_shares(const PixelVerdict& verdict) {
 }  // namespace
 
 Grade grade_of(const PixelVerdict& verdict) {
-  constexpr double kGoodIou = 0.7, kLeastIou = 0.5;
+  constexpr double kLeastIou = 0.5;
   if (verdict.images == 0) return {"unknown", "It is not known how good this classifier is."};
   if (verdict.mean_iou.value <= verdict.guess_iou)
     return {"chance", "The maps are no better than a constant guess."};

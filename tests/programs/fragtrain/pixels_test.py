@@ -1,0 +1,215 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Masks, strokes and outlines give a classifier of pixels, its maps, and shares with intervals."""
+
+import csv
+import json
+import os
+import shutil
+import tempfile
+from pathlib import Path
+
+import numpy as np
+import tifffile
+from garments import write_encoders
+from PIL import Image, ImageDraw
+
+from programs import program
+
+VALUES = {"grass": 0, "gravel": 3, "pore": 7}
+NAMED = "--values", ",".join(f"{name}={value}" for name, value in VALUES.items())
+FILTERS = "--from-scratch", "--independent"
+random = np.random.default_rng(1)
+
+
+def specimen(width, height):
+    """Two real textures with a wavy border, and dark pores of 7 pixels."""
+
+    def texture(name):
+        whole = np.array(Image.open(Path(os.environ["FRAG_SKIMAGE_DATA"], f"{name}.png")))
+        moved = np.roll(np.tile(whole, (2, 3)), random.integers(512, size=2), (0, 1))
+        return moved[:height, :width]
+
+    y, x = np.mgrid[:height, :width]
+    mask = np.where(x > width * random.uniform(0.2, 0.8) + 20 * np.sin(y / 15), 3, 0).astype("u1")
+    for row, column in random.integers((height, width), size=(width * height // 900, 2)):
+        mask[np.hypot(x - column, y - row) < 4] = 7
+    image = np.where(mask == 3, texture("gravel") // 4 + 140, texture("grass") // 2 + 80)
+    return np.where(mask == 7, 30, image).astype("u1"), mask
+
+
+def save(path, pixels):
+    Path(path).parent.mkdir(parents=True, exist_ok=True)
+    Image.fromarray(pixels).save(path)
+
+
+def write_set(folder, count, masks="masks", change=lambda mask: mask):
+    for i in range(count):
+        image, mask = specimen(150, 110)
+        save(f"{folder}/images/s{i}.png", image)
+        save(f"{folder}/{masks}/s{i}.png", change(mask))
+
+
+def auto(folder, model, *more):
+    return json.loads(program("fragtrain", "auto", folder, "-o", model, "--json", *more))
+
+
+def table(path):
+    return list(csv.DictReader(Path(path).read_text().splitlines()))
+
+
+def check_masks():
+    write_set("set/train", 3)
+    write_set("set/test", 2)
+    verdict = auto("set", "model", *NAMED, *FILTERS)["verdict"]
+    assert (verdict["unit"], verdict["images"], verdict["grade"]) == ("pixel", 3, "good"), verdict
+    assert verdict["share_error"] < verdict["guess"]["share_error"] / 2
+    assert "Its map" in Path("model/report.html").read_text()
+
+    # What eval measures is what predict writes.
+    tested = json.loads(program("fragtrain", "eval", "model", "set", "--json"))["verdict"]
+    program("fragtrain", "predict", "model", "set/test/images", "--map", "test-maps")
+    right = [
+        np.array(Image.open(f"test-maps/s{i}.png.labels.png"))
+        == np.array(Image.open(f"set/test/masks/s{i}.png"))
+        for i in range(2)
+    ]
+    assert tested["images"] == 2 and abs(tested["accuracy"] - np.mean(right)) < 1e-9
+    assert np.mean(right) > 0.9 and not tested["warnings"], tested
+    assert "Training has used 3" in program("fragtrain", "eval", "model", "set/train")
+    program("fragtrain", "report", "model", "-o", "stored.html")
+    assert f"{verdict['mean_iou']:.3f}" in Path("stored.html").read_text()
+    export = "fragtrain", "export", "model", "--to", "onnx", "-o", "a.onnx"
+    assert "of pixels" in program(*export, status=3)
+
+
+def area_of(ring):
+    x, y = np.array(ring).T
+    return abs(x[:-1] @ y[1:] - x[1:] @ y[:-1]) / 2
+
+
+def check_maps():
+    """The larger image has six tiles."""
+    masks = {}
+    for name, size in {"a/1.png": (1100, 520), "a/2.png": (40, 30), "b/1.png": (300, 90)}.items():
+        image, masks[name] = specimen(*size)
+        save(f"new/{name}", image)
+    predict = "fragtrain", "predict", "model", "new", "--pixel-size", 0.5, "-o", "areas.csv"
+    program(*predict, "--map", "tiff", "--map-form", "ome-tiff", "--threads", 1)
+    program(*predict, "--map", "maps", "--geojson", "outlines", "--points", "points.csv",
+            "--group", "([^/]+)/", "--by-group", "groups.csv")  # fmt: skip
+    labels = Image.open("maps/a_1.png.labels.png")
+    assert labels.mode == "P" and np.mean(np.array(labels) == masks["a/1.png"]) > 0.9
+    with tifffile.TiffFile("tiff/a_1.png.labels.ome.tif") as pyramid:
+        assert np.mean(pyramid.asarray() == np.array(labels)) > 0.9999
+        assert [one.shape for one in pyramid.series[0].levels][-1] == (130, 275)
+        assert 'PhysicalSizeX="0.5"' in pyramid.ome_metadata
+
+    rows, features = table("areas.csv"), json.loads(Path("outlines/a_1.png.geojson").read_text())
+    for name, value in VALUES.items():
+        pixels = np.sum(np.array(labels) == value)
+        assert (int(rows[0][f"pixels_{name}"]), float(rows[0][f"um2_{name}"])) == (pixels, pixels / 4)
+        polygons = [
+            one["geometry"]["coordinates"]
+            for one in features["features"]
+            if one["properties"]["classification"]["name"] == name
+        ]
+        assert sum(area_of(rings[0]) - sum(map(area_of, rings[1:])) for rings in polygons) == pixels
+        in_group = sum(int(row[f"pixels_{name}"]) for row in rows[:2])
+        assert int(table("groups.csv")[0][f"pixels_{name}"]) == in_group
+    return masks
+
+
+def check_count(masks):
+    assert "no point has a class" in program("fragtrain", "count", "points.csv", status=3)
+    names, points = {value: name for name, value in VALUES.items()}, table("points.csv")
+    assert 180 < [point["image"] for point in points].count("a/1.png") < 200
+    for point in points:
+        point["class"] = names[masks[point["image"]][int(point["y"]), int(point["x"])]]
+    with open("points.csv", "w", newline="") as file:
+        writer = csv.DictWriter(file, points[0])
+        writer.writeheader()
+        writer.writerows(reversed(points))
+    truth = np.concatenate([mask.ravel() for mask in masks.values()])
+    counted = json.loads(program("fragtrain", "count", "points.csv", "--json"))["classes"]
+    for one in counted:
+        assert one["interval"][0] < np.mean(truth == VALUES[one["name"]]) < one["interval"][1], one
+    assert np.ptp(counted[0]["interval"]) < 0.8 * np.ptp(counted[0]["interval_of_points"])
+    assert "not for new specimens" in " ".join(program("fragtrain", "count", "points.csv").split())
+    again = "fragtrain", "predict", "model", "new", "--points", "points.csv"
+    assert "exists" in program(*again, status=2) and table("points.csv")[0]["class"]
+
+
+def check_strokes():
+    """As ilastik exports them: 0 is no label."""
+
+    def strokes(mask):
+        return np.where(np.arange(mask.shape[0])[:, None] % 20 == 9, mask + 1, 0).astype("u1")
+
+    write_set("drawn", 2, "labels", strokes)
+    asked = program("fragtrain", "auto", "drawn", "-o", "sparse", status=3)
+    assert "--values class1=1,class4=4,class8=8" in asked, asked
+    Path("drawn/labels").rename("drawn/strokes")
+    write_encoders()
+    record = auto("drawn/images", "sparse", "--from", "encoder", "--independent")
+    assert record["verdict"]["share_error"] is None and "untested" in record["verdict_text"]
+    assert "with filters and patches" in str(record["choices"])
+    said = json.loads(program("fragtrain", "predict", "sparse", "set/test/images", "--json"))
+    assert "untested" in said["warnings"][0]
+
+    Path("drawn/images/s1.png").unlink()
+    alone = auto("drawn/images", "alone", "--from", "encoder")
+    assert alone["verdict"]["grade"] == "unknown"
+    values = "--values", "class1=0,class4=3,class8=7"
+    tested = json.loads(program("fragtrain", "eval", "alone", "set/test", *values, "--json"))
+    assert tested["model"] != "filters" and tested["verdict"]["accuracy"] > 0.75, tested
+
+
+def check_outlines():
+    images, annotations = [], []
+    for i in range(2):
+        corners = [20 + 30 * i, 10, 130, 30, 70, 100]
+        image = Image.fromarray(specimen(150, 110)[0] // 2)
+        ImageDraw.Draw(image).polygon(corners, 240)
+        save(f"coco/{i}.png", np.array(image))
+        images.append({"id": i, "file_name": f"upload/{i}.png"})
+        annotations.append({"image_id": i, "category_id": 1, "segmentation": [corners]})
+    coco = {"images": images, "annotations": annotations, "categories": [{"id": 1, "name": "<b>"}]}
+    Path("coco/all.json").write_text(json.dumps(coco))
+    options = "--per", "pixel", "--labels", "all.json", *FILTERS
+    assert "--rest" in program("fragtrain", "auto", "coco", "-o", "outlined", *options, status=3)
+    assert auto("coco", "outlined", *options, "--rest", "ground")["verdict"]["mean_iou"] > 0.9
+    assert "<b>" not in Path("outlined/report.html").read_text()
+    assert "mean IoU" in program("fragtrain", "eval", "outlined", "coco")
+
+
+def check_fragments():
+    """A recipe still gives a classifier of fragments, which cannot measure the pores."""
+    recipe = '[labels]\nfrom = "mask"\nmask = "masks/{stem}.png"\n'
+    Path("r.toml").write_text(recipe + "values = { grass = 0, gravel = 3, pore = 7 }\n")
+    options = "--recipe", "r.toml", "--tile", 32, "--angles", 0, "--from", "encoder"
+    record = auto("set/train", "tiles", *options, "--independent")
+    assert record["verdict"]["unit"] == "fragment" and "pore covers" in record["verdict_text"]
+    said = json.loads(program("fragtrain", "predict", "tiles", "new/b", "--shares", "--json"))
+    assert any("--per pixel" in warning for warning in said["warnings"])
+    per_pixel = "fragtrain", "auto", "tiles/dataset.frag", "-o", "none", "--per", "pixel"
+    assert "give the folder" in program(*per_pixel, status=2)
+
+
+def check_unclear_masks():
+    shutil.copytree("set/train", "mixed")
+    for i, bright in enumerate((1, 255, 255)):
+        save(f"mixed/masks/s{i}.png", (specimen(150, 110)[1] > 0).astype("u1") * np.uint8(bright))
+    assert "255 can be a class" in program("fragtrain", "auto", "mixed", "-o", "none", status=3)
+    save("mixed/masks/s0.png", specimen(150, 110)[0])
+    assert "numbered objects" in program("fragtrain", "auto", "mixed", "-o", "none", "--per",
+                                         "pixel", status=3)  # fmt: skip
+
+
+with tempfile.TemporaryDirectory() as work:
+    os.chdir(work)
+    check_masks()
+    check_count(check_maps())
+    check_strokes()
+    check_outlines()
+    check_fragments()
+    check_unclear_masks()
