@@ -23,7 +23,9 @@ frag_library(verdict
   USES measures cli)
 
 # The files of a point count.
-frag_library(counting O1 SOURCES counting/point_record.cc counting/point_table.cc USES labels measures)
+frag_library(counting O1
+  SOURCES counting/point_record.cc counting/point_table.cc
+  USES labels measures)
 
 # Our own loops for training, without LibTorch.
 set(per_instruction_set
@@ -175,7 +177,7 @@ if(FRAG_TRAINER)
     transfer/pretrained/checkpoint_names.cc transfer/pretrained/pretrained.cc
     transfer/pretrained/timm.cc transfer/probing/probe.cc viewing/classifier.cc
     transfer/embedding/feature_keeper.cc heads/view_head.cc viewing/views.cc
-    predicting/area_table.cc predicting/pixel_pictures.cc predicting/point_draw.cc
+    predicting/area_table.cc runs/pixel_weights.cc predicting/point_draw.cc
     reporting/pixel_report.cc)
   target_link_libraries(frag_training PUBLIC frag_pages frag_cli frag_learning frag_torch_file
                                              frag_features frag_hub frag_verdict frag_watching

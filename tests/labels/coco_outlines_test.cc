@@ -13,7 +13,8 @@ namespace {
 
 std::string coco_with(const std::string& segmentation) {
   return R"({"images": [{"id": 7, "file_name": "scans\\a\\1.png", "width": 4, "height": 3},
-                        {"id": 8, "file_name": "scans/b/1.png"}, {"id": 9, "file_name": "up/2.png"}],
+                        {"id": 8, "file_name": "scans/b/1.png"},
+                        {"id": 9, "file_name": "up/2.png"}],
              "categories": [{"id": 1, "name": "cell"}],
              "annotations": [{"image_id": 7, "category_id": 1, "segmentation": )" +
          segmentation + "}]}";

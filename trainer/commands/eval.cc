@@ -10,7 +10,7 @@
 #include "trainer/commands/commands.h"
 #include "trainer/network/compute.h"
 #include "trainer/predicting/measuring.h"
-#include "trainer/predicting/pixel_pictures.h"
+#include "trainer/runs/pixel_weights.h"
 #include "trainer/runs/run_folder.h"
 
 namespace frag::trainer {

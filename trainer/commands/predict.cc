@@ -17,9 +17,9 @@
 #include "trainer/grid/viewed_parts.h"
 #include "trainer/network/compute.h"
 #include "trainer/predicting/picture_groups.h"
-#include "trainer/predicting/pixel_pictures.h"
 #include "trainer/predicting/prediction_table.h"
 #include "trainer/predicting/predictor.h"
+#include "trainer/runs/pixel_weights.h"
 #include "trainer/runs/run_folder.h"
 
 namespace frag::trainer {

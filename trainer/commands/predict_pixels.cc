@@ -10,8 +10,9 @@
 #include "trainer/commands/predict_run.h"
 #include "trainer/evaluation/verdict/pixel_verdict.h"
 #include "trainer/predicting/picture_groups.h"
-#include "trainer/predicting/pixel_pictures.h"
 #include "trainer/predicting/point_draw.h"
+#include "trainer/predicting/read_ahead.h"
+#include "trainer/runs/pixel_weights.h"
 
 namespace frag::trainer {
 namespace {

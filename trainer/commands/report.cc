@@ -14,10 +14,10 @@
 #include "trainer/automatic/pixels/pixel_evaluation.h"
 #include "trainer/commands/commands.h"
 #include "trainer/network/compute.h"
-#include "trainer/predicting/pixel_pictures.h"
 #include "trainer/reporting/figures.h"
 #include "trainer/reporting/leak_warning.h"
 #include "trainer/reporting/report.h"
+#include "trainer/runs/pixel_weights.h"
 #include "trainer/runs/run_folder.h"
 
 namespace frag::trainer {

@@ -65,8 +65,8 @@ class PerceptronTraining {
         generator_(at::detail::createCPUGenerator(settings.seed)),
         random_(settings.seed) {
     const at::Tensor drift = row_over(settings.drift) / scaling_.deviation();
-    noise_ = at::randn({kNoiseRows, rows_.size(1)}, generator_) *
-             at::hypot(row_over(settings.noise), drift);
+    noise_ = at::randn({kNoiseRows, rows_.size(1)}, generator_) * row_over(settings.noise);
+    noise_ += at::randn({kNoiseRows, 1}, generator_) * drift;
     std::int64_t inputs = rows_.size(1);
     for (std::size_t i = 1; i <= kPerceptronLayers; ++i) {
       const std::int64_t outputs =

@@ -29,8 +29,8 @@ inline constexpr std::size_t kPerceptronLayers = 3;
 struct PerceptronSettings {
   std::size_t classes = 0;
   int steps = 0;
-  // What training adds to each feature, as the deviation of normal noise. The first is in
-  // deviations of that feature, the second in its own unit.
+  // What training adds to each feature, as deviations of normal noise: its own, in deviations of
+  // that feature, and one that all features share, in their unit.
   std::vector<float> noise, drift;
   // The first features are sign(x) log(1 + |x|) of numbers x that grow with an image's contrast.
   // Training multiplies these x by a factor whose logarithm has this deviation.

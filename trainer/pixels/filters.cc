@@ -18,8 +18,8 @@ namespace frag::trainer {
 namespace {
 
 // Each octave is twice as blurred as the one before. From the third on, it has half its size.
-constexpr std::array<int, 6> kOctaveSteps{1, 1, 2, 4, 8, 16};
-constexpr std::size_t kOctavesOfTexture = 4, kOctavesOfChannelEdges = 3;
+constexpr std::array<int, FilterBank::kBrightnesses> kOctaveSteps{1, 1, 2, 4, 8, 16};
+constexpr std::size_t kOctavesOfTexture = 4, kOctavesOfColour = 3;
 constexpr std::array<double, 2> kTextureSigmas{2, 6};  // times the octave's own
 // In cells of an octave, and in pixels: beyond these, no kernel reaches.
 constexpr std::int64_t kOctaveMargin = 38, kFilterMargin = 224;
@@ -55,12 +55,12 @@ std::array<cv::Mat, 2> eigenvalues(const cv::Mat& xx, const cv::Mat& xy, const c
 
 class Filtering {
  public:
-  Filtering(const Box& box, const Box& read, std::span<float> planes)
-      : box_(box), read_(read), planes_(planes) {}
+  Filtering(const Box& box, const Box& read, std::span<float> responses, std::span<float> levels)
+      : box_(box), read_(read), responses_(responses), levels_(levels) {}
 
-  // Calls add(octave, before, after) for the plane before and after each blur. Returns the last.
+  // Calls add(octave, before, after) for the plane before and after each blur.
   template <class Add>
-  cv::Mat for_each_octave(cv::Mat plane, const Add& add) {
+  void for_each_octave(cv::Mat plane, const Add& add) {
     constexpr double kDoubling = 1.73;  // from a sigma of 1 cell to 2
     for (std::size_t octave = 0; octave < kOctaveSteps.size(); ++octave) {
       step_ = kOctaveSteps[octave];
@@ -69,12 +69,12 @@ class Filtering {
       add(octave, plane, after);
       plane = after;
     }
-    return plane;
   }
 
   void add_shapes(std::size_t octave, const cv::Mat& before, const cv::Mat& after) {
     const double sigma = octave == 0 ? 1 : 2;  // in cells
     const cv::Mat near = around(after, 0);
+    add_plane(near / kResponsesPerDeviation, levels_);
     add_response(around(before, 0) - near);
     const cv::Mat x = derivative(near, 1, 0, sigma), y = derivative(near, 0, 1, sigma);
     const cv::Mat xx = derivative(near, 2, 0, sigma), xy = derivative(near, 1, 1, sigma),
@@ -91,14 +91,11 @@ class Filtering {
 
   void add_colour(std::size_t octave, const cv::Mat& before, const cv::Mat& after) {
     const cv::Mat near = around(after, 0);
-    add_response(around(before, 0) - near);
-    if (octave >= kOctavesOfChannelEdges) return;
+    add_plane(near / kResponsesPerDeviation, levels_);
+    if (octave >= kOctavesOfColour) return;
     const double sigma = octave == 0 ? 1 : 2;
+    add_response(around(before, 0) - near);
     add_response(length_of(derivative(near, 1, 0, sigma), derivative(near, 0, 1, sigma)));
-  }
-
-  void add_brightness(const cv::Mat& last_octave) {
-    add_plane(around(last_octave, 0) / kResponsesPerDeviation);
   }
 
  private:
@@ -134,18 +131,18 @@ class Filtering {
       auto* row = size.ptr<float>(y);
       for (int x = 0; x < size.cols; ++x) row[x] = std::copysign(row[x], signs[x]);
     }
-    add_plane(size);
+    add_plane(size, responses_);
   }
 
-  void add_plane(const cv::Mat& cells) {
+  void add_plane(const cv::Mat& cells, std::span<float>& planes) const {
     const auto pixels = static_cast<std::size_t>(box_.width * box_.height);
-    enlarge_cells(cells.ptr<float>(), cells.step1(), step_, box_, planes_.first(pixels));
-    planes_ = planes_.subspan(pixels);
+    enlarge_cells(cells.ptr<float>(), cells.step1(), step_, box_, planes.first(pixels));
+    planes = planes.subspan(pixels);
   }
 
   const Box box_, read_;
-  std::span<float> planes_;  // those that are left to fill
-  std::int64_t step_ = 1;    // of the current octave
+  std::span<float> responses_, levels_;  // those that are left to fill
+  std::int64_t step_ = 1;                // of the current octave
 };
 
 // Its edges are whole cells of every octave, wherever the box lies.
@@ -168,10 +165,13 @@ Image with_channels(Image image, std::int64_t channels) {
 
 }  // namespace
 
+std::size_t FilterBank::features() const {
+  return responses() + kBrightnesses * static_cast<std::size_t>(channels > 1 ? 1 + channels : 1);
+}
+
 std::size_t FilterBank::responses() const {
-  const std::size_t of_channel = kOctaveSteps.size() + kOctavesOfChannelEdges;
   return kOctaveSteps.size() * kOfOctave + kOctavesOfTexture * kOfTexture +
-         (channels > 1 ? static_cast<std::size_t>(channels) * of_channel : 0);
+         (channels > 1 ? static_cast<std::size_t>(channels) * 2 * kOctavesOfColour : 0);
 }
 
 void FilterBank::apply(const DecodedSource& pixels, const Box& box, std::span<float> planes) const {
@@ -186,15 +186,12 @@ void FilterBank::apply(const DecodedSource& pixels, const Box& box, std::span<fl
   for (std::size_t c = 1; c < of_channels.size(); ++c)
     mean += of_channels[c] / static_cast<double>(channels);
 
-  Filtering filtering(box, read, planes);
-  std::vector<cv::Mat> brightness{
-      filtering.for_each_octave(mean, std::bind_front(&Filtering::add_shapes, &filtering))};
-  for (std::size_t c = 0; channels > 1 && c < of_channels.size(); ++c) {
-    const cv::Mat colour = filtering.for_each_octave(
-        of_channels[c] - mean, std::bind_front(&Filtering::add_colour, &filtering));
-    if (c > 0) brightness.push_back(colour);  // the first follows from the others
-  }
-  for (const cv::Mat& one : brightness) filtering.add_brightness(one);
+  const std::size_t of_responses = responses() * static_cast<std::size_t>(box.width * box.height);
+  Filtering filtering(box, read, planes.first(of_responses), planes.subspan(of_responses));
+  filtering.for_each_octave(mean, std::bind_front(&Filtering::add_shapes, &filtering));
+  if (channels == 1) return;
+  for (const cv::Mat& channel : of_channels)
+    filtering.for_each_octave(channel - mean, std::bind_front(&Filtering::add_colour, &filtering));
 }
 
 }  // namespace frag::trainer

@@ -17,9 +17,11 @@ struct FilterBank {
   std::int64_t channels = 1;  // images are converted to these
   double deviation = 1;       // of the levels in training, in the unit of ModelCard
 
-  std::size_t features() const { return responses() + static_cast<std::size_t>(channels); }
-  // The first features. Each is sign(x) log(1 + |x|) of a number that grows with the contrast. The
-  // others are the brightness around the pixel, and then its colour, in deviations.
+  static constexpr std::size_t kBrightnesses = 6;
+
+  // Responses, brightnesses, and the colours if there are any. The last two are in deviations.
+  std::size_t features() const;
+  // Each is sign(x) log(1 + |x|) of a number that grows with the contrast.
   std::size_t responses() const;
 
   // `box` lies in the image, and `planes` is [features, its pixels]. Errc::bad_input if the image's

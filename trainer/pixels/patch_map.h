@@ -18,7 +18,7 @@ namespace frag::trainer {
 inline constexpr std::int64_t kPatchTile = 224, kPatchComponents = 48;
 
 struct PatchScale {
-  std::int64_t factor = 1;           // a fragment has kPatchTile times so many pixels per edge
+  std::int64_t factor = 1;           // a fragment has kPatchTile times this many pixels per edge
   std::vector<std::int64_t> depths;  // of the encoder
   LinearHead components{};           // from the features of these
 

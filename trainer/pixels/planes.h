@@ -20,7 +20,7 @@ Box widened(const Box& box, std::int64_t margin);
 // What both have; they overlap.
 Box common_part(const Box& one, const Box& other);
 
-// `box` overlaps the image. Beyond its edges, the image goes on as its mirror image.
+// `box` overlaps the image. Beyond its edges, the image continues as its mirror image.
 Image mirrored_part(const DecodedSource& pixels, const Box& box);
 
 // The cells of `step` x `step` pixels between whose centres the pixels of `box` lie.

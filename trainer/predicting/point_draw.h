@@ -29,7 +29,7 @@ class PointDraw {
 
  private:
   const std::filesystem::path table_;
-  const std::int64_t reach_;  // of a point's picture, in pixels to each side
+  const std::int64_t reach_;  // of a point's thumbnail, in pixels to each side
   PointRecord record_;
   std::vector<std::string> pictures_;  // per point, as HTML
   ClassAreas areas_;

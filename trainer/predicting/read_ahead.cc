@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "libfrag/base/stop.h"
+#include "trainer/network/network.h"
 #include "trainer/viewing/views.h"
 
 namespace frag::trainer {
@@ -103,6 +104,17 @@ void read_ahead(const std::vector<std::unique_ptr<PictureSource>>& sources, bool
     handover.abandon();
     throw;
   }
+}
+
+void for_each_picture(std::span<const Picture> pictures,
+                      const std::function<void(std::size_t)>& work) {
+  constexpr std::int64_t kSmallPicture = 1 << 21;
+  std::vector<std::size_t> small;
+  for (std::size_t i = 0; i < pictures.size(); ++i) {
+    const Tiling& tiling = pictures[i].tiling;
+    tiling.width() * tiling.height() <= kSmallPicture ? small.push_back(i) : work(i);
+  }
+  side_by_side(small.size(), [&](std::size_t i) { work(small[i]); });
 }
 
 }  // namespace frag::trainer

@@ -22,4 +22,9 @@ void read_ahead(const std::vector<std::unique_ptr<PictureSource>>& sources, bool
                 const VisitSome& visit, const PictureSource::LeftOut& left_out,
                 const std::function<void()>& file_done);
 
+// Calls work(i) for each image: side by side for small ones, which cannot keep all threads busy,
+// and in turn for the others.
+void for_each_picture(std::span<const Picture> pictures,
+                      const std::function<void(std::size_t)>& work);
+
 }  // namespace frag::trainer

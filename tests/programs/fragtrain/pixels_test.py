@@ -107,7 +107,7 @@ def check_maps():
     rows, features = table("areas.csv"), json.loads(Path("outlines/a_1.png.geojson").read_text())
     for name, value in VALUES.items():
         pixels = np.sum(np.array(labels) == value)
-        assert (int(rows[0][f"pixels_{name}"]), float(rows[0][f"um2_{name}"])) == (pixels, pixels / 4)
+        assert int(rows[0][f"pixels_{name}"]) == pixels == 4 * float(rows[0][f"um2_{name}"])
         polygons = [
             one["geometry"]["coordinates"]
             for one in features["features"]

@@ -106,7 +106,7 @@ TEST_CASE("filters do not depend on the direction", "[pixel_map]") {
                     {0, 0, 1, 1}) < 0.01);
 }
 
-TEST_CASE("an image goes on as its mirror image", "[pixel_map]") {
+TEST_CASE("an image continues as its mirror image", "[pixel_map]") {
   const DecodedSource pixels{Image::from_packed("abcdef", 6, 1, 1), {}};
   CHECK(mirrored_part(pixels, {-3, 0, 4, 1}).packed() == "cbaa");
   CHECK(mirrored_part(pixels, {5, -1, 9, 2}).packed() == "ffedcbaabffedcbaab");

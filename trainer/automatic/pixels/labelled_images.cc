@@ -10,7 +10,6 @@
 #include "libfrag/base/text.h"
 #include "libfrag/cutting/source_labels.h"
 #include "trainer/predicting/dataset_pictures.h"
-#include "trainer/predicting/pixel_pictures.h"
 #include "trainer/predicting/predictor.h"
 #include "trainer/predicting/read_ahead.h"
 

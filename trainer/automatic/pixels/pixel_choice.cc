@@ -92,7 +92,8 @@ Perceptron fit_candidate(const PixelSample& sample, const PixelCandidate& candid
       .seed = seed};
   settings.noise.resize(rows.features.size() / rows.labels.size(), regime.patch_noise);
   settings.drift.resize(settings.noise.size());
-  settings.drift[settings.responses] = drifts ? kBrightnessDrift : 0;
+  if (drifts)
+    std::fill_n(&settings.drift[settings.responses], FilterBank::kBrightnesses, kBrightnessDrift);
   return fit_perceptron(rows.features, rows.labels, settings);
 }
 

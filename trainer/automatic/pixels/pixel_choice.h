@@ -26,7 +26,8 @@ struct PixelSample {
   std::size_t width() const;
 };
 
-// The share of each class to draw from so many labelled pixels. Rare classes get more than theirs.
+// The share of each class to draw from this many labelled pixels. Rare classes get more than
+// theirs.
 std::vector<double> rates_of_classes(std::span<const double> labelled);
 
 struct PixelCandidate {

@@ -103,7 +103,7 @@ class PixelLearner {
                .rates = rates_of_classes(labelled),
                .is_sparse = share < kShareOfStrokes};
     choices_.add({"pixels",
-                  format_fixed(taken / 1e6, 1) + " megapixels in " +
+                  format_fixed(taken / 1e6, 2) + " megapixels in " +
                       count_of(images_.size(), "image") + ", " + format_fixed(100 * share, 1) +
                       " % labelled",
                   taken < area ? "of " + format_fixed(area / 1e6, 1) +

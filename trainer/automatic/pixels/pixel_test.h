@@ -41,7 +41,7 @@ class ImageTest {
   PixelExample example_;
 };
 
-// Whether the image at that place among so many is an example in the report.
+// Whether the image at that place among this many is an example in the report.
 bool is_example(std::size_t place, std::size_t images);
 
 // Maps all of these images, as `predict` does. The verdict warns of those that training has seen.

@@ -22,7 +22,7 @@ struct Window {
 std::vector<Window> labelled_windows(const LabelledImages& images,
                                      const std::vector<std::string>& classes);
 
-// All of them if they have at most `pixels`. Otherwise about so many pixels from all parts, and
+// All of them if they have at most `pixels`. Otherwise about this many pixels from all parts, and
 // the windows with most of each class that these would hardly show. Pure function.
 std::vector<Window> some_windows(std::vector<Window> all, double pixels);
 

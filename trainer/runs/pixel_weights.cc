@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "trainer/predicting/pixel_pictures.h"
-
-#include <vector>
+#include "trainer/runs/pixel_weights.h"
 
 #include "libfrag/weights/weights_reader.h"
 #include "trainer/runs/run_folder.h"
@@ -24,17 +22,6 @@ PixelClassifier open_pixel_classifier(const std::filesystem::path& path,
       pixel_classifier_of(rounds::read_weights(load_weights(path)), path.string());
   if (classifier.encoder) classifier.encoder->pack(precision);
   return classifier;
-}
-
-void for_each_picture(std::span<const Picture> pictures,
-                      const std::function<void(std::size_t)>& work) {
-  constexpr std::int64_t kSmallPicture = 1 << 21;
-  std::vector<std::size_t> small;
-  for (std::size_t i = 0; i < pictures.size(); ++i) {
-    const Tiling& tiling = pictures[i].tiling;
-    tiling.width() * tiling.height() <= kSmallPicture ? small.push_back(i) : work(i);
-  }
-  side_by_side(small.size(), [&](std::size_t i) { work(small[i]); });
 }
 
 }  // namespace frag::trainer

@@ -1,15 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What all commands do with images for a classifier of pixels.
+// Opens a classifier of pixels, from its folder or its weights file.
 #pragma once
 
-#include <cstddef>
 #include <filesystem>
-#include <functional>
-#include <span>
+#include <optional>
 
 #include "trainer/pixels/pixel_classifier.h"
-#include "trainer/predicting/picture.h"
 
 namespace frag::trainer {
 
@@ -18,10 +15,5 @@ bool classifies_pixels(const std::filesystem::path& path);
 // Its encoder is packed. Errors as open_classifier().
 PixelClassifier open_pixel_classifier(const std::filesystem::path& path,
                                       std::optional<Precision> precision = {});
-
-// Calls work(i) for each picture: side by side for small ones, which cannot keep all threads busy,
-// and in turn for the others.
-void for_each_picture(std::span<const Picture> pictures,
-                      const std::function<void(std::size_t)>& work);
 
 }  // namespace frag::trainer
