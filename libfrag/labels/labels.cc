@@ -281,7 +281,10 @@ class Scanner {
       if (fs::is_regular_file(images_ / sidecar)) {
         add(name, LabelRow(), images_ / sidecar);
       } else {
-        leave_out(name, LeftOutFor::no_labels, "its label file does not exist: " + sidecar);
+        leave_out(name, LeftOutFor::no_labels,
+                  "its label file does not exist: " + sidecar +
+                      (fs::is_regular_file(sidecar) ? " (the path counts from the folder of images)"
+                                                    : ""));
       }
     }
     for (LabelledFile& file : scan_.files)

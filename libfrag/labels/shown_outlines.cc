@@ -221,6 +221,8 @@ class OutlineShower {
   }
 
   void add_rest() {
+    if (regions().empty())
+      shown_.notes.push_back("it has no outlines, so all of it is " + in_quotes(page_.rest));
     const OutlineCorner end{static_cast<double>(page_.info.width),
                             static_cast<double>(page_.info.height)};
     regions().insert(regions().begin(),

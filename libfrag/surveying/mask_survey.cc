@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <set>
+#include <utility>
 
 #include "libfrag/base/error.h"
 #include "libfrag/base/progress.h"
@@ -21,13 +22,17 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr std::size_t kMasksForPatterns = 4, kMostSurveyedValues = 32;
+constexpr std::size_t kMasksForPatterns = 32, kMasksOfFolder = 3, kMostPatterns = 512,
+                      kMostSurveyedValues = 32, kUsualValues = 10;
 constexpr double kShareOfBlank = 0.9;  // beyond it, a value may stand for "no label"
+
+// Its labels would pass for masks, and a test against them would find no mistake.
+constexpr const char* kOfPredict = R"(\.[^./]+\.(labels|map|evidence)\.(png|ome\.tif)$)";
 
 bool is_called_mask(const std::string& path) {
   static const RE2 kWord(
       "(?i)(^|[^a-z])((mask|label|annotation|stroke|scribble|seg|segmentation)s?|gt|truth|"
-      "groundtruth)($|[^a-z])");
+      "groundtruth|segmentationclass)($|[^a-z])");
   return RE2::PartialMatch(path, kWord);
 }
 
@@ -76,20 +81,37 @@ class MaskSurveyor {
         has_values_(has_values) {
     const Recipe recipe = asked_.provisional();
     const FolderWalk walk = walk_folder(folder, {}, recipe.links == FolderLinks::all);
-    for (std::string& name : images_among(folder, walk.files, recipe.exclude))
-      (pattern_.empty() && is_called_mask(name) ? masks_ : images_).push_back(std::move(name));
+    add_files(images_among(folder, walk.files, recipe.exclude));
   }
 
   FolderSurvey run(MaskSearch search) {
-    if (pattern_.empty() && !find_pattern(search)) return {};
+    const bool is_stated = !pattern_.empty();
+    if (!is_stated && !find_pattern(search)) return {};
+    if (!found_.problem.empty()) return std::move(found_);
     pair_up();
+    if (images_.empty() && is_stated) {  // the images themselves are named like masks
+      images_ = std::exchange(masks_, {});
+      pair_up();
+    }
     if (images_.empty()) return {};
+    if (!asked_.states("exclude")) propose_exclusion();
     if (!has_values_) propose_values();
     if (!asked_.states("split") && !asked_.states("expression")) propose_splits();
     return std::move(found_);
   }
 
  private:
+  void add_files(std::vector<std::string> names) {
+    static const RE2 kWritten(kOfPredict);
+    for (std::string& name : names) {
+      if (RE2::PartialMatch(name, kWritten)) {
+        has_maps_ = true;
+      } else {
+        (is_called_mask(name) ? masks_ : images_).push_back(std::move(name));
+      }
+    }
+  }
+
   // As in "../masks/a.png", if the user has named the folder of the images themselves.
   void add_masks_beside() {
     std::error_code unlisted;
@@ -98,18 +120,39 @@ class MaskSurveyor {
       const std::string name = entry.path().filename().string();
       if (entry.path() == own || !entry.is_directory(unlisted) || !is_called_mask(name)) continue;
       for (const std::string& file : images_among(entry, walk_folder(entry).files, {}))
-        masks_.push_back((fs::path("..") / name / file).string());
+        add_files({(fs::path("..") / name / file).string()});
     }
     std::ranges::sort(masks_);
   }
 
-  std::size_t count_masks(const std::string& pattern) const {
+  std::set<std::string> masks_under(const std::string& pattern) const {
     std::set<std::string> found;
     for (const std::string& image : images_) {
       std::string mask = sidecar_name(pattern, image);
       if (std::ranges::binary_search(masks_, mask)) found.insert(std::move(mask));
     }
-    return found.size();
+    return found;
+  }
+
+  // The one that fits most images first; the plainest among equals.
+  std::vector<std::pair<std::size_t, std::string>> ranked_patterns() const {
+    std::vector<std::pair<std::size_t, std::string>> ranked;
+    std::set<std::string> tried;
+    const auto folder_of = [](const std::string& mask) {
+      return fs::path(mask).parent_path().string();
+    };
+    for (const std::string& mask :
+         chosen_from_each(masks_, kMasksForPatterns, folder_of, kMasksOfFolder)) {
+      for (const std::string& image : images_) {
+        for (const std::string& pattern : patterns_between(image, mask)) {
+          if (is_mask_pattern(pattern) && tried.size() < kMostPatterns &&
+              tried.insert(pattern).second)
+            ranked.emplace_back(masks_under(pattern).size(), pattern);
+        }
+      }
+    }
+    std::ranges::stable_sort(ranked, std::greater(), [](const auto& one) { return one.first; });
+    return ranked;
   }
 
   // Whether the folders of the images differ by more than their splits.
@@ -127,41 +170,44 @@ class MaskSurveyor {
   bool find_pattern(MaskSearch search) {
     if (search == MaskSearch::without_classes && has_class_folders()) return false;
     if (masks_.empty()) add_masks_beside();
-    std::size_t most = 0;
-    std::string example;
-    std::set<std::string> tried;
-    for (const std::string& mask : evenly_chosen(masks_, kMasksForPatterns)) {
-      for (const std::string& image : images_) {
-        for (const std::string& pattern : patterns_between(image, mask)) {
-          if (!is_mask_pattern(pattern) || !tried.insert(pattern).second) continue;
-          if (const std::size_t count = count_masks(pattern); count > most)
-            std::tie(most, pattern_, example) = std::tie(count, pattern, mask);
-        }
-      }
-    }
-    if (most == 0) return false;
-    if (search == MaskSearch::without_classes && !glance_at(folder_ / example).is_drawn)
+    const auto ranked = ranked_patterns();
+    if (ranked.empty() || ranked.front().first == 0) return false;
+    pattern_ = ranked.front().second;
+    std::set<std::string> taken = masks_under(pattern_);
+    if (search == MaskSearch::without_classes && !glance_at(folder_ / *taken.begin()).is_drawn)
       return false;
-    found_.proposals.push_back({"labels", pattern_,
-                                format_count(most) + " of " + count_of(images_.size(), "image") +
-                                    (most == 1 ? " has" : " have") + " such a mask"});
-    exclude_other_masks();
+    const auto proposal = [&](std::size_t count, const std::string& pattern) {
+      return Proposal{"labels", pattern,
+                      format_count(count) + " of " + count_of(images_.size(), "image") +
+                          (count == 1 ? " has" : " have") + " such a mask"};
+    };
+    found_.proposals.push_back(proposal(taken.size(), pattern_));
+    for (const auto& [count, pattern] : ranked) {
+      if (2 * count <= ranked.front().first) break;
+      std::set<std::string> own = masks_under(pattern);
+      const bool is_rival =
+          std::ranges::none_of(own, [&](auto& mask) { return taken.contains(mask); });
+      if (is_rival || pattern == pattern_)
+        found_.readings.push_back({"labels", pattern, "the masks are those like " + *own.begin()});
+      taken.merge(own);
+    }
+    if (found_.readings.size() > 1) found_.problem = "several sets of masks fit the images";
     return true;
   }
 
   // They would count as images.
-  void exclude_other_masks() {
-    std::set<std::string> others;
+  void propose_exclusion() {
+    std::set<std::string> folders;
     for (const std::string& mask : masks_) {
       const std::string folder = fs::path(mask).parent_path().filename().string();
       if (!mask.starts_with("../") && is_called_mask(folder) &&
-          pattern_.find(folder + "/") == std::string::npos)
-        others.insert(literal_expression(folder));
+          ("/" + pattern_).find("/" + folder + "/") == std::string::npos)
+        folders.insert("(^|/)" + literal_expression(folder) + "/");
     }
-    if (others.empty() || asked_.states("exclude")) return;
-    found_.proposals.push_back(
-        {"exclude", "(^|/)(" + join({others.begin(), others.end()}, "|") + ")/",
-         "these are further masks; to learn from them, name them with --labels"});
+    if (has_maps_) folders.insert(kOfPredict);
+    if (folders.empty()) return;
+    found_.proposals.push_back({"exclude", join({folders.begin(), folders.end()}, "|"),
+                                "these are other masks, or maps of fragtrain predict"});
   }
 
   // Keeps the images that have a mask.
@@ -201,6 +247,11 @@ class MaskSurveyor {
                                             ", as numbered objects, soft edges or JPEG give them; "
                                             "save them with one value per class, or name the "
                                             "classes, as in --values matrix=0,pore=255";
+      return;
+    }
+    if (areas.pixels.size() > kUsualValues) {
+      found_.problem = have + "; these may be numbered objects, soft edges or JPEG";
+      found_.readings = {{"values", values_option(areas, {}), "each value is a class"}};
       return;
     }
     const auto propose = [&](std::optional<MaskColour> blank) {
@@ -250,6 +301,7 @@ class MaskSurveyor {
   std::string pattern_;
   const bool has_values_;
   std::vector<std::string> images_, masks_;  // sorted
+  bool has_maps_ = false;
   FolderSurvey found_;
 };
 
@@ -261,7 +313,11 @@ FolderSurvey survey_masks(const fs::path& images, const fs::path& recipe,
   bool has_values = false;
   std::vector<KeyText> others;
   for (const KeyText& key : keys) {
-    if (key.first == "labels" && !is_mask_pattern(key.second)) return {};
+    if (key.first == "labels" && !is_mask_pattern(key.second)) {
+      const bool are_outlines = with_keys({}, {&key, 1}).labels.from == LabelsFrom::geojson;
+      if (!are_outlines || search != MaskSearch::always) return {};
+      has_values = true;  // only their splits are left to find
+    }
     if (key.first == "labels") pattern = key.second;
     has_values = has_values || key.first == "values";
     if (key.first != "labels" && key.first != "values" && key.first != "rest")

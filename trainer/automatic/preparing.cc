@@ -145,9 +145,9 @@ std::string origin_of_labels(const LabelRule& rule) {
   return {};
 }
 
-Choice choice_of_labels(const Catalog& catalog) {
+Choice choice_of_labels(const Catalog& catalog, bool per_pixel) {
   return {"labels",
-          format_count(catalog.classes().size()) + " classes in " +
+          (per_pixel ? "" : format_count(catalog.classes().size()) + " classes in ") +
               count_of(catalog.sources().size(), "image"),
           origin_of_labels(catalog.recipe().labels)};
 }
@@ -198,7 +198,7 @@ PreparedData prepare_data(const DataRequest& request, const fs::path& model, Cho
     const Catalog& catalog = data.folder->catalog();
     request.before_working(workload_of_dataset(catalog, request), catalog.recipe());
   }
-  choices.add(choice_of_labels(data.folder->catalog()));
+  choices.add(choice_of_labels(data.folder->catalog(), data.per_pixel));
   find_groups(request, keeps_splits, choices, data);
   const fs::path table = model / kModelGroups;
   if (is_own) store_groups(table, request, keeps_splits, data);

@@ -296,7 +296,11 @@ bool cut_for_model(const DataRequest& asked, const fs::path& model, Choices& cho
     hints.push_back(count_of(result.skipped.size(), "image") + " left out, for example " +
                     result.skipped.front().name + ": " + result.skipped.front().reason);
   }
-  if (!request.allows_one_class)
+  if (data.per_pixel) {  // thin phases dominate no fragment
+    std::erase_if(result.notes, [](const std::string& note) {
+      return note.find("but no fragment has") != std::string::npos;
+    });
+  } else if (!request.allows_one_class)
     require_two_classes(catalog.classes(), options.recipe.labels, hints);
   describe_by_source(survey, catalog, data);
   data.skipped = std::move(result.skipped);

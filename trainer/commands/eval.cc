@@ -105,7 +105,8 @@ void add_target_accuracy(cli::Command& command, double& target) {
 void add_labels(cli::Command& command, std::vector<std::pair<std::string, std::string>>& keys) {
   for (const auto& [key, help] :
        {std::pair{"labels",
-                  "For a classifier of pixels: the masks or outlines, as in masks/{stem}.png"},
+                  "For a classifier of pixels, whose DATASET is a folder of images: their masks or "
+                  "outlines, as in masks/{stem}.png"},
         {"values", "The classes of these masks, as in matrix=0,pore=255"},
         {"rest", "The class of all that these outlines do not cover"},
         {"group", "Regular expression whose capture in an image's path names its group"}}) {

@@ -268,11 +268,11 @@ void add_predict(cli::Command& program) {
       .value_name("FORM")
       .choices({kPng, kOmeTiff})
       .needs(maps);
-  const cli::Option outlines =
-      command
-          .option("--geojson", arguments->outlines,
-                  "Folder for GeoJSON files: each fragment's outline and class, for QuPath")
-          .value_name("DIR");
+  const cli::Option outlines = command
+                                   .option("--geojson", arguments->outlines,
+                                           "Folder for GeoJSON files: the outline and class of "
+                                           "each fragment, or of each region of pixels, for QuPath")
+                                   .value_name("DIR");
   command
       .option("--geojson-form", arguments->outline_form,
               "tiles: one outline per fragment; regions: one for neighbouring fragments of a class")

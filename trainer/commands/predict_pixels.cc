@@ -2,6 +2,7 @@
 //
 // `fragtrain predict` with a classifier of pixels.
 #include <algorithm>
+#include <cmath>
 #include <future>
 #include <map>
 
@@ -126,9 +127,12 @@ class PixelPrediction {
     std::vector<PictureRemark> remarks;
     compare_pixels(classifier_.card, picture, levels, remarks);
     const Footprint place = picture.footprint.value_or(Footprint());
-    if (!written.labels.empty() && (place.x != 0 || place.y != 0 || place.pixel_width != 1))
-      remarks.push_back(
-          {"its labels show the cropped or scaled image; --geojson is in pixels of the file"});
+    if (picture.is_cropped)
+      remarks.push_back({"its areas and labels are those of the cropped image"});
+    if (!written.labels.empty() && place.pixel_width != 1)
+      remarks.push_back({"its labels show the scaled image; --geojson is in pixels of the file"});
+    if (!written.labels.empty() && !classifier_.writes_masks())
+      remarks.push_back({"its labels count these classes from 0: " + join(classes(), ", ")});
     if (!written.outlines.empty() &&
         picture.tiling.width() * picture.tiling.height() > kMostOutlinedPixels)
       remarks.push_back(
@@ -154,6 +158,14 @@ class PixelPrediction {
 
   void write_points(PointDraw& points) {
     points.write();
+    constexpr double kNoticeable = 0.001;
+    if (!std::ranges::equal(all_.shares(), all_.shares_of_pixels(),
+                            [](double a, double b) { return std::abs(a - b) < kNoticeable; })) {
+      run_.remarks().add(
+          {"the images differ in pixel size, and the count gives shares of their "
+           "pixels; for shares of area, count each magnification by itself",
+           true});
+    }
     run_.remarks().add({"look at the points in " + page_of_table(arguments_.points).string() +
                         ", write their classes into " + arguments_.points +
                         ", and run: fragtrain count " + shell_word(arguments_.points)});

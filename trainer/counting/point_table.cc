@@ -57,7 +57,8 @@ class PointTableReader {
     if (!exists || number(1) != static_cast<double>(record_.points[i].x) ||
         number(2) != static_cast<double>(record_.points[i].y)) {
       refuse_line(name_, row.line,
-                  "this point was not drawn; change only the column class, and keep the table "
+                  "a point with this number, x and y was not drawn; change only the column class, "
+                  "and keep the table "
                   "with its own .answers.json");
     }
     if (is_listed_[i]) refuse_line(name_, row.line, "this point is listed twice; remove one row");
@@ -86,6 +87,9 @@ class PointTableReader {
           count_of(unclear, "point") + " among them " + (unclear == 1 ? "is" : "are") +
           " skipped or unclear, so each interval is wide enough for any class there");
     }
+    if (10 * unclear > counted_)
+      named_.notes.emplace_back(
+          "trust only the intervals; the shares assume that those points are like the others");
     return std::move(named_);
   }
 

@@ -109,16 +109,25 @@ class PixelWeightsReader {
 
 }  // namespace
 
-std::vector<PaletteEntry> PixelClassifier::palette() const {
-  std::vector<PaletteEntry> entries;
-  const bool keeps_values = std::ranges::all_of(card.classes, [&](const std::string& name) {
-    const auto found = labels.values.find(name);
-    return found != labels.values.end() && found->second == mask_value(found->second % 256);
+bool PixelClassifier::writes_masks() const {
+  return std::ranges::all_of(card.classes, [&](const std::string& name) {
+    return labels.values.contains(name) && labels.values.at(name) < kLargeMaskValue;
   });
-  for (std::size_t c = 0; c < card.classes.size(); ++c) {
-    entries.push_back(
-        {static_cast<std::uint8_t>(keeps_values ? labels.values.at(card.classes[c]) : c),
-         class_colour(c)});
+}
+
+std::vector<PaletteEntry> PixelClassifier::palette() const {
+  const bool are_greys = std::ranges::all_of(
+      labels.values, [](const auto& one) { return one.second == mask_value(one.second % 256); });
+  const bool as_masks = writes_masks();
+  std::vector<PaletteEntry> entries;
+  for (const std::string& name : card.classes) {
+    PaletteEntry entry{static_cast<std::uint8_t>(entries.size()), class_colour(entries.size())};
+    const auto byte = [&](int shift) {
+      return static_cast<std::uint8_t>(labels.values.at(name) >> shift);
+    };
+    if (as_masks && are_greys) entry.number = byte(0);
+    if (as_masks && !are_greys) entry.colour = {byte(16), byte(8), byte(0)};
+    entries.push_back(entry);
   }
   return entries;
 }

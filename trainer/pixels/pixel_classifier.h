@@ -30,7 +30,9 @@ struct PixelClassifier {
   LabelRule labels{};                // of its training
   std::vector<double> shares{};      // of the classes in complete training masks; may be empty
 
-  // Classes keep the numbers that they had in the masks, if these fit into a byte.
+  // Whether the palette has the numbers or colours of the training masks. Else it counts the
+  // classes.
+  bool writes_masks() const;
   std::vector<PaletteEntry> palette() const;
   // A complete safetensors file.
   std::string weights() const;

@@ -158,6 +158,7 @@ class DatasetPictures : public PictureSource {
                                        (other_dyes || differs_in(differences, Aspect::pixel_size)));
     Picture picture = again ? cut_again(row, pixels) : as_cut(source, footprint);
     picture.marks = marks_of(row);
+    picture.is_cropped = picture.is_cropped || row.box.has_value();
     if (row.page > 0) picture.slice.reset();
     for (const Difference& difference : differences) {
       if (rules_.for_views && difference.aspect == Aspect::tile) continue;

@@ -164,6 +164,7 @@ class PageCutter {
     picture.footprint = pixels.footprint();
     picture.pixels_key = pixels_key(row);
     picture.marks = marks_of(row);
+    picture.is_cropped = row.box.has_value();
     auto decoded = std::make_shared<DecodedSource>();
     if (pixels.by_region()) {
       decoded->by_region = pixels;

@@ -46,6 +46,7 @@ struct Picture {
   std::optional<StackSlice> slice = StackSlice();  // of its page; absent if unknown
   std::string pixels_key{};                        // as pixels_key() gives it; empty if unknown
   std::string marks{};                             // marks_of() the same source
+  bool is_cropped = false;                         // it is a box of its page
 };
 
 // The part of the image that is nearer to a tile's centre than to any other's. Without a neighbour

@@ -89,7 +89,7 @@ std::string pixel_images(const PixelTrial& trial) {
   std::vector<std::vector<std::string>> rows;
   rows.reserve(order.size());
   for (const TestedImage* image : order) {
-    rows.push_back({html_text(image->name), percent_text(image->counts.all() / image->area),
+    rows.push_back({html_text(image->name), percent_text(image->coverage),
                     format_fixed(100 * image->counts.accuracy(), 1) + " %",
                     format_fixed(image->counts.mean_iou(), 3)});
   }

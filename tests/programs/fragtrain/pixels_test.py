@@ -66,10 +66,10 @@ def check_masks():
     assert "Its map" in Path("model/report.html").read_text()
 
     # What eval measures is what predict writes.
+    program("fragtrain", "predict", "model", "set/test/images", "--map", "set/test/maps")
     tested = json.loads(program("fragtrain", "eval", "model", "set", "--json"))["verdict"]
-    program("fragtrain", "predict", "model", "set/test/images", "--map", "test-maps")
     right = [
-        np.array(Image.open(f"test-maps/s{i}.png.labels.png"))
+        np.array(Image.open(f"set/test/maps/s{i}.png.labels.png"))
         == np.array(Image.open(f"set/test/masks/s{i}.png"))
         for i in range(2)
     ]
@@ -195,8 +195,21 @@ def check_fragments():
     assert "give the folder" in program(*per_pixel, status=2)
 
 
+def check_thin_and_partial():
+    """No fragment is mostly pore, and the labels end with the first of two windows."""
+    for i in range(2):
+        image, mask = specimen(1000, 40)
+        save(f"thin/images/{i}.png", image)
+        save(f"thin/masks/{i}.png", np.where(np.arange(1000) < 512, mask == 7, 255).astype("u1"))
+    verdict = auto("thin", "pores", *FILTERS)["verdict"]
+    assert verdict["classes"][1]["iou"] > 0.9 and verdict["complete_images"] == 0, verdict
+
+
 def check_unclear_masks():
     shutil.copytree("set/train", "mixed")
+    shutil.copytree("mixed/masks", "mixed/guessed_masks")
+    assert "several sets" in program("fragtrain", "auto", "mixed", "-o", "none", status=3)
+    shutil.rmtree("mixed/guessed_masks")
     for i, bright in enumerate((1, 255, 255)):
         save(f"mixed/masks/s{i}.png", (specimen(150, 110)[1] > 0).astype("u1") * np.uint8(bright))
     assert "255 can be a class" in program("fragtrain", "auto", "mixed", "-o", "none", status=3)
@@ -212,4 +225,5 @@ with tempfile.TemporaryDirectory() as work:
     check_strokes()
     check_outlines()
     check_fragments()
+    check_thin_and_partial()
     check_unclear_masks()

@@ -22,6 +22,7 @@ ModelCard card_of_pixels(const PixelTask& task, const std::string& model, const 
   for (const std::uint32_t source : task.images.sources()) trained[source] = true;
   record_training(card, catalog, trained);
   card.classes = task.images.classes();
+  if (card.classes.size() < 2) refuse_one_class(catalog.recipe().labels);
   card.textures.reset();
   // Fragments are not classified, but the dataset's small ones would cost a slide time and memory.
   card.fragment = card.recipe.value().tile = kPatchTile;
@@ -40,6 +41,16 @@ void choose_precision(Network& encoder, const PixelTask& task, Choices& choices)
 }
 
 }  // namespace
+
+void refuse_one_class(const LabelRule& labels) {
+  throw Error(
+      Errc::bad_input,
+      std::string(
+          "a classifier needs labelled pixels of two classes; see any notes above, label another") +
+          (labels.from == LabelsFrom::geojson
+               ? ", or name all that is not outlined with --rest background"
+               : ", or name it in --values"));
+}
 
 PixelClassifier unfitted_classifier(const PixelTask& task, Choices& choices) {
   const Catalog& catalog = task.images.catalog();

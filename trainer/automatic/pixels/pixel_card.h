@@ -7,6 +7,8 @@
 
 namespace frag::trainer {
 
+[[noreturn]] void refuse_one_class(const LabelRule& labels);
+
 // An encoder without depths is left out.
 PixelClassifier unfitted_classifier(const PixelTask& task, Choices& choices);
 

@@ -70,6 +70,12 @@ class PixelLearner {
     return {0, 0, table().width(source), table().height(source)};
   }
 
+  // Of the whole image, not only of its windows.
+  double coverage_of(std::uint32_t source) const {
+    return static_cast<double>(labelled_.at(source)) /
+           static_cast<double>(table().width(source) * table().height(source));
+  }
+
   double affordable_pixels() const {
     double seconds = kSecondsOfPixel;
     if (const std::optional<Network>& encoder = made_.encoder) {
@@ -85,6 +91,8 @@ class PixelLearner {
   void choose_windows() {
     std::vector<Window> all = labelled_windows(task_.images, classes());
     const double area = pixels_in(all);
+    for (const Window& window : all)
+      labelled_[window.source] += std::reduce(window.labelled.begin(), window.labelled.end());
     const std::vector<Window> windows = some_windows(std::move(all), affordable_pixels());
     std::vector<double> labelled(classes().size());
     for (const Window& window : windows) {
@@ -94,11 +102,11 @@ class PixelLearner {
           [](std::uint64_t more, double sum) { return sum + static_cast<double>(more); });
     }
     if (std::ranges::count_if(labelled, [](double pixels) { return pixels > 0; }) < 2)
-      throw Error(Errc::bad_input,
-                  "a classifier needs labelled pixels of two classes; label another");
+      refuse_one_class(made_.labels);
     for (const auto& [source, image] : images_) sources_.push_back(source);
     const double taken = pixels_in(windows),
                  share = std::reduce(labelled.begin(), labelled.end()) / taken;
+    tested_share_ = taken / area;
     sample_ = {.filters = made_.filters,
                .rates = rates_of_classes(labelled),
                .is_sparse = share < kShareOfStrokes};
@@ -108,7 +116,7 @@ class PixelLearner {
                       " % labelled",
                   taken < area ? "of " + format_fixed(area / 1e6, 1) +
                                      "; only these are tested too, and more --minutes take more"
-                               : "all parts that have labels"});
+                               : "all windows of 512 px that have labels"});
   }
 
   void assign_folds() {
@@ -258,7 +266,7 @@ class PixelLearner {
         smoothed[i][images_.at(source).fold].add(own[i].counts());
     }
     for (auto& [source, own] : tests)
-      own[best_of(smoothed, images_.at(source).fold)].move_to(test_);
+      own[best_of(smoothed, images_.at(source).fold)].move_to(test_, coverage_of(source));
     made_.smoothing = kSmoothings[best_of(smoothed)];
     choices_.add(
         {"smoothing", format_fixed(made_.smoothing, 1) + " px", "the best of 0, 1.5 and 4"});
@@ -305,6 +313,13 @@ class PixelLearner {
     test_.trial.cross_validated = true;
     made_.shares = mean_shares(test_.trial.images);
     test_.verdict = judge(test_.trial);
+    if (tested_share_ < 1 && folds_ > 1) {
+      test_.verdict.warnings.push_back(
+          {"sampled", "Only " + percent_text(tested_share_) +
+                          " of the labelled parts were tested, with more of the rare classes, so "
+                          "the shares here are not those of whole images. Give more --minutes, or "
+                          "test other images with fragtrain eval."});
+    }
     if (is_one_group_ && folds_ > 1) {
       test_.verdict.warnings.push_back(
           {"one_group", "All images are one group, so the maps of other specimens may be worse."});
@@ -315,9 +330,11 @@ class PixelLearner {
   Choices& choices_;
   PixelClassifier made_;
   std::vector<PatchScale> scales_;
-  std::map<std::uint32_t, LearnedImage> images_;  // by source
-  std::vector<std::uint32_t> sources_;            // of these
-  bool is_one_group_ = false;                     // then folds divide its images
+  std::map<std::uint32_t, LearnedImage> images_;     // by source
+  std::vector<std::uint32_t> sources_;               // of these
+  std::map<std::uint32_t, std::uint64_t> labelled_;  // pixels, by source
+  double tested_share_ = 1;                          // of the windows that have labels
+  bool is_one_group_ = false;                        // then folds divide its images
   std::uint32_t folds_ = 1;
   PixelSample sample_;
   PixelTest test_;

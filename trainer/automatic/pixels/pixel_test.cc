@@ -18,23 +18,27 @@ ImageTest::ImageTest(std::string name, std::uint32_t group, std::size_t classes,
 
 void ImageTest::add(const DecodedSource& pixels, const Box& box, const Image& labels,
                     const Image& predicted) {
-  const double before = image_.counts.all();
+  PixelCounts counts(image_.counts.classes());
   for (std::int64_t y = 0; y < box.height; ++y) {
     for (std::int64_t x = 0; x < box.width; ++x) {
-      if (labels.row(y)[x] != LabelMap::kNone)
-        image_.counts.add(labels.row(y)[x], predicted.row(y)[x]);
+      if (labels.row(y)[x] != LabelMap::kNone) counts.add(labels.row(y)[x], predicted.row(y)[x]);
     }
   }
-  image_.area += static_cast<double>(box.width * box.height);
-  const double labelled = image_.counts.all() - before;
-  if (!is_shown_ || labelled <= most_labels_) return;
-  most_labels_ = labelled;
+  area_ += static_cast<double>(box.width * box.height);
+  image_.counts.add(counts);
+  double commonest = 0;
+  for (std::size_t c = 0; c < counts.classes(); ++c)
+    commonest = std::max(commonest, counts.labelled(c));
+  const double variety = counts.all() - commonest;
+  if (!is_shown_ || counts.all() == 0 || variety <= variety_) return;
+  variety_ = variety;
   example_ = {image_.name, on_screen(mirrored_part(pixels, box)), labels.clone(),
               predicted.clone()};
 }
 
-void ImageTest::move_to(PixelTest& test) {
+void ImageTest::move_to(PixelTest& test, std::optional<double> coverage) {
   if (image_.counts.all() == 0) return;
+  image_.coverage = coverage.value_or(image_.counts.all() / area_);
   test.trial.images.push_back(std::move(image_));
   if (is_shown_) test.examples.push_back(std::move(example_));
 }

@@ -23,7 +23,7 @@ struct PixelTest {
 // Collects one image's windows.
 class ImageTest {
  public:
-  // With `is_shown`, it keeps the window with the most labels as an example.
+  // With `is_shown`, it keeps the most varied window as an example.
   ImageTest(std::string name, std::uint32_t group, std::size_t classes, bool is_shown);
 
   // Both have class numbers, for that box of the pixels.
@@ -31,13 +31,15 @@ class ImageTest {
            const Image& predicted);
 
   const PixelCounts& counts() const { return image_.counts; }
-  // Nothing, if it has no labelled pixel.
-  void move_to(PixelTest& test);
+  // Nothing, if it has no labelled pixel. `coverage` as in TestedImage; default: that of its
+  // windows.
+  void move_to(PixelTest& test, std::optional<double> coverage = {});
 
  private:
   TestedImage image_;
   bool is_shown_;
-  double most_labels_ = 0;
+  double area_ = 0;
+  double variety_ = -1;  // the labelled pixels of the example, without its commonest class
   PixelExample example_;
 };
 

@@ -14,7 +14,8 @@ namespace {
 constexpr double kCompleteShare = 0.8;  // leaves room for unlabelled borders between classes
 constexpr std::uint64_t kPixelSeed = 1;
 // The share of a class fails if it is off by both, on average.
-constexpr double kMostShareError = 0.01, kMostRelativeError = 0.25;
+constexpr double kMostClassError = 0.001, kMostRelativeError = 0.25;
+constexpr double kMostShareError = 0.01;  // below it, a constant guess may win
 
 double share_in(const PixelCounts& counts, double pixels) {
   return pixels / counts.all();
@@ -125,7 +126,7 @@ class PixelJudge {
     std::vector<std::string> scarce, off;
     for (const PixelClassVerdict& one : verdict_.classes) {
       if (one.groups < (trial_.cross_validated ? 2 : 1)) scarce.push_back(short_name(one.name));
-      if (one.error > std::max(kMostShareError, kMostRelativeError * one.labelled))
+      if (one.error > std::max(kMostClassError, kMostRelativeError * one.labelled))
         off.push_back(short_name(one.name));
     }
     const std::string correct = " Correct shares by a point count: fragtrain predict --points.";
@@ -141,7 +142,7 @@ class PixelJudge {
     } else if (verdict_.share_error.value >
                std::max(kMostShareError, verdict_.guess_error.value_or(1))) {
       verdict_.warnings.push_back(
-          {"shares", "The shares are worse than a constant guess." + correct});
+          {"shares", "The shares are no better than a constant guess." + correct});
     }
   }
 
@@ -195,7 +196,7 @@ double PixelCounts::mean_iou() const {
 }
 
 bool TestedImage::is_complete() const {
-  return counts.all() >= kCompleteShare * area;
+  return coverage >= kCompleteShare;
 }
 
 std::vector<double> mean_shares(std::span<const TestedImage> images,

@@ -42,8 +42,8 @@ class PixelCounts {
 struct TestedImage {
   std::string name;
   std::uint32_t group = 0;
-  PixelCounts counts;  // at least one pixel
-  double area = 0;     // the pixels that were classified, also those without a label
+  PixelCounts counts;   // at least one pixel
+  double coverage = 1;  // the share of all its pixels that have a label
 
   // Whether its labels cover enough of it to tell shares.
   bool is_complete() const;

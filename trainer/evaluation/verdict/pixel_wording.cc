@@ -12,7 +12,7 @@ namespace frag::trainer {
 namespace {
 
 std::string in_points(double share) {
-  return format_fixed(100 * share, 1);
+  return format_fixed(100 * share, share < 0.01 ? 2 : 1);
 }
 
 std::string overlap_range(const Interval& interval) {

@@ -10,9 +10,10 @@ using namespace frag::trainer;
 namespace {
 
 // `counts` are matrix as matrix, matrix as pore, pore as matrix, pore as pore.
-TestedImage counted_image(std::uint32_t group, std::array<double, 4> counts, double area = 100) {
-  TestedImage image{"image" + std::to_string(group), group, PixelCounts(2), area};
+TestedImage counted_image(std::uint32_t group, std::array<double, 4> counts) {
+  TestedImage image{"image" + std::to_string(group), group, PixelCounts(2)};
   for (std::size_t i = 0; i < 4; ++i) image.counts.add(i / 2, i % 2, counts[i]);
+  image.coverage = image.counts.all() / 100;
   return image;
 }
 
