@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Measures classifiers of pixels against a forest, for docs/explanation/results.md.
 
-Needs DINOv2-S, the sets in FRAG_TEST_DATA/regions, vips, and what tests/peers/pixel_forest.py
+Needs DINOv2-S, the sets in FRAG_TEST_DATA/regions, tifffile, and what tests/peers/pixel_forest.py
 needs. The programs are on PATH.
 """
 
@@ -14,6 +14,8 @@ import sys
 import time
 from pathlib import Path
 
+import numpy as np
+import tifffile
 from PIL import Image
 
 FOREST = Path(__file__).resolve().parents[1] / "peers" / "pixel_forest.py"
@@ -54,24 +56,34 @@ def accuracy(regions: Path) -> None:
         print(name, "strokes, ours:", figures(f"{name}-strokes", test), flush=True)
 
 
+def seconds_to_predict(model: str, images: Path) -> float:
+    began = time.perf_counter()
+    run("fragtrain", "predict", model, images)
+    return time.perf_counter() - began
+
+
 def speed(regions: Path) -> None:
-    """Ours includes the start of the program; the forest's time begins after its training."""
+    """The forest's time leaves out the start of its program. Ours is given both ways."""
+    tiny = Path("tiny.png")
+    Image.new("L", (8, 8), 128).save(tiny)
     for name in SETS:
         learn(regions / name / "train", name)
         images = regions / name / "test" / "images"
-        pixels = sum(one.width * one.height for one in map(Image.open, images.iterdir()))
-        forest = re.findall(r"([\d.]+) s per", run(sys.executable, FOREST, regions / name))[0]
-        began = time.perf_counter()
-        run("fragtrain", "predict", name, images)
-        ours = (time.perf_counter() - began) / pixels * 1e6
-        print(f"{name}: {ours:.1f} s per megapixel, forest {forest}", flush=True)
+        megapixels = sum(one.width * one.height for one in map(Image.open, images.iterdir())) / 1e6
+        rows = []
+        for _ in range(3):
+            forest = re.findall(r"([\d.]+) s per", run(sys.executable, FOREST, regions / name))
+            whole, start = seconds_to_predict(name, images), seconds_to_predict(name, tiny)
+            rows.append((float(forest[0]), (whole - start) / megapixels, whole / megapixels))
+        print(name, "forest, ours, with its start:", np.median(rows, axis=0).round(2), flush=True)
 
 
 def slide(regions: Path) -> None:
     learn(regions / "superalloy" / "train", "superalloy-filters", "--from-scratch")
-    image = min((regions / "superalloy" / "test" / "images").iterdir())
-    run("vips", "embed", image, "slide.tif[tile,compression=jpeg,Q=95]", 0, 0, 20000, 20000,
-        "--extend", "mirror")  # fmt: skip
+    image = np.array(Image.open(min((regions / "superalloy" / "test" / "images").iterdir())))
+    mirrored = [np.flip(image, axes) for axes in ((), 1, 0, (0, 1))]
+    tiles = (mirrored[i // 40 % 2 * 2 + i % 2] for i in range(40 * 40))
+    tifffile.imwrite("slide.tif", tiles, shape=(20000, 20000), dtype="u1", tile=image.shape)
     began = time.perf_counter()
     predict = "fragtrain predict superalloy-filters slide.tif --map maps --geojson maps"
     with subprocess.Popen(predict.split()) as process:
