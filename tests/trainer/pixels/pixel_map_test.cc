@@ -100,10 +100,10 @@ TEST_CASE("filters do not depend on the direction", "[pixel_map]") {
   for (std::int64_t i = 0; i < all.width * all.height; ++i)
     std::copy_n(pixels.whole.value().row(i / 64) + i % 64 * 3, 3,
                 turned.row(63 - i % 64) + i / 64 * 3);
+  const DecodedSource of_turned{std::move(turned), {}};
   const Box here{10, 20, 1, 1}, there{20, 53, 1, 1};
   CHECK(largest_gap(pixel_features({3, 40}, {}, pixels, here), {0, 0, 1, 1},
-                    pixel_features({3, 40}, {}, {std::move(turned), {}}, there),
-                    {0, 0, 1, 1}) < 0.01);
+                    pixel_features({3, 40}, {}, of_turned, there), {0, 0, 1, 1}) < 0.01);
 }
 
 TEST_CASE("an image continues as its mirror image", "[pixel_map]") {
