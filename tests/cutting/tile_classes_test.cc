@@ -190,7 +190,7 @@ TEST_CASE("masks of any type of sample are read by their numbers") {
   CHECK(image.by_mask(test::tiff_of({numbered_mask<std::uint16_t>(1000, 2)}), "a = 1000, b = 2") ==
         "0:abbb/abbb");
   CHECK(image.by_mask(test::tiff_of({numbered_mask<float>(-1, 1.5, 3)})).empty());
-  CHECK_THAT(image.said, Catch::EndsWith("it has -1, fractions"));
+  CHECK_THAT(image.said, Catch::EndsWith("it has fractions (75.0 %), negative numbers (25.0 %)"));
 }
 
 TEST_CASE("a palette gives indices, unless the values are its colours or greys") {
