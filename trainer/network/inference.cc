@@ -59,6 +59,7 @@ void pack_blocks_in_int8(models::Model& model) {
 }  // namespace
 
 Precision Network::pack(std::optional<Precision> precision) {
+  impl_->model->eval();  // its calls may come from the threads of another network
   const Precision wanted = precision.value_or(
       card().precision == Precision::mixed ? Precision::automatic : card().precision);
   const std::string lacking = lacking_for_int8(card());

@@ -49,6 +49,12 @@ def check_training():
     assert "whole objects at random angles" in chosen("model")["training"]["chosen"]
     assert chosen("model")["network"]["chosen"] == "joined with the heads", chosen("model")
     assert accuracy("model") > accuracy("heads") + 0.1
+    answers = [
+        json.loads(run(f"fragtrain predict model new --threads {threads} --json"))["images"]
+        for threads in (1, 2)
+    ]
+    alone, shared = ([list(one["probabilities"].values()) for one in some] for some in answers)
+    assert np.allclose(alone, shared, atol=0.01)
 
     # The verdict is about the model that the user gets, on images that it has not trained on.
     copy = Path("model/auto-training/copy.frag/sources.jsonl").read_text()
