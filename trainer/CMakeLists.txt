@@ -59,7 +59,7 @@ frag_library(watching O1
 # Jobs of sites, apart from images and networks.
 frag_library(sites_link O1
   SOURCES sites/link/asker.cc sites/link/attendant.cc sites/link/sites_link.cc
-          sites/link/sites_table.cc
+          sites/link/pulse.cc sites/link/sites_table.cc
   USES link records sums)
 frag_library(site_numbers
   SOURCES sites/numbers/floor_folds.cc sites/numbers/moments.cc sites/numbers/summed_change.cc

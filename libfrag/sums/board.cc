@@ -148,6 +148,10 @@ Turn Board::turn(const std::string& site) {
   return turn;
 }
 
+void Board::pulse(const std::string& site) {
+  if (record_ && record_->job.terms.has(site)) record_->pulses[site] = now();
+}
+
 void Board::answer(const std::string& sum, const std::string& site, Stage stage, Json answer,
                    const std::function<void()>& store) {
   Sum changed = find(sum);
@@ -162,6 +166,7 @@ void Board::answer(const std::string& sum, const std::string& site, Stage stage,
 void Board::decline(const std::string& sum, const std::string& site, const std::string& reason) {
   Sum changed = find(sum);
   record_->job.terms.place_of(site);
+  record_->pulses.erase(site);
   changed.declined[site] = one_line(reason, kLongestReason);
   commit(index_of(sum), std::move(changed));
   advance();

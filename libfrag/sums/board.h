@@ -32,7 +32,8 @@ struct JobRecord {
   Job job;
   std::optional<Outcome> outcome = {};  // once it has ended
   std::vector<Sum> sums = {};
-  std::map<std::string, double> heard = {};  // when each site last called; not stored
+  std::map<std::string, double> heard = {};   // when each site last called; not stored
+  std::map<std::string, double> pulses = {};  // the same for its signs of life
 };
 
 class Board {
@@ -62,6 +63,7 @@ class Board {
   // --- For a site.
 
   Turn turn(const std::string& site);
+  void pulse(const std::string& site);
   // As add_answer(). `store` is called before a new answer is recorded.
   void answer(const std::string& sum, const std::string& site, Stage stage, Json answer,
               const std::function<void()>& store = {});

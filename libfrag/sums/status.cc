@@ -49,6 +49,30 @@ class Attendance {
   std::vector<std::string> titles_, fates_;
 };
 
+// Infinite if the site is not among them.
+double seconds_since(const std::map<std::string, double>& times, const std::string& site,
+                     double now) {
+  const auto found = times.find(site);
+  return found == times.end() ? HUGE_VAL : now - found->second;
+}
+
+// A site asks for its turn every 20 seconds, except while it computes.
+const char* state_of_site(const JobRecord& record, const std::string& site, bool declines,
+                          double now) {
+  constexpr double kBetweenTurns = 25, kGone = 3.5 * kPulseSeconds;
+  const double asked = seconds_since(record.heard, site, now);
+  const double pulse = seconds_since(record.pulses, site, now);
+  if (record.outcome) return "ended";
+  if (declines && pulse > kGone) return "declined";  // else it has started again
+  if (std::min(asked, pulse) > kGone) {
+    if (std::isfinite(pulse)) return "gone";
+    return std::isfinite(asked) ? "silent" : "not seen";
+  }
+  const bool is_awaited =
+      !record.sums.empty() && fate_of(record.sums.back(), record.job.terms, site) == "awaited";
+  return is_awaited || declines || asked > kBetweenTurns ? "computing" : "waiting";
+}
+
 Json site_status(const JobRecord& record, const std::string& site, double now) {
   const Attendance attendance(record, site);
   std::string identity, declines;
@@ -64,13 +88,15 @@ Json site_status(const JobRecord& record, const std::string& site, double now) {
     }
     if (sum.declined.contains(site)) declines = sum.declined.at(site);
   }
-  const auto heard = record.heard.find(site);
+  const double heard =
+      std::min(seconds_since(record.heard, site, now), seconds_since(record.pulses, site, now));
   return {{"name", site},
+          {"state", state_of_site(record, site, !declines.empty(), now)},
           {"counted", attendance.counted()},
           {"missed", attendance.missed()},
           {"declines", declines},
           {"bytes", bytes},
-          {"heard", heard == record.heard.end() ? Json() : Json(std::floor(now - heard->second))},
+          {"heard", std::isfinite(heard) ? Json(std::floor(heard)) : Json()},
           {"fingerprint", identity.empty() ? "" : fingerprint_of(key_from_hex(identity))}};
 }
 

@@ -7,6 +7,9 @@
 
 namespace frag::sums {
 
+// Between the signs of life of a site.
+inline constexpr int kPulseSeconds = 10;
+
 // The notes hold each site's accuracy, which other sites do not get.
 enum class Notes { shown, hidden };
 

@@ -92,6 +92,7 @@ void SiteService::add_routes(http::Router& router) {
   add("GET", "/sums/{sum}", kSubmit, &SiteService::get_sum);
   add("GET", "/sums/{sum}/total", kSubmit, &SiteService::get_total);
   add("GET", "/turn", kSite, &SiteService::turn);
+  add("POST", "/pulse", kSite, &SiteService::pulse);
   add("POST", "/sums/{sum}/{what}", kSite, &SiteService::answer);
   add("PUT", "/sums/{sum}/part", kSite, &SiteService::put_part);
 }
@@ -200,6 +201,14 @@ Response SiteService::get_total(Request& request) {
 Response SiteService::turn(Request& request) {
   // Asked again at each look, so that a revoked invitation ends a waiting request too.
   return poll(request, [&] { return to_json(board_.turn(authorizer_.name_of(request))); });
+}
+
+Response SiteService::pulse(Request& request) {
+  const std::string site = authorizer_.name_of(request);
+  body_of(request);
+  const std::lock_guard lock(mutex_);
+  board_.pulse(site);
+  return acknowledged();
 }
 
 Response SiteService::answer(Request& request) {

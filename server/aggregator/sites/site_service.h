@@ -43,6 +43,7 @@ class SiteService {
   http::Response get_sum(http::Request& request);
   http::Response get_total(http::Request& request);
   http::Response turn(http::Request& request);
+  http::Response pulse(http::Request& request);
   http::Response answer(http::Request& request);
   http::Response put_part(http::Request& request);
 

@@ -5,6 +5,7 @@ import { $, make, number } from "./asking.js";
 import { bytes_text, fill_table, heard_text, seconds_text } from "./job.js";
 
 const SHOWN_SUMS = 200;
+const STATES = { silent: "silent: computing or gone" };
 
 function state_text({ name, state, secure, quorum, sites, sums }) {
   const newest = sums.at(-1);
@@ -22,6 +23,7 @@ function problems_of({ trouble, sites, sums, warnings }) {
     trouble && `The job cannot continue: ${trouble}`,
     newest?.stage === "refused" && `The sum "${newest.title}" was refused: ${newest.reason}`,
     ...sites.map((site) => site.declines && `${site.name} declines: ${site.declines}`),
+    ...sites.map((site) => site.state === "gone" && `${site.name} is gone; ask it to start again`),
     ...warnings.map((warning) => warning[0].toUpperCase() + warning.slice(1)),
   ].filter((text) => text);
 }
@@ -44,13 +46,15 @@ export function show_sites(status) {
   $("sites-problems").replaceChildren(
     ...problems_of(status).map((text) => make("p", { class: "bad" }, text)));
   const rows = status.sites.map((site) => [
-    site.name, `${number(site.counted)} of ${number(status.done)}`, site.missed,
+    site.name, make("td", { class: `site-state ${site.state}` }, STATES[site.state] ?? site.state),
+    `${number(site.counted)} of ${number(status.done)}`, site.missed,
     bytes_text(site.bytes), site.heard === null ? "" : heard_text(site.heard),
     ...(status.secure ? [make("td", {}, make("code", {}, site.fingerprint))] : []),
   ]);
   fill_table($("site-list"), "No site stands in for another",
-    ["Site", "Counted", "Missed", "Sent", "Last contact", ...(status.secure ? ["Key"] : [])],
-    [false, true, false, true], rows);
+    ["Site", "State", "Counted", "Missed", "Sent", "Last contact",
+      ...(status.secure ? ["Key"] : [])],
+    [false, false, true, false, true], rows);
   show_attendance(status);
   $("sites").dataset.loaded = status.job;
 }

@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "libfrag/base/digest.h"
-#include "libfrag/base/stop.h"
 
 namespace frag::trainer {
 namespace {
@@ -14,13 +13,13 @@ constexpr const char* kOfBytes = "Content-Type: application/octet-stream";
 
 }  // namespace
 
-SitesLink::SitesLink(const sums::Invitation& invitation)
+SitesLink::SitesLink(const sums::Invitation& invitation, std::function<bool()> cancelled)
     : address_(invitation.address),
       name_(invitation.name),
       client_(http::ClientOptions{.connect_timeout = std::chrono::seconds(20),
                                   .stall_timeout = std::chrono::seconds(120),
                                   .bearer_token = invitation.token,
-                                  .cancelled = stop_requested,
+                                  .cancelled = std::move(cancelled),
                                   .authority = invitation.certificate}) {}
 
 const http::Answer& SitesLink::checked(const http::Answer& answer) const {
@@ -74,6 +73,10 @@ bool SitesLink::answer(const std::string& sum, const std::string& what, const Js
 
 bool SitesLink::send_part(const std::string& sum, std::string_view part) {
   return is_taken(client_.put(at("/sums/" + sum + "/part"), part, {kOfBytes}));
+}
+
+void SitesLink::pulse() {
+  checked(client_.post_json(at("/pulse"), Json::object()));
 }
 
 void SitesLink::submit(const sums::Job& job, bool replaces) {

@@ -6,9 +6,11 @@
 // accepted, and Errc::interrupted soon after SIGINT or SIGTERM.
 #pragma once
 
+#include <functional>
 #include <string>
 #include <string_view>
 
+#include "libfrag/base/stop.h"
 #include "libfrag/http/client/client.h"
 #include "libfrag/sums/invitation.h"
 #include "libfrag/sums/messages.h"
@@ -17,7 +19,8 @@ namespace frag::trainer {
 
 class SitesLink {
  public:
-  explicit SitesLink(const sums::Invitation& invitation);
+  explicit SitesLink(const sums::Invitation& invitation,
+                     std::function<bool()> cancelled = stop_requested);
 
   const std::string& address() const { return address_; }
 
@@ -32,6 +35,7 @@ class SitesLink {
   // `what` is a stage, "late" or "decline". Both return false if the sum has continued.
   bool answer(const std::string& sum, const std::string& what, const Json& body);
   bool send_part(const std::string& sum, std::string_view part);
+  void pulse();
 
   // --- For the lead; as in libfrag/sums/board.h.
 

@@ -42,6 +42,8 @@ std::vector<std::string> problems_of_sites(const Json& status) {
   for (const Json& site : status.at("sites")) {
     if (const std::string reason = text_in(site, "declines"); !reason.empty())
       problems.push_back(text_in(site, "name") + " declines: " + reason);
+    if (site.value("state", Json()) == "gone")
+      problems.push_back(text_in(site, "name") + " is gone; ask it to start again");
   }
   for (const Json& warning : status.at("warnings"))
     problems.push_back(printable(warning.get<std::string>()));

@@ -14,6 +14,7 @@
 #include "trainer/data/input_match.h"
 #include "trainer/evaluation/verdict/wording.h"
 #include "trainer/sites/link/attendant.h"
+#include "trainer/sites/link/pulse.h"
 #include "trainer/sites/site/leaving.h"
 #include "trainer/sites/site/site_work.h"
 
@@ -81,6 +82,7 @@ class SiteRun {
       : request_(request),
         lock_(lock_work(request.work)),
         participant_(request.work / "keys", invitation.name),
+        invitation_(invitation),
         link_(invitation) {}
 
   Json run() {
@@ -147,6 +149,7 @@ class SiteRun {
 
   sums::Outcome attend(const sums::Job& job) {
     try {
+      const std::jthread pulse = start_pulse(invitation_);
       prepare(job);
       require_same_images(job);
       if (request_.again && text_if_any(request_.work / kAgainFile) != job.id) {
@@ -210,6 +213,7 @@ class SiteRun {
   const SiteRequest& request_;
   const FileLock lock_;
   sums::Participant participant_;
+  const sums::Invitation invitation_;
   SitesLink link_;
   SiteTask task_;
   std::optional<SiteData> data_;
