@@ -143,6 +143,7 @@ frag_library(labels
           labels/table_lines.cc labels/table_shapes.cc labels/table_specimens.cc
           labels/folder_tables.cc labels/coco_outlines.cc labels/label_files.cc
           labels/label_image.cc labels/mask_areas.cc labels/outlines_of_image.cc
+          labels/label_history.cc labels/named_rows.cc
   USES dataset
   LIBRARIES PkgConfig::RE2 simdjson::simdjson frag_csv PkgConfig::LIBARCHIVE PkgConfig::LIBPNG
             PkgConfig::LIBTIFF PkgConfig::LIBDEFLATE pugixml::pugixml Iconv::Iconv)

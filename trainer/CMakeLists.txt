@@ -205,6 +205,9 @@ if(FRAG_TRAINER)
             automatic/pixels/pixel_card.cc automatic/pixels/pixel_choice.cc
             automatic/pixels/pixel_evaluation.cc automatic/pixels/pixel_learning.cc
             automatic/pixels/pixel_test.cc automatic/pixels/windows.cc
+            automatic/fair_test.cc automatic/test_images.cc automatic/labelling/offers.cc
+            automatic/labelling/painter.cc automatic/labelling/sorter.cc
+            automatic/labelling/sorting_records.cc automatic/labelling/unlabelled.cc
     USES grid preparing recipe_options)
 
   frag_library(sites O1
@@ -225,6 +228,7 @@ if(FRAG_TRAINER)
             commands/simulate.cc commands/sites.cc commands/submit.cc
             commands/sweep.cc commands/task.cc commands/up.cc commands/worker.cc
             commands/count.cc commands/predict_pixels.cc commands/predict_run.cc
+            commands/labelling.cc
     USES blas boinc cli image sites standing
     LIBRARIES c10)  # for c10::Error in commands/learn_main.cc
   target_include_directories(fragtrain-learn SYSTEM PRIVATE ${TORCH_INCLUDE_DIRS})

@@ -15,7 +15,7 @@ endif()
 list(APPEND kernels network/kernels/tokens.cc)
 
 add_library(frag_learning STATIC
-  heads/attention.cc heads/bags.cc heads/ridge.cc heads/perceptron.cc
+  heads/attention.cc heads/bags.cc heads/ridge.cc heads/perceptron.cc heads/feature_space.cc
   automatic/heads/neighbour_map.cc
   heads/standardised.cc export/network_onnx.cc export/onnx/graph.cc export/onnx/layers.cc
   export/onnx/operators.cc export/scale_network.cc

@@ -21,6 +21,8 @@
 namespace frag {
 namespace {
 
+constexpr int kReplace = O_WRONLY | O_CREAT | O_TRUNC | O_APPEND;
+
 // A file in memory: unlike a pipe, it cannot make parent and child wait for each other.
 class MemoryFile {
  public:
@@ -133,10 +135,16 @@ ChildProcess::ChildProcess(const std::vector<std::string>& command,
                            const std::filesystem::path& folder, std::filesystem::path log,
                            const std::filesystem::path& data)
     : log_(std::move(log)) {
-  constexpr int kReplace = O_WRONLY | O_CREAT | O_TRUNC | O_APPEND;
   const StreamFile input("/dev/null", O_RDONLY), errors(log_, kReplace),
       output(data.empty() ? log_ : data, kReplace);
   process_ = start(command, folder, input.fd(), output.fd(), errors.fd(), POSIX_SPAWN_SETPGROUP);
+}
+
+ChildProcess::ChildProcess(const std::vector<std::string>& command,
+                           const std::filesystem::path& folder, std::filesystem::path log, int line)
+    : log_(std::move(log)) {
+  const StreamFile errors(log_, kReplace);
+  process_ = start(command, folder, line, line, errors.fd(), POSIX_SPAWN_SETPGROUP);
 }
 
 ChildProcess::~ChildProcess() {

@@ -30,6 +30,9 @@ class ChildProcess {
   // to that file instead. Errc::io if it cannot be started.
   ChildProcess(const std::vector<std::string>& command, const std::filesystem::path& folder,
                std::filesystem::path log, const std::filesystem::path& data = {});
+  // The same, but its standard input and output are both the socket `line`.
+  ChildProcess(const std::vector<std::string>& command, const std::filesystem::path& folder,
+               std::filesystem::path log, int line);
   ~ChildProcess();  // as stop()
   ChildProcess(const ChildProcess&) = delete;
   ChildProcess& operator=(const ChildProcess&) = delete;

@@ -33,20 +33,31 @@ class FolderSurveyor {
     return std::move(found_);
   }
 
+  std::vector<std::string> list_unlabelled(std::vector<std::string>& notes) {
+    std::vector<std::string> names = images_in(walk_with_links());
+    notes.insert(notes.end(), found_.notes.begin(), found_.notes.end());
+    for (const Proposal& kind : excluded_) notes.push_back(kind.evidence + "; they are left out");
+    return names;
+  }
+
  private:
-  void read_layout() {
-    const FolderWalk walk = walk_with_links();
-    if (recipe_.labels.within_sources()) return;
+  std::vector<std::string> images_in(const FolderWalk& walk) {
     std::vector<std::string> names = images_among(images_, walk.files, recipe_.exclude);
     // The channels of a field would pass for companions, and their folders for classes.
     if (!recipe_.channel_files.empty()) names = first_files_of_fields(names);
-    const bool excludes = !asked_.states("exclude");
-    if (excludes)
+    if (!asked_.states("exclude"))
       excluded_ = remove_companions(
           images_, names, scope_.classes.empty() ? recipe_.labels.classes : scope_.classes,
           found_.notes);
+    return names;
+  }
+
+  void read_layout() {
+    const FolderWalk walk = walk_with_links();
+    if (recipe_.labels.within_sources()) return;
+    const std::vector<std::string> names = images_in(walk);
     if (!asked_.states("labels")) read_levels(names, pattern_of_split_tables(walk.files));
-    if (!excludes || excluded_.empty()) return;
+    if (asked_.states("exclude") || excluded_.empty()) return;
     Proposal& all = found_.proposals.emplace_back(excluded_.front());
     for (std::size_t i = 1; i < excluded_.size(); ++i) {
       all.value += "|" + excluded_[i].value;
@@ -153,6 +164,12 @@ void FolderSurvey::require_clear(const std::string& command) const {
 FolderSurvey survey_folder(const std::filesystem::path& images, const AskedRecipe& asked,
                            const SurveyScope& scope) {
   return FolderSurveyor(images, asked, scope).run();
+}
+
+std::vector<std::string> unlabelled_images(const std::filesystem::path& images,
+                                           const AskedRecipe& asked,
+                                           std::vector<std::string>& notes) {
+  return FolderSurveyor(images, asked, {}).list_unlabelled(notes);
 }
 
 std::string options_text(const std::filesystem::path& recipe, std::span<const KeyText> keys) {

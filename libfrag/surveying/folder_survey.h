@@ -35,6 +35,12 @@ struct FolderSurvey {
 FolderSurvey survey_folder(const std::filesystem::path& images, const AskedRecipe& asked,
                            const SurveyScope& scope = {});
 
+// The names of all images in a folder without classes, whatever labels `asked` states. As with
+// classes, masks and thumbnails are left out, and `notes` gets the evidence. Errors as above.
+std::vector<std::string> unlabelled_images(const std::filesystem::path& images,
+                                           const AskedRecipe& asked,
+                                           std::vector<std::string>& notes);
+
 // A recipe as the end of a command: " --recipe r.toml --tile 64".
 std::string options_text(const std::filesystem::path& recipe, std::span<const KeyText> keys);
 

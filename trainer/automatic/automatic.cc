@@ -15,6 +15,7 @@
 #include "libfrag/recipe_options/recipe_options.h"
 #include "trainer/automatic/budget.h"
 #include "trainer/automatic/explaining.h"
+#include "trainer/automatic/fair_test.h"
 #include "trainer/automatic/from_scratch.h"
 #include "trainer/automatic/item_map.h"
 #include "trainer/automatic/model_folder.h"
@@ -57,6 +58,7 @@ DataRequest data_request(const AutoRequest& request, const std::optional<Pretrai
                          Choices& choices) {
   DataRequest data = request.data;
   data.keeps_groups = request.per_group;
+  data.has_history = !request.history.empty();
   data.blends_dyes = !request.from_scratch && (!named || named->mean.size() <= 3);
   data.before_writing = [model = request.model, command = data.command] {
     begin_model(model, command);
@@ -73,6 +75,7 @@ class AutoRun {
   AutoRun(const AutoRequest& request, Choices& choices)
       : request_(request),
         choices_(choices),
+        history_(request.history.empty() ? LabelHistory() : read_label_history(request.history)),
         grid_(request.invitation.empty() ? nullptr : std::make_unique<Grid>(request.invitation)),
         named_(request.encoder.from.empty() ? std::nullopt
                                             : std::optional(read_encoder(request.encoder))),
@@ -81,6 +84,10 @@ class AutoRun {
         from_{catalog_, data_.groups,
               sources_in(catalog_, request.split.empty() ? data_.learned_splits : request.split),
               data_.own_groups} {
+    if (!request.history.empty() && catalog_.recipe().labels.within_sources())
+      throw Error(Errc::usage, "--history is for the classes of whole images; leave it out");
+    if (std::string note = FairTest(history_, catalog_).note_on_strangers(); !note.empty())
+      data_.notes.push_back(std::move(note));
     print_skipped(data_.skipped);
     print_notes(data_.notes);
     for (std::string& warning : std::exchange(data_.warnings, {})) warn(std::move(warning));
@@ -165,8 +172,9 @@ class AutoRun {
   // The verdict rests on those rows.
   Json write_model(const Learned& learned, const ItemRows& rows) {
     const Trial all = trial_of(learned);
-    const Trial trial = rows.size() == all.truth.size() ? all : part_of(all, rows);
-    Verdict verdict = judge(trial);
+    FairVerdict judged = FairTest(history_, catalog_).judge(all, rows);
+    const Trial& trial = judged.trial;
+    Verdict& verdict = judged.verdict;
     verdict.seconds_per_image = learned.seconds_per_image;
     warn_if_seen(verdict, seen_);
     verdict.has_flawed_data = !has_all_classes_ || has_image_in_two_classes();
@@ -176,7 +184,7 @@ class AutoRun {
     Report facts = report_of(learned.classifier.card());
     facts.verdict = &verdict;
     facts.trial = &trial;
-    facts.image_of = [&](std::size_t item) { return shown(learned.items, rows[item]); };
+    facts.image_of = [&](std::size_t item) { return shown(learned.items, judged.rows[item]); };
     const std::string report = write_report(facts);
     write_file_atomic(request_.model / kModelRecord, json_text(record, 2) + "\n");
     write_file_atomic(request_.model / kModelHeldOut,
@@ -442,9 +450,6 @@ class AutoRun {
   }
 
   Json record_of(const ModelCard& card, const Json& verdict, const std::string& text) const {
-    Json skipped = Json::array();
-    for (const SkippedImage& image : data_.skipped)
-      skipped.push_back({{"name", image.name}, {"reason", image.reason}});
     Json copies = Json::array();
     for (const auto& [one, other] : data_.copies)
       copies.push_back(Json::array({catalog_.sources().name(one), catalog_.sources().name(other)}));
@@ -458,7 +463,7 @@ class AutoRun {
             {"views", card.views.empty() ? Json(nullptr) : to_json(card.views)},
             {"verdict", verdict},
             {"verdict_text", text},
-            {"skipped", skipped},
+            {"skipped", skipped_json(data_.skipped)},
             {"warnings", data_.warnings},
             {"notes", data_.notes},
             {"copies", copies}};
@@ -466,6 +471,7 @@ class AutoRun {
 
   const AutoRequest& request_;
   Choices& choices_;
+  const LabelHistory history_;
   const std::unique_ptr<Grid> grid_;
   std::optional<Pretrained> named_;
   PreparedData data_;

@@ -27,6 +27,7 @@ struct AutoRequest {
   bool natural_frequencies = false;               // it expects classes as frequent as in training
   bool trains = false;                            // a network too, if images and time allow it
   std::filesystem::path invitation = {};          // to the grid that computes; empty: none
+  std::filesystem::path history = {};             // of the labels; empty: it is unknown
 };
 
 // Writes the model's folder, and returns the content of its auto.json. Notes, warnings and images

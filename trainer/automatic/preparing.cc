@@ -174,6 +174,13 @@ void write_model_recipe(const DataRequest& request, const fs::path& model, const
 
 }  // namespace
 
+Json skipped_json(const std::vector<SkippedImage>& skipped) {
+  Json all = Json::array();
+  for (const SkippedImage& image : skipped)
+    all.push_back({{"name", image.name}, {"reason", image.reason}});
+  return all;
+}
+
 PreparedData prepare_data(const DataRequest& request, const fs::path& model, Choices& choices) {
   const ThreadLimit threads(0);
   const DataKind kind = kind_of_places(request.places);

@@ -21,4 +21,7 @@ namespace frag::trainer {
 PreparedData prepare_data(const DataRequest& request, const std::filesystem::path& model,
                           Choices& choices);
 
+// {"name", "reason"} of each.
+Json skipped_json(const std::vector<SkippedImage>& skipped);
+
 }  // namespace frag::trainer

@@ -10,8 +10,10 @@
 #include "libfrag/base/error.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
+#include "libfrag/base/unicode.h"
 #include "libfrag/cutting/auto_tile.h"
 #include "libfrag/image/formats/formats.h"
+#include "libfrag/labels/label_history.h"
 #include "libfrag/labels/scan_notes.h"
 #include "libfrag/recipe/cell_grid.h"
 #include "libfrag/surveying/folder_survey.h"
@@ -58,7 +60,7 @@ AskedRecipe with_auto_defaults(const DataRequest& request, bool of_slides) {
     if (!own.states(key)) keys.emplace_back(key, value);
   };
   by_default("tile", kAutoTile);
-  by_default("split", "train");
+  by_default("split", request.usual_split.c_str());
   if (request.seed) keys.emplace_back("seed", std::to_string(*request.seed));
   by_default("angles", of_slides ? kSlideAngles : kImageAngles);
   // Masks and outlines say themselves what counts, and glass may be one of their classes.
@@ -303,9 +305,14 @@ bool cut_for_model(const DataRequest& asked, const fs::path& model, Choices& cho
   } else if (!request.allows_one_class)
     require_two_classes(catalog.classes(), options.recipe.labels, hints);
   describe_by_source(survey, catalog, data);
+  std::erase_if(data.columns, [&](const Column& column) {
+    return request.has_history &&
+           std::ranges::count(kHistoryColumns, without_case(column.name)) > 0;
+  });
   data.skipped = std::move(result.skipped);
   data.notes.insert(data.notes.end(), result.notes.begin(), result.notes.end());
-  if (const std::string note = note_on_unlisted(survey.scan); std::erase(data.notes, note) > 0)
+  if (const std::string note = note_on_unlisted(survey.scan);
+      !request.has_history && std::erase(data.notes, note) > 0)
     data.warnings.push_back(note + "; the classifier does not learn from those");
   if (data.label_files.empty()) data.given.reset();
   return states_splits(survey);

@@ -52,6 +52,9 @@ struct DataRequest {
   // search is `always`; then `per_pixel` decides.
   MaskSearch masks = MaskSearch::never;
   bool per_pixel = false;
+  // The table of labels may be their history too, and need not list all images.
+  bool has_history = false;
+  std::string usual_split = "train";  // of images that state none
 
   bool may_search_groups(const Recipe& settled) const {
     return !independent && groups.empty() && settled.group.empty();

@@ -41,6 +41,20 @@ EncoderCosts usual_encoder_costs() {
           .has_depths = true};
 }
 
+EncoderCosts costs_of(const Network& network) {
+  return {.input = network.card().input,
+          .input_near = [&network](std::int64_t wanted) { return network.input_near(wanted); },
+          .operations = [&network](std::int64_t edge) { return network.operations(edge); },
+          .feature_count = network.feature_count(),
+          .has_depths = !network.card().depths.empty()};
+}
+
+FeatureHome home_under_layers(const Encoder& encoder, const Network& network) {
+  FeatureHome home = encoder.home(network);
+  std::swap(home.facts, home.twin);
+  return home;
+}
+
 std::unique_ptr<Encoder> open_encoder(EncoderRequest request, std::optional<Pretrained> named,
                                       const Catalog& catalog, Choices& choices,
                                       std::string& problem) {

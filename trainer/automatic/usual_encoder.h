@@ -19,6 +19,12 @@ Pretrained read_usual_encoder(EncoderRequest& request);
 // Those of DINOv2-S with its usual depths, without reading it.
 EncoderCosts usual_encoder_costs();
 
+// `network` must outlive them.
+EncoderCosts costs_of(const Network& network);
+
+// The features are kept under the network's layers, where `eval` of a classifier looks too.
+FeatureHome home_under_layers(const Encoder& encoder, const Network& network);
+
 // The encoder with the weights `named`, or else DINOv2-S. Null if that one cannot be had or
 // does not suit the images; `problem` then says why, and what to do. Errors as Encoder.
 std::unique_ptr<Encoder> open_encoder(EncoderRequest request, std::optional<Pretrained> named,

@@ -16,6 +16,7 @@
 #include "trainer/automatic/heads/neighbour_map.h"
 #include "trainer/automatic/heads/selection.h"
 #include "trainer/automatic/item_features.h"
+#include "trainer/automatic/usual_encoder.h"
 #include "trainer/data/input_match.h"
 #include "trainer/data/texture.h"
 #include "trainer/transfer/embedding/embed.h"
@@ -111,9 +112,7 @@ class EncoderLearner {
     task.unit == Unit::fragment ? plan_for_fragments() : plan_for_images();
     if (task.encoder.precision == Precision::automatic && int8_is_faster(network_.card()))
       choices.add(try_eight_bits(network_, task.dataset, items_, budget_.whole()));
-    // Under its layers, where `eval` of the classifier looks too.
-    home_ = encoder->home(network_);
-    std::swap(home_.facts, home_.twin);
+    home_ = home_under_layers(*encoder, network_);
     encoder.reset();  // frees a copy of the weights
   }
 
@@ -158,13 +157,7 @@ class EncoderLearner {
     return task_.encoder.depths.empty() && task_.encoder.pooling.empty();
   }
 
-  EncoderCosts encoder_costs() const {
-    return {.input = network_.card().input,
-            .input_near = [this](std::int64_t wanted) { return network_.input_near(wanted); },
-            .operations = [this](std::int64_t edge) { return network_.operations(edge); },
-            .feature_count = network_.feature_count(),
-            .has_depths = !network_.card().depths.empty()};
-  }
+  EncoderCosts encoder_costs() const { return costs_of(network_); }
 
   void plan_for_images() {
     items_ = task_.unit == Unit::group ? group_items(task_.from) : image_items(task_.from);

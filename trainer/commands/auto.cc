@@ -113,6 +113,11 @@ void add_auto(cli::Command& program) {
       .option("--groups", request.data.groups,
               "Table of images that belong together, with the columns source and group")
       .value_name("FILE");
+  command
+      .option("--history", request.history,
+              "Table of how the labels came about, with the columns path, class, first and how; "
+              "the verdict then allows for chosen images and changed labels")
+      .value_name("FILE");
   command.flag(
       "--independent", request.data.independent,
       "Do not look for images of one specimen; only copies and stated groups stay together");

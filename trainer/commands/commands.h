@@ -31,6 +31,8 @@ void add_eval(cli::Command& program);
 void add_export(cli::Command& program);
 void add_predict(cli::Command& program);
 void add_count(cli::Command& program);
+void add_sort(cli::Command& program);
+void add_paint(cli::Command& program);
 void add_report(cli::Command& program);
 void add_sweep(cli::Command& program);
 void add_worker(cli::Command& program);
@@ -70,10 +72,8 @@ void add_dataset(cli::Command& command, std::vector<std::string>& places);
 // --split, --count and --seed of an evaluation.
 void add_request(cli::Command& command, EvaluationRequest& request);
 
-// --labels, --values, --rest and --group of an evaluation of pixels, as keys of a recipe. The
-// second throws Errc::usage if there are any.
+// --labels, --columns, --values, --rest and --group for a folder of images, as keys of a recipe.
 void add_labels(cli::Command& command, std::vector<std::pair<std::string, std::string>>& keys);
-void require_no_labels(const std::vector<std::pair<std::string, std::string>>& keys);
 
 // --from, --model, --input, --pooling, --precision and --features. --from is required unless
 // `usual` describes its default.

@@ -7,6 +7,7 @@
 #include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
 #include "trainer/automatic/pixels/pixel_evaluation.h"
+#include "trainer/automatic/test_images.h"
 #include "trainer/commands/commands.h"
 #include "trainer/network/compute.h"
 #include "trainer/predicting/measuring.h"
@@ -52,14 +53,15 @@ void run(const EvalArguments& arguments) {
   use_compute(arguments.threads, arguments.device);
   if (!arguments.json) print_device();
   if (classifies_pixels(arguments.weights)) return eval_pixels(arguments);
-  require_no_labels(arguments.labels);
   Classifier classifier = open_classifier(arguments.weights);
   const ModelCard& card = classifier.card();
-  const auto access = open_access(arguments.places);
+  const TestPlaces test(arguments.places, card, arguments.labels, arguments.request);
+  const auto access = open_access(test.places());
   std::optional<AtomicFile> predictions;
   if (!arguments.predictions.empty()) predictions.emplace(arguments.predictions);
   EnergyMeter energy;
-  const Measurement evaluation = measure(classifier, *access, arguments.request);
+  Measurement evaluation = measure(classifier, *access, arguments.request);
+  test.add_warnings(evaluation);
   const std::optional<double> joules = energy.take();
   for (const std::string& note : access->notes())
     std::fprintf(stderr, "fragtrain: %s\n", note.c_str());
@@ -104,9 +106,11 @@ void add_target_accuracy(cli::Command& command, double& target) {
 
 void add_labels(cli::Command& command, std::vector<std::pair<std::string, std::string>>& keys) {
   for (const auto& [key, help] :
-       {std::pair{"labels",
-                  "For a classifier of pixels, whose DATASET is a folder of images: their masks or "
-                  "outlines, as in masks/{stem}.png"},
+       {std::pair{
+            "labels",
+            "If DATASET is a folder of images: their table, expression, masks or outlines, as in "
+            "frag cut"},
+        {"columns", "The columns of this table, as in class=Grade"},
         {"values", "The classes of these masks, as in matrix=0,pore=255"},
         {"rest", "The class of all that these outlines do not cover"},
         {"group", "Regular expression whose capture in an image's path names its group"}}) {
@@ -116,13 +120,6 @@ void add_labels(cli::Command& command, std::vector<std::pair<std::string, std::s
             [&keys, name = key](const std::string& text) { keys.emplace_back(name, text); }, help)
         .value_name("TEXT");
   }
-}
-
-void require_no_labels(const std::vector<std::pair<std::string, std::string>>& keys) {
-  if (keys.empty()) return;
-  throw Error(Errc::usage,
-              "--" + keys.front().first +
-                  " is for classifiers of pixels; give it to frag cut, and measure that dataset");
 }
 
 void add_request(cli::Command& command, EvaluationRequest& request) {

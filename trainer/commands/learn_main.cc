@@ -159,6 +159,8 @@ int main(int argc, char** argv) {
   frag::trainer::add_export(program);
   frag::trainer::add_predict(program);
   frag::trainer::add_count(program);
+  frag::trainer::add_sort(program);
+  frag::trainer::add_paint(program);
   frag::trainer::add_report(program);
   frag::trainer::add_worker(program);
   frag::trainer::add_task(program);

@@ -26,6 +26,8 @@ inline constexpr LearningCommand kLearningCommands[] = {
     {"export", "Export a network as TorchScript, ONNX or safetensors"},
     {"predict", "Classify images with a run or weights file"},
     {"count", "Correct shares of area by points that you have named, with intervals"},
+    {"sort", "Offer the images that are worth a label, and propose classes for the others"},
+    {"paint", "Show at once which classes your strokes would give to an image"},
     {"report", "Write a run's report as a single HTML page"},
     {"models", "List the available models"},
     {"worker", "Take part in an aggregator's job until it ends"},

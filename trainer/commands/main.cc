@@ -66,6 +66,7 @@ int main(int argc, char** argv) {
   add_status(program);
   program.group_commands("to make and use a classifier",
                          {"auto", "predict", "count", "eval", "report", "export"});
+  program.group_commands("to label images; frag workbench has a page for both", {"sort", "paint"});
   program.group_commands("to train with your own settings", {"fit", "probe", "embed", "sweep"});
   program.group_commands("for distributed training in rounds",
                          {"up", "simulate", "submit", "worker", "status", "job", "task", "boinc"});

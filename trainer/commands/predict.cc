@@ -278,6 +278,7 @@ void add_predict(cli::Command& program) {
               "tiles: one outline per fragment; regions: one for neighbouring fragments of a class")
       .value_name("FORM")
       .choices({kTiles, kRegions})
+      .default_text(kTiles)
       .needs(outlines);
   command
       .option("--angles", arguments->angles,

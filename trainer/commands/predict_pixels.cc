@@ -20,10 +20,10 @@ namespace {
 
 const PredictArguments& checked_for_pixels(const PredictArguments& arguments) {
   if (!arguments.fragments.empty() || arguments.angles != "0" || arguments.views != 1 ||
-      !arguments.invitation.empty()) {
+      !arguments.invitation.empty() || arguments.outline_form == kTiles) {
     throw Error(Errc::usage, arguments.weights +
                                  " classifies pixels, on this machine; leave out --fragments, "
-                                 "--angles, --views and --invitation");
+                                 "--angles, --views, --geojson-form and --invitation");
   }
   return arguments;
 }

@@ -31,8 +31,8 @@ struct PredictArguments {
   std::string fragments;  // file to write; empty: none
   std::string maps;       // folder to write to; empty: none
   std::string map_form = kPng;
-  std::string outlines;  // as `maps`
-  std::string outline_form = kTiles;
+  std::string outlines;      // as `maps`
+  std::string outline_form;  // empty: tiles, or regions of pixels
   std::string angles = "0";
   std::string split;
   double pixel_size = 0;  // micrometres; 0: as the images state

@@ -12,6 +12,7 @@
 #include "libfrag/base/unicode.h"
 #include "libfrag/cli/connection_options.h"
 #include "trainer/automatic/pixels/pixel_evaluation.h"
+#include "trainer/automatic/test_images.h"
 #include "trainer/commands/commands.h"
 #include "trainer/network/compute.h"
 #include "trainer/reporting/figures.h"
@@ -33,6 +34,7 @@ struct ReportArguments {
   int threads = 0;
   std::string device = "auto";
   std::vector<KeyText> labels;
+  bool json = false;
 };
 
 std::string title_of(const ReportArguments& arguments) {
@@ -57,45 +59,61 @@ void write_figures(const Report& report, const std::filesystem::path& folder) {
   }
 }
 
+void tell_report(const ReportArguments& arguments, const Report& report, const Json& verdict,
+                 const std::string& page) {
+  const ModelCard& card = report.card;
+  const Json json{{"report", arguments.output},
+                  {"classes", card.classes},
+                  {"views", card.views.empty() ? Json() : to_json(card.views)},
+                  {"verdict", verdict},
+                  {"warnings", report.warnings}};
+  std::puts(
+      (arguments.json ? json_text(json, 2) : arguments.output + ": " + format_bytes(page.size()))
+          .c_str());
+}
+
 void report_pixels(const ReportArguments& arguments) {
   if (!arguments.figures.empty())
     throw Error(Errc::usage, "a classifier of pixels has no ROC curves; leave out --figures");
   require_writable(arguments.output);
   PixelClassifier classifier = open_pixel_classifier(arguments.run, arguments.request.precision);
   Report report{title_of(arguments), classifier.card, read_run_record(arguments.run)};
+  PixelVerdict verdict;
   std::string page;
   if (arguments.places.empty()) {
-    page = write_pixel_report(
-        report, pixel_verdict_from_json(classifier.card.verdict, arguments.run), nullptr, {});
+    verdict = pixel_verdict_from_json(classifier.card.verdict, arguments.run);
+    page = write_pixel_report(report, verdict, nullptr, {});
   } else {
     const PixelEvaluation found =
         evaluate_pixels(classifier, arguments.places, arguments.labels, arguments.request);
     for (const SkippedImage& image : found.skipped)
       report.warnings.push_back("Left out " + image.name + ": " + image.reason);
-    page = write_pixel_report(report, found.test.verdict, &found.test.trial, found.test.examples);
+    verdict = found.test.verdict;
+    page = write_pixel_report(report, verdict, &found.test.trial, found.test.examples);
   }
   write_file_atomic(arguments.output, page);
-  std::printf("%s: %s\n", arguments.output.c_str(), format_bytes(page.size()).c_str());
+  tell_report(arguments, report, to_json(verdict), page);
 }
 
 void run(const ReportArguments& arguments) {
   use_compute(arguments.threads, arguments.device);
   if (classifies_pixels(arguments.run)) return report_pixels(arguments);
-  require_no_labels(arguments.labels);
   Classifier classifier = open_classifier(arguments.run);
   Report report{title_of(arguments), classifier.card(), read_run_record(arguments.run)};
   AtomicFile file(arguments.output);
   if (!arguments.figures.empty()) make_folders(arguments.figures);
+  const TestPlaces test(arguments.places, report.card, arguments.labels, arguments.request);
   std::unique_ptr<Access> access;
   std::optional<Measurement> measured;
   if (!arguments.places.empty()) {
-    access = open_access(arguments.places);
-    print_device();
+    access = open_access(test.places());
+    if (!arguments.json) print_device();
     measured = measure(classifier, *access, arguments.request);
+    test.add_warnings(*measured);
     add_measurement(report, *measured, classifier.network, access->catalog());
     for (const std::string& note : access->notes())
       std::fprintf(stderr, "fragtrain: %s\n", note.c_str());
-    warn_of_leaks(arguments.places, access->catalog(), *measured);
+    warn_of_leaks(test.places(), access->catalog(), *measured);
     print_remarks(*measured);
   }
   std::optional<Verdict> stored;
@@ -105,7 +123,9 @@ void run(const ReportArguments& arguments) {
   const std::string page = write_report(report);
   file.write(page);
   file.commit();
-  std::printf("%s: %s\n", arguments.output.c_str(), format_bytes(page.size()).c_str());
+  if (measured) report.warnings = measured->warnings;
+  tell_report(arguments, report, report.verdict != nullptr ? to_json(*report.verdict) : Json(),
+              page);
   if (!arguments.figures.empty()) write_figures(report, arguments.figures);
 }
 
@@ -117,15 +137,17 @@ void add_report(cli::Command& program) {
   const auto arguments = std::make_shared<ReportArguments>();
   add_weights(command, arguments->run);
   command.argument("dataset", arguments->places,
-                   "Dataset to evaluate on: folder, WebDataset tars (folder, files or brace "
+                   "Labelled images to evaluate on, or a dataset: folder, WebDataset tars (folder, "
+                   "files or brace "
                    "pattern), or mirrors (http://HOST:PORT) in order of preference");
   command.option("-o,--output", arguments->output, "HTML file to write")
       .value_name("FILE")
       .required();
-  command
-      .option("--figures", arguments->figures,
-              "Folder for the confusion matrix and the ROC curves as SVG files")
-      .value_name("DIR");
+  const cli::Option figures =
+      command
+          .option("--figures", arguments->figures,
+                  "Folder for the confusion matrix and the ROC curves as SVG files")
+          .value_name("DIR");
   command.option("--title", arguments->title, "Title of the page")
       .value_name("TEXT")
       .default_text("the name of the run's folder");
@@ -134,6 +156,8 @@ void add_report(cli::Command& program) {
   cli::add_connection_options(command);
   add_precision(command, arguments->request.precision);
   add_compute(command, arguments->threads, arguments->device);
+  command.flag("--json", arguments->json, "Print the classes and the verdict as JSON")
+      .excludes(figures);
   command.main_options({"--output", "--figures", "--split", "--count", "--title"});
   set_action(command, [arguments] { run(*arguments); });
 }

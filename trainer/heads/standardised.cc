@@ -45,6 +45,16 @@ LinearHead Standardised::layer(const at::Tensor& weight, const at::Tensor& bias)
           .bias = floats_in(bias - at::mv(unscaled, mean_.to(at::kDouble)))};
 }
 
+at::Tensor standardised_means(std::span<const Bags> scales, std::size_t items) {
+  std::vector<at::Tensor> columns;
+  for (const Bags& bags : scales) {
+    std::vector<std::span<const float>> means(items);
+    for (std::size_t item = 0; item < items; ++item) means[item] = bags.mean(item);
+    columns.push_back(Standardised(means, bags.width()).rows());
+  }
+  return columns.size() == 1 ? columns.front() : at::cat(columns, 1);
+}
+
 at::Tensor targets_of(const Examples& examples) {
   const std::vector<std::int64_t> numbers(examples.targets.begin(), examples.targets.end());
   return at::tensor(at::ArrayRef<std::int64_t>(numbers), at::kLong);

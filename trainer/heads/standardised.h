@@ -8,7 +8,7 @@
 #include <span>
 #include <vector>
 
-#include "trainer/heads/fitting.h"
+#include "trainer/heads/bags.h"
 
 namespace frag::trainer {
 
@@ -32,6 +32,9 @@ class Standardised {
  private:
   at::Tensor rows_, mean_, deviation_;
 };
+
+// [items, the features of all scales].
+at::Tensor standardised_means(std::span<const Bags> scales, std::size_t items);
 
 at::Tensor targets_of(const Examples& examples);
 at::Tensor weights_of(const Examples& examples);

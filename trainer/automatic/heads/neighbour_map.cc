@@ -87,13 +87,7 @@ at::Tensor placed_among(const at::Tensor& features, const at::Tensor& landmarks,
 
 std::vector<float> neighbour_map(std::span<const Bags> scales, std::size_t items) {
   if (items < 2) return std::vector<float>(2 * items);
-  std::vector<at::Tensor> columns;
-  for (const Bags& bags : scales) {
-    std::vector<std::span<const float>> means(items);
-    for (std::size_t item = 0; item < items; ++item) means[item] = bags.mean(item);
-    columns.push_back(Standardised(means, bags.width()).rows());
-  }
-  const at::Tensor features = columns.size() == 1 ? columns.front() : at::cat(columns, 1);
+  const at::Tensor features = standardised_means(scales, items);
   const at::Tensor chosen = landmarks_among(items);
   const at::Tensor landmarks = features.index_select(0, chosen);
   at::Tensor places = laid_out(landmarks);

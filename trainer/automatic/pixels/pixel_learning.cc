@@ -9,7 +9,6 @@
 #include <utility>
 
 #include "libfrag/base/random.h"
-#include "libfrag/base/scattered.h"
 #include "libfrag/base/text.h"
 #include "trainer/automatic/budget.h"
 #include "trainer/automatic/items.h"
@@ -24,8 +23,7 @@ namespace {
 
 constexpr std::size_t kPixelFolds = 5;
 constexpr std::array kSmoothings{1.5, 0.0, kMostSmoothing};  // the first needs no evidence
-constexpr std::uint64_t kFragmentsForComponents = 24;
-constexpr double kShareOfStrokes = 0.1;  // of the windows' pixels, at most
+constexpr double kShareOfStrokes = 0.1;                      // of the windows' pixels, at most
 // On two cores, besides the encoder.
 constexpr double kSecondsToChoose = 60, kSecondsOfPixel = 1e-6;
 constexpr double kFragmentsOfPixel = 50e-6;  // at all scales
@@ -41,7 +39,9 @@ struct LearnedImage {
 class PixelLearner {
  public:
   PixelLearner(const PixelTask& task, Choices& choices)
-      : task_(task), choices_(choices), made_(unfitted_classifier(task, choices)) {}
+      : task_(task),
+        choices_(choices),
+        made_(unfitted_classifier(task, task.images.classes(), choices)) {}
 
   PixelsLearned run() && {
     choose_windows();
@@ -141,43 +141,16 @@ class PixelLearner {
     std::ranges::sort(edges);
     for (const std::int64_t factor : {1, 2, 4}) {
       if (factor > 1 && 3 * edges[edges.size() / 2] < 2 * factor * kPatchTile) break;
-      std::vector<std::int64_t> depths = encoder.usual_depths();
-      if (factor == 1 && depths.size() > 2) depths.pop_back();  // it adds time, and no fine detail
-      scales_.push_back({factor, std::move(depths)});
+      scales_.push_back(patch_scale(encoder, factor));
     }
   }
 
   void fit_scales(Network& encoder) {
     list_scales(encoder);
-    std::map<std::uint32_t, std::vector<std::vector<float>>> patches;  // by source and scale
-    std::vector<std::uint32_t> some;
-    for (const std::uint64_t i : scattered(sources_.size(), kFragmentsForComponents))
-      patches[some.emplace_back(sources_[i])].resize(scales_.size());
-    task_.images.for_each(some, nullptr, "components", [&](const Picture& picture) {
-      const std::uint32_t source = picture.source.value();
-      for (std::size_t s = 0; s < scales_.size(); ++s) {
-        const PatchMap map(scales_[s], extent(source));
-        std::set<std::size_t> needed;
-        for (const Box& box : images_.at(source).boxes)
-          std::ranges::copy(map.fragments_of(box), std::inserter(needed, needed.end()));
-        const std::vector<std::size_t> fragments(needed.begin(), needed.end());
-        for (const std::uint64_t i :
-             scattered(fragments.size(), (kFragmentsForComponents - 1) / some.size() + 1)) {
-          std::ranges::copy(
-              map.patches(encoder, *picture.pixels, fragments[(i + source) % fragments.size()]),
-              std::back_inserter(patches.at(source)[s]));
-        }
-      }
-    });
-    for (std::size_t s = 0; s < scales_.size(); ++s) {
-      std::vector<float> all;
-      for (const auto& [source, of_scales] : patches)
-        all.insert(all.end(), of_scales[s].begin(), of_scales[s].end());
-      const std::int64_t width = encoder.patch_width(scales_[s].depths);
-      scales_[s].components =
-          fit_components(all, static_cast<std::size_t>(width), std::min(width, kPatchComponents));
-      sample_.patch_widths.push_back(scales_[s].features());
-    }
+    std::map<std::uint32_t, std::vector<Box>> boxes;
+    for (const auto& [source, image] : images_) boxes[source] = image.boxes;
+    fit_patch_components(scales_, encoder, task_.images, boxes);
+    for (const PatchScale& scale : scales_) sample_.patch_widths.push_back(scale.features());
   }
 
   // A window gives at least one pixel, so that no fold is empty.

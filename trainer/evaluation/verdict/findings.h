@@ -53,6 +53,15 @@ struct VerdictWarning {
   std::string column{};
   std::vector<std::string> also{};  // the kinds of further signs of the same cause
   std::optional<WarningPlace> place{};
+  // Only for what gives the class away: its first sign, and what to do. Both are part of `text`.
+  std::string finding{}, advice{};
+  std::optional<std::array<std::int64_t, 4>> crop{};  // pixels to cut off, in the order of a box
+};
+
+// What people did to the labels after they had seen a model.
+struct FirstLabels {
+  std::size_t changed = 0, left_out = 0;
+  std::optional<double> accuracy{};  // balanced, against the labels before; left out means wrong
 };
 
 // Whether more images will help.
@@ -80,6 +89,8 @@ struct Verdict {
   bool found_groups = false;             // the user has not stated them
   std::optional<double> accuracy_by_image;  // what a test that divides them would promise
   std::optional<double> seconds_per_image;  // of the encoder, by the costs of automatic/budget.h
+  std::optional<FirstLabels> first_labels;  // absent if none has changed
+  bool on_random_sample = false;            // the other labels were no fair test
 };
 
 }  // namespace frag::trainer

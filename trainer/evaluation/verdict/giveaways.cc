@@ -150,10 +150,10 @@ WarningPlace place_in(const Trial& trial, std::size_t item, const SketchSides& b
 }
 
 // In pixels of the item's image, rounded up.
-std::string side_text(const Trial& trial, std::size_t item, const SketchSides& sides,
-                      std::size_t side) {
+std::int64_t side_pixels(const Trial& trial, std::size_t item, const SketchSides& sides,
+                         std::size_t side) {
   const auto edge = static_cast<std::size_t>((side % 2 == 0 ? trial.widths : trial.heights)[item]);
-  return std::to_string((sides[side] * edge + kSketchEdge - 1) / kSketchEdge);
+  return static_cast<std::int64_t>((sides[side] * edge + kSketchEdge - 1) / kSketchEdge);
 }
 
 std::optional<Giveaway> telling_mark(const Trial& trial) {
@@ -162,10 +162,11 @@ std::optional<Giveaway> telling_mark(const Trial& trial) {
   const BurnedMark& mark = *found;
   constexpr std::array kSides{"left=", "top=", "right=", "bottom="};
   std::vector<std::string> box, crop;
+  std::array<std::int64_t, 4> margins{};
   for (std::size_t side = 0; side < kSides.size(); ++side) {
-    box.push_back(side_text(trial, mark.item, mark.box, side));
-    if (mark.crop[side] > 0)
-      crop.push_back(kSides[side] + side_text(trial, mark.item, mark.crop, side));
+    box.push_back(std::to_string(side_pixels(trial, mark.item, mark.box, side)));
+    margins[side] = side_pixels(trial, mark.item, mark.crop, side);
+    if (margins[side] > 0) crop.push_back(kSides[side] + std::to_string(margins[side]));
   }
   return Giveaway{
       {.kind = "mark",
@@ -174,7 +175,8 @@ std::optional<Giveaway> telling_mark(const Trial& trial) {
            short_name(trial.classes[trial.truth[mark.item]]) +
            " share pixels in a fixed place. See x " + box[0] + " to " + box[2] + ", y " + box[1] +
            " to " + box[3] + " in " + short_name(item_name(trial, mark.item)) + ".",
-       .place = place_in(trial, mark.item, mark.box)},
+       .place = place_in(trial, mark.item, mark.box),
+       .crop = margins},
       "Cut it off all images, as with --crop " + join(crop, ",") + "."};
 }
 
@@ -327,11 +329,13 @@ void warn_of_giveaways(const Trial& trial, Verdict& verdict) {
   const std::vector<Giveaway> found = giveaways_in(trial, verdict);
   if (found.empty()) return;
   VerdictWarning& warning = verdict.warnings.emplace_back(found.front().warning);
+  warning.finding = warning.text;
+  warning.advice = found.front().advice;
   for (const Giveaway& further : std::span(found).subspan(1)) {
     warning.text += " " + further.warning.text;
     warning.also.push_back(further.warning.kind);
   }
-  warning.text += " The model may have learned that instead. " + found.front().advice;
+  warning.text += " The model may have learned that instead. " + warning.advice;
 }
 
 }  // namespace frag::trainer

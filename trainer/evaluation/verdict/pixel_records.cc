@@ -58,6 +58,8 @@ Json to_json(const PixelVerdict& verdict) {
     row["share_error"] = or_null(has_shares, one.error);
     json["classes"].push_back(std::move(row));
   }
+  json["headline"] = grade_of(verdict).sentence;
+  json["summary"] = accuracy_sentences(verdict);
   json["warnings"] = Json::array();
   for (const VerdictWarning& warning : verdict.warnings)
     json["warnings"].push_back({{"kind", warning.kind}, {"text", warning.text}});

@@ -29,7 +29,9 @@ constexpr std::array kTravelling{"unit",
                                  "answerable",
                                  "found_groups",
                                  "accuracy_by_image",
-                                 "seconds_per_image"};
+                                 "seconds_per_image",
+                                 "first_labels",
+                                 "on_random_sample"};
 
 std::string text_of_kind(const std::string& kind) {
   const std::map<std::string, std::string> texts{
@@ -42,6 +44,8 @@ std::string text_of_kind(const std::string& kind) {
       {"margin", "The margin of the images alone gave the class away."},
       {"column", "A column of the table of labels went with the class."},
       {"shares", "Its fragments did not measure the shares of area in the masks."},
+      {"changed", "The accuracy rose with labels that were changed after a model had been seen."},
+      {"chosen", "It was tested on chosen images or accepted proposals, which is no fair test."},
       {"seen", "Training has used measured images, or may have."}};
   return texts.contains(kind) ? texts.at(kind) : "There was a warning of the kind " + kind + ".";
 }
@@ -76,6 +80,14 @@ class FiguresReader {
     Answerable found{share(json, "target_accuracy"), share(json, "share")};
     if (found.share > 0) found.least_probability = share(json, "least_probability");
     return found;
+  }
+
+  std::optional<FirstLabels> first_labels(const Json& json) const {
+    if (json.is_null()) return std::nullopt;
+    FirstLabels first{get<std::size_t>(json, "changed"), get<std::size_t>(json, "left_out")};
+    if (!get<Json>(json, "balanced_accuracy").is_null())
+      first.accuracy = share(json, "balanced_accuracy");
+    return first;
   }
 
   ClassVerdict of_class(const Json& json, const std::string& name, bool estimated) const {
@@ -152,6 +164,8 @@ Verdict verdict_of_figures(const Json& figures, const std::vector<std::string>& 
     verdict.accuracy_by_image = read.share(figures, "accuracy_by_image");
   if (!figures.value("seconds_per_image", Json()).is_null())
     verdict.seconds_per_image = read.get<double>(figures, "seconds_per_image");
+  verdict.first_labels = read.first_labels(figures.value("first_labels", Json()));
+  verdict.on_random_sample = json_get_or(figures, "on_random_sample", false, what);
   verdict.judges_labels = false;
   const auto of_classes = read.get<Json>(figures, "classes");
   if (!of_classes.is_array() || of_classes.size() != classes.size()) read.refuse("classes");

@@ -77,6 +77,13 @@ Json answerable_json(const std::optional<Answerable>& answerable) {
           {"least_probability", or_null(answerable->least_probability)}};
 }
 
+Json first_labels_json(const std::optional<FirstLabels>& first) {
+  if (!first) return nullptr;
+  return {{"changed", first->changed},
+          {"left_out", first->left_out},
+          {"balanced_accuracy", or_null(first->accuracy)}};
+}
+
 Json doubts_json(const Verdict& verdict) {
   Json doubts = Json::array();
   for (const DoubtfulLabel& one : verdict.doubtful) {
@@ -94,6 +101,9 @@ Json warning_json(const VerdictWarning& warning) {
   if (warning.kind == "column") json["column"] = warning.column;
   if (!warning.also.empty()) json["also"] = warning.also;
   if (warning.place) json["place"] = {{"name", warning.place->name}, {"box", warning.place->box}};
+  if (!warning.finding.empty())
+    json.update({{"finding", warning.finding}, {"advice", warning.advice}});
+  if (warning.crop) json["crop"] = *warning.crop;
   return json;
 }
 
@@ -129,6 +139,8 @@ Json to_json(const Verdict& verdict) {
     json["warnings"].push_back(warning_json(warning));
   json["found_groups"] = verdict.found_groups;
   json["accuracy_by_image"] = or_null(verdict.accuracy_by_image);
+  json["first_labels"] = first_labels_json(verdict.first_labels);
+  json["on_random_sample"] = verdict.on_random_sample;
   json["summary"] = accuracy_sentences(verdict);
   json["grade"] = grade_of(verdict).name;
   json["headline"] = grade_of(verdict).sentence;

@@ -43,20 +43,21 @@ std::vector<std::string> estimate_sentences(const Verdict& verdict, const Estima
       percent_text(accuracy.value) + " (" + percent_range(accuracy.interval) + ")";
   const std::string units = verdict.unit + "s";
   const std::string plain = percent_text(plain_accuracy(verdict).value_or(accuracy.value));
-  return {verdict.on_seen_items
-              ? "The balanced accuracy is " + value + ", but not on new " + units + "."
-              : "Expect a balanced accuracy of " + value + " on new " + units + " like these.",
-          "The range is a 95 % interval over groups.",
-          "Guessing scores " + percent_text(verdict.chance) + "." +
-              (verdict.baseline ? " Brightness and colour alone score " +
-                                      percent_text(verdict.baseline->value) + "."
-                                : ""),
-          "Balanced means that every class counts equally." +
-              (plain == percent_text(accuracy.value)
-                   ? ""
-                   : " Of the tested " + units + ", " + plain + " are right."),
-          "This was measured on " + items + groups +
-              (verdict.cross_validated ? ", each held out once." : ".")};
+  return {
+      verdict.on_seen_items
+          ? "The balanced accuracy is " + value + ", but not on new " + units + "."
+          : "Expect a balanced accuracy of " + value + " on new " + units + " like these.",
+      "The range is a 95 % interval over groups.",
+      "Guessing scores " + percent_text(verdict.chance) + "." +
+          (verdict.baseline
+               ? " Brightness and colour alone score " + percent_text(verdict.baseline->value) + "."
+               : ""),
+      "Balanced means that every class counts equally." +
+          (plain == percent_text(accuracy.value)
+               ? ""
+               : " Of the tested " + units + ", " + plain + " are right."),
+      "This was measured on " + std::string(verdict.on_random_sample ? "a random sample of " : "") +
+          items + groups + (verdict.cross_validated ? ", each held out once." : ".")};
 }
 
 std::string found_groups_sentence(const Verdict& verdict) {
@@ -66,6 +67,20 @@ std::string found_groups_sentence(const Verdict& verdict) {
   if (verdict.accuracy && by_image == percent_text(verdict.accuracy->value)) return text;
   return text + " A test by image, which learns from the specimens that it tests, scores " +
          by_image + ".";
+}
+
+std::string first_labels_sentence(const FirstLabels& first) {
+  const auto were = [](std::size_t count, const char* thing, const char* fate) {
+    return count_of(count, thing) + (count == 1 ? " was " : " were ") + fate;
+  };
+  std::vector<std::string> deeds;
+  if (first.changed > 0) deeds.push_back(were(first.changed, "label", "changed"));
+  if (first.left_out > 0) deeds.push_back(were(first.left_out, "image", "left out"));
+  std::string text = "After a model had been seen, " + join(deeds, " and ") + ".";
+  if (!first.accuracy) return text;
+  return text + " With the first labels" +
+         (first.left_out > 0 ? ", and each image that was left out as a mistake" : "") +
+         ", it scores " + percent_text(*first.accuracy) + ".";
 }
 
 std::size_t count_mistakes(const ClassVerdict& one) {
@@ -180,6 +195,7 @@ std::vector<std::string> accuracy_sentences(const Verdict& verdict) {
   if (verdict.found_groups)
     sentences.insert(sentences.begin() + (verdict.accuracy ? 2 : 1),
                      found_groups_sentence(verdict));
+  if (verdict.first_labels) sentences.push_back(first_labels_sentence(*verdict.first_labels));
   if (const auto scarce = scarce_classes(verdict); verdict.accuracy && !scarce.empty()) {
     sentences.push_back(
         "These classes are untested and do not count: " + class_list(verdict, scarce, true) +

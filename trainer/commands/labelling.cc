@@ -1,0 +1,181 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// `fragtrain sort` and `fragtrain paint`, which answer once or stay for more questions.
+#include <poll.h>
+#include <unistd.h>
+
+#include <cstdio>
+#include <memory>
+
+#include "libfrag/base/file.h"
+#include "libfrag/base/note.h"
+#include "libfrag/base/stop.h"
+#include "libfrag/base/text.h"
+#include "libfrag/image/encode.h"
+#include "trainer/automatic/labelling/painter.h"
+#include "trainer/automatic/labelling/sorter.h"
+#include "trainer/automatic/labelling/sorting_records.h"
+#include "trainer/automatic/preparing.h"
+#include "trainer/commands/commands.h"
+
+namespace frag::trainer {
+namespace {
+
+struct LabellingArguments {
+  LabellingRequest request;
+  std::string labels;
+  std::string shown;
+  double minutes = 10;
+  bool serves = false;
+  bool json = false;
+  int threads = 0;
+  std::string device = "auto";
+};
+
+// Absent at the end of standard input. A stop signal ends the wait.
+std::optional<std::string> next_input_line() {
+  constexpr int kMilliseconds = 200;
+  for (std::string line;;) {
+    throw_if_stopped();
+    pollfd input{STDIN_FILENO, POLLIN, 0};
+    if (::poll(&input, 1, kMilliseconds) <= 0) continue;
+    char letter = 0;
+    if (::read(STDIN_FILENO, &letter, 1) <= 0) return std::nullopt;
+    if (letter == '\n') return line;
+    line += letter;
+  }
+}
+
+// A wrong table or mask does not end it, because people repair those meanwhile.
+void serve_lines(const std::function<Json(const std::string&)>& answer) {
+  const auto say = [](const Json& json) { std::printf("%s\n", json_text(json).c_str()); };
+  say({{"ready", true}});
+  while (const std::optional<std::string> line = next_input_line()) {
+    try {
+      say(answer(*line));
+    } catch (const Error& error) {
+      if (error.code() == Errc::interrupted) throw;
+      say({{"error", error.what()}});
+    }
+  }
+}
+
+void run_sort(const LabellingArguments& arguments) {
+  const auto history = [&] {
+    return arguments.labels.empty() ? LabelHistory() : read_label_history(arguments.labels);
+  };
+  history();  // a wrong table is found before the features are computed
+  const bool prints_json = arguments.json || arguments.serves;
+  Choices choices(prints_json ? stderr : stdout);
+  const Sorter sorter(arguments.request, 60 * arguments.minutes, choices);
+  const std::filesystem::path table = arguments.request.folder / "proposals.csv";
+  const auto sorted = [&](const LabelHistory& labels) {
+    Sorting sorting = sorter.sort(labels);
+    write_file_atomic(table, sorting_csv(sorting, sorter.layout()));
+    return sorting;
+  };
+  const auto as_json = [&](const std::string& /*line*/) {
+    Json json = to_json(sorted(history()), sorter.layout());
+    json["skipped"] = skipped_json(sorter.data().skipped);
+    json["notes"] = sorter.data().notes;
+    return json;
+  };
+  if (arguments.serves) return serve_lines(as_json);
+  if (arguments.json) return void(std::printf("%s\n", json_text(as_json(""), 2).c_str()));
+  const LabelHistory labels = history();
+  const Sorting sorting = sorted(labels);
+  if (!sorting.strangers.empty()) {
+    print_note(arguments.labels + " names " + count_of(sorting.strangers.size(), "image") +
+               " that the folder lacks, for example " + sorting.strangers.front());
+  }
+  std::printf("%stable    %s\n", format_sorting(sorting, sorter.layout()).c_str(), table.c_str());
+}
+
+void run_paint(const LabellingArguments& arguments) {
+  if (arguments.shown.empty() != arguments.serves)
+    throw Error(Errc::usage, "name an image with --show, or give --serve");
+  if (!is_mask_pattern(arguments.labels))
+    throw Error(Errc::usage,
+                "--labels must lead from an image to its mask, as in 'strokes/{stem}.png'");
+  Choices choices(arguments.json || arguments.serves ? stderr : stdout);
+  LabellingRequest request = arguments.request;
+  request.encoder.depths = "none";
+  Painter painter(request, arguments.labels, choices);
+  const std::filesystem::path file = request.folder / "preview.png";
+  const auto answer = [&](const std::string& name) {
+    const Preview preview = painter.preview(name);
+    const bool has_classes = !preview.values.empty();
+    has_classes ? write_file_atomic(file, encode_png(preview.values))
+                : void(std::filesystem::remove(file));
+    return Json{{"image", name},
+                {"preview", has_classes ? Json(file.string()) : Json()},
+                {"box", preview.box}};
+  };
+  if (arguments.serves) return serve_lines(answer);
+  const Json json = answer(arguments.shown);
+  if (json["preview"].is_null()) {
+    throw Error(Errc::bad_input, "the masks " + arguments.labels +
+                                     " have fewer than two values besides 0; paint two classes");
+  }
+  std::printf("%s\n",
+              arguments.json ? json_text(json, 2).c_str() : ("preview  " + file.string()).c_str());
+}
+
+void add_labelling_options(cli::Command& command, LabellingArguments& arguments,
+                           const std::string& of_line) {
+  LabellingRequest& request = arguments.request;
+  command.argument("images", request.images, "Folder of images").required();
+  command.option("-o,--output", request.folder, "Folder for the result and a copy of the images")
+      .value_name("DIR")
+      .required();
+  command.option("--recipe", request.recipe, "TOML file that says how to prepare the pixels")
+      .value_name("FILE");
+  command.flag("--serve", arguments.serves,
+               "Keep running; print a line of JSON for each line on standard input, " + of_line);
+  command.option("--seed", request.seed, "Seed of the random choices");
+  command.flag("--json", arguments.json, "Print JSON");
+  add_encoder(command, request.encoder, "DINOv2-S, 84 MiB from the Hugging Face hub");
+  add_compute(command, arguments.threads, arguments.device);
+}
+
+}  // namespace
+
+void add_sort(cli::Command& program) {
+  cli::Command& command = add_learning_command(
+      program, "sort", "fragtrain sort images/ -o sorting --labels labels.csv");
+  const auto arguments = std::make_shared<LabellingArguments>();
+  add_labelling_options(command, *arguments, "from the labels as they are then");
+  command.option("--labels", arguments->labels, "Table of your labels so far: path, class and how")
+      .value_name("FILE");
+  command.option("--minutes", arguments->minutes, "Time to plan for the features, on two cores")
+      .range(0.01, 100000.0);
+  command.main_options({"--output", "--labels", "--minutes", "--from", "--serve"});
+  set_action(command, [arguments] {
+    use_compute(arguments->threads, arguments->device);
+    run_sort(*arguments);
+  });
+}
+
+void add_paint(cli::Command& program) {
+  cli::Command& command = add_learning_command(
+      program, "paint",
+      "fragtrain paint images/ -o painting --labels '../strokes/{stem}.png' --show a.tif");
+  const auto arguments = std::make_shared<LabellingArguments>();
+  add_labelling_options(command, *arguments, "which names an image to show");
+  command
+      .option("--labels", arguments->labels,
+              "The grey masks with your strokes, from the folder of images; 0 is no label")
+      .value_name("PATTERN")
+      .required();
+  command.option("--show", arguments->shown, "Image whose classes go to preview.png")
+      .value_name("NAME");
+  command.flag("--from-scratch", arguments->request.from_scratch,
+               "Use no encoder, but filters alone");
+  command.main_options({"--output", "--labels", "--show", "--from-scratch", "--serve"});
+  set_action(command, [arguments] {
+    use_compute(arguments->threads, arguments->device);
+    run_paint(*arguments);
+  });
+}
+
+}  // namespace frag::trainer
