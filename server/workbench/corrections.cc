@@ -2,90 +2,195 @@
 #include "server/workbench/corrections.h"
 
 #include <algorithm>
-#include <vector>
 
-#include "libfrag/base/file.h"
+#include "libfrag/base/note.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
-#include "libfrag/labels/table_file.h"
-#include "libfrag/records/csv_text.h"
+#include "libfrag/labels/table_shapes.h"
 
 namespace frag::workbench {
 namespace {
 
-using Cells = std::vector<std::string>;
+using Row = NamedRows::Row;
 
-std::string origin_of_classes(const Settings& settings) {
-  const LabelRule rule = settings.recipe().labels;
+constexpr std::string_view kInFolder = " in ", kOfColumn = ": ";
+
+std::string column_of_classes(const LabelRule& rule) {
+  return rule.columns.contains("class") ? std::string(kOfColumn) + rule.columns.at("class") : "";
+}
+
+std::string origin_of_classes(const LabelRule& rule, const std::string& folder) {
   std::string origin = rule.from == LabelsFrom::path ? rule.expression : name_of(rule.from);
-  if (rule.from == LabelsFrom::csv)
-    origin = rule.file + (rule.columns.contains("class") ? ": " + rule.columns.at("class") : "");
-  return settings.folder == "." ? origin : origin + " in " + settings.folder;
+  if (rule.from == LabelsFrom::csv) origin = rule.file + column_of_classes(rule);
+  return folder == "." ? origin : origin + std::string(kInFolder) + folder;
 }
-
-std::size_t place_of_title(std::span<const std::string> titles, const char* title) {
-  return static_cast<std::size_t>(std::ranges::find(titles, title, without_case) - titles.begin());
-}
-
-struct CorrectionTable {
-  CorrectionTable(const std::filesystem::path& file, const Settings& settings)
-      : origin(origin_of_classes(settings)) {
-    const auto rate = [](std::span<const std::string> row) {
-      return std::max(place_of_title(row, "path"), place_of_title(row, "class")) < row.size()
-                 ? kCompleteHeader
-                 : 0;
-    };
-    read_table(std::filesystem::exists(file) ? read_file(file) : "path,class\n", file.string(),
-               {rate}, [&](const CsvRow& row) {
-                 if (titles.empty() && rate(row.fields) == 0)
-                   refuse_line(file.string(), row.line, "it needs the columns path and class");
-                 (titles.empty() ? titles : rows.emplace_back())
-                     .assign(row.fields.begin(), row.fields.end());
-               });
-    if (place_of_title(titles, "labels") == titles.size()) titles.emplace_back("labels");
-    for (Cells& row : rows) row.resize(titles.size());
-  }
-
-  std::string& cell(Cells& row, const char* title) const {
-    return row[place_of_title(titles, title)];
-  }
-  bool holds(Cells& row) const {
-    return cell(row, "labels").empty() || cell(row, "labels") == origin;
-  }
-
-  const std::string origin;
-  Cells titles;
-  std::vector<Cells> rows;
-};
 
 }  // namespace
 
-Corrections read_corrections(const std::filesystem::path& file, const Settings& settings) {
-  CorrectionTable table(file, settings);
-  Corrections found;
-  for (Cells& row : table.rows) {
-    if (table.holds(row)) found[table.cell(row, "path")] = table.cell(row, "class");
+std::string checked_class(const std::string& name) {
+  std::string normal = normal_form(trimmed(name));
+  const std::string problem = normal == kLeftOutByUser ? "is reserved" : class_name_problem(normal);
+  if (problem.empty()) return normal;
+  throw Error(Errc::bad_input, "the class " + in_quotes(normal) + " " + problem);
+}
+
+CorrectionTable::CorrectionTable(Project& project, const Settings& settings)
+    : project_(project),
+      lock_(project.lock()),
+      folder_(settings.folder),
+      rule_(settings.recipe().labels),
+      is_sorted_(settings.own == kOwnImages),
+      origin_(is_sorted_ ? "" : origin_of_classes(rule_, folder_)),
+      file_(project.work() / (is_sorted_ ? "sorted.csv" : "corrections.csv")),
+      table_(file_, {"path", "class"}, {is_sorted_ ? "how" : "labels", "first", "content", "was"}) {
+}
+
+bool CorrectionTable::holds(const Row& row) const {
+  return is_sorted_ || table_.cell(row, "labels").empty() || table_.cell(row, "labels") == origin_;
+}
+
+std::vector<Row*> CorrectionTable::own_rows() {
+  std::vector<Row*> rows;
+  for (Row& row : table_.rows) {
+    if (holds(row)) rows.push_back(&row);
   }
+  return rows;
+}
+
+void CorrectionTable::store() {
+  project_.claim();
+  table_.write(file_);
+}
+
+Corrections CorrectionTable::classes() const {
+  Corrections found;
+  for (const Row& row : table_.rows) {
+    if (holds(row)) found[table_.cell(row, "path")] = table_.cell(row, "class");
+  }
+  found.erase("");
   return found;
 }
 
-void write_correction(const std::filesystem::path& file, const Settings& settings,
-                      const std::string& image, const std::optional<std::string>& class_name) {
-  CorrectionTable table(file, settings);
-  std::erase_if(table.rows,
-                [&](Cells& row) { return table.holds(row) && table.cell(row, "path") == image; });
-  if (class_name) {
-    const std::string name = normal_form(trimmed(*class_name));
-    if (const std::string problem = class_name_problem(name); !name.empty() && !problem.empty())
-      throw Error(Errc::bad_input, "the class " + in_quotes(name) + " " + problem);
-    Cells& row = table.rows.emplace_back(table.titles.size());
-    table.cell(row, "path") = image;
-    table.cell(row, "class") = name;
-    table.cell(row, "labels") = table.origin;
+LabelHistory CorrectionTable::history() const {
+  const std::string start = below_root(folder_, "");
+  LabelHistory history;
+  for (const Row& row : table_.rows) {
+    const std::string &path = table_.cell(row, "path"), &first = table_.cell(row, "first");
+    if (!holds(row) || path.empty() || !path.starts_with(start)) continue;
+    history[path.substr(start.size())] = {table_.cell(row, "class"),
+                                          first == kLeftOutByUser ? "" : first,
+                                          is_sorted_ ? table_.cell(row, "how") : ""};
   }
-  std::string text = trainer::csv_line(table.titles);
-  for (const Cells& row : table.rows) text += trainer::csv_line(row);
-  write_file_atomic(file, text);
+  return history;
+}
+
+std::vector<std::string> CorrectionTable::notes() const {
+  std::map<std::string, std::uint64_t> others;
+  std::vector<std::string> replaced, notes;
+  for (const Row& row : table_.rows) {
+    if (!holds(row)) {
+      ++others[table_.cell(row, "labels")];
+    } else if (table_.cell(row, "path").empty()) {
+      replaced.push_back(table_.cell(row, "was"));
+    }
+  }
+  notes.reserve(others.size() + 1);
+  for (const auto& [origin, count] : others)
+    notes.push_back("not applied: " + count_of(count, "correction") + " of the classes in " +
+                    in_quotes(origin));
+  if (!replaced.empty()) {
+    notes.push_back("not applied: " + count_of(replaced.size(), "label") +
+                    " whose file now has another content, such as " + replaced.front() +
+                    ". If it is the same image, open " + file_.filename().string() +
+                    ", copy the cell was to path, and empty the cell content");
+  }
+  return notes;
+}
+
+// Whether `other` is this origin, but with a table or folder that no longer exists.
+bool CorrectionTable::is_renamed_origin(const std::string& other) const {
+  std::string rule = other;
+  std::filesystem::path place = project_.root();
+  if (const std::size_t at = other.rfind(kInFolder); at != std::string::npos && folder_ != ".") {
+    rule.resize(at);
+    place /= other.substr(at + kInFolder.size());
+  }
+  if (rule_.from != LabelsFrom::csv) return rule == origin_of_classes(rule_, ".") && !exists(place);
+  const std::string column = column_of_classes(rule_);
+  if (!rule.ends_with(column)) return false;
+  rule.resize(rule.size() - column.size());
+  return is_table_name(rule) && !exists(place / rule);
+}
+
+void CorrectionTable::follow() {
+  bool has_changed = false;
+  for (Row& row : table_.rows) {
+    if (holds(row) || !is_renamed_origin(table_.cell(row, "labels"))) continue;
+    table_.cell(row, "labels") = origin_;
+    has_changed = true;
+  }
+  if (!follow_contents(table_, own_rows(), project_.root(), folder_, project_.contents()) &&
+      !has_changed)
+    return;
+  try {
+    store();
+  } catch (const Error& error) {  // they still apply, and the next change reports it
+    print_note(error.what());
+  }
+}
+
+void CorrectionTable::change(const std::vector<Change>& changes) {
+  std::map<std::string, Row> old;
+  for (const Change& one : changes) old[one.image];
+  std::erase_if(table_.rows, [&](const Row& row) {
+    const auto found = old.find(table_.cell(row, "path"));
+    if (found == old.end() || !holds(row)) return false;
+    found->second = row;
+    return true;
+  });
+  for (const Change& one : changes) {
+    const std::filesystem::path file =
+        below(project_.root(), file_of_entry(project_.root(), one.image));
+    check_how(one.how, "how");
+    const Row& before = old.at(one.image);
+    // What a model has learned stays on record.
+    if (!one.class_name &&
+        !(is_sorted_ && !before.empty() && !table_.cell(before, "first").empty()))
+      continue;
+    Row& row = table_.add_row();
+    if (!before.empty()) row = before;
+    const std::string name = one.class_name.value_or("");
+    table_.cell(row, "path") = one.image;
+    table_.cell(row, "class") = trimmed(name).empty() ? "" : checked_class(name);
+    table_.cell(row, "content") = project_.contents().of(file);
+    if (!is_sorted_) {
+      table_.cell(row, "labels") = origin_;
+    } else if (std::string& how = table_.cell(row, "how"); !one.how.empty() || how.empty()) {
+      how = one.how.empty() ? kChosenImage : one.how;
+    }
+  }
+  store();
+}
+
+void CorrectionTable::rename(const std::string& from, const std::string& to) {
+  for (Row* row : own_rows()) {
+    for (const char* title : {"class", "first"}) {
+      if (table_.cell(*row, title) == from) table_.cell(*row, title) = to;
+    }
+  }
+  store();
+}
+
+void CorrectionTable::note_first(const Corrections& seen) {
+  const std::vector<Row*> rows = own_rows();
+  for (Row* row : rows) {
+    std::string& first = table_.cell(*row, "first");
+    const auto given = seen.find(table_.cell(*row, "path"));
+    if (first.empty() && given != seen.end()) first = given->second;
+    if (first.empty() || first == kLeftOutByUser) first = table_.cell(*row, "class");
+    if (first.empty()) first = kLeftOutByUser;
+  }
+  if (!rows.empty()) store();
 }
 
 }  // namespace frag::workbench

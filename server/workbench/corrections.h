@@ -1,27 +1,73 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The table of corrected labels, which people may also edit. A correction holds only for the origin
-// of classes under which it was made, such as one column of a table.
+// The labels that a person has given on the page: corrections.csv or, for images that had none,
+// sorted.csv. People may also edit both. A correction holds only for the origin of classes under
+// which it was made, such as one column of a table.
 #pragma once
 
 #include <filesystem>
 #include <map>
+#include <mutex>
 #include <optional>
 #include <string>
+#include <vector>
 
-#include "server/workbench/settings.h"
+#include "libfrag/labels/label_history.h"
+#include "libfrag/labels/named_rows.h"
+#include "server/workbench/project.h"
 
 namespace frag::workbench {
+
+inline constexpr const char* kLeftOutByUser = "(left out)";
 
 // By the name of an image below the root: its class; an empty one leaves it out.
 using Corrections = std::map<std::string, std::string>;
 
-// None without the file. Errc::bad_input if it is not such a table.
-Corrections read_corrections(const std::filesystem::path& file, const Settings& settings);
+// Holds the project's lock while it exists, and stores each change before it returns.
+class CorrectionTable {
+ public:
+  // The table for these settings. Errors as NamedRows.
+  CorrectionTable(Project& project, const Settings& settings);
 
-// nullopt takes the correction back; other rows and columns stay. Errc::bad_input if that is no
-// name for a class.
-void write_correction(const std::filesystem::path& file, const Settings& settings,
-                      const std::string& image, const std::optional<std::string>& class_name);
+  Corrections classes() const;
+  // By the names below the folder of the settings.
+  LabelHistory history() const;
+  // About rows that do not apply.
+  std::vector<std::string> notes() const;
+
+  // Lets the rows follow renamed images, tables and folders.
+  void follow();
+
+  struct Change {
+    std::string image;
+    std::optional<std::string> class_name;  // absent: it is taken back
+    std::string how = {};                   // empty: as before
+  };
+  // All or none. Errors as below() and checked_class().
+  void change(const std::vector<Change>& changes);
+  void rename(const std::string& from, const std::string& to);
+
+  // Notes the classes with which a model first sees the images. If earlier models have learned the
+  // images as they are given, `seen` has those classes.
+  void note_first(const Corrections& seen);
+
+ private:
+  bool holds(const NamedRows::Row& row) const;
+  bool is_renamed_origin(const std::string& other) const;
+  std::vector<NamedRows::Row*> own_rows();
+  void store();
+
+  Project& project_;
+  const std::unique_lock<std::recursive_mutex> lock_;
+  const std::string folder_;
+  const LabelRule rule_;
+  const bool is_sorted_;
+  const std::string origin_;
+  const std::filesystem::path file_;
+  NamedRows table_;
+};
+
+// In its normal form. Errc::bad_input if that is no name for a class.
+std::string checked_class(const std::string& name);
 
 }  // namespace frag::workbench

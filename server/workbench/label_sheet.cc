@@ -12,21 +12,21 @@
 #include "libfrag/labels/table_cells.h"
 #include "libfrag/recipe/recipe_toml.h"
 #include "libfrag/records/csv_text.h"
+#include "server/workbench/class_table.h"
 #include "server/workbench/listing.h"
+#include "server/workbench/strokes.h"
 
 namespace frag::workbench {
 namespace {
 
 namespace fs = std::filesystem;
 
-constexpr const char* kLeftOutByUser = "(left out)";
-
 // Returns whether any applies.
 bool apply_corrections(const Corrections& corrections, const std::string& folder,
                        SourceScan& scan) {
   bool has_changed = false;
   for (LabelledFile& entry : scan.files) {
-    const auto found = corrections.find((folder == "." ? "" : folder + "/") + entry_name(entry));
+    const auto found = corrections.find(below_root(folder, entry_name(entry)));
     if (found == corrections.end() || found->second == entry.class_name) continue;
     entry.class_name = found->second.empty() ? kLeftOutByUser : found->second;
     has_changed = true;
@@ -100,26 +100,65 @@ void require_read_as(const std::vector<LabelledFile>& meant, const fs::path& ima
                                    "; rename the file or the class, or take the corrections back");
 }
 
+Json labels_of_strokes(Project& project, const std::string& folder) {
+  std::vector<std::string> notes;
+  const std::set<std::uint8_t> painted =
+      painted_values(project, follow_strokes(project, folder, notes));
+  std::map<std::string, std::uint8_t> values = ClassTable(project).values();
+  std::erase_if(values, [&](const auto& one) { return !painted.contains(one.second); });
+  if (values.size() < 2)
+    throw Error(Errc::bad_input,
+                "a classifier needs strokes of two classes or more; draw them under Paint");
+  return {{"from", "mask"}, {"mask", pattern_of_strokes(project, folder)}, {"values", values}};
+}
+
+// Of the images that are learned, or that a person has left out.
+void write_history(const fs::path& file, const LabelHistory& all, const SourceScan& scan,
+                   const std::set<std::string>& classes) {
+  LabelHistory history;
+  for (const LabelledFile& entry : scan.files) {
+    const auto found = all.find(entry_name(entry));
+    if (found == all.end()) continue;
+    const PastLabel& label = found->second;
+    if (classes.contains(label.class_name.empty() ? label.first : label.class_name))
+      history.insert(*found);
+  }
+  if (!history.empty()) write_label_history(file, history);
+}
+
 }  // namespace
 
-Json keys_for_training(const Project& project, const Settings& settings,
-                       const Corrections& corrections) {
+Json keys_for_training(Project& project, const Settings& settings, CorrectionTable& table,
+                       bool was_seen) {
   const Recipe recipe = settings.recipe();
   Json keys = settings.keys;
   const fs::path sheet = project.work() / kLabelSheet;
   fs::remove(sheet);
+  fs::remove(project.work() / kLabelHistory);
+  if (settings.own == kOwnPixels) {
+    keys["labels"] = labels_of_strokes(project, settings.folder);
+    return keys;
+  }
   if (recipe.labels.within_sources() || recipe.labels.from == LabelsFrom::set) return keys;
   const fs::path images = below(project.root(), settings.folder);
   SourceScan scan = settings.scan(images, true);
-  const bool is_corrected = apply_corrections(corrections, settings.folder, scan);
+  Corrections seen;
+  for (const LabelledFile& entry : std::span(scan.files).first(was_seen ? scan.files.size() : 0))
+    seen[below_root(settings.folder, entry_name(entry))] = entry.class_name;
+  const bool is_corrected = apply_corrections(table.classes(), settings.folder, scan);
+  const SourceScan with_unlabelled = scan;
+  std::erase_if(scan.files, [](const LabelledFile& entry) { return entry.class_name.empty(); });
   std::set<std::string> classes;
   for (const LabelledFile& entry : scan.files) classes.insert(entry.class_name);
   const std::size_t all = classes.size();
   for (const std::string& name : settings.ignored) classes.erase(name);
   classes.erase(kLeftOutByUser);
   if (classes.size() < 2)
-    throw Error(Errc::bad_input,
-                "a classifier needs two classes or more; choose them under Images");
+    throw Error(Errc::bad_input, std::string("a classifier needs two classes or more; ") +
+                                     (settings.own.empty() ? "choose them under Images"
+                                                           : "label images under Sort"));
+  table.note_first(seen);
+  write_history(project.work() / kLabelHistory, table.history(), with_unlabelled, classes);
   // In the user's table, a listed class NA would also take the cells that mean no class.
   const bool needs_sheet =
       is_corrected || (classes.size() < all && recipe.labels.from == LabelsFrom::csv &&

@@ -1,19 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Corrections reach `fragtrain auto` as an ordinary table of labels, so a user's files stay as they
-// are.
+// A person's labels reach `fragtrain auto` as ordinary tables and masks, so a user's files stay as
+// they are.
 #pragma once
 
+#include "server/workbench/corrections.h"
 #include "server/workbench/project.h"
 
 namespace frag::workbench {
 
-inline constexpr const char* kLabelSheet = "labels.csv";
+inline constexpr const char *kLabelSheet = "labels.csv", *kLabelHistory = "history.csv";
 
-// The keys of the recipe to train with. If corrections apply, it writes labels.csv into the work
-// folder, and the keys name that table. Errors as scan_for_recipe(); Errc::bad_input if the table
-// would not be read as it is meant.
-Json keys_for_training(const Project& project, const Settings& settings,
-                       const Corrections& corrections);
+// The keys of the recipe to train with. If the table has labels, it writes labels.csv and
+// history.csv into the work folder, and the keys name the first. `was_seen`: a model has learned
+// the images before. Errors as scan_for_recipe(); Errc::bad_input for fewer than two classes, and
+// if the sheet would not be read as it is meant.
+Json keys_for_training(Project& project, const Settings& settings, CorrectionTable& table,
+                       bool was_seen);
 
 }  // namespace frag::workbench

@@ -1,26 +1,33 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The classifiers of a project. `fragtrain auto` always works in the folder "training", so that it
-// cuts only what is new; each result is then kept in a folder of its own.
+// The classifiers of a project, each in a folder of its own.
 #pragma once
 
+#include <filesystem>
+#include <string>
+
 #include "server/workbench/project.h"
-#include "server/workbench/tasks.h"
 
 namespace frag::workbench {
 
-// Writes the recipe for the project's settings and corrections. The model's number is above
-// `used`. Errors as keys_for_training().
-Task prepare_training(const Project& project, int used);
-TaskPlan plan_training(const Project& project, int number);
+inline constexpr const char* kModels = "models";
+inline constexpr const char* kMade = "made.json";  // what a model was made from; written last
+inline constexpr const char *kModelFile = "weights.safetensors", *kModelFacts = "auto.json";
 
 // Below the work folder. HttpError 404 if there is no such model.
 std::filesystem::path model_folder(const Project& project, int number);
 
+// Makes a model of the folder with that number, which has its weights and facts. Classes that have
+// no colour in `made` get the project's.
+void finish_model(Project& project, int number, Json made);
+
 // docs/reference/workbench.md has the keys.
 Json list_models(const Project& project);
 Json describe_model(const Project& project, int number);
-// Those of the training that runs; null if it has none.
-Json training_curves(const Project& project);
+// Errc::bad_input unless the name has up to 100 printable characters.
+void name_model(Project& project, int number, const std::string& name);
+
+// Rows of texts, the header first, cut to `most` columns; null without the file.
+Json rows_in(const std::filesystem::path& file, std::size_t most = SIZE_MAX);
 
 }  // namespace frag::workbench

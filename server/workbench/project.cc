@@ -16,7 +16,6 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr const char* kSettingsFile = "settings.json";
-constexpr const char* kCorrectionsFile = "corrections.csv";
 
 fs::path work_folder_for(const fs::path& root, const fs::path& asked) {
   if (!asked.empty()) return fs::weakly_canonical(fs::absolute(asked / "")).lexically_normal() / "";
@@ -86,16 +85,6 @@ void Project::save(const Settings& settings) {
   const std::lock_guard lock(mutex_);
   claim();
   write_json(work_ / kSettingsFile, to_json(settings));
-}
-
-Corrections Project::corrections() const {
-  return read_corrections(work_ / kCorrectionsFile, settings());
-}
-
-void Project::correct(const std::string& image, const std::optional<std::string>& class_name) {
-  const std::lock_guard lock(mutex_);
-  claim();
-  write_correction(work_ / kCorrectionsFile, settings(), image, class_name);
 }
 
 fs::path below(const fs::path& folder, const std::string& name) {

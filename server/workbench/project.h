@@ -11,7 +11,8 @@
 #include <vector>
 
 #include "libfrag/base/file_lock.h"
-#include "server/workbench/corrections.h"
+#include "server/workbench/consents.h"
+#include "server/workbench/contents.h"
 #include "server/workbench/settings.h"
 
 namespace frag::workbench {
@@ -34,15 +35,19 @@ class Project {
   Settings settings() const;
   void save(const Settings& settings);
 
-  Corrections corrections() const;
-  // As write_correction().
-  void correct(const std::string& image, const std::optional<std::string>& class_name);
+  // To hold while a file of the work folder is read, changed and written.
+  std::unique_lock<std::recursive_mutex> lock() { return std::unique_lock(mutex_); }
+
+  Contents& contents() { return contents_; }
+  Consents& consents() { return consents_; }
 
  private:
   const std::filesystem::path root_, work_;
   const std::string device_;
   std::recursive_mutex mutex_;  // guards lock_ and the writing of files
   std::optional<FileLock> lock_;
+  Contents contents_;
+  Consents consents_;
 };
 
 // `folder`/`name`. HttpError 400 if `name` is absolute, or has a part that is hidden or "..".

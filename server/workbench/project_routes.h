@@ -6,15 +6,17 @@
 #include <string>
 
 #include "libfrag/http/server/router.h"
+#include "server/workbench/labelling.h"
 #include "server/workbench/project.h"
 #include "server/workbench/tasks.h"
 
 namespace frag::workbench {
 
-TaskPlan plan_task(const Project& project, const Task& task);
+TaskPlan plan_task(Project& project, const Task& task);
 
-// `files` is the address below which add_view_routes() answers. Both objects must outlive `router`.
-void add_project_routes(http::Router& router, Project& project, Tasks& tasks,
+// `files` is the address below which add_view_routes() answers. The objects must outlive `router`.
+void add_project_routes(http::Router& router, Project& project, Tasks& tasks, Labelling& labelling,
                         const std::string& files);
+void add_labelling_routes(http::Router& router, Project& project, Labelling& labelling);
 
 }  // namespace frag::workbench

@@ -3,6 +3,7 @@
 
 #include "libfrag/cutting/early_split.h"
 #include "libfrag/recipe/recipe_toml.h"
+#include "libfrag/surveying/folder_survey.h"
 
 namespace frag::workbench {
 
@@ -10,7 +11,24 @@ Recipe Settings::recipe() const {
   return parse_recipe(keys_to_toml(keys), "the recipe");
 }
 
+Settings Settings::with_own(const char* kind) const {
+  Settings changed = *this;
+  changed.own = kind;
+  changed.keys.erase("labels");
+  return changed;
+}
+
 SourceScan Settings::scan(const std::filesystem::path& images, bool other_columns) const {
+  if (!own.empty()) {
+    SourceScan scan;
+    for (std::string& name :
+         unlabelled_images(images, AskedRecipe::of_toml(keys_to_toml(keys)), scan.notes)) {
+      LabelledFile& entry = scan.files.emplace_back();
+      entry.path = images / name;
+      entry.name = std::move(name);
+    }
+    return scan;
+  }
   Recipe of_auto = recipe();
   if (!keys.contains("split")) of_auto.split = "train";
   return scan_for_split(images, of_auto, nullptr, other_columns);
@@ -23,7 +41,9 @@ Settings settings_of(const Json& json, const std::string& what) {
                     .ignored = json_get_or(json, "ignored", usual.ignored, what),
                     .minutes = json_get_or(json, "minutes", usual.minutes, what),
                     .encoder = json_get_or(json, "encoder", usual.encoder, what),
-                    .from_scratch = json_get_or(json, "from_scratch", usual.from_scratch, what)};
+                    .from_scratch = json_get_or(json, "from_scratch", usual.from_scratch, what),
+                    .own = json_get_or(json, "own", usual.own, what),
+                    .per = json_get_or(json, "per", usual.per, what)};
   const auto refuse = [&what](const char* problem) {
     throw Error(Errc::bad_input, what + ": " + problem);
   };
@@ -31,6 +51,11 @@ Settings settings_of(const Json& json, const std::string& what) {
       !settings.keys.value("labels", usual.keys).is_object())
     refuse("the settings, their recipe and its labels must be objects");
   if (settings.minutes < 0.01 || settings.minutes > 100'000) refuse("give 0.01 to 100,000 minutes");
+  if (!settings.own.empty() && settings.own != kOwnImages && settings.own != kOwnPixels)
+    refuse("own must be empty, images or pixels");
+  if (!settings.per.empty() && settings.per != "group" && settings.per != "pixel")
+    refuse("per must be empty, group or pixel");
+  if (settings.keys.contains("labels")) settings.own.clear();
   settings.recipe().validate();
   return settings;
 }
@@ -38,7 +63,8 @@ Settings settings_of(const Json& json, const std::string& what) {
 Json to_json(const Settings& settings) {
   return {{"folder", settings.folder},   {"recipe", settings.keys},
           {"ignored", settings.ignored}, {"minutes", settings.minutes},
-          {"encoder", settings.encoder}, {"from_scratch", settings.from_scratch}};
+          {"encoder", settings.encoder}, {"from_scratch", settings.from_scratch},
+          {"own", settings.own},         {"per", settings.per}};
 }
 
 }  // namespace frag::workbench

@@ -13,6 +13,9 @@
 
 namespace frag::workbench {
 
+// Values of Settings::own.
+inline constexpr const char *kOwnImages = "images", *kOwnPixels = "pixels";
+
 struct Settings {
   std::string folder = ".";          // with the images, below the one that the workbench shows
   Json keys = Json::object();        // of a recipe; `fragtrain auto` chooses the others
@@ -20,11 +23,17 @@ struct Settings {
   double minutes = 10;
   std::string encoder;  // empty: the usual one
   bool from_scratch = false;
+  // The classes are the user's labels under Sort, or their strokes; empty: as the recipe says.
+  std::string own{};
+  std::string per{};  // "group" or "pixel", as `fragtrain auto --per`; empty: image or fragment
 
   // The keys with the defaults of `frag cut`. Errors as parse_recipe().
   Recipe recipe() const;
-  // The entries of `images` as `fragtrain auto` reads them. Errors as scan_for_recipe().
+  // The entries of `images` as `fragtrain auto` reads them. With own labels, they have no class.
+  // Errors as scan_for_recipe().
   SourceScan scan(const std::filesystem::path& images, bool other_columns = false) const;
+  // The same settings with these own labels.
+  Settings with_own(const char* kind) const;
 };
 
 // Missing keys have their defaults. Errc::bad_input names `what` and the key that is wrong.

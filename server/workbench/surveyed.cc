@@ -10,6 +10,7 @@ namespace frag::workbench {
 
 Surveyed::Surveyed(const std::filesystem::path& images, Settings chosen)
     : settings(std::move(chosen)) {
+  if (!settings.own.empty()) return;
   const AskedRecipe asked = AskedRecipe::of_toml(keys_to_toml(settings.keys));
   try {
     survey = survey_folder(images, asked);
@@ -19,6 +20,19 @@ Surveyed::Surveyed(const std::filesystem::path& images, Settings chosen)
   const Json all = to_json(asked.with(survey.keys()).provisional());
   for (const Proposal& proposal : survey.proposals)
     settings.keys[proposal.key] = all.at(proposal.key);
+}
+
+std::vector<std::string> Surveyed::about_pixels(const std::filesystem::path& images) const {
+  std::vector<std::string> findings;
+  try {
+    for (const Proposal& proposal : survey_pixels(settings.scan(images).files,
+                                                  AskedRecipe::of_toml(keys_to_toml(settings.keys)),
+                                                  {.blends_dyes = !settings.from_scratch}))
+      findings.push_back(proposal.evidence + "; training allows for that");
+  } catch (const Error&) {
+    return {};  // the list of images says what is wrong
+  }
+  return findings;
 }
 
 void Surveyed::explain(Json& list) const {

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The user's settings, completed by a survey of the folder's layout. `fragtrain auto` surveys the
-// pixels itself.
+// The user's settings, completed by a survey of the folder's layout.
 #pragma once
 
 #include <filesystem>
@@ -17,6 +16,9 @@ struct Surveyed {
 
   // Adds the evidence to an answer of list_images().
   void explain(Json& list) const;
+
+  // What `fragtrain auto` will find in the pixels. It reads up to 64 images.
+  std::vector<std::string> about_pixels(const std::filesystem::path& images) const;
 
   Settings settings;
   FolderSurvey survey;

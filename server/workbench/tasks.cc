@@ -1,55 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "server/workbench/tasks.h"
 
-#include <algorithm>
 #include <chrono>
 #include <utility>
 
 #include "libfrag/base/child_process.h"
-#include "libfrag/base/file.h"
 #include "libfrag/base/note.h"
-#include "libfrag/base/programs.h"
-#include "libfrag/base/text.h"
-#include "libfrag/base/unicode.h"
 #include "libfrag/http/message.h"
+#include "server/workbench/commands.h"
 
 namespace frag::workbench {
-namespace {
-
-std::string end_of_log(const std::filesystem::path& log) {
-  constexpr std::uint64_t kShown = 16'384;
-  if (!std::filesystem::exists(log)) return "";
-  const FileReader file(log);
-  const std::uint64_t count = std::min(kShown, file.size());
-  std::string text(count, '\0');
-  try {
-    file.read_into(file.size() - count, text.data(), count);
-  } catch (const Error&) {
-    return "";  // the next task has just emptied it
-  }
-  return printable(count < file.size() ? text.substr(text.find('\n') + 1) : text);
-}
-
-// The program's last message, or how it ended.
-std::string why_it_failed(int status, const std::string& output) {
-  constexpr std::string_view kPrefix = "\nfragtrain: ";
-  const std::string lines = "\n" + output;
-  const std::size_t message = lines.rfind(kPrefix);
-  if (status <= 128 && message != std::string::npos)
-    return std::string(trimmed(lines.substr(message + kPrefix.size())));
-  return "the command ended with status " + std::to_string(status) +
-         (status > 128 ? ": it was killed, perhaps for lack of memory" : "");
-}
-
-// It ends with this thread, and first waits for the end of one that a killed workbench has left.
-std::vector<std::string> guarded(std::vector<std::string> command) {
-  command.front() = installed_program(command.front());
-  command.insert(command.begin(),
-                 {"flock", "--no-fork", "task.lock", "env", "FRAG_PROGRESS_MS=300"});
-  return ending_with_this_thread(std::move(command));
-}
-
-}  // namespace
 
 Tasks::Tasks(Project& project, std::function<TaskPlan(const Task&)> plan)
     : project_(project),
@@ -96,7 +56,7 @@ void Tasks::launch(const Task& task, bool resumed) {
 }
 
 void Tasks::run(const std::stop_token& ending, const TaskPlan& plan) {
-  ChildProcess child(guarded(plan.command), project_.work(), log_, plan.data);
+  ChildProcess child(guarded(plan.command, "task.lock"), project_.work(), log_, plan.data);
   while (!child.status() && !stopped_ && !ending.stop_requested())
     std::this_thread::sleep_for(std::chrono::milliseconds(50));
   child.stop();

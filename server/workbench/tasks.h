@@ -17,8 +17,8 @@
 namespace frag::workbench {
 
 struct Task {
-  std::string kind;  // "train" or "classify"
-  int number = 0;    // of the model or the result that it makes
+  std::string kind;  // "train", "open", "test" or "classify"
+  int number = 0;    // of the model, test or result that it makes
 };
 
 struct TaskPlan {

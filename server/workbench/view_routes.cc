@@ -8,9 +8,11 @@
 #include "libfrag/archive/zip.h"
 #include "libfrag/base/file.h"
 #include "libfrag/image/encode.h"
+#include "server/workbench/model_files.h"
 #include "server/workbench/overlays.h"
 #include "server/workbench/query.h"
 #include "server/workbench/results.h"
+#include "server/workbench/strokes.h"
 #include "server/workbench/uploads.h"
 
 namespace frag::workbench {
@@ -74,7 +76,9 @@ http::Response work_file(const Project& project, const std::string& name) {
       {".safetensors", "application/octet-stream"}};
   const fs::path path = below(project.work(), name);
   const auto type = kTypes.find(path.extension());
-  if (type == kTypes.end() || !(name.starts_with("models/") || name.starts_with("results/")))
+  const std::string top = name.substr(0, name.find('/'));
+  if (type == kTypes.end() ||
+      (top != "models" && top != "results" && top != "tests" && top != "sorted.csv"))
     throw http::HttpError(404, "this is not a file of a model or a result");
   http::Response response = http::Response::text(read_file(path), type->second);
   response.headers.emplace_back(
@@ -125,6 +129,17 @@ void add_view_routes(http::Router& router, const Project& project) {
     response.stream = [files = outlines_of_result(project, whole_number_in(request, "result"))](
                           const http::Sink& sink) { write_zip(files, sink); };
     return response;
+  });
+  add("strokes.png", [&project](Asked request) {
+    const fs::path mask = mask_of_strokes(project, text_in(request, "image"));
+    Response response = Response::text(
+        fs::exists(mask) ? read_file(mask) : encode_png(Image(1, 1, 1)), "image/png");
+    response.headers.emplace_back("Cache-Control", "no-store");
+    return response;
+  });
+  add("model.safetensors", [&project](Asked request) {
+    return Response::text(model_as_file(project, whole_number_in(request, "model")),
+                          "application/octet-stream");
   });
   add("work/{path...}",
       [&project](Asked request) { return work_file(project, text_in(request, "path")); });

@@ -55,7 +55,8 @@ Workbench::Workbench(const std::filesystem::path& folder, std::string_view token
       runs_(folder_.path()),
       project_(folder_.path(), work, device),
       tasks_(project_, [this](const Task& task) { return plan_task(project_, task); }) {
-  add_project_routes(router_, project_, tasks_, "/files/" + results_key_ + "/");
+  add_project_routes(router_, project_, tasks_, labelling_, "/files/" + results_key_ + "/");
+  add_labelling_routes(router_, project_, labelling_);
   add_view_routes(router_, project_);
   // The page does not use the following routes; programs may.
   router_.add("GET", "/v1/folder", [this](Request& request) {

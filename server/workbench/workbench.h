@@ -10,6 +10,7 @@
 #include "libfrag/base/digest.h"
 #include "libfrag/http/server/page.h"
 #include "libfrag/http/server/router.h"
+#include "server/workbench/labelling.h"
 #include "server/workbench/project.h"
 #include "server/workbench/runs.h"
 #include "server/workbench/tasks.h"
@@ -40,6 +41,7 @@ class Workbench {
   http::Router router_;
   Runs runs_;
   Project project_;
+  Labelling labelling_{project_};
   Tasks tasks_;
 };
 

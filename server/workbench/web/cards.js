@@ -48,19 +48,19 @@ export function show_growing(parent, items, element_of, count = AT_ONCE) {
 
 let all_classes = [];
 on("images", () => {
-  const given = new Set(project.listing.images.map((row) => row.class));
+  const given = new Set(project.listing.images.map((row) => row.class || class_of(row)));
   all_classes = [...given].filter((name) => !project.settings.ignored.includes(name)).sort();
 });
 
 function show_class(select) {
   select.value = class_of(select.entry);
-  select.classList.toggle("corrected", select.value !== select.entry.class);
+  select.classList.toggle("corrected", select.value !== (select.entry.class || select.value));
 }
 on("corrections", () => document.querySelectorAll("select.class-of").forEach(show_class));
 
 // A list that corrects the class of an item; null if it has none of its own.
 export function class_chooser({ entry, name }) {
-  if (!entry || has_marks()) return null;
+  if (!entry || has_marks() || !(entry.class || class_of(entry))) return null;
   const names = new Set([...all_classes, entry.class, class_of(entry)].filter((one) => one));
   const select = make(
     "select",

@@ -2,12 +2,15 @@
 //
 // The view Classify: new images in, their classes out.
 import { $, get_json, make } from "./asking.js";
-import { chosen_files, dropped_files, limit_text, upload } from "./dropping.js";
-import { accuracy_text } from "./model_view.js";
+import { show_count } from "./counting.js";
+import { dropped_files, limit_text, upload, when_chosen } from "./dropping.js";
+import { is_model, open_model } from "./model_actions.js";
 import {
   attempt,
   choose_model,
+  colours_of_model,
   item_for,
+  name_of_model,
   on,
   project,
   remember,
@@ -16,9 +19,12 @@ import {
 } from "./project.js";
 import { show_answers } from "./result_table.js";
 import { running, start_task } from "./task.js";
+import { accuracy_text } from "./verdict.js";
+import { show_view } from "./views.js";
 import {
   command_details,
   count_of,
+  for_page,
   list_button,
   note_items,
   option,
@@ -31,14 +37,25 @@ import {
 const MOST_NOTES = 20;
 
 const place_of = ({ upload: number, folder }) => (number ? { upload: number } : { folder });
-const classify = (images) => start_task({ do: "classify", model: project.model.number, ...images });
+
+// A model of whole images has never learned which part of one shows its class.
+const has_shares = (made) => made?.unit !== "image" && made?.unit !== "group";
+
+const classify = (images) =>
+  start_task({
+    do: "classify",
+    model: project.model.number,
+    shares: has_shares(project.model),
+    ...images,
+  });
 
 // `files` may be a promise.
 const classify_files = (files) =>
   attempt(async () => {
-    if (!project.model) throw new Error("Train a model first.");
     if (running() || $("drop").disabled)
       throw new Error("Wait for the task that is running, or stop it.");
+    if (is_model(await files)) return open_model(await files);
+    if (!project.model) throw new Error("Train a model first, or open one.");
     await classify(await upload(await files));
   });
 
@@ -69,20 +86,22 @@ function show_model() {
   $("drop").hidden = !model;
   $("with-model").replaceChildren(
     ...models
-      .map((one) => option(one.number, `Model ${one.number}: ${accuracy_text(one)}`))
+      .map((one) => option(one.number, `${name_of_model(one)}: ${accuracy_text(one)}`))
       .reverse(),
   );
   if (!model) return;
   $("with-model").value = model.number;
-  $("model-grade").textContent = model.verdict.headline;
-  $("model-grade").dataset.grade = model.verdict.grade;
+  const { headline = "It is not known how good this classifier is.", summary = [] } =
+    model.verdict ?? {};
+  $("model-grade").textContent = for_page([headline, summary[0] ?? ""].join(" ").trim()).text;
+  $("model-grade").dataset.grade = model.grade ?? "unknown";
   $("drop-limit").textContent =
     `Files of up to ${limit_text()} are copied. Folders among your images are read in place.`;
   $("in-place").replaceChildren(
     option("", "A folder among your images …"),
     ...folders.map((one) => option(one, one === "." ? "All of them" : one)),
   );
-  $("again").textContent = `Classify with model ${model.number}`;
+  $("again").textContent = `Classify with ${name_of_model(model)}`;
   $("again").hidden = shown?.model === model.number;
 }
 
@@ -93,7 +112,10 @@ function show_notes({ hidden }, { left_out, warnings, notes }) {
   if (left_out.length > MOST_NOTES)
     lacking.push(`not classified: ${left_out.length - MOST_NOTES} more; classes.json lists all`);
   const passed = hidden ? [`${count_of(hidden, "hidden file")} passed over`] : [];
-  $("found-notes").replaceChildren(...note_items([...lacking, ...warnings], [...notes, ...passed]));
+  const plain = (texts) => texts.map((text) => for_page(text).text).filter((text) => text);
+  $("found-notes").replaceChildren(
+    ...note_items([...lacking, ...plain(warnings)], [...plain(notes), ...passed]),
+  );
 }
 
 // Without a number: the one from before a reload, or the newest.
@@ -104,23 +126,37 @@ export async function choose_result(number = Number(remembered("result"))) {
   const found = await get_json(work_file(`results/${result.number}/classes.json`));
   if (Number(remembered("result")) !== result.number) return;
   const { classes } = found;
+  const made = project.models.find((one) => one.number === result.model);
+  const colour_of = colours_of_model(made, classes);
+  const of_pixels = found.images.some((row) => row.pixels),
+    of_groups = !found.images.some((row) => row.geojson);
   const items = found.images.map((row) => ({
     ...item_for(row.image, place_of(result)),
     ...row,
-    classes,
+    colour_of,
     entry: null,
-    outlines: work_file(row.geojson),
-    outlines_name: row.geojson.split("/").at(-1),
+    shares: of_pixels || has_shares(made) ? row.shares : undefined,
+    outlines: row.geojson && work_file(row.geojson),
+    outlines_name: row.geojson?.split("/").at(-1),
   }));
   shown = result;
   $("found").hidden = false;
+  $("zip").hidden = of_groups;
+  $("found-count").hidden = !of_pixels;
+  const doubtful = items.filter((item) => item.check).length;
   $("found-title").textContent =
-    `${count_of(items.length, "image")}, classified by model ${result.model}`;
+    `${count_of(items.length, of_groups ? "group" : "image")}, classified by ` +
+    name_of_model(made ?? { number: result.model }) +
+    (doubtful ? `; ${doubtful} to check` : "");
   $("found-counts").replaceChildren(
-    ...[...sorted_into(items, (item) => item.class)].map(([name, own]) =>
-      make("span", {}, swatch(classes.indexOf(name)), `${name}: ${own.length}`),
+    ...[...sorted_into(of_pixels ? [] : items, (item) => item.class)].map(([name, own]) =>
+      make("span", {}, swatch(colour_of(name)), `${name}: ${own.length}`),
     ),
   );
+  Object.assign($("points"), {
+    href: work_file(`results/${result.number}/points.csv`),
+    download: `points-${result.number}.csv`,
+  });
   Object.assign($("csv"), {
     href: work_file(`results/${result.number}/classes.csv`),
     download: `classes-${result.number}.csv`,
@@ -134,11 +170,13 @@ export async function choose_result(number = Number(remembered("result"))) {
   show_answers(items);
   show_list();
   show_model();
+  if (of_pixels)
+    await show_count({ number: result.number, classes, colour_of, place: place_of(result) });
   $("found").dataset.result = result.number;
 }
 
-// Files may be dropped anywhere on the page; `show_view` brings this view to the front.
-function start_dropping(show_view) {
+// Files may be dropped anywhere on the page.
+function start_dropping() {
   const has_files = (event) => event.dataTransfer.types.includes("Files");
   let is_ours = false; // a thumbnail is dragged
   document.ondragstart = () => void (is_ours = true);
@@ -153,23 +191,15 @@ function start_dropping(show_view) {
     if (is_ours || !has_files(event)) return;
     event.preventDefault();
     document.body.classList.remove("dropping");
-    show_view();
+    show_view("classify");
     classify_files(dropped_files(event.dataTransfer));
   };
 }
 
-export function start_classify_view(show_view) {
-  start_dropping(show_view);
-  for (const [opener, input] of [
-    [$("pick-files"), $("files")],
-    [$("pick-folder"), $("files-of-folder")],
-  ]) {
-    opener.onclick = () => input.click();
-    input.onchange = () => {
-      classify_files(chosen_files(input.files));
-      input.value = "";
-    };
-  }
+export function start_classify_view() {
+  start_dropping();
+  when_chosen($("pick-files"), $("files"), classify_files);
+  when_chosen($("pick-folder"), $("files-of-folder"), classify_files);
   $("in-place").onchange = () => {
     const folder = $("in-place").value;
     $("in-place").value = "";

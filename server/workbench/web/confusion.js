@@ -1,77 +1,94 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The table of which class was taken for which. Its cells choose their images.
-import { $, make, number } from "./asking.js";
-import { button, percent, sorted_into, swatch } from "./words.js";
+// The table of which class was taken for which: a matrix for a few classes, else a list with the
+// commonest mistakes first. For pixels, it has the overlap of each class.
+import { make, number } from "./asking.js";
+import { button, percent, swatch } from "./words.js";
 
-const MOST_CLASSES = 40;
+const MOST_IN_MATRIX = 12;
 
-// Of many classes, those that take part in the most mistakes.
-function shown_classes(classes, items) {
-  const mistakes = new Map(classes.map((name) => [name, 0]));
-  for (const item of items.filter((one) => one.class !== one.predicted)) {
-    for (const name of [item.class, item.predicted]) mistakes.set(name, mistakes.get(name) + 1);
-  }
-  const worst = new Set(
-    [...classes].sort((a, b) => mistakes.get(b) - mistakes.get(a)).slice(0, MOST_CLASSES),
-  );
-  return classes.filter((name) => worst.has(name));
+const row = (...cells) => make("tr", {}, ...cells);
+const titles = (...texts) => texts.map((text) => make("th", { scope: "col" }, text));
+
+// A map from each answer to how often the class got it.
+function answers_to({ name, items, mistaken_for }) {
+  const answers = new Map(mistaken_for.map((one) => [one.class, one.items]));
+  const wrong = mistaken_for.reduce((sum, one) => sum + one.items, 0);
+  return items > wrong ? answers.set(name, items - wrong) : answers;
 }
 
-// `choose` takes a title and items.
-export function show_confusion({ classes, items, verdict }, choose) {
-  if (!verdict.estimated) {
-    return $("confusion").replaceChildren(make("caption", {}, "No image could be tested."));
-  }
-  const shown = shown_classes(classes, items);
-  const by_class = sorted_into(items, (item) => item.class);
-  const title_of = (name, scope, ...before) =>
-    make("th", { scope, title: name }, make("span", {}, ...before, name));
-  const row_of = (name) => {
-    const own = by_class.get(name) ?? [];
-    const by_answer = sorted_into(own, (item) => item.predicted);
-    const cells = shown.map((answer) => {
-      const found = by_answer.get(answer);
-      if (!found) return make("td", { class: "soft" }, "·");
-      const title = answer === name ? `of ${name}, recognised` : `of ${name}, taken for ${answer}`;
-      const cell = button(
-        { class: answer === name ? "hit" : "miss", "aria-label": `${found.length} ${title}` },
-        () => choose(title, found),
-        number(found.length),
-      );
-      cell.style.setProperty("--share", `${15 + (35 * found.length) / own.length}%`);
-      return make("td", {}, cell);
-    });
-    const right = own.length ? percent((by_answer.get(name)?.length ?? 0) / own.length) : "";
-    return make(
-      "tr",
-      {},
-      title_of(name, "row", swatch(classes.indexOf(name))),
-      ...cells,
-      make("td", {}, right),
+function count_cell({ name, items }, answer, count, choose) {
+  if (!count) return make("td", { class: "soft" }, "·");
+  const title = answer === name ? `of ${name}, recognised` : `of ${name}, taken for ${answer}`;
+  const attributes = { class: answer === name ? "hit" : "miss", title: `${count} ${title}` };
+  const cell = choose
+    ? button(attributes, () => choose(title, name, answer), number(count))
+    : make("span", attributes, number(count));
+  cell.style.setProperty("--share", `${15 + (35 * count) / items}%`);
+  return make("td", {}, cell);
+}
+
+function matrix(classes, named, choose) {
+  const row_of = (one, i) => {
+    const answers = answers_to(one);
+    return row(
+      make("th", { scope: "row" }, `${i + 1}\u2002`, ...named(one.name)),
+      ...classes.map(({ name }) => count_cell(one, name, answers.get(name), choose)),
+      make("td", {}, one.items ? percent((answers.get(one.name) ?? 0) / one.items) : ""),
     );
   };
-  const limit =
-    shown.length < classes.length
-      ? ` Only the ${shown.length} classes with the most mistakes.`
-      : "";
-  $("confusion").replaceChildren(
-    make(
-      "caption",
-      {},
-      `Rows: your labels. Columns: the answers. A cell opens its images.${limit}`,
-    ),
-    make(
-      "thead",
-      {},
-      make(
-        "tr",
-        {},
-        make("td"),
-        ...shown.map((name) => title_of(name, "col")),
-        make("th", { scope: "col" }, "Right"),
-      ),
-    ),
-    make("tbody", {}, ...shown.map(row_of)),
+  const columns = classes.map(({ name }, i) => make("th", { scope: "col", title: name }, i + 1));
+  return [
+    "Rows: the labels. Columns: the answers, by the numbers of the rows.",
+    [make("td"), ...columns, ...titles("Right")],
+    classes.map(row_of),
+  ];
+}
+
+function list(classes, named, choose) {
+  const mistakes = classes
+    .flatMap((one) => one.mistaken_for.map((mistake) => [one, mistake]))
+    .sort((a, b) => b[1].items - a[1].items);
+  const row_of = ([one, { class: answer, items }]) =>
+    row(
+      ...[one.name, answer].map((name) => make("th", { scope: "row" }, ...named(name))),
+      count_cell(one, answer, items, choose),
+      make("td", {}, percent(items / one.items)),
+    );
+  return [
+    mistakes.length ? "All mistakes, the commonest first." : "There was no mistake.",
+    titles("Label", "Taken for", "Count", "Of its class"),
+    mistakes.map(row_of),
+  ];
+}
+
+function overlaps(classes, named) {
+  const cell = (value, text) => make("td", {}, value === null ? "–" : text(value));
+  const row_of = ({ name, iou, iou_interval, share_error }) =>
+    row(
+      make("th", { scope: "row" }, ...named(name)),
+      cell(iou, (value) => value.toFixed(2)),
+      cell(iou_interval, (ends) => ends.map((end) => end.toFixed(2)).join(" to ")),
+      cell(share_error, (value) => `${(100 * value).toFixed(1)} points`),
+    );
+  return [
+    "IoU is the overlap of map and labels, divided by their union.",
+    titles("Class", "IoU", "Interval", "Share is off by"),
+    classes.map(row_of),
+  ];
+}
+
+// `choose` takes a title, a class and its answer; without it, the cells are no buttons.
+export function show_confusion(table, verdict, colour_of, choose) {
+  if (!verdict?.estimated && !verdict?.images)
+    return table.replaceChildren(make("caption", {}, "No image was tested."));
+  const { classes, unit } = verdict;
+  const named = (name) => [swatch(colour_of(name)), name];
+  const of_images = classes.length > MOST_IN_MATRIX ? list : matrix;
+  const [caption, head, rows] = (unit === "pixel" ? overlaps : of_images)(classes, named, choose);
+  table.replaceChildren(
+    make("caption", {}, caption, choose ? " A count opens its images." : ""),
+    make("thead", {}, row(...head)),
+    make("tbody", {}, ...rows),
   );
 }

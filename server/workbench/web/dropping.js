@@ -16,8 +16,17 @@ async function files_below(entry) {
   return found.flat(2);
 }
 
-export const chosen_files = (files) =>
+const chosen_files = (files) =>
   [...files].map((file) => ({ name: file.webkitRelativePath || file.name, file }));
+
+// The button opens that field for files, and `take` gets them.
+export function when_chosen(opener, input, take) {
+  opener.onclick = () => input.click();
+  input.onchange = () => {
+    if (input.files.length) take(chosen_files(input.files));
+    input.value = "";
+  };
+}
 
 // Call during the event: afterwards, the browser takes the items away.
 export async function dropped_files({ items, files }) {

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // The view Images: classes with their thumbnails, corrections, copies, and files that are left out.
-import { $, make, number } from "./asking.js";
+import { $, get_json, make, number } from "./asking.js";
 import { card, show_growing } from "./cards.js";
 import {
   change_settings,
   class_of,
+  colour_of,
   has_marks,
   is_learned,
   item_for,
@@ -14,7 +15,9 @@ import {
   project,
 } from "./project.js";
 import { view_items } from "./viewer.js";
+import { show_view } from "./views.js";
 import {
+  button,
   count_of,
   list_button,
   note_items,
@@ -30,16 +33,22 @@ const NO_CLASS = /^(new|train|val|test|unknown|unlabell?ed|unsorted|todo)$/i;
 
 let chosen = { kind: "all" }; // or "class" with its `name`, "corrected", "copies" or "left out"
 let classes = new Map();
+let findings = []; // of the survey of the pixels
 
 // The chosen model, if it was made from this folder. Only training opens and compares the images.
 const own_model = () =>
-  project.model?.settings.folder === project.settings.folder ? project.model : null;
+  project.model?.settings.folder === project.settings.folder && !project.model.file
+    ? project.model
+    : null;
 const item_of = (name) => item_for(name, { folder: project.settings.folder });
-const corrected = () => project.listing.images.filter((row) => class_of(row) !== row.class);
+const corrected = () =>
+  project.listing.images.filter((row) => row.class && class_of(row) !== row.class);
+const is_left_out = (row) => !class_of(row) && Object.hasOwn(project.corrections, key_of(row));
+const has_regions = () => has_marks() || project.settings.own === "pixels";
 
 function left_out() {
-  const by_hand = corrected()
-    .filter((row) => !class_of(row))
+  const by_hand = project.listing.images
+    .filter(is_left_out)
     .map(({ name }) => ({ name, reason: "you have left it out" }));
   const all = [...(own_model()?.skipped ?? []), ...project.listing.left_out, ...by_hand];
   return [...new Map(all.map((one) => [one.name, one])).values()].map(({ name, reason }) => ({
@@ -73,7 +82,7 @@ function filter_button(filter, name, count, ...before) {
   );
 }
 
-function class_line([name, rows], index) {
+function class_line([name, rows]) {
   const is_ignored = project.settings.ignored.includes(name);
   const tick = make("input", { type: "checkbox", "aria-label": `Learn the class ${name}` });
   tick.checked = !is_ignored;
@@ -87,14 +96,14 @@ function class_line([name, rows], index) {
     "li",
     { class: is_ignored ? "ignored" : "" },
     tick,
-    filter_button({ kind: "class", name }, name, number(rows.length), swatch(index)),
+    filter_button({ kind: "class", name }, name, number(rows.length), swatch(colour_of(name))),
   );
 }
 
 function show_lists() {
   refill(
     $("classes"),
-    has_marks()
+    has_regions()
       ? [make("li", { class: "soft" }, "They are drawn on the images.")]
       : [...classes].map(class_line),
   );
@@ -118,7 +127,7 @@ function warnings() {
   } = project;
   if (!listing.files.length)
     return ["this folder is empty; put a folder of images for each class into it, and reload"];
-  if (listing.problem) return ["choose on the left where the classes are"];
+  if (listing.problem) return [];
   const keys = new Set(listing.images.map(key_of));
   const unused = Object.keys(corrections).filter(
     (key) => !keys.has(key) && (folder === "." || key.startsWith(`${folder}/`)),
@@ -132,7 +141,7 @@ function warnings() {
   return [
     odd.length > 0 && `if ${some_of(odd)} is no class, remove its tick`,
     twins.length > 0 && `classes differ only by letter case: ${some_of(twins.flat())}`,
-    unused.length > 0 && `corrections.csv names images that are not here: ${some_of(unused)}`,
+    unused.length > 0 && `there are labels of images that are not here: ${some_of(unused)}`,
     ungrouped.length > 0 &&
       `no patient or specimen in ${some_of(ungrouped.map((row) => row.name))}; ` +
         "rename these, leave them out, or choose another place",
@@ -144,12 +153,14 @@ function show_notes() {
   const few = [...classes].filter(
     ([name, rows]) => rows.length < FEW && !project.settings.ignored.includes(name),
   );
+  $("no-classes").hidden = !problem || !lacking.length;
   $("images-notes").replaceChildren(
     ...note_items(
       warnings(),
       [
-        problem,
+        project.settings.recipe.labels && problem,
         ...notes,
+        ...findings,
         !problem &&
           lacking.length > 0 &&
           `${count_of(lacking.length, "file")} left out; see Left out`,
@@ -163,7 +174,7 @@ function show_notes() {
 function image_card(items, index) {
   const item = items[index];
   const name = item.entry && class_of(item.entry);
-  const was = item.entry && name !== item.entry.class ? ` (was ${item.entry.class})` : "";
+  const was = item.entry?.class && name !== item.entry.class ? ` (was ${item.entry.class})` : "";
   return card(
     item,
     () => view_items(items, index),
@@ -171,7 +182,7 @@ function image_card(items, index) {
       make(
         "span",
         { class: was ? "corrected" : "" },
-        swatch([...classes.keys()].indexOf(name)),
+        swatch(colour_of(name)),
         name + was,
       ),
     item.group && `group ${item.group}`,
@@ -179,7 +190,7 @@ function image_card(items, index) {
   );
 }
 
-function show_copies(matches) {
+function show_pairs(matches) {
   const pairs = (own_model()?.copies ?? [])
     .map((pair) => pair.map(item_of))
     .filter((pair) => pair.some(matches));
@@ -198,7 +209,12 @@ function chosen_items() {
   if (chosen.kind === "corrected") return ["that you have corrected", corrected()];
   if (chosen.kind === "left out" || problem) return ["left out", left_out()];
   if (has_marks()) return ["with masks or outlines", images];
-  return [`in ${count_of(classes.size, "class", "classes")}`, interleaved([...classes.values()])];
+  if (has_regions()) return ["to paint on", images];
+  const kind = project.settings.own ? "that you have sorted into" : "in";
+  return [
+    `${kind} ${count_of(classes.size, "class", "classes")}`,
+    interleaved([...classes.values()]),
+  ];
 }
 
 // `count` thumbnails at least, so that the page does not jump after a correction.
@@ -210,14 +226,37 @@ function show(count = 0) {
   show_notes();
   const text = $("find").value.toLowerCase();
   const matches = (item) => item.name.toLowerCase().includes(text);
-  if (chosen.kind === "copies") return show_copies(matches);
+  if (chosen.kind === "copies") return show_pairs(matches);
   const [title, all] = chosen_items();
   const items = all.filter(matches);
   $("images-title").textContent = `${count_of(items.length, "image")} ${title}`;
   show_growing($("sheet"), items, (_, i) => image_card(items, i), count);
 }
 
+let surveyed = "";
+async function survey() {
+  const { folder, recipe, own, from_scratch } = project.settings;
+  const key = JSON.stringify([folder, recipe, own, from_scratch]);
+  if (key === surveyed) return;
+  surveyed = key;
+  const { pixels } = await get_json("/v1/survey").catch(() => ({ pixels: [] }));
+  if (key !== surveyed) return;
+  findings = pixels;
+  show_notes();
+}
+
+export function show_copies() {
+  chosen = { kind: "copies" };
+  show();
+  show_view("images");
+}
+
 export function start_images_view() {
+  on("images", survey);
+  $("no-classes").append(
+    button({}, () => show_view("sort"), "Sort whole images"),
+    button({}, () => show_view("paint"), "Paint regions"),
+  );
   for (const what of ["images", "corrections", "model"])
     on(what, () => show($("sheet").childElementCount));
   $("find").oninput = () => show();

@@ -6,6 +6,11 @@ import { class_choices, group_choices } from "./label_choices.js";
 import { change_settings, on, project } from "./project.js";
 import { count_of, option, some_of } from "./words.js";
 
+const OWN_CHOICES = [
+  { heading: "Your own labels", text: "Your labels under Sort", value: { own: "images" } },
+  { heading: "Your own labels", text: "Your strokes under Paint", value: { own: "pixels" } },
+];
+
 // Selects the choice whose value has the same `key` as `current`, or else shows `otherwise`.
 function offer(select, choices, current, key, otherwise, take) {
   const headings = new Map();
@@ -25,25 +30,27 @@ function offer(select, choices, current, key, otherwise, take) {
 }
 
 function offer_classes(names, labels) {
-  const key = ({ from, expression, file, mask, annotations, columns }) =>
-    JSON.stringify([from, expression, file, mask, annotations, columns?.class]);
+  const key = ({ own, from, expression, file, mask, annotations, columns }) =>
+    JSON.stringify([own, from, expression, file, mask, annotations, columns?.class]);
   let otherwise = labels.from === "folder" ? "Folder 1" : "As settings.json says";
   if (labels === project.listing.proposed?.labels)
     otherwise = labels.from ? "As the folders suggest" : "Choose one";
   offer(
     $("class-from"),
-    class_choices(names, project.listing),
+    [...class_choices(names, project.listing), ...OWN_CHOICES],
     labels,
     key,
     otherwise,
     (settings, value) => {
+      settings.ignored = [];
+      settings.own = value.own ?? "";
+      if (value.own) return void delete settings.recipe.labels;
       const same_table = value.file && value.file === labels.file;
       settings.recipe.labels = same_table
         ? { ...value, columns: { ...labels.columns, ...value.columns } }
         : value;
       const { columns } = settings.recipe.labels;
       if (columns && (settings.recipe.group || columns.group === columns.class)) columns.group = "";
-      settings.ignored = [];
     },
   );
 }
@@ -87,10 +94,10 @@ const typed = (text) =>
 function show_controls() {
   const {
     listing,
-    settings: { recipe, folder },
+    settings: { recipe, folder, own },
     folders,
   } = project;
-  const labels = recipe.labels ?? listing.proposed?.labels ?? { from: "folder" };
+  const labels = own ? { own } : (recipe.labels ?? listing.proposed?.labels ?? { from: "folder" });
   const images = listing.images.map((row) => row.file);
   const names = [...new Set([...images, ...listing.left_out.map((one) => one.name)])];
   const columns = listing.tables

@@ -91,7 +91,7 @@ export function start_fragments(map, shown, say_error) {
   }
 
   function update() {
-    if (!shown() || shown().item.outlines) return;
+    if (!shown() || shown().is_plain) return;
     const { item, info, signal } = shown();
     const asked = ++newest;
     const more = { box: item.entry?.box, angle: $("angle").value, view: view_of(map, info) };
@@ -108,11 +108,11 @@ export function start_fragments(map, shown, say_error) {
 
 // --- Classes -------------------------------------------------------------------------------------
 
-function add_regions(layers, regions, classes) {
+function add_regions(layers, regions, colour_of) {
   for (const region of regions) {
     const style = {
       ...QUIET,
-      color: colour_at(classes.indexOf(region.class)),
+      color: colour_at(colour_of(region.class)),
       weight: 2,
       fillOpacity: OPACITY,
     };
@@ -120,29 +120,30 @@ function add_regions(layers, regions, classes) {
   }
 }
 
-function add_mask(layers, { classes, columns, rows, width, height, cells }) {
-  const canvas = make("canvas", { width: columns, height: rows });
+// A layer for the box [x, y, width, height] of the page. `cell_at` gives the number in each of its
+// cells, and `colours` the number of each one's colour; a cell without one stays clear.
+export function cell_layer({ columns, rows, cell_at, colours, box }, options) {
+  const canvas = make("canvas", { width: columns, height: rows, class: "cells" });
   const context = canvas.getContext("2d", { willReadFrequently: true });
-  const colours = classes.map((_, i) => {
-    context.fillStyle = colour_at(i);
+  const words = new Uint32Array(256);
+  colours.forEach((number, cell) => {
+    context.fillStyle = colour_at(number);
     context.fillRect(0, 0, 1, 1);
-    return context.getImageData(0, 0, 1, 1).data;
+    [words[cell]] = new Uint32Array(context.getImageData(0, 0, 1, 1).data.buffer);
   });
   const pixels = context.createImageData(columns, rows),
-    numbers = atob(cells);
-  for (let i = 0; i < numbers.length; ++i)
-    pixels.data.set(colours[numbers.charCodeAt(i)] ?? [], 4 * i);
+    all = new Uint32Array(pixels.data.buffer);
+  for (let i = 0; i < all.length; ++i) all[i] = words[cell_at(i)];
   context.putImageData(pixels, 0, 0);
-  layers.addLayer(
-    L.imageOverlay(
-      canvas.toDataURL(),
-      [
-        [0, 0],
-        [height, width],
-      ],
-      { opacity: OPACITY },
-    ),
-  );
+  return L.svgOverlay(canvas, corners_of(box), options);
+}
+
+function add_mask(layers, { classes, columns, rows, width, height, cells }) {
+  const numbers = atob(cells),
+    cell_at = (i) => numbers.charCodeAt(i);
+  const colours = classes.map((_, i) => i),
+    box = [0, 0, width, height];
+  layers.addLayer(cell_layer({ columns, rows, cell_at, colours, box }, { opacity: OPACITY }));
 }
 
 // QuPath's points count from the scanned area of a slide.
@@ -156,7 +157,7 @@ async function found_regions({ item, info: { origin }, signal }) {
 
 export async function add_marks(layers, shown) {
   const { item, signal } = shown;
-  if (item.outlines) return add_regions(layers, await found_regions(shown), item.classes);
+  if (item.outlines) return add_regions(layers, await found_regions(shown), item.colour_of);
   if (item.box)
     layers.addLayer(
       L.polygon(corners_of(item.box), { ...QUIET, color: "#fff", dashArray: "6 4", fill: false }),
@@ -166,7 +167,7 @@ export async function add_marks(layers, shown) {
   const classes =
     marks.classes ??
     [...new Set(marks.regions.map((one) => one.class))].filter((one) => one).sort();
-  if (marks.regions) add_regions(layers, marks.regions, classes);
+  if (marks.regions) add_regions(layers, marks.regions, (name) => classes.indexOf(name));
   else add_mask(layers, marks);
   $("marks-legend").replaceChildren(
     ...classes.map((name, i) => make("span", {}, swatch(i), name)),

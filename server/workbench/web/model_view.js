@@ -1,35 +1,29 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // The view Model: the verdict first, then the mistakes, the map, and labels to correct.
-import { $, make } from "./asking.js";
+import { $, get_json, make } from "./asking.js";
 import { card, class_chooser, show_growing } from "./cards.js";
 import { show_confusion } from "./confusion.js";
 import { curves_of } from "./curves.js";
-import { mark_on_map, show_map, start_map } from "./feature_map.js";
+import { feature_map } from "./feature_map.js";
+import { show_copies } from "./images_view.js";
 import {
   attempt,
-  change_settings,
   choose_model,
   class_of,
   is_learned,
+  item_for,
+  name_of_model,
   on,
   project,
   work_file,
 } from "./project.js";
+import { show_sample } from "./sort_view.js";
+import { accuracy_text, show_verdict } from "./verdict.js";
 import { view_items } from "./viewer.js";
-import {
-  command_details,
-  count_of,
-  list_button,
-  note_items,
-  percent,
-  refill,
-  sentence,
-  time_text,
-} from "./words.js";
+import { command_details, count_of, list_button, refill, time_text } from "./words.js";
 
-export const accuracy_text = ({ balanced_accuracy: value }) =>
-  value === null ? "untested" : percent(value);
+let map;
 
 function show_list() {
   const lines = project.models.map((one) =>
@@ -39,41 +33,37 @@ function show_list() {
       list_button(
         { "aria-current": one.number === project.model?.number, "data-grade": one.grade },
         () => attempt(() => choose_model(one.number)),
-        `${one.number}: ${time_text(one.when)}`,
+        one.name || `${one.number}: ${time_text(one.when)}`,
         accuracy_text(one),
       ),
     ),
   );
   refill($("models"), lines.length ? lines.reverse() : [make("li", { class: "soft" }, "None yet")]);
-  $("train").textContent = lines.length ? "Train again" : "Train a model";
+  $("train").textContent = project.models.some(({ file }) => !file) ? "Train again" : "Train a model";
 }
 
-function show_verdict({ verdict, warnings, notes, copies, skipped, choices }) {
-  const unbroken = (text) => text.replaceAll(" %", "\u00a0%");
-  const [lead, ...rest] = verdict.summary.map(unbroken);
+function show_own_verdict(model) {
+  const { copies, skipped, choices, verdict, settings, file } = model;
   const asides = [
     copies.length > 0 && `Found and kept together: ${count_of(copies.length, "pair")} of copies.`,
-    skipped.length > 0 && `Left out: ${count_of(skipped.length, "image")}.`,
+    ...choices
+      .filter(({ topic }) => verdict.found_groups && topic === "groups")
+      .map(({ chosen, reason }) => `${chosen}: ${reason}`),
   ].filter((text) => text);
-  const cautions = [...verdict.warnings.map(({ text }) => text), ...warnings];
-  const found = choices
-    .filter(({ topic }) => verdict.found_groups && topic === "groups")
-    .map(({ chosen, reason }) => `${chosen}; ${reason}`);
-  $("verdict").dataset.grade = verdict.grade;
-  $("verdict").replaceChildren(
-    make("h2", {}, verdict.headline),
-    make("p", { class: "lead" }, lead),
-    ...cautions.map((text) => make("p", { class: "bad" }, `⚠ ${unbroken(sentence(text))}`)),
-    make("p", { class: "soft" }, rest.join(" ")),
-    make("p", {}, verdict.outlook.map(unbroken).join(" ")),
-    asides.length ? make("p", {}, `${asides.join(" ")} They are listed under Images.`) : "",
-    make("ul", { class: "notes" }, ...note_items([], [...found, ...notes])),
-  );
+  const lacking = `${count_of(skipped.length, "image")} could not be used; see Images, Left out`;
+  const actions = {
+    open: (name) => view_items([item_for(name, { folder: settings.folder })], 0),
+    colour_by: (title) => map.take_way(title),
+    sample: show_sample,
+    copies: show_copies,
+  };
+  const warnings = [...model.warnings, ...(skipped.length ? [lacking] : [])];
+  show_verdict($("verdict"), { ...model, warnings }, file ? null : actions, asides);
 }
 
 // How many images were added, removed or given another class since the model was made.
-function changed_images({ items, skipped, verdict }) {
-  if (verdict.unit !== "image") return 0;
+function changed_images({ items, skipped, unit }) {
+  if (unit !== "image") return 0;
   const known = new Set([
     ...items.map(({ entry }) => entry?.name),
     ...skipped.map(({ name }) => name),
@@ -88,7 +78,7 @@ function changed_images({ items, skipped, verdict }) {
 
 function show_staleness() {
   const { model, settings } = project;
-  if (!model) return;
+  if (!model || model.file) return $("stale").replaceChildren();
   const changed = changed_images(model);
   const what =
     JSON.stringify(settings) !== JSON.stringify(model.settings)
@@ -112,7 +102,7 @@ const with_answer = (item) => ({
 });
 
 function show_chosen(title, items, empty = "") {
-  $("chosen-title").textContent = `${count_of(items.length, project.model.verdict.unit)} ${title}`;
+  $("chosen-title").textContent = `${count_of(items.length, project.model.unit)} ${title}`;
   show_growing($("chosen"), items, (item, i) => {
     const one = card(item, () => view_items(items.map(with_answer), i), answer_text(item));
     one.append(class_chooser(item) ?? "");
@@ -120,11 +110,12 @@ function show_chosen(title, items, empty = "") {
   });
   if (!items.length) $("chosen").append(make("p", { class: "soft" }, empty));
   $("show-doubts").hidden = false;
-  mark_on_map(items);
+  map.mark(items);
 }
 
 function show_doubts() {
   const { items, verdict } = project.model;
+  if (!items.length) return;
   const by_name = new Map(items.map((item) => [item.name, item]));
   const judged = verdict.estimated && !verdict.no_better_than_chance;
   show_chosen(
@@ -142,33 +133,76 @@ function choose(title, items) {
   $("chosen").firstElementChild.scrollIntoView({ block: "nearest" });
 }
 
-function show_more({ number, choices, command }) {
-  const link = (name, text, attributes) =>
-    make(
-      "a",
-      { class: "button", href: work_file(`models/${number}/${name}`), ...attributes },
-      text,
-    );
-  const lines = choices.map(({ topic, chosen, reason }) => `${topic}: ${chosen}; ${reason}`);
+function show_more(model) {
+  const { number, choices, command, held_out } = model;
+  const link = (href, text, attributes) => make("a", { class: "button", href, ...attributes }, text);
+  const file = (name) => work_file(`models/${number}/${name}`);
+  const lines = choices.map(({ topic, chosen, reason }) =>
+    make("li", {}, `${topic}: ${chosen}; ${reason}`),
+  );
+  $("model-name").value = model.name ?? "";
+  $("model-name").placeholder = name_of_model({ number });
+  $("model-files").replaceChildren(
+    link(file("report.html"), "Open its report", { target: "_blank" }),
+    held_out
+      ? link(file("held-out.csv"), "Download the test", { download: `test-${number}.csv` })
+      : "",
+    link(`${project.files}model.safetensors?model=${number}`, "Download the model", {
+      id: "model-file",
+      download: `${model.name || `model-${number}`}.safetensors`,
+    }),
+  );
   $("model-more").replaceChildren(
-    make("h2", {}, `About model ${number}`),
-    make(
-      "p",
-      { class: "buttons" },
-      link("report.html", "Open its report", { target: "_blank" }),
-      link("held-out.csv", "Download the test", { download: `test-${number}.csv` }),
-      link("weights.safetensors", "Download the model", {
-        download: `model-${number}.safetensors`,
-      }),
-    ),
-    make(
-      "details",
-      {},
-      make("summary", {}, "What was chosen, and why"),
-      make("ul", { class: "notes" }, ...note_items([], lines)),
-    ),
+    lines.length
+      ? make(
+          "details",
+          {},
+          make("summary", {}, "What was chosen, and why"),
+          make("ul", { class: "notes" }, ...lines),
+        )
+      : "",
     command_details(project.work, command),
   );
+}
+
+async function test_section({ number, folder, when, command }, { colour_of }) {
+  const found = await get_json(work_file(`tests/${number}/verdict.json`));
+  const [box, table] = [make("div", { class: "verdict" }), make("table", { class: "confusion" })];
+  show_verdict(box, found);
+  show_confusion(table, found.verdict, colour_of);
+  const report = { class: "button", href: work_file(`tests/${number}/report.html`), target: "_blank" };
+  return make(
+    "section",
+    { "data-test": number },
+    make(
+      "div",
+      { class: "heading" },
+      make("h2", {}, `On ${folder ?? "the chosen folder"}, ${time_text(when)}`),
+      make("a", report, "Open the report"),
+    ),
+    box,
+    make("div", { class: "wide" }, table),
+    command_details(project.work, command),
+  );
+}
+
+// Those of the chosen model; it scrolls to the one with that number.
+export async function show_tests(number) {
+  const { model, tests } = project;
+  const own = tests.filter((test) => test.model === model.number).reverse();
+  const sections = await Promise.all(own.map((test) => test_section(test, model)));
+  if (model !== project.model) return;
+  $("tests").replaceChildren(...sections);
+  $("tests").querySelector(`[data-test="${number}"]`)?.scrollIntoView();
+}
+
+function show_map({ items, verdict, columns, colour_of }) {
+  map.show(items, [
+    ["class", (item) => item.class, colour_of],
+    ["group", (item) => item.group ?? ""],
+    ...(verdict.estimated ? [["answer", (item) => item.predicted ?? "", colour_of]] : []),
+    ...columns.map((title, i) => [title, (item) => item.columns[i]]),
+  ]);
 }
 
 function show_model() {
@@ -176,41 +210,30 @@ function show_model() {
   show_list();
   $("judged").hidden = !model;
   if (!model) return;
-  show_verdict(model);
+  const { items, verdict } = model;
+  const choose_cell = (title, name, answer) =>
+    choose(
+      title,
+      items.filter((item) => item.class === name && item.predicted === answer),
+    );
+  show_own_verdict(model);
   show_staleness();
   $("model-curves").replaceChildren(...curves_of(model.curves));
   $("map-caution").hidden = !model.curves;
-  show_confusion(model, choose);
-  show_map(model);
+  show_confusion($("confusion"), verdict, model.colour_of, items.length ? choose_cell : null);
+  $("model-map").hidden = $("model-images").hidden = !items.length;
+  if (items.length) show_map(model);
   show_doubts();
   show_more(model);
+  show_tests().catch(({ message }) => $("tests").replaceChildren(message));
   $("judged").dataset.model = model.number;
 }
 
-function show_settings() {
-  const { from_scratch, minutes, encoder } = project.settings;
-  $("begin").value = from_scratch ? "scratch" : "encoder";
-  $("minutes").value = minutes;
-  $("encoder").value = encoder;
-  $("encoder-choice").hidden = from_scratch;
-}
-
-function save_settings() {
-  const values = {
-    from_scratch: $("begin").value === "scratch",
-    minutes: Number($("minutes").value),
-    encoder: $("encoder").value.trim(),
-  };
-  change_settings((settings) => Object.assign(settings, values));
-}
-
 export function start_model_view() {
-  start_map(choose, (item) => view_items([with_answer(item)], 0));
+  map = feature_map("", { choose, open: (item) => view_items([with_answer(item)], 0) });
   on("models", show_list);
   on("model", show_model);
-  on("images", show_settings);
   on("images", () => project.model && show_doubts());
   for (const what of ["images", "corrections"]) on(what, show_staleness);
-  for (const id of ["begin", "minutes", "encoder"]) $(id).onchange = save_settings;
   $("show-doubts").onclick = show_doubts;
 }

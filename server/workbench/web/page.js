@@ -1,59 +1,44 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The page of the workbench: three views of one project.
+// The page of the workbench: five views of one project.
 import "./access.js";
 import { $ } from "./asking.js";
 import { choose_result, start_classify_view } from "./classify_view.js";
 import { start_images_view } from "./images_view.js";
 import { start_label_controls } from "./label_controls.js";
-import { start_model_view } from "./model_view.js";
+import { start_model_actions, train } from "./model_actions.js";
+import { show_tests, start_model_view } from "./model_view.js";
+import { start_paint_view } from "./paint_view.js";
 import {
   attempt,
   choose_model,
   load_images,
   load_project,
   project,
-  remember,
   remembered,
 } from "./project.js";
-import { running, start_task, start_watching } from "./task.js";
+import { start_sort_view } from "./sort_view.js";
+import { running, start_watching } from "./task.js";
 import { start_viewer } from "./viewer.js";
-
-const VIEWS = ["images", "model", "classify"];
-
-function show_view(name) {
-  remember("view", name);
-  for (const view of VIEWS) {
-    $(view).hidden = view !== name;
-    $(`${view}-tab`).setAttribute("aria-selected", view === name);
-    $(`${view}-tab`).tabIndex = view === name ? 0 : -1;
-  }
-  $("train").classList.toggle("primary", name !== "classify" || !project.model);
-}
-
-function start_tabs() {
-  VIEWS.forEach((view, i) => {
-    $(`${view}-tab`).onclick = () => show_view(view);
-    $(`${view}-tab`).onkeydown = ({ key }) => {
-      const next = VIEWS[i + { ArrowLeft: -1, ArrowRight: 1 }[key]];
-      if (!next) return;
-      show_view(next);
-      $(`${next}-tab`).focus();
-    };
-  });
-}
-
-async function train() {
-  await start_task({ do: "train" });
-  show_view("model");
-  $("model-tab").focus();
-}
+import { show_view, start_tabs } from "./views.js";
 
 async function show_done({ kind, number }) {
   await load_project();
   if (kind === "classify") return choose_result(number);
+  if (kind === "test") return show_tests(number);
   await load_images();
   await choose_model(number);
+}
+
+// A folder without any hint of classes begins under Sort.
+function first_view() {
+  const { listing, settings, models } = project;
+  const busy = { classify: "classify" }[running()] ?? (running() && "model");
+  const has_hints = listing.tables.length || listing.files.some((name) => name.includes("/"));
+  const is_bare =
+    listing.problem && listing.left_out.length && !has_hints && !settings.recipe.labels;
+  const own = { images: "sort", pixels: "paint" }[settings.own];
+  return busy ?? own ?? (is_bare && !models.length ? "sort" : "images");
 }
 
 async function start() {
@@ -61,8 +46,11 @@ async function start() {
   start_viewer();
   start_label_controls();
   start_images_view();
+  start_sort_view();
+  start_paint_view();
   start_model_view();
-  start_classify_view(() => show_view("classify"));
+  start_model_actions();
+  start_classify_view();
   $("train").onclick = () => attempt(train);
   await load_project();
   $("title").textContent = project.root.split("/").at(-1);
@@ -70,10 +58,12 @@ async function start() {
   document.title = `${$("title").textContent}: workbench`;
   await start_watching(show_done);
   await load_project(); // a task may have ended between the two requests
-  const busy = { train: "model", classify: "classify" }[running()];
-  show_view(remembered("view") ?? busy ?? "images");
-  $("main").hidden = false;
-  await load_images();
+  try {
+    await load_images();
+  } finally {
+    $("main").hidden = false;
+  }
+  show_view(remembered("view") ?? first_view());
   $("load").textContent = "";
   await choose_model();
   await choose_result();

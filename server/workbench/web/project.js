@@ -6,10 +6,10 @@ import { get_json, say_problem, token } from "./asking.js";
 // As GET /v1/project answers; also `listing`, its images `by_name`, and the chosen `model`.
 export const project = { listing: null, by_name: new Map(), model: null };
 
-// "images", "corrections", "models", "model" or "results".
+// "images", "corrections", "own", "models", "model", "results" or "view".
 const changes = new EventTarget();
 export const on = (what, listener) => changes.addEventListener(what, () => listener());
-const tell = (what) => changes.dispatchEvent(new Event(what));
+export const tell = (what) => changes.dispatchEvent(new Event(what));
 
 // What a reload must not lose, but the project need not keep.
 export const remember = (key, value) => sessionStorage.setItem(key, value);
@@ -25,7 +25,7 @@ export async function send(path, { method = "POST", json = {}, body, signal } = 
     body: body ?? JSON.stringify(json),
   });
   const answer = await response.json();
-  if (!response.ok) throw new Error(answer.detail);
+  if (!response.ok) throw Object.assign(new Error(answer.detail), { status: response.status });
   return answer;
 }
 
@@ -51,6 +51,19 @@ export async function load_project() {
   tell("results");
 }
 
+// The number of a class's colour, which the project keeps; -1 if it has none.
+const colours = new Map();
+export const colour_of = (name) => colours.get(name) ?? -1;
+export function take_colours(more) {
+  for (const [name, number] of Object.entries(more)) colours.set(name, number);
+}
+
+// A model keeps the colours that it was made with.
+export const colours_of_model = (made, classes) => (name) =>
+  Object.hasOwn(made?.colours ?? {}, name) ? made.colours[name] : classes.indexOf(name);
+
+export const name_of_model = ({ name, number }) => name || `Model ${number}`;
+
 // --- Images --------------------------------------------------------------------------------------
 // An item has a `name`, a `file` in a `folder` or an `upload`, and perhaps a `page` and a `box`.
 // If it can be corrected, `entry` is the row of the listing that gives its class.
@@ -61,6 +74,7 @@ export async function load_images() {
   for (const row of listing.images)
     Object.assign(row, { folder, file: row.file ?? row.name, entry: row });
   Object.assign(project, { listing, corrections: listing.corrections });
+  take_colours(listing.colours);
   project.by_name = new Map(listing.images.map((row) => [row.name, row]));
   if (project.model) link_entries(project.model);
   tell("images");
@@ -96,7 +110,7 @@ export const work_file = (path) =>
 // Changes wait for each other, and training waits for them.
 let saving = Promise.resolve();
 export const saved = () => saving;
-const in_order = (work) => (saving = saving.then(() => attempt(work)));
+export const in_order = (work) => (saving = saving.then(() => attempt(work)));
 
 // `change` edits a copy of the settings.
 export const change_settings = (change) =>
@@ -111,6 +125,8 @@ export const change_settings = (change) =>
   });
 
 export const has_marks = () => ["mask", "geojson"].includes(project.settings.recipe.labels?.from);
+export const learns_pixels = ({ own, per } = project.settings) =>
+  own === "pixels" || (has_marks() && per === "pixel");
 
 // --- Corrections ---------------------------------------------------------------------------------
 
@@ -127,7 +143,7 @@ export const is_learned = (entry) =>
 
 export const correct = (entry, name) =>
   in_order(async () => {
-    const json = { image: key_of(entry), class: name === entry.class ? null : name };
+    const json = { image: key_of(entry), class: name && name === entry.class ? null : name };
     try {
       project.corrections = await send("/v1/corrections", { json });
     } finally {
@@ -141,9 +157,23 @@ const records_of = (rows) =>
   rows?.slice(1).map((cells) => Object.fromEntries(rows[0].map((title, i) => [title, cells[i]])));
 
 // Only whole images have a class of their own.
-function link_entries({ items, verdict, settings: { folder } }) {
+function link_entries({ items, unit, settings: { folder } }) {
   for (const item of items)
-    item.entry = verdict.unit === "image" ? item_for(item.source, { folder }).entry : null;
+    item.entry = unit === "image" ? item_for(item.source, { folder }).entry : null;
+}
+
+// All that it has learned from; those that were tested have an answer.
+function items_of({ map, held_out }, { settings: { folder }, corrections }) {
+  if (!map) return [];
+  const tested = new Map(records_of(held_out).map((row) => [row.name, row]));
+  return map.slice(1).map(([name, x, y, source, box, ...columns]) => {
+    const item = item_for(source, { folder });
+    if (box) item.box = box.split(",").map(Number);
+    const key = item.entry && key_of(item.entry);
+    const given = Object.hasOwn(corrections, key) ? corrections[key] : item.entry?.class;
+    const place = { x: Number(x), y: Number(y) };
+    return { ...item, name, class: given ?? "", ...tested.get(name), source, columns, ...place };
+  });
 }
 
 // Without a number: the one from before a reload, or the newest.
@@ -153,16 +183,18 @@ export async function choose_model(number = Number(remembered("model"))) {
   remember("model", made.number);
   const model = await get_json(`/v1/models/${made.number}`);
   if (Number(remembered("model")) !== made.number) return;
-  const [header, ...places] = model.map;
-  const items = records_of(model.held_out).map((row, i) => {
-    const [, x, y, source, box, ...columns] = places[i];
-    const item = item_for(source, { folder: made.settings.folder });
-    if (box) item.box = box.split(",").map(Number);
-    return { ...item, ...row, source, x: Number(x), y: Number(y), columns };
-  });
-  // Classes without a tick, and images that the user has left out, are no faults.
-  const skipped = model.skipped.filter(({ reason }) => !reason.endsWith("labels.classes"));
-  project.model = { ...model, ...made, items, skipped, columns: header.slice(5) };
+  // Classes without a tick, and images that the user has left out or not painted, are no faults.
+  const is_fault = ({ reason }) =>
+    !reason.endsWith("labels.classes") && !(made.settings.own && /mask|table/.test(reason));
+  project.model = {
+    ...{ choices: [], copies: [], notes: [] }, // a colleague's file has none
+    ...model,
+    ...made,
+    items: items_of(model, made),
+    skipped: (model.skipped ?? []).filter(is_fault),
+    columns: model.map?.[0].slice(5) ?? [],
+    colour_of: colours_of_model(made, model.classes),
+  };
   link_entries(project.model);
   tell("model");
 }

@@ -8,6 +8,7 @@ import { command_details, sentence } from "./words.js";
 
 const BUSY_MS = 300,
   IDLE_MS = 2000;
+const NEEDS_TRUST = 412;
 
 // A line of libfrag/base/progress.cc.
 const PROGRESS = /^([\w ]+) ([\d,]+)\/([\d,]+) (\w+)(?:, ([^,]+ left))?/;
@@ -17,8 +18,11 @@ const PHASES = {
   embed: "Computing features",
   download: "Downloading the encoder",
   predict: "Classifying",
+  components: "Looking at the images",
 };
-const NAMES = { train: "Training", classify: "Classifying" };
+const NAMES = { train: "Training", open: "Opening", test: "Testing", classify: "Classifying" };
+// The kinds of task that each panel shows.
+const PANELS = { train: ["train", "open"], test: ["test"], classify: ["classify", "open"] };
 
 let task = null,
   known = false,
@@ -36,15 +40,21 @@ function show_busy(text, share) {
   else $("busy-bar").value = share;
 }
 
-function show_progress() {
-  if (!running()) return show_busy("");
-  const match = PROGRESS.exec(task.output.trimEnd().split("\n").at(-1));
-  if (!match) return show_busy(`${NAMES[task.kind]} …`);
+// The `text` and `share` of the last line of a command's output; null if that is no progress.
+export function progress_of(output) {
+  const match = PROGRESS.exec(output.trimEnd().split("\n").at(-1));
+  if (!match) return null;
   const [, phase, done, all, unit, left] = match;
   const count = (text) => Number(text.replaceAll(",", ""));
   const name = PHASES[phase] ?? phase[0].toUpperCase() + phase.slice(1);
   const text = `${name}: ${done} of ${all} ${unit}`;
-  show_busy(left ? `${text}, ${left}` : text, count(done) / count(all));
+  return { text: left ? `${text}, ${left}` : text, share: count(done) / count(all) };
+}
+
+function show_progress() {
+  if (!running()) return show_busy("");
+  const { text, share } = progress_of(task.output) ?? { text: `${NAMES[task.kind]} …` };
+  show_busy(text, share);
 }
 
 function state_line() {
@@ -69,9 +79,10 @@ function state_line() {
 
 // The details stay the same element while a task runs, so that they stay open.
 function show_panel() {
-  for (const kind of Object.keys(NAMES)) {
-    const panel = $(`${kind}-task`);
-    const key = task?.kind === kind && task.state !== "done" ? `${task.number} ${task.state}` : "";
+  for (const [name, kinds] of Object.entries(PANELS)) {
+    const panel = $(`${name}-task`);
+    const is_here = kinds.includes(task?.kind) && task.state !== "done";
+    const key = is_here ? JSON.stringify([task.command, task.state, task.problem]) : "";
     panel.className = "notice";
     if (panel.dataset.key !== key) {
       panel.dataset.key = key;
@@ -104,10 +115,26 @@ async function take(request) {
   show_panel();
 }
 
+function is_trusted(question) {
+  $("trust-text").textContent = `${sentence(question)}.`;
+  $("trust").returnValue = "";
+  $("trust").showModal();
+  return new Promise((resolve) => {
+    $("trust").onclose = () => resolve($("trust").returnValue === "run");
+    for (const answer of $("trust").querySelectorAll("button"))
+      answer.onclick = () => $("trust").close(answer.value);
+  });
+}
+
 let wake = () => {};
 export async function start_task(json) {
   await saved();
-  await take(send("/v1/task", { json }));
+  try {
+    await take(send("/v1/task", { json }));
+  } catch (error) {
+    if (error.status !== NEEDS_TRUST) throw error;
+    if (await is_trusted(error.message)) await start_task({ ...json, trust: true });
+  }
   wake();
 }
 

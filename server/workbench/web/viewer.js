@@ -8,18 +8,19 @@ import { start_cropping } from "./cropping.js";
 import { add_marks, start_fragments } from "./layers.js";
 import { start_overview } from "./overview.js";
 import { address, has_marks, on } from "./project.js";
-import { sentence } from "./words.js";
+import { is_typing, sentence } from "./words.js";
 
 const MOST_ZOOM = 3;
 
 let map, fragments, cropping, overview, marks, tiles;
 let items = [],
-  index = 0;
-// The `item`, the `info` on its page, `has_overview`, and a `signal` for its requests.
+  index = 0,
+  tool = null;
+// The `item`, the `info` on its page, `has_overview`, `is_plain`, and a `signal` for its requests.
 let shown = null;
 let requests = new AbortController();
 
-function say_in_viewer(error) {
+export function say_in_viewer(error) {
   if (error.name !== "AbortError") $("viewer-problem").textContent = sentence(error.message);
 }
 
@@ -50,7 +51,6 @@ function make_map() {
   $("show-marks").onchange = () => ($("show-marks").checked ? marks.addTo(map) : marks.remove());
   on("images", () => {
     if (!$("viewer").open) return;
-    $("viewer-problem").textContent = $("problem").textContent;
     fragments.update();
     cropping.update();
   });
@@ -88,6 +88,7 @@ function add_tiles({ item, info }) {
 
 function show_panel(item) {
   const chooser = class_chooser(item);
+  for (const panel of document.querySelectorAll("#viewer .tool")) panel.hidden = panel.id !== tool?.id;
   $("viewer-name").textContent = item.name;
   $("viewer-about").replaceChildren(
     ...(item.about?.() ?? []),
@@ -96,8 +97,8 @@ function show_panel(item) {
   $("viewer-facts").textContent = `${number(index + 1)} of ${number(items.length)}`;
   $("previous").disabled = index === 0;
   $("next").disabled = index === items.length - 1;
-  $("cutting").hidden = Boolean(item.outlines);
-  $("marks-choice").hidden = !item.outlines && !has_marks();
+  $("cutting").hidden = Boolean(item.outlines || tool);
+  $("marks-choice").hidden = Boolean(tool) || (!item.outlines && !has_marks());
   $("page-choice").hidden = true;
   for (const id of ["viewer-problem", "marks-legend", "fragments-note"]) $(id).replaceChildren();
 }
@@ -112,37 +113,40 @@ async function show(item) {
     );
   if (!map) make_map();
   shown = null;
+  tool?.leave?.();
   overview.update();
   for (const layer of [tiles, fragments]) layer?.remove();
   marks.clearLayers();
   delete $("slide").dataset.loaded;
-  const info = await get_json(address("image", item), signal);
+  const info = await get_json(address("image", item, { box: undefined }), signal);
   map.setMaxBounds(null).invalidateSize();
   const has_overview = add_tiles({ item, info });
-  shown = { item, info, has_overview, signal };
+  shown = { item, info, has_overview, signal, is_plain: Boolean(item.outlines || tool) };
   overview.update();
   $("viewer-facts").append(
     `; ${number(info.width)} × ${number(info.height)} pixels`,
     has_overview ? "" : ". The file has no pyramid, so only a part can be seen at a time.",
   );
-  $("page-choice").hidden = info.pages < 2 || Boolean(item.outlines);
+  $("page-choice").hidden = info.pages < 2 || Boolean(item.outlines || tool?.id);
   Object.assign($("page"), { max: info.pages - 1, value: info.page });
   show_scale();
   cropping.update();
   fragments.update();
-  await add_marks(marks, shown);
+  await (tool ? tool.enter?.(map, shown) : add_marks(marks, shown));
 }
 
-function step(by) {
+export function step(by) {
   if (!items[index + by]) return;
   index += by;
   show(items[index]).catch(say_in_viewer);
 }
 
 // Besides those of project.js, an item may have `about`, which makes elements for the panel, and
-// the address of the `outlines` that a model has found among its `classes`.
-export function view_items(all, first) {
-  [items, index] = [all, first];
+// the address of the `outlines` that a model has found with the `colour_of` their classes.
+// With a tool, the image is plain. A tool may have the `id` of its panel, enter(map, shown),
+// leave(), close(), and press(event), which returns whether it has used the key.
+export function view_items(all, first, with_tool = null) {
+  [items, index, tool] = [all, first, with_tool];
   $("viewer").showModal();
   step(0);
   $("slide").focus();
@@ -153,8 +157,19 @@ export function start_viewer() {
   $("next").onclick = () => step(1);
   $("close").onclick = () => $("viewer").close();
   $("page").onchange = () => show({ ...items[index], page: $("page").value }).catch(say_in_viewer);
-  $("viewer").onclose = () => requests.abort();
+  $("viewer").onclose = () => {
+    requests.abort();
+    tool?.leave?.();
+    tool?.close?.();
+  };
+  // The dialog covers the page's line for problems.
+  const repeat_problem = () => ($("viewer-problem").textContent = $("problem").textContent);
+  new MutationObserver(repeat_problem).observe($("problem"), { childList: true });
   $("viewer").onkeydown = (event) => {
+    if (!is_typing(event) && tool?.press?.(event)) {
+      event.preventDefault();
+      return event.stopPropagation(); // Leaflet would zoom at the key 6
+    }
     const by = { PageUp: -1, PageDown: 1 }[event.key];
     if (!by) return;
     event.preventDefault();

@@ -26,20 +26,42 @@ export function percent(share) {
 
 // The controls that stand for options and keys which the commands' messages name.
 const CONTROLS = [
-  [/--contrast/, "Fragments and pixels, Contrast"],
-  [/--channels|channels = /, "Fragments and pixels, Channels"],
-  [/--tile|a tile of/, "Fragments and pixels, Edge of a fragment"],
-  [/--group|group=|--independent/, "The patient or specimen is in"],
-  [/--labels|--columns/, "The class is in"],
-  [/--crop/, "any image, Crop all images"],
+  [/--contrast/, "Fragments and pixels, Contrast", "[data-key=contrast]"],
+  [/--channels|channels = /, "Fragments and pixels, Channels", "[data-key=channels]"],
+  [/--tile|a tile of/, "Fragments and pixels, Edge of a fragment", "[data-key=tile]"],
+  [/--micrometres/, "Fragments and pixels, Pixel size", "[data-key=micrometres_per_pixel]"],
+  [/key page/, "Fragments and pixels, Page", "[data-key=page]"],
+  [/--group|group=|--independent/, "The patient or specimen is in", "#group-from"],
+  [/--labels|--columns/, "The class is in", "#class-from"],
+  [/--crop/, "any image, Crop all images", "#sheet .thumbnail"],
 ];
+const control_for = (text) => CONTROLS.find(([pattern]) => pattern.test(text)) ?? [];
 
-// A message of a command, for this page. The name of a file at its start keeps its letters.
+// The name of a file at the start keeps its letters.
+const capitalised = (text) =>
+  (/^[a-z]+[ ,]/.test(text) ? text[0].toUpperCase() : text.charAt(0)) + text.slice(1);
+
+// A message of a command, for this page.
 export function sentence(text) {
-  const [, control] = CONTROLS.find(([pattern]) => pattern.test(text)) ?? [];
-  const start = /^[a-z]+[ ,]/.test(text) ? text[0].toUpperCase() : text.charAt(0);
-  return start + text.slice(1) + (control ? ` (on this page: Images, ${control})` : "");
+  const [, control] = control_for(text);
+  return capitalised(text) + (control ? ` (on this page: Images, ${control})` : "");
 }
+
+// The same without its advice for a command line; also the `selector` of the control for that.
+export function for_page(message) {
+  const is_for_page = (part) => !/(^|\s)--[a-z]|\bfrag(train)? [a-z]/.test(part);
+  const text = message
+    .replaceAll(/: fragtrain [a-z -]+\.$/g, ".")
+    .split(/(?<=\.) (?=[A-Z])/)
+    .map((one) => one.split("; ").filter(is_for_page).join("; "))
+    .filter((one) => one)
+    .map((one) => (one.endsWith(".") ? one : `${one}.`))
+    .join(" ");
+  return { text: capitalised(text).replaceAll(" %", "\u00a0%"), selector: control_for(message)[2] };
+}
+
+// "72 to 91 %"
+export const percent_range = ([low, high]) => `${Math.round(100 * low)} to ${percent(high)}`;
 
 export const time_text = (seconds) =>
   new Date(1000 * seconds).toLocaleString("en-GB", {
@@ -88,6 +110,10 @@ export function refill(parent, children) {
 }
 
 export const option = (value, text = value) => make("option", { value }, text);
+
+// Whether a key is meant for a field, and not as a command.
+export const is_typing = ({ target }) =>
+  target.matches("input:not([type=range], [type=checkbox]), select");
 
 export function note_items(warnings, notes = []) {
   return [

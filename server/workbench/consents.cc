@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "server/workbench/consents.h"
+
+#include "libfrag/base/digest.h"
+#include "libfrag/base/file.h"
+#include "libfrag/http/message.h"
+
+namespace frag::workbench {
+namespace {
+
+constexpr const char* kInvitationFile = "invitation.json";
+
+}  // namespace
+
+void Consents::check_module(const std::filesystem::path& folder, bool trusts) {
+  if (!std::filesystem::exists(folder / kModuleFile)) return;
+  const FileReader module(folder / kModuleFile);
+  const std::string digest = sha256_of(module, 0, module.size());
+  const std::lock_guard lock(mutex_);
+  if (trusts) modules_.insert(digest);
+  if (modules_.contains(digest)) return;
+  throw http::HttpError(412,
+                        "this model holds a TorchScript module. That is a program, and can do "
+                        "anything that you can; run it only if you trust whoever made it");
+}
+
+void Consents::take_invitation(const Json& invitation) {
+  const auto has_text = [&](const char* key) { return invitation.value(key, Json()).is_string(); };
+  if (!invitation.is_null() &&
+      !(invitation.is_object() && has_text("address") && has_text("token")))
+    throw Error(Errc::bad_input,
+                "this is no invitation; ask the operator of the grid for an owner's");
+  const std::lock_guard lock(mutex_);
+  address_.clear();
+  if (invitation.is_null()) return secrets_.reset();
+  if (!secrets_) secrets_.emplace("frag-workbench");
+  write_file_atomic(secrets_->path() / kInvitationFile, json_text(invitation));
+  address_ = invitation["address"];
+}
+
+std::string Consents::grid_address() const {
+  const std::lock_guard lock(mutex_);
+  return address_;
+}
+
+std::filesystem::path Consents::invitation_file() const {
+  const std::lock_guard lock(mutex_);
+  if (secrets_) return secrets_->path() / kInvitationFile;
+  throw http::HttpError(409,
+                        "the grid needs your invitation; choose it under Model, and train again");
+}
+
+}  // namespace frag::workbench

@@ -1,0 +1,226 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "server/workbench/labelling.h"
+
+#include <algorithm>
+
+#include "libfrag/base/digest.h"
+#include "libfrag/base/file.h"
+#include "libfrag/base/text.h"
+#include "libfrag/http/message.h"
+#include "libfrag/labels/file_walk.h"
+#include "libfrag/pages/html.h"
+#include "libfrag/recipe/recipe_toml.h"
+#include "server/workbench/class_table.h"
+#include "server/workbench/corrections.h"
+
+namespace frag::workbench {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr const char* kLabelling = "labelling";
+
+std::string in_labelling(const std::string& name) {
+  return fs::path(kLabelling) / name;
+}
+
+std::string digest_of_files(const fs::path& folder) {
+  Xxh3 digest;
+  for (const std::string& name : walk_folder(folder).files)
+    digest.update(name + stamp_of(folder / name));
+  return digest.hex();
+}
+
+Stroke stroke_in(const Json& asked, const std::map<std::string, std::uint8_t>& values) {
+  constexpr double kLargestRadius = 512;
+  Stroke stroke{.image = json_get<std::string>(asked, "image", "stroke"),
+                .radius = json_get<double>(asked, "radius", "stroke"),
+                .points = json_get<decltype(Stroke::points)>(asked, "points", "stroke")};
+  if (stroke.points.empty() || stroke.radius < 0.5 || stroke.radius > kLargestRadius)
+    throw http::HttpError(400, "a stroke needs points, and a radius of 0.5 to 512");
+  const auto name = json_get<std::string>(asked, "class", "stroke");
+  if (name.empty()) return stroke;
+  if (!values.contains(name))
+    throw http::HttpError(404, "there is no class " + in_quotes(name) + " to paint; add it");
+  stroke.value = values.at(name);
+  return stroke;
+}
+
+}  // namespace
+
+Labelling::Labelling(Project& project)
+    : project_(project),
+      brush_(project),
+      sorter_(project.work(), in_labelling("sort")),
+      painter_(project.work(), in_labelling("paint")) {}
+
+Json Labelling::state() {
+  const auto lock = project_.lock();
+  const Settings settings = project_.settings();
+  CorrectionTable labels(project_, settings.with_own(kOwnImages));
+  labels.follow();
+  ClassTable classes(project_);
+  std::vector<std::string> sorted = classes.named(kOwnImages), stroke_notes;
+  Json rows = Json::array();
+  for (const auto& [name, label] : labels.history()) {
+    rows.push_back({{"name", name}, {"class", label.class_name}, {"how", label.how}});
+    if (!label.class_name.empty() && std::ranges::count(sorted, label.class_name) == 0)
+      sorted.push_back(label.class_name);
+  }
+  Json colours = classes.colours(sorted);
+  colours.update(classes.colours(classes.named(kOwnPixels)));
+  const std::vector<std::string> painted = follow_strokes(project_, settings.folder, stroke_notes);
+  return {{"settings", to_json(settings)},
+          {"colours", std::move(colours)},
+          {"sort", {{"classes", sorted}, {"labels", std::move(rows)}, {"notes", labels.notes()}}},
+          {"paint",
+           {{"classes", classes.named(kOwnPixels)},
+            {"values", classes.values()},
+            {"painted", painted},
+            {"notes", stroke_notes}}}};
+}
+
+Json Labelling::describe() {
+  const Settings settings = project_.settings().with_own(kOwnImages);
+  Json json = state();
+  json["images"] = Json::array();
+  for (const LabelledFile& entry : settings.scan(below(project_.root(), settings.folder)).files)
+    json["images"].push_back(entry.name);
+  return json;
+}
+
+// Whoever labels means to train with that.
+void Labelling::use_own(const char* kind) {
+  const auto lock = project_.lock();
+  if (const Settings settings = project_.settings(); settings.own != kind)
+    project_.save(settings.with_own(kind));
+}
+
+void Labelling::remove_class(const std::string& own, const std::string& name) {
+  ClassTable classes(project_);
+  bool is_used = false;
+  if (own == kOwnPixels) {
+    std::vector<std::string> notes;
+    is_used = painted_values(project_, follow_strokes(project_, ".", notes))
+                  .contains(classes.values()[name]);
+  } else {
+    const Corrections labels =
+        CorrectionTable(project_, project_.settings().with_own(kOwnImages)).classes();
+    is_used = std::ranges::count(labels, name, &Corrections::value_type::second) > 0;
+  }
+  if (is_used)
+    throw http::HttpError(409, in_quotes(name) + " has labels; change them first, or rename it");
+  classes.remove(own, name);
+}
+
+Json Labelling::change_class(const Json& asked) {
+  const auto own = json_get<std::string>(asked, "of", "class");
+  if (own != kOwnImages && own != kOwnPixels)
+    throw http::HttpError(400, is_none_of(own, {kOwnImages, kOwnPixels}));
+  const auto from = json_get_or(asked, "from", std::string(), "class");
+  const auto to = json_get<std::string>(asked, "to", "class");
+  const auto lock = project_.lock();
+  if (from.empty()) {
+    ClassTable(project_).add(own, checked_class(to));
+  } else if (to.empty()) {
+    remove_class(own, from);
+  } else {
+    ClassTable(project_).rename(own, from, checked_class(to));
+    if (own == kOwnImages)
+      CorrectionTable(project_, project_.settings().with_own(kOwnImages))
+          .rename(from, checked_class(to));
+  }
+  return state();
+}
+
+Json Labelling::label(const Json& asked) {
+  const Settings settings = project_.settings().with_own(kOwnImages);
+  std::vector<CorrectionTable::Change> changes;
+  for (const Json& one : json_get<std::vector<Json>>(asked, "labels", "labels")) {
+    CorrectionTable::Change& change = changes.emplace_back();
+    change.image = json_get<std::string>(one, "image", "label");
+    if (!json_get<Json>(one, "class", "label").is_null())
+      change.class_name = json_get<std::string>(one, "class", "label");
+    change.how = json_get_or(one, "how", std::string(), "label");
+  }
+  CorrectionTable table(project_, settings);
+  table.follow();
+  table.change(changes);
+  use_own(kOwnImages);
+  return state();
+}
+
+Json Labelling::paint(const Json& asked) {
+  const auto lock = project_.lock();
+  std::vector<std::string> notes;
+  follow_strokes(project_, project_.settings().folder, notes);
+  Json number;
+  if (asked.contains("undo")) {
+    brush_.undo(json_get<std::uint64_t>(asked, "undo", "stroke"));
+  } else {
+    number = brush_.paint(stroke_in(asked, ClassTable(project_).values()));
+    use_own(kOwnPixels);
+  }
+  Json json = state();
+  json["stroke"] = number;
+  return json;
+}
+
+AssistantPlan Labelling::plan(const Settings& settings, const char* name) {
+  const fs::path images = below(project_.root(), settings.folder);
+  const std::string recipe_file = in_labelling(std::string(name) + ".toml");
+  Json keys = settings.keys;
+  keys.erase("labels");
+  keys.erase("group");
+  const std::string recipe = keys_to_toml(keys);
+  std::vector<std::string> command{"fragtrain",        name,       images,      "-o",
+                                   in_labelling(name), "--recipe", recipe_file, "--serve"};
+  if (settings.from_scratch && name == std::string_view("paint")) {
+    command.emplace_back("--from-scratch");
+  } else if (!settings.encoder.empty()) {
+    command.push_back("--from=" + settings.encoder);
+  }
+  return {.command = project_.on_device(std::move(command)),
+          .inputs = recipe + digest_of_files(images),
+          .before_start =
+              [this, recipe_file, recipe] {
+                project_.claim();
+                make_folders(project_.work() / kLabelling);
+                write_file_atomic(project_.work() / recipe_file, recipe);
+              },
+          .before_question = [] {},
+          .after_answer = [](Json&) {}};
+}
+
+Json Labelling::sorting() {
+  const Settings settings = project_.settings().with_own(kOwnImages);
+  const std::string labels = in_labelling("labels.csv");
+  AssistantPlan asked = plan(settings, "sort");
+  asked.command.insert(asked.command.end(), {"--labels", labels});
+  asked.before_question = [&] {
+    CorrectionTable table(project_, settings);
+    table.follow();
+    write_label_history(project_.work() / labels, table.history());
+  };
+  return sorter_.ask(asked, "");
+}
+
+Json Labelling::preview(const std::string& image) {
+  const Settings settings = project_.settings();
+  AssistantPlan asked = plan(settings, "paint");
+  asked.command.insert(asked.command.end(),
+                       {"--labels", pattern_of_strokes(project_, settings.folder)});
+  asked.after_answer = [&](Json& answer) {
+    if (!answer["preview"].is_null())
+      answer["preview"] = "data:image/png;base64," +
+                          base64(read_file(project_.work() / answer["preview"].get<std::string>()));
+  };
+  return painter_.ask(asked, image);
+}
+
+void Labelling::stop_if_starting() {
+  sorter_.stop_if_starting();
+  painter_.stop_if_starting();
+}
+
+}  // namespace frag::workbench

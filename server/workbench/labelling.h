@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The views Sort and Paint: a person's labels and strokes, and what fragtrain makes of them
+// meanwhile. docs/reference/workbench.md has the keys of the requests. Thread-safe.
+#pragma once
+
+#include <string>
+
+#include "server/workbench/assistant.h"
+#include "server/workbench/project.h"
+#include "server/workbench/strokes.h"
+
+namespace frag::workbench {
+
+class Labelling {
+ public:
+  // `project` must outlive it.
+  explicit Labelling(Project& project);
+
+  // All images of the folder, with the classes, labels and strokes so far.
+  Json describe();
+  // These store a change, and return all of that but the images.
+  Json change_class(const Json& asked);
+  Json label(const Json& asked);
+  Json paint(const Json& asked);
+
+  // As Assistant::ask().
+  Json sorting();
+  Json preview(const std::string& image);
+  void stop_if_starting();
+
+ private:
+  Json state();
+  void use_own(const char* kind);
+  void remove_class(const std::string& own, const std::string& name);
+  AssistantPlan plan(const Settings& settings, const char* name);
+
+  Project& project_;
+  Brush brush_;
+  Assistant sorter_, painter_;
+};
+
+}  // namespace frag::workbench

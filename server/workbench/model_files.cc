@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "server/workbench/model_files.h"
+
+#include <cstring>
+#include <vector>
+
+#include "libfrag/base/file.h"
+#include "libfrag/base/unicode.h"
+#include "libfrag/http/message.h"
+#include "libfrag/weights/weights_reader.h"
+#include "server/workbench/models.h"
+#include "server/workbench/uploads.h"
+
+namespace frag::workbench {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr const char *kMetadata = "__metadata__", *kOurMetadata = "frag-workbench";
+constexpr const char* kOpened = "opened.json";
+constexpr std::size_t kLengthBytes = sizeof(std::uint64_t);  // before the header of safetensors
+
+// The name and colours in a file whose header has been read before; a stranger may have put
+// anything there.
+Json looks_in(const fs::path& file) {
+  const Json header =
+      parse_json(rounds::read_header(FileReader(file)).substr(kLengthBytes), file.string());
+  const Json stated = Json::parse(header.at(kMetadata).value(kOurMetadata, "{}"), nullptr, false);
+  Json looks{{"name", file.stem().string()}, {"colours", Json::object()}};
+  if (!stated.is_object()) return looks;
+  if (const Json name = stated.value("name", Json()); name.is_string() && name != "")
+    looks["name"] = one_line(name.get<std::string>(), 100);
+  const Json colours = stated.value("colours", Json());
+  for (const auto& [name, colour] : colours.items()) {
+    if (colour.is_number_unsigned()) looks["colours"][name] = colour;
+  }
+  return looks;
+}
+
+// Below the work folder.
+fs::path file_to_open(const Project& project, int upload) {
+  const fs::path folder = upload_folder(project, upload);
+  std::vector<fs::path> names;
+  for (const fs::directory_entry& entry : fs::directory_iterator(project.work() / folder)) {
+    if (entry.path().filename() != kModuleFile) names.push_back(entry.path().filename());
+  }
+  if (names.size() == 1 && fs::is_regular_file(project.work() / folder / names.front()))
+    return folder / names.front();
+  throw http::HttpError(
+      400,
+      "choose one file of a model, such as weights.safetensors, and its module.pt if it has one");
+}
+
+}  // namespace
+
+std::string model_as_file(const Project& project, int number) {
+  const fs::path folder = project.work() / model_folder(project, number);
+  const Json made = read_json(folder / kMade);
+  const FileReader file(folder / kModelFile);
+  const std::string old = rounds::read_header(file);
+  Json header = parse_json(old.substr(kLengthBytes), kModelFile);
+  header[kMetadata][kOurMetadata] =
+      Json{{"name", made.value("name", "")}, {"colours", made.value("colours", Json::object())}}
+          .dump();
+  std::string text = header.dump();
+  text.resize((text.size() + kLengthBytes - 1) / kLengthBytes * kLengthBytes, ' ');
+  std::string length(kLengthBytes, '\0');
+  const std::uint64_t size = text.size();
+  std::memcpy(length.data(), &size, kLengthBytes);
+  return length + text + file.read(old.size(), file.size() - old.size());
+}
+
+Task prepare_opening(Project& project, const Json& asked, int used) {
+  const int upload = json_get<int>(asked, "upload", "task");
+  project.consents().check_module(project.work() / file_to_open(project, upload).parent_path(),
+                                  json_get_or(asked, "trust", false, "task"));
+  const int number = next_number_in(project.work() / kModels, kMade, used);
+  const fs::path folder = project.work() / kModels / std::to_string(number);
+  fs::remove_all(folder);  // of a task that did not succeed
+  make_folders(folder);
+  write_json(folder / kOpened, {{"upload", upload}});
+  return {"open", number};
+}
+
+TaskPlan plan_opening(Project& project, int number) {
+  const fs::path folder = fs::path(kModels) / std::to_string(number), work = project.work();
+  const fs::path file =
+      file_to_open(project, json_get<int>(read_json(work / folder / kOpened), "upload", kOpened));
+  project.consents().check_module(work / file.parent_path());
+  const std::vector<std::string> command =
+      project.on_device({"fragtrain", "report", file, "-o", folder / "report.html",
+                         "--title=" + file.stem().string(), "--json"});
+  return {command, work / folder / kModelFacts, [=, &project] {
+            Json made = looks_in(work / file);
+            made.update({{"file", file.filename().string()}, {"command", command}});
+            const auto replace = fs::copy_options::overwrite_existing;
+            fs::copy_file(work / file, work / folder / kModelFile, replace);
+            if (const fs::path module = work / file.parent_path() / kModuleFile; fs::exists(module))
+              fs::copy_file(module, work / folder / kModuleFile, replace);
+            finish_model(project, number, std::move(made));
+          }};
+}
+
+}  // namespace frag::workbench

@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// A model as one file for a colleague, with its name and colours, and the task "open" for such a
+// file.
+#pragma once
+
+#include <string>
+
+#include "server/workbench/project.h"
+#include "server/workbench/tasks.h"
+
+namespace frag::workbench {
+
+// Its weights, which every command takes. Errors as model_folder().
+std::string model_as_file(const Project& project, int number);
+
+// `asked` has the number of an "upload" with the file, and any module.pt, and perhaps "trust". The
+// model's number is above `used`. HttpError 400 for other uploads; errors as
+// Consents::check_module().
+Task prepare_opening(Project& project, const Json& asked, int used);
+TaskPlan plan_opening(Project& project, int number);
+
+}  // namespace frag::workbench

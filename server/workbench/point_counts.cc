@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "server/workbench/point_counts.h"
+
+#include <algorithm>
+
+#include "libfrag/base/child_process.h"
+#include "libfrag/base/programs.h"
+#include "libfrag/base/text.h"
+#include "libfrag/http/message.h"
+#include "libfrag/labels/named_rows.h"
+#include "server/workbench/results.h"
+
+namespace frag::workbench {
+namespace {
+
+std::filesystem::path file_of_points(const Project& project, int result) {
+  std::filesystem::path file = project.work() / result_folder(project, result) / kPointTable;
+  if (std::filesystem::exists(file)) return file;
+  throw http::HttpError(404, "only a classifier of pixels draws points; paint one under Paint");
+}
+
+NamedRows read_points(const std::filesystem::path& file) {
+  return {file, {"point", "image", "x", "y", "class"}};
+}
+
+}  // namespace
+
+Json list_points(Project& project, int result) {
+  const auto lock = project.lock();
+  NamedRows table = read_points(file_of_points(project, result));
+  const auto number = [&](const NamedRows::Row& row, const char* title) {
+    return parse_number(table.cell(row, title)).value_or(0);
+  };
+  std::ranges::sort(table.rows, {},
+                    [&](const NamedRows::Row& row) { return number(row, "point"); });
+  Json points = Json::array();
+  for (const NamedRows::Row& row : table.rows) {
+    points.push_back({{"point", number(row, "point")},
+                      {"image", table.cell(row, "image")},
+                      {"x", number(row, "x")},
+                      {"y", number(row, "y")},
+                      {"class", table.cell(row, "class")}});
+  }
+  return points;
+}
+
+void name_point(Project& project, int result, int point, const std::string& name) {
+  const auto lock = project.lock();
+  const std::filesystem::path file = file_of_points(project, result);
+  auto names = json_get<std::vector<std::string>>(
+      read_json(file.parent_path() / "points.answers.json"), "classes", "the points");
+  names.insert(names.end(), {"other", "?"});
+  if (!name.empty() && std::ranges::count(names, name) == 0)
+    throw http::HttpError(400, is_none_of(name, names));
+  NamedRows table = read_points(file);
+  const auto row = std::ranges::find_if(table.rows, [&](const NamedRows::Row& one) {
+    return parse_number(table.cell(one, "point")) == point;
+  });
+  if (row == table.rows.end())
+    throw http::HttpError(404, "there is no point " + std::to_string(point));
+  table.cell(*row, "class") = name;
+  project.claim();
+  table.write(file);
+}
+
+Json count_points(const Project& project, int result) {
+  const std::string said = run_child(
+      {installed_program("fragtrain"), "count", file_of_points(project, result), "--json"},
+      project.work());
+  return parse_json(said.substr(("\n" + said).find("\n{")), "the count");  // its notes come first
+}
+
+}  // namespace frag::workbench

@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The random points of a result, which a person names one by one. The table is that of `fragtrain
+// predict --points`. All throw HttpError 404 if the result has none.
+#pragma once
+
+#include <string>
+
+#include "server/workbench/project.h"
+
+namespace frag::workbench {
+
+inline constexpr const char* kPointTable = "points.csv";
+inline constexpr int kDrawnPoints = 500;
+
+// {"image", "x", "y", "class"} of each, in their order; never the model's answers.
+Json list_points(Project& project, int result);
+
+// `point` counts from 1, and an empty name takes its class back. HttpError 400 unless the name is a
+// class, "other" or "?".
+void name_point(Project& project, int result, int point, const std::string& name);
+
+// As `fragtrain count --json` prints it. Errors as run_child().
+Json count_points(const Project& project, int result);
+
+}  // namespace frag::workbench

@@ -1,0 +1,201 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "server/workbench/strokes.h"
+
+#include <algorithm>
+#include <cmath>
+
+#include "libfrag/base/file.h"
+#include "libfrag/base/text.h"
+#include "libfrag/cutting/prepared_file.h"
+#include "libfrag/http/message.h"
+#include "libfrag/image/encode.h"
+#include "libfrag/image/formats/read.h"
+
+namespace frag::workbench {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr const char *kStrokes = "strokes", *kStrokeTable = "strokes.csv";
+constexpr std::int64_t kMostStrokePixels = std::int64_t{1} << 24;
+constexpr std::size_t kMostUndone = 200;
+
+NamedRows read_stroke_table(const Project& project) {
+  return {project.work() / kStrokeTable, {"path"}, {"content", "was"}};
+}
+
+// A mask waits there while its image is nowhere, and between two names.
+fs::path waiting_mask(const Project& project, const std::string& content, std::size_t row) {
+  return below(project.work() / "strokes-waiting", content + "-" + std::to_string(row) + ".png");
+}
+
+void move_mask(const fs::path& from, const fs::path& to) {
+  if (!fs::exists(from) || fs::exists(to)) return;
+  make_folders(to.parent_path());
+  rename_durable(from, to);
+}
+
+PageInfo page_to_paint(const Project& project, const std::string& image) {
+  const Recipe recipe = project.settings().recipe();
+  LabelledFile entry;
+  entry.path = below(project.root(), image);
+  entry.name = image;
+  const PreparedFile prepared = prepare_file(entry, recipe, kNewestDecoder);
+  const ImageFile file = ImageFile::from_path(prepared.path);
+  if (file.pages() > 1 && !recipe.page)
+    throw Error(Errc::bad_input,
+                image + " has several pages; choose one under Images, Fragments and pixels");
+  PageInfo info = file.info(static_cast<std::uint32_t>(recipe.page.value_or(0)), recipe.picked);
+  if (info.width * info.height <= kMostStrokePixels) return info;
+  throw Error(Errc::bad_input,
+              image + " has over 16 megapixels; paint on a part of it, or draw outlines in QuPath");
+}
+
+}  // namespace
+
+Overpainted draw_stroke(Image& mask, const Stroke& stroke) {
+  Overpainted before;
+  const auto within = [](double at, std::int64_t end) {
+    return static_cast<std::int64_t>(std::clamp(at, 0.0, static_cast<double>(end)));
+  };
+  for (std::size_t i = 0; i < stroke.points.size(); ++i) {
+    const auto [x0, y0] = stroke.points[i > 0 ? i - 1 : 0];
+    const auto [x1, y1] = stroke.points[i];
+    const double dx = x1 - x0, dy = y1 - y0, reach = stroke.radius + 1;
+    const double length = std::max(1e-9, dx * dx + dy * dy);
+    for (auto y = within(std::min(y0, y1) - reach, mask.height());
+         y < within(std::max(y0, y1) + reach, mask.height()); ++y) {
+      for (auto x = within(std::min(x0, x1) - reach, mask.width());
+           x < within(std::max(x0, x1) + reach, mask.width()); ++x) {
+        const double px = static_cast<double>(x) + 0.5 - x0, py = static_cast<double>(y) + 0.5 - y0;
+        const double along = std::clamp((px * dx + py * dy) / length, 0.0, 1.0);
+        std::uint8_t& pixel = mask.row(y)[x];
+        if (pixel != stroke.value && std::hypot(px - along * dx, py - along * dy) <= stroke.radius)
+          before.emplace_back(y * mask.width() + x, std::exchange(pixel, stroke.value));
+      }
+    }
+  }
+  return before;
+}
+
+std::string pattern_of_strokes(const Project& project, const std::string& folder) {
+  const fs::path masks = (project.work() / kStrokes / folder).lexically_normal();
+  const fs::path way = masks.lexically_relative((project.root() / folder).lexically_normal());
+  return (way / "{dir}/{name}.png").lexically_normal().generic_string();
+}
+
+fs::path mask_of_strokes(const Project& project, const std::string& image) {
+  return below(project.work() / kStrokes, image + ".png");
+}
+
+std::vector<std::string> follow_strokes(Project& project, const std::string& folder,
+                                        std::vector<std::string>& notes) {
+  const auto lock = project.lock();
+  NamedRows table = read_stroke_table(project);
+  const std::vector<NamedRows::Row> before = table.rows;
+  std::vector<NamedRows::Row*> rows;
+  rows.reserve(table.rows.size());
+  for (NamedRows::Row& row : table.rows) rows.push_back(&row);
+  const auto waiting = [&](std::size_t i) {
+    return waiting_mask(project, table.cell(*rows[i], "content"), i);
+  };
+  if (follow_contents(table, rows, project.root(), folder, project.contents())) {
+    project.claim();
+    for (std::size_t i = 0; i < rows.size(); ++i) {
+      const std::string& was = table.cell(before[i], "path");
+      if (!was.empty() && was != table.cell(*rows[i], "path"))
+        move_mask(mask_of_strokes(project, was), waiting(i));
+    }
+    table.write(project.work() / kStrokeTable);
+  }
+  std::vector<std::string> painted;
+  for (std::size_t i = 0; i < rows.size(); ++i) {
+    const std::string& image = table.cell(*rows[i], "path");
+    if (image.empty()) {
+      if (fs::exists(waiting(i))) {
+        notes.push_back("not applied: the strokes on " + table.cell(*rows[i], "was") +
+                        ", whose file now has another content. They are in " + waiting(i).string());
+      }
+      continue;
+    }
+    move_mask(waiting(i), mask_of_strokes(project, image));
+    if (!fs::exists(mask_of_strokes(project, image)) || !image.starts_with(below_root(folder, "")))
+      continue;
+    if (fs::exists(project.root() / image)) {
+      painted.push_back(image);
+    } else {
+      notes.push_back("not applied: the strokes on " + image + ", which is not here");
+    }
+  }
+  return painted;
+}
+
+std::set<std::uint8_t> painted_values(const Project& project,
+                                      const std::vector<std::string>& images) {
+  std::array<bool, 256> is_used{};
+  for (const std::string& image : images) {
+    for (const char value :
+         ImageFile::from_path(mask_of_strokes(project, image)).read(0, {}).packed())
+      is_used[static_cast<std::uint8_t>(value)] = true;
+  }
+  std::set<std::uint8_t> values;
+  for (std::size_t value = 1; value < is_used.size(); ++value) {
+    if (is_used[value]) values.insert(static_cast<std::uint8_t>(value));
+  }
+  return values;
+}
+
+Image Brush::read_mask(const std::string& image) const {
+  const PageInfo page = page_to_paint(project_, image);
+  const fs::path file = mask_of_strokes(project_, image);
+  if (!fs::exists(file)) return {page.width, page.height, 1};
+  Image mask = ImageFile::from_path(file).read(0, {});
+  if (mask.pixel_bytes() == 1 && mask.width() == page.width && mask.height() == page.height)
+    return mask;
+  throw Error(Errc::bad_input,
+              file.string() + " must be grey, with 8 bits and the size of its image");
+}
+
+void Brush::write_mask(const std::string& image, const Image& mask) {
+  project_.claim();
+  NamedRows table = read_stroke_table(project_);
+  if (std::ranges::none_of(table.rows,
+                           [&](const auto& row) { return table.cell(row, "path") == image; })) {
+    NamedRows::Row& row = table.add_row();
+    table.cell(row, "path") = image;
+    table.cell(row, "content") = project_.contents().of(project_.root() / image);
+    table.write(project_.work() / kStrokeTable);
+  }
+  const fs::path file = mask_of_strokes(project_, image);
+  make_folders(file.parent_path());
+  if (mask.packed().find_first_not_of('\0') == std::string::npos) {
+    fs::remove(file);
+  } else {
+    write_file_atomic(file, encode_png(mask));
+  }
+}
+
+std::uint64_t Brush::paint(const Stroke& stroke) {
+  const auto lock = project_.lock();
+  Image mask = read_mask(stroke.image);
+  Overpainted before = draw_stroke(mask, stroke);
+  write_mask(stroke.image, mask);
+  if (done_.size() == kMostUndone) done_.pop_front();
+  done_.push_back({++strokes_, stroke.image, stroke.value, std::move(before)});
+  return strokes_;
+}
+
+void Brush::undo(std::uint64_t number) {
+  const auto lock = project_.lock();
+  const auto done = std::ranges::find(done_, number, &Done::number);
+  if (done == done_.end()) throw http::HttpError(404, "this stroke is too old to undo; erase it");
+  Image mask = read_mask(done->image);
+  for (const auto& [at, value] : done->before) {
+    const std::int64_t y = at / mask.width(), x = at % mask.width();
+    if (y < mask.height() && mask.row(y)[x] == done->value) mask.row(y)[x] = value;
+  }
+  write_mask(done->image, mask);
+  done_.erase(done);
+}
+
+}  // namespace frag::workbench

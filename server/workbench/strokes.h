@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// A person's strokes: a grey mask per image in strokes/, with 0 for no label. strokes.csv has the
+// content of each image, so that its mask follows it. Thread-safe.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <deque>
+#include <filesystem>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "libfrag/image/image.h"
+#include "server/workbench/project.h"
+
+namespace frag::workbench {
+
+struct Stroke {
+  std::string image;                          // below the root
+  std::uint8_t value = 0;                     // 0 erases
+  double radius = 1;                          // in pixels of the page
+  std::vector<std::array<double, 2>> points;  // x and y, at least one
+};
+
+// Gives that value to the pixels whose centre is within the radius of the line. Returns the number
+// and the earlier value of each that it has changed.
+using Overpainted = std::vector<std::pair<std::uint32_t, std::uint8_t>>;
+Overpainted draw_stroke(Image& mask, const Stroke& stroke);
+
+// The masks as a recipe names them, from the folder of the settings.
+std::string pattern_of_strokes(const Project& project, const std::string& folder);
+// It need not exist. Errors as below().
+std::filesystem::path mask_of_strokes(const Project& project, const std::string& image);
+
+// Lets the masks follow renamed images. Returns the images below that folder that have one.
+std::vector<std::string> follow_strokes(Project& project, const std::string& folder,
+                                        std::vector<std::string>& notes);
+// Those in the masks of these images.
+std::set<std::uint8_t> painted_values(const Project& project,
+                                      const std::vector<std::string>& images);
+
+class Brush {
+ public:
+  // `project` must outlive it.
+  explicit Brush(Project& project) : project_(project) {}
+
+  // Stores the mask, and returns a number for undo(). Errc::bad_input for an image with several
+  // pages, or with over 2^24 pixels.
+  std::uint64_t paint(const Stroke& stroke);
+  // Later strokes stay. HttpError 404 unless it is among the last 200 since the start.
+  void undo(std::uint64_t number);
+
+ private:
+  struct Done {
+    std::uint64_t number = 0;
+    std::string image;
+    std::uint8_t value = 0;
+    Overpainted before;
+  };
+  Image read_mask(const std::string& image) const;
+  void write_mask(const std::string& image, const Image& mask);
+
+  Project& project_;
+  std::deque<Done> done_;  // the project's lock guards it
+  std::uint64_t strokes_ = 0;
+};
+
+}  // namespace frag::workbench

@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "server/workbench/training.h"
+
+#include <algorithm>
+#include <string>
+#include <vector>
+
+#include "libfrag/base/file.h"
+#include "libfrag/recipe/recipe_toml.h"
+#include "server/workbench/label_sheet.h"
+#include "server/workbench/models.h"
+#include "server/workbench/surveyed.h"
+
+namespace frag::workbench {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr const char* kTraining = "training";
+
+void keep_model(Project& project, int number, Json made) {
+  const fs::path folder = project.work() / kModels / std::to_string(number);
+  fs::remove_all(folder);  // of a task that did not succeed
+  make_folders(folder);
+  const auto keep = [&](const fs::path& file) {
+    if (fs::exists(file)) fs::copy_file(file, folder / file.filename());
+  };
+  for (const char* name : {kModelFile, kModelFacts, "held-out.csv", "map.csv", "curves.csv",
+                           "report.html", "recipe.toml"})
+    keep(project.work() / kTraining / name);
+  for (const char* name : {kLabelSheet, kLabelHistory}) keep(project.work() / name);
+  finish_model(project, number, std::move(made));
+}
+
+// Empty for the usual one.
+std::string unit_to_learn(const Settings& settings) {
+  if (settings.own == kOwnPixels) return "pixel";
+  const bool has_marks = settings.recipe().labels.within_sources();
+  return has_marks == (settings.per == "pixel") ? settings.per : "";
+}
+
+}  // namespace
+
+Task prepare_training(Project& project, const Json& asked, int used) {
+  const Settings settings = project.settings();
+  const Surveyed surveyed(below(project.root(), settings.folder), settings);
+  if (!surveyed.survey.problem.empty())
+    throw Error(Errc::bad_input, "it is unclear where the classes are; choose that under Images");
+  const bool on_grid = json_get_or(asked, "grid", false, "task");
+  if (on_grid) project.consents().invitation_file();  // checks it
+  const bool was_seen = std::ranges::any_of(
+      list_models(project), [](const Json& made) { return !made.contains("file"); });
+  CorrectionTable table(project, settings);
+  table.follow();
+  write_file_atomic(project.work() / "recipe.toml",
+                    keys_to_toml(keys_for_training(project, surveyed.settings, table, was_seen)));
+  write_json(project.work() / kMade, {{"settings", to_json(settings)},
+                                      {"corrections", table.classes()},
+                                      {"splits", surveyed.survey.learned_splits},
+                                      {"grid", on_grid}});
+  fs::remove(project.work() / kTraining / "curves.csv");
+  return {"train", next_number_in(project.work() / kModels, kMade, used)};
+}
+
+TaskPlan plan_training(Project& project, int number) {
+  Json made = read_json(project.work() / kMade);
+  const Settings settings = settings_of(json_get<Json>(made, "settings", kMade), kMade);
+  std::vector<std::string> command{"fragtrain",   "auto",    below(project.root(), settings.folder),
+                                   "-o",          kTraining, "--recipe",
+                                   "recipe.toml", "--force", "--skip-bad"};
+  const auto add = [&](const char* option, const std::string& value) {
+    command.insert(command.end(), {option, value});
+  };
+  if (const std::string splits = json_get_or(made, "splits", std::string(), kMade); !splits.empty())
+    command.push_back("--only-split=" + splits);
+  if (fs::exists(project.work() / kLabelHistory)) add("--history", kLabelHistory);
+  if (const std::string unit = unit_to_learn(settings); !unit.empty()) add("--per", unit);
+  if (settings.minutes != Settings().minutes) add("--minutes", Json(settings.minutes).dump());
+  if (json_get_or(made, "grid", false, kMade))
+    add("--invitation", project.consents().invitation_file());
+  if (settings.from_scratch) {
+    command.emplace_back("--from-scratch");
+  } else if (!settings.encoder.empty()) {
+    command.push_back("--from=" + settings.encoder);
+  }
+  command = project.on_device(std::move(command));
+  made["command"] = command;
+  return {command, {}, [&project, number, made] { keep_model(project, number, made); }};
+}
+
+Json training_curves(const Project& project) {
+  try {
+    return rows_in(project.work() / kTraining / "curves.csv");
+  } catch (const Error&) {
+    return nullptr;  // it has just been moved
+  }
+}
+
+}  // namespace frag::workbench

@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The classes that a person names, each with its key. Sort and Paint have a list each.
+import { $, make } from "./asking.js";
+import { change_own } from "./own_labels.js";
+import { colour_of } from "./project.js";
+import { button, list_button, option, refill, swatch } from "./words.js";
+
+const KEYS = [..."1234567890"];
+
+export const key_mark = (index) => (KEYS[index] ? make("kbd", {}, KEYS[index]) : "");
+
+// The name that a key stands for, if any. The digit's place counts, whatever the keyboard prints.
+export function class_of_key({ code, key, ctrlKey, metaKey, altKey }, names) {
+  if (ctrlKey || metaKey || altKey) return undefined;
+  return names[KEYS.indexOf(/^Digit(\d)$/.exec(code)?.[1] ?? key)];
+}
+
+function start_renaming(line, of, from, done) {
+  const field = make("input", { "aria-label": `New name of ${from}; none removes it` });
+  field.value = from;
+  field.onblur = done;
+  field.onkeydown = (event) => {
+    const to = field.value.trim();
+    if (event.key === "Enter" && to !== from) change_own("/v1/classes", { of, from, to });
+    if (event.key !== "Enter" && event.key !== "Escape") return;
+    event.preventDefault();
+    field.blur();
+  };
+  line.replaceChildren(field);
+  field.select();
+}
+
+// `prefix` begins the ids of the list, its form and its field. `of` is "images" or "pixels", and
+// `use` takes the name of a class that was clicked or typed. Returns a function that shows
+// [name, count] pairs, and which one is current.
+export function class_list(prefix, of, use) {
+  const list = $(`${prefix}-classes`),
+    field = $(`${prefix}-new`);
+  let shown = [[], null];
+
+  function line_of([name, count], i) {
+    const line = make("li");
+    const rename = () => start_renaming(line, of, name, () => setTimeout(show, 0, ...shown));
+    line.append(
+      list_button(
+        { "aria-current": name === shown[1] },
+        () => use(name),
+        name,
+        count,
+        key_mark(i),
+        swatch(colour_of(name)),
+      ),
+      button({ class: "rename", title: `Rename or remove ${name}` }, rename, "✎"),
+    );
+    return line;
+  }
+
+  function show(classes, current = null) {
+    shown = [classes, current];
+    if (list.querySelector("input:focus")) return;
+    refill(list, classes.map(line_of));
+    field.list.replaceChildren(...classes.map(([name]) => option(name)));
+  }
+
+  field.form.onsubmit = (event) => {
+    event.preventDefault();
+    const to = field.value.trim().normalize();
+    field.value = "";
+    if (to) change_own("/v1/classes", { of, to }, () => use(to));
+  };
+  return show;
+}

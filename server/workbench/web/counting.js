@@ -1,0 +1,158 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The point count: a person names the class at random points, and `fragtrain count` corrects the
+// shares of area by them. The model's map is never shown meanwhile.
+import { $, get_json, make, number } from "./asking.js";
+import { class_of_key, key_mark } from "./class_list.js";
+import { in_order, item_for, send } from "./project.js";
+import { say_in_viewer, step, view_items } from "./viewer.js";
+import { colour_at, count_of, for_page, list_button, refill, swatch } from "./words.js";
+
+const REACH = 30; // pixels around a point, of which the viewer shows three times as many
+const NO_CLASSES = [
+  ["other", "none of these", "N"],
+  ["?", "I cannot tell", "?"],
+];
+
+// The `number` of the result, its `classes` with their `colour_of`, and its `points`.
+let count = null;
+let shown = null, // the point
+  cross = null;
+let is_counting = false,
+  is_due = false;
+
+const tenths = (share) => (100 * share).toFixed(1);
+
+function share_row({ name, share, interval: [low, high] }) {
+  const [range, mark] = [make("span"), make("b")];
+  const colour = count.colour_of(name);
+  Object.assign(range.style, {
+    left: `${100 * low}%`,
+    width: `${100 * (high - low)}%`,
+    background: colour_at(colour),
+  });
+  mark.style.left = `${100 * share}%`;
+  return make(
+    "li",
+    {},
+    make("span", {}, swatch(colour), name),
+    make("span", {}, make("b", {}, `${tenths(share)}\u00a0%`), ` (${tenths(low)} to ${tenths(high)})`),
+    make("span", { class: "interval" }, range, mark),
+  );
+}
+
+function show_shares(found) {
+  const notes = (found?.notes ?? []).filter((note) => !note.startsWith("only the first"));
+  const text = found
+    ? `From ${count_of(found.points, "point")}, with 95\u00a0% intervals for these images together.`
+    : "The map's shares have errors. Random points correct them, and give each an interval.";
+  for (const id of ["counted", "counted-so-far"]) {
+    $(id).dataset.points = found?.points ?? 0;
+    $(id).replaceChildren(
+      make("ul", { class: "counted" }, ...(found?.classes ?? []).map(share_row)),
+      make("p", { class: "soft" }, [text, ...notes.map((one) => for_page(one).text)].join(" ")),
+    );
+  }
+}
+
+// One count runs at a time, and the last one has all points.
+async function update_shares() {
+  is_due = true;
+  if (is_counting) return;
+  is_counting = true;
+  try {
+    while (is_due) {
+      is_due = false;
+      const asked = count;
+      const has_class = asked.points.some((point) => point.class && point.class !== "?");
+      const found = has_class ? await get_json(`/v1/results/${asked.number}/count`) : null;
+      if (asked === count) show_shares(found);
+    }
+  } finally {
+    is_counting = false;
+  }
+}
+
+// A key that comes before the next point is shown is dropped, because nobody has seen that point.
+function name_point(name) {
+  const point = shown;
+  if (!point) return;
+  shown = null;
+  in_order(async () => {
+    try {
+      const json = { point: point.point, class: name };
+      await send(`/v1/results/${count.number}/points`, { json });
+    } finally {
+      shown = point;
+    }
+    point.class = name;
+    show_names();
+    update_shares().catch(say_in_viewer);
+    if (point !== count.points.at(-1)) step(1);
+  });
+}
+
+function show_names() {
+  const line = (name, text, ...before) =>
+    make(
+      "li",
+      {},
+      list_button({ "aria-current": name === shown.class }, () => name_point(name), text, "", ...before),
+    );
+  refill($("count-classes"), [
+    ...count.classes.map((name, i) => line(name, name, key_mark(i), swatch(count.colour_of(name)))),
+    ...NO_CLASSES.map(([name, text, key]) => line(name, text, make("kbd", {}, key))),
+  ]);
+  const named = count.points.filter((point) => point.class).length;
+  $("count-title").textContent = `Point ${shown.point}; ${number(named)} saved`;
+}
+
+const tool = {
+  id: "counting",
+  enter(map, { item: { point } }) {
+    shown = point;
+    const [x, y] = [point.x + 0.5, point.y + 0.5];
+    const arms = [
+      [0, 1],
+      [0, -1],
+      [1, 0],
+      [-1, 0],
+    ].map(([down, across]) => [2, 9].map((far) => [y + far * down, x + far * across]));
+    const line = (color, weight) => L.polyline(arms, { color, weight, interactive: false });
+    cross = L.layerGroup([line("#000", 5), line("#ffd23f", 2)]).addTo(map);
+    show_names();
+    $("counting").dataset.point = point.point;
+  },
+  leave() {
+    cross?.remove();
+    shown = null;
+  },
+  press(event) {
+    if (event.key === "Backspace") return !step(-1);
+    const special = NO_CLASSES.find(([, , key]) => key === event.key.toUpperCase())?.[0];
+    const name = special ?? class_of_key(event, count.classes);
+    if (name !== undefined && !event.repeat) name_point(name);
+    return name !== undefined;
+  },
+};
+
+// `result` has its `number`, `classes`, `colour_of`, and the `place` of its images.
+export async function show_count(result) {
+  const load = async () => {
+    count = { ...result, points: await get_json(`/v1/results/${result.number}/points`) };
+  };
+  await load();
+  $("count").onclick = () =>
+    in_order(async () => {
+      await load(); // another tab may have counted
+      const items = count.points.map((point) => ({
+        ...item_for(point.image, result.place),
+        entry: null,
+        box: [point.x - REACH, point.y - REACH, 2 * REACH + 1, 2 * REACH + 1],
+        point,
+      }));
+      const first = count.points.findIndex((point) => !point.class);
+      view_items(items, Math.max(0, first), tool);
+    });
+  await update_shares();
+}

@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The classes, labels and strokes that a person gives under Sort and Paint. The page shows only what
+// the server has stored.
+import { get_json } from "./asking.js";
+import { in_order, load_images, on, project, send, take_colours, tell } from "./project.js";
+import { is_shown } from "./views.js";
+
+// As GET /v1/labels answers; also `labels` as a map by name.
+export const own = { images: null, labels: new Map() };
+
+let is_listing_stale = false;
+
+function take({ settings, colours, ...rest }) {
+  Object.assign(own, rest, { labels: new Map(rest.sort.labels.map((row) => [row.name, row])) });
+  is_listing_stale = true;
+  project.settings = settings; // a first label changes where the classes are
+  take_colours(colours);
+  tell("own");
+}
+
+export const load_own = () => in_order(async () => take(await get_json("/v1/labels")));
+
+// `then` gets the answer, once the change is stored.
+export const change_own = (path, json, then = () => {}) =>
+  in_order(async () => {
+    const answer = await send(path, { json: typeof json === "function" ? json() : json });
+    take(answer);
+    then(answer);
+  });
+
+export const own_item = (name) => ({ name, file: name, folder: project.settings.folder });
+
+// Empty unless labels of that kind would replace the classes that are used now.
+export function note_on_replacing(kind) {
+  const { settings, listing } = project;
+  if (settings.own === kind || (!settings.own && listing.problem)) return "";
+  return "Training will use what you label here, until you choose other classes under Images.";
+}
+
+on("view", () => {
+  if (is_shown("sort") || is_shown("paint")) return load_own();
+  if (is_listing_stale) in_order(load_images);
+  is_listing_stale = false;
+});
+// Another tab may have labelled meanwhile.
+addEventListener("focus", () => (is_shown("sort") || is_shown("paint")) && load_own());

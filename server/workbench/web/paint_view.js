@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The view Paint: the images of the folder, which open with a brush.
+import { $, make } from "./asking.js";
+import { card, show_growing } from "./cards.js";
+import { note_on_replacing, own, own_item } from "./own_labels.js";
+import { start_painting } from "./painting.js";
+import { key_of, on } from "./project.js";
+import { view_items } from "./viewer.js";
+import { count_of, note_items } from "./words.js";
+
+let painting;
+
+function show() {
+  if (!own.images || $("viewer").open) return;
+  const painted = new Set(own.paint.painted);
+  const items = own.images.map(own_item);
+  const card_of = (item, i) =>
+    card(
+      item,
+      () => view_items(items, i, painting),
+      painted.has(key_of(item)) ? make("span", { class: "corrected" }, "has strokes") : "",
+    );
+  $("paint-title").textContent =
+    `${count_of(items.length, "image")}; strokes are saved on ${painted.size}`;
+  $("paint-notes").replaceChildren(
+    ...note_items(
+      own.paint.notes,
+      [note_on_replacing("pixels")].filter((text) => text),
+    ),
+  );
+  show_growing($("paint-sheet"), items, card_of, $("paint-sheet").childElementCount);
+}
+
+export function start_paint_view() {
+  painting = { ...start_painting(), close: show };
+  on("own", show);
+}

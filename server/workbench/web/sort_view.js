@@ -1,0 +1,297 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The view Sort: a person labels whole images, and `fragtrain sort` offers the next ones and
+// proposes the rest. Images of the random sample show only in their own list, one at a time.
+import { $, make, number } from "./asking.js";
+import { assistant } from "./assistant.js";
+import { class_list, class_of_key } from "./class_list.js";
+import { feature_map } from "./feature_map.js";
+import { change_own, note_on_replacing, own, own_item } from "./own_labels.js";
+import { colour_of, key_of, on, project, saved, work_file } from "./project.js";
+import { selectable_sheet } from "./selection.js";
+import { view_items } from "./viewer.js";
+import { is_shown, show_view } from "./views.js";
+import {
+  command_details,
+  count_of,
+  is_typing,
+  list_button,
+  note_items,
+  percent,
+  percent_range,
+  refill,
+  some_of,
+  sorted_into,
+  swatch,
+} from "./words.js";
+
+const OFFERED = 12, // at a time
+  ENOUGH_SAMPLE = 30,
+  AT_ONCE = 2000; // labels in a request
+
+let sorting = null; // the newest answer, with `items`, and `visible`: those outside the sample
+let is_current = false; // it knows all labels
+// Its `kind`, a `name`, and the `names` of its images if they do not follow from the labels.
+let chosen = { kind: "next" };
+let sheet, map, show_classes, ask;
+const undone = []; // lists of changes that take back the last ones
+
+const label_of = ({ name }) => own.labels.get(name);
+const proposal_of = (item) => (label_of(item) ? undefined : item.proposed);
+const at = (rows) => rows.map((row) => sorting.items[row]);
+const unlabelled = (items) => items.filter((item) => !label_of(item));
+
+function take_sorting(answer) {
+  const items = answer.images.map((row) => ({ ...own_item(row.name), ...row }));
+  const sampled = new Set(answer.sample);
+  sorting = { ...answer, items, visible: items.filter((_, row) => !sampled.has(row)) };
+  is_current = answer.next.length + answer.sample.length === unlabelled(items).length;
+  $("sort-more").replaceChildren(command_details(project.work, answer.command));
+  show(true);
+}
+
+// --- The lists -----------------------------------------------------------------------------------
+
+// They stay until all have a label, so that nothing moves under the pointer.
+function offered() {
+  const left = () => unlabelled(sorting.items.filter(({ name }) => chosen.names?.has(name)));
+  if (left().length || !is_current) return left();
+  const rows = sorting.next.slice(0, Math.min(OFFERED, sorting.varied || OFFERED));
+  chosen.names = new Set(at(rows).map(({ name }) => name));
+  chosen.is_varied = sorting.varied > 0 || sorting.classes.length < 2;
+  return left();
+}
+
+// The title, a hint, and the items.
+function chosen_list() {
+  const { kind, name } = chosen,
+    { visible, items } = sorting;
+  const having = (test) => visible.filter(test);
+  if (kind === "next") {
+    const some = offered();
+    const hint = chosen.is_varied
+      ? "Each stands for a cluster of similar images."
+      : "The proposals for these are the least sure, so they teach the most.";
+    return ["to label next", hint, some];
+  }
+  if (kind === "sample") {
+    const hint =
+      "It has no proposal, so your label is a fair test. Label the hard ones too; " +
+      `${ENOUGH_SAMPLE} give a first figure.`;
+    return ["of the random sample", hint, unlabelled(at(sorting.sample)).slice(0, 1)];
+  }
+  if (kind === "proposed") {
+    const some = having((item) => proposal_of(item) === name).sort((a, b) => b.margin - a.margin);
+    return [`proposed as ${name}`, "The surest come first. They count once you accept them.", some];
+  }
+  if (kind === "labelled") {
+    const title = name ? `labelled ${name}` : "left out";
+    return [title, "", items.filter((item) => label_of(item)?.class === name)];
+  }
+  if (kind === "cluster") return [`in cluster ${name}`, "", having((one) => one.cluster === name)];
+  return [name, "", having((item) => chosen.names.has(item.name))];
+}
+
+function choose(list) {
+  chosen = list;
+  show(false);
+  $("sort-sheet").scrollTop = 0;
+  sheet.focus();
+}
+
+function list_line(list, text, count, ...before) {
+  const is_chosen = list.kind === chosen.kind && list.name === chosen.name;
+  const attributes = { "aria-current": is_chosen, "data-list": list.kind };
+  return make(
+    "li",
+    {},
+    list_button(attributes, () => choose(list), text, number(count), ...before),
+  );
+}
+
+function show_lists() {
+  const lines = (kind, items, value_of, text_of, colour) =>
+    [...sorted_into(items, value_of)].map(([name, some]) =>
+      list_line({ kind, name }, text_of(name), some.length, colour ? swatch(colour(name)) : ""),
+    );
+  const { visible, items } = sorting;
+  refill($("sort-lists"), [
+    list_line({ kind: "next" }, "Label next", unlabelled(at(sorting.next)).length),
+    list_line({ kind: "sample" }, "Random sample", unlabelled(at(sorting.sample)).length),
+  ]);
+  const named = (name) => name || "Left out";
+  for (const [kind, ...rest] of [
+    ["proposed", visible.filter(proposal_of), proposal_of, named, colour_of],
+    ["labelled", items.filter(label_of), (item) => label_of(item).class, named, colour_of],
+    ["cluster", visible, (item) => item.cluster, (name) => `Cluster ${name}`],
+  ]) {
+    refill($(`sort-${kind}`), lines(kind, ...rest));
+    $(`sort-${kind}`).parentElement.hidden = !$(`sort-${kind}`).childElementCount;
+  }
+}
+
+// --- The rest of the view ------------------------------------------------------------------------
+
+function lines_of(item) {
+  const label = label_of(item),
+    proposed = proposal_of(item);
+  const line = (kind, name, text) =>
+    make("span", { class: kind, title: text }, name ? swatch(colour_of(name)) : "", text);
+  if (label) return [line("labelled", label.class, label.class || "left out")];
+  return [proposed ? line("proposed", proposed, `${proposed}?`) : "no label"];
+}
+
+function show_test() {
+  const { right, tested, classes } = sorting;
+  let text = "Proposals begin once two classes have labels.";
+  if (classes.length > 1) text = "To learn how many proposals are right, label the random sample.";
+  if (right)
+    text =
+      `${percent(right.share)} (${percent_range(right.interval)}) are right, ` +
+      `in a random sample of ${number(tested)}.`;
+  $("sort-test").textContent = text;
+}
+
+function show_notes() {
+  const { skipped = [], notes = [], strangers = [] } = sorting ?? {};
+  const warnings = [
+    ...own.sort.notes,
+    strangers.length > 0 && `labels of images that are not here: ${some_of(strangers)}`,
+    skipped.length > 0 &&
+      `${count_of(skipped.length, "file")} left out, such as ${skipped[0].name}: ` +
+        skipped[0].reason,
+  ];
+  const given = (texts) => texts.filter((text) => text);
+  $("sort-notes").replaceChildren(
+    ...note_items(given(warnings), given([note_on_replacing("images"), ...notes])),
+  );
+}
+
+function show_actions() {
+  const items = sheet.items();
+  $("sort-accept").hidden = !items.some(proposal_of);
+  $("sort-skip").disabled = !items.length;
+  $("sort-undo").disabled = !undone.length;
+  $("sort-selected").textContent = items.length > 1 ? `${number(items.length)} selected` : "";
+  map.mark(chosen.kind === "sample" ? [] : items);
+}
+
+function show(keeps) {
+  const counts = sorted_into(own.labels.values(), (label) => label.class);
+  show_classes(own.sort.classes.map((name) => [name, number(counts.get(name)?.length ?? 0)]));
+  show_notes();
+  $("sort-saved").textContent = `${count_of(own.labels.size, "label")} saved`;
+  $("sort-table").hidden = !own.labels.size;
+  $("sort-table").href = work_file("sorted.csv");
+  $("sort-work").hidden = !sorting;
+  if (!sorting) return;
+  const [title, hint, items] = chosen_list();
+  $("sort-title").textContent = `${count_of(items.length, "image")} ${title}`;
+  $("sort-hint").textContent = own.sort.classes.length
+    ? hint
+    : "Type a class for the selected image on the left, and press Enter. Later, its key labels.";
+  $("sort-sheet").dataset.list = chosen.kind;
+  const class_in = (item) => label_of(item)?.class || proposal_of(item) || "";
+  map.show(
+    sorting.visible,
+    [
+      ["class", class_in, colour_of],
+      ["cluster", (item) => item.cluster],
+    ],
+    (item) => !label_of(item),
+    own.labels.size ? undefined : 1,
+  );
+  sheet.show(items, lines_of, keeps);
+  show_lists();
+  show_test();
+}
+
+// --- Labelling -----------------------------------------------------------------------------------
+
+let keys = Promise.resolve();
+const in_order_of_keys = (work) => (keys = keys.then(work));
+
+const row_for = (item, label) => ({
+  image: key_of(item),
+  class: label?.class ?? null,
+  how: label?.how ?? "",
+});
+
+function store(rows, then) {
+  for (let first = 0; first < rows.length; first += AT_ONCE) {
+    const is_last = first + AT_ONCE >= rows.length;
+    const labels = rows.slice(first, first + AT_ONCE);
+    change_own("/v1/labels", { labels }, () => is_last && then());
+  }
+}
+
+// `name_of` gives the class of each selected item, or nothing. A key that comes before the last
+// label is stored waits, and is then meant for the next image.
+function label(name_of, how = "chosen") {
+  if (!sorting) return;
+  in_order_of_keys(async () => {
+    const items = sheet.items().filter((item) => name_of(item) !== undefined);
+    const before = items.map((item) => row_for(item, label_of(item)));
+    const rows = items.map((item) => {
+      const is_blind = chosen.kind === "sample" || label_of(item)?.how === "sample";
+      return row_for(item, { class: name_of(item), how: is_blind ? "sample" : how });
+    });
+    store(rows, () => undone.push(before) && show_actions());
+    await saved();
+    sheet.focus();
+  });
+}
+
+const accept = () => label(proposal_of, "accepted");
+const leave_out = () => label(() => "");
+const undo = () =>
+  in_order_of_keys(() => {
+    store(undone.at(-1) ?? [], () => undone.pop() && show_actions());
+    return saved();
+  });
+
+function press(event) {
+  if (!is_shown("sort") || !sorting || $("viewer").open || is_typing(event)) return;
+  const name = class_of_key(event, own.sort.classes);
+  const commands =
+    event.ctrlKey || event.metaKey
+      ? { a: sheet.all, z: undo }
+      : { a: accept, x: leave_out, c: () => $("sort-new").focus() };
+  const command = name === undefined ? commands[event.key.toLowerCase()] : () => label(() => name);
+  if (!command) return;
+  event.preventDefault();
+  if (!event.repeat) command();
+}
+
+export function show_sample() {
+  chosen = { kind: "sample" };
+  show_view("sort");
+}
+
+export function start_sort_view() {
+  const open = (items, index) => view_items(items, index, {});
+  sheet = selectable_sheet($("sort-sheet"), open, show_actions);
+  map = feature_map("sort-", {
+    choose: (name, items) =>
+      choose({ kind: "map", name, names: new Set(items.map((one) => one.name)) }),
+    open: (item) => open([item], 0),
+  });
+  show_classes = class_list("sort", "images", (name) => label(() => name));
+  ask = assistant({
+    path: "/v1/sorting",
+    status: $("sort-status"),
+    question: () => (is_shown("sort") ? {} : null),
+    take: take_sorting,
+  });
+  on("own", () => {
+    is_current = false;
+    if (sorting?.items[0].folder !== project.settings.folder) sorting = null;
+    show(true);
+    ask();
+  });
+  $("sort-accept").onclick = accept;
+  $("sort-skip").onclick = leave_out;
+  $("sort-undo").onclick = undo;
+  $("sort-all").onclick = sheet.all;
+  document.addEventListener("keydown", press);
+}

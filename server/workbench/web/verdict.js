@@ -1,0 +1,130 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// A verdict on the page: the figure with its interval, then each cause of doubt once, with a button
+// if the page can cure it. All else is one click away.
+import { make } from "./asking.js";
+import { change_settings } from "./project.js";
+import { show_control, show_view } from "./views.js";
+import { button, count_of, for_page, percent, percent_range } from "./words.js";
+
+export function accuracy_text({ balanced_accuracy: accuracy, mean_iou: overlap }) {
+  if (typeof overlap === "number") return `IoU ${overlap.toFixed(2)}`;
+  return typeof accuracy === "number" ? percent(accuracy) : "untested";
+}
+
+function figure_of(verdict) {
+  const { unit, interval, mean_iou: overlap, mean_iou_interval: ends } = verdict;
+  const figure = (value, ...rest) => make("p", { class: "lead" }, make("b", {}, value), ...rest);
+  if (unit !== "pixel") {
+    if (!verdict.estimated) return "";
+    return figure(percent(verdict.balanced_accuracy), ` balanced accuracy (${percent_range(interval)})`);
+  }
+  if (overlap === null) return "";
+  const range = ends ? ` (${ends.map((end) => end.toFixed(2)).join(" to ")})` : "";
+  const right = `; ${percent(verdict.accuracy)} of the labelled pixels are right`;
+  return figure(overlap.toFixed(2), ` mean IoU${range}${right}`);
+}
+
+function basis_of(verdict) {
+  const { unit, items, images, groups, chance, estimated, summary } = verdict;
+  if (unit === "pixel" ? !images : !estimated) return for_page(summary.join(" ")).text;
+  const tested = unit === "pixel" ? count_of(images, "image") : count_of(items, unit);
+  return [
+    `Tested on ${verdict.on_random_sample ? "a random sample of " : ""}${tested}`,
+    groups < (items ?? images) ? ` in ${count_of(groups, "group")}` : "",
+    verdict.found_groups ? ", which were found by their looks and names" : "",
+    unit === "pixel" ? "." : `. Guessing scores ${percent(chance)}.`,
+  ].join("");
+}
+
+function first_labels_of({ first_labels: first }) {
+  if (!first) return "";
+  const deeds = [
+    first.changed > 0 && `${count_of(first.changed, "label")} changed`,
+    first.left_out > 0 && `${count_of(first.left_out, "image")} left out`,
+  ].filter((text) => text);
+  const known = first.balanced_accuracy !== null;
+  return make(
+    "p",
+    { class: "first" },
+    known ? make("b", {}, `${percent(first.balanced_accuracy)} with the first labels: `) : "",
+    `${deeds.join(" and ")} after a model had been seen.`,
+  );
+}
+
+const cure_at = (text, selector) => [text, () => show_control(selector)];
+
+function crop_cure({ crop }) {
+  const sides = ["left", "top", "right", "bottom"];
+  const cut = ({ recipe }) => {
+    const more = (side, i) => [side, (recipe.crop?.[side] ?? 0) + crop[i]];
+    recipe.crop = Object.fromEntries(sides.map(more));
+  };
+  const once = ({ target }) => {
+    target.disabled = true;
+    change_settings(cut);
+  };
+  return ["Crop it off all images", once];
+}
+
+// The text and the action of a button; nothing if the page cannot help.
+function cure_of(warning, actions) {
+  const { kind, place, column } = warning;
+  if (kind === "mark" && warning.crop) return crop_cure(warning);
+  if (kind === "margin") return ["Crop the images", () => actions.open(place.name)];
+  if (kind === "column") return ["Colour the map by it", () => actions.colour_by(column)];
+  if (kind === "chosen") return ["Label a random sample", actions.sample];
+  if (kind === "changed") return cure_at("Test on another folder", "#test-folder");
+  if (kind === "pixel_size") return cure_at("Set one pixel size", "[data-key=micrometres_per_pixel]");
+  return undefined;
+}
+
+// As [text, cure]. Without `actions`, the model was made elsewhere, so there is nothing to cure.
+function causes_of({ verdict, warnings = [], notes = [] }, actions) {
+  const causes = verdict.warnings.map((warning) => {
+    const { finding, advice, text } = warning;
+    const told = finding ? `${finding} ${advice}` : text.replace(/^The result is no .*?\. /, "");
+    return [for_page(told).text, actions && cure_of(warning, actions)];
+  });
+  const kinds = verdict.warnings.flatMap(({ kind, also = [] }) => [kind, ...also]);
+  const is_about_scale = (text) => text.includes("differ in pixel size");
+  const of_scale = kinds.includes("pixel_size") ? [] : notes.filter(is_about_scale);
+  for (const message of [...warnings, ...of_scale]) {
+    const { text, selector } = for_page(message);
+    let cure = selector && cure_at("Change that", selector);
+    if (message.startsWith("the same image is in two")) cure = ["Show the copies", actions?.copies];
+    causes.push([text, actions && cure]);
+  }
+  if (verdict.unit === "pixel" && !verdict.complete_images)
+    causes.push([
+      "Strokes cannot test the shares of area. Classify images, and count points on them.",
+      ["Classify", () => show_view("classify")],
+    ]);
+  return causes.filter(([text]) => text);
+}
+
+// Fills `box` for a model or a test. The `actions` are open(name), colour_by(column), sample() and
+// copies(); `asides` are further sentences.
+export function show_verdict(box, found, actions = null, asides = []) {
+  const { verdict, notes = [] } = found;
+  box.dataset.grade = verdict?.grade ?? "unknown";
+  if (!verdict)
+    return box.replaceChildren(make("p", {}, "This file does not say how good it is. Test it."));
+  const cause_line = ([text, cure]) =>
+    make("li", {}, make("span", {}, text), cure ? button({}, cure[1], cure[0]) : "");
+  const more = [...(verdict.summary ?? []), ...(verdict.outlook ?? []), ...asides, ...notes]
+    .map((text) => for_page(text).text)
+    .filter((text) => text);
+  box.replaceChildren(
+    figure_of(verdict),
+    make("p", {}, make("b", {}, verdict.headline.replace("; read the warnings", "")), " ", basis_of(verdict)),
+    first_labels_of(verdict),
+    make("ul", { class: "causes" }, ...causes_of(found, actions).map(cause_line)),
+    make(
+      "details",
+      {},
+      make("summary", {}, "More about this test"),
+      make("ul", { class: "notes" }, ...more.map((text) => make("li", {}, text))),
+    ),
+  );
+}
