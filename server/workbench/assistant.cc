@@ -6,7 +6,10 @@
 #include <unistd.h>
 
 #include <array>
+#include <condition_variable>
+#include <future>
 #include <optional>
+#include <thread>
 #include <utility>
 
 #include "libfrag/base/child_process.h"
@@ -42,10 +45,22 @@ class SocketPair {
 class Assistant::Conversation {
  public:
   Conversation(const std::vector<std::string>& command, const std::filesystem::path& folder,
-               const std::filesystem::path& log)
-      : process_(command, folder, log, sockets_.theirs()) {}
+               const std::filesystem::path& log) {
+    // The process ends with the thread that starts it, and that of a request does not last.
+    std::packaged_task<void()> start([&] {
+      process_ = std::make_unique<ChildProcess>(command, folder, log, sockets_.theirs());
+    });
+    std::future<void> started = start.get_future();
+    parent_ = std::jthread([start = std::move(start)](const std::stop_token& ending) mutable {
+      start();
+      std::mutex mutex;
+      std::unique_lock lock(mutex);
+      std::condition_variable_any().wait(lock, ending, [] { return false; });
+    });
+    started.get();
+  }
 
-  std::optional<int> status() { return process_.status(); }
+  std::optional<int> status() { return process_->status(); }
 
   void say(std::string line) const {
     line += '\n';
@@ -70,7 +85,8 @@ class Assistant::Conversation {
 
  private:
   const SocketPair sockets_;
-  ChildProcess process_;
+  std::jthread parent_;
+  std::unique_ptr<ChildProcess> process_;
   std::string heard_;
 };
 

@@ -90,7 +90,7 @@ TaskPlan plan_opening(Project& project, int number) {
   const std::vector<std::string> command =
       project.on_device({"fragtrain", "report", file, "-o", folder / "report.html",
                          "--title=" + file.stem().string(), "--json"});
-  return {command, work / folder / kModelFacts, [=, &project] {
+  return {command, work / folder / kOpenedFacts, [=, &project] {
             Json made = looks_in(work / file);
             made.update({{"file", file.filename().string()}, {"command", command}});
             const auto replace = fs::copy_options::overwrite_existing;

@@ -34,9 +34,13 @@ fs::path model_folder(const Project& project, int number) {
   return folder;
 }
 
+Json facts_of_model(const fs::path& folder) {
+  return read_json(folder / (fs::exists(folder / kOpenedFacts) ? kOpenedFacts : kTrainedFacts));
+}
+
 void finish_model(Project& project, int number, Json made) {
   const fs::path folder = project.work() / kModels / std::to_string(number);
-  const Json facts = read_json(folder / kModelFacts);
+  const Json facts = facts_of_model(folder);
   const Json verdict = facts.at("verdict").is_object() ? facts["verdict"] : Json::object();
   made["when"] = std::time(nullptr);
   for (const char* key : {"grade", "balanced_accuracy", "mean_iou", "items", "unit"})
@@ -56,8 +60,8 @@ Json list_models(const Project& project) {
         models.emplace_back(read_json(project.work() / model_folder(project, number) / kMade));
     made["number"] = number;
     if (!made.contains("unit"))  // as 0.3.0 wrote it
-      made["unit"] = read_json(project.work() / model_folder(project, number) /
-                               kModelFacts)["verdict"]["unit"];
+      made["unit"] =
+          facts_of_model(project.work() / model_folder(project, number))["verdict"]["unit"];
     made["settings"] = to_json(settings_of(made.value("settings", Json::object()), kMade));
   }
   return models;
@@ -66,7 +70,7 @@ Json list_models(const Project& project) {
 Json describe_model(const Project& project, int number) {
   constexpr std::size_t kBeforeProbabilities = 6;
   const fs::path folder = project.work() / model_folder(project, number);
-  Json model = read_json(folder / kModelFacts);
+  Json model = facts_of_model(folder);
   model["held_out"] = rows_in(folder / "held-out.csv", kBeforeProbabilities);
   model["map"] = rows_in(folder / "map.csv");
   model["curves"] = rows_in(folder / "curves.csv");

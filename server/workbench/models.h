@@ -12,10 +12,14 @@ namespace frag::workbench {
 
 inline constexpr const char* kModels = "models";
 inline constexpr const char* kMade = "made.json";  // what a model was made from; written last
-inline constexpr const char *kModelFile = "weights.safetensors", *kModelFacts = "auto.json";
+inline constexpr const char* kModelFile = "weights.safetensors";
+inline constexpr const char *kTrainedFacts = "auto.json", *kOpenedFacts = "report.json";
 
 // Below the work folder. HttpError 404 if there is no such model.
 std::filesystem::path model_folder(const Project& project, int number);
+
+// The classes, views and verdict of the model in that folder.
+Json facts_of_model(const std::filesystem::path& folder);
 
 // Makes a model of the folder with that number, which has its weights and facts. Classes that have
 // no colour in `made` get the project's.

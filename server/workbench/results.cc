@@ -74,7 +74,7 @@ Words command_to_apply(Project& project, const Json& asked, const Task& task, bo
   project.consents().check_module(project.work() / model, trusts);
   const bool tests = task.kind == "test";
   Words words = tests ? options_to_test(project, images, folder_of_task(task))
-                      : options_to_classify(read_json(project.work() / model / kModelFacts), asked,
+                      : options_to_classify(facts_of_model(project.work() / model), asked,
                                             folder_of_task(task));
   words.insert(words.begin(), {"fragtrain", tests ? "report" : "predict", model, images});
   words.emplace_back("--json");

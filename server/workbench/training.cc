@@ -25,7 +25,7 @@ void keep_model(Project& project, int number, Json made) {
   const auto keep = [&](const fs::path& file) {
     if (fs::exists(file)) fs::copy_file(file, folder / file.filename());
   };
-  for (const char* name : {kModelFile, kModelFacts, "held-out.csv", "map.csv", "curves.csv",
+  for (const char* name : {kModelFile, kTrainedFacts, "held-out.csv", "map.csv", "curves.csv",
                            "report.html", "recipe.toml"})
     keep(project.work() / kTraining / name);
   for (const char* name : {kLabelSheet, kLabelHistory}) keep(project.work() / name);

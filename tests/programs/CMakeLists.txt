@@ -180,6 +180,12 @@ if(FRAG_TRAINER)
     SCRIPT frag/workbench_test.py ARGS learning)
   frag_script_test("frag workbench finds labels in names, tables, masks and outlines" RELEASE_ONLY
     SCRIPT frag/workbench_test.py ARGS labels)
+  frag_script_test("frag workbench sorts images without labels, and opens models" RELEASE_ONLY
+    SCRIPT frag/workbench_labelling_test.py ARGS sorting)
+  frag_script_test("frag workbench leads from strokes to shares with intervals" RELEASE_ONLY
+    SCRIPT frag/workbench_labelling_test.py ARGS painting)
+  frag_script_test("frag workbench loses no label, and tells of changed ones" RELEASE_ONLY
+    SCRIPT frag/workbench_keeping_test.py)
   frag_script_test("frag workbench keeps to its limits, and reads slides in parts" FULL
     SCRIPT frag/workbench_requests_test.py)
   frag_script_test("fragtrain up runs a job on one machine" RELEASE_ONLY

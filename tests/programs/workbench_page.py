@@ -20,6 +20,11 @@ from chromium import open_tab
 from programs import BIN, server
 
 PATIENCE = 200  # seconds
+MARKUP = "<img src=x onerror=alert(1)>"
+UNNAMED = """[...document.querySelectorAll('input, select, button, a')]
+    .filter((one) => one.checkVisibility() && !one.labels?.length && !one.textContent.trim())
+    .filter((one) => !one.ariaLabel && !one.title).map((one) => one.outerHTML)"""
+FAILED = ".notice .bad, .status .bad"
 
 
 class Workbench:
@@ -38,6 +43,13 @@ class Workbench:
             line.request(method, path, body, {k.replace("_", "-"): v for k, v in headers.items()})
             answer = line.getresponse()
             return answer.status, answer.read()
+
+    def when_ready(self, path, body):
+        """The answer of a command that stays running."""
+        while (answer := self.ask(path, body))["state"] == "starting":
+            time.sleep(0.05)
+        assert answer["state"] == "ready", answer
+        return answer
 
     def ask(self, path, body=None):
         status, answer = self.request("GET" if body is None else "POST", path, body)
@@ -76,7 +88,7 @@ class Page:
         self.tab.resize(1366, 768)
         began = time.monotonic()
         self.tab.load(bench.address)
-        self.wait_for("#images-title:not(:empty)")
+        self.wait_for("#load:empty")
         self.seconds_to_open = time.monotonic() - began
 
     def close(self):
@@ -88,7 +100,7 @@ class Page:
         until = time.monotonic() + PATIENCE
         while not self.tab.value(script):
             problem = self.tab.value(f"{element('#problem')}?.textContent")
-            problem = problem or self.tab.value(f"{element('.notice .bad')}?.textContent")
+            problem = problem or self.tab.value(f"{element(FAILED)}?.textContent")
             assert not problem and not self.tab.complaints, (script, problem, self.tab.complaints)
             assert time.monotonic() < until, (script, self.text("body"))
             time.sleep(0.02)
@@ -147,11 +159,24 @@ class Page:
         for kind in "dragEnter", "dragOver", "drop":
             self.tab.call("Input.dispatchDragEvent", type=kind, data=data, **self.place(selector))
 
-    def press(self, key):
-        code = {"Tab": 9, "Enter": 13, "Escape": 27, "PageDown": 34, "ArrowRight": 39}[key]
-        names = {"key": key, "code": key, "windowsVirtualKeyCode": code}
+    def press(self, key, control=False):
+        """A key by its name, or a letter or digit."""
+        named = {"Backspace": 8, "Tab": 9, "Enter": 13, "Escape": 27, "PageDown": 34, "ArrowRight": 39}
+        code = named.get(key) or ord(key.upper())
+        names = {"key": key, "code": key, "windowsVirtualKeyCode": code, "modifiers": 2 * control}
         self.tab.call("Input.dispatchKeyEvent", type="keyDown", text="\r" * (code == 13), **names)
         self.tab.call("Input.dispatchKeyEvent", type="keyUp", **names)
+
+    def enter(self, text):
+        """Types into the field that has the focus."""
+        self.tab.call("Input.insertText", text=text)
+        self.press("Enter")
+
+    def pick(self, selector, paths):
+        """Gives files to a field, as its dialog does."""
+        field = self.tab.call("Runtime.evaluate", expression=element(selector))["result"]
+        files = [os.path.abspath(one) for one in paths]
+        self.tab.call("DOM.setFileInputFiles", files=files, objectId=field["objectId"])
 
     def download(self, selector):
         folder = Path("downloads").absolute()
@@ -171,6 +196,18 @@ class Page:
     def train(self, number):
         self.click("#train")
         self.wait_for(f"#judged[data-model='{number}']")
+
+    def check_fit(self):
+        """Nothing scrolls sideways, and every control has a name."""
+        wide = "one.checkVisibility() && one.scrollWidth > one.clientWidth"
+        assert not any(self.each("html, .content, aside", wide))
+        assert not (unnamed := self.tab.value(UNNAMED)), unnamed
+        assert self.each("img[src=x]") == []
+
+    def screenshots(self, name):
+        self.check_fit()
+        self.screenshot(f"{name}-dark", "dark")
+        self.screenshot(name)
 
     def screenshot(self, name, scheme="light"):
         """Saves it if FRAG_SCREENSHOTS names a folder."""

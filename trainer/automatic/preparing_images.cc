@@ -119,7 +119,7 @@ SettledRecipe recipe_for_pixels(const DataRequest& request, const AskedRecipe& c
                                                          {"anchor", "spread"},
                                                          {"min_detail", "0"},
                                                          {"min_foreground", "0"}});
-  recipe.labels.min_share = 1;
+  if (recipe.labels.within_sources()) recipe.labels.min_share = 1;
   const AskedRecipe own(request.recipe, request.keys);
   if (stated != recipe && (own.states("tile") || own.states("angles") || stated.leaves_out()))
     data.notes.emplace_back(

@@ -19,13 +19,16 @@ export function thumbnail(item, onclick) {
 }
 
 // `lines` are texts or elements below its name.
-export function card(item, onclick, ...lines) {
+export function caption(item, ...lines) {
   const texts = lines
     .filter((line) => line)
     .map((line) => (line instanceof Node ? line : make("span", {}, line)));
   const name = make("span", { title: item.name }, item.name.split("/").at(-1));
-  return make("figure", {}, thumbnail(item, onclick), make("figcaption", {}, name, ...texts));
+  return make("figcaption", {}, name, ...texts);
 }
+
+export const card = (item, onclick, ...lines) =>
+  make("figure", {}, thumbnail(item, onclick), caption(item, ...lines));
 
 // Adds elements for the first items, and more whenever the last one comes into view.
 const watchers = new WeakMap();

@@ -4,7 +4,7 @@
 import { $, make } from "./asking.js";
 import { change_own } from "./own_labels.js";
 import { colour_of } from "./project.js";
-import { button, list_button, option, refill, swatch } from "./words.js";
+import { button, list_button, option, refresh, swatch } from "./words.js";
 
 const KEYS = [..."1234567890"];
 
@@ -59,7 +59,7 @@ export function class_list(prefix, of, use) {
   function show(classes, current = null) {
     shown = [classes, current];
     if (list.querySelector("input:focus")) return;
-    refill(list, classes.map(line_of));
+    refresh(list, classes.map(line_of));
     field.list.replaceChildren(...classes.map(([name]) => option(name)));
   }
 

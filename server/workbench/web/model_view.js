@@ -119,9 +119,9 @@ function show_doubts() {
   const by_name = new Map(items.map((item) => [item.name, item]));
   const judged = verdict.estimated && !verdict.no_better_than_chance;
   show_chosen(
-    "whose label looks wrong",
+    `${verdict.on_random_sample ? "of the random sample " : ""}whose label looks wrong`,
     verdict.doubtful.map(({ name }) => by_name.get(name)),
-    judged ? "The model doubts none of your labels." : "This model cannot judge your labels.",
+    judged ? "The model doubts none of these labels." : "This model cannot judge your labels.",
   );
   if (verdict.doubtful.length) $("chosen-title").append("; the model can be wrong too");
   $("show-doubts").hidden = true;
@@ -149,7 +149,7 @@ function show_more(model) {
       : "",
     link(`${project.files}model.safetensors?model=${number}`, "Download the model", {
       id: "model-file",
-      download: `${model.name || `model-${number}`}.safetensors`,
+      download: `${(model.name || `model-${number}`).replaceAll(/[<>:"/\\|?*]/g, "_")}.safetensors`,
     }),
   );
   $("model-more").replaceChildren(

@@ -24,7 +24,7 @@ export const load_own = () => in_order(async () => take(await get_json("/v1/labe
 // `then` gets the answer, once the change is stored.
 export const change_own = (path, json, then = () => {}) =>
   in_order(async () => {
-    const answer = await send(path, { json: typeof json === "function" ? json() : json });
+    const answer = await send(path, { json });
     take(answer);
     then(answer);
   });

@@ -5,11 +5,12 @@ import { $, make } from "./asking.js";
 import { card, show_growing } from "./cards.js";
 import { note_on_replacing, own, own_item } from "./own_labels.js";
 import { start_painting } from "./painting.js";
-import { key_of, on } from "./project.js";
+import { key_of, on, project } from "./project.js";
 import { view_items } from "./viewer.js";
 import { count_of, note_items } from "./words.js";
 
-let painting;
+let painting,
+  shown = ""; // what the sheet was made from
 
 function show() {
   if (!own.images || $("viewer").open) return;
@@ -29,6 +30,9 @@ function show() {
       [note_on_replacing("pixels")].filter((text) => text),
     ),
   );
+  const key = JSON.stringify([project.settings.folder, own.images, own.paint.painted]);
+  if (key === shown) return;
+  shown = key;
   show_growing($("paint-sheet"), items, card_of, $("paint-sheet").childElementCount);
 }
 

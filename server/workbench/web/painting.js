@@ -7,7 +7,7 @@ import { assistant } from "./assistant.js";
 import { class_list, class_of_key } from "./class_list.js";
 import { cell_layer } from "./layers.js";
 import { change_own, own } from "./own_labels.js";
-import { colour_of, key_of, on, project } from "./project.js";
+import { colour_of, key_of, on, project, saved } from "./project.js";
 import { say_in_viewer } from "./viewer.js";
 import { colour_at } from "./words.js";
 
@@ -130,11 +130,14 @@ async function end() {
 
 // --- Keys ----------------------------------------------------------------------------------------
 
-function undo() {
+// It waits for the strokes that are still being stored.
+async function undo() {
+  await saved();
   const last = own_strokes().at(-1);
   if (!last) return;
   strokes.splice(strokes.indexOf(last), 1);
-  change_own("/v1/strokes", { undo: last.number }, () => show_strokes().catch(say_in_viewer));
+  await change_own("/v1/strokes", { undo: last.number });
+  if (shown) await show_strokes().catch(say_in_viewer);
 }
 
 function resize(by) {

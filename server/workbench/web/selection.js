@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // A sheet of images of which some are selected, by mouse and by keys.
-import { card, show_growing } from "./cards.js";
+import { caption, card, show_growing } from "./cards.js";
 
 // `open` takes the items and an index. Returns an object with show(), items(), all() and focus().
 export function selectable_sheet(sheet, open, when_changed) {
   let items = [],
     selected = new Set(),
     anchor = 0, // from which Shift selects
-    cursor = 0;
+    cursor = 0,
+    lines_of;
 
   function paint() {
     [...sheet.children].forEach((figure, i) => {
@@ -42,9 +43,18 @@ export function selectable_sheet(sheet, open, when_changed) {
   });
 
   return {
-    // `lines_of` gives what stands below an item's name. With `keeps`, the selection stays as far
+    // `of_item` gives what stands below an item's name. With `keeps`, the selection stays as far
     // as its images do, or else moves to the first one that follows.
-    show(shown, lines_of, keeps) {
+    show(shown, of_item, keeps) {
+      lines_of = of_item;
+      const is_same = shown.length === items.length && shown.every((one, i) => one.name === items[i].name);
+      if (keeps && is_same) {
+        items = shown; // the thumbnails stay, so that a click under way is not lost
+        [...sheet.children].forEach((figure, i) =>
+          figure.lastChild.replaceWith(caption(items[i], ...lines_of(items[i]))),
+        );
+        return paint();
+      }
       const names = new Set(shown.map(({ name }) => name));
       const had_focus = sheet.contains(document.activeElement);
       const place = items.slice(0, cursor).filter(({ name }) => names.has(name)).length;
@@ -52,7 +62,8 @@ export function selectable_sheet(sheet, open, when_changed) {
       items = shown;
       selected = new Set([...selected].filter((name) => keeps && names.has(name)));
       anchor = cursor = keeps ? place : 0;
-      const card_of = (item, i) => {
+      const card_of = (_, i) => {
+        const item = items[i];
         const figure = card(item, (event) => pick(i, event), ...lines_of(item));
         figure.firstChild.ondblclick = () => open(items, i);
         figure.firstChild.setAttribute("aria-pressed", selected.has(item.name));

@@ -19,7 +19,7 @@ import {
   note_items,
   percent,
   percent_range,
-  refill,
+  refresh,
   some_of,
   sorted_into,
   swatch,
@@ -115,7 +115,7 @@ function show_lists() {
       list_line({ kind, name }, text_of(name), some.length, colour ? swatch(colour(name)) : ""),
     );
   const { visible, items } = sorting;
-  refill($("sort-lists"), [
+  refresh($("sort-lists"), [
     list_line({ kind: "next" }, "Label next", unlabelled(at(sorting.next)).length),
     list_line({ kind: "sample" }, "Random sample", unlabelled(at(sorting.sample)).length),
   ]);
@@ -125,7 +125,7 @@ function show_lists() {
     ["labelled", items.filter(label_of), (item) => label_of(item).class, named, colour_of],
     ["cluster", visible, (item) => item.cluster, (name) => `Cluster ${name}`],
   ]) {
-    refill($(`sort-${kind}`), lines(kind, ...rest));
+    refresh($(`sort-${kind}`), lines(kind, ...rest));
     $(`sort-${kind}`).parentElement.hidden = !$(`sort-${kind}`).childElementCount;
   }
 }
@@ -169,7 +169,7 @@ function show_notes() {
 
 function show_actions() {
   const items = sheet.items();
-  $("sort-accept").hidden = !items.some(proposal_of);
+  $("sort-accept").disabled = !items.some(proposal_of);
   $("sort-skip").disabled = !items.length;
   $("sort-undo").disabled = !undone.length;
   $("sort-selected").textContent = items.length > 1 ? `${number(items.length)} selected` : "";

@@ -109,6 +109,19 @@ export function refill(parent, children) {
   controls()[focused]?.focus();
 }
 
+// The same, but children that look alike stay, so that a click under way is not lost. For those
+// whose looks say what they do.
+export function refresh(parent, children) {
+  const old = [...parent.children];
+  if (old.length !== children.length) return refill(parent, children);
+  children.forEach((child, i) => {
+    if (child.isEqualNode(old[i])) return;
+    const had_focus = old[i].contains(document.activeElement);
+    old[i].replaceWith(child);
+    if (had_focus) child.querySelector("button").focus();
+  });
+}
+
 export const option = (value, text = value) => make("option", { value }, text);
 
 // Whether a key is meant for a field, and not as a command.

@@ -17,14 +17,9 @@ import cv2
 import numpy as np
 from chromium import browser
 from site_jobs import train_encoder
-from workbench_page import Page, classes_by_mouse, classes_in, contents_of, workbench
+from workbench_page import MARKUP, Page, classes_by_mouse, classes_in, contents_of, workbench
 
 from programs import program
-
-MARKUP = "<img src=x onerror=alert(1)>"
-UNNAMED = """[...document.querySelectorAll('input, select, button, a')]
-    .filter((one) => one.checkVisibility() && !one.labels?.length && !one.textContent.trim())
-    .filter((one) => !one.ariaLabel && !one.title).map((one) => one.outerHTML)"""
 
 
 def synth(folder, per_class, seed):
@@ -35,9 +30,7 @@ def synth(folder, per_class, seed):
 def check_views_fit(page):
     for view in "images", "model", "classify":
         page.click(f"#{view}-tab")
-        assert page.tab.value(UNNAMED) == []
-        assert not any(page.each("html, .content", "one.scrollWidth > one.clientWidth"))
-        assert page.each("img[src=x]") == []
+        page.check_fit()
 
 
 def check_classes(page):
@@ -52,11 +45,12 @@ def check_classes(page):
     with zipfile.ZipFile(page.download("#zip")) as outlines:
         assert outlines.namelist() == [f"{file.name}.geojson" for file in new]
         assert json.loads(outlines.read(outlines.namelist()[0]))["features"]
-    for _ in range(2):
-        page.click("#answers thead th:nth-child(2) button")
+    checks = [text.startswith("yes") for text in page.each("#answers tbody th + td")]
+    assert checks == sorted(checks, reverse=True) and "Area" not in page.text("#answers thead")
+    page.click("#answers thead th:nth-child(2) button")
     assert page.each("#answers tbody th") == [file.name for file in new]
     page.open_image("#answers .thumbnail")
-    assert "Share of its area" in page.text("#viewer-about")
+    assert "with a probability of" in page.text("#viewer-about")
     page.click("#close")
     synth("drawn-again", 1, 8)
     page.drop("#drop", ["drawn-again"])
@@ -91,6 +85,7 @@ def check_correction(page, bench):
     assert page.text("#stale") == "" and len(page.each("#models button")) == 2
     labels = [{row[0]: row[3] for row in bench.ask(f"/v1/models/{n}")["held_out"]} for n in (1, 2)]
     assert labels[1] == labels[0] | {name: "network"} != labels[0]
+    assert "with the first labels: 1 label changed" in page.text("#verdict")
     page.drag(page.place("#map", 0.005, 0.01), page.place("#map", 0.995, 0.99))
     assert page.text("#chosen-title") == f"{len(labels[1]) - 1} images in the box on the map"
     page.tab.load()
@@ -173,7 +168,7 @@ def check_names_and_tables(chromium):
     Path("flat/table.csv").write_text(rows)
     with workbench("flat") as bench:
         page = Page(chromium, bench)
-        assert "where the classes are" in page.text("#images-notes")
+        assert "where the classes are" in page.text("#no-classes")
         page.choose("#class-from", "Word 2: cells, fibres, network (3)")
         page.wait_for("#images-title", "90 images in 3 classes")
         assert len(page.each("#sheet figure")) == 60

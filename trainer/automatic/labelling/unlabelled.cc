@@ -68,6 +68,7 @@ Unlabelled::Unlabelled(const LabellingRequest& request, bool for_pixels, Choices
   print_skipped(data.skipped);
   print_notes(data.notes);
   for (std::uint32_t source = 0; source < catalog().sources().size(); ++source) {
+    data.groups.push_back(source);
     const std::string name(catalog().sources().name(source));
     sources_of_files[std::ranges::binary_search(names, name) ? name : without_page(name)].push_back(
         source);

@@ -35,7 +35,7 @@ struct Unlabelled {
 
   const Catalog& catalog() const { return data.folder->catalog(); }
 
-  PreparedData data;  // without groups
+  PreparedData data;  // each source is a group
   std::map<std::string, std::vector<std::uint32_t>> sources_of_files;
   std::unique_ptr<Encoder> encoder;  // null: `problem` says why there is none
   std::string problem;

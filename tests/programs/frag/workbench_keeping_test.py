@@ -1,0 +1,199 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The workbench loses no label: not by a kill, by two pages at once, or by renamed files."""
+
+import csv
+import http.client
+import json
+import os
+import shutil
+import tempfile
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+import cv2
+import numpy as np
+from services import until
+from site_jobs import train_encoder
+from workbench_page import workbench
+
+from programs import program
+
+
+def synth(folder, per_class):
+    program("frag", "synth", folder, "--size", "160x128", "--per-class", per_class)
+    return sorted(str(file.relative_to(folder)) for file in Path(folder).glob("*/*.png"))
+
+
+def label(bench, image, name):
+    return bench.ask("/v1/labels", {"labels": [{"image": image, "class": name}]})
+
+
+def labels_of(bench):
+    return {row["name"]: row["class"] for row in bench.ask("/v1/labels")["sort"]["labels"]}
+
+
+def stroke(bench, image, name, y):
+    asked = {"image": image, "class": name, "radius": 0.6, "points": [[0, y + 0.5], [160, y + 0.5]]}
+    return bench.ask("/v1/strokes", asked)["stroke"]
+
+
+def mask_of(folder, image):
+    return cv2.imread(f"{folder}.workbench/strokes/{image}.png", cv2.IMREAD_UNCHANGED)
+
+
+def swap(one, other):
+    Path(one).rename("swapped")
+    Path(other).rename(one)
+    Path("swapped").rename(other)
+
+
+def check_kill_of_two_pages():
+    names, saved, rows = synth("killed", 42), {}, []
+
+    def work(bench, own):
+        try:
+            for y in own:
+                label(bench, names[y], f"class {y % 5}")
+                saved[names[y]] = f"class {y % 5}"
+                stroke(bench, names[0], "line", y)
+                rows.append(y)
+        except (OSError, http.client.HTTPException):
+            pass
+
+    with workbench("killed") as bench, ThreadPoolExecutor() as pages:
+        bench.ask("/v1/classes", {"of": "pixels", "to": "line"})
+        both = [pages.submit(work, bench, range(first, len(names), 2)) for first in (0, 1)]
+        until(lambda: len(rows) >= 40, "some labels")
+        bench.process.kill()
+        for page in both:
+            page.result()
+    with workbench("killed") as bench:
+        assert saved.items() <= labels_of(bench).items()
+    assert mask_of("killed", names[0])[rows].all()
+
+
+def check_undo_keeps_later_strokes():
+    image = synth("undone", 1)[0]
+    with workbench("undone") as bench:
+        for name in "a", "b":
+            bench.ask("/v1/classes", {"of": "pixels", "to": name})
+        first = bench.ask(
+            "/v1/strokes", {"image": image, "class": "a", "radius": 500, "points": [[9, 9]]}
+        )
+        stroke(bench, image, "b", 7)
+        assert bench.request("POST", "/v1/classes", {"of": "pixels", "from": "a", "to": ""})[0] == 409
+        bench.ask("/v1/strokes", {"undo": first["stroke"]})
+        assert np.unique(np.nonzero(mask_of("undone", image))[0]).tolist() == [7]
+        bench.ask("/v1/classes", {"of": "pixels", "from": "a", "to": ""})
+        renamed = bench.ask("/v1/classes", {"of": "pixels", "from": "b", "to": "c"})
+        assert (renamed["paint"]["values"], renamed["colours"]) == ({"c": 2}, {"c": 1})
+
+
+def check_renamed_images():
+    a, b, c, d, *_ = synth("moved", 4)
+    with workbench("moved") as bench:
+        bench.ask("/v1/classes", {"of": "pixels", "to": "line"})
+        for y, image in enumerate((a, b, c, d)):
+            label(bench, image, f"class {y}")
+            stroke(bench, image, "line", y)
+        swap(f"moved/{a}", f"moved/{b}")
+        Path(f"moved/{c}").rename("moved/new#1.png")
+        shutil.move(f"moved/{d}", "away.png")
+        cv2.imwrite(f"moved/{d}", np.zeros((128, 160), np.uint8))
+        expected = {b: "class 0", a: "class 1", "new#1.png": "class 2"}
+        assert labels_of(bench) == expected
+        assert all(d in bench.ask("/v1/labels")[view]["notes"][0] for view in ("sort", "paint"))
+        shutil.move("away.png", "moved/back.png")
+        assert labels_of(bench) == expected | {"back.png": "class 3"}
+    for y, image in enumerate((b, a, "new#1.png", "back.png")):
+        assert mask_of("moved", image)[y].all()
+    assert not Path(f"moved.workbench/strokes/{d}.png").exists()
+
+
+def check_renamed_table_of_0_3_0():
+    names = synth("listed", 2)
+    Path("listed/t.csv").write_text("path,kind\n" + "".join(f"{n},{n[0]}\n" for n in names))
+
+    def choose(bench, file):
+        labels = {"from": "csv", "file": file, "columns": {"class": "kind"}}
+        bench.ask("/v1/settings", {"recipe": {"labels": labels}})
+        return bench.ask("/v1/images")
+
+    with workbench("listed") as bench:
+        choose(bench, "t.csv")
+        table = Path("listed.workbench/corrections.csv")
+        table.write_text(f"path,class,labels,Why\n{names[0]},f,t.csv: kind,blurred\n")
+        shutil.copy("listed/t.csv", "listed/other.csv")
+        other = choose(bench, "other.csv")
+        assert other["corrections"] == {} and "1 correction of" in other["notes"][-1]
+        Path("listed/t.csv").unlink()
+        assert choose(bench, "other.csv")["corrections"] == {names[0]: "f"}
+        assert next(csv.DictReader(table.read_text().splitlines()))["Why"] == "blurred"
+
+
+def check_first_labels():
+    """One label follows the model, and one mistake is left out."""
+    names = synth("mended", 10)
+    wrong = [f"cells/wrong{i}.png" for i in (0, 1)]
+    for name, target in zip(names[-2:], wrong, strict=True):
+        Path("mended", name).rename(Path("mended", target))
+    with workbench("mended") as bench:
+        bench.ask("/v1/settings", {"encoder": "../encoder"})
+        bench.ask("/v1/corrections", {"image": names[0], "class": ""})
+        first = bench.train()["verdict"]
+        assert first["first_labels"] is None
+        for image, name in zip(wrong, ("network", ""), strict=True):
+            bench.ask("/v1/corrections", {"image": image, "class": name})
+        model = bench.train()
+    verdict, then = model["verdict"], model["verdict"]["first_labels"]
+    assert (then["changed"], then["left_out"]) == (1, 1)
+    rows = [(row[0].split("/")[0], row[4]) for row in model["held_out"][1:]] + [("cells", "")]
+    recalls = [np.mean([a == name for c, a in rows if c == name]) for name in model["classes"]]
+    assert abs(then["balanced_accuracy"] - np.mean(recalls)) < 1e-9
+    assert "changed" in [warning["kind"] for warning in verdict["warnings"]]
+    program("fragtrain", "report", "mended.workbench/models/2/weights.safetensors", "-o", "r.html")
+    assert "1 label was changed and 1 image was left out" in Path("r.html").read_text()
+
+
+def check_bad_models():
+    whole = Path("mended.workbench/models/1/weights.safetensors").read_bytes()
+    header = json.dumps({"w": {"dtype": "F32", "shape": [1], "data_offsets": [0, 4]}}).encode()
+    files = {
+        "cut.safetensors": whole[:-100],
+        "foreign.safetensors": len(header).to_bytes(8, "little") + header + bytes(4),
+        "exported.pt": b"PK\3\4" + bytes(100),
+    }
+    with workbench("mended") as bench:
+        for name, content in files.items():
+            upload = bench.ask("/v1/uploads", {})["upload"]
+            bench.request("PUT", f"/v1/uploads/{upload}?name={name}", content)
+            bench.ask("/v1/task", {"do": "open", "upload": upload})
+            assert name in bench.wait_for_task("failed")["problem"]
+        assert len(bench.ask("/v1/project")["models"]) == 2
+
+
+def check_patients():
+    for number, name in enumerate(synth("patients", 12)):
+        folder = Path("patients", name).parent / f"p{number // 3}"
+        folder.mkdir(exist_ok=True)
+        Path("patients", name).rename(folder / f"{number}.png")
+    with workbench("patients") as bench:
+        recipe = {"group": "/(p[0-9]+)/"}
+        bench.ask("/v1/settings", {"encoder": "../encoder", "per": "group", "recipe": recipe})
+        assert bench.train()["verdict"]["items"] == 12
+        bench.ask("/v1/task", {"do": "classify", "model": 1, "folder": "."})
+        bench.wait_for_task()
+        assert bench.ask("/v1/project")["results"][0]["images"] == 12
+        assert bench.request("POST", "/v1/task", {"do": "train", "grid": True})[0] == 409
+
+
+with tempfile.TemporaryDirectory() as work:
+    os.chdir(work)
+    train_encoder()
+    check_kill_of_two_pages()
+    check_undo_keeps_later_strokes()
+    check_renamed_images()
+    check_renamed_table_of_0_3_0()
+    check_first_labels()
+    check_bad_models()
+    check_patients()

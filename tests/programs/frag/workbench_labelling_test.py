@@ -1,0 +1,258 @@
+# SPDX-License-Identifier: Apache-2.0
+"""frag workbench from images without labels, in Chromium. FRAG_SCREENSHOTS names a folder for some.
+
+workbench_labelling_test.py sorting    a flat folder to a model and a table; a colleague's model
+workbench_labelling_test.py painting   strokes to shares with intervals
+"""
+
+import csv
+import json
+import os
+import shutil
+import sys
+import tempfile
+from pathlib import Path
+
+import cv2
+import numpy as np
+import workbench_person as person
+from chromium import browser
+from services import until
+from site_jobs import train_encoder
+from workbench_page import MARKUP, Page, classes_in, contents_of, workbench
+
+from programs import program
+
+NAMES = {"cells": "cells", "fibres": MARKUP, "network": "=net"}
+
+
+def flat_folder(folder, per_class, seed):
+    """Returns the class of each file."""
+    program("frag", "synth", "drawn", "--size", "160x128", "--per-class", per_class, "--seed", seed)
+    Path(folder).mkdir()
+    files = sorted(Path("drawn").glob("*/*.png"))
+    numbers = np.random.default_rng(seed).permutation(len(files))
+    truth = {f"{n}.png": NAMES[file.parent.name] for n, file in zip(numbers, files, strict=True)}
+    for name, file in zip(truth, files, strict=True):
+        file.rename(Path(folder, name))
+    shutil.rmtree("drawn")
+    return truth
+
+
+def rows_of(file):
+    return list(csv.DictReader(Path(file).read_text().splitlines()))
+
+
+def check_undo_and_accepting(page):
+    before = rows_of("flat.workbench/sorted.csv")
+    page.click("#sort-proposed button")
+    proposed = page.each("#sort-sheet .thumbnail", "one.title")
+    assert not set(proposed) & {row["path"] for row in before}
+    page.press("a", control=True)
+    page.press("a")
+    page.wait_for("#sort-saved", f"{len(before) + len(proposed)} labels")
+    added = rows_of("flat.workbench/sorted.csv")[len(before) :]
+    assert {row["path"]: row["how"] for row in added} == dict.fromkeys(proposed, "accepted")
+    page.press("z", control=True)
+    page.wait_for("#sort-saved", f"{len(before)} labels")
+    assert rows_of("flat.workbench/sorted.csv") == before
+
+
+def check_commands_agree(bench):
+    table = "--labels", "flat.workbench/sorted.csv"
+    common = "--from", "encoder", "--json"
+    by_hand = json.loads(program("fragtrain", "sort", "flat", "-o", "sorting", *table, *common))
+    assert by_hand.items() <= bench.when_ready("/v1/sorting", {}).items()
+    history = "--history", "flat.workbench/sorted.csv"
+    labels = "--labels", "../flat.workbench/sorted.csv"
+    program("fragtrain", "auto", "flat", "-o", "by-hand", *labels, *history, *common)
+    program("fragtrain", "predict", "by-hand", "flat", "-o", "by-hand.csv")
+    verdict = json.loads(Path("by-hand/auto.json").read_text())["verdict"]
+    assert verdict["summary"] == bench.ask("/v1/models/2")["verdict"]["summary"]
+    return classes_in("by-hand.csv")
+
+
+def check_sorting(chromium):
+    truth = flat_folder("flat", 40, 1)
+    before = contents_of("flat")
+    with workbench("flat") as bench:
+        bench.ask("/v1/settings", {"encoder": "../encoder"})
+        page = Page(chromium, bench)
+        page.wait_for("#sort:not([hidden]) #sort-title", "to label next")
+        page.screenshots("sort-begin")
+        for _ in range(16):
+            person.label_selected(page, truth.get)
+        page.train(1)
+        assert "no fair test" in page.text("#verdict .causes")
+        page.click("#verdict .causes button")
+        page.wait_for("#sort:not([hidden]) #sort-title", "random sample")
+        assert page.text("#sort-sheet figcaption").endswith("no label")
+        person.sort(page, truth.get, 2, 24)
+        check_undo_and_accepting(page)
+        page.screenshots("sort")
+        page.train(2)
+        assert "a random sample of 24 images" in page.text("#verdict")
+        page.click("#model-name")
+        page.enter(MARKUP)
+        page.wait_for("#models", MARKUP)
+        page.screenshots("fair-verdict")
+        page.click("#classify-tab")
+        page.choose("#in-place", "All of them")
+        page.wait_for("#found[data-result]")
+        found = classes_in(page.download("#csv"))
+        assert found == check_commands_agree(bench)
+        assert sum(found[name].lstrip("'") == one for name, one in truth.items()) > 0.7 * len(truth)
+        page.click("#model-tab")
+        shutil.move(page.download("#model-file"), "sent.safetensors")
+        page.close()
+        made = bench.ask("/v1/project")["models"][1]
+    assert contents_of("flat") == before
+    return made, found
+
+
+def check_colleague(chromium, made, found):
+    truth = flat_folder("second", 6, 2)
+    for name, folder in truth.items():
+        Path("second", folder).mkdir(exist_ok=True)
+        Path("second", name).rename(Path("second", folder, name))
+    Path("empty").mkdir()
+    with workbench("empty") as bench:
+        page = Page(chromium, bench)
+        page.drop("#images", ["sent.safetensors"])
+        page.wait_for("#with-model", MARKUP)
+        page.wait_for("#model-grade", "balanced accuracy")
+        opened = bench.ask("/v1/project")["models"][0]
+        assert [opened[key] for key in ("colours", "grade")] == [made["colours"], made["grade"]]
+        page.drop("#drop", ["flat/0.png"])
+        page.wait_for("#found[data-result]")
+        assert classes_in("empty.workbench/results/1/classes.csv") == {"0.png": found["0.png"]}
+        page.click("#model-tab")
+        assert "a random sample of 24 images" in page.text("#verdict")
+        page.pick("#test-input", ["second"])
+        page.wait_for("#tests", "Tested on 18 images")
+        page.screenshots("colleague")
+        page.close()
+    tested = json.loads(program("fragtrain", "eval", "sent.safetensors", "second", "--json"))
+    on_page = json.loads(Path("empty.workbench/tests/1/verdict.json").read_text())
+    assert tested["verdict"]["classes"] == on_page["verdict"]["classes"]
+
+
+def check_module(chromium):
+    Path("module.pt").write_bytes(b"a program")
+    with workbench("empty") as bench:
+        page = Page(chromium, bench, failing="/v1/task")
+        for answer, models in ("", 1), ("run", 2):
+            page.drop("#images-tab", ["sent.safetensors", "module.pt"])
+            page.wait_for("#trust[open]", "TorchScript")
+            page.screenshot("trust")
+            page.click(f"#trust button[value='{answer}']")
+            page.wait_for(f"#with-model option:first-child:nth-last-child({models})")
+        page.close()
+    with workbench("empty") as bench:
+        asked = {"do": "classify", "model": 2, "upload": 2}
+        assert bench.request("POST", "/v1/task", asked)[0] == 412
+
+
+def sorting(chromium):
+    check_colleague(chromium, *check_sorting(chromium))
+    check_module(chromium)
+
+
+def two_grains(seed):
+    """An image whose regions have a fine or a coarse grain, and their mask."""
+    random = np.random.default_rng(seed)
+
+    def grain(sigma):
+        noise = cv2.GaussianBlur(random.normal(size=(192, 256)), (0, 0), sigma)
+        return noise / noise.std()
+
+    mask = (grain(25) > 0.3).astype(np.uint8)
+    return np.clip(128 + 30 * np.where(mask, grain(0.6), grain(3)), 0, 255).astype(np.uint8), mask
+
+
+def check_brush(page, mask):
+    file = Path("grains.workbench/strokes/0.png.png")
+    strokes = cv2.imread(str(file), cv2.IMREAD_UNCHANGED)
+    assert set(np.unique(strokes)) == {0, 1, 2}
+    assert np.mean(strokes[strokes > 0] == mask[strokes > 0] + 1) > 0.95
+    before = file.read_bytes()
+    y, x = np.argwhere(strokes)[-1].tolist()
+    page.press("e")
+    page.drag(*[person.place_of_pixel(page, mask.shape, x, y)] * 2)
+    until(lambda: file.read_bytes() != before, "the erased mask")
+    assert cv2.imread(str(file), cv2.IMREAD_UNCHANGED)[y, x] == 0
+    page.click("#undo-stroke")
+    until(lambda: file.read_bytes() == before, "the mask as it was")
+    person.wait_for_overlay(page)
+
+
+def check_preview(bench, mask):
+    bench.when_ready("/v1/preview", {"image": "0.png"})
+    labels = "--labels", "../grains.workbench/strokes/{name}.png"
+    program("fragtrain", "paint", "grains", "-o", "p", *labels, "--show", "0.png", "--from-scratch")
+    served = Path("grains.workbench/labelling/paint/preview.png")
+    assert Path("p/preview.png").read_bytes() == served.read_bytes()
+    assert np.mean(cv2.imread(str(served), cv2.IMREAD_UNCHANGED) == mask + 1) > 0.8
+
+
+def check_count(page, bench, masks):
+    page.click("#classify-tab")
+    page.choose("#in-place", "All of them")
+    page.wait_for("#found[data-result]")
+    page.click("#count")
+    page.wait_for("#counting[data-point='1']")
+    points, widths = bench.ask("/v1/results/1/points"), []
+
+    def class_at(point):
+        return ("coarse", MARKUP)[masks[point["image"]][int(point["y"]), int(point["x"])]]
+
+    for some in points[:10], points[10:60]:
+        person.count(page, some, class_at)
+        widths.append(page.each("#counted-so-far .interval span", "one.offsetWidth")[0])
+    assert widths[1] < widths[0]
+    page.screenshots("count")
+    page.press("Escape")
+    page.screenshots("shares")
+    table = "grains.workbench/results/1/points.csv"
+    fine = json.loads(program("fragtrain", "count", table, "--json"))["classes"][0]
+    assert fine["name"] == MARKUP and f"{100 * fine['share']:.1f}" in page.text("#counted")
+    assert fine["interval"][0] < np.mean(list(masks.values())) < fine["interval"][1]
+
+
+def painting(chromium):
+    Path("grains").mkdir()
+    masks = {}
+    for number in range(4):
+        image, masks[f"{number}.png"] = two_grains(number)
+        cv2.imwrite(f"grains/{number}.png", image)
+    before = contents_of("grains")
+    with workbench("grains") as bench:
+        bench.ask("/v1/settings", {"from_scratch": True, "encoder": "../encoder"})
+        page = Page(chromium, bench)
+        page.click("#paint-tab")
+        page.open_image("#paint-sheet .thumbnail")
+        for name in list(masks)[:3]:
+            page.wait_for(f"#slide[data-loaded='{name}']")
+            person.paint(page, masks[name], {"coarse": (0, 30), MARKUP: (1, 30)}, 4)
+            if name == "0.png":
+                check_brush(page, masks[name])
+                page.screenshots("paint")
+            page.press("PageDown")
+        page.press("Escape")
+        page.wait_for("#paint-title", "saved on 3")
+        check_preview(bench, masks["0.png"])
+        page.train(1)
+        assert "mean IoU" in page.text("#verdict") and "--" not in page.text("#verdict")
+        page.screenshots("pixel-verdict")
+        check_count(page, bench, masks)
+        page.close()
+    assert contents_of("grains") == before
+
+
+if shutil.which("chromium") is None:
+    print("SKIPPED: the page WAS NOT TESTED; ./install-packages installs chromium")
+    sys.exit(77)
+with tempfile.TemporaryDirectory() as work, browser() as address:
+    os.chdir(work)
+    train_encoder()
+    {"sorting": sorting, "painting": painting}[sys.argv[1]](address)
