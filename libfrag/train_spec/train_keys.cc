@@ -243,6 +243,9 @@ std::vector<TrainKey> table() {
       {.name = "layer_decay",
        .value = number(&S::layer_decay, 0.01, 1),
        .help = "Learning rate of each stage, as a share of that of the next one"},
+      {.name = "head_rate",
+       .value = number(&S::head_rate, 0.001, 1000),
+       .help = "Learning rate of the last layer, as a multiple of the usual one"},
       {.name = "precision",
        .value = word(&S::precision, {std::begin(kPrecisionNames), std::end(kPrecisionNames)}),
        .help =

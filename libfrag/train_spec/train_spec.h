@@ -87,6 +87,7 @@ struct TrainSpec {
   std::int64_t freeze = 0;                 // stages from the input, or kBackbone
   bool keep_statistics = false;
   double layer_decay = 1;
+  double head_rate = 1;
   Precision precision = Precision::full;
   BatchOrder batches = BatchOrder::shuffled;
   OptimizerState state = OptimizerState::fresh;

@@ -10,7 +10,7 @@ namespace frag::trainer {
 
 Tuning::Tuning(const models::Model& model, const ModelCard& card, const TrainSettings& settings)
     : keep_statistics_(settings.keep_statistics) {
-  if (settings.freeze == 0 && settings.layer_decay == 1) return;
+  if (settings.freeze == 0 && settings.layer_decay == 1 && settings.head_rate == 1) return;
   const std::vector<models::Stage> stages = model.stages();
   if (stages.empty()) {
     throw Error(Errc::usage,
@@ -28,7 +28,8 @@ Tuning::Tuning(const models::Model& model, const ModelCard& card, const TrainSet
   }
   for (std::int64_t i = 0; i < count; ++i) {
     for (const std::string& name : stages[static_cast<std::size_t>(i)].parameters) {
-      rates_[name] = std::pow(settings.layer_decay, count - 1 - i);
+      rates_[name] = std::pow(settings.layer_decay, count - 1 - i) *
+                     (head.contains(name) ? settings.head_rate : 1);
       const bool frozen = i < settings.freeze || settings.freeze == kBackbone;
       if (frozen && !head.contains(name)) frozen_.insert(name);
     }

@@ -133,7 +133,7 @@ TEST_CASE_METHOD(OneNode, "one node in rounds ends with the weights of `fragtrai
         R"({"schedule": "step", "step_every": 3, "step_factor": 0.5})",
         R"({"label_smoothing": 0.3})", R"({"ema": 0.99})", R"({"mixup": 1})", R"({"cutmix": 1})",
         R"({"class_weights": "1,3,0.5"})", R"({"layer_decay": 0.5})", R"({"optimizer": "muon"})",
-        R"({"schedule": "linear"})", R"({"augment": "alternate,shift"})"}) {
+        R"({"head_rate": 3})", R"({"schedule": "linear"})", R"({"augment": "alternate,shift"})"}) {
     INFO(changed);
     Json settings = plain;
     settings.update(Json::parse(changed));
