@@ -184,8 +184,8 @@ export async function choose_model(number = Number(remembered("model"))) {
   const model = await get_json(`/v1/models/${made.number}`);
   if (Number(remembered("model")) !== made.number) return;
   // Classes without a tick, and images that the user has left out or not painted, are no faults.
-  const is_fault = ({ reason }) =>
-    !reason.endsWith("labels.classes") && !(made.settings.own && /mask|table/.test(reason));
+  const is_unpainted = (reason) => made.settings.own && reason.startsWith("its label file does not exist");
+  const is_fault = ({ reason }) => !reason.endsWith("labels.classes") && !is_unpainted(reason);
   project.model = {
     ...{ choices: [], copies: [], notes: [] }, // a colleague's file has none
     ...model,

@@ -19,7 +19,7 @@ export function selectable_sheet(sheet, open, when_changed) {
     when_changed();
   }
 
-  const focus = () => sheet.children[cursor]?.firstChild.focus();
+  const focus = () => (sheet.children[cursor]?.firstChild ?? sheet).focus();
 
   function pick(index, { shiftKey, ctrlKey, metaKey } = {}) {
     cursor = Math.max(0, Math.min(index, items.length - 1));

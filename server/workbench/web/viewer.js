@@ -152,6 +152,18 @@ export function view_items(all, first, with_tool = null) {
   $("slide").focus();
 }
 
+function press(event) {
+  if (!$("viewer").open) return;
+  if (!is_typing(event) && tool?.press?.(event)) {
+    event.preventDefault();
+    return event.stopPropagation(); // Leaflet would zoom at the key 6
+  }
+  const by = { PageUp: -1, PageDown: 1 }[event.key];
+  if (!by) return;
+  event.preventDefault();
+  step(by);
+}
+
 export function start_viewer() {
   $("previous").onclick = () => step(-1);
   $("next").onclick = () => step(1);
@@ -165,14 +177,6 @@ export function start_viewer() {
   // The dialog covers the page's line for problems.
   const repeat_problem = () => ($("viewer-problem").textContent = $("problem").textContent);
   new MutationObserver(repeat_problem).observe($("problem"), { childList: true });
-  $("viewer").onkeydown = (event) => {
-    if (!is_typing(event) && tool?.press?.(event)) {
-      event.preventDefault();
-      return event.stopPropagation(); // Leaflet would zoom at the key 6
-    }
-    const by = { PageUp: -1, PageDown: 1 }[event.key];
-    if (!by) return;
-    event.preventDefault();
-    step(by);
-  };
+  // On the window, because a button loses the focus when it is disabled.
+  addEventListener("keydown", press, { capture: true });
 }
