@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Measures the workbench in Chromium, for docs/explanation/speed.md. Needs DINOv2-S.
 
-If FRAG_SCREENSHOTS names a folder, it saves screenshots; the documents have those of `gels`.
+If FRAG_SCREENSHOTS names a folder, it saves screenshots; the documents have those of `smears`.
 """
 
 import argparse
@@ -15,6 +15,7 @@ from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[1] / "programs"))
 
+import workbench_person as person
 from chromium import browser
 from workbench_page import Page, classes_by_mouse, classes_in, workbench, write_slide
 
@@ -66,19 +67,27 @@ def pollen(chromium):
     print(f"{len(found)} classes equal those of the commands: {found == classes_in('classes.csv')}")
 
 
-def gels(chromium):
-    """Synthetic images, two of them with a wrong label."""
-    for folder, count, seed in ("gels", 16, 1), ("new", 3, 2):
-        program("frag", "synth", folder, "--size", "284x213", "--per-class", count, "--seed", seed)
-    for number, file in enumerate(sorted(Path("gels").glob("*/*"))):
-        folder = Path("gels", {3: "network", 40: "fibres"}.get(number, file.parent.name))
-        file.rename(folder / f"scan-{number:02}.png")
-    new = sorted(Path("new").glob("*/*"), key=lambda file: file.stem[-1])
-    new = [file.rename(f"new/sample-{number}.png") for number, file in enumerate(new, 1)]
-    with workbench("gels") as bench:
+def smears(chromium):
+    """Two images of each class are new. Then the others are sorted as if they had no classes."""
+    shutil.copytree(DATA / "blood-smears", "smears", ignore=shutil.ignore_patterns("LICENSE"))
+    for folder in "new", "unsorted":
+        Path(folder).mkdir()
+    files = sorted(Path("smears").glob("*/*"))
+    new = [file.rename(f"new/sample-{i}.jpg") for i, file in enumerate(files[::6], 1)]
+    with workbench("smears") as bench:
         page = Page(chromium, bench)
         classes_by_mouse(page, new)
         show_views(page)
+        page.close()
+    truth = {}
+    for number, file in enumerate(sorted(Path("smears").glob("*/*"), key=lambda one: one.name)):
+        truth[f"scan-{number:02}.jpg"] = file.parent.name
+        file.rename(f"unsorted/scan-{number:02}.jpg")
+    with workbench("unsorted") as bench:
+        page = Page(chromium, bench)
+        person.sort(page, truth.get, 10, 10)
+        page.click("#sort-proposed button")
+        page.screenshot("sort")
         page.close()
 
 
@@ -118,7 +127,7 @@ def slide(chromium):
 
 
 def main():
-    parts = {part.__name__: part for part in (pollen, gels, many, slide)}
+    parts = {part.__name__: part for part in (pollen, smears, many, slide)}
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("parts", nargs="+", choices=parts)
     for part in parser.parse_args().parts:
