@@ -50,7 +50,7 @@ if(FRAG_TESTS)
             labels/csv_test.cc labels/label_map_test.cc labels/label_table_test.cc
             labels/labels_test.cc labels/table_file_test.cc recipe/cell_grid_test.cc
             recipe/detail_map_test.cc recipe/label_rule_test.cc recipe/recipe_test.cc
-            labels/coco_outlines_test.cc labels/label_image_test.cc
+            labels/coco_outlines_test.cc labels/label_image_test.cc labels/label_history_test.cc
     USES labels test_support
     LIBRARIES PkgConfig::LIBARCHIVE)
   frag_test(split

@@ -22,7 +22,6 @@ struct PastLabel {
   std::string first;       // its class when a model first learned it; empty: none has
   std::string how;
 
-  bool has_changed() const { return !first.empty() && first != class_name; }
   bool is_chosen() const { return how == kChosenImage || how == kAcceptedProposal; }
 };
 

@@ -2,6 +2,7 @@
 #include "server/workbench/class_table.h"
 
 #include <algorithm>
+#include <cstdlib>
 #include <utility>
 
 #include "libfrag/base/text.h"
@@ -11,6 +12,11 @@ namespace frag::workbench {
 namespace {
 
 constexpr std::int64_t kMostMaskValue = 254;
+
+// A removed class keeps its value with a minus, because a mask that is away may still have it.
+bool is_in_use(const std::string& cell) {
+  return !cell.empty() && !cell.starts_with('-');
+}
 
 const char* title_of_own(const std::string& own) {
   return own == kOwnPixels ? "value" : "sorted";
@@ -30,8 +36,10 @@ void ClassTable::keep() {
 }
 
 std::int64_t ClassTable::next_in(const char* title, std::int64_t first) const {
-  for (const NamedRows::Row& row : table_.rows)
-    first = std::max(first, parse_integer(table_.cell(row, title)).value_or(-1) + 1);
+  for (const NamedRows::Row& row : table_.rows) {
+    if (const auto number = parse_integer(table_.cell(row, title)))
+      first = std::max(first, std::abs(*number) + 1);
+  }
   return first;
 }
 
@@ -56,7 +64,7 @@ Json ClassTable::colours(const std::vector<std::string>& names) {
 std::vector<std::string> ClassTable::named(const std::string& own) const {
   std::vector<std::string> names;
   for (const NamedRows::Row& row : table_.rows) {
-    if (!table_.cell(row, title_of_own(own)).empty()) names.push_back(table_.cell(row, "class"));
+    if (is_in_use(table_.cell(row, title_of_own(own)))) names.push_back(table_.cell(row, "class"));
   }
   return names;
 }
@@ -65,7 +73,7 @@ std::map<std::string, std::uint8_t> ClassTable::values() const {
   std::map<std::string, std::uint8_t> values;
   for (const NamedRows::Row& row : table_.rows) {
     const std::string &name = table_.cell(row, "class"), &cell = table_.cell(row, "value");
-    if (cell.empty()) continue;
+    if (!is_in_use(cell)) continue;
     const std::int64_t value = parse_integer(cell).value_or(0);
     if (value < 1 || value > kMostMaskValue)
       throw Error(Errc::bad_input,
@@ -77,15 +85,17 @@ std::map<std::string, std::uint8_t> ClassTable::values() const {
 
 void ClassTable::add(const std::string& own, const std::string& name) {
   std::string& cell = table_.cell(row_of(name), title_of_own(own));
-  if (!cell.empty()) return;
-  const std::int64_t number = own == kOwnPixels ? next_in("value", 1) : 1;
+  if (is_in_use(cell)) return;
+  std::int64_t number = own == kOwnPixels ? next_in("value", 1) : 1;
+  if (const auto removed = parse_integer(cell)) number = -*removed;
   if (number > kMostMaskValue) throw Error(Errc::bad_input, "strokes can have up to 254 classes");
   cell = std::to_string(number);
   keep();
 }
 
 void ClassTable::remove(const std::string& own, const std::string& name) {
-  table_.cell(row_of(name), title_of_own(own)).clear();
+  if (std::string& cell = table_.cell(row_of(name), title_of_own(own)); is_in_use(cell))
+    cell = own == kOwnPixels ? "-" + cell : "";
   keep();
 }
 

@@ -21,7 +21,7 @@ void Consents::check_module(const std::filesystem::path& folder, bool trusts) {
   if (modules_.contains(digest)) return;
   throw http::HttpError(412,
                         "this model holds a TorchScript module. That is a program, and can do "
-                        "anything that you can; run it only if you trust whoever made it");
+                        "anything that you can; run it only if you trust its maker");
 }
 
 void Consents::take_invitation(const Json& invitation) {

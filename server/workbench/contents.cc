@@ -19,15 +19,15 @@ namespace {
 namespace fs = std::filesystem;
 
 std::string read_content(const fs::path& path) {
-  constexpr std::uint64_t kPieces = 16, kPiece = 65'536;
+  constexpr std::uint64_t kBlocks = 16, kBlock = 65'536;
   const FileReader file(path);
   const std::uint64_t size = file.size();
   Xxh3 digest;
-  if (size <= kPieces * kPiece) {
+  if (size <= kBlocks * kBlock) {
     digest.update(file.read(0, size));
   } else {
-    for (std::uint64_t i = 0; i < kPieces; ++i)
-      digest.update(file.read(i * (size - kPiece) / (kPieces - 1), kPiece));
+    for (std::uint64_t i = 0; i < kBlocks; ++i)
+      digest.update(file.read(i * (size - kBlock) / (kBlocks - 1), kBlock));
   }
   return std::to_string(size) + "-" + digest.hex();
 }
@@ -79,6 +79,14 @@ std::string below_root(const std::string& folder, const std::string& name) {
   return folder == "." ? name : folder + "/" + name;
 }
 
+std::set<std::string> copied_contents(const std::set<std::string>& some, const fs::path& root,
+                                      const std::string& folder, Contents& contents) {
+  const auto files = files_with(some, root, folder, contents);
+  std::set<std::string> copied = some;
+  std::erase_if(copied, [&](const std::string& content) { return files.count(content) < 2; });
+  return copied;
+}
+
 bool follow_contents(const NamedRows& table, const std::vector<NamedRows::Row*>& rows,
                      const fs::path& root, const std::string& folder, Contents& contents) {
   const auto content_at = [&](const std::string& entry) {
@@ -90,7 +98,7 @@ bool follow_contents(const NamedRows& table, const std::vector<NamedRows::Row*>&
   for (NamedRows::Row* row : rows) {
     const std::string& path = table.cell(*row, "path");
     std::string& content = table.cell(*row, "content");
-    const std::string found = content_at(path);
+    const std::string found = content == kAnyContent ? content : content_at(path);
     if (content.empty() || content == found) {
       has_changed = std::exchange(content, found) != found || has_changed;
       taken.insert(path);

@@ -6,6 +6,7 @@
 #include <filesystem>
 #include <map>
 #include <mutex>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -17,7 +18,7 @@ namespace frag::workbench {
 class Contents {
  public:
   // "BYTES-DIGEST", which is kept while the file is unchanged; empty if it cannot be read. Of a
-  // file over 1 MiB, the digest is of 16 pieces, so a slide takes no longer than an image.
+  // file over 1 MiB, the digest is of 16 blocks, so a slide takes no longer than an image.
   std::string of(const std::filesystem::path& file);
 
  private:
@@ -37,6 +38,14 @@ std::string file_of_entry(const std::filesystem::path& root, const std::string& 
 bool follow_contents(const NamedRows& table, const std::vector<NamedRows::Row*>& rows,
                      const std::filesystem::path& root, const std::string& folder,
                      Contents& contents);
+
+// In the column `content`: the row stays with its path.
+inline constexpr const char* kAnyContent = "any";
+
+// Those of these contents that several files below root/folder have.
+std::set<std::string> copied_contents(const std::set<std::string>& some,
+                                      const std::filesystem::path& root, const std::string& folder,
+                                      Contents& contents);
 
 // "folder/name", or only the name if the folder is ".".
 std::string below_root(const std::string& folder, const std::string& name);

@@ -148,6 +148,7 @@ void CorrectionTable::change(const std::vector<Change>& changes) {
     found->second = row;
     return true;
   });
+  const std::size_t others = table_.rows.size();
   for (const Change& one : changes) {
     const std::filesystem::path file =
         below(project_.root(), file_of_entry(project_.root(), one.image));
@@ -169,7 +170,22 @@ void CorrectionTable::change(const std::vector<Change>& changes) {
       how = one.how.empty() ? kChosenImage : one.how;
     }
   }
+  pin_copies(std::span(table_.rows).subspan(others));
   store();
+}
+
+// If a copy is left out and then deleted, its original must stay in.
+void CorrectionTable::pin_copies(std::span<Row> rows) {
+  const auto is_left_out = [&](const Row& row) { return table_.cell(row, "class").empty(); };
+  std::set<std::string> contents;
+  for (const Row& row : rows) {
+    if (is_left_out(row)) contents.insert(table_.cell(row, "content"));
+  }
+  contents = copied_contents(contents, project_.root(), folder_, project_.contents());
+  for (Row& row : rows) {
+    std::string& content = table_.cell(row, "content");
+    if (is_left_out(row) && contents.contains(content)) content = kAnyContent;
+  }
 }
 
 void CorrectionTable::rename(const std::string& from, const std::string& to) {

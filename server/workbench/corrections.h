@@ -9,6 +9,7 @@
 #include <map>
 #include <mutex>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -55,6 +56,7 @@ class CorrectionTable {
   bool holds(const NamedRows::Row& row) const;
   bool is_renamed_origin(const std::string& other) const;
   std::vector<NamedRows::Row*> own_rows();
+  void pin_copies(std::span<NamedRows::Row> rows);
   void store();
 
   Project& project_;

@@ -119,9 +119,9 @@ void write_history(const fs::path& file, const LabelHistory& all, const SourceSc
   for (const LabelledFile& entry : scan.files) {
     const auto found = all.find(entry_name(entry));
     if (found == all.end()) continue;
-    const PastLabel& label = found->second;
-    if (classes.contains(label.class_name.empty() ? label.first : label.class_name))
-      history.insert(*found);
+    PastLabel label = found->second;
+    if (!classes.contains(label.class_name)) label.class_name.clear();  // that leaves it out too
+    if (!label.class_name.empty() || classes.contains(label.first)) history[found->first] = label;
   }
   if (!history.empty()) write_label_history(file, history);
 }

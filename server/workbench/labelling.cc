@@ -89,7 +89,7 @@ Json Labelling::describe() {
   return json;
 }
 
-// Whoever labels means to train with that.
+// A user who labels means to train with that.
 void Labelling::use_own(const char* kind) {
   const auto lock = project_.lock();
   if (const Settings settings = project_.settings(); settings.own != kind)

@@ -99,7 +99,7 @@ TaskPlan plan_applying(Project& project, const Task& task) {
   Json asked = read_json(folder / kAsked);
   const Words command = command_to_apply(project, asked, task, false);
   asked["command"] = command;
-  if (!fs::exists(folder / kDone)) fs::remove(folder / kPointTable);  // nobody has seen it yet
+  if (!fs::exists(folder / kDone)) fs::remove(folder / kPointTable);  // it has no class yet
   const fs::path data = folder / (task.kind == "test" ? "verdict.json" : "classes.json");
   return {command, data, [folder, data, asked] {
             const Json found = read_json(data);

@@ -14,6 +14,7 @@ Recipe Settings::recipe() const {
 Settings Settings::with_own(const char* kind) const {
   Settings changed = *this;
   changed.own = kind;
+  if (keys.contains("labels")) changed.replaced = keys["labels"];
   changed.keys.erase("labels");
   return changed;
 }
@@ -43,6 +44,7 @@ Settings settings_of(const Json& json, const std::string& what) {
                     .encoder = json_get_or(json, "encoder", usual.encoder, what),
                     .from_scratch = json_get_or(json, "from_scratch", usual.from_scratch, what),
                     .own = json_get_or(json, "own", usual.own, what),
+                    .replaced = json.is_object() ? json.value("replaced", Json()) : Json(),
                     .per = json_get_or(json, "per", usual.per, what)};
   const auto refuse = [&what](const char* problem) {
     throw Error(Errc::bad_input, what + ": " + problem);
@@ -64,7 +66,8 @@ Json to_json(const Settings& settings) {
   return {{"folder", settings.folder},   {"recipe", settings.keys},
           {"ignored", settings.ignored}, {"minutes", settings.minutes},
           {"encoder", settings.encoder}, {"from_scratch", settings.from_scratch},
-          {"own", settings.own},         {"per", settings.per}};
+          {"own", settings.own},         {"replaced", settings.replaced},
+          {"per", settings.per}};
 }
 
 }  // namespace frag::workbench

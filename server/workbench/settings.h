@@ -25,6 +25,7 @@ struct Settings {
   bool from_scratch = false;
   // The classes are the user's labels under Sort, or their strokes; empty: as the recipe says.
   std::string own{};
+  Json replaced{};    // the recipe's labels before those; null: it had none
   std::string per{};  // "group" or "pixel", as `fragtrain auto --per`; empty: image or fragment
 
   // The keys with the defaults of `frag cut`. Errors as parse_recipe().

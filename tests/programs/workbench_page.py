@@ -161,7 +161,14 @@ class Page:
 
     def press(self, key, control=False):
         """A key by its name, or a letter or digit."""
-        named = {"Backspace": 8, "Tab": 9, "Enter": 13, "Escape": 27, "PageDown": 34, "ArrowRight": 39}
+        named = {
+            "Backspace": 8,
+            "Tab": 9,
+            "Enter": 13,
+            "Escape": 27,
+            "PageDown": 34,
+            "ArrowRight": 39,
+        }
         code = named.get(key) or ord(key.upper())
         names = {"key": key, "code": key, "windowsVirtualKeyCode": code, "modifiers": 2 * control}
         self.tab.call("Input.dispatchKeyEvent", type="keyDown", text="\r" * (code == 13), **names)

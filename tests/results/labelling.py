@@ -71,8 +71,8 @@ def sorter(folder, seed):
 
 
 def one_person(ask, truth, seed):
-    """A third of the images is never labelled, and tests the proposals. Returns their accuracy after
-    offered labels and after random ones, and what the sample has estimated for the first."""
+    """A third of the images is never labelled, and tests the proposals. Returns their accuracy
+    after offered labels and after random ones, and what the sample has estimated for the first."""
     names, chance = sorted(truth), random.Random(seed)
     answer = ask({})
     sample = [names[row] for row in answer["sample"][:SAMPLED]]
@@ -84,7 +84,11 @@ def one_person(ask, truth, seed):
         return {name: (truth[name], "chosen") for name in some}
 
     def accuracy(found):
-        return mean(one["proposed"] == truth[one["name"]] for one in found["images"] if one["name"] in hidden)
+        return mean(
+            one["proposed"] == truth[one["name"]]
+            for one in found["images"]
+            if one["name"] in hidden
+        )
 
     taken = []
     while len(taken) < budget:
@@ -109,7 +113,8 @@ def simulated(sets):
         print(
             f"{name}: {len(truth)} images; offered {mean(one[0] for one in runs):.3f}, random",
             f"{mean(one[1] for one in runs):.3f}; gain {mean(gains):+.3f} with a standard error of",
-            f"{stdev(gains) / len(gains) ** 0.5:.3f}; error of the estimate {mean(errors[-10:]):+.3f}",
+            f"{stdev(gains) / len(gains) ** 0.5:.3f};",
+            f"error of the estimate {mean(errors[-10:]):+.3f}",
             flush=True,
         )
     print(f"error of the estimate: {mean(errors):+.3f}, with a deviation of {stdev(errors):.3f}")
@@ -209,7 +214,9 @@ def strokes(sets):
         page.click("#count")
         page.wait_for("#counting[data-point='1']")
         points = bench.ask("/v1/results/1/points")[:200]
-        person.count(page, points, lambda p: list(PHASES)[new[p["image"]][int(p["y"]), int(p["x"])]])
+        person.count(
+            page, points, lambda p: list(PHASES)[new[p["image"]][int(p["y"]), int(p["x"])]]
+        )
         page.screenshots("superalloy-count")
         page.press("Escape")
         page.screenshots("superalloy-shares")
@@ -220,7 +227,10 @@ def strokes(sets):
     os.chdir("superalloy.workbench")
     program(*["again" if word == "training" else word for word in command])
     program("fragtrain", "predict", "again", "uploads/1", "-o", "again.csv")
-    print("the commands give the same:", Path("again.csv").read_text() == Path("results/1/classes.csv").read_text())
+    print(
+        "the commands give the same:",
+        Path("again.csv").read_text() == Path("results/1/classes.csv").read_text(),
+    )
     print(program("fragtrain", "count", "results/1/points.csv"))
 
 

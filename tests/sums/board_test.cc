@@ -77,6 +77,27 @@ TEST_CASE("a sum without its quorum is refused by name, and can be asked again")
   CHECK(scene.id == done);
 }
 
+TEST_CASE("the status tells a site that computes from one that is gone or has declined") {
+  Scene scene({"a", "b", "c", "d", "e", "f"}, 4, false);
+  scene.ask();
+  const auto states = [&] {
+    const Json status = status_in(scene);
+    Sites all;
+    for (const Json& site : status["sites"]) all.push_back(site["state"]);
+    return all;
+  };
+  for (const char* site : {"a", "b", "c", "d", "e"}) scene.board->turn(site);
+  for (const char* site : {"a", "b", "c", "d"}) scene.board->pulse(site);
+  scene.board->decline(scene.id, "d", "tile is 64, not 128");
+  scene.pass(40);
+  scene.board->pulse("a");
+  scene.send_part("b", scene.part_of("b", scene.call("b")));
+  scene.board->turn("b");
+  CHECK(states() == Sites{"computing", "waiting", "gone", "declined", "silent", "not seen"});
+  scene.board->pulse("d");
+  CHECK(states()[3] == "computing");
+}
+
 TEST_CASE("a late part does not count, and a site that is always late is named") {
   Scene scene({"a", "b", "c"}, 2, false);
   for (const char* title : {"round 1", "round 2", "round 3"}) {

@@ -39,5 +39,6 @@ frag_test(automatic
           automatic/training/held_back_test.cc automatic/training/joining_test.cc
           automatic/training/training_plan_test.cc grid/part_sizes_test.cc
           heads/familiarity_test.cc counting/point_table_test.cc pixels/pixel_map_test.cc
+          automatic/labelling/offers_test.cc
   USES sites test_support)
 add_subdirectory(../gpu gpu)

@@ -6,6 +6,7 @@
 #include "libfrag/base/energy.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
+#include "libfrag/cli/connection_options.h"
 #include "trainer/automatic/pixels/pixel_evaluation.h"
 #include "trainer/automatic/test_images.h"
 #include "trainer/commands/commands.h"
@@ -147,7 +148,13 @@ void add_eval(cli::Command& program) {
       add_learning_command(program, "eval", "fragtrain eval run gels.frag --split test");
   const auto arguments = std::make_shared<EvalArguments>();
   add_weights(command, arguments->weights);
-  add_dataset(command, arguments->places);
+  command
+      .argument(
+          "dataset", arguments->places,
+          "Folder of labelled images, dataset folder, WebDataset tars (folder, files or brace "
+          "pattern), or mirrors (http://HOST:PORT) in order of preference")
+      .required();
+  cli::add_connection_options(command);
   add_request(command, arguments->request);
   add_labels(command, arguments->labels);
   add_views(command, arguments->request.views);

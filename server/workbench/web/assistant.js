@@ -30,7 +30,7 @@ export function assistant({ path, status, question, take }) {
   }
 
   async function ask_until_current() {
-    for (let json; is_due && (json = question()); ) {
+    for (let json; is_due && (json = question());) {
       is_due = false;
       const answer = await send(path, { json });
       if (answer.state === "failed")

@@ -78,7 +78,7 @@ function overlaps(classes, named) {
   ];
 }
 
-// `choose` takes a title, a class and its answer; without it, the cells are no buttons.
+// `choose` takes a title, a class and its answer, or is null if the cells are no buttons.
 export function show_confusion(table, verdict, colour_of, choose) {
   if (!verdict?.estimated && !verdict?.images)
     return table.replaceChildren(make("caption", {}, "No image was tested."));

@@ -36,7 +36,12 @@ function share_row({ name, share, interval: [low, high] }) {
     "li",
     {},
     make("span", {}, swatch(colour), name),
-    make("span", {}, make("b", {}, `${tenths(share)}\u00a0%`), ` (${tenths(low)} to ${tenths(high)})`),
+    make(
+      "span",
+      {},
+      make("b", {}, `${tenths(share)}\u00a0%`),
+      ` (${tenths(low)} to ${tenths(high)})`,
+    ),
     make("span", { class: "interval" }, range, mark),
   );
 }
@@ -73,7 +78,7 @@ async function update_shares() {
   }
 }
 
-// A key that comes before the next point is shown is dropped, because nobody has seen that point.
+// A key that comes before the next point is shown is dropped, because that point was not seen.
 function name_point(name) {
   const point = shown;
   if (!point) return;
@@ -97,7 +102,13 @@ function show_names() {
     make(
       "li",
       {},
-      list_button({ "aria-current": name === shown.class }, () => name_point(name), text, "", ...before),
+      list_button(
+        { "aria-current": name === shown.class },
+        () => name_point(name),
+        text,
+        "",
+        ...before,
+      ),
     );
   refill($("count-classes"), [
     ...count.classes.map((name, i) => line(name, name, key_mark(i), swatch(count.colour_of(name)))),

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Images as points, near those with similar features. Pointing shows an image, a click opens it, and
-// a dragged box or the legend chooses several.
+// Images as points, near those with similar features. Pointing shows an image, a click opens it,
+// and a dragged box or the legend chooses several.
 import { $, make } from "./asking.js";
 import { colour } from "./chart_style.js";
 import { address } from "./project.js";
@@ -103,7 +103,11 @@ class FeatureMap {
         context.fill();
       }
     }
-    Object.assign(context, { globalAlpha: 1, strokeStyle: colour("--ink"), lineWidth: radius / 2.5 });
+    Object.assign(context, {
+      globalAlpha: 1,
+      strokeStyle: colour("--ink"),
+      lineWidth: radius / 2.5,
+    });
     for (const item of this.marked) {
       circle(item, 1.5 * radius);
       context.stroke();

@@ -178,13 +178,7 @@ function image_card(items, index) {
   return card(
     item,
     () => view_items(items, index),
-    name &&
-      make(
-        "span",
-        { class: was ? "corrected" : "" },
-        swatch(colour_of(name)),
-        name + was,
-      ),
+    name && make("span", { class: was ? "corrected" : "" }, swatch(colour_of(name)), name + was),
     item.group && `group ${item.group}`,
     item.reason && make("span", { class: "reason" }, item.reason),
   );

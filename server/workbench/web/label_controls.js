@@ -32,19 +32,27 @@ function offer(select, choices, current, key, otherwise, take) {
 function offer_classes(names, labels) {
   const key = ({ own, from, expression, file, mask, annotations, columns }) =>
     JSON.stringify([own, from, expression, file, mask, annotations, columns?.class]);
+  const { replaced } = project.settings;
   let otherwise = labels.from === "folder" ? "Folder 1" : "As settings.json says";
   if (labels === project.listing.proposed?.labels)
     otherwise = labels.from ? "As the folders suggest" : "Choose one";
   offer(
     $("class-from"),
-    [...class_choices(names, project.listing), ...OWN_CHOICES],
+    [
+      ...(replaced ? [{ text: "As before your own labels", value: replaced }] : []),
+      ...class_choices(names, project.listing),
+      ...OWN_CHOICES,
+    ],
     labels,
     key,
     otherwise,
     (settings, value) => {
       settings.ignored = [];
       settings.own = value.own ?? "";
-      if (value.own) return void delete settings.recipe.labels;
+      if (value.own) {
+        settings.replaced = settings.recipe.labels ?? replaced;
+        return void delete settings.recipe.labels;
+      }
       const same_table = value.file && value.file === labels.file;
       settings.recipe.labels = same_table
         ? { ...value, columns: { ...labels.columns, ...value.columns } }

@@ -72,12 +72,10 @@ export function start_fragments(map, shown, say_error) {
     );
     describe_fragments(found);
     if (!$("show-fragments").checked) return;
-    tiles = (found.tiles ?? [])
-      .map(turned)
-      .map((corners) => ({
-        corners,
-        centre: [0, 1].map((axis) => (corners[0][axis] + corners[2][axis]) / 2),
-      }));
+    tiles = (found.tiles ?? []).map(turned).map((corners) => ({
+      corners,
+      centre: [0, 1].map((axis) => (corners[0][axis] + corners[2][axis]) / 2),
+    }));
     const dot = {
       ...QUIET,
       radius: 2.5,

@@ -18,7 +18,8 @@ import { start_task } from "./task.js";
 import { show_view } from "./views.js";
 import { option } from "./words.js";
 
-const can_use_grid = () => Boolean(project.grid) && !learns_pixels() && !project.settings.from_scratch;
+const can_use_grid = () =>
+  Boolean(project.grid) && !learns_pixels() && !project.settings.from_scratch;
 
 export async function train() {
   await start_task({ do: "train", grid: can_use_grid() });

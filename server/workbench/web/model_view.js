@@ -39,7 +39,9 @@ function show_list() {
     ),
   );
   refill($("models"), lines.length ? lines.reverse() : [make("li", { class: "soft" }, "None yet")]);
-  $("train").textContent = project.models.some(({ file }) => !file) ? "Train again" : "Train a model";
+  $("train").textContent = project.models.some(({ file }) => !file)
+    ? "Train again"
+    : "Train a model";
 }
 
 function show_own_verdict(model) {
@@ -54,6 +56,7 @@ function show_own_verdict(model) {
   const actions = {
     open: (name) => view_items([item_for(name, { folder: settings.folder })], 0),
     colour_by: (title) => map.take_way(title),
+    recipe: settings.recipe,
     sample: show_sample,
     copies: show_copies,
   };
@@ -135,7 +138,8 @@ function choose(title, items) {
 
 function show_more(model) {
   const { number, choices, command, held_out } = model;
-  const link = (href, text, attributes) => make("a", { class: "button", href, ...attributes }, text);
+  const link = (href, text, attributes) =>
+    make("a", { class: "button", href, ...attributes }, text);
   const file = (name) => work_file(`models/${number}/${name}`);
   const lines = choices.map(({ topic, chosen, reason }) =>
     make("li", {}, `${topic}: ${chosen}; ${reason}`),
@@ -170,7 +174,11 @@ async function test_section({ number, folder, when, command }, { colour_of }) {
   const [box, table] = [make("div", { class: "verdict" }), make("table", { class: "confusion" })];
   show_verdict(box, found);
   show_confusion(table, found.verdict, colour_of);
-  const report = { class: "button", href: work_file(`tests/${number}/report.html`), target: "_blank" };
+  const report = {
+    class: "button",
+    href: work_file(`tests/${number}/report.html`),
+    target: "_blank",
+  };
   return make(
     "section",
     { "data-test": number },

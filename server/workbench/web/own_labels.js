@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The classes, labels and strokes that a person gives under Sort and Paint. The page shows only what
-// the server has stored.
+// The classes, labels and strokes that a person gives under Sort and Paint. The page shows only
+// what the server has stored.
 import { get_json } from "./asking.js";
 import { in_order, load_images, on, project, send, take_colours, tell } from "./project.js";
 import { is_shown } from "./views.js";

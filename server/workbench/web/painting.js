@@ -25,7 +25,7 @@ const layers = {}, // "strokes" and "preview"
   strokes = []; // the `number` and `image` of those that this tab can undo
 
 const radius = () => Number($("brush-size").value) / 2;
-const own_strokes = () => strokes.filter(({ image }) => image === shown?.item.name);
+const own_strokes = () => strokes.filter(({ image }) => shown && image === key_of(shown.item));
 
 // `source` is a grey PNG with the values of the classes.
 async function show_layer(kind, source, box, options) {
@@ -121,7 +121,7 @@ async function end() {
   drawn = null;
   const json = { ...stroke, image: key_of(item), radius: radius() };
   await change_own("/v1/strokes", json, ({ stroke: number }) => {
-    strokes.push({ number, image: item.name });
+    strokes.push({ number, image: json.image });
     show_tools();
   });
   if (shown) await show_strokes().catch(say_in_viewer);
@@ -207,7 +207,8 @@ export function start_painting() {
     ask();
   });
   const handlers = { pointerdown: begin, pointermove: move, pointerup: end, pointercancel: end };
-  for (const [kind, handler] of Object.entries(handlers)) $("slide").addEventListener(kind, handler);
+  for (const [kind, handler] of Object.entries(handlers))
+    $("slide").addEventListener(kind, handler);
   $("slide").addEventListener("contextmenu", (event) => shown && event.preventDefault());
   $("eraser").onclick = () => take_brush(ERASER);
   $("mover").onclick = () => take_brush(MOVER);

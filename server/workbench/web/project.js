@@ -143,7 +143,9 @@ export const is_learned = (entry) =>
 
 export const correct = (entry, name) =>
   in_order(async () => {
-    const json = { image: key_of(entry), class: name && name === entry.class ? null : name };
+    // Once there is a model, the row stays, because it tells which class that has seen.
+    const is_needless = name && name === entry.class && !project.models.length;
+    const json = { image: key_of(entry), class: is_needless ? null : name };
     try {
       project.corrections = await send("/v1/corrections", { json });
     } finally {
@@ -184,7 +186,8 @@ export async function choose_model(number = Number(remembered("model"))) {
   const model = await get_json(`/v1/models/${made.number}`);
   if (Number(remembered("model")) !== made.number) return;
   // Classes without a tick, and images that the user has left out or not painted, are no faults.
-  const is_unpainted = (reason) => made.settings.own && reason.startsWith("its label file does not exist");
+  const is_unpainted = (reason) =>
+    made.settings.own && reason.startsWith("its label file does not exist");
   const is_fault = ({ reason }) => !reason.endsWith("labels.classes") && !is_unpainted(reason);
   project.model = {
     ...{ choices: [], copies: [], notes: [] }, // a colleague's file has none

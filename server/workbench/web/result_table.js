@@ -70,7 +70,11 @@ function about(item) {
     is_unfamiliar(item) &&
       make("p", { class: "bad" }, "It is unlike the training images; do not trust its class."),
     item.class &&
-      make("p", { class: "soft" }, "The map judges each part alone, so less surely than the image."),
+      make(
+        "p",
+        { class: "soft" },
+        "The map judges each part alone, so less surely than the image.",
+      ),
     item.shares && make("h2", {}, "Share of its area"),
     item.shares && make("ul", { class: "list" }, ...shares_of(item).map(line)),
     make("p", {}, make("a", download, "Download for QuPath")),

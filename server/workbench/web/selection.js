@@ -3,12 +3,14 @@
 // A sheet of images of which some are selected, by mouse and by keys.
 import { caption, card, show_growing } from "./cards.js";
 
-// `open` takes the items and an index. Returns an object with show(), items(), all() and focus().
+// `open` takes the items and an index. Returns an object with show(), items(), all(), focus(), and
+// picks(), which counts how often the person has selected.
 export function selectable_sheet(sheet, open, when_changed) {
   let items = [],
     selected = new Set(),
     anchor = 0, // from which Shift selects
     cursor = 0,
+    picks = 0,
     lines_of;
 
   function paint() {
@@ -21,7 +23,9 @@ export function selectable_sheet(sheet, open, when_changed) {
 
   const focus = () => (sheet.children[cursor]?.firstChild ?? sheet).focus();
 
-  function pick(index, { shiftKey, ctrlKey, metaKey } = {}) {
+  function pick(index, event) {
+    const { shiftKey, ctrlKey, metaKey } = event ?? {};
+    if (event) ++picks;
     cursor = Math.max(0, Math.min(index, items.length - 1));
     if (!shiftKey) anchor = cursor;
     const names = items
@@ -47,7 +51,8 @@ export function selectable_sheet(sheet, open, when_changed) {
     // as its images do, or else moves to the first one that follows.
     show(shown, of_item, keeps) {
       lines_of = of_item;
-      const is_same = shown.length === items.length && shown.every((one, i) => one.name === items[i].name);
+      const is_same =
+        shown.length === items.length && shown.every((one, i) => one.name === items[i].name);
       if (keeps && is_same) {
         items = shown; // the thumbnails stay, so that a click under way is not lost
         [...sheet.children].forEach((figure, i) =>
@@ -76,7 +81,9 @@ export function selectable_sheet(sheet, open, when_changed) {
       if (had_focus) focus();
     },
     items: () => items.filter(({ name }) => selected.has(name)),
+    picks: () => picks,
     all() {
+      ++picks;
       selected = new Set(items.map(({ name }) => name));
       paint();
     },

@@ -7,7 +7,7 @@ import { assistant } from "./assistant.js";
 import { class_list, class_of_key } from "./class_list.js";
 import { feature_map } from "./feature_map.js";
 import { change_own, note_on_replacing, own, own_item } from "./own_labels.js";
-import { colour_of, key_of, on, project, saved, work_file } from "./project.js";
+import { colour_of, key_of, on, project, work_file } from "./project.js";
 import { selectable_sheet } from "./selection.js";
 import { view_items } from "./viewer.js";
 import { is_shown, show_view } from "./views.js";
@@ -94,6 +94,7 @@ function chosen_list() {
 
 function choose(list) {
   chosen = list;
+  keys.picks = -1;
   show(false);
   $("sort-sheet").scrollTop = 0;
   sheet.focus();
@@ -142,13 +143,14 @@ function lines_of(item) {
 }
 
 function show_test() {
-  const { right, tested, classes } = sorting;
+  const { right, tested, untested, classes } = sorting;
   let text = "Proposals begin once two classes have labels.";
   if (classes.length > 1) text = "To learn how many proposals are right, label the random sample.";
   if (right)
     text =
       `${percent(right.share)} (${percent_range(right.interval)}) are right, ` +
       `in a random sample of ${number(tested)}.`;
+  if (right && untested) text += ` You have left out ${number(untested)} more, which do not count.`;
   $("sort-test").textContent = text;
 }
 
@@ -208,8 +210,15 @@ function show(keeps) {
 
 // --- Labelling -----------------------------------------------------------------------------------
 
-let keys = Promise.resolve();
-const in_order_of_keys = (work) => (keys = keys.then(work));
+// Keys wait for the labels before them. If one of those could not be stored, they are dropped.
+const keys = { last: Promise.resolve(), waiting: 0, has_failed: false, picks: 0 };
+function in_order_of_keys(work) {
+  if (keys.waiting++ === 0) keys.has_failed = false;
+  keys.last = keys.last.then(async () => {
+    keys.has_failed ||= !(await work());
+    --keys.waiting;
+  });
+}
 
 const row_for = (item, label) => ({
   image: key_of(item),
@@ -217,37 +226,48 @@ const row_for = (item, label) => ({
   how: label?.how ?? "",
 });
 
-function store(rows, then) {
-  for (let first = 0; first < rows.length; first += AT_ONCE) {
-    const is_last = first + AT_ONCE >= rows.length;
+// Returns whether all were stored.
+async function store(rows) {
+  let stored = 0;
+  for (let first = 0; first === stored && first < rows.length; first += AT_ONCE) {
     const labels = rows.slice(first, first + AT_ONCE);
-    change_own("/v1/labels", { labels }, () => is_last && then());
+    await change_own("/v1/labels", { labels }, () => (stored += labels.length));
   }
+  return stored === rows.length;
 }
 
 // `name_of` gives the class of each selected item, or nothing. A key that comes before the last
-// label is stored waits, and is then meant for the next image.
+// label is stored is meant for the next image, unless the person has selected others since.
 function label(name_of, how = "chosen") {
-  if (!sorting) return;
+  const is_ahead = keys.waiting > 0 && keys.picks === sheet.picks();
+  const is_sample = chosen.kind === "sample";
+  if (!sorting || (is_ahead && is_sample)) return; // its next image has not been seen
+  const selected = is_ahead ? null : sheet.items();
+  keys.picks = sheet.picks();
   in_order_of_keys(async () => {
-    const items = sheet.items().filter((item) => name_of(item) !== undefined);
+    const items = (selected ?? sheet.items()).filter((item) => name_of(item) !== undefined);
+    if (!items.length) return true;
     const before = items.map((item) => row_for(item, label_of(item)));
     const rows = items.map((item) => {
-      const is_blind = chosen.kind === "sample" || label_of(item)?.how === "sample";
+      const is_blind = is_sample || label_of(item)?.how === "sample";
       return row_for(item, { class: name_of(item), how: is_blind ? "sample" : how });
     });
-    store(rows, () => undone.push(before) && show_actions());
-    await saved();
+    const is_stored = await store(rows);
+    if (is_stored) undone.push(before);
+    show_actions();
     sheet.focus();
+    return is_stored;
   });
 }
 
 const accept = () => label(proposal_of, "accepted");
 const leave_out = () => label(() => "");
 const undo = () =>
-  in_order_of_keys(() => {
-    store(undone.at(-1) ?? [], () => undone.pop() && show_actions());
-    return saved();
+  in_order_of_keys(async () => {
+    const is_stored = await store(undone.at(-1) ?? []);
+    if (is_stored) undone.pop();
+    show_actions();
+    return is_stored;
   });
 
 function press(event) {

@@ -17,7 +17,10 @@ function figure_of(verdict) {
   const figure = (value, ...rest) => make("p", { class: "lead" }, make("b", {}, value), ...rest);
   if (unit !== "pixel") {
     if (!verdict.estimated) return "";
-    return figure(percent(verdict.balanced_accuracy), ` balanced accuracy (${percent_range(interval)})`);
+    return figure(
+      percent(verdict.balanced_accuracy),
+      ` balanced accuracy (${percent_range(interval)})`,
+    );
   }
   if (overlap === null) return "";
   const range = ends ? ` (${ends.map((end) => end.toFixed(2)).join(" to ")})` : "";
@@ -54,28 +57,27 @@ function first_labels_of({ first_labels: first }) {
 
 const cure_at = (text, selector) => [text, () => show_control(selector)];
 
-function crop_cure({ crop }) {
+// The margins count from the crop that the model was made with.
+function crop_cure({ crop }, before = {}) {
   const sides = ["left", "top", "right", "bottom"];
   const cut = ({ recipe }) => {
-    const more = (side, i) => [side, (recipe.crop?.[side] ?? 0) + crop[i]];
-    recipe.crop = Object.fromEntries(sides.map(more));
+    recipe.crop = Object.fromEntries(sides.map((side, i) => [side, (before[side] ?? 0) + crop[i]]));
   };
-  const once = ({ target }) => {
-    target.disabled = true;
-    change_settings(cut);
-  };
-  return ["Crop it off all images", once];
+  return ["Crop it off all images", () => change_settings(cut)];
 }
 
 // The text and the action of a button; nothing if the page cannot help.
 function cure_of(warning, actions) {
   const { kind, place, column } = warning;
-  if (kind === "mark" && warning.crop) return crop_cure(warning);
-  if (kind === "margin") return ["Crop the images", () => actions.open(place.name)];
+  const { crop, resize, micrometres_per_pixel: size } = actions.recipe;
+  if (warning.crop && !resize && !size) return crop_cure(warning, crop);
+  if (kind === "mark" || kind === "margin")
+    return ["Crop the images", () => actions.open(place.name)];
   if (kind === "column") return ["Colour the map by it", () => actions.colour_by(column)];
   if (kind === "chosen") return ["Label a random sample", actions.sample];
   if (kind === "changed") return cure_at("Test on another folder", "#test-folder");
-  if (kind === "pixel_size") return cure_at("Set one pixel size", "[data-key=micrometres_per_pixel]");
+  if (kind === "pixel_size")
+    return cure_at("Set one pixel size", "[data-key=micrometres_per_pixel]");
   return undefined;
 }
 
@@ -104,7 +106,7 @@ function causes_of({ verdict, warnings = [], notes = [] }, actions) {
 }
 
 // Fills `box` for a model or a test. The `actions` are open(name), colour_by(column), sample() and
-// copies(); `asides` are further sentences.
+// copies(), with the model's `recipe`;  `asides` are further sentences.
 export function show_verdict(box, found, actions = null, asides = []) {
   const { verdict, notes = [] } = found;
   box.dataset.grade = verdict?.grade ?? "unknown";
@@ -117,7 +119,13 @@ export function show_verdict(box, found, actions = null, asides = []) {
     .filter((text) => text);
   box.replaceChildren(
     figure_of(verdict),
-    make("p", {}, make("b", {}, verdict.headline.replace("; read the warnings", "")), " ", basis_of(verdict)),
+    make(
+      "p",
+      {},
+      make("b", {}, verdict.headline.replace("; read the warnings", "")),
+      " ",
+      basis_of(verdict),
+    ),
     first_labels_of(verdict),
     make("ul", { class: "causes" }, ...causes_of(found, actions).map(cause_line)),
     make(

@@ -88,7 +88,8 @@ function add_tiles({ item, info }) {
 
 function show_panel(item) {
   const chooser = class_chooser(item);
-  for (const panel of document.querySelectorAll("#viewer .tool")) panel.hidden = panel.id !== tool?.id;
+  for (const panel of document.querySelectorAll("#viewer .tool"))
+    panel.hidden = panel.id !== tool?.id;
   $("viewer-name").textContent = item.name;
   $("viewer-about").replaceChildren(
     ...(item.about?.() ?? []),

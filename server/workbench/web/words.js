@@ -109,7 +109,7 @@ export function refill(parent, children) {
   controls()[focused]?.focus();
 }
 
-// The same, but children that look alike stay, so that a click under way is not lost. For those
+// The same, but children that look the same stay, so that a click under way is not lost. For those
 // whose looks say what they do.
 export function refresh(parent, children) {
   const old = [...parent.children];

@@ -14,13 +14,14 @@ import cv2
 import numpy as np
 from services import until
 from site_jobs import train_encoder
+from standing_grid import StandingGrid
 from workbench_page import workbench
 
 from programs import program
 
 
-def synth(folder, per_class):
-    program("frag", "synth", folder, "--size", "160x128", "--per-class", per_class)
+def synth(folder, per_class, seed=1):
+    program("frag", "synth", folder, "--size", "160x128", "--per-class", per_class, "--seed", seed)
     return sorted(str(file.relative_to(folder)) for file in Path(folder).glob("*/*.png"))
 
 
@@ -81,10 +82,17 @@ def check_undo_keeps_later_strokes():
             "/v1/strokes", {"image": image, "class": "a", "radius": 500, "points": [[9, 9]]}
         )
         stroke(bench, image, "b", 7)
-        assert bench.request("POST", "/v1/classes", {"of": "pixels", "from": "a", "to": ""})[0] == 409
+        assert (
+            bench.request("POST", "/v1/classes", {"of": "pixels", "from": "a", "to": ""})[0] == 409
+        )
         bench.ask("/v1/strokes", {"undo": first["stroke"]})
         assert np.unique(np.nonzero(mask_of("undone", image))[0]).tolist() == [7]
         bench.ask("/v1/classes", {"of": "pixels", "from": "a", "to": ""})
+        added = bench.ask("/v1/classes", {"of": "pixels", "to": "d"})
+        assert added["paint"]["values"] == {"b": 2, "d": 3}
+        bench.ask("/v1/classes", {"of": "pixels", "from": "d", "to": ""})
+        assert bench.ask("/v1/classes", {"of": "pixels", "to": "e"})["paint"]["values"]["e"] == 4
+        bench.ask("/v1/classes", {"of": "pixels", "from": "e", "to": ""})
         renamed = bench.ask("/v1/classes", {"of": "pixels", "from": "b", "to": "c"})
         assert (renamed["paint"]["values"], renamed["colours"]) == ({"c": 2}, {"c": 1})
 
@@ -130,9 +138,15 @@ def check_renamed_table_of_0_3_0():
         assert choose(bench, "other.csv")["corrections"] == {names[0]: "f"}
         assert next(csv.DictReader(table.read_text().splitlines()))["Why"] == "blurred"
 
+        shutil.copy(f"listed/{names[1]}", "listed/copy.png")
+        bench.ask("/v1/corrections", {"image": "copy.png", "class": ""})
+        Path("listed/copy.png").unlink()
+        assert names[1] not in bench.ask("/v1/images")["corrections"]
+        assert label(bench, names[1], "a")["settings"]["replaced"]["columns"] == {"class": "kind"}
+
 
 def check_first_labels():
-    """One label follows the model, and one mistake is left out."""
+    """One label follows the model, and one mistake goes to a class that is not learned."""
     names = synth("mended", 10)
     wrong = [f"cells/wrong{i}.png" for i in (0, 1)]
     for name, target in zip(names[-2:], wrong, strict=True):
@@ -142,8 +156,9 @@ def check_first_labels():
         bench.ask("/v1/corrections", {"image": names[0], "class": ""})
         first = bench.train()["verdict"]
         assert first["first_labels"] is None
-        for image, name in zip(wrong, ("network", ""), strict=True):
+        for image, name in zip(wrong, ("network", "unclear"), strict=True):
             bench.ask("/v1/corrections", {"image": image, "class": name})
+        bench.ask("/v1/settings", {"encoder": "../encoder", "ignored": ["unclear"]})
         model = bench.train()
     verdict, then = model["verdict"], model["verdict"]["first_labels"]
     assert (then["changed"], then["left_out"]) == (1, 1)
@@ -187,8 +202,25 @@ def check_patients():
         assert bench.request("POST", "/v1/task", {"do": "train", "grid": True})[0] == 409
 
 
+def check_grid():
+    """The invitation is in no file of the work folder."""
+    synth("sent", 6, seed=9)  # the features of others are kept
+    with StandingGrid() as grid, workbench("sent") as bench:
+        grid.open()
+        grid.enter_context(grid.worker("desk"))
+        invitation = json.loads(Path("anna.json").read_text())
+        assert bench.request("POST", "/v1/invitation", {"invitation": {}})[0] == 400
+        assert bench.ask("/v1/invitation", {"invitation": invitation})["grid"]
+        bench.ask("/v1/settings", {"encoder": "../encoder"})
+        bench.ask("/v1/task", {"do": "train", "grid": True})
+        assert "leave this machine" in bench.wait_for_task()["output"]
+    files = filter(Path.is_file, Path("sent.workbench").rglob("*"))
+    assert not any(invitation["token"].encode() in file.read_bytes() for file in files)
+
+
 with tempfile.TemporaryDirectory() as work:
     os.chdir(work)
+    os.environ["XDG_CACHE_HOME"] = f"{work}/cache"
     train_encoder()
     check_kill_of_two_pages()
     check_undo_keeps_later_strokes()
@@ -197,3 +229,4 @@ with tempfile.TemporaryDirectory() as work:
     check_first_labels()
     check_bad_models()
     check_patients()
+    check_grid()

@@ -96,7 +96,8 @@ void Sorter::propose(const ItemRows& learned, const ItemRows& tested, Sorting& s
   for (const std::uint32_t row : sorting.next) sorting.proposed[row] = answer(row);
   if (tested.empty()) return;
   const auto hits = std::ranges::count_if(tested, [&](std::uint32_t row) {
-    return classes[answer(row)] == sorting.labels[row]->class_name;
+    const PastLabel& label = *sorting.labels[row];  // a later class may have followed a model
+    return classes[answer(row)] == (label.first.empty() ? label.class_name : label.first);
   });
   const auto count = static_cast<double>(tested.size()), share = static_cast<double>(hits) / count;
   sorting.right = Estimate{share, wilson_interval(share, count), count};
@@ -120,6 +121,7 @@ Sorting Sorter::sort(const LabelHistory& history) const {
     const auto row = static_cast<std::uint32_t>(found - names.begin());
     sorting.labels[row] = &label;
     is_taken[row] = label.how != kRandomSample;
+    if (label.class_name.empty() && !is_taken[row]) ++sorting.untested;
     if (label.class_name.empty()) continue;
     (is_taken[row] ? learned : tested).push_back(row);
     if (is_taken[row]) classes.insert(label.class_name);

@@ -33,7 +33,8 @@ struct Sorting {
   std::size_t varied = 0;         // of these, the first ones stand for clusters without a label
   ItemRows sample;                // its images that have no label yet, in the order to label them
   std::size_t tested = 0;         // its images that have a class
-  std::optional<Estimate> right;  // the share of those that would have got it as a proposal
+  std::size_t untested = 0;       // those that are left out
+  std::optional<Estimate> right;  // the share of tested ones that would be proposed rightly
   std::vector<std::string> strangers;  // paths in the history that are no image here
 };
 

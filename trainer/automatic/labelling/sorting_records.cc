@@ -43,10 +43,11 @@ Json to_json(const Sorting& sorting, const ImageLayout& layout) {
   }
   if (const std::optional<Estimate>& found = sorting.right)
     right = {{"share", found->value}, {"interval", {found->interval.low, found->interval.high}}};
-  return {{"images", std::move(images)}, {"classes", sorting.classes},
-          {"next", sorting.next},        {"varied", sorting.varied},
-          {"sample", sorting.sample},    {"tested", sorting.tested},
-          {"right", std::move(right)},   {"strangers", sorting.strangers}};
+  return {{"images", std::move(images)},   {"classes", sorting.classes},
+          {"next", sorting.next},          {"varied", sorting.varied},
+          {"sample", sorting.sample},      {"tested", sorting.tested},
+          {"untested", sorting.untested},  {"right", std::move(right)},
+          {"strangers", sorting.strangers}};
 }
 
 std::string sorting_csv(const Sorting& sorting, const ImageLayout& layout) {
@@ -80,7 +81,8 @@ std::string format_sorting(const Sorting& sorting, const ImageLayout& layout) {
   if (!sorting.right) return text + "label the sample in its order to test the proposals\n";
   return text + percent_text(sorting.right->value) + " (" + percent_range(sorting.right->interval) +
          ") of the proposals are right, in a random sample of " + format_count(sorting.tested) +
-         "\n";
+         (sorting.untested > 0 ? "; " + format_count(sorting.untested) + " more were left out\n"
+                               : "\n");
 }
 
 }  // namespace frag::trainer
