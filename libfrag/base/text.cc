@@ -127,7 +127,8 @@ std::string lower_extension(std::string_view path) {
 
 std::string csv_field(std::string_view text) {
   const std::string shown = is_utf8(text) ? std::string(text) : printable(text);
-  if (shown.find_first_of(",\"\r\n;\t") == std::string::npos) return shown;
+  const bool has_outer_space = shown.starts_with(' ') || shown.ends_with(' ');
+  if (!has_outer_space && shown.find_first_of(",\"\r\n;\t") == std::string::npos) return shown;
   std::string quoted = "\"";
   for (const char c : shown) {
     if (c == '"') quoted.push_back('"');

@@ -77,8 +77,9 @@ http::Response work_file(const Project& project, const std::string& name) {
   const fs::path path = below(project.work(), name);
   const auto type = kTypes.find(path.extension());
   const std::string top = name.substr(0, name.find('/'));
-  if (type == kTypes.end() ||
-      (top != "models" && top != "results" && top != "tests" && top != "sorted.csv"))
+  const bool is_offered = top == "models" || top == "results" || top == "tests" ||
+                          name == "sorted.csv" || name == "labelling/sort/proposals.csv";
+  if (type == kTypes.end() || !is_offered)
     throw http::HttpError(404, "this is not a file of a model or a result");
   http::Response response = http::Response::text(read_file(path), type->second);
   response.headers.emplace_back(

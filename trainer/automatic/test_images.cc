@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "trainer/automatic/test_images.h"
 
+#include <algorithm>
 #include <cstdio>
 #include <utility>
 
@@ -64,6 +65,12 @@ TestPlaces::TestPlaces(std::vector<std::string> places, const ModelCard& card,
     : places_(std::move(places)) {
   if (is_folder_of_images(places_)) {
     images_ = std::make_unique<TestImages>(places_, card, keys, asked, false);
+    for (const std::string& name : images_->data().folder->catalog().classes()) {
+      if (std::ranges::count(card.classes, name) > 0) continue;
+      throw Error(Errc::bad_input,
+                  "the model lacks a class of these images: " + is_none_of(name, card.classes) +
+                      "; rename that class, or take its images out");
+    }
     places_ = {images_->data().folder->path().string()};
   } else if (!keys.empty()) {
     throw Error(Errc::usage, "--" + keys.front().first +

@@ -2,9 +2,9 @@
 //
 // The classes that a person names, each with its key. Sort and Paint have a list each.
 import { $, make } from "./asking.js";
-import { change_own } from "./own_labels.js";
-import { colour_of } from "./project.js";
-import { button, list_button, option, refresh, swatch } from "./words.js";
+import { change_own, own } from "./own_labels.js";
+import { colour_of, tell } from "./project.js";
+import { button, is_confirmed, list_button, option, refresh, swatch } from "./words.js";
 
 const KEYS = [..."1234567890"];
 
@@ -16,13 +16,20 @@ export function class_of_key({ code, key, ctrlKey, metaKey, altKey }, names) {
   return names[KEYS.indexOf(/^Digit(\d)$/.exec(code)?.[1] ?? key)];
 }
 
+async function rename_class(of, from, to) {
+  const merges = of === "images" && own.sort.classes.includes(to);
+  const question = `All labels of "${from}" become "${to}". That cannot be undone.`;
+  if (merges && !(await is_confirmed(question, "Merge them"))) return;
+  change_own("/v1/classes", { of, from, to }, () => tell("renamed"));
+}
+
 function start_renaming(line, of, from, done) {
   const field = make("input", { "aria-label": `New name of ${from}; none removes it` });
   field.value = from;
   field.onblur = done;
   field.onkeydown = (event) => {
-    const to = field.value.trim();
-    if (event.key === "Enter" && to !== from) change_own("/v1/classes", { of, from, to });
+    const to = field.value.trim().normalize();
+    if (event.key === "Enter" && to !== from) rename_class(of, from, to);
     if (event.key !== "Enter" && event.key !== "Escape") return;
     event.preventDefault();
     field.blur();

@@ -69,7 +69,7 @@ function show_list() {
       list_button(
         { "aria-current": one.number === shown?.number },
         () => attempt(() => choose_result(one.number)),
-        one.folder ?? time_text(one.when),
+        one.folder === "." ? "All images" : (one.folder ?? time_text(one.when)),
         count_of(one.images, "image"),
       ),
     ),
@@ -105,13 +105,17 @@ function show_model() {
   $("again").hidden = shown?.model === model.number;
 }
 
-function show_notes({ hidden }, { left_out, warnings, notes }) {
+function show_notes({ hidden }, { left_out, warnings, notes, images }) {
   const lacking = left_out
     .slice(0, MOST_NOTES)
     .map(({ image, reason }) => `not classified: ${image}: ${reason}`);
   if (left_out.length > MOST_NOTES)
     lacking.push(`not classified: ${left_out.length - MOST_NOTES} more; classes.json lists all`);
   const passed = hidden ? [`${count_of(hidden, "hidden file")} passed over`] : [];
+  if (images.every((row) => row.check) && images.some((row) => !(row.unfamiliar > 1)))
+    passed.push(
+      "the model's test was too small or too weak to call any of these answers sure; the least sure come first",
+    );
   const plain = (texts) => texts.map((text) => for_page(text).text).filter((text) => text);
   $("found-notes").replaceChildren(
     ...note_items([...lacking, ...plain(warnings)], [...plain(notes), ...passed]),

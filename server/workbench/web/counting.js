@@ -150,7 +150,9 @@ const tool = {
 // `result` has its `number`, `classes`, `colour_of`, and the `place` of its images.
 export async function show_count(result) {
   const load = async () => {
-    count = { ...result, points: await get_json(`/v1/results/${result.number}/points`) };
+    // In the order of their colours, which is that of their keys under Paint.
+    const classes = [...result.classes].sort((a, b) => result.colour_of(a) - result.colour_of(b));
+    count = { ...result, classes, points: await get_json(`/v1/results/${result.number}/points`) };
   };
   await load();
   $("count").onclick = () =>

@@ -153,7 +153,7 @@ function show_notes() {
   const few = [...classes].filter(
     ([name, rows]) => rows.length < FEW && !project.settings.ignored.includes(name),
   );
-  $("no-classes").hidden = !problem || !lacking.length;
+  $("no-classes").hidden = !lacking.length || classes.size > 1 || has_regions();
   $("images-notes").replaceChildren(
     ...note_items(
       warnings(),

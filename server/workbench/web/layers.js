@@ -17,6 +17,12 @@ const corners_of = ([x, y, width, height]) => [
   [y + height, x],
 ];
 
+// A layer that darkens the page outside the box.
+export function outside_of(box, { width, height }) {
+  const rings = [corners_of([0, 0, width, height]), corners_of(box)];
+  return L.polygon(rings, { ...QUIET, stroke: false, fillColor: "#14161a", fillOpacity: 0.65 });
+}
+
 // --- Fragments -----------------------------------------------------------------------------------
 // Fragments overlap, so their outlines would look like smaller cells. Each is a dot, and only the
 // one nearest to the pointer has its outline.
@@ -64,12 +70,9 @@ export function start_fragments(map, shown, say_error) {
     outline.setLatLngs([]);
   }
 
-  function draw(found, { width, height }) {
+  function draw(found, info) {
     remove();
-    const rings = [corners_of([0, 0, width, height]), corners_of(found.used)];
-    still.addLayer(
-      L.polygon(rings, { ...QUIET, stroke: false, fillColor: "#14161a", fillOpacity: 0.65 }),
-    );
+    still.addLayer(outside_of(found.used, info));
     describe_fragments(found);
     if (!$("show-fragments").checked) return;
     tiles = (found.tiles ?? []).map(turned).map((corners) => ({

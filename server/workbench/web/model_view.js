@@ -86,7 +86,7 @@ function show_staleness() {
   const what =
     JSON.stringify(settings) !== JSON.stringify(model.settings)
       ? "The settings have changed"
-      : changed && `${count_of(changed, "label has", "labels have")} changed`;
+      : changed && `${count_of(changed, "label or name has", "labels or names have")} changed`;
   $("stale").textContent = what
     ? `${what} since this model was made. Train again to use that; your files stay as they are.`
     : "";

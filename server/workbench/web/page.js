@@ -30,13 +30,13 @@ async function show_done({ kind, number }) {
   await choose_model(number);
 }
 
-// A folder without any hint of classes begins under Sort.
+// A folder of loose images, without a table, begins under Sort.
 function first_view() {
   const { listing, settings, models } = project;
   const busy = { classify: "classify" }[running()] ?? (running() && "model");
-  const has_hints = listing.tables.length || listing.files.some((name) => name.includes("/"));
+  const loose = listing.left_out.filter(({ name }) => !name.includes("/")).length;
   const is_bare =
-    listing.problem && listing.left_out.length && !has_hints && !settings.recipe.labels;
+    2 * loose > listing.files.length && !listing.tables.length && !settings.recipe.labels;
   const own = { images: "sort", pixels: "paint" }[settings.own];
   return busy ?? own ?? (is_bare && !models.length ? "sort" : "images");
 }

@@ -5,7 +5,7 @@
 import { $ } from "./asking.js";
 import { assistant } from "./assistant.js";
 import { class_list, class_of_key } from "./class_list.js";
-import { cell_layer } from "./layers.js";
+import { cell_layer, outside_of } from "./layers.js";
 import { change_own, own } from "./own_labels.js";
 import { colour_of, key_of, on, project, saved } from "./project.js";
 import { say_in_viewer } from "./viewer.js";
@@ -20,7 +20,7 @@ let brush; // a class, ERASER or MOVER; undefined until there is a class
 let drawn = null; // the line under the pointer, and its `points`
 let moved_from = null;
 let show_classes, ask, outline;
-const layers = {}, // "strokes" and "preview"
+const layers = {}, // "strokes", "preview" and "frame"
   newest = {}, // the number of each one's last request
   strokes = []; // the `number` and `image` of those that this tab can undo
 
@@ -55,9 +55,16 @@ function show_strokes() {
   return show_layer("strokes", source, [0, 0, info.width, info.height], { zIndex: 2 });
 }
 
+// What the crop takes away is dark.
+function show_frame(box) {
+  layers.frame?.remove();
+  layers.frame = outside_of(box, shown.info).addTo(map);
+}
+
 async function show_preview({ preview, box }, { image }) {
   if (image !== shown?.item.name) return;
   const options = { opacity: Number($("opacity").value), zIndex: 1 };
+  show_frame(box);
   await show_layer("preview", preview, box, options);
   $("paint-hint").textContent = preview ? "" : "The overlay begins with strokes of two classes.";
   $("painting").dataset.overlay = preview ? newest.preview : "";
@@ -187,7 +194,7 @@ function enter(of_viewer, image) {
 
 function leave() {
   if (!shown) return;
-  for (const layer of [layers.strokes, layers.preview, outline, drawn?.line]) layer?.remove();
+  for (const layer of [...Object.values(layers), outline, drawn?.line]) layer?.remove();
   for (const handler of [map.dragging, map.doubleClickZoom]) handler.enable();
   shown = drawn = moved_from = null;
   show_tools();

@@ -6,7 +6,7 @@ import { get_json, say_problem, token } from "./asking.js";
 // As GET /v1/project answers; also `listing`, its images `by_name`, and the chosen `model`.
 export const project = { listing: null, by_name: new Map(), model: null };
 
-// "images", "corrections", "own", "models", "model", "results" or "view".
+// "images", "corrections", "own", "renamed", "models", "model", "results" or "view".
 const changes = new EventTarget();
 export const on = (what, listener) => changes.addEventListener(what, () => listener());
 export const tell = (what) => changes.dispatchEvent(new Event(what));

@@ -26,7 +26,6 @@ import {
 } from "./words.js";
 
 const OFFERED = 12, // at a time
-  ENOUGH_SAMPLE = 30,
   AT_ONCE = 2000; // labels in a request
 
 let sorting = null; // the newest answer, with `items`, and `visible`: those outside the sample
@@ -75,10 +74,11 @@ function chosen_list() {
     return ["to label next", hint, some];
   }
   if (kind === "sample") {
-    const hint =
-      "It has no proposal, so your label is a fair test. Label the hard ones too; " +
-      `${ENOUGH_SAMPLE} give a first figure.`;
-    return ["of the random sample", hint, unlabelled(at(sorting.sample)).slice(0, 1)];
+    const some = unlabelled(at(sorting.sample)).slice(0, 1);
+    const hint = some.length
+      ? "It has no proposal, so your label is a fair test. Label the hard ones too."
+      : "All images of the sample have a label.";
+    return ["of the random sample", hint, some];
   }
   if (kind === "proposed") {
     const some = having((item) => proposal_of(item) === name).sort((a, b) => b.margin - a.margin);
@@ -156,12 +156,16 @@ function show_test() {
 
 function show_notes() {
   const { skipped = [], notes = [], strangers = [] } = sorting ?? {};
+  const twins = [...sorted_into(own.sort.classes, (name) => name.toLowerCase()).values()]
+    .filter((same) => same.length > 1)
+    .flat();
   const warnings = [
     ...own.sort.notes,
     strangers.length > 0 && `labels of images that are not here: ${some_of(strangers)}`,
     skipped.length > 0 &&
-      `${count_of(skipped.length, "file")} left out, such as ${skipped[0].name}: ` +
-        skipped[0].reason,
+      `left out: ${skipped[0].name}: ${skipped[0].reason}` +
+        (skipped.length > 1 ? `; and ${number(skipped.length - 1)} more` : ""),
+    twins.length > 0 && `classes differ only by letter case: ${some_of(twins)}`,
   ];
   const given = (texts) => texts.filter((text) => text);
   $("sort-notes").replaceChildren(
@@ -183,8 +187,9 @@ function show(keeps) {
   show_classes(own.sort.classes.map((name) => [name, number(counts.get(name)?.length ?? 0)]));
   show_notes();
   $("sort-saved").textContent = `${count_of(own.labels.size, "label")} saved`;
-  $("sort-table").hidden = !own.labels.size;
+  $("sort-tables").hidden = !own.labels.size;
   $("sort-table").href = work_file("sorted.csv");
+  $("sort-proposals").href = work_file("labelling/sort/proposals.csv");
   $("sort-work").hidden = !sorting;
   if (!sorting) return;
   const [title, hint, items] = chosen_list();
@@ -308,6 +313,10 @@ export function start_sort_view() {
     if (sorting?.items[0].folder !== project.settings.folder) sorting = null;
     show(true);
     ask();
+  });
+  on("renamed", () => {
+    undone.length = 0; // they have the old name
+    show_actions();
   });
   $("sort-accept").onclick = accept;
   $("sort-skip").onclick = leave_out;

@@ -4,7 +4,7 @@
 import { $, get_json, make, pause, say_problem } from "./asking.js";
 import { curves_of } from "./curves.js";
 import { NO_ANSWER, attempt, project, saved, send } from "./project.js";
-import { command_details, sentence } from "./words.js";
+import { command_details, is_confirmed, sentence } from "./words.js";
 
 const BUSY_MS = 300,
   IDLE_MS = 2000;
@@ -115,17 +115,6 @@ async function take(request) {
   show_panel();
 }
 
-function is_trusted(question) {
-  $("trust-text").textContent = `${sentence(question)}.`;
-  $("trust").returnValue = "";
-  $("trust").showModal();
-  return new Promise((resolve) => {
-    $("trust").onclose = () => resolve($("trust").returnValue === "run");
-    for (const answer of $("trust").querySelectorAll("button"))
-      answer.onclick = () => $("trust").close(answer.value);
-  });
-}
-
 let wake = () => {};
 export async function start_task(json) {
   await saved();
@@ -133,7 +122,8 @@ export async function start_task(json) {
     await take(send("/v1/task", { json }));
   } catch (error) {
     if (error.status !== NEEDS_TRUST) throw error;
-    if (await is_trusted(error.message)) await start_task({ ...json, trust: true });
+    if (await is_confirmed(`${sentence(error.message)}.`, "I trust it; run it"))
+      await start_task({ ...json, trust: true });
   }
   wake();
 }

@@ -5,7 +5,7 @@
 import { make } from "./asking.js";
 import { change_settings } from "./project.js";
 import { show_control, show_view } from "./views.js";
-import { button, count_of, for_page, percent, percent_range } from "./words.js";
+import { button, count_of, for_page, percent, percent_range, some_of } from "./words.js";
 
 export function accuracy_text({ balanced_accuracy: accuracy, mean_iou: overlap }) {
   if (typeof overlap === "number") return `IoU ${overlap.toFixed(2)}`;
@@ -97,6 +97,14 @@ function causes_of({ verdict, warnings = [], notes = [] }, actions) {
     if (message.startsWith("the same image is in two")) cure = ["Show the copies", actions?.copies];
     causes.push([text, actions && cure]);
   }
+  const untested = verdict.estimated ? verdict.classes.filter((one) => one.recall === null) : [];
+  if (untested.length)
+    causes.push([
+      `Too few were tested of ${some_of(untested.map(({ name }) => name))}, so ` +
+        (untested.length > 1 ? `these ${untested.length} classes do` : "this class does") +
+        " not count in the figure.",
+      actions && verdict.on_random_sample && ["Label more of the sample", actions.sample],
+    ]);
   if (verdict.unit === "pixel" && !verdict.complete_images)
     causes.push([
       "Strokes cannot test the shares of area. Classify images, and count points on them.",

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Small texts and elements that all views use. Users' text always becomes a text node.
-import { make, number, quoted } from "./asking.js";
+import { $, make, number, quoted } from "./asking.js";
 
 // As class_colour() in libfrag/image/draw.cc; further hues are a golden angle apart.
 const COLOURS = ["#e69f00", "#56b4e9", "#009e73", "#f0e442", "#0072b2", "#d55e00", "#cc79a7"];
@@ -124,9 +124,21 @@ export function refresh(parent, children) {
 
 export const option = (value, text = value) => make("option", { value }, text);
 
+// Asks in a dialog; `yes` is the text of the button that agrees.
+export function is_confirmed(question, yes) {
+  const dialog = $("confirm");
+  $("confirm-text").textContent = question;
+  dialog.querySelector("[value=yes]").textContent = yes;
+  for (const answer of dialog.querySelectorAll("button"))
+    answer.onclick = () => dialog.close(answer.value);
+  dialog.returnValue = "";
+  dialog.showModal();
+  return new Promise((resolve) => (dialog.onclose = () => resolve(dialog.returnValue === "yes")));
+}
+
 // Whether a key is meant for a field, and not as a command.
 export const is_typing = ({ target }) =>
-  target.matches("input:not([type=range], [type=checkbox]), select");
+  target.matches("input:not([type=range], [type=checkbox]), select, #confirm *");
 
 export function note_items(warnings, notes = []) {
   return [

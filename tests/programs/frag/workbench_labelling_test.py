@@ -32,7 +32,8 @@ def flat_folder(folder, per_class, seed):
     Path(folder).mkdir()
     files = sorted(Path("drawn").glob("*/*.png"))
     numbers = np.random.default_rng(seed).permutation(len(files))
-    truth = {f"{n}.png": NAMES[file.parent.name] for n, file in zip(numbers, files, strict=True)}
+    names = [f"{' ' * (number % 3 == 1)}{number}.png" for number in numbers.tolist()]
+    truth = {name: NAMES[file.parent.name] for name, file in zip(names, files, strict=True)}
     for name, file in zip(truth, files, strict=True):
         file.rename(Path(folder, name))
     shutil.rmtree("drawn")
@@ -141,11 +142,11 @@ def check_module(chromium):
     Path("module.pt").write_bytes(b"a program")
     with workbench("empty") as bench:
         page = Page(chromium, bench, failing="/v1/task")
-        for answer, models in ("", 1), ("run", 2):
+        for answer, models in ("", 1), ("yes", 2):
             page.drop("#images-tab", ["sent.safetensors", "module.pt"])
-            page.wait_for("#trust[open]", "TorchScript")
+            page.wait_for("#confirm[open]", "TorchScript")
             page.screenshot("trust")
-            page.click(f"#trust button[value='{answer}']")
+            page.click(f"#confirm button[value='{answer}']")
             page.wait_for(f"#with-model option:first-child:nth-last-child({models})")
         page.close()
     with workbench("empty") as bench:
@@ -210,6 +211,7 @@ def check_count(page, bench, masks):
         person.count(page, some, class_at)
         widths.append(page.each("#counted-so-far .interval span", "one.offsetWidth")[0])
     assert widths[1] < widths[0]
+    assert page.each("#count-classes .name")[:2] == ["coarse", MARKUP]
     page.screenshots("count")
     page.press("Escape")
     page.screenshots("shares")

@@ -80,7 +80,7 @@ def check_correction(page, bench):
     assert len(page.each("#chosen figure")) == count
     name = page.each("#chosen .thumbnail", "one.title")[-1]
     page.choose("#chosen figure:last-child select", "network")
-    page.wait_for("#stale", "1 label has changed")
+    page.wait_for("#stale", "1 label or name has changed")
     page.train(2)
     assert page.text("#stale") == "" and len(page.each("#models button")) == 2
     labels = [{row[0]: row[3] for row in bench.ask(f"/v1/models/{n}")["held_out"]} for n in (1, 2)]

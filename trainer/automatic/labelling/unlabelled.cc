@@ -39,8 +39,8 @@ Unlabelled::Unlabelled(const LabellingRequest& request, bool for_pixels, Choices
   std::optional<Pretrained> named;
   if (!request.encoder.from.empty()) named = read_encoder(request.encoder);
   std::vector<std::string> notes;
-  const std::vector<std::string> names =
-      unlabelled_images(request.images, AskedRecipe(request.recipe, {}), notes);
+  const AskedRecipe asked(request.recipe, {});
+  const std::vector<std::string> names = unlabelled_images(request.images, asked, notes);
   if (names.empty() || names.size() > kMostUnlabelled) {
     throw Error(Errc::usage, request.images.string() + " has " + count_of(names.size(), "image") +
                                  "; give a folder with 1 to " + format_count(kMostUnlabelled));
@@ -50,12 +50,15 @@ Unlabelled::Unlabelled(const LabellingRequest& request, bool for_pixels, Choices
   make_folders(request.folder);
   table.write(request.folder / kUnlabelledTable);
 
+  std::vector<KeyText> keys{{"labels", fs::absolute(request.folder / kUnlabelledTable)},
+                            {"group", ""},
+                            {"split", "train"}};
+  if (for_pixels && !asked.states("field"))
+    keys.emplace_back("field", "all");  // strokes may lie anywhere
   Choices untold;
   cut_for_model({.places = {request.images},
                  .recipe = request.recipe,
-                 .keys = {{"labels", fs::absolute(request.folder / kUnlabelledTable)},
-                          {"group", ""},
-                          {"split", "train"}},
+                 .keys = std::move(keys),
                  .force = true,
                  .allows_one_class = true,
                  .blends_dyes = !request.from_scratch && (!named || named->mean.size() <= 3),
