@@ -28,7 +28,7 @@ from workbench_page import Page, classes_in, workbench
 
 from programs import program
 
-PER_CLASS, OFFERED, SAMPLED = 8, 12, 30
+PER_CLASS, OFFERED, SAMPLED, RANDOM_DRAWS = 8, 12, 30, 4
 PHASES = {"matrix": (0, 12), "secondary": (1, 20), "tertiary": (2, 2)}
 
 
@@ -70,14 +70,14 @@ def sorter(folder, seed):
         yield ask
 
 
-def one_person(ask, truth, seed):
+def one_person(ask, truth, chance, third):
     """A third of the images is never labelled, and tests the proposals. Returns their accuracy
     after offered labels and after random ones, and what the sample has estimated for the first."""
-    names, chance = sorted(truth), random.Random(seed)
-    answer = ask({})
+    names, answer = sorted(truth), ask({})
     sample = [names[row] for row in answer["sample"][:SAMPLED]]
     rest = sorted(names[row] for row in answer["next"])
-    hidden = set(chance.sample(rest, len(rest) // 3))
+    chance.shuffle(rest)
+    hidden = set(rest[third::3])
     budget = PER_CLASS * len(set(truth.values()))
 
     def labelled(some):
@@ -96,8 +96,9 @@ def one_person(ask, truth, seed):
         taken += [names[row] for row in answer["next"] if names[row] not in hidden][:batch]
         answer = ask(labelled(taken))
     tested = ask(labelled(taken) | {name: (truth[name], "sample") for name in sample})
-    drawn = chance.sample([name for name in rest if name not in hidden], budget)
-    return accuracy(tested), accuracy(ask(labelled(drawn))), tested["right"]["share"]
+    shown = [name for name in rest if name not in hidden]
+    drawn = [accuracy(ask(labelled(chance.sample(shown, budget)))) for _ in range(RANDOM_DRAWS)]
+    return accuracy(tested), mean(drawn), tested["right"]["share"]
 
 
 def simulated(sets):
@@ -107,7 +108,8 @@ def simulated(sets):
         truth, runs = flat(classes, name), []
         for seed in range(1, 11):
             with sorter(name, seed) as ask:
-                runs.append(one_person(ask, truth, seed))
+                thirds = [one_person(ask, truth, random.Random(seed), i) for i in range(3)]
+            runs.append([mean(figures) for figures in zip(*thirds, strict=True)])
         gains = [offered - drawn for offered, drawn, _ in runs]
         errors += [estimate - offered for offered, _, estimate in runs]
         print(

@@ -114,7 +114,8 @@ function show_notes({ hidden }, { left_out, warnings, notes, images }) {
   const passed = hidden ? [`${count_of(hidden, "hidden file")} passed over`] : [];
   if (images.every((row) => row.check) && images.some((row) => !(row.unfamiliar > 1)))
     passed.push(
-      "the model's test was too small or too weak to call any of these answers sure; the least sure come first",
+      "the model's test was too small or too weak to call any of these answers sure; " +
+        "the least sure come first",
     );
   const plain = (texts) => texts.map((text) => for_page(text).text).filter((text) => text);
   $("found-notes").replaceChildren(
