@@ -165,6 +165,8 @@ def speed(sets):
 
 def pollen(sets):
     truth = flat(sets.by_class("pollen"), "unsorted")
+    Path("some").mkdir()
+    some = [shutil.copy(f"unsorted/{name}", "some") for name in sorted(truth)[::10]]
     with browser() as chromium, workbench("unsorted") as bench:
         page = Page(chromium, bench)
         page.wait_for("#sort:not([hidden]) #sort-title", "to label next")
@@ -176,7 +178,7 @@ def pollen(sets):
         page.train(1)
         page.screenshots("pollen-verdict")
         page.click("#classify-tab")
-        page.choose("#in-place", "All of them")
+        page.drop("#drop", some)
         page.wait_for("#found[data-result]")
         page.screenshots("pollen-classes")
         found = classes_in(page.download("#csv"))
@@ -184,7 +186,7 @@ def pollen(sets):
         page.close()
     table = Path("unsorted.workbench/sorted.csv").absolute()
     program("fragtrain", "auto", "unsorted", "-o", "model", "--labels", table, "--history", table)
-    program("fragtrain", "predict", "model", "unsorted", "-o", "classes.csv")
+    program("fragtrain", "predict", "model", "some", "-o", "classes.csv")
     print(f"{len(found)} classes equal those of the commands: {found == classes_in('classes.csv')}")
 
 
