@@ -126,10 +126,11 @@ Json status_of(const JobRecord& record, double now, Notes notes) {
     sites.push_back(site_status(record, site, now));
     const Attendance attendance(record, site);
     if (!attendance.is_left_out()) continue;
+    const bool declines = sites.back()["declines"] != "";
     warnings.push_back("the quorum leaves out " + site + ": it counts in " +
                        format_count(attendance.counted()) + " of " +
-                       count_of(attendance.sums(), "sum") +
-                       ", and no other site stands in for it; if it is slow, raise wait_s");
+                       count_of(attendance.sums(), "sum") + ", and no other site stands in for it" +
+                       (declines ? "" : "; if it is slow, raise wait_s"));
   }
   const auto done = std::ranges::count(record.sums, Stage::done, &Sum::stage);
   return {{"job", record.number},

@@ -112,8 +112,18 @@ TEST_CASE("a late part does not count, and a site that is always late is named")
   const Json status = status_in(scene);
   CHECK(status["sites"][2]["missed"] == "late: round 1 to round 3");
   REQUIRE(status["warnings"].size() == 1);
-  CHECK_THAT(status["warnings"][0].get<std::string>(), Contains("leaves out c"));
+  CHECK_THAT(status["warnings"][0].get<std::string>(),
+             Contains("leaves out c") && Contains("raise wait_s"));
   CHECK(!status_in(scene, Notes::hidden)["sums"][0].contains("notes"));
+}
+
+TEST_CASE("waiting longer is not advised for a site that has declined") {
+  Scene scene({"a", "b", "c"}, 2, false);
+  scene.ask();
+  scene.board->decline(scene.id, "c", "tile is 64, not 128");
+  scene.finish_with({"a", "b"});
+  CHECK_THAT(status_in(scene)["warnings"].at(0).get<std::string>(),
+             Contains("leaves out c") && !Contains("wait_s"));
 }
 
 TEST_CASE("an absent site is waited for once, and again when it is back") {
