@@ -34,16 +34,6 @@ std::string pixel_summary(const PixelVerdict& verdict) {
                      {"Guessing", verdict.guess_iou, std::nullopt}});
 }
 
-std::string pixel_warnings(const Report& report, const PixelVerdict& verdict) {
-  std::string html;
-  const auto add = [&](const std::string& text) {
-    html += "<p class=\"bad\">\u26a0 " + html_sentences({text}) + "</p>\n";
-  };
-  for (const VerdictWarning& warning : verdict.warnings) add(warning.text);
-  std::ranges::for_each(report.warnings, add);
-  return html.empty() ? "" : "<h2>Warnings</h2>\n" + html;
-}
-
 std::string pixel_classes(const PixelVerdict& verdict) {
   std::vector<std::vector<std::string>> rows = class_rows(verdict);
   if (rows.empty()) return "";
@@ -108,10 +98,11 @@ std::string write_pixel_report(const Report& report, const PixelVerdict& verdict
       "<h1>" + html_text(report.title) + "</h1>\n<p class=\"soft\">A classifier of pixels with " +
       format_count(classes) + " classes. Report of " + day_of(std::time(nullptr)) +
       ", by libfrag " FRAG_VERSION ".</p>\n" + pixel_summary(verdict);
-  return html_page(
-      report.title, std::string(kChartStyle) + kRunStyle + kItemStyle + kPixelStyle, header,
-      pixel_warnings(report, verdict) + pixel_classes(verdict) + pixel_examples(examples, classes) +
-          (trial != nullptr ? pixel_images(*trial) : "") + settings_section(report));
+  return html_page(report.title, std::string(kChartStyle) + kRunStyle + kItemStyle + kPixelStyle,
+                   header,
+                   warnings_section(report, verdict.warnings) + pixel_classes(verdict) +
+                       pixel_examples(examples, classes) +
+                       (trial != nullptr ? pixel_images(*trial) : "") + settings_section(report));
 }
 
 }  // namespace frag::trainer

@@ -104,20 +104,20 @@ std::string place_figure(const Report& report, const WarningPlace& place) {
          "</figcaption></figure></div>\n";
 }
 
-std::string warnings_section(const Report& report) {
+}  // namespace
+
+std::string warnings_section(const Report& report, const std::vector<VerdictWarning>& of_verdict) {
   std::string html;
   const auto add = [&](const std::string& text) {
     html += "<p class=\"bad\">\u26a0 " + html_sentences({text}) + "</p>\n";
   };
-  for (const VerdictWarning& warning : report.verdict->warnings) {
+  for (const VerdictWarning& warning : of_verdict) {
     add(warning.text);
     if (warning.place) html += place_figure(report, *warning.place);
   }
   std::ranges::for_each(report.warnings, add);
   return html.empty() ? "" : "<h2>Warnings</h2>\n" + html;
 }
-
-}  // namespace
 
 std::string html_sentences(const std::vector<std::string>& sentences) {
   std::string html = html_text(join(sentences, " "));
@@ -154,7 +154,8 @@ void add_measurement(Report& report, const Measurement& measured, Network& netwo
 std::string write_report(const Report& report) {
   std::string body =
       report.verdict != nullptr
-          ? warnings_section(report) + item_sections(report) + paper_sections(report)
+          ? warnings_section(report, report.verdict->warnings) + item_sections(report) +
+                paper_sections(report)
           : "<p>This page has no measurements. To measure, add a dataset or a mirror after the "
             "run.</p>\n";
   if (report.evaluation != nullptr) body += measured_sections(report);

@@ -16,6 +16,9 @@ extern const char* const kItemStyle;
 // Escapes them, and keeps a number and its percent sign on one line.
 std::string html_sentences(const std::vector<std::string>& sentences);
 
+// Those of the verdict and of the report. A warning with a place requires `report.image_of`.
+std::string warnings_section(const Report& report, const std::vector<VerdictWarning>& of_verdict);
+
 // The network, its training settings, and the course of the training.
 std::string settings_section(const Report& report);
 std::string curves_section(const RunRecord& record);
