@@ -54,22 +54,6 @@ std::string note_on_classes(const Catalog& catalog) {
   return shortened(parts, "; ");
 }
 
-// Classes that the recipe names and no fragment has. A plan does not know the classes within
-// sources.
-std::string note_on_named_classes(const Catalog& catalog) {
-  const LabelRule& rule = catalog.recipe().labels;
-  if (rule.within_sources() && catalog.labels()->empty()) return {};
-  std::set<std::string> found;
-  for (const std::string& name : catalog.classes()) found.insert(normal_form(name));
-  std::vector<std::string> missing;
-  for (const std::string& name : named_classes(rule)) {
-    if (!found.contains(normal_form(name))) missing.push_back(in_quotes(name));
-  }
-  if (missing.empty()) return {};
-  return "the recipe names " + shortened(missing, ", ") + ", but no fragment has " +
-         (missing.size() == 1 ? "this class" : "these classes");
-}
-
 // Names of groups that a table or an expression gave.
 std::set<std::string> named_groups(const SourceTable& sources) {
   std::set<std::string> names;
@@ -95,6 +79,20 @@ std::string note_on_case(const std::string& what, const std::set<std::string>& n
 }
 
 }  // namespace
+
+std::string note_on_named_classes(const Catalog& catalog) {
+  const LabelRule& rule = catalog.recipe().labels;
+  if (rule.within_sources() && catalog.labels()->empty()) return {};
+  std::set<std::string> found;
+  for (const std::string& name : catalog.classes()) found.insert(normal_form(name));
+  std::vector<std::string> missing;
+  for (const std::string& name : named_classes(rule)) {
+    if (!found.contains(normal_form(name))) missing.push_back(in_quotes(name));
+  }
+  if (missing.empty()) return {};
+  return "the recipe names " + shortened(missing, ", ") + ", but no fragment has " +
+         (missing.size() == 1 ? "this class" : "these classes");
+}
 
 std::vector<std::string> notes_on_groups(const Catalog& catalog) {
   std::vector<std::string> notes = {

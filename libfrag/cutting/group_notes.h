@@ -12,6 +12,10 @@
 
 namespace frag {
 
+// Classes that the recipe names and no fragment has. A plan does not know the classes within
+// sources.
+std::string note_on_named_classes(const Catalog& catalog);
+
 // One note that names every class that a split lacks, as in
 //   test has no "tumour" (2 groups for 3 splits)
 // one that names the classes of the recipe that no fragment has, and one each for classes and for

@@ -30,7 +30,7 @@ using LabelHistory = std::map<std::string, PastLabel, std::less<>>;
 
 // The columns that say how labels came about, and nothing about the images.
 inline constexpr std::array kHistoryColumns{"first",  "how",     "skip",  "content", "proposed",
-                                            "margin", "cluster", "map_x", "map_y"};
+                                            "margin", "cluster", "map_x", "map_y",   "was"};
 
 // From the columns path and class, and any `first`, `how` and `skip`. A row without a class counts
 // only if it has `first` or `skip`, and one without a path never does.

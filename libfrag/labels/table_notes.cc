@@ -155,6 +155,11 @@ std::vector<std::string> notes_on_columns(std::span<const std::string> header,
           note_on_unused_columns(header, columns, filled)};
 }
 
+bool is_note_on_unused_columns(const std::string& note) {
+  static const RE2 kNote("the columns? .* (is|are) not used(;|$)");
+  return RE2::PartialMatch(note, kNote);
+}
+
 std::vector<std::string> notes_on_class_cells(const std::vector<LabelRow>& rows) {
   ClassCells classes;
   for (const LabelRow& row : rows) classes.insert(row.class_name);

@@ -19,6 +19,7 @@ std::string note_on_group_column(std::span<const std::string> header, const Tabl
 std::vector<std::string> notes_on_columns(std::span<const std::string> header,
                                           const TableColumns& columns,
                                           const std::vector<bool>& filled);
+bool is_note_on_unused_columns(const std::string& note);
 
 // Names classes that look like missing values, numbers, lists, or spellings of one another.
 std::vector<std::string> notes_on_class_cells(const std::vector<LabelRow>& rows);

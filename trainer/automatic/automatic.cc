@@ -54,6 +54,14 @@ void tell_time(const AutoRequest& request, const Workload& work, const Recipe& r
   if (const auto choice = explain_overtime(work, needed, seconds, is_known)) choices.add(*choice);
 }
 
+void check_options_for_pixels(const AutoRequest& request) {
+  if (request.invitation.empty() && !request.natural_frequencies && request.encoder.depths.empty())
+    return;
+  throw Error(Errc::usage,
+              "a classifier of pixels learns on this machine and chooses its features; leave "
+              "out --invitation, --frequencies and --depths");
+}
+
 DataRequest data_request(const AutoRequest& request, const std::optional<Pretrained>& named,
                          Choices& choices) {
   DataRequest data = request.data;
@@ -66,6 +74,7 @@ DataRequest data_request(const AutoRequest& request, const std::optional<Pretrai
   data.before_working = [&](const Workload& work, const Recipe& recipe) {
     tell_time(request, work, recipe, choices);
   };
+  data.before_pixels = [&] { check_options_for_pixels(request); };
   return data;
 }
 
@@ -135,11 +144,6 @@ class AutoRun {
   Json run_for_pixels() {
     choices_.add({"unit", "one class per pixel",
                   request_.data.per_pixel ? "as --per says" : "the images have masks"});
-    if (grid_ || request_.natural_frequencies || !request_.encoder.depths.empty()) {
-      throw Error(Errc::usage,
-                  "a classifier of pixels learns on this machine and chooses its features; leave "
-                  "out --invitation, --frequencies and --depths");
-    }
     seen_ = seen_by_encoder();
     const LabelledImages images(data_, from_.sources);
     auto [classifier, test] =

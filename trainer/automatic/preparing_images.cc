@@ -12,9 +12,11 @@
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
 #include "libfrag/cutting/auto_tile.h"
+#include "libfrag/cutting/group_notes.h"
 #include "libfrag/image/formats/formats.h"
 #include "libfrag/labels/label_history.h"
 #include "libfrag/labels/scan_notes.h"
+#include "libfrag/labels/table_notes.h"
 #include "libfrag/recipe/cell_grid.h"
 #include "libfrag/surveying/folder_survey.h"
 #include "libfrag/surveying/given_images.h"
@@ -262,6 +264,7 @@ bool cut_for_model(const DataRequest& asked, const fs::path& model, Choices& cho
   const fs::path& images = data.given->folder();
   data.notes = data.given->notes();
   const DataRequest request = with_proposals(asked, images, choices, data);
+  if (data.per_pixel) request.before_pixels();
   const Recipe provisional = with_auto_defaults(request, false).provisional();
   const Survey survey = survey_for_model(images, provisional);
   require_apart(images, fs::absolute(model), survey.scan);
@@ -298,17 +301,18 @@ bool cut_for_model(const DataRequest& asked, const fs::path& model, Choices& cho
     hints.push_back(count_of(result.skipped.size(), "image") + " left out, for example " +
                     result.skipped.front().name + ": " + result.skipped.front().reason);
   }
-  if (data.per_pixel) {  // thin phases dominate no fragment
-    std::erase_if(result.notes, [](const std::string& note) {
-      return note.find("but no fragment has") != std::string::npos;
-    });
-  } else if (!request.allows_one_class)
+  if (data.per_pixel) {
+    std::erase(result.notes, note_on_named_classes(catalog));  // thin phases dominate no fragment
+  } else if (!request.allows_one_class) {
     require_two_classes(catalog.classes(), options.recipe.labels, hints);
+  }
   describe_by_source(survey, catalog, data);
   std::erase_if(data.columns, [&](const Column& column) {
     return request.has_history &&
            std::ranges::count(kHistoryColumns, without_case(column.name)) > 0;
   });
+  if (request.has_history && data.columns.empty())
+    std::erase_if(result.notes, is_note_on_unused_columns);
   data.skipped = std::move(result.skipped);
   data.notes.insert(data.notes.end(), result.notes.begin(), result.notes.end());
   if (const std::string note = note_on_unlisted(survey.scan);

@@ -52,6 +52,7 @@ struct DataRequest {
   // search is `always`; then `per_pixel` decides.
   MaskSearch masks = MaskSearch::never;
   bool per_pixel = false;
+  std::function<void()> before_pixels = [] {};  // called for such a classifier, before the cut
   // The table of labels may be their history too, and need not list all images.
   bool has_history = false;
   std::string usual_split = "train";  // of images that state none

@@ -68,8 +68,9 @@ def check_commands_agree(bench):
     labels = "--labels", "../flat.workbench/sorted.csv"
     program("fragtrain", "auto", "flat", "-o", "by-hand", *labels, *history, *common)
     program("fragtrain", "predict", "by-hand", "flat", "-o", "by-hand.csv")
-    verdict = json.loads(Path("by-hand/auto.json").read_text())["verdict"]
-    assert verdict["summary"] == bench.ask("/v1/models/2")["verdict"]["summary"]
+    record = json.loads(Path("by-hand/auto.json").read_text())
+    assert not [note for note in record["notes"] if '"how"' in note], record["notes"]
+    assert record["verdict"]["summary"] == bench.ask("/v1/models/2")["verdict"]["summary"]
     return classes_in("by-hand.csv")
 
 
@@ -145,7 +146,7 @@ def check_module(chromium):
         for answer, models in ("", 1), ("yes", 2):
             page.drop("#images-tab", ["sent.safetensors", "module.pt"])
             page.wait_for("#confirm[open]", "TorchScript")
-            page.screenshot("trust")
+            page.screenshots("trust")
             page.click(f"#confirm button[value='{answer}']")
             page.wait_for(f"#with-model option:first-child:nth-last-child({models})")
         page.close()

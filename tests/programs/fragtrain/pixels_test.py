@@ -205,6 +205,11 @@ def check_thin_and_partial():
     assert verdict["classes"][1]["iou"] > 0.9 and verdict["complete_images"] == 0, verdict
 
 
+def check_refusal_before_the_cut():
+    refused = "fragtrain", "auto", "set/train", "-o", "uncut", "--depths", "none"
+    assert "leave out" in program(*refused, status=2) and not Path("uncut").exists()
+
+
 def check_unclear_masks():
     shutil.copytree("set/train", "mixed")
     shutil.copytree("mixed/masks", "mixed/guessed_masks")
@@ -226,4 +231,5 @@ with tempfile.TemporaryDirectory() as work:
     check_outlines()
     check_fragments()
     check_thin_and_partial()
+    check_refusal_before_the_cut()
     check_unclear_masks()
