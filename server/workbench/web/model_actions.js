@@ -65,6 +65,7 @@ function show_settings() {
   $("minutes").value = minutes;
   $("encoder").value = encoder;
   $("encoder-choice").hidden = from_scratch;
+  $("download-note").hidden = from_scratch || Boolean(encoder);
   let units = [option("", "image"), option("group", "patient or specimen")];
   if (has_marks()) units = [option("", "fragment"), option("pixel")];
   $("per").replaceChildren(...(own === "pixels" ? [option("", "pixel")] : units));
