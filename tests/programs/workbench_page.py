@@ -205,27 +205,24 @@ class Page:
         self.wait_for(f"#judged[data-model='{number}']")
 
     def check_fit(self):
-        """Nothing scrolls sideways, and every control has a name."""
+        """Nothing scrolls sideways, no name is cut off, and every control has a name."""
         wide = "one.checkVisibility() && one.scrollWidth > one.clientWidth"
-        assert not any(self.each("html, .content, aside", wide))
+        assert not any(self.each("html, .content, aside, .list .name, figcaption > *", wide))
         assert not (unnamed := self.tab.value(UNNAMED)), unnamed
         assert self.each("img[src=x]") == []
 
     def screenshots(self, name):
+        """Checks the fit. If FRAG_SCREENSHOTS names a folder, saves the view in dark and light."""
         self.check_fit()
-        self.screenshot(f"{name}-dark", "dark")
-        self.screenshot(name)
-
-    def screenshot(self, name, scheme="light"):
-        """Saves it if FRAG_SCREENSHOTS names a folder."""
         if not (folder := os.environ.get("FRAG_SCREENSHOTS")):
             return
-        feature = {"name": "prefers-color-scheme", "value": scheme}
-        self.tab.call("Emulation.setEmulatedMedia", features=[feature])
-        self.wait_for_images()
-        time.sleep(0.5)
-        data = self.tab.call("Page.captureScreenshot", format="png")["data"]
-        Path(folder, f"workbench-{name}.png").write_bytes(base64.b64decode(data))
+        for scheme, suffix in ("dark", "-dark"), ("light", ""):
+            feature = {"name": "prefers-color-scheme", "value": scheme}
+            self.tab.call("Emulation.setEmulatedMedia", features=[feature])
+            self.wait_for_images()
+            time.sleep(0.5)
+            data = self.tab.call("Page.captureScreenshot", format="png")["data"]
+            Path(folder, f"workbench-{name}{suffix}.png").write_bytes(base64.b64decode(data))
 
 
 def classes_by_mouse(page, new):

@@ -25,21 +25,20 @@ DATA = Path(os.environ.get("FRAG_TEST_DATA", "../shared/data")).absolute()
 
 
 def show_views(page):
-    page.screenshot("classify")
+    page.screenshots("classify")
     page.open_image("#answers .thumbnail")
-    page.screenshot("found", "dark")
+    page.screenshots("found")
     page.click("#close")
     page.click("#model-tab")
-    page.screenshot("model")
-    page.screenshot("model-dark", "dark")
+    page.screenshots("model")
     page.click("#images-tab")
-    page.screenshot("images")
+    page.screenshots("images")
     page.open_image("#sheet .thumbnail")
     page.wait_for("#fragments-note", "fragment")
-    page.screenshot("viewer")
+    page.screenshots("viewer")
     page.click("#close")
     page.click("[data-kind='copies']")
-    page.screenshot("copies")
+    page.screenshots("copies")
 
 
 def pollen(chromium):
@@ -57,7 +56,7 @@ def pollen(chromium):
         page.click("#model-tab")
         page.click("#confusion .miss")
         page.choose("#chosen select", "Leave it out")
-        page.screenshot("mistakes")
+        page.screenshots("mistakes")
         began = time.monotonic()
         page.train(2)
         print(f"training again after a correction: {time.monotonic() - began:.1f} s")
@@ -87,7 +86,7 @@ def smears(chromium):
         page = Page(chromium, bench)
         person.sort(page, truth.get, 10, 10)
         page.click("#sort-proposed button")
-        page.screenshot("sort")
+        page.screenshots("sort")
         page.close()
 
 
@@ -122,7 +121,7 @@ def slide(chromium):
             "slides/a/slide.tif"
         )
         print(f"zooming to full resolution reads {share:.1%} of the file")
-        page.screenshot("slide")
+        page.screenshots("slide")
         page.close()
 
 

@@ -139,7 +139,7 @@ def check_noise_and_kill(chromium):
         page.wait_for("#train-task", "was stopped")
         page.click("#train")
         page.wait_for("#train-task .curve")
-        page.screenshot("training", "dark")
+        page.screenshots("training")
         page.close()
         bench.process.kill()
     with workbench("noise") as bench:
@@ -148,7 +148,7 @@ def check_noise_and_kill(chromium):
         page.wait_for("#judged[data-model='1']")
         assert page.each("#verdict", "one.dataset.grade") == ["chance"]
         assert len(page.each("#model-curves polyline")) == 8
-        page.screenshot("noise")
+        page.screenshots("noise")
         page.close()
 
 
@@ -200,7 +200,7 @@ def check_fragments_and_crop(page, bench):
     crop = bench.ask("/v1/project")["settings"]["recipe"]["crop"]
     assert crop == {"left": 80, "top": 64, "right": 0, "bottom": 0}
     page.wait_for("#fragments-note", "of about 32 px")
-    page.screenshot("crop")
+    page.screenshots("crop")
     page.click(".leaflet-control-zoom-in")
     page.wait("document.querySelector('#overview:not([hidden]) img')?.naturalWidth === 160")
 
@@ -236,7 +236,7 @@ def check_marks(chromium):
             page.open_image("#sheet .thumbnail")
             page.wait_for("#marks-legend", classes[0])
             assert page.each("#marks-legend > span") == classes
-            page.screenshot(classes[1])
+            page.screenshots(classes[1])
             page.click("#close")
         bench.ask("/v1/settings", bench.ask("/v1/project")["settings"] | {"encoder": "../encoder"})
         page.train(1)

@@ -156,8 +156,9 @@ def check_page(url, words):
         text = tab.value("document.body.innerText")
         assert all(word in text for word in words), text
         if folder := os.environ.get("FRAG_SCREENSHOTS"):
-            tab.look(1366, "light")
-            tab.screenshot(f"{folder}/sites-page.png")
+            for scheme in "light", "dark":
+                tab.look(1366, scheme)
+                tab.screenshot(f"{folder}/sites-page-{scheme}.png")
 
 
 def check_odd_sites(classes):
