@@ -164,6 +164,9 @@ std::optional<FragmentSet> FitTask::draw_validation(InputShape shape) const {
 }
 
 ModelSize FitTask::size() const {
+  const bool has_patches = pretrained_ && pretrained_->transformer;
+  if (shape_.edge < (has_patches ? pretrained_->transformer->patch : model_.smallest_input))
+    return {};
   if (!pretrained_ && !module_)
     return model_size(model_.name, shape_.channels, std::ssize(access_.catalog().classes()),
                       shape_.edge);

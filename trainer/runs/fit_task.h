@@ -61,7 +61,8 @@ class FitTask {
   // 1,000 fragments of the training pool.
   Network new_network() const;
 
-  // Of that network. A TorchScript module has 0 operations.
+  // Of that network. A TorchScript module has 0 operations. All is 0 if the input is too small for
+  // the model, which new_network() refuses.
   ModelSize size() const;
   Access& access() const { return access_; }
 
