@@ -110,7 +110,8 @@ void Predict::ask_grid() {
   if (places.size() != 1 || !fs::exists(fs::path(places.front()) / kDatasetFile)) {
     throw Error(
         Errc::usage,
-        "--invitation needs one dataset; make one of the images with frag cut, or leave it out");
+        "--invitation needs one dataset; leave it out, or put the images into IMAGES/unknown/ and "
+        "make one: frag cut IMAGES new.frag --fit whole --split test");
   }
   Grid grid(arguments_.invitation);
   const std::string& split = arguments_.split;

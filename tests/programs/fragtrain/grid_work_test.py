@@ -5,6 +5,7 @@ That holds when workers, the command and the aggregator are killed. The images r
 workers, without their names, and leave it again.
 """
 
+import csv
 import json
 import os
 import shutil
@@ -60,7 +61,7 @@ def running(name):
 
 def check_refusals():
     assert "not the invitation of an owner" in run(f"{EMBED} --invitation desks.json", status=7)
-    assert "one dataset" in run(f"fragtrain predict encoder large {ANNA}", status=2)
+    assert "IMAGES/unknown/" in run(f"fragtrain predict encoder large {ANNA}", status=2)
 
 
 def check_early_withdrawal(grid):
@@ -115,6 +116,18 @@ def check_sweep():
     assert len(weights("swept-here")) >= 5
     assert weights("swept-there") == weights("swept-here")
     assert not jobs() and not copies()
+
+
+def check_sweep_with_small_inputs():
+    text = SWEEP.replace('"small"\ninput = 16', '"fast"').replace("epochs = 3", "epochs = 1")
+    Path("tiny.toml").write_text(text.replace("runs = 5", "runs = 4") + "input = [8, 9]\n")
+    for folder, where in (("tiny-here", ""), ("tiny-there", ANNA)):
+        run(f"fragtrain sweep tiny.toml -o {folder} {where}", status=8)
+        with Path(folder, "sweep.csv").open() as table:
+            rows = list(csv.DictReader(table))
+        ends = {(row["input"], "too small for fast" in row["reason"]) for row in rows}
+        assert ends == {("8", True), ("9", False)}, rows
+        assert {row["input"] for row in rows if row["front"] == "1"} == {"9"}
 
 
 def check_auto(grid):
@@ -181,6 +194,7 @@ def main():
         workers = check_features(grid)
         check_predict()
         check_sweep()
+        check_sweep_with_small_inputs()
         check_auto(grid)
         check_quota(grid)
         for worker in workers:
