@@ -77,6 +77,8 @@ PreparedJob prepare_job(const JobFile& file, const std::vector<std::string>& pla
   const ModelCard& card = network.card();
   prepared.start = {card.input, file.pretrained ? file.pretrained->digest : "",
                     to_json(card.transformer)};
+  // Their digest does not cover a scaling that a configuration file states.
+  if (file.pretrained) prepared.start += Json{file.pretrained->mean, file.pretrained->deviation};
   return prepared;
 }
 

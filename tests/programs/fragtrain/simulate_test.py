@@ -7,12 +7,13 @@ are refused before any training.
 import json
 import os
 import re
+import subprocess
 import tempfile
 from pathlib import Path
 
 os.environ["OMP_WAIT_POLICY"] = "passive"
 
-from programs import program
+from programs import BIN, program
 
 JOB = """mirrors = ["http://127.0.0.1:1"]
 input = 16
@@ -62,6 +63,19 @@ def check_training(folder):
     page = (folder / "trade.html").read_text()
     assert page.count('class="chart"') == 2 and "3 of 3" in page
     assert not re.search(r"(src|href)=.http", page)
+
+
+def check_kept(folder):
+    def notes(job):
+        (folder / "kept.toml").write_text(job)
+        words = ["simulate", "kept.toml", "--data", "gels.frag", "--threads", "1", "--keep", "kept"]
+        done = subprocess.run([Path(BIN, "fragtrain"), *words], cwd=folder, capture_output=True)
+        assert done.returncode == 0, done.stderr
+        return done.stderr.decode()
+
+    assert "other settings" not in notes(JOB)
+    assert "other settings" in notes(JOB.replace("batch = 16", "batch = 8"))
+    assert "resuming after 2 rounds" in notes(JOB)
 
 
 def check_asynchronous(folder):
@@ -138,6 +152,7 @@ def main():
         (folder / "job.toml").write_text(JOB)
         check_times(folder)
         check_training(folder)
+        check_kept(folder)
         check_asynchronous(folder)
         check_counts(folder)
         check_quorums(folder)

@@ -38,6 +38,19 @@ TEST_CASE("a job can begin with the weights of a run") {
   CHECK(first.of(conv).floats == expected.of(conv).floats);
 }
 
+TEST_CASE("the same first weights with another scaling are another start") {
+  const test::TempDir folder;
+  const Network run(test::striped_card(test::striped_set(9)), 1);
+  write_file_atomic(folder / "run.safetensors", run.weights());
+  JobFile file = parse_job_file(
+      "from = '" + (folder / "run.safetensors").string() + "'\n[sample]\ncount = 6\n", "job.toml",
+      test::small_dataset(folder).string());
+  const Json start = prepare_job(file).start;
+  CHECK(prepare_job(file).start == start);
+  (GENERATE(true, false) ? file.pretrained->mean : file.pretrained->deviation).front() += 1;
+  CHECK(prepare_job(file).start != start);
+}
+
 TEST_CASE("a job does not take the sources of its first weights for all of its own") {
   const test::TempDir folder;
   ModelCard card = test::striped_card(test::striped_set(9));

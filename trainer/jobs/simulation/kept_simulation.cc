@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "trainer/jobs/simulation/kept_simulation.h"
 
+#include <algorithm>
+
 #include "libfrag/base/digest.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/note.h"
@@ -24,6 +26,13 @@ std::string name_of_simulation(const PreparedJob& job, const FleetSettings& flee
   return "job-" + sha256_hex(all.dump()).substr(0, kDigits);
 }
 
+bool holds_journal(const fs::path& root) {
+  return std::ranges::any_of(fs::directory_iterator(root), [](const fs::path& job) {
+    std::error_code unreadable;
+    return fs::exists(job / kSimulationJournal, unreadable);
+  });
+}
+
 Json json_of_file(const std::pair<std::string, std::uint64_t>& file) {
   return {{"digest", file.first}, {"bytes", file.second}};
 }
@@ -43,7 +52,12 @@ KeptSimulation::KeptSimulation(const fs::path& root, const PreparedJob& job,
   if (!lock) throw Error(Errc::refused, "another process runs this job in " + folder_.string());
   lock_.emplace(std::move(*lock));
   const fs::path file = folder_ / kSimulationJournal;
-  if (!fs::exists(file)) return;
+  if (!fs::exists(file)) {
+    if (holds_journal(root))
+      print_note("starting at round 1: the progress in " + root.string() +
+                 " is for other settings or data, and stays there");
+    return;
+  }
   try {
     journal_ = json_get<std::vector<Json>>(parse_json(read_file(file), file), "calls", file);
     saved_calls_ = journal_.size();
