@@ -5,6 +5,7 @@
 #include <map>
 #include <utility>
 
+#include "libfrag/base/text.h"
 #include "libfrag/rounds/rules/catalog.h"
 #include "libfrag/toml/toml.h"
 #include "libfrag/train_spec/train_keys.h"
@@ -83,15 +84,26 @@ std::string without_alias(const std::string& key) {
   return key;
 }
 
+std::string misplaced_or_unknown(const std::string& key, const Json& known,
+                                 const std::string& prefix) {
+  std::vector<std::string> tables;
+  for (const auto& [table, keys] : known.items()) {
+    if (keys.contains(key)) tables.push_back("[" + prefix + table + "]");
+  }
+  if (tables.empty()) return unknown_key(key, names_of(known));
+  return "key \"" + key + "\" belongs in " + join(tables, " or ");
+}
+
 Json table_to_json(const TomlValue& table, const Json& known, const std::string& name, Lines& lines,
-                   bool is_local = false) {
+                   const std::string& prefix = "") {
+  const bool is_local = prefix == "local.";
   Json json = Json::object();
   for (const TomlEntry& entry : table.table) {
     const std::uint32_t line = entry.place.line;
     const std::string key = is_local ? without_alias(entry.key) : entry.key;
     if (const std::string why = why_not_local(key); is_local && !why.empty())
       fail(name, line, "key \"" + key + "\" cannot be in [local]: " + why);
-    if (!known.contains(key)) fail(name, line, unknown_key(key, names_of(known)));
+    if (!known.contains(key)) fail(name, line, misplaced_or_unknown(key, known, prefix));
     if (json.contains(key))
       fail(name, line, key + " and its alias " + find_train_key(key)->alias + " are the same key");
     const Json& example = known[key];
@@ -102,7 +114,7 @@ Json table_to_json(const TomlValue& table, const Json& known, const std::string&
     }
     lines[key] = line;
     json[key] = example.is_object()
-                    ? table_to_json(entry.value, example, name, lines, key == "local")
+                    ? table_to_json(entry.value, example, name, lines, prefix + key + ".")
                     : json_of(entry, name);
   }
   return json;

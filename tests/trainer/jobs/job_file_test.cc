@@ -255,6 +255,10 @@ TEST_CASE("an error names its line") {
             .rfind("job.toml:4: learning_rate and its alias", 0) == 0);
   CHECK(job_problem(good + "[sample]\npart = 1\n").rfind("job.toml:3: unknown key \"part\"", 0) ==
         0);
+  CHECK(job_problem(good + "head_rate = 15\n") ==
+        "job.toml:2: key \"head_rate\" belongs in [local]");
+  CHECK(job_problem(good + "[evaluation]\nsplit = 'val'\n") ==
+        "job.toml:3: key \"split\" belongs in [evaluation.sample]");
   CHECK(job_problem(good + "local = 3\n") == "job.toml:2: key \"local\" must be a table");
   CHECK(job_problem(good + "nodes = \"four\"\n").rfind("job.toml:2: ", 0) == 0);
   CHECK(job_problem(good + "nodes = 0\n").rfind("job.toml:2: ", 0) == 0);
