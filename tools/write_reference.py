@@ -36,7 +36,7 @@ JOB_KEYS = """\
 # Keys of a job file
 
 `fragtrain submit`, `up` and `simulate` read a job from a TOML file, such as
-[manifests/job.toml](../../manifests/job.toml). Only `mirrors` is required.
+[manifests/job.toml](../../manifests/job.toml). Only `mirrors` is required, or `--data`.
 [Rules](rules.md) has the further keys of `[rule]`, and [Sampling](sampling.md) explains `[sample]`.
 """
 ENVIRONMENT = """\

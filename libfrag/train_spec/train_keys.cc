@@ -245,7 +245,7 @@ std::vector<TrainKey> table() {
        .help = "Learning rate of each stage, as a share of that of the next one"},
       {.name = "head_rate",
        .value = number(&S::head_rate, 0.001, 1000),
-       .help = "Learning rate of the last layer, as a multiple of the usual one"},
+       .help = "Learning rate of the last layer, as a multiple of the usual one (up to 1000)"},
       {.name = "precision",
        .value = word(&S::precision, {std::begin(kPrecisionNames), std::end(kPrecisionNames)}),
        .help =

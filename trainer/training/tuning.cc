@@ -14,8 +14,8 @@ Tuning::Tuning(const models::Model& model, const ModelCard& card, const TrainSet
   const std::vector<models::Stage> stages = model.stages();
   if (stages.empty()) {
     throw Error(Errc::usage,
-                "layers of a TorchScript module cannot be frozen or slowed down: their order is "
-                "unknown");
+                "layers of a TorchScript module cannot be frozen, slowed down or sped up: their "
+                "order is unknown; leave out freeze, layer_decay and head_rate");
   }
   const std::set<std::string> head = models::head_parameters(model);
   const auto count = static_cast<std::int64_t>(stages.size());

@@ -30,6 +30,17 @@ std::set<std::string> changed_by(const TrainSettings& settings,
   return changed;
 }
 
+// How far one step moves the first number of a tensor.
+float step_of(const TrainSettings& settings, const char* name) {
+  const FragmentSet set = test::striped_set(4);
+  Network network(test::striped_card(set), 1);
+  const auto before = network.numbers();
+  Training(network, settings).epoch(set, 0);
+  const auto after = network.numbers();
+  const auto& info = *before.layout.find(name);
+  return after.of(info).floats[0] - before.of(info).floats[0];
+}
+
 const std::set<std::string> kHead{"head.weight", "head.bias"};
 
 }  // namespace
@@ -56,17 +67,21 @@ TEST_CASE("batch norms can keep their statistics while all layers learn") {
 
 TEST_CASE("with layer decay, each stage learns more slowly than the next one") {
   const auto distance = [](double decay, const char* name) {
-    const FragmentSet set = test::striped_set(4);
-    Network network(test::striped_card(set), 1);
-    const auto before = network.numbers();
-    Training(network, {{.batch = 4, .momentum = 0, .layer_decay = decay}}).epoch(set, 0);
-    const auto after = network.numbers();
-    const auto& info = *before.layout.find(name);
-    return after.of(info).floats[0] - before.of(info).floats[0];
+    return step_of({{.batch = 4, .momentum = 0, .layer_decay = decay}}, name);
   };
   CHECK(distance(0.5, "head.bias") == Approx(distance(1, "head.bias")));
   CHECK(distance(0.5, "conv3.bias") == Approx(distance(1, "conv3.bias") / 2).epsilon(0.01));
   CHECK(distance(0.5, "conv1.bias") == Approx(distance(1, "conv1.bias") / 8).epsilon(0.01));
+}
+
+TEST_CASE("head_rate multiplies the step of the last layer alone") {
+  const auto optimizer = GENERATE(OptimiserKind::sgd, OptimiserKind::adamw, OptimiserKind::muon);
+  const auto distance = [&](double rate, const char* name) {
+    return step_of({{.batch = 4, .optimizer = optimizer, .head_rate = rate}}, name);
+  };
+  REQUIRE(distance(1, "head.bias") != 0);
+  CHECK(distance(15, "head.bias") == Approx(15 * distance(1, "head.bias")).epsilon(0.01));
+  CHECK(distance(15, "conv3.bias") == Approx(distance(1, "conv3.bias")));
 }
 
 TEST_CASE("more stages than the network has cannot be frozen") {
