@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """CIFAR-10 from random weights, by the jobs in manifests/cifar-10/, next to published figures."""
 
+import hashlib
 import re
 from collections.abc import Callable
 from pathlib import Path
@@ -26,9 +27,19 @@ def dataset(bench: Bench) -> str:
     return "cifar-png.frag"
 
 
+def example(name: str) -> str:
+    return f"manifests/{name}.toml" if "/" in name else f"manifests/cifar-10/{name}.toml"
+
+
+def stem_of(name: str) -> str:
+    """Names what an example job makes, so that a job with other settings runs again."""
+    settings = repr(tomllib.loads((ROOT / example(name)).read_text()))
+    return f"{name.replace('/', '-')}-{hashlib.sha256(settings.encode()).hexdigest()[:8]}"
+
+
 def job_file(bench: Bench, name: str) -> str:
     """Returns the path of an example job, or for a short bench that of a tiny copy."""
-    path = f"manifests/{name}.toml" if "/" in name else f"manifests/cifar-10/{name}.toml"
+    path = example(name)
     if not bench.short:
         return path
     text = (bench.folder / path).read_text()
@@ -41,15 +52,17 @@ def job_file(bench: Bench, name: str) -> str:
 def simulated(bench: Bench, name: str) -> Job:
     """Trains the job on one thread, and returns what `fragtrain simulate --json` says."""
     command = f"fragtrain simulate {job_file(bench, name)} --data {dataset(bench)} {NODE}"
-    job: Job = bench.json(name, f"{command} --threads 1 --json --weights {name}.safetensors")[0]
+    stem = stem_of(name)
+    job: Job = bench.json(stem, f"{command} --threads 1 --json --weights {stem}.safetensors")[0]
     return job
 
 
 def with_real_workers(bench: Bench, name: str) -> Job:
     """The same with processes, of which one is slow and one is killed."""
     script = Path(__file__).with_name("unsteady_workers.sh")
-    files = f"{job_file(bench, name)} {dataset(bench)} {name}.safetensors"
-    history = bench.json(name, f"bash {script} {files}")["history"]
+    stem = stem_of(name)
+    files = f"{job_file(bench, name)} {dataset(bench)} {stem}.safetensors"
+    history = bench.json(stem, f"bash {script} {files}")["history"]
     return {key: sum(one[key] for one in history) for key in ("taken", "received")}
 
 
@@ -67,10 +80,10 @@ def row(
     name: str, published: str = "-", train: Callable[[Bench, str], Job] = simulated
 ) -> Callable[[Bench], list[str]]:
     def cells(bench: Bench) -> list[str]:
-        job = train(bench, name)
+        job, stem = train(bench, name), stem_of(name)
         count = 20 if bench.short else 10000
-        test = f"fragtrain eval {name}.safetensors {dataset(bench)} --count {count} --views {VIEWS}"
-        accuracy = bench.json(f"{name}-test", f"{test} --threads 1 --json")["accuracy"]
+        test = f"fragtrain eval {stem}.safetensors {dataset(bench)} --count {count} --views {VIEWS}"
+        accuracy = bench.json(f"{stem}-test", f"{test} --threads 1 --json")["accuracy"]
         images = job["taken"] * images_of_task(bench, name)
         per_result = f"{job['received'] / job['taken'] / 1000:,.1f} kB"
         return [published, f"{accuracy:.4f}", f"{images:,}", per_result, f"`{name}.toml`"]

@@ -4,7 +4,7 @@
 from collections.abc import Callable
 
 from bench import Bench
-from published import SPLITS, VIEWS, images_of_task, job_file
+from published import SPLITS, VIEWS, images_of_task, job_file, stem_of
 
 Cut = Callable[[Bench], str]
 
@@ -33,7 +33,7 @@ KYLBERG = cut("kylberg-6", "--tile 128 --angles 0:345:15 --split 50/25/25")
 
 def row(job: str, dataset: Cut, published: str, test: str) -> Callable[[Bench], list[str]]:
     def cells(bench: Bench) -> list[str]:
-        name, data = job.replace("/", "-"), dataset(bench)
+        name, data = stem_of(job), dataset(bench)
         weights = f"{name}.safetensors"
         train = f"fragtrain simulate {job_file(bench, job)} --data {data} --weights {weights}"
         taken = bench.json(name, f"{train} --keep progress --threads 1 --json")[0]["taken"]

@@ -7,6 +7,7 @@ import os
 import sys
 import tempfile
 from pathlib import Path
+from unittest import mock
 
 SOURCE = Path(os.environ["FRAG_SOURCE_DIR"])
 sys.path.insert(0, str(SOURCE / "tests/results"))
@@ -14,6 +15,7 @@ sys.dont_write_bytecode = True
 
 import figures
 import page
+import published
 import results
 from bench import Bench, surroundings
 
@@ -79,6 +81,18 @@ def check_processors():
     assert results.processor("", 1) == "1 core, model not recorded"
 
 
+def check_edited_job(folder):
+    """Other settings get other files; another comment does not."""
+
+    def stem(text):
+        (folder / "manifests/set").mkdir(parents=True, exist_ok=True)
+        (folder / "manifests/set/job.toml").write_text(text)
+        with mock.patch.object(published, "ROOT", folder):
+            return published.stem_of("set/job")
+
+    assert stem("rounds = 2") == stem("rounds = 2  # short") != stem("rounds = 3")
+
+
 def check_rows(folder):
     """One row of one machine, and one of a job in rounds, with little data."""
     bench = Bench(folder / "bench", surroundings(), short=True)
@@ -96,4 +110,5 @@ with tempfile.TemporaryDirectory() as work:
     check_intervals()
     check_page()
     check_processors()
+    check_edited_job(Path(work))
     check_rows(Path(work))
