@@ -353,7 +353,7 @@ class AutoRun {
         {"grid",
          count_of(static_cast<std::uint64_t>(workers), "worker") + " at " + grid_->address(),
          workers > 1 ? "each counts as one core for --minutes"
-                     : "--minutes plans for two cores, so it takes longer"});
+                     : "the time is planned for two cores, so it takes longer"});
   }
 
   Learned learn_heads(std::unique_ptr<Encoder> encoder, const Workload& work, Unit unit) {
