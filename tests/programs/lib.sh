@@ -36,6 +36,20 @@ wait_until() {
   fail "timeout: $*"
 }
 
+# interrupt_after SECONDS COMMAND...: sends SIGINT to the command, unless it has ended by then. Sets
+# $status; its standard error is in stopped.err.
+interrupt_after() {
+  rm -f stopped.err
+  "${@:2}" >/dev/null 2>stopped.err &
+  local interrupted=$!
+  # Until it opens that file, the child is a copy of this shell, which would clean up on a signal.
+  until [[ -e stopped.err ]]; do sleep 0.001; done
+  sleep "$1"
+  kill -INT $interrupted 2>/dev/null || true
+  status=0
+  wait $interrupted || status=$?
+}
+
 # equal ACTUAL EXPECTED WHAT
 equal() { [[ $1 == "$2" ]] || fail "$3: $1 is not $2"; }
 

@@ -116,8 +116,7 @@ rm -rf d
 
 # an interrupted cut leaves no dataset, and the next run finishes it (more in cut_resume_test.sh)
 frag synth many --size 640x480 --per-class 40 >/dev/null
-frag cut many d --angles 0 2>/dev/null & interrupted=$!
-sleep 0.1; kill -INT $interrupted 2>/dev/null || true; status=0; wait $interrupted || status=$?
+interrupt_after 0.1 frag cut many d --angles 0
 if [[ $status != 0 ]]; then
   equal $status 130 "the status of an interrupted cut"
   [[ ! -e d ]] || fail "an interrupted cut left an incomplete dataset"

@@ -27,8 +27,7 @@ frag --threads 1 pack set -o out --shard-fragments 90 --format png >/dev/null; s
 # SIGINT at any time: status 130, no incomplete files, and the next run finishes the export
 rm -rf out
 for delay in 0.03 0.06 0.1 0.15; do
-  "${pack[@]}" >/dev/null 2>stopped.err & interrupted=$!
-  sleep $delay; kill -INT $interrupted 2>/dev/null || true; status=0; wait $interrupted || status=$?
+  interrupt_after $delay "${pack[@]}"
   [[ $status == 0 || $status == 130 ]] || fail "an interrupted export: $status, $(<stopped.err)"
   [[ $status == 0 ]] || grep -q "run the same command again" stopped.err || fail "$(<stopped.err)"
   if [[ -d out ]]; then
