@@ -121,6 +121,12 @@ sources=$(frag info gels.frag --json | jq '.fragments / .sources')
 echo "the last run computed $missing fragments at the borders"
 check_features features
 
+say "Invited workers compute an owner's features, and leave the queue"
+embed_on_grid
+submit worker.sub "invitation=$work/cluster.json" workers=2
+eventually queue_is_empty
+check_grid "frag-worker-$cluster"-*.out
+
 say "Sweep in two jobs"
 submit sweep.sub sweep=sweep.toml jobs=2
 eventually queue_is_empty

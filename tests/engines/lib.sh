@@ -135,6 +135,26 @@ check_features() { # FOLDER
   echo "the features equal those of one run, byte for byte"
 }
 
+# Starts an owner's `embed` on a grid without workers, and sets $owner. Workers get cluster.json.
+embed_on_grid() {
+  serve grid fragagg --state grid --port 0 --address "127.0.0.1:$(free_port)"
+  eventually grep -qs "connect to" grid.log grid.err
+  mv "$(fragagg invite cluster --state grid)" cluster.json
+  fragtrain embed gels.frag --from run --features from-grid --precision full --threads 1 \
+    --invitation "$(fragagg invite anna --role submit --state grid)" 2>owner.err &
+  owner=$!
+  eventually grep -qs "no worker" owner.err
+}
+
+check_grid() { # OUTPUT_OF_WORKER...
+  wait "$owner"
+  grep -m 1 ": features, .* taken" "$@" || fail "no worker has computed features"
+  ! grep "is computed here" owner.err || fail "the owner has computed a part"
+  check_features from-grid
+  ! grep -rlF "$(jq -er .token cluster.json)" --devices=skip --exclude=cluster.json . ||
+    fail "these files have the token of the invitation"
+}
+
 check_sweep() { # FOLDER
   local best runs=0
   fragtrain sweep sweep.toml -o one-process --threads 1 >/dev/null

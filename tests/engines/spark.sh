@@ -97,6 +97,11 @@ submit embed embed --tasks 4 gels.frag --from run --features features
 check_two_executors embed
 check_features features
 
+say "Invited workers compute an owner's features, and end"
+embed_on_grid
+submit invited worker --tasks 2 --invitation cluster.json
+check_grid spark/work/*/*/stderr
+
 say "Sweep in two tasks"
 submit sweep sweep --tasks 2 sweep.toml -o sweep
 check_two_executors sweep

@@ -2,16 +2,17 @@
 # SPDX-License-Identifier: Apache-2.0
 #
 # Runs the scripts in manifests/slurm/ under a local Slurm, as docs/how-to/slurm.md describes:
-# workers that are requeued during a job, a task carried as files, and a dataset packed into shards.
+# workers that are requeued during a job, a task carried as files, invited workers, and a dataset
+# packed into shards.
 #
 #   tests/slurm/demo.sh
 #
 # FRAG_BIN_DIR is the folder of the built programs (default: build/test/bin). Needs the Debian
-# packages slurm-wlm and munge. Not part of ./check.
+# packages slurm-wlm, munge and nginx-light. Not part of ./check.
 PATH=$PATH:/usr/sbin
-for program in slurmctld slurmd sbatch munged; do
+for program in slurmctld slurmd sbatch munged nginx; do
   command -v "$program" >/dev/null ||
-    { echo "SKIPPED: $program is missing; apt-get install slurm-wlm munge" >&2; exit 77; }
+    { echo "SKIPPED: $program is missing; install slurm-wlm, munge, nginx-light" >&2; exit 77; }
 done
 root=$(cd "$(dirname "$0")/../.." && pwd)
 export FRAG_BIN_DIR=${FRAG_BIN_DIR:-$root/build/test/bin}
@@ -178,6 +179,22 @@ cat task.log
 ask -T result.safetensors "$aggregator/v1/tasks/$(jq -r .lease.task task.json)/result"
 within 20 has_closed 1
 status
+
+say "Invited workers compute an owner's features, and leave the queue"
+serve grid fragagg --state grid --port 0 --address "127.0.0.1:$(free_port)"
+within 60 grep -qs "connect to" grid.log grid.err
+echo "FRAG_INVITATION=$(realpath "$(fragagg invite cluster --state grid)")" >>frag.env
+embed=(fragtrain embed gels.frag --from run --precision full --threads 1)
+fragtrain fit gels.frag --input 32 --epochs 1 --count 60 --threads 1 -o run >/dev/null
+"${embed[@]}" --features here >/dev/null
+"${embed[@]}" --features there --invitation "$(fragagg invite anna --role submit --state grid)" &
+owner=$!
+invited=$(sbatch --parsable --array=0-1 --cpus-per-task=1 --mem=1G --time=00:20:00 \
+  "$scripts/worker.sbatch")
+within 300 is_over "$invited"
+wait "$owner"
+grep -m 1 ": features, .* taken" frag-worker-"${invited}"_*.log || fail "no worker took a part"
+diff -r here there || fail "the features differ from those of one process"
 
 say "Pack a dataset into shards in three parts, then verify them"
 pack=$(PATH=$FRAG_BIN_DIR:$PATH sbatch --parsable --array=1-3 --cpus-per-task=1 --mem=1G \
