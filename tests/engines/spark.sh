@@ -15,7 +15,7 @@ export SPARK_HOME JAVA_TOOL_OPTIONS="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC"
 start_cluster() {
   local port
   port=$(free_port)
-  mkdir -p spark/{conf,local,work,events}
+  mkdir -p spark/{conf,local,executors,events}
   cat >spark/conf/spark-defaults.conf <<CONF
 spark.master spark://127.0.0.1:$port
 spark.master.rest.enabled false
@@ -30,7 +30,7 @@ CONF
     --webui-port 0 >spark/master.log 2>&1 &
   eventually grep -qs "elected leader" spark/master.log
   spark-class org.apache.spark.deploy.worker.Worker --host 127.0.0.1 --webui-port 0 --cores 2 \
-    --memory 2g --work-dir spark/work "spark://127.0.0.1:$port" >spark/worker.log 2>&1 &
+    --memory 2g --work-dir spark/executors "spark://127.0.0.1:$port" >spark/worker.log 2>&1 &
   node=$!
   eventually grep -qs "Successfully registered" spark/worker.log
 }
@@ -100,7 +100,7 @@ check_features features
 say "Invited workers compute an owner's features, and end"
 embed_on_grid
 submit invited worker --tasks 2 --invitation cluster.json
-check_grid spark/work/*/*/stderr
+check_grid spark/executors/*/*/stderr
 
 say "Sweep in two tasks"
 submit sweep sweep --tasks 2 sweep.toml -o sweep
