@@ -3,7 +3,7 @@
 # docs/explanation/architecture.md lists the modules in their order; a test compares the includes
 # with it. FRAG_TRAINER=OFF builds frag, fragd and fragagg, without fragtrain and LibTorch.
 cmake_minimum_required(VERSION 3.25)
-project(libfrag VERSION 0.4.0 LANGUAGES C CXX)
+project(libfrag VERSION 0.5.0 LANGUAGES C CXX)
 
 list(APPEND CMAKE_MODULE_PATH ${CMAKE_SOURCE_DIR}/cmake)
 if(DEFINED ENV{FRAG_CONDA})
