@@ -37,7 +37,7 @@ frag_library(train_spec O1 SOURCES train_spec/train_keys.cc USES base)
 # HTTP messages, for server and client.
 frag_library(http O1
   SOURCES http/bearer.cc http/dates.cc http/message.cc http/query.cc http/ranges.cc
-          http/server_access.cc
+          http/invitation.cc http/server_access.cc
   USES base
   LIBRARIES OpenSSL::Crypto)
 
@@ -266,11 +266,11 @@ frag_library(rounds
   USES sample_spec train_spec weights)
 
 frag_library(sums
-  SOURCES sums/board.cc sums/ciphers.cc sums/invitation.cc sums/ledger.cc sums/messages.cc
+  SOURCES sums/board.cc sums/ciphers.cc sums/ledger.cc sums/messages.cc
           sums/participant.cc sums/status.cc sums/sum.cc sums/total.cc
   USES base http
   LIBRARIES PkgConfig::SODIUM PkgConfig::GFSHARE)
 
 frag_library(hosting O1
   SOURCES hosting/known_copies.cc hosting/nameless_copy.cc
-  USES cutting http_client sums)
+  USES cutting http_client)

@@ -12,7 +12,7 @@
 #include "libfrag/http/client/client.h"
 #include "libfrag/http/client/known_servers.h"
 #include "libfrag/http/client/url.h"
-#include "libfrag/sums/invitation.h"
+#include "libfrag/http/invitation.h"
 
 namespace frag {
 namespace {
@@ -100,7 +100,7 @@ void forget_copy(const fs::path& dataset, const KnownCopy& copy) {
 
 void delete_copy(const KnownCopy& copy) {
   if (!copy.folder.empty()) return delete_local_copy(copy.folder);
-  const sums::Invitation invited = sums::read_invitation(copy.invitation);
+  const http::Invitation invited = http::read_invitation(copy.invitation);
   if (invited.address != copy.address)
     throw Error(Errc::refused, copy.invitation.string() + " is now for another grid");
   http::know_servers({{.address = invited.address, .certificate = invited.certificate}});

@@ -28,7 +28,7 @@ std::vector<KnownCopy> known_copies(const std::filesystem::path& dataset);
 void remember_copy(const std::filesystem::path& dataset, const KnownCopy& copy);
 void forget_copy(const std::filesystem::path& dataset, const KnownCopy& copy);
 
-// On a grid, this also stops the jobs that read it. Errors as sums::read_invitation() and
+// On a grid, this also stops the jobs that read it. Errors as http::read_invitation() and
 // http::Client; Errc::io.
 void delete_copy(const KnownCopy& copy);
 

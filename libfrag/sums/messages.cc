@@ -7,6 +7,7 @@
 #include "libfrag/base/fields.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
+#include "libfrag/http/invitation.h"
 
 namespace frag::sums {
 namespace {
@@ -59,13 +60,6 @@ std::size_t Terms::place_of(const std::string& site) const {
   return static_cast<std::size_t>(std::ranges::find(sites, site) - sites.begin());
 }
 
-bool is_site_name(const std::string& name) {
-  constexpr const char* kLetters =
-      "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_";
-  return !name.empty() && name.size() <= 64 &&
-         name.find_first_not_of(kLetters) == std::string::npos;
-}
-
 bool is_short_digest(const std::string& text) {
   return text.size() == 32 && text.find_first_not_of("0123456789abcdef") == std::string::npos;
 }
@@ -76,7 +70,7 @@ void validate(const Terms& terms) {
                "must name 1 to " + std::to_string(kMostSites) + " sites");
   std::set<std::string> met;
   for (const std::string& site : terms.sites) {
-    require_term(is_site_name(site), "sites",
+    require_term(http::is_plain_name(site), "sites",
                  "has the name " + in_quotes(site) + "; use 1 to 64 letters, digits, - and _");
     require_term(met.insert(site).second, "sites", "names " + site + " twice");
   }

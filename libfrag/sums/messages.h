@@ -39,8 +39,8 @@ struct Terms {
   bool operator==(const Terms&) const = default;
 };
 
-// Whether it has 1 to 64 letters, digits, - and _.
-bool is_site_name(const std::string& name);
+// The name in the invitation of the lead; no site has it.
+inline constexpr const char* kLead = "lead";
 
 // Errc::bad_input names the key that cannot work, and the way out.
 void validate(const Terms& terms);

@@ -12,7 +12,7 @@
 #include "libfrag/base/error.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
-#include "libfrag/sums/invitation.h"
+#include "libfrag/http/invitation.h"
 #include "server/aggregator/sites/centre.h"
 #include "server/aggregator/state_directory.h"
 #include "server/aggregator/token_file.h"
@@ -29,7 +29,7 @@ struct InviteArguments {
 };
 
 // Without its token.
-sums::Invitation invitation_to(const std::filesystem::path& state, const std::string& name) {
+http::Invitation invitation_to(const std::filesystem::path& state, const std::string& name) {
   const std::filesystem::path tls = tls_folder_in(state);
   if (!std::filesystem::exists(tls / "address")) {
     throw Error(Errc::usage, state.string() +
@@ -46,7 +46,7 @@ sums::Invitation invitation_to(const std::filesystem::path& state, const std::st
 void invite_to_grid(const InviteArguments& arguments) {
   const std::filesystem::path state = arguments.state, token_file = token_file_in(state);
   const std::filesystem::path file = state / "invitations" / (arguments.name + ".json");
-  sums::Invitation invitation = invitation_to(state, arguments.name);
+  http::Invitation invitation = invitation_to(state, arguments.name);
   const std::vector<Token> tokens = read_tokens(token_file).value_or(std::vector<Token>());
   const auto known = std::ranges::find(tokens, arguments.name, &Token::name);
   const bool is_known = known != tokens.end();
@@ -62,7 +62,7 @@ void invite_to_grid(const InviteArguments& arguments) {
             " whose roles could be kept; name them with --role, as in --role worker,evaluate");
   }
   if (has_file) {
-    const sums::Invitation before = sums::read_invitation(file);
+    const http::Invitation before = http::read_invitation(file);
     invitation.mirrors = before.mirrors;
     if (is_known && sha256_hex(before.token) == known->sha256 && roles == known->roles)
       invitation.token = before.token;

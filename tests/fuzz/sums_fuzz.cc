@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // The messages of sums. The first byte chooses the reader.
-#include "libfrag/sums/invitation.h"
+#include "libfrag/http/invitation.h"
 #include "libfrag/sums/sum.h"
 #include "tests/fuzz/fuzz.h"
 #include "trainer/sites/numbers/tally.h"
@@ -12,7 +12,7 @@ FRAG_FUZZ(bytes) {
   using namespace frag::sums;
   if (bytes.empty()) return;
   const Json json = parse_json(bytes.substr(1), "fuzz");
-  if (bytes[0] == 'i') invitation_from_json(json, "fuzz");
+  if (bytes[0] == 'i') frag::http::invitation_from_json(json, "fuzz");
   if (bytes[0] == 's') trainer::site_score_from_json(json, "fuzz");
   if (bytes[0] == 't') {
     const Turn turn = turn_from_json(json);

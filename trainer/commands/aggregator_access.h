@@ -15,7 +15,7 @@ struct AggregatorAccess {
   std::string invitation;  // a file; if there is one, open() takes the other two from it
 
   // Lets all requests of this process use the invitation's certificate and the tokens of its
-  // mirrors. May be repeated, to read the files again. Errors as sums::read_invitation() and
+  // mirrors. May be repeated, to read the files again. Errors as http::read_invitation() and
   // http::know_servers(); cli::MissingError if there is neither an address nor an invitation.
   void open();
 };

@@ -2,7 +2,7 @@
 #include "libfrag/cli/connection_options.h"
 #include "libfrag/http/client/known_servers.h"
 #include "libfrag/http/client/url.h"
-#include "libfrag/sums/invitation.h"
+#include "libfrag/http/invitation.h"
 #include "trainer/commands/aggregator_access.h"
 #include "trainer/commands/commands.h"
 #include "trainer/jobs/link/aggregator_link.h"
@@ -16,7 +16,7 @@ void AggregatorAccess::open() {
     return http::know_servers(
         {{.address = hosted_at(http::normalise_base_url(url)), .token = token}});
   }
-  const sums::Invitation invited = sums::read_invitation(invitation);
+  const http::Invitation invited = http::read_invitation(invitation);
   url = invited.address;
   token = invited.token;
   know_grid(invited);

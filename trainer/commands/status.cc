@@ -32,7 +32,7 @@ std::string for_use(std::string version) {
   return rounds::write_weights(rounds::trained_network(rounds::read_weights(file)));
 }
 
-void show_sites(const StatusArguments& arguments, const sums::Invitation& invitation) {
+void show_sites(const StatusArguments& arguments, const http::Invitation& invitation) {
   if (arguments.job || arguments.watch || !arguments.weights.empty())
     throw Error(Errc::usage,
                 "this invitation is for a job of sites; leave out --job, --watch and --weights");
@@ -43,7 +43,7 @@ void show_sites(const StatusArguments& arguments, const sums::Invitation& invita
 void run(StatusArguments arguments) {
   AggregatorAccess& access = arguments.aggregator;
   if (!access.invitation.empty()) {
-    const sums::Invitation invitation = sums::read_invitation(access.invitation);
+    const http::Invitation invitation = http::read_invitation(access.invitation);
     if (!invitation.of_grid) return show_sites(arguments, invitation);
   }
   access.open();

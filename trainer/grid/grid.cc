@@ -66,7 +66,7 @@ auto Grid::persist(const Ask& ask) {
 
 Grid::Grid(const std::filesystem::path& invitation)
     : file_(invitation),
-      invited_(sums::read_invitation(invitation)),
+      invited_(http::read_invitation(invitation)),
       link_(invited_.address, invited_.token) {
   if (!invited_.of_grid || !address().starts_with("https://")) {
     throw Error(Errc::refused, file_.string() +

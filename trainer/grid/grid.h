@@ -12,7 +12,7 @@
 #include <optional>
 #include <string>
 
-#include "libfrag/sums/invitation.h"
+#include "libfrag/http/invitation.h"
 #include "trainer/grid/grid_data.h"
 #include "trainer/jobs/link/aggregator_link.h"
 #include "trainer/jobs/worker/computed_part.h"
@@ -70,7 +70,7 @@ class Grid {
   auto persist(const Ask& ask);
 
   const std::filesystem::path file_;
-  const sums::Invitation invited_;
+  const http::Invitation invited_;
   AggregatorLink link_;
   std::optional<std::int64_t> computed_;  // its workers wait for the next job until it is removed
   std::optional<std::int64_t> running_, trained_;

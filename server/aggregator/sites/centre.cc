@@ -5,7 +5,7 @@
 
 #include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
-#include "libfrag/sums/invitation.h"
+#include "libfrag/http/invitation.h"
 #include "libfrag/sums/messages.h"
 #include "server/aggregator/sites/certificate.h"
 #include "server/aggregator/state_directory.h"
@@ -17,7 +17,7 @@ namespace {
 namespace fs = std::filesystem;
 
 // Returns what became of it.
-std::string invite(const fs::path& state, const fs::path& file, sums::Invitation invitation,
+std::string invite(const fs::path& state, const fs::path& file, http::Invitation invitation,
                    Role role) {
   const std::vector<Token> tokens =
       read_tokens(token_file_in(state)).value_or(std::vector<Token>());
@@ -81,7 +81,7 @@ std::string prepare_tls(const fs::path& folder, const PublicAddress& address) {
 std::vector<std::string> prepare_centre(const fs::path& state, const PublicAddress& address,
                                         const std::vector<std::string>& sites) {
   for (const std::string& site : sites) {
-    if (sums::is_site_name(site) && site != sums::kLead) continue;
+    if (http::is_plain_name(site) && site != sums::kLead) continue;
     throw Error(Errc::usage, in_quotes(site) +
                                  " cannot name a site; use 1 to 64 letters, digits, - and _, but "
                                  "not \"lead\"");
@@ -102,7 +102,7 @@ std::vector<std::string> prepare_centre(const fs::path& state, const PublicAddre
 void update_lead_address(const fs::path& state, const PublicAddress& address) {
   const fs::path file = state / "lead.json";
   if (!fs::exists(file)) return;
-  sums::Invitation lead = sums::read_invitation(file);
+  http::Invitation lead = http::read_invitation(file);
   const std::string here = "https://127.0.0.1:", now = here + std::to_string(address.tls_port);
   if (lead.address == now || !lead.address.starts_with(here)) return;
   lead.address = now;

@@ -23,8 +23,8 @@ namespace fs = std::filesystem;
 
 constexpr const char* kSitesRecord = "sites.json";
 
-sums::Invitation invitation_of_lead(const fs::path& file) {
-  sums::Invitation invitation = sums::read_invitation(file);
+http::Invitation invitation_of_lead(const fs::path& file) {
+  http::Invitation invitation = http::read_invitation(file);
   if (invitation.name == sums::kLead) return invitation;
   throw Error(Errc::usage, file.string() + " is the invitation of the site " + invitation.name +
                                "; give lead.json of the centre's state directory");

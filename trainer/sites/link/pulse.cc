@@ -10,7 +10,7 @@
 
 namespace frag::trainer {
 
-std::jthread start_pulse(const sums::Invitation& invitation) {
+std::jthread start_pulse(const http::Invitation& invitation) {
   return std::jthread([invitation](const std::stop_token& ending) {
     std::mutex mutex;
     std::condition_variable_any never;

@@ -5,11 +5,11 @@
 
 #include <thread>
 
-#include "libfrag/sums/invitation.h"
+#include "libfrag/http/invitation.h"
 
 namespace frag::trainer {
 
 // Until the thread is stopped. It ignores all errors: the site's own requests show them.
-std::jthread start_pulse(const sums::Invitation& invitation);
+std::jthread start_pulse(const http::Invitation& invitation);
 
 }  // namespace frag::trainer

@@ -13,7 +13,7 @@ constexpr const char* kOfBytes = "Content-Type: application/octet-stream";
 
 }  // namespace
 
-SitesLink::SitesLink(const sums::Invitation& invitation, std::function<bool()> cancelled)
+SitesLink::SitesLink(const http::Invitation& invitation, std::function<bool()> cancelled)
     : address_(invitation.address),
       name_(invitation.name),
       client_(http::ClientOptions{.connect_timeout = std::chrono::seconds(20),

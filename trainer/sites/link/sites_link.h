@@ -12,14 +12,14 @@
 
 #include "libfrag/base/stop.h"
 #include "libfrag/http/client/client.h"
-#include "libfrag/sums/invitation.h"
+#include "libfrag/http/invitation.h"
 #include "libfrag/sums/messages.h"
 
 namespace frag::trainer {
 
 class SitesLink {
  public:
-  explicit SitesLink(const sums::Invitation& invitation,
+  explicit SitesLink(const http::Invitation& invitation,
                      std::function<bool()> cancelled = stop_requested);
 
   const std::string& address() const { return address_; }

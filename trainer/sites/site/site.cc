@@ -35,8 +35,8 @@ std::string text_if_any(const fs::path& file) {
   return fs::exists(file) ? read_file(file) : "";
 }
 
-sums::Invitation invitation_of_site(const fs::path& file) {
-  sums::Invitation invitation = sums::read_invitation(file);
+http::Invitation invitation_of_site(const fs::path& file) {
+  http::Invitation invitation = http::read_invitation(file);
   if (invitation.name != sums::kLead) return invitation;
   throw Error(Errc::usage, file.string() + " is for fragtrain lead; give this site's invitation");
 }
@@ -78,7 +78,7 @@ std::string score_text(const SiteScore& score) {
 
 class SiteRun {
  public:
-  SiteRun(const SiteRequest& request, const sums::Invitation& invitation)
+  SiteRun(const SiteRequest& request, const http::Invitation& invitation)
       : request_(request),
         lock_(lock_work(request.work)),
         participant_(request.work / "keys", invitation.name),
@@ -213,7 +213,7 @@ class SiteRun {
   const SiteRequest& request_;
   const FileLock lock_;
   sums::Participant participant_;
-  const sums::Invitation invitation_;
+  const http::Invitation invitation_;
   SitesLink link_;
   SiteTask task_;
   std::optional<SiteData> data_;
@@ -224,7 +224,7 @@ class SiteRun {
 }  // namespace
 
 Json take_part(SiteRequest request) {
-  const sums::Invitation invitation = invitation_of_site(request.invitation);
+  const http::Invitation invitation = invitation_of_site(request.invitation);
   const std::string& images = request.choices.data.places.at(0);
   if (!fs::is_directory(images))
     throw Error(Errc::not_found, images + " is not a folder; give one of images, or a dataset");

@@ -9,7 +9,7 @@
 
 #include "libfrag/base/child_process.h"
 #include "libfrag/base/file_lock.h"
-#include "libfrag/sums/invitation.h"
+#include "libfrag/http/invitation.h"
 #include "server/aggregator/token_file.h"
 #include "tests/sums/scene.h"
 #include "trainer/sites/link/attendant.h"

@@ -11,10 +11,7 @@
 #include "libfrag/base/json.h"
 #include "libfrag/http/server_access.h"
 
-namespace frag::sums {
-
-// The name in the invitation of the lead; no site has it.
-inline constexpr const char* kLead = "lead";
+namespace frag::http {
 
 struct Invitation {
   std::string name;
@@ -22,10 +19,13 @@ struct Invitation {
   std::string certificate;  // in PEM; the only one to trust there
   std::string token;
   bool of_grid = false;  // it is for jobs in rounds, not for a job of sites
-  std::vector<http::ServerAccess> mirrors = {};
+  std::vector<ServerAccess> mirrors = {};
 
   bool operator==(const Invitation&) const = default;
 };
+
+// Whether it has 1 to 64 letters, digits, - and _, as the name and the token of an invitation must.
+bool is_plain_name(const std::string& name);
 
 Json to_json(const Invitation& invitation);
 // Errc::bad_input begins with `what`.
@@ -33,4 +33,4 @@ Invitation invitation_from_json(const Json& json, const std::string& what);
 // Errors as read_file(), and Errc::bad_input.
 Invitation read_invitation(const std::filesystem::path& file);
 
-}  // namespace frag::sums
+}  // namespace frag::http

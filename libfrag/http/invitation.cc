@@ -1,11 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "libfrag/sums/invitation.h"
+#include "libfrag/http/invitation.h"
 
 #include "libfrag/base/fields.h"
 #include "libfrag/base/file.h"
-#include "libfrag/sums/messages.h"
 
-namespace frag::sums {
+namespace frag::http {
+
+bool is_plain_name(const std::string& name) {
+  constexpr const char* kLetters =
+      "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_";
+  return !name.empty() && name.size() <= 64 &&
+         name.find_first_not_of(kLetters) == std::string::npos;
+}
 
 Json to_json(const Invitation& invitation) {
   Json json{{"invitation", 1},
@@ -16,7 +22,7 @@ Json to_json(const Invitation& invitation) {
   if (!invitation.of_grid) return json;
   json["grid"] = true;
   json["mirrors"] = Json::array();
-  for (const http::ServerAccess& mirror : invitation.mirrors) {
+  for (const ServerAccess& mirror : invitation.mirrors) {
     json["mirrors"].push_back({{"address", mirror.address},
                                {"token", mirror.token},
                                {"certificate", mirror.certificate}});
@@ -36,8 +42,8 @@ Invitation invitation_from_json(const Json& json, const std::string& what) {
                         .address = fields.text("address"),
                         .certificate = fields.filled_text("certificate"),
                         .token = fields.text("token")};
-  if (!is_site_name(invitation.name)) fields.fail("name", "is not the name of a site");
-  if (!is_site_name(invitation.token)) fields.fail("token", "is not a token");
+  if (!is_plain_name(invitation.name)) fields.fail("name", "is not the name of a site");
+  if (!is_plain_name(invitation.token)) fields.fail("token", "is not a token");
   if (!invitation.address.starts_with("https://"))
     fields.fail("address", "must begin with https://");
   invitation.of_grid = fields.has("grid") && fields.truth("grid");
@@ -47,7 +53,7 @@ Invitation invitation_from_json(const Json& json, const std::string& what) {
     const Fields mirror(entry, what + ": a mirror");
     invitation.mirrors.push_back(
         {mirror.filled_text("address"), mirror.text("token"), mirror.text("certificate")});
-    if (!http::is_token(invitation.mirrors.back().token)) mirror.fail("token", "is not a token");
+    if (!is_token(invitation.mirrors.back().token)) mirror.fail("token", "is not a token");
   }
   return invitation;
 }
@@ -57,4 +63,4 @@ Invitation read_invitation(const std::filesystem::path& file) {
   return invitation_from_json(parse_if_json(read_file(file, kMostBytes)), file.string());
 }
 
-}  // namespace frag::sums
+}  // namespace frag::http
