@@ -6,8 +6,10 @@
 #pragma once
 
 #include <cstdint>
+#include <string>
 #include <vector>
 
+#include "libfrag/base/error.h"
 #include "trainer/data/batch.h"
 #include "trainer/settings/train_settings.h"
 
@@ -23,6 +25,12 @@ struct EpochOutline {
 struct LeftOut {
   std::uint64_t fragments = 0;
   std::vector<std::string> reasons;  // for the first few, each naming its fragment
+};
+
+// The loss of a step is NaN or infinite, so the network cannot be used. Errc::bad_input.
+class LossNotFinite : public Error {
+ public:
+  explicit LossNotFinite(const std::string& message) : Error(Errc::bad_input, message) {}
 };
 
 class BatchFeed {

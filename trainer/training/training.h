@@ -38,12 +38,6 @@ struct TrainPosition {
   double seconds = 0;
 };
 
-// The loss of a step is NaN or infinite, so the network cannot be used. Errc::bad_input.
-class LossNotFinite : public Error {
- public:
-  explicit LossNotFinite(const std::string& message) : Error(Errc::bad_input, message) {}
-};
-
 class Training {
  public:
   // Called after every step with its number of fragments; an exception from it ends the epoch

@@ -6,12 +6,12 @@
 #include <cmath>
 
 #include "libfrag/weights/optimiser_tensors.h"
+#include "trainer/data/batch_feed.h"
 #include "trainer/evaluation/measures/probabilities.h"
 #include "trainer/jobs/own/own_job.h"
 #include "trainer/jobs/own/own_tensors.h"
 #include "trainer/jobs/worker/lease_checks.h"
 #include "trainer/jobs/worker/optimiser_numbers.h"
-#include "trainer/training/training.h"
 
 namespace frag::trainer {
 namespace {

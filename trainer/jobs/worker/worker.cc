@@ -11,11 +11,11 @@
 #include "libfrag/base/text.h"
 #include "libfrag/fetching/withdrawals.h"
 #include "libfrag/rounds/result_writer.h"
+#include "trainer/data/batch_feed.h"
 #include "trainer/jobs/link/heartbeat.h"
 #include "trainer/jobs/worker/lease_checks.h"
 #include "trainer/jobs/worker/local_task.h"
 #include "trainer/jobs/worker/membership.h"
-#include "trainer/training/training.h"
 
 namespace frag::trainer {
 namespace {
