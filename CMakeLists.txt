@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 #
-# docs/explanation/architecture.md lists the modules in their order; a test compares the includes
-# with it. FRAG_TRAINER=OFF builds frag, fragd and fragagg, without fragtrain and LibTorch.
+# Each folder of libfrag/, server/ and trainer/ is a library; docs/explanation/architecture.md says
+# what it does. FRAG_TRAINER=OFF builds all but fragtrain, and needs no LibTorch.
 cmake_minimum_required(VERSION 3.25)
 project(libfrag VERSION 0.5.0 LANGUAGES C CXX)
 
@@ -19,11 +19,17 @@ option(FRAG_PRECOMPILE "Precompile common headers (GCC)" OFF)
 option(FRAG_WERROR "Treat warnings as errors" OFF)
 set(FRAG_SANITIZE "" CACHE STRING "Sanitizers, for example address,undefined or thread")
 
+if(FRAG_FUZZERS AND NOT FRAG_TRAINER)
+  message(FATAL_ERROR "FRAG_FUZZERS needs FRAG_TRAINER, since some parsers belong to the trainer.")
+endif()
+
 include(GNUInstallDirs)
 include(FragOptions)
 include(FragPackages)
 include(FragPrecompile)
 include(FragLibrary)
+# Only the libraries that print the version get it, so that a new one does not compile all again.
+set(FRAG_VERSION_MACRO FRAG_VERSION="${PROJECT_VERSION}")
 
 add_subdirectory(libfrag)
 add_subdirectory(tools)
@@ -32,12 +38,6 @@ add_subdirectory(trainer)
 if(FRAG_PYTHON_PACKAGE)
   add_subdirectory(python)
 endif()
-# Only the modules that print the version get it, so that a new version does not compile all again.
-foreach(module base cli http_client image aggregator mirror site_numbers training)
-  if(TARGET frag_${module})
-    target_compile_definitions(frag_${module} PRIVATE FRAG_VERSION="${PROJECT_VERSION}")
-  endif()
-endforeach()
 include(FragPackage)
 if(SKBUILD)
   include(FragWheel)

@@ -26,7 +26,8 @@ add_library(frag_options INTERFACE)
 target_compile_options(frag_options INTERFACE
   -pthread -ffp-contract=off
   -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Wno-sign-conversion)
-target_link_options(frag_options INTERFACE -pthread)
+# Programs load only the libraries that they call.
+target_link_options(frag_options INTERFACE -pthread LINKER:--as-needed)
 if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
   # g++ reports false overlaps and overflows in the standard library, as in GCC bug 105651.
   target_compile_options(frag_options INTERFACE
@@ -41,9 +42,10 @@ target_include_directories(frag_options INTERFACE
 # Otherwise __FILE__ would make compiled files differ between checkouts.
 target_compile_options(frag_options INTERFACE -fmacro-prefix-map=${CMAKE_SOURCE_DIR}/=)
 if(CMAKE_UNITY_BUILD)
+  set(CMAKE_UNITY_BUILD_BATCH_SIZE 0)  # a target is one unit, unless frag_units() divides it
   # This warning is about types in headers. In a unity build, it takes every source for a header.
   target_compile_options(frag_options INTERFACE $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)
-  # Compiling a unit needs less than 1 GiB; below that, g++ need not collect garbage.
+  # Below 1 GiB, g++ need not collect garbage.
   target_compile_options(frag_options INTERFACE
     $<$<CXX_COMPILER_ID:GNU>:--param=ggc-min-heapsize=1048576>)
 endif()

@@ -1,12 +1,19 @@
 # SPDX-License-Identifier: Apache-2.0
 #
-# libfrag.a: one archive with the modules behind the public headers. It is installed with these
+# libfrag.a: one archive with the libraries behind the public headers. It is installed with these
 # headers and package files for find_package(libfrag) and pkg-config, as component `development`.
-set(FRAG_PACKAGED api base archive checking comparing cutting dataset exporting features fetching
-    geometry http http_client image labels recipe sample_spec sampling seen shards split surveying
-    tiff toml weights)
-list(TRANSFORM FRAG_PACKAGED REPLACE "(.+)" "$<TARGET_OBJECTS:frag_\\1>" OUTPUT_VARIABLE objects)
-add_library(libfrag STATIC ${objects})
+set(objects "")
+foreach(folder api audit base dataset export fetch http image ingest labels settings similarity
+               weights)
+  foreach(target libfrag_${folder} libfrag_${folder}_O3)
+    if(TARGET ${target})
+      list(APPEND objects $<TARGET_OBJECTS:${target}>)
+    endif()
+  endforeach()
+endforeach()
+# The HTTP server and the options of commands would need CivetWeb and CLI11.
+set(objects "$<FILTER:${objects},EXCLUDE,[.]dir/.*(server/|unity_server|recipe_options)>")
+add_library(libfrag STATIC "${objects}")
 set_target_properties(libfrag PROPERTIES OUTPUT_NAME frag LINKER_LANGUAGE CXX)
 
 # Names, not paths: the linker finds these libraries in its default folders.

@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 #
 # Finds all third-party libraries, and names the Debian packages of those that are missing.
-# docs/explanation/architecture.md lists which module may use which.
 set(FRAG_MISSING "")
 
 # frag_package(DEBIAN_PACKAGE NAME [ARGUMENTS of find_package...])

@@ -1,11 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
 #
-# frag_precompile(TARGET [O1]): uses precompiled common headers if FRAG_PRECOMPILE is on. Files must
-# still include what they need, because the preset `dev` builds without precompiled headers.
+# frag_precompile(TARGET O1|O3): sets the target's level of optimization in a release build, and
+# uses precompiled common headers if FRAG_PRECOMPILE is on. Files must still include what they need,
+# because the preset `dev` builds without precompiled headers.
 #
-# With O1, a release build compiles the target with -O1 instead of -O3, which takes a third less
-# time: for tests, and for code that decides, prints and waits, not for code that computes. With
-# sanitizers, clang compiles such a target with -O0, which takes half of the time.
+# With sanitizers, clang compiles a target of the level O1 with -O0, which takes half of the time.
 if(FRAG_PRECOMPILE)
   file(GENERATE OUTPUT ${CMAKE_BINARY_DIR}/precompiled.cc CONTENT "")
   # Headers keep the optimization level with which they were precompiled, so each level has its own.
@@ -14,22 +13,18 @@ if(FRAG_PRECOMPILE)
       ${CMAKE_BINARY_DIR}/precompiled.cc)
     target_link_libraries(frag_precompiled_${level} PRIVATE
       frag_options nlohmann_json::nlohmann_json)
-    target_precompile_headers(frag_precompiled_${level} PRIVATE
-      <algorithm> <array> <atomic> <chrono> <cmath> <condition_variable> <cstdint> <cstdio>
-      <filesystem> <functional> <map> <memory> <mutex> <optional> <set> <span> <sstream> <string>
-      <string_view> <thread> <unordered_map> <utility> <vector>
-      <nlohmann/json.hpp>)
+    target_precompile_headers(frag_precompiled_${level} PRIVATE <cmake/precompiled.h>)
   endforeach()
   target_compile_options(frag_precompiled_O1 PRIVATE $<$<CONFIG:Release>:-O1>)
 endif()
 
-function(frag_precompile target)
-  set(level O3)
-  if(CMAKE_BUILD_TYPE STREQUAL "Release" AND "O1" IN_LIST ARGN)
-    set(level O1)
+function(frag_precompile target level)
+  if(CMAKE_BUILD_TYPE STREQUAL "Release" AND level STREQUAL O1)
     target_compile_options(${target} PRIVATE -O1)
-  elseif(FRAG_SANITIZE AND NOT FRAG_PRECOMPILE AND "O1" IN_LIST ARGN)
+  elseif(FRAG_SANITIZE AND NOT FRAG_PRECOMPILE AND level STREQUAL O1)
     target_compile_options(${target} PRIVATE -O0)
+  else()
+    set(level O3)
   endif()
   if(FRAG_PRECOMPILE)
     target_precompile_headers(${target} REUSE_FROM frag_precompiled_${level})

@@ -1,10 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
 #
-# frag_test(NAME SOURCES a_test.cc ... [USES ...] [LIBRARIES ...]
-#           [RELEASE_ONLY a_test.cc ...] [FULL a_test.cc ...])
+# frag_test(FOLDER [NAME name] [USES FOLDER...] [LIBRARIES ...] [UNITS PART...]
+#           [ONLY PART... | WITHOUT PART...] [RELEASE_ONLY PART...] [FULL PART...])
 #
-# Adds the Catch2 program NAME_test. For ctest, each source file is one test with the label NAME.
-# (With one test per case, LibTorch would be loaded for each case.)
+# Makes the Catch2 program NAME_test of the sources in tests/FOLDER. NAME is by default the folder's
+# own name, or trainer_NAME in trainer/. For ctest, each FILE_test.cc is one test with the label
+# NAME. (With one test per case, LibTorch would be loaded for each case.)
 #
 # frag_script_test(NAME SCRIPT file [ARGS ...] [RELEASE_ONLY | FULL] [READS_SOURCES])
 #
@@ -12,8 +13,8 @@
 # of the checkout, so ./check --changed runs it after any change.
 #
 # RELEASE_ONLY leaves a test out of sanitizer builds, where it would only cost time: documents and
-# help, comparisons with other programs, and everything that loads LibTorch. FULL leaves it to
-# ./check --full, because it takes long.
+# help, comparisons with other programs, and most scripts that load LibTorch. FULL marks a long
+# test, which ./check leaves to --long and --full.
 find_package(Catch2 REQUIRED)
 # A file without test cases fails.
 if(Catch2_VERSION VERSION_LESS 3)
@@ -47,29 +48,40 @@ set(FRAG_TEST_ENVIRONMENT
 # All Catch2 programs.
 add_custom_target(unit_tests)
 
-function(frag_test name)
-  cmake_parse_arguments(ARG "" "" "SOURCES;USES;LIBRARIES;RELEASE_ONLY;FULL" ${ARGN})
-  add_executable(${name}_test ${ARG_SOURCES})
-  list(TRANSFORM ARG_USES PREPEND frag_)
+function(frag_test path)
+  cmake_parse_arguments(ARG "" "NAME" "USES;LIBRARIES;UNITS;ONLY;WITHOUT;RELEASE_ONLY;FULL" ${ARGN})
+  set(folder ${PROJECT_SOURCE_DIR}/tests/${path})
+  string(REGEX REPLACE "^(libfrag|server)/" "" name ${path})
+  frag_targets_of(name ${name})
+  if(ARG_NAME)
+    set(name ${ARG_NAME})
+  endif()
+  frag_chosen_sources(sources ${folder} "${ARG_ONLY}" "${ARG_WITHOUT}")
+  add_executable(${name}_test ${sources})
+  frag_units(${name}_test ${folder} ${ARG_UNITS})
+  frag_targets_of(used ${ARG_USES})
   target_link_libraries(${name}_test PRIVATE
-    frag_options ${ARG_USES} ${ARG_LIBRARIES} frag_source_file Catch2::Catch2WithMain)
+    frag_options ${used} ${ARG_LIBRARIES} tests_support Catch2::Catch2WithMain)
   frag_precompile(${name}_test O1)
   add_dependencies(unit_tests ${name}_test)
-  foreach(source IN LISTS ARG_SOURCES)
+
+  set(unmarked ${sources})
+  frag_take_parts(release_only unmarked ${folder} ${ARG_RELEASE_ONLY})
+  frag_take_parts(full unmarked ${folder} ${ARG_FULL})
+  list(FILTER sources INCLUDE REGEX "_test[.]cc$")
+  foreach(source IN LISTS sources)
     cmake_path(GET source STEM file)
-    if(file MATCHES "^(.*)_test$")
-      set(test "${name}: ${CMAKE_MATCH_1}")
-      add_test(NAME ${test}
-        COMMAND ${name}_test --filenames-as-tags --warn ${FRAG_CATCH_WARNING} "[#${file}]")
-      set_tests_properties(${test} PROPERTIES
-        TIMEOUT 1500 ENVIRONMENT "${FRAG_TEST_ENVIRONMENT}" LABELS ${name}
-        REQUIRED_FILES ${CMAKE_CURRENT_SOURCE_DIR}/${source})  # for ./check --changed
-      if(source IN_LIST ARG_RELEASE_ONLY)
-        set_property(TEST ${test} APPEND PROPERTY LABELS release_only)
-      elseif(source IN_LIST ARG_FULL)
-        set_property(TEST ${test} APPEND PROPERTY LABELS full)
+    string(REGEX REPLACE "(.*)_test$" "${name}: \\1" test ${file})
+    add_test(NAME ${test}
+      COMMAND ${name}_test --filenames-as-tags --warn ${FRAG_CATCH_WARNING} "[#${file}]")
+    set_tests_properties(${test} PROPERTIES
+      TIMEOUT 1500 ENVIRONMENT "${FRAG_TEST_ENVIRONMENT}" LABELS ${name}
+      REQUIRED_FILES ${source})  # for ./check --changed
+    foreach(label release_only full)
+      if(source IN_LIST ${label})
+        set_property(TEST ${test} APPEND PROPERTY LABELS ${label})
       endif()
-    endif()
+    endforeach()
   endforeach()
 endfunction()
 

@@ -2,9 +2,10 @@
 #
 # Finds LibTorch: Debian's, or with FRAG_TORCH that of the Python package torch. Sets
 # TORCH_LIBRARIES and TORCH_INCLUDE_DIRS. If FRAG_GLOO is true, the target frag_gloo has what
-# connects the processes of a distributed training.
+# connects the processes of a distributed training. A program that may use a GPU links frag_gpus.
 set(FRAG_TORCH "" CACHE PATH "Folder of the Python package torch, to use its LibTorch 2.x")
 add_library(frag_gloo INTERFACE)
+add_library(frag_gpus INTERFACE)
 if(SKBUILD)  # pip has installed the package for this build
   execute_process(OUTPUT_VARIABLE FRAG_TORCH COMMAND_ERROR_IS_FATAL ANY COMMAND ${Python_EXECUTABLE}
     -c "from importlib import metadata
@@ -14,6 +15,10 @@ endif()
 if(NOT FRAG_TORCH)
   frag_package(libtorch-dev Torch)
   if(Torch_FOUND)
+    # This repeats the compiler's default, but would make it refuse our precompiled headers.
+    get_target_property(options torch INTERFACE_COMPILE_OPTIONS)
+    list(FILTER options EXCLUDE REGEX "^-D_GLIBCXX_USE_CXX11_ABI=1$|NOTFOUND$")
+    set_property(TARGET torch PROPERTY INTERFACE_COMPILE_OPTIONS ${options})
     # LibTorch 1.13 uses vector<IValue> before it defines IValue. In C++20, clang rejects that.
     target_compile_options(torch INTERFACE $<$<CXX_COMPILER_ID:Clang>:-includeATen/core/ivalue.h>)
   endif()
@@ -48,8 +53,9 @@ if(NOT EXISTS ${headers}/torch)  # conda-forge keeps them with those of other li
 endif()
 set(TORCH_INCLUDE_DIRS ${headers} ${headers}/torch/csrc/api/include)
 target_include_directories(frag_torch SYSTEM INTERFACE ${TORCH_INCLUDE_DIRS})
+target_link_libraries(frag_torch INTERFACE c10 ${FRAG_TORCH}/lib/libtorch_cpu.so)
 # Nothing calls libtorch.so, but it brings the code for GPUs.
-target_link_libraries(frag_torch INTERFACE c10 ${FRAG_TORCH}/lib/libtorch_cpu.so
+target_link_libraries(frag_gpus INTERFACE
   -Wl,--push-state,--no-as-needed ${FRAG_TORCH}/lib/libtorch.so -Wl,--pop-state)
 
 # The package contains Gloo, but not its headers.

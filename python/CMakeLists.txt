@@ -10,11 +10,11 @@ pybind11_add_module(frag_python MODULE NO_EXTRAS
   src/operations.cc src/tensors.cc src/worker.cc)
 set_target_properties(frag_python PROPERTIES
   OUTPUT_NAME _native LIBRARY_OUTPUT_DIRECTORY ${package})
-target_link_libraries(frag_python PRIVATE frag_options frag_api frag_features frag_own)
+target_link_libraries(frag_python PRIVATE frag_options libfrag_api trainer_distributed)
 # The module only passes calls on.
 target_compile_options(frag_python PRIVATE $<$<CONFIG:Release>:-O1>)
 # Other modules in the process may contain other versions of the same libraries.
-target_link_options(frag_python PRIVATE LINKER:--exclude-libs,ALL LINKER:--as-needed)
+target_link_options(frag_python PRIVATE LINKER:--exclude-libs,ALL)
 
 # The build folder's package works too, with PYTHONPATH=build/PRESET/python.
 file(GLOB files CONFIGURE_DEPENDS libfrag/*)

@@ -1,9 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 #
 # The servers. None needs LibTorch.
-frag_library(listen O1
-  SOURCES listen.cc
-  USES cli http_server)
+include(Embed)
+frag_library(server USES libfrag/cli libfrag/http WITHOUT aggregator/ mirror/ workbench/)
 add_subdirectory(aggregator)
 add_subdirectory(mirror)
 add_subdirectory(workbench)

@@ -5,8 +5,8 @@
 #include <memory>
 
 #include "libfrag/base/text.h"
-#include "libfrag/features/encoder_folder.h"
-#include "libfrag/features/feature_cache.h"
+#include "libfrag/dataset/features/encoder_folder.h"
+#include "libfrag/dataset/features/feature_cache.h"
 #include "tools/commands.h"
 
 namespace frag {

@@ -8,16 +8,16 @@
 #include <set>
 
 #include "frag/error.h"
+#include "libfrag/audit/check.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/progress_log.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
-#include "libfrag/checking/check.h"
-#include "libfrag/comparing/view_search.h"
-#include "libfrag/cutting/group_notes.h"
 #include "libfrag/dataset/folder.h"
-#include "libfrag/recipe_options/recipe_options.h"
-#include "libfrag/split/audit.h"
+#include "libfrag/dataset/split/audit.h"
+#include "libfrag/ingest/cut/group_notes.h"
+#include "libfrag/ingest/recipe_options.h"
+#include "libfrag/similarity/view_search.h"
 #include "tools/commands.h"
 
 namespace frag {

@@ -10,7 +10,7 @@
 #include "libfrag/base/error.h"
 #include "libfrag/base/json.h"
 #include "libfrag/base/text.h"
-#include "libfrag/recipe_options/recipe_options.h"
+#include "libfrag/ingest/recipe_options.h"
 #include "tools/commands.h"
 
 namespace frag {

@@ -4,10 +4,10 @@
 #include <iostream>
 #include <memory>
 
+#include "libfrag/audit/diff.h"
 #include "libfrag/base/text.h"
-#include "libfrag/checking/diff.h"
 #include "libfrag/cli/connection_options.h"
-#include "libfrag/fetching/places.h"
+#include "libfrag/fetch/places.h"
 #include "tools/commands.h"
 
 namespace frag {

@@ -20,7 +20,7 @@
 #include "libfrag/base/stop.h"
 #include "libfrag/base/text.h"
 #include "libfrag/cli/help.h"
-#include "libfrag/fetching/file_cache.h"
+#include "libfrag/fetch/file_cache.h"
 #include "libfrag/image/formats/bio_formats.h"
 #include "libfrag/image/formats/formats.h"
 #include "libfrag/image/formats/read.h"

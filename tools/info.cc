@@ -9,7 +9,7 @@
 #include "libfrag/base/json.h"
 #include "libfrag/base/text.h"
 #include "libfrag/dataset/folder.h"
-#include "libfrag/exporting/croissant.h"
+#include "libfrag/export/croissant.h"
 #include "tools/commands.h"
 #include "tools/split_table.h"
 

@@ -4,7 +4,7 @@
 #include <optional>
 
 #include "libfrag/cli/program.h"
-#include "libfrag/exporting/threads.h"
+#include "libfrag/export/threads.h"
 #include "tools/commands.h"
 
 int main(int argc, char** argv) {

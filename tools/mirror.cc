@@ -8,7 +8,7 @@
 #include "libfrag/base/error.h"
 #include "libfrag/base/progress.h"
 #include "libfrag/base/text.h"
-#include "libfrag/fetching/mirror_copy.h"
+#include "libfrag/fetch/mirror_copy.h"
 #include "tools/commands.h"
 #include "tools/mirror_options.h"
 

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "libfrag/cli/command.h"
-#include "libfrag/fetching/mirrors.h"
+#include "libfrag/fetch/mirrors.h"
 
 namespace frag {
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // frag pack: exports fragments as files.
-#include "libfrag/exporting/pack.h"
+#include "libfrag/export/pack.h"
 
 #include <iostream>
 #include <memory>

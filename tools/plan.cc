@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // frag plan: estimates fragments, disk space and time before a cut.
-#include "libfrag/cutting/plan.h"
+#include "libfrag/ingest/cut/plan.h"
 
 #include <algorithm>
 #include <filesystem>
@@ -12,13 +12,13 @@
 #include <utility>
 #include <vector>
 
-#include "libfrag/archive/sample_tar.h"
 #include "libfrag/base/error.h"
 #include "libfrag/base/json.h"
 #include "libfrag/base/text.h"
-#include "libfrag/cutting/auto_tile.h"
-#include "libfrag/recipe_options/recipe_options.h"
-#include "libfrag/surveying/surveyed_cut.h"
+#include "libfrag/export/archive/sample_tar.h"
+#include "libfrag/ingest/cut/auto_tile.h"
+#include "libfrag/ingest/recipe_options.h"
+#include "libfrag/ingest/survey/surveyed_cut.h"
 #include "tools/commands.h"
 #include "tools/split_table.h"
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // frag preview: draws an overview of a dataset.
-#include "libfrag/pages/preview.h"
+#include "libfrag/report/preview.h"
 
 #include <filesystem>
 #include <iostream>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // frag report: writes an HTML report on a dataset.
-#include "libfrag/pages/report.h"
+#include "libfrag/report/report.h"
 
 #include <filesystem>
 #include <iostream>

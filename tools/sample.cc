@@ -5,15 +5,15 @@
 #include <memory>
 #include <optional>
 
-#include "libfrag/archive/tar.h"
 #include "libfrag/base/error.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/progress.h"
 #include "libfrag/base/stop.h"
 #include "libfrag/base/text.h"
 #include "libfrag/dataset/folder.h"
-#include "libfrag/exporting/sample_export.h"
-#include "libfrag/fetching/sample_fetch.h"
+#include "libfrag/export/archive/tar.h"
+#include "libfrag/export/sample_export.h"
+#include "libfrag/fetch/sample_fetch.h"
 #include "tools/commands.h"
 #include "tools/mirror_options.h"
 #include "tools/sample_options.h"

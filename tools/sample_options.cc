@@ -5,7 +5,7 @@
 
 #include "libfrag/base/error.h"
 #include "libfrag/base/file.h"
-#include "libfrag/exporting/pack_order.h"
+#include "libfrag/export/pack_order.h"
 
 namespace frag {
 namespace {

@@ -8,7 +8,7 @@
 #include <string>
 
 #include "libfrag/cli/command.h"
-#include "libfrag/sample_spec/sample_spec.h"
+#include "libfrag/settings/sample_spec.h"
 
 namespace frag {
 

@@ -6,10 +6,10 @@
 
 #include "frag/error.h"
 #include "frag/split.h"
-#include "libfrag/cutting/group_notes.h"
-#include "libfrag/cutting/splits.h"
 #include "libfrag/dataset/folder.h"
-#include "libfrag/recipe_options/recipe_options.h"
+#include "libfrag/ingest/cut/group_notes.h"
+#include "libfrag/ingest/cut/splits.h"
+#include "libfrag/ingest/recipe_options.h"
 #include "tools/commands.h"
 #include "tools/split_table.h"
 

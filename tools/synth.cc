@@ -5,7 +5,7 @@
 #include <memory>
 
 #include "libfrag/base/text.h"
-#include "libfrag/cutting/synth_set.h"
+#include "libfrag/ingest/cut/synth_set.h"
 #include "tools/commands.h"
 
 namespace frag {

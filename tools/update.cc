@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // frag update: brings a dataset in line with its folder of images and its labels.
-#include "libfrag/cutting/update.h"
+#include "libfrag/ingest/update/update.h"
 
 #include <algorithm>
 #include <array>
@@ -12,8 +12,8 @@
 #include "libfrag/base/error.h"
 #include "libfrag/base/json.h"
 #include "libfrag/base/text.h"
-#include "libfrag/recipe_options/recipe_options.h"
-#include "libfrag/surveying/given_images.h"
+#include "libfrag/ingest/recipe_options.h"
+#include "libfrag/ingest/survey/given_images.h"
 #include "tools/commands.h"
 
 namespace frag {

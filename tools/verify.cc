@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // frag verify: checks that the files are still as they were written.
-#include "libfrag/checking/verify.h"
+#include "libfrag/audit/verify.h"
 
 #include <iostream>
 #include <memory>

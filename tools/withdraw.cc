@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // frag withdraw: takes images out of a dataset and all its versions, and keeps them out.
-#include "libfrag/cutting/withdraw.h"
+#include "libfrag/ingest/withdraw/withdraw.h"
 
 #include <iostream>
 #include <memory>
@@ -10,14 +10,14 @@
 #include "libfrag/base/json.h"
 #include "libfrag/base/shell_word.h"
 #include "libfrag/base/text.h"
+#include "libfrag/dataset/features/encoder_folder.h"
+#include "libfrag/dataset/features/withdrawn_features.h"
 #include "libfrag/dataset/layout.h"
 #include "libfrag/dataset/withdrawn.h"
-#include "libfrag/features/encoder_folder.h"
-#include "libfrag/features/withdrawn_features.h"
-#include "libfrag/fetching/private_folder.h"
-#include "libfrag/fetching/withdrawals.h"
-#include "libfrag/hosting/known_copies.h"
-#include "libfrag/recipe_options/recipe_options.h"
+#include "libfrag/fetch/copies/known_copies.h"
+#include "libfrag/fetch/private_folder.h"
+#include "libfrag/fetch/withdrawals.h"
+#include "libfrag/ingest/recipe_options.h"
 #include "tools/commands.h"
 
 namespace frag {

@@ -17,8 +17,8 @@
 #include "libfrag/base/error.h"
 #include "libfrag/base/processors.h"
 #include "libfrag/dataset/fragment_shape.h"
-#include "libfrag/exporting/fragment_stream.h"
-#include "libfrag/sampling/rank_share.h"
+#include "libfrag/dataset/sampling/rank_share.h"
+#include "libfrag/export/fragment_stream.h"
 
 namespace frag {
 namespace {

@@ -7,7 +7,7 @@
 #include "libfrag/api/pixels.h"
 #include "libfrag/api/split_counts.h"
 #include "libfrag/dataset/folder.h"
-#include "libfrag/fetching/places.h"
+#include "libfrag/fetch/places.h"
 
 namespace frag {
 

@@ -8,8 +8,8 @@
 
 #include "frag/dataset.h"
 #include "libfrag/dataset/renderer.h"
+#include "libfrag/dataset/sampling/sampler.h"
 #include "libfrag/dataset/source_store.h"
-#include "libfrag/sampling/sampler.h"
 
 namespace frag {
 

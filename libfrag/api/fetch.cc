@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "libfrag/api/pixels.h"
-#include "libfrag/exporting/threads.h"
-#include "libfrag/fetching/access.h"
+#include "libfrag/export/threads.h"
+#include "libfrag/fetch/access.h"
 
 namespace frag {
 

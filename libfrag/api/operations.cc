@@ -4,14 +4,14 @@
 #include "frag/check.h"
 #include "frag/cut.h"
 #include "frag/plan.h"
+#include "libfrag/audit/check.h"
 #include "libfrag/base/error.h"
 #include "libfrag/base/text.h"
-#include "libfrag/checking/check.h"
-#include "libfrag/cutting/auto_tile.h"
-#include "libfrag/cutting/cut.h"
-#include "libfrag/cutting/plan.h"
-#include "libfrag/exporting/threads.h"
-#include "libfrag/surveying/surveyed_cut.h"
+#include "libfrag/export/threads.h"
+#include "libfrag/ingest/cut/auto_tile.h"
+#include "libfrag/ingest/cut/cut.h"
+#include "libfrag/ingest/cut/plan.h"
+#include "libfrag/ingest/survey/surveyed_cut.h"
 
 namespace frag {
 namespace {

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "libfrag/toml/toml.h"
+#include "libfrag/base/formats/toml.h"
 
 namespace frag::cli {
 

@@ -15,10 +15,10 @@
 #include <string_view>
 #include <vector>
 
+#include "libfrag/dataset/recipe/recipe.h"
 #include "libfrag/dataset/source_table.h"
 #include "libfrag/dataset/tables.h"
-#include "libfrag/geometry/tiling.h"
-#include "libfrag/recipe/recipe.h"
+#include "libfrag/image/geometry/tiling.h"
 
 namespace frag {
 

@@ -16,7 +16,7 @@ inline constexpr const char* kDatasetFile = "dataset.json";
 inline constexpr const char* kSourcesFile = "sources.jsonl";
 inline constexpr const char* kLabelsFile = "labels/fragments.bin";
 inline constexpr const char* kSumsFile = "SHA256SUMS";
-// Only if the owner saved it there; see libfrag/exporting/croissant.h.
+// Only if the owner saved it there; see libfrag/export/croissant.h.
 inline constexpr const char* kCroissantFile = "croissant.json";
 // Only in the folder of an unfinished cut.
 inline constexpr const char* kJournalFile = "journal.jsonl";

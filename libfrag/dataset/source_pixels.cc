@@ -7,12 +7,12 @@
 
 #include "libfrag/base/error.h"
 #include "libfrag/base/text.h"
+#include "libfrag/dataset/recipe/round_field.h"
 #include "libfrag/image/contrast.h"
 #include "libfrag/image/convert.h"
 #include "libfrag/image/pixel_digest.h"
 #include "libfrag/image/resize.h"
 #include "libfrag/image/scaling.h"
-#include "libfrag/recipe/round_field.h"
 
 namespace frag {
 namespace {

@@ -11,10 +11,10 @@
 #include <string>
 #include <vector>
 
+#include "libfrag/dataset/recipe/recipe.h"
 #include "libfrag/dataset/source_table.h"
 #include "libfrag/image/formats/read.h"
 #include "libfrag/image/image.h"
-#include "libfrag/recipe/recipe.h"
 
 namespace frag {
 

@@ -16,9 +16,9 @@
 #include <vector>
 
 #include "frag/render.h"
-#include "libfrag/geometry/box.h"
+#include "libfrag/dataset/recipe/recipe.h"
+#include "libfrag/image/geometry/box.h"
 #include "libfrag/image/page.h"
-#include "libfrag/recipe/recipe.h"
 
 namespace frag {
 

@@ -12,10 +12,10 @@
 #include <vector>
 
 #include "libfrag/dataset/fragment_bits.h"
+#include "libfrag/dataset/recipe/recipe.h"
 #include "libfrag/dataset/source_table.h"
+#include "libfrag/dataset/split/splitter.h"
 #include "libfrag/image/page.h"
-#include "libfrag/recipe/recipe.h"
-#include "libfrag/split/splitter.h"
 
 namespace frag {
 

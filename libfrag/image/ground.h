@@ -4,7 +4,7 @@
 // what lies beyond their edges. Pure functions; thread-safe.
 #pragma once
 
-#include "libfrag/geometry/angle.h"
+#include "libfrag/image/geometry/angle.h"
 #include "libfrag/image/image.h"
 
 namespace frag {

@@ -7,7 +7,7 @@
 
 #include "libfrag/base/digest.h"
 #include "libfrag/base/error.h"
-#include "libfrag/geometry/tiling.h"
+#include "libfrag/image/geometry/tiling.h"
 #include "libfrag/image/page.h"
 #include "libfrag/image/pixel_digest.h"
 

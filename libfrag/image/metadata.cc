@@ -13,8 +13,8 @@
 
 #include "libfrag/base/error.h"
 #include "libfrag/base/text.h"
+#include "libfrag/image/formats/tiff_tags/layout.h"
 #include "libfrag/image/vips_session.h"
-#include "libfrag/tiff/layout.h"
 
 namespace frag {
 namespace {

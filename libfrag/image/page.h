@@ -60,8 +60,8 @@ enum class Decoder {
   // Plain PBM files need no blanks. OpenSlide reads small whole slides with any name. JPEG 2000
   // files that libvips reads wrongly, and JPEG files with corrupt data, are refused.
   // An extra sample in a TIFF is transparency only if the file says so. Its pages are images, not
-  // channels, thumbnails or labels (libfrag/tiff/layout.h). Contrast is corrected before 16-bit
-  // samples are reduced to 8 bits.
+  // channels, thumbnails or labels (libfrag/image/formats/tiff_tags/layout.h). Contrast is
+  // corrected before 16-bit samples are reduced to 8 bits.
   v2 = 2,
   // Samples are the stored ones: of JPEG and JPEG 2000 tiles, and of channels with a display
   // colour. Display copies, data bars and unscanned areas are not the specimen. Slides are scaled

@@ -3,7 +3,7 @@
 // A part of an image. Pure function.
 #pragma once
 
-#include "libfrag/geometry/box.h"
+#include "libfrag/image/geometry/box.h"
 #include "libfrag/image/image.h"
 
 namespace frag {

@@ -5,8 +5,8 @@
 #include <string_view>
 #include <vector>
 
-#include "libfrag/tiff/length_unit.h"
-#include "libfrag/tiff/ome.h"
+#include "libfrag/image/formats/tiff_tags/length_unit.h"
+#include "libfrag/image/formats/tiff_tags/ome.h"
 
 namespace frag {
 namespace {

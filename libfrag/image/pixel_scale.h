@@ -7,7 +7,7 @@
 //   2. OME-XML in the TIFF's ImageDescription: PhysicalSizeX and PhysicalSizeY of the first image.
 //   3. ImageJ: an ImageDescription that starts with "ImageJ" and names a unit of length. The TIFF's
 //      XResolution is in pixels per unit.
-//   4. The tag of an electron microscope (libfrag/tiff/microscope.h).
+//   4. The tag of an electron microscope (libfrag/image/formats/tiff_tags/microscope.h).
 //   5. A resolution in pixels per inch or centimetre, if it is at least 2,540 dpi (10 micrometres
 //      per pixel). Cameras, scanners and drawing programs write lower values (72 to 1,200 dpi),
 //      which describe the size on paper.

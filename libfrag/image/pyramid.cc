@@ -6,8 +6,8 @@
 #include <mutex>
 
 #include "libfrag/base/file.h"
+#include "libfrag/image/formats/tiff_tags/ome.h"
 #include "libfrag/image/vips_session.h"
-#include "libfrag/tiff/ome.h"
 
 namespace frag {
 namespace {

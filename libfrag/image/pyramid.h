@@ -8,7 +8,7 @@
 #include <functional>
 #include <string>
 
-#include "libfrag/geometry/box.h"
+#include "libfrag/image/geometry/box.h"
 #include "libfrag/image/image.h"
 
 namespace frag {

@@ -9,8 +9,8 @@
 #include <utility>
 
 #include "libfrag/base/error.h"
-#include "libfrag/image/kernel/render_kernel.h"
-#include "libfrag/image/kernel/runs.h"
+#include "libfrag/image/rotation/render_kernel.h"
+#include "libfrag/image/rotation/runs.h"
 
 namespace frag {
 namespace {

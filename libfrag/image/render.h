@@ -4,8 +4,8 @@
 // and instruction set gives equal pixels (kRendererVersion). Pure functions; thread-safe.
 //
 // Tile pixel (u, v) samples the point (X, Y) = (x + u + 1/2, y + v + 1/2) of the turned frame
-// (libfrag/geometry/tiling.h), where (x, y) is the top-left corner of the tile. The position of
-// this point among the pixel centres of the source is, in units of 1/2^P pixel,
+// (libfrag/image/geometry/tiling.h), where (x, y) is the top-left corner of the tile. The position
+// of this point among the pixel centres of the source is, in units of 1/2^P pixel,
 //     px = (W - 1) 2^(P-1) + r(c X) - r(s Y),    py = (H - 1) 2^(P-1) + r(s X) + r(c Y)
 // where W x H is the size of the source, c and s are the cosine and sine of the angle as integers,
 // X and Y are in 1/4096 pixel, and r(a) = (a + 2^(41-P)) >> (42-P) rounds their products. The
@@ -28,8 +28,8 @@
 
 #include <cstdint>
 
-#include "libfrag/geometry/box.h"
-#include "libfrag/geometry/tiling.h"
+#include "libfrag/image/geometry/box.h"
+#include "libfrag/image/geometry/tiling.h"
 #include "libfrag/image/image.h"
 
 namespace frag {

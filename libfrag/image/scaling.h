@@ -10,7 +10,7 @@
 #include <cstdint>
 #include <functional>
 
-#include "libfrag/geometry/box.h"
+#include "libfrag/image/geometry/box.h"
 #include "libfrag/image/image.h"
 
 namespace frag {

@@ -8,7 +8,7 @@
 #include <cstdint>
 #include <functional>
 
-#include "libfrag/geometry/tiling.h"
+#include "libfrag/image/geometry/tiling.h"
 #include "libfrag/image/image.h"
 #include "libfrag/image/render.h"
 

@@ -6,10 +6,10 @@
 #include <set>
 
 #include "libfrag/base/file.h"
+#include "libfrag/dataset/recipe/label_rule.h"
 #include "libfrag/image/formats/bio_formats.h"
 #include "libfrag/image/formats/formats.h"
 #include "libfrag/image/formats/read.h"
-#include "libfrag/recipe/label_rule.h"
 
 namespace frag {
 namespace {

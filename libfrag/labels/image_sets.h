@@ -12,8 +12,8 @@
 #include <string>
 #include <vector>
 
+#include "libfrag/dataset/recipe/label_rule.h"
 #include "libfrag/image/formats/read.h"
-#include "libfrag/recipe/label_rule.h"
 
 namespace frag {
 

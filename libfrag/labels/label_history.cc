@@ -4,7 +4,7 @@
 #include "libfrag/base/error.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
-#include "libfrag/labels/named_rows.h"
+#include "libfrag/labels/tables/named_rows.h"
 
 namespace frag {
 

@@ -13,14 +13,14 @@
 #include "libfrag/base/file.h"
 #include "libfrag/base/unicode.h"
 #include "libfrag/dataset/layout.h"
+#include "libfrag/dataset/recipe/path_rule.h"
 #include "libfrag/image/formats/formats.h"
 #include "libfrag/labels/file_walk.h"
-#include "libfrag/labels/folder_tables.h"
 #include "libfrag/labels/image_files.h"
-#include "libfrag/labels/label_table.h"
 #include "libfrag/labels/scan_notes.h"
-#include "libfrag/labels/table_file.h"
-#include "libfrag/recipe/path_rule.h"
+#include "libfrag/labels/tables/folder_tables.h"
+#include "libfrag/labels/tables/label_table.h"
+#include "libfrag/labels/tables/table_file.h"
 
 namespace frag {
 namespace {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Finds the images and their labels. libfrag/recipe/label_rule.h defines where labels come from.
+// Finds the images and their labels. libfrag/dataset/recipe/label_rule.h defines where labels come
+// from.
 //
 // A folder is read by one thread; rules are immutable after construction.
 #pragma once
@@ -11,9 +12,9 @@
 #include <string>
 #include <vector>
 
-#include "libfrag/geometry/box.h"
+#include "libfrag/dataset/recipe/label_rule.h"
+#include "libfrag/image/geometry/box.h"
 #include "libfrag/image/page.h"
-#include "libfrag/recipe/label_rule.h"
 
 namespace frag {
 

@@ -13,7 +13,7 @@
 #include "libfrag/base/json.h"
 #include "libfrag/rounds/local_settings.h"
 #include "libfrag/rounds/rule_spec.h"
-#include "libfrag/sample_spec/sample_spec.h"
+#include "libfrag/settings/sample_spec.h"
 
 namespace frag::rounds {
 

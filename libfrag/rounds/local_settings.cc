@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "libfrag/base/text.h"
-#include "libfrag/train_spec/train_keys.h"
+#include "libfrag/settings/train_keys.h"
 
 namespace frag::rounds {
 namespace {

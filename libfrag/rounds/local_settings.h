@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "libfrag/base/json.h"
-#include "libfrag/train_spec/train_spec.h"
+#include "libfrag/settings/train_spec.h"
 
 namespace frag::rounds {
 

@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "libfrag/train_spec/train_spec.h"
+#include "libfrag/settings/train_spec.h"
 
 namespace frag::rounds {
 

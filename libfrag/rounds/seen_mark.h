@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // What the aggregator and its results know of the key "seen" in a model card, which lists the
-// sources that a network has seen (libfrag/seen/seen_sources.h).
+// sources that a network has seen (libfrag/dataset/provenance/seen_sources.h).
 //
 // Pure functions; any thread.
 #pragma once

@@ -5,8 +5,8 @@
 #include <span>
 
 #include "libfrag/api/dataset_impl.h"
-#include "libfrag/features/feature_store.h"
-#include "libfrag/features/upright_tiles.h"
+#include "libfrag/dataset/features/feature_store.h"
+#include "libfrag/export/upright_tiles.h"
 #include "python/src/binding.h"
 
 namespace frag::python {

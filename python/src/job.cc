@@ -10,10 +10,10 @@
 #include "libfrag/base/file.h"
 #include "libfrag/weights/optimiser_tensors.h"
 #include "python/src/tensors.h"
-#include "trainer/jobs/link/job_start.h"
-#include "trainer/jobs/link/retry_policy.h"
-#include "trainer/jobs/own/own_job.h"
-#include "trainer/jobs/watching/job_news.h"
+#include "trainer/distributed/client/job_start.h"
+#include "trainer/distributed/client/retry_policy.h"
+#include "trainer/distributed/custom_model/own_job.h"
+#include "trainer/distributed/status/job_news.h"
 
 namespace frag::python {
 namespace {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // libfrag.Worker: the worker of `fragtrain worker`, with a Python function as its learner.
-#include "trainer/jobs/worker/worker.h"
+#include "trainer/distributed/worker/worker.h"
 
 #include <pybind11/stl.h>
 
@@ -10,7 +10,7 @@
 
 #include "python/src/calls.h"
 #include "python/src/tensors.h"
-#include "trainer/jobs/own/own_learner.h"
+#include "trainer/distributed/custom_model/own_learner.h"
 
 namespace frag::python {
 namespace {

@@ -8,7 +8,7 @@
 
 #include "libfrag/base/error.h"
 #include "libfrag/base/file.h"
-#include "libfrag/records/event_file.h"
+#include "libfrag/base/formats/event_file.h"
 #include "server/aggregator/job_tables.h"
 
 namespace frag::aggregator {

@@ -3,8 +3,8 @@
 
 #include <map>
 
+#include "libfrag/base/formats/csv_text.h"
 #include "libfrag/base/text.h"
-#include "libfrag/records/csv_text.h"
 
 namespace frag::aggregator {
 namespace {

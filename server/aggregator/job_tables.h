@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "libfrag/records/event_file.h"
+#include "libfrag/base/formats/event_file.h"
 #include "libfrag/rounds/messages.h"
 
 namespace frag::aggregator {

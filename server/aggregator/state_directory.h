@@ -11,7 +11,7 @@
 //   data/                            copies of datasets (hosted_data.h)
 //   incoming/                        uploads in progress; emptied at startup
 //   jobs/                            tables of each job for other programs (job_files.h)
-//   sites/                           jobs of sites (libfrag/sums/board.h)
+//   sites/                           jobs of sites (libfrag/secure_aggregation/board.h)
 //   tokens.json                      access tokens (token_file.h)
 //   key                              makes sessions of workers (authorizer.h)
 //

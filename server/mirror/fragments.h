@@ -3,7 +3,7 @@
 // Handlers of requests for a single fragment. They throw HttpError, or an Error that becomes one.
 #pragma once
 
-#include "libfrag/archive/sample_tar.h"
+#include "libfrag/export/archive/sample_tar.h"
 #include "libfrag/http/message.h"
 #include "server/mirror/render_gate.h"
 #include "server/mirror/served_dataset.h"

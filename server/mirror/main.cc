@@ -10,7 +10,7 @@
 #include "libfrag/base/error.h"
 #include "libfrag/base/stop.h"
 #include "libfrag/cli/program.h"
-#include "libfrag/exporting/threads.h"
+#include "libfrag/export/threads.h"
 #include "libfrag/http/server/server.h"
 #include "server/mirror/access_log.h"
 #include "server/mirror/front.h"

@@ -5,7 +5,7 @@
 
 #include "libfrag/base/digest.h"
 #include "libfrag/base/text.h"
-#include "libfrag/exporting/sample_export.h"
+#include "libfrag/export/sample_export.h"
 #include "libfrag/http/ranges.h"
 #include "libfrag/image/encode.h"
 #include "libfrag/image/pixel_digest.h"

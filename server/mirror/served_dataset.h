@@ -17,10 +17,10 @@
 #include <vector>
 
 #include "libfrag/dataset/folder.h"
+#include "libfrag/dataset/sampling/sampler.h"
 #include "libfrag/dataset/source_cache.h"
 #include "libfrag/dataset/versions.h"
-#include "libfrag/exporting/member_texts.h"
-#include "libfrag/sampling/sampler.h"
+#include "libfrag/export/member_texts.h"
 #include "server/mirror/render_gate.h"
 
 namespace frag {

@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "libfrag/labels/named_rows.h"
+#include "libfrag/labels/tables/named_rows.h"
 #include "server/workbench/project.h"
 
 namespace frag::workbench {

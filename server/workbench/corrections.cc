@@ -6,7 +6,7 @@
 #include "libfrag/base/note.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
-#include "libfrag/labels/table_shapes.h"
+#include "libfrag/labels/tables/table_shapes.h"
 
 namespace frag::workbench {
 namespace {

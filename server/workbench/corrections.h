@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "libfrag/labels/label_history.h"
-#include "libfrag/labels/named_rows.h"
+#include "libfrag/labels/tables/named_rows.h"
 #include "server/workbench/project.h"
 
 namespace frag::workbench {

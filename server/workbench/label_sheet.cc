@@ -5,13 +5,13 @@
 #include <set>
 
 #include "libfrag/base/file.h"
+#include "libfrag/base/formats/csv_text.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
-#include "libfrag/cutting/channel_files.h"
-#include "libfrag/cutting/group_rule.h"
-#include "libfrag/labels/table_cells.h"
-#include "libfrag/recipe/recipe_toml.h"
-#include "libfrag/records/csv_text.h"
+#include "libfrag/dataset/recipe/recipe_toml.h"
+#include "libfrag/ingest/cut/channel_files.h"
+#include "libfrag/ingest/cut/group_rule.h"
+#include "libfrag/labels/tables/table_cells.h"
 #include "server/workbench/class_table.h"
 #include "server/workbench/listing.h"
 #include "server/workbench/strokes.h"

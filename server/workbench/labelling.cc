@@ -6,10 +6,10 @@
 #include "libfrag/base/digest.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
+#include "libfrag/dataset/recipe/recipe_toml.h"
 #include "libfrag/http/message.h"
 #include "libfrag/labels/file_walk.h"
-#include "libfrag/pages/html.h"
-#include "libfrag/recipe/recipe_toml.h"
+#include "libfrag/report/html.h"
 #include "server/workbench/class_table.h"
 #include "server/workbench/corrections.h"
 

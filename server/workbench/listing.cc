@@ -7,10 +7,10 @@
 #include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
-#include "libfrag/cutting/group_rule.h"
 #include "libfrag/image/formats/formats.h"
+#include "libfrag/ingest/cut/group_rule.h"
 #include "libfrag/labels/file_walk.h"
-#include "libfrag/labels/table_shapes.h"
+#include "libfrag/labels/tables/table_shapes.h"
 
 namespace frag::workbench {
 namespace {

@@ -9,7 +9,7 @@
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
 #include "libfrag/http/message.h"
-#include "libfrag/labels/csv.h"
+#include "libfrag/labels/tables/csv.h"
 #include "server/workbench/class_table.h"
 
 namespace frag::workbench {

@@ -6,11 +6,11 @@
 #include <utility>
 #include <vector>
 
-#include "libfrag/cutting/auto_tile.h"
-#include "libfrag/exporting/fragment_table.h"
-#include "libfrag/labels/mask_file.h"
-#include "libfrag/labels/shown_outlines.h"
-#include "libfrag/pages/html.h"
+#include "libfrag/export/fragment_table.h"
+#include "libfrag/ingest/cut/auto_tile.h"
+#include "libfrag/labels/masks/mask_file.h"
+#include "libfrag/labels/outlines/shown_outlines.h"
+#include "libfrag/report/html.h"
 
 namespace frag::workbench {
 namespace {

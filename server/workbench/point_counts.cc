@@ -7,7 +7,7 @@
 #include "libfrag/base/programs.h"
 #include "libfrag/base/text.h"
 #include "libfrag/http/message.h"
-#include "libfrag/labels/named_rows.h"
+#include "libfrag/labels/tables/named_rows.h"
 #include "server/workbench/results.h"
 
 namespace frag::workbench {

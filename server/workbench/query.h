@@ -6,8 +6,8 @@
 #include <optional>
 #include <string>
 
-#include "libfrag/geometry/box.h"
 #include "libfrag/http/message.h"
+#include "libfrag/image/geometry/box.h"
 
 namespace frag::workbench {
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "server/workbench/settings.h"
 
-#include "libfrag/cutting/early_split.h"
-#include "libfrag/recipe/recipe_toml.h"
-#include "libfrag/surveying/folder_survey.h"
+#include "libfrag/dataset/recipe/recipe_toml.h"
+#include "libfrag/ingest/cut/early_split.h"
+#include "libfrag/ingest/survey/folder_survey.h"
 
 namespace frag::workbench {
 

@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "libfrag/base/json.h"
+#include "libfrag/dataset/recipe/recipe.h"
 #include "libfrag/labels/labels.h"
-#include "libfrag/recipe/recipe.h"
 
 namespace frag::workbench {
 

@@ -7,7 +7,7 @@
 #include "libfrag/base/error.h"
 #include "libfrag/image/part.h"
 #include "libfrag/image/resize.h"
-#include "libfrag/pages/on_screen.h"
+#include "libfrag/report/on_screen.h"
 
 namespace frag::workbench {
 namespace {

@@ -13,9 +13,9 @@
 #include <string>
 #include <utility>
 
-#include "libfrag/cutting/prepared_file.h"
+#include "libfrag/dataset/recipe/recipe.h"
 #include "libfrag/image/formats/read.h"
-#include "libfrag/recipe/recipe.h"
+#include "libfrag/ingest/cut/prepared_file.h"
 
 namespace frag::workbench {
 

@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "libfrag/base/error.h"
-#include "libfrag/recipe/recipe.h"
+#include "libfrag/dataset/recipe/recipe.h"
 
 namespace frag::workbench {
 namespace {

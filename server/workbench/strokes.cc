@@ -6,10 +6,10 @@
 
 #include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
-#include "libfrag/cutting/prepared_file.h"
 #include "libfrag/http/message.h"
 #include "libfrag/image/encode.h"
 #include "libfrag/image/formats/read.h"
+#include "libfrag/ingest/cut/prepared_file.h"
 
 namespace frag::workbench {
 namespace {

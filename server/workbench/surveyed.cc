@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "libfrag/base/error.h"
-#include "libfrag/recipe/recipe_toml.h"
+#include "libfrag/dataset/recipe/recipe_toml.h"
 
 namespace frag::workbench {
 

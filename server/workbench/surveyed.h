@@ -5,7 +5,7 @@
 
 #include <filesystem>
 
-#include "libfrag/surveying/folder_survey.h"
+#include "libfrag/ingest/survey/folder_survey.h"
 #include "server/workbench/settings.h"
 
 namespace frag::workbench {

@@ -3,11 +3,11 @@
 
 #include <algorithm>
 
-#include "libfrag/cutting/examine.h"
 #include "libfrag/dataset/source_pixels.h"
-#include "libfrag/exporting/fragment_table.h"
+#include "libfrag/export/fragment_table.h"
 #include "libfrag/image/encode.h"
-#include "libfrag/pages/on_screen.h"
+#include "libfrag/ingest/cut/examine.h"
+#include "libfrag/report/on_screen.h"
 
 namespace frag::workbench {
 namespace {

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "libfrag/base/file.h"
-#include "libfrag/recipe/recipe_toml.h"
+#include "libfrag/dataset/recipe/recipe_toml.h"
 #include "server/workbench/label_sheet.h"
 #include "server/workbench/models.h"
 #include "server/workbench/surveyed.h"

@@ -5,8 +5,8 @@
 #include <map>
 #include <memory>
 
-#include "libfrag/archive/zip.h"
 #include "libfrag/base/file.h"
+#include "libfrag/export/archive/zip.h"
 #include "libfrag/image/encode.h"
 #include "server/workbench/model_files.h"
 #include "server/workbench/overlays.h"

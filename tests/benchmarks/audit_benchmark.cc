@@ -15,11 +15,11 @@
 
 #include "libfrag/base/file.h"
 #include "libfrag/base/random.h"
-#include "libfrag/comparing/view_search.h"
 #include "libfrag/image/convert.h"
 #include "libfrag/image/formats/formats.h"
 #include "libfrag/image/formats/read.h"
-#include "tests/comparing/copies.h"
+#include "libfrag/similarity/view_search.h"
+#include "tests/libfrag/similarity/copies.h"
 
 namespace {
 

@@ -17,9 +17,9 @@
 #include <thread>
 #include <vector>
 
-#include "libfrag/archive/tar.h"
 #include "libfrag/base/error.h"
 #include "libfrag/base/file.h"
+#include "libfrag/export/archive/tar.h"
 #include "libfrag/image/convert.h"
 #include "libfrag/image/encode.h"
 #include "libfrag/image/formats/read.h"

@@ -3,7 +3,7 @@
 // Draws 6,000 fragments from 4.56 million and from 10^12. Both should take the same time.
 #include <benchmark/benchmark.h>
 
-#include "libfrag/sampling/sampler.h"
+#include "libfrag/dataset/sampling/sampler.h"
 
 namespace {
 

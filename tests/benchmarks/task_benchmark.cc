@@ -14,7 +14,7 @@
 
 #include "tests/trainer/learning_sets.h"
 #include "tests/trainer/striped_dataset.h"
-#include "trainer/jobs/worker/network_learner.h"
+#include "trainer/grid/local_training/network_learner.h"
 
 using namespace frag;
 using namespace frag::trainer;

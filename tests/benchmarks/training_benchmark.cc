@@ -10,7 +10,7 @@
 #include <string>
 
 #include "trainer/data/fragment_loader.h"
-#include "trainer/training/training.h"
+#include "trainer/nn/training/training.h"
 
 using namespace frag;
 using namespace frag::trainer;

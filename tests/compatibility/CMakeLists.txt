@@ -1,13 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
 #
 # Reads files that earlier versions wrote. README.md describes them. They must never change.
-frag_test(compatibility
-  SOURCES datasets_test.cc rounds_test.cc
-  USES aggregator checking fetching test_support)
+frag_test(compatibility ONLY datasets_test rounds_test USES libfrag/fetch server/aggregator)
 add_subdirectory(surface)
 if(FRAG_TRAINER)
-  frag_test(compatibility_training SOURCES training_test.cc USES training aggregator test_support
-    RELEASE_ONLY training_test.cc)
+  frag_test(compatibility NAME compatibility_training ONLY training_test
+    USES server/aggregator trainer/grid)
   frag_script_test("what 0.2.0 stored opens, and its run and its job finish" RELEASE_ONLY
     SCRIPT release_0_2_0_test.py)
   frag_script_test("what 0.3.0 stored gives its answers" RELEASE_ONLY

@@ -4,16 +4,16 @@
 #include <catch2/catch.hpp>
 
 #include "frag/split.h"
+#include "libfrag/audit/verify.h"
 #include "libfrag/base/digest.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/json.h"
-#include "libfrag/checking/verify.h"
 #include "libfrag/dataset/folder.h"
 #include "libfrag/dataset/renderer.h"
-#include "libfrag/exporting/sample_export.h"
-#include "libfrag/fetching/access.h"
+#include "libfrag/dataset/sampling/sampler.h"
+#include "libfrag/export/sample_export.h"
+#include "libfrag/fetch/access.h"
 #include "libfrag/image/image.h"
-#include "libfrag/sampling/sampler.h"
 #include "tests/compatibility/fixtures.h"
 
 using namespace frag;

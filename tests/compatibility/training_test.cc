@@ -6,16 +6,16 @@
 
 #include "libfrag/base/file.h"
 #include "libfrag/cli/settings.h"
-#include "libfrag/fetching/access.h"
+#include "libfrag/fetch/access.h"
 #include "server/aggregator/sqlite_store.h"
 #include "tests/compatibility/fixtures.h"
-#include "trainer/jobs/job_file.h"
-#include "trainer/predicting/measuring.h"
-#include "trainer/runs/checkpoint.h"
-#include "trainer/runs/cross_validation.h"
-#include "trainer/runs/fit_toml.h"
-#include "trainer/runs/run_folder.h"
-#include "trainer/runs/sweeping/sweep_file.h"
+#include "trainer/fit/checkpoint.h"
+#include "trainer/fit/cross_validation.h"
+#include "trainer/fit/fit_toml.h"
+#include "trainer/fit/run_folder.h"
+#include "trainer/fit/sweep/sweep_file.h"
+#include "trainer/grid/submit/job_file.h"
+#include "trainer/model/predict/measuring.h"
 
 using namespace frag;
 using namespace frag::trainer;

@@ -4,7 +4,7 @@
 #include "libfrag/http/bearer.h"
 #include "libfrag/http/server_access.h"
 #include "tests/fuzz/fuzz.h"
-#include "trainer/jobs/standing/leave.h"
+#include "trainer/distributed/service/leave.h"
 
 // The first byte chooses the parser.
 FRAG_FUZZ(bytes) {

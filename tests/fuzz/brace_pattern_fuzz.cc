@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "libfrag/archive/brace_pattern.h"
+#include "libfrag/export/archive/brace_pattern.h"
 #include "tests/fuzz/fuzz.h"
 
 FRAG_FUZZ(bytes) {

@@ -6,7 +6,7 @@
 #include <tuple>
 #include <vector>
 
-#include "libfrag/labels/label_table.h"
+#include "libfrag/labels/tables/label_table.h"
 #include "tests/fuzz/fuzz.h"
 
 FRAG_FUZZ(bytes) {

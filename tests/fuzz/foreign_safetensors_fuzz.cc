@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tests/fuzz/fuzz.h"
-#include "trainer/transfer/pretrained/foreign_safetensors.h"
+#include "trainer/encoders/checkpoints/foreign_safetensors.h"
 
 FRAG_FUZZ(bytes) {
   const auto weights = frag::trainer::read_foreign_safetensors(bytes);

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Outlines in every format. Accepted ones can be drawn, and every drawn value is a class or kNone.
-#include "libfrag/labels/label_map.h"
-#include "libfrag/labels/shown_outlines.h"
+#include "libfrag/labels/masks/label_map.h"
+#include "libfrag/labels/outlines/shown_outlines.h"
 #include "tests/fuzz/fuzz.h"
 
 FRAG_FUZZ(bytes) {

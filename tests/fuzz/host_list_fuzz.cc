@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tests/fuzz/fuzz.h"
-#include "trainer/settings/host_list.h"
+#include "trainer/data/settings/host_list.h"
 
 FRAG_FUZZ(bytes) {
   const auto name = frag::trainer::first_host(bytes);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "trainer/transfer/hub/hub_listing.h"
+#include "trainer/encoders/hub/hub_listing.h"
 
 #include "tests/fuzz/fuzz.h"
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "libfrag/seen/key_set.h"
+#include "libfrag/dataset/provenance/key_set.h"
 #include "tests/fuzz/fuzz.h"
 
 FRAG_FUZZ(bytes) {

@@ -3,7 +3,7 @@
 // Masks that are read by their stored numbers. Every row has the mask's width.
 #include "libfrag/base/file.h"
 #include "libfrag/base/temporary_folder.h"
-#include "libfrag/labels/stored_mask.h"
+#include "libfrag/labels/masks/stored_mask.h"
 #include "tests/fuzz/fuzz.h"
 
 FRAG_FUZZ(bytes) {

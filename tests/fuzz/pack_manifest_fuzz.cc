@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "libfrag/exporting/pack_manifest.h"
+#include "libfrag/export/pack_manifest.h"
 #include "tests/fuzz/fuzz.h"
 
 namespace {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tests/fuzz/fuzz.h"
-#include "trainer/transfer/pretrained/pickled_tensors.h"
+#include "trainer/encoders/checkpoints/pickled_tensors.h"
 
 FRAG_FUZZ(bytes) {
   for (const auto& tensor : frag::trainer::take_tensors(bytes).tensors) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "libfrag/recipe/recipe.h"
+#include "libfrag/dataset/recipe/recipe.h"
 #include "tests/fuzz/fuzz.h"
 
 FRAG_FUZZ(bytes) {

@@ -8,7 +8,7 @@
 #include "libfrag/http/query.h"
 #include "libfrag/http/ranges.h"
 #include "libfrag/http/server/router.h"
-#include "libfrag/sample_spec/sample_spec.h"
+#include "libfrag/settings/sample_spec.h"
 #include "tests/fuzz/fuzz.h"
 
 namespace {

@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <cstring>
 
-#include "libfrag/archive/sample_tar.h"
+#include "libfrag/export/archive/sample_tar.h"
 #include "tests/fuzz/fuzz.h"
 
 FRAG_FUZZ(bytes) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "libfrag/archive/shard_index.h"
+#include "libfrag/export/archive/shard_index.h"
 #include "tests/fuzz/fuzz.h"
 
 FRAG_FUZZ(bytes) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // A library in the ELF format.
-#include "trainer/jobs/bridge/shared_object.h"
+#include "trainer/distributed/boinc/bridge/shared_object.h"
 
 #include "tests/fuzz/fuzz.h"
 

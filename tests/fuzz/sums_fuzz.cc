@@ -2,10 +2,10 @@
 //
 // The messages of sums. The first byte chooses the reader.
 #include "libfrag/http/invitation.h"
-#include "libfrag/sums/sum.h"
+#include "libfrag/secure_aggregation/sum.h"
 #include "tests/fuzz/fuzz.h"
-#include "trainer/sites/numbers/tally.h"
-#include "trainer/sites/site_task.h"
+#include "trainer/federated/site_task.h"
+#include "trainer/federated/statistics/tally.h"
 
 FRAG_FUZZ(bytes) {
   using namespace frag;

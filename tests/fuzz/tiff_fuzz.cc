@@ -2,9 +2,9 @@
 //
 // The directories of a TIFF file and how they belong together.
 #include "libfrag/base/error.h"
-#include "libfrag/tiff/layout.h"
-#include "libfrag/tiff/microscope.h"
-#include "libfrag/tiff/ome.h"
+#include "libfrag/image/formats/tiff_tags/layout.h"
+#include "libfrag/image/formats/tiff_tags/microscope.h"
+#include "libfrag/image/formats/tiff_tags/ome.h"
 #include "tests/fuzz/fuzz.h"
 
 FRAG_FUZZ(bytes) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tests/fuzz/fuzz.h"
-#include "trainer/transfer/pretrained/torch_file.h"
+#include "trainer/encoders/checkpoints/torch_file.h"
 
 FRAG_FUZZ(bytes) {
   const auto weights = frag::trainer::read_torch_file(bytes);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "trainer/transfer/pretrained/transformer_weights.h"
+#include "trainer/encoders/checkpoints/transformer_weights.h"
 
 #include <algorithm>
 #include <string>

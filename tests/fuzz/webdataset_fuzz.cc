@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // A WebDataset tar: its samples, and the KEY.json and KEY.cls of each.
-#include "libfrag/archive/webdataset.h"
+#include "libfrag/export/archive/webdataset.h"
 
 #include <algorithm>
 #include <cstring>

@@ -2,9 +2,9 @@
 #
 # Compares the results of libfrag with those of numpy and PyTorch.
 add_executable(probe export.cc main.cc measures.cc network.cc optimizer.cc rules.cc)
-target_link_libraries(probe PRIVATE frag_options frag_learning frag_image ${TORCH_LIBRARIES})
+target_link_libraries(probe PRIVATE frag_options trainer_model libfrag_rounds ${TORCH_LIBRARIES})
 target_include_directories(probe SYSTEM PRIVATE ${TORCH_INCLUDE_DIRS})
-target_compile_options(probe PRIVATE $<$<CONFIG:Release>:-O1>)  # LibTorch computes
+frag_precompile(probe O1)
 
 frag_script_test("rules match numpy" RELEASE_ONLY SCRIPT rules_test.py ARGS $<TARGET_FILE:probe>)
 frag_script_test("measures match numpy" FULL SCRIPT measures_test.py ARGS $<TARGET_FILE:probe>)
@@ -36,7 +36,8 @@ frag_script_test("exported large networks give equal logits in Python" FULL
        fast:3:32:3 fast:1:19:60)
 
 add_executable(views_probe views.cc)
-target_link_libraries(views_probe PRIVATE frag_options frag_training)
+target_link_libraries(views_probe PRIVATE frag_options trainer_fit)
+frag_precompile(views_probe O1)
 frag_script_test("exported classifiers with views give equal logits in Python" RELEASE_ONLY
   SCRIPT views_test.py ARGS $<TARGET_FILE:views_probe>)
 
@@ -44,5 +45,6 @@ frag_script_test("exported classifiers with views give equal logits in Python" R
 frag_script_test("only optional files use TorchScript" RELEASE_ONLY
   SCRIPT script_files_test.py READS_SOURCES)
 add_library(without_torchscript OBJECT
-  ${CMAKE_SOURCE_DIR}/trainer/export/without_torchscript.cc)
-target_link_libraries(without_torchscript PRIVATE frag_options frag_training ${TORCH_LIBRARIES})
+  ${CMAKE_SOURCE_DIR}/trainer/model/export/without_torchscript.cc)
+target_link_libraries(without_torchscript PRIVATE frag_options trainer_model ${TORCH_LIBRARIES})
+frag_precompile(without_torchscript O1)

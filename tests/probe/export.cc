@@ -18,9 +18,9 @@
 #include "libfrag/image/image.h"
 #include "libfrag/weights/safetensors.h"
 #include "tests/probe/probe.h"
-#include "trainer/export/export.h"
-#include "trainer/network/network.h"
-#include "trainer/training/training.h"
+#include "trainer/model/export/export.h"
+#include "trainer/nn/network.h"
+#include "trainer/nn/training/training.h"
 
 using namespace frag;
 using namespace frag::trainer;

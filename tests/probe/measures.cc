@@ -9,7 +9,7 @@
 #include <iterator>
 
 #include "tests/probe/probe.h"
-#include "trainer/evaluation/measures/assessment_report.h"
+#include "trainer/evaluation/metrics/assessment_report.h"
 
 using namespace frag;
 using namespace frag::trainer;

@@ -13,7 +13,7 @@ import sys
 
 import numpy as np
 
-sys.path.insert(0, os.environ["FRAG_SOURCE_DIR"] + "/tests/trainer/evaluation/measures")
+sys.path.insert(0, os.environ["FRAG_SOURCE_DIR"] + "/tests/trainer/evaluation/metrics")
 import measures_reference as reference
 
 CASES = 60

@@ -22,8 +22,8 @@
 
 #include "libfrag/weights/safetensors.h"
 #include "tests/probe/probe.h"
-#include "trainer/network/models/layers.h"
-#include "trainer/network/models/model.h"
+#include "trainer/nn/models/layers.h"
+#include "trainer/nn/models/model.h"
 
 using namespace frag;
 using namespace frag::models;

@@ -16,7 +16,7 @@
 #include <stdexcept>
 
 #include "tests/probe/probe.h"
-#include "trainer/training/optimiser.h"
+#include "trainer/nn/training/optimiser.h"
 
 using namespace frag;
 using namespace frag::trainer;

@@ -10,9 +10,10 @@ TORCHSCRIPT = re.compile(r"torch/csrc/jit|torch/(script|jit|torch|all)\.h|\bjit:
 
 
 def left_out() -> set[str]:
-    text = (ROOT / "trainer/learning.cmake").read_text(encoding="utf-8")
-    branch = text.partition("elseif(FRAG_TORCHSCRIPT)")[2].partition("else()")[0]
-    return {f"trainer/{name}" for name in re.findall(r"\S+\.cc", branch)}
+    text = (ROOT / "cmake/FragBackend.cmake").read_text(encoding="utf-8")
+    branch = text.partition("elseif(FRAG_TORCHSCRIPT)")[2].partition("else()")[2]
+    lists = re.findall(r"FRAG_(\w+)_WITHOUT (.+)\)", branch)
+    return {f"trainer/{top.lower()}/{name}.cc" for top, names in lists for name in names.split()}
 
 
 def users() -> set[str]:
@@ -32,7 +33,7 @@ def users() -> set[str]:
 
 def main() -> None:
     listed, found = left_out(), users()
-    assert listed, "trainer/learning.cmake lists no files for FRAG_TORCHSCRIPT"
+    assert listed, "cmake/FragBackend.cmake lists no files for FRAG_TORCHSCRIPT"
     assert not found - listed, f"these need TorchScript, but are always built: {found - listed}"
     assert not listed - found, f"these need no TorchScript, but are left out: {listed - found}"
 

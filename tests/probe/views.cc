@@ -13,7 +13,7 @@
 
 #include "libfrag/base/file.h"
 #include "libfrag/base/random.h"
-#include "trainer/viewing/classifier.h"
+#include "trainer/model/classifier.h"
 
 using namespace frag;
 using namespace frag::trainer;

@@ -52,7 +52,7 @@ frag_script_test("the nginx of fragagg centre is unprivileged and ends with it" 
 
 frag_script_test("every command has help with an example" RELEASE_ONLY SCRIPT help_test.sh)
 frag_script_test("installed programs run" RELEASE_ONLY SCRIPT install_test.sh)
-frag_script_test("modules include only modules below them" RELEASE_ONLY
+frag_script_test("folders include only the folders that they use" RELEASE_ONLY
   SCRIPT ../structure/structure_test.py READS_SOURCES)
 frag_script_test("every file of tests is run" RELEASE_ONLY
   SCRIPT ../structure/listed_test.py READS_SOURCES)
@@ -81,7 +81,7 @@ frag_document_test("the guides" RELEASE_ONLY
 
 if(FRAG_TRAINER)
   frag_script_test("the reference has every option, job key and variable" RELEASE_ONLY
-    SCRIPT ${CMAKE_SOURCE_DIR}/tools/write_reference.py READS_SOURCES
+    SCRIPT ${CMAKE_SOURCE_DIR}/scripts/write_reference.py READS_SOURCES
     ARGS --check --programs ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
   frag_document_test(README.md RELEASE_ONLY README.md)
   frag_document_test(classifier.md FULL docs/tutorials/classifier.md)

@@ -23,7 +23,7 @@ from pathlib import Path
 
 import cv2
 
-sys.path.insert(0, os.path.join(os.environ["FRAG_SOURCE_DIR"], "tests/aggregator"))
+sys.path.insert(0, os.path.join(os.environ["FRAG_SOURCE_DIR"], "tests/server/aggregator"))
 from fragagg_process import Fragagg, call, request
 from programs import BIN, fragd, program
 

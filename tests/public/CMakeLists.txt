@@ -2,13 +2,13 @@
 #
 # A program that can include only the public headers. Its expected results come from a library that
 # uses the private ones.
-frag_library(public_results SOURCES private_results.cc USES api test_support)
+frag_library(tests/public USES libfrag/api tests/support WITHOUT public_test)
 add_executable(public_test public_test.cc)
 target_include_directories(public_test PRIVATE ${CMAKE_SOURCE_DIR}/libfrag/include)
 target_compile_options(public_test PRIVATE -Wall -Wextra -Wpedantic $<$<CONFIG:Release>:-O1>)
 # LINK_ONLY leaves out the include paths of these libraries.
 target_link_libraries(public_test PRIVATE
-  $<LINK_ONLY:frag_public_results> $<LINK_ONLY:frag_api> Catch2::Catch2WithMain)
+  $<LINK_ONLY:tests_public> $<LINK_ONLY:libfrag_api> Catch2::Catch2WithMain)
 add_dependencies(unit_tests public_test)
 add_test(NAME "public: headers" COMMAND public_test)
 set_tests_properties("public: headers" PROPERTIES

@@ -3,11 +3,11 @@
 
 #include <stdlib.h>
 
-#include "libfrag/checking/check.h"
+#include "libfrag/audit/check.h"
 #include "libfrag/dataset/folder.h"
 #include "libfrag/dataset/renderer.h"
+#include "libfrag/dataset/sampling/sampler.h"
 #include "libfrag/image/formats/read.h"
-#include "libfrag/sampling/sampler.h"
 #include "tests/support/support.h"
 
 namespace frag::test {

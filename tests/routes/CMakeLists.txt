@@ -2,7 +2,7 @@
 #
 # Whichever way fragments take to a training, it gets the same batches.
 add_executable(feed feed.cc)
-target_link_libraries(feed PRIVATE frag_options frag_batches frag_train_spec)
+target_link_libraries(feed PRIVATE frag_options trainer_data)
 frag_precompile(feed O1)
 
 frag_script_test("every route gives the batches of the plainest one" RELEASE_ONLY

@@ -9,7 +9,7 @@
 #include <optional>
 #include <string>
 
-#include "libfrag/train_spec/train_keys.h"
+#include "libfrag/settings/train_keys.h"
 #include "trainer/data/sample_reader.h"
 
 using namespace frag;

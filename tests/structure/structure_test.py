@@ -1,19 +1,19 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Checks that modules include only what the table in docs/explanation/architecture.md allows.
+"""Checks that each folder includes only the folders and libraries that its CMakeLists.txt names.
 
-Also checks opening comments and license lines. Reads files only.
+Also checks that docs/explanation/architecture.md lists the folders, and checks opening comments and
+license lines. Reads files only.
 """
 
 import collections
+import glob
 import os
 import re
 import sys
 import tempfile
 
 FOLDERS = ("libfrag", "python", "server", "tools", "trainer")
-# Folders of different programs, which must not include each other.
-PROGRAMS = ("python", "server/aggregator", "server/mirror", "tools", "trainer")
 LICENSE = "// SPDX-License-Identifier: Apache-2.0"
 
 PAGE = "docs/explanation/architecture.md"
@@ -24,65 +24,93 @@ SYSTEM = re.compile(
     r"(dirent|dlfcn|elf|fcntl|grp|iconv|immintrin|malloc|netdb|poll|pwd|sched|spawn|stdio_ext|"
     r"unistd|wordexp)\.h$"
 )
-# Third-party libraries, by their names in the table, and the headers of each.
+# Third-party libraries, by their names in CMake, and the headers of each.
 LIBRARIES = {
-    "CLI11": r"CLI/",
-    "CivetWeb": r"civetweb\.h$",
-    "GLib": r"glib\.h$",
-    "Highway": r"hwy/",
-    "LibTorch": r"(ATen|c10|torch)/",
-    "OpenCV": r"opencv2/",
-    "OpenSSL": r"openssl/",
-    "RE2": r"re2/",
-    "SQLite": r"sqlite3\.h$",
-    "libarchive": r"archive(_entry)?\.h$",
-    "libcsv": r"csv\.h$",
-    "libcurl": r"curl/",
-    "libdeflate": r"libdeflate\.h$",
-    "libgfshare": r"libgfshare\.h$",
-    "libjpeg-turbo": r"turbojpeg\.h$",
-    "libonnx": r"onnx/",
-    "libpng": r"png\.h$",
-    "libsodium": r"sodium\.h$",
-    "libtiff": r"tiffio\.h$",
-    "oneDNN": r"dnnl\.hpp",
-    "OpenJPEG": r"openjpeg\.h$",
-    "libvips": r"vips/",
-    "nlohmann-json": r"nlohmann/",
-    "oneTBB": r"(oneapi/)?tbb/",
-    "pugixml": r"pugixml\.hpp$",
+    "${TORCH_LIBRARIES}": r"(ATen|c10|torch)/",
+    "c10": r"c10/|torch/version\.h$",
+    "CLI11::CLI11": r"CLI/",
+    "CURL::libcurl": r"curl/",
+    "frag_civetweb": r"civetweb\.h$",
+    "frag_csv": r"csv\.h$",
+    "frag_dnnl": r"dnnl\.hpp",
+    "hwy::hwy": r"hwy/",
+    "nlohmann_json::nlohmann_json": r"nlohmann/",
+    "onnx_proto": r"onnx/",
+    "opencv_core": r"opencv2/",
+    "OpenSSL::Crypto": r"openssl/",
+    "PkgConfig::GFSHARE": r"libgfshare\.h$",
+    "PkgConfig::GLIB": r"glib\.h$",
+    "PkgConfig::LIBARCHIVE": r"archive(_entry)?\.h$",
+    "PkgConfig::LIBDEFLATE": r"libdeflate\.h$",
+    "PkgConfig::LIBPNG": r"png\.h$",
+    "PkgConfig::LIBTIFF": r"tiffio\.h$",
+    "PkgConfig::OPENJPEG": r"openjpeg\.h$",
+    "PkgConfig::RE2": r"re2/",
+    "PkgConfig::SODIUM": r"sodium\.h$",
+    "PkgConfig::TURBOJPEG": r"turbojpeg\.h$",
+    "PkgConfig::UTF8PROC": r"utf8proc\.h$",
+    "PkgConfig::VIPS": r"vips/",
+    "PkgConfig::XXHASH": r"xxh(ash|_x86dispatch)\.h$",
+    "pugixml::pugixml": r"pugixml\.hpp$",
     "pybind11": r"pybind11/",
-    "simdjson": r"simdjson\.h$",
-    "utf8proc": r"utf8proc\.h$",
-    "toml++": r"toml\+\+/",
-    "xxHash": r"xxh(ash|_x86dispatch)\.h$",
+    "simdjson::simdjson": r"simdjson\.h$",
+    "SQLite::SQLite3": r"sqlite3\.h$",
+    "TBB::tbb": r"(oneapi/)?tbb/",
+    "tomlplusplus::tomlplusplus": r"toml\+\+/",
 }
 
 
 class Module:
-    def __init__(self, rank, line, folders, libraries):
-        self.rank, self.line, self.folders, self.libraries = rank, line, folders, libraries
+    """A folder with a library or programs. `uses` has all folders that it may include."""
+
+    def __init__(self, *uses, libraries=()):
+        self.uses, self.libraries = {*uses, PUBLIC.rstrip("/")}, set(libraries)
 
 
 def read_modules(root):
-    """Returns the rows of the table under "## Modules" by folder, and the problems in the table."""
-    modules, problems, inside = {}, [], False
-    with open(os.path.join(root, PAGE)) as lines:
-        for number, line in enumerate(lines, 1):
-            if line.startswith("## "):
-                inside = line.strip() == "## Modules"
-            cells = [cell.strip() for cell in line.strip().strip("|").split("|")]
-            if not inside or not line.startswith("| `") or len(cells) != 3:
-                continue
-            folders = [folder.rstrip("/") for folder in re.findall(r"`([^`]+/)`", cells[0])]
-            libraries = {name.strip() for name in cells[2].split(",")} - {"-", ""}
-            for unknown in sorted(libraries - LIBRARIES.keys()):
-                problems.append(f"{PAGE}:{number}: unknown library {unknown}: add it to LIBRARIES")
-            for folder in folders:
-                modules[folder] = Module(len(modules), number, folders, libraries)
-    if not modules:
-        problems.append(f"{PAGE}:1: no table of modules under '## Modules'")
-    return modules, problems
+    """Returns the modules by folder, from the calls of frag_library() and frag_program()."""
+    modules = {
+        PUBLIC.rstrip("/"): Module(),
+        # pybind11 has its own function for a target.
+        "python": Module("libfrag/api", "trainer/distributed", libraries=["pybind11", "TBB::tbb"]),
+    }
+    for top in FOLDERS:
+        for file in glob.glob(f"{glob.escape(root)}/{top}/**/CMakeLists.txt", recursive=True):
+            with open(file) as lines:
+                text = re.sub(r"#.*", "", lines.read())
+            for folder, words in re.findall(r"frag_(?:library\(|program\(\S+ )(\S+)([^)]*)", text):
+                module, key = modules.setdefault(folder, Module()), None
+                for word in words.split():
+                    if re.fullmatch(r"[A-Z0-9]+", word):
+                        key = word
+                    elif key == "USES":
+                        module.uses.add(word)
+                    elif key == "LIBRARIES":
+                        module.libraries.add(word)
+    for _ in modules:
+        for folder, module in modules.items():
+            module.uses = {folder}.union(*(modules[used].uses for used in module.uses), module.uses)
+    return modules
+
+
+def module_of(path, modules):
+    """The folder of the module that has this file. Only server/ has modules within a module."""
+    parts = path.split("/")
+    for folder in "/".join(parts[:2]), parts[0]:
+        if folder in modules and (folder != "server" or len(parts) == 2):
+            return folder
+    return None
+
+
+def check_page(root, modules):
+    """The page names every folder of libfrag/, server/ and trainer/, and only such as exist."""
+    with open(os.path.join(root, PAGE)) as file:
+        named = set(re.findall(r"`((?:libfrag|server|trainer)/[\w/.]+?)/?`", file.read()))
+    missing = {folder for folder in modules if "/" in folder} - named
+    gone = {name for name in named if not os.path.exists(os.path.join(root, name))}
+    return [f"{PAGE}:1: does not name {folder}/" for folder in sorted(missing)] + [
+        f"{PAGE}:2: {name} does not exist" for name in sorted(gone)
+    ]
 
 
 def read_sources(root):
@@ -110,33 +138,22 @@ def unit_of(path):
     return os.path.splitext(path)[0]
 
 
-def program_of(folder):
-    return next((name for name in PROGRAMS if f"{folder}/".startswith(f"{name}/")), None)
-
-
 def check_module_order(path, number, included, modules):
-    here, there = os.path.dirname(path), os.path.dirname(included)
-    if here == there or here not in modules or there not in modules:
+    here, there = module_of(path, modules), module_of(included, modules)
+    if here is None or there is None or there in modules[here].uses:
         return []
-    start = f"{path}:{number}: {here}/ includes {included}"
-    if there not in modules[here].folders and modules[there].rank > modules[here].rank:
-        return [f"{start}, whose module comes later in the table of modules"]
-    shared = program_of(here) == "python" and there.startswith(("trainer/jobs", "trainer/data"))
-    if program_of(there) and program_of(here) != program_of(there) and not shared:
-        return [f"{start}, which belongs to another program"]
-    return []
+    return [f"{path}:{number}: includes {included}, but {there} is not among the USES of {here}"]
 
 
 def check_library(path, number, name, modules):
     if STANDARD.match(name) or SYSTEM.match(name):
         return []
-    matches = (library for library, pattern in LIBRARIES.items() if re.match(pattern, name))
-    library = next(matches, None)
-    if library is None:
-        return [f"{path}:{number}: <{name}> is of an unknown library: add it to LIBRARIES"]
-    folder = os.path.dirname(path)
-    if folder in modules and library not in modules[folder].libraries:
-        return [f"{path}:{number}: the table of modules does not list {library} for {folder}/"]
+    owners = [library for library, pattern in LIBRARIES.items() if re.match(pattern, name)]
+    if not owners:
+        return [f"{path}:{number}: <{name}> is of an unknown library: add it to LIBRARIES here"]
+    folder = module_of(path, modules)
+    if folder and not modules[folder].libraries.intersection(owners):
+        return [f"{path}:{number}: {owners[0]} is not among the LIBRARIES of {folder}"]
     return []
 
 
@@ -207,13 +224,10 @@ def check_openings(sources):
 
 def check(root):
     """Returns every problem as "file:line: what"."""
-    modules, problems = read_modules(root)
-    sources = read_sources(root)
-    folders = {os.path.dirname(path) for path in sources}
-    for folder in sorted(folders - modules.keys()):
-        problems.append(f"{folder}:1: not in the table of modules")
-    for folder in sorted(modules.keys() - folders):
-        problems.append(f"{PAGE}:{modules[folder].line}: {folder}/ has no sources")
+    modules, sources = read_modules(root), read_sources(root)
+    problems = check_page(root, modules)
+    for folder in sorted({os.path.dirname(p) for p in sources if not module_of(p, modules)}):
+        problems.append(f"{folder}:1: in no library: call frag_library() for it")
     edges, headers = collections.defaultdict(list), collections.defaultdict(list)
     for path, lines in sources.items():
         for number, bracket, name in includes_of(lines):
@@ -235,11 +249,16 @@ def check(root):
 
 def check_planted_faults():
     """Checks a small project with one fault of each kind: exactly these must be reported."""
-    table = "## Modules\n| module | owns | libraries |\n| --- | --- | --- |\n"
-    table += "| `libfrag/base/` | x | xxHash |\n| `libfrag/top/`, `libfrag/top/parts/` | x | - |\n"
-    table += "| `server/mirror/` | x | - |\n| `tools/` | x | - |\n| `libfrag/gone/` | x | - |\n"
     files = {
-        PAGE: table,
+        PAGE: "`libfrag/include/` `libfrag/base/` `libfrag/api/` `libfrag/top/` `libfrag/gone/`",
+        "libfrag/CMakeLists.txt": "frag_library(libfrag/base LIBRARIES PkgConfig::XXHASH)\n"
+        "frag_library(libfrag/top USES libfrag/base)  # USES tools\n"
+        "frag_library(libfrag/api USES libfrag/top O3 tools)\n",
+        "trainer/CMakeLists.txt": "frag_library(trainer/distributed USES libfrag/base)\n",
+        "server/mirror/CMakeLists.txt": "frag_program(fragd server/mirror USES libfrag/top)\n",
+        "tools/CMakeLists.txt": "frag_program(frag tools USES libfrag/api)\n",
+        "libfrag/api/api.cc": '#include "libfrag/base/unit.h"\n',
+        "libfrag/include/frag/public.h": "// Public.\n",
         "libfrag/base/up.cc": '#include <xxhash.h>\n#include "libfrag/top/top.h"\n',
         "libfrag/base/one.h": '// One.\n#include "libfrag/base/two.h"\n',
         "libfrag/base/two.h": '// Two.\n#include "libfrag/base/three.h"\n',
@@ -262,7 +281,8 @@ def check_planted_faults():
         "libfrag/unlisted/unit.cc": "",
     }
     expected = {
-        f"{PAGE}:8",
+        f"{PAGE}:1",
+        f"{PAGE}:2",
         "libfrag/base/bare.cc:1",
         "libfrag/base/up.cc:4",
         "libfrag/base/one.h:4",

@@ -11,10 +11,10 @@
 #include "libfrag/base/digest.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/random.h"
-#include "libfrag/cutting/cut.h"
-#include "libfrag/exporting/threads.h"
+#include "libfrag/export/threads.h"
 #include "libfrag/image/encode.h"
 #include "libfrag/image/formats/read.h"
+#include "libfrag/ingest/cut/cut.h"
 #include "tests/support/source_file.h"
 
 namespace frag::test {

@@ -12,9 +12,9 @@
 #include <vector>
 
 #include "libfrag/base/error.h"
-#include "libfrag/geometry/box.h"
+#include "libfrag/dataset/recipe/recipe.h"
+#include "libfrag/image/geometry/box.h"
 #include "libfrag/image/image.h"
-#include "libfrag/recipe/recipe.h"
 
 namespace frag {
 struct CutOptions;
@@ -82,7 +82,7 @@ std::filesystem::path small_dataset(const TempDir& folder, int classes = 3, int 
                                     std::uint64_t seed = 1);
 Recipe small_recipe();
 // Options for cutting DIR/images into DIR/dataset (or another name) with that recipe; include
-// libfrag/cutting/cut.h.
+// libfrag/ingest/cut/cut.h.
 CutOptions small_cut(const TempDir& dir, const std::string& dataset = "dataset");
 
 // A file of scikit-image's data, from the folder FRAG_SKIMAGE_DATA, which ctest sets.

@@ -9,8 +9,8 @@
 
 #include "libfrag/base/random.h"
 #include "trainer/data/fragment_set.h"
-#include "trainer/network/network.h"
-#include "trainer/settings/model_card.h"
+#include "trainer/data/settings/model_card.h"
+#include "trainer/nn/network.h"
 
 namespace frag::test {
 

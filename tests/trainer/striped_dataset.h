@@ -8,8 +8,8 @@
 
 #include "libfrag/base/file.h"
 #include "libfrag/base/temporary_folder.h"
-#include "libfrag/cutting/cut.h"
 #include "libfrag/image/encode.h"
+#include "libfrag/ingest/cut/cut.h"
 #include "tests/trainer/learning_sets.h"
 #include "trainer/data/task_sample.h"
 

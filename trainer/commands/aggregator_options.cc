@@ -5,8 +5,8 @@
 #include "libfrag/http/invitation.h"
 #include "trainer/commands/aggregator_access.h"
 #include "trainer/commands/commands.h"
-#include "trainer/jobs/link/aggregator_link.h"
-#include "trainer/jobs/link/known_grid.h"
+#include "trainer/distributed/client/aggregator_link.h"
+#include "trainer/distributed/client/known_grid.h"
 
 namespace frag::trainer {
 

@@ -5,8 +5,8 @@
 #include "libfrag/base/text.h"
 #include "libfrag/cli/connection_options.h"
 #include "libfrag/cli/program.h"
-#include "libfrag/recipe_options/recipe_options.h"
-#include "trainer/automatic/automatic.h"
+#include "libfrag/ingest/recipe_options.h"
+#include "trainer/auto/automatic.h"
 #include "trainer/commands/aggregator_access.h"
 #include "trainer/commands/commands.h"
 

@@ -9,10 +9,10 @@
 #include "libfrag/base/file_lock.h"
 #include "libfrag/base/stop.h"
 #include "trainer/commands/commands.h"
-#include "trainer/jobs/boinc/absent_library.h"
-#include "trainer/jobs/boinc/client_link.h"
-#include "trainer/jobs/boinc/slot.h"
-#include "trainer/jobs/worker/file_task.h"
+#include "trainer/distributed/boinc/absent_library.h"
+#include "trainer/distributed/boinc/client_link.h"
+#include "trainer/distributed/boinc/slot.h"
+#include "trainer/grid/local_training/file_task.h"
 
 namespace frag::trainer {
 namespace {

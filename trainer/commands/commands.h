@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "libfrag/cli/command.h"
-#include "libfrag/train_spec/train_spec.h"
+#include "libfrag/settings/train_spec.h"
 
 namespace frag::trainer {
 

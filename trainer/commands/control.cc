@@ -6,9 +6,9 @@
 
 #include "trainer/commands/aggregator_access.h"
 #include "trainer/commands/commands.h"
-#include "trainer/jobs/link/aggregator_link.h"
-#include "trainer/jobs/link/retry_policy.h"
-#include "trainer/jobs/watching/job_table.h"
+#include "trainer/distributed/client/aggregator_link.h"
+#include "trainer/distributed/client/retry_policy.h"
+#include "trainer/distributed/status/job_table.h"
 
 namespace frag::trainer {
 namespace {

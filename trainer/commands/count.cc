@@ -3,12 +3,12 @@
 #include <memory>
 
 #include "libfrag/base/file.h"
+#include "libfrag/base/formats/text_table.h"
 #include "libfrag/base/note.h"
 #include "libfrag/base/text.h"
 #include "libfrag/cli/help.h"
-#include "libfrag/records/text_table.h"
 #include "trainer/commands/commands.h"
-#include "trainer/counting/point_table.h"
+#include "trainer/evaluation/point_count/point_table.h"
 #include "trainer/evaluation/verdict/wording.h"
 
 namespace frag::trainer {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "trainer/transfer/embedding/embed.h"
+#include "trainer/encoders/embedding/embed.h"
 
 #include <chrono>
 #include <cstdio>
@@ -9,7 +9,7 @@
 #include "trainer/commands/aggregator_access.h"
 #include "trainer/commands/commands.h"
 #include "trainer/grid/feature_parts.h"
-#include "trainer/network/compute.h"
+#include "trainer/nn/compute.h"
 
 namespace frag::trainer {
 namespace {

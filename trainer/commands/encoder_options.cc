@@ -5,7 +5,7 @@
 #include <map>
 
 #include "trainer/commands/commands.h"
-#include "trainer/transfer/embedding/encoder.h"
+#include "trainer/encoders/embedding/encoder.h"
 
 namespace frag::trainer {
 namespace {

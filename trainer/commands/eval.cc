@@ -7,13 +7,13 @@
 #include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
 #include "libfrag/cli/connection_options.h"
-#include "trainer/automatic/pixels/pixel_evaluation.h"
-#include "trainer/automatic/test_images.h"
+#include "trainer/auto/pixels/pixel_evaluation.h"
+#include "trainer/auto/test_images.h"
 #include "trainer/commands/commands.h"
-#include "trainer/network/compute.h"
-#include "trainer/predicting/measuring.h"
-#include "trainer/runs/pixel_weights.h"
-#include "trainer/runs/run_folder.h"
+#include "trainer/fit/pixel_weights.h"
+#include "trainer/fit/run_folder.h"
+#include "trainer/model/predict/measuring.h"
+#include "trainer/nn/compute.h"
 
 namespace frag::trainer {
 namespace {

@@ -10,9 +10,9 @@
 #include "libfrag/base/note.h"
 #include "libfrag/base/text.h"
 #include "trainer/commands/commands.h"
-#include "trainer/export/export.h"
-#include "trainer/runs/run_folder.h"
-#include "trainer/viewing/classifier.h"
+#include "trainer/fit/run_folder.h"
+#include "trainer/model/classifier.h"
+#include "trainer/model/export/export.h"
 
 namespace frag::trainer {
 namespace {

@@ -3,9 +3,9 @@
 #include <memory>
 
 #include "trainer/commands/commands.h"
-#include "trainer/network/compute.h"
-#include "trainer/ranks/group.h"
-#include "trainer/runs/cross_validation.h"
+#include "trainer/fit/cross_validation.h"
+#include "trainer/nn/compute.h"
+#include "trainer/nn/data_parallel/group.h"
 
 namespace frag::trainer {
 namespace {

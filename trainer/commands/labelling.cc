@@ -12,10 +12,10 @@
 #include "libfrag/base/stop.h"
 #include "libfrag/base/text.h"
 #include "libfrag/image/encode.h"
-#include "trainer/automatic/labelling/painter.h"
-#include "trainer/automatic/labelling/sorter.h"
-#include "trainer/automatic/labelling/sorting_records.h"
-#include "trainer/automatic/preparing.h"
+#include "trainer/auto/labelling/painter.h"
+#include "trainer/auto/labelling/sorter.h"
+#include "trainer/auto/labelling/sorting_records.h"
+#include "trainer/auto/prepare/preparing.h"
 #include "trainer/commands/commands.h"
 
 namespace frag::trainer {

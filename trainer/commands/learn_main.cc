@@ -14,13 +14,13 @@
 #include "libfrag/base/text.h"
 #include "libfrag/cli/connection_options.h"
 #include "libfrag/cli/program.h"
-#include "libfrag/exporting/threads.h"
+#include "libfrag/export/threads.h"
 #include "trainer/commands/commands.h"
 #include "trainer/commands/learning_commands.h"
-#include "trainer/network/compute.h"
-#include "trainer/network/devices.h"
-#include "trainer/ranks/group.h"
-#include "trainer/ranks/neighbours.h"
+#include "trainer/nn/compute.h"
+#include "trainer/nn/data_parallel/group.h"
+#include "trainer/nn/data_parallel/neighbours.h"
+#include "trainer/nn/devices.h"
 
 namespace frag::trainer {
 namespace {

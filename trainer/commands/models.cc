@@ -3,12 +3,12 @@
 #include <memory>
 
 #include "libfrag/base/energy.h"
+#include "libfrag/base/formats/text_table.h"
 #include "libfrag/base/text.h"
-#include "libfrag/records/text_table.h"
 #include "trainer/commands/commands.h"
-#include "trainer/network/compute.h"
-#include "trainer/network/devices.h"
-#include "trainer/network/network.h"
+#include "trainer/nn/compute.h"
+#include "trainer/nn/devices.h"
+#include "trainer/nn/network.h"
 
 namespace frag::trainer {
 namespace {

@@ -14,13 +14,13 @@
 #include "trainer/commands/aggregator_access.h"
 #include "trainer/commands/commands.h"
 #include "trainer/commands/predict_run.h"
+#include "trainer/fit/pixel_weights.h"
+#include "trainer/fit/run_folder.h"
 #include "trainer/grid/viewed_parts.h"
-#include "trainer/network/compute.h"
-#include "trainer/predicting/picture_groups.h"
-#include "trainer/predicting/prediction_table.h"
-#include "trainer/predicting/predictor.h"
-#include "trainer/runs/pixel_weights.h"
-#include "trainer/runs/run_folder.h"
+#include "trainer/model/predict/picture_groups.h"
+#include "trainer/model/predict/prediction_table.h"
+#include "trainer/model/predict/predictor.h"
+#include "trainer/nn/compute.h"
 
 namespace frag::trainer {
 namespace {

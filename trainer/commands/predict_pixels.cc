@@ -10,10 +10,10 @@
 #include "libfrag/base/text.h"
 #include "trainer/commands/predict_run.h"
 #include "trainer/evaluation/verdict/pixel_verdict.h"
-#include "trainer/predicting/picture_groups.h"
-#include "trainer/predicting/point_draw.h"
-#include "trainer/predicting/read_ahead.h"
-#include "trainer/runs/pixel_weights.h"
+#include "trainer/fit/pixel_weights.h"
+#include "trainer/model/predict/picture_groups.h"
+#include "trainer/model/predict/point_draw.h"
+#include "trainer/model/predict/read_ahead.h"
 
 namespace frag::trainer {
 namespace {

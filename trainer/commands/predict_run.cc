@@ -5,10 +5,10 @@
 #include <map>
 
 #include "libfrag/base/text.h"
-#include "trainer/network/compute.h"
-#include "trainer/predicting/open_pictures.h"
-#include "trainer/predicting/predictor.h"
-#include "trainer/predicting/read_ahead.h"
+#include "trainer/model/predict/open_pictures.h"
+#include "trainer/model/predict/predictor.h"
+#include "trainer/model/predict/read_ahead.h"
+#include "trainer/nn/compute.h"
 
 namespace frag::trainer {
 namespace {

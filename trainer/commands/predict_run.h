@@ -16,8 +16,8 @@
 
 #include "libfrag/base/file.h"
 #include "libfrag/base/progress.h"
-#include "trainer/predicting/picture_files.h"
-#include "trainer/predicting/remark_list.h"
+#include "trainer/model/predict/picture_files.h"
+#include "trainer/model/predict/remark_list.h"
 
 namespace frag::trainer {
 

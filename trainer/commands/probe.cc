@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "trainer/transfer/probing/probe.h"
+#include "trainer/fit/probe.h"
 
 #include <chrono>
 #include <cstdio>
@@ -8,7 +8,7 @@
 #include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
 #include "trainer/commands/commands.h"
-#include "trainer/network/compute.h"
+#include "trainer/nn/compute.h"
 
 namespace frag::trainer {
 namespace {

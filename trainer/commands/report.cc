@@ -11,15 +11,15 @@
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
 #include "libfrag/cli/connection_options.h"
-#include "trainer/automatic/pixels/pixel_evaluation.h"
-#include "trainer/automatic/test_images.h"
+#include "trainer/auto/pixels/pixel_evaluation.h"
+#include "trainer/auto/test_images.h"
 #include "trainer/commands/commands.h"
-#include "trainer/network/compute.h"
-#include "trainer/reporting/figures.h"
-#include "trainer/reporting/leak_warning.h"
-#include "trainer/reporting/report.h"
-#include "trainer/runs/pixel_weights.h"
-#include "trainer/runs/run_folder.h"
+#include "trainer/fit/pixel_weights.h"
+#include "trainer/fit/run_folder.h"
+#include "trainer/nn/compute.h"
+#include "trainer/report/figures.h"
+#include "trainer/report/leak_warning.h"
+#include "trainer/report/report.h"
 
 namespace frag::trainer {
 namespace {

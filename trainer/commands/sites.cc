@@ -7,9 +7,9 @@
 #include "libfrag/base/text.h"
 #include "libfrag/cli/connection_options.h"
 #include "trainer/commands/commands.h"
-#include "trainer/network/compute.h"
-#include "trainer/sites/lead/lead.h"
-#include "trainer/sites/site/site.h"
+#include "trainer/federated/lead/lead.h"
+#include "trainer/federated/site/site.h"
+#include "trainer/nn/compute.h"
 
 namespace frag::trainer {
 namespace {

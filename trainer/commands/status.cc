@@ -7,12 +7,12 @@
 #include "libfrag/weights/optimiser_tensors.h"
 #include "trainer/commands/aggregator_access.h"
 #include "trainer/commands/commands.h"
-#include "trainer/jobs/link/aggregator_link.h"
-#include "trainer/jobs/link/retry_policy.h"
-#include "trainer/jobs/watching/job_table.h"
-#include "trainer/jobs/watching/job_watch.h"
-#include "trainer/sites/link/sites_link.h"
-#include "trainer/sites/link/sites_table.h"
+#include "trainer/distributed/client/aggregator_link.h"
+#include "trainer/distributed/client/retry_policy.h"
+#include "trainer/distributed/client/sites/sites_link.h"
+#include "trainer/distributed/client/sites/sites_table.h"
+#include "trainer/distributed/status/job_table.h"
+#include "trainer/distributed/status/job_watch.h"
 
 namespace frag::trainer {
 namespace {

@@ -6,8 +6,8 @@
 #include <functional>
 #include <string>
 
-#include "trainer/jobs/job_file.h"
-#include "trainer/jobs/link/aggregator_link.h"
+#include "trainer/distributed/client/aggregator_link.h"
+#include "trainer/grid/submit/job_file.h"
 
 namespace frag::trainer {
 

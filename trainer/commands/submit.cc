@@ -5,19 +5,19 @@
 
 #include "libfrag/base/stop.h"
 #include "libfrag/base/text.h"
-#include "libfrag/fetching/places.h"
+#include "libfrag/fetch/places.h"
 #include "trainer/commands/aggregator_access.h"
 #include "trainer/commands/commands.h"
 #include "trainer/commands/submission.h"
 #include "trainer/data/sample_reader.h"
-#include "trainer/jobs/final_weights.h"
-#include "trainer/jobs/job_keys.h"
-#include "trainer/jobs/link/aggregator_link.h"
-#include "trainer/jobs/link/job_start.h"
-#include "trainer/jobs/link/retry_policy.h"
-#include "trainer/jobs/prepared_job.h"
-#include "trainer/jobs/watching/job_news.h"
-#include "trainer/jobs/watching/job_table.h"
+#include "trainer/distributed/client/aggregator_link.h"
+#include "trainer/distributed/client/job_start.h"
+#include "trainer/distributed/client/retry_policy.h"
+#include "trainer/distributed/jobs/job_keys.h"
+#include "trainer/distributed/status/job_news.h"
+#include "trainer/distributed/status/job_table.h"
+#include "trainer/grid/submit/final_weights.h"
+#include "trainer/grid/submit/prepared_job.h"
 
 namespace frag::trainer {
 namespace {

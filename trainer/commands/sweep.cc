@@ -8,11 +8,11 @@
 #include "libfrag/cli/connection_options.h"
 #include "trainer/commands/aggregator_access.h"
 #include "trainer/commands/commands.h"
+#include "trainer/fit/sweep/evolving.h"
+#include "trainer/fit/sweep/sweep.h"
+#include "trainer/fit/sweep/sweep_file.h"
 #include "trainer/grid/fit_parts.h"
-#include "trainer/network/compute.h"
-#include "trainer/runs/sweeping/evolving.h"
-#include "trainer/runs/sweeping/sweep.h"
-#include "trainer/runs/sweeping/sweep_file.h"
+#include "trainer/nn/compute.h"
 
 namespace frag::trainer {
 namespace {

@@ -6,8 +6,8 @@
 #include "libfrag/base/progress.h"
 #include "libfrag/cli/connection_options.h"
 #include "trainer/commands/commands.h"
-#include "trainer/jobs/worker/file_task.h"
-#include "trainer/network/compute.h"
+#include "trainer/grid/local_training/file_task.h"
+#include "trainer/nn/compute.h"
 
 namespace frag::trainer {
 namespace {

@@ -19,8 +19,8 @@
 #include "libfrag/base/text.h"
 #include "trainer/commands/commands.h"
 #include "trainer/commands/submission.h"
-#include "trainer/jobs/final_weights.h"
-#include "trainer/network/devices.h"
+#include "trainer/grid/submit/final_weights.h"
+#include "trainer/nn/devices.h"
 
 namespace frag::trainer {
 namespace {

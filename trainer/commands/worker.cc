@@ -5,13 +5,13 @@
 #include "libfrag/base/environment.h"
 #include "trainer/commands/aggregator_access.h"
 #include "trainer/commands/commands.h"
+#include "trainer/distributed/service/standing.h"
+#include "trainer/distributed/worker/lease_checks.h"
+#include "trainer/distributed/worker/worker.h"
 #include "trainer/grid/grid_learner.h"
-#include "trainer/jobs/standing/standing.h"
-#include "trainer/jobs/worker/helper.h"
-#include "trainer/jobs/worker/lease_checks.h"
-#include "trainer/jobs/worker/worker.h"
-#include "trainer/network/compute.h"
-#include "trainer/ranks/group.h"
+#include "trainer/grid/local_training/helper.h"
+#include "trainer/nn/compute.h"
+#include "trainer/nn/data_parallel/group.h"
 
 namespace frag::trainer {
 namespace {

@@ -7,9 +7,9 @@
 #include <span>
 #include <vector>
 
+#include "trainer/data/augmentation.h"
 #include "trainer/data/fragment_set.h"
-#include "trainer/settings/augmentation.h"
-#include "trainer/settings/model_card.h"
+#include "trainer/data/settings/model_card.h"
 
 namespace frag::trainer {
 

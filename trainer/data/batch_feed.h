@@ -11,7 +11,7 @@
 
 #include "libfrag/base/error.h"
 #include "trainer/data/batch.h"
-#include "trainer/settings/train_settings.h"
+#include "trainer/data/settings/train_settings.h"
 
 namespace frag::trainer {
 

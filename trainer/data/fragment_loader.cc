@@ -8,9 +8,9 @@
 #include <algorithm>
 
 #include "libfrag/base/error.h"
-#include "libfrag/exporting/threads.h"
-#include "libfrag/sampling/rank_share.h"
-#include "libfrag/sampling/sampler.h"
+#include "libfrag/dataset/sampling/rank_share.h"
+#include "libfrag/dataset/sampling/sampler.h"
+#include "libfrag/export/threads.h"
 
 namespace frag::trainer {
 namespace {

@@ -20,7 +20,7 @@
 #include <thread>
 #include <vector>
 
-#include "libfrag/fetching/access.h"
+#include "libfrag/fetch/access.h"
 #include "trainer/data/batch_feed.h"
 
 namespace frag::trainer {
@@ -54,8 +54,8 @@ struct LoaderPlan {
   Augmentation augment;
   std::uint64_t seed = 0;  // for augmentation
   int threads = 1;         // for rendering
-  // Reads this rank's share of each batch (libfrag/sampling/rank_share.h). Batches still have
-  // `batch` positions, of which the other ranks read the rest.
+  // Reads this rank's share of each batch (libfrag/dataset/sampling/rank_share.h). Batches still
+  // have `batch` positions, of which the other ranks read the rest.
   std::int64_t rank = 0, ranks = 1;
   bool skips_damaged = true;                  // else a damaged source is an error
   std::vector<std::uint64_t> class_counts{};  // of every pass; empty: each is counted

@@ -12,8 +12,8 @@
 #include <vector>
 
 #include "libfrag/dataset/fragment_shape.h"
-#include "libfrag/fetching/access.h"
-#include "trainer/settings/model_card.h"
+#include "libfrag/fetch/access.h"
+#include "trainer/data/settings/model_card.h"
 
 namespace frag::trainer {
 

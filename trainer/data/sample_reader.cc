@@ -7,9 +7,9 @@
 #include <unordered_set>
 
 #include "libfrag/base/text.h"
-#include "libfrag/fetching/places.h"
-#include "libfrag/fetching/withdrawals.h"
-#include "libfrag/sampling/sampler.h"
+#include "libfrag/dataset/sampling/sampler.h"
+#include "libfrag/fetch/places.h"
+#include "libfrag/fetch/withdrawals.h"
 #include "trainer/data/input_match.h"
 
 namespace frag::trainer {

@@ -14,7 +14,7 @@
 #include <string>
 #include <vector>
 
-#include "libfrag/fetching/private_folder.h"
+#include "libfrag/fetch/private_folder.h"
 #include "trainer/data/fragment_set.h"
 #include "trainer/data/task_sample.h"
 

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "libfrag/base/random.h"
-#include "libfrag/sampling/rank_share.h"
+#include "libfrag/dataset/sampling/rank_share.h"
 
 namespace frag::trainer {
 namespace {

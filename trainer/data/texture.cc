@@ -7,7 +7,7 @@
 #include <opencv2/core.hpp>
 
 #include "libfrag/base/error.h"
-#include "libfrag/records/csv_text.h"
+#include "libfrag/base/formats/csv_text.h"
 
 namespace frag::trainer {
 namespace {

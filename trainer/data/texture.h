@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "trainer/data/fragment_set.h"
-#include "trainer/settings/texture_distribution.h"
+#include "trainer/data/settings/texture_distribution.h"
 
 namespace frag::trainer {
 

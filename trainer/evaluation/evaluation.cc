@@ -4,7 +4,7 @@
 #include <cstdio>
 
 #include "libfrag/base/text.h"
-#include "trainer/evaluation/measures/assessment_report.h"
+#include "trainer/evaluation/metrics/assessment_report.h"
 #include "trainer/evaluation/trials.h"
 #include "trainer/evaluation/warnings.h"
 

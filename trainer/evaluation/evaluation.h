@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "trainer/evaluation/measures/assessment.h"
+#include "trainer/evaluation/metrics/assessment.h"
 #include "trainer/evaluation/verdict/verdict.h"
 #include "trainer/evaluation/warnings.h"
 

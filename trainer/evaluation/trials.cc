@@ -6,8 +6,8 @@
 
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
-#include "libfrag/exporting/fragment_table.h"
-#include "trainer/evaluation/measures/members.h"
+#include "libfrag/export/fragment_table.h"
+#include "trainer/evaluation/metrics/members.h"
 
 namespace frag::trainer {
 namespace {

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "libfrag/dataset/catalog.h"
-#include "trainer/evaluation/measures/votes.h"
+#include "trainer/evaluation/metrics/votes.h"
 #include "trainer/evaluation/verdict/verdict.h"
 #include "trainer/evaluation/warnings.h"
 

@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "libfrag/dataset/catalog.h"
-#include "trainer/evaluation/measures/assessment.h"
-#include "trainer/settings/model_card.h"
+#include "trainer/data/settings/model_card.h"
+#include "trainer/evaluation/metrics/assessment.h"
 
 namespace frag::trainer {
 

@@ -12,7 +12,7 @@
 #include "libfrag/dataset/withdrawn.h"
 #include "libfrag/image/render.h"
 #include "trainer/grid/part_sizes.h"
-#include "trainer/viewing/views.h"
+#include "trainer/model/views.h"
 
 namespace frag::trainer {
 namespace {

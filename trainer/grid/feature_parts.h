@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
+#include "trainer/encoders/embedding/feature_keeper.h"
 #include "trainer/grid/grid.h"
-#include "trainer/transfer/embedding/feature_keeper.h"
 
 namespace frag::trainer {
 

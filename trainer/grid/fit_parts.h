@@ -3,8 +3,8 @@
 // The runs of a sweep as parts of a job, for its owner and its workers.
 #pragma once
 
+#include "trainer/fit/sweep/sweep.h"
 #include "trainer/grid/grid.h"
-#include "trainer/runs/sweeping/sweep.h"
 
 namespace frag::trainer {
 

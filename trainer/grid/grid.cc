@@ -10,12 +10,12 @@
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
 #include "libfrag/dataset/layout.h"
-#include "libfrag/hosting/known_copies.h"
+#include "libfrag/fetch/copies/known_copies.h"
 #include "libfrag/rounds/rules/catalog.h"
-#include "trainer/jobs/link/job_start.h"
-#include "trainer/jobs/link/known_grid.h"
-#include "trainer/jobs/link/retry_policy.h"
-#include "trainer/jobs/watching/job_news.h"
+#include "trainer/distributed/client/job_start.h"
+#include "trainer/distributed/client/known_grid.h"
+#include "trainer/distributed/client/retry_policy.h"
+#include "trainer/distributed/status/job_news.h"
 
 namespace frag::trainer {
 namespace {

@@ -13,9 +13,9 @@
 #include <string>
 
 #include "libfrag/http/invitation.h"
+#include "trainer/distributed/client/aggregator_link.h"
+#include "trainer/distributed/worker/computed_part.h"
 #include "trainer/grid/grid_data.h"
-#include "trainer/jobs/link/aggregator_link.h"
-#include "trainer/jobs/worker/computed_part.h"
 
 namespace frag::trainer {
 

@@ -5,7 +5,7 @@
 #include "libfrag/base/note.h"
 #include "libfrag/dataset/layout.h"
 #include "libfrag/dataset/withdrawn.h"
-#include "libfrag/fetching/places.h"
+#include "libfrag/fetch/places.h"
 
 namespace frag::trainer {
 

@@ -9,9 +9,9 @@
 #include <string>
 #include <vector>
 
-#include "libfrag/fetching/private_folder.h"
-#include "libfrag/hosting/known_copies.h"
-#include "libfrag/hosting/nameless_copy.h"
+#include "libfrag/fetch/copies/known_copies.h"
+#include "libfrag/fetch/copies/nameless_copy.h"
+#include "libfrag/fetch/private_folder.h"
 
 namespace frag::trainer {
 

@@ -4,7 +4,7 @@
 #include "trainer/grid/feature_parts.h"
 #include "trainer/grid/fit_parts.h"
 #include "trainer/grid/viewed_parts.h"
-#include "trainer/ranks/group.h"
+#include "trainer/nn/data_parallel/group.h"
 
 namespace frag::trainer {
 

@@ -6,8 +6,8 @@
 #include <optional>
 #include <string>
 
-#include "trainer/jobs/worker/network_learner.h"
-#include "trainer/viewing/classifier.h"
+#include "trainer/grid/local_training/network_learner.h"
+#include "trainer/model/classifier.h"
 
 namespace frag::trainer {
 

@@ -15,8 +15,8 @@
 #include "libfrag/base/note.h"
 #include "libfrag/base/text.h"
 #include "trainer/grid/part_sizes.h"
-#include "trainer/predicting/dataset_pictures.h"
-#include "trainer/viewing/views.h"
+#include "trainer/model/predict/dataset_pictures.h"
+#include "trainer/model/views.h"
 
 namespace frag::trainer {
 namespace {

@@ -7,7 +7,7 @@
 #include <optional>
 
 #include "trainer/grid/grid.h"
-#include "trainer/predicting/predictor.h"
+#include "trainer/model/predict/predictor.h"
 
 namespace frag::trainer {
 

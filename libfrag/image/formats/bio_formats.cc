@@ -18,8 +18,8 @@
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
 #include "libfrag/image/formats/formats.h"
+#include "libfrag/image/formats/tiff_tags/tags.h"
 #include "libfrag/image/formats/vendor_input.h"
-#include "libfrag/tiff/tags.h"
 
 namespace frag {
 namespace {

@@ -7,8 +7,8 @@
 #include <cstdint>
 #include <optional>
 
-#include "libfrag/geometry/box.h"
 #include "libfrag/image/formats/format.h"
+#include "libfrag/image/geometry/box.h"
 #include "libfrag/image/image.h"
 #include "libfrag/image/page.h"
 

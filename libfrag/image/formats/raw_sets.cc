@@ -6,8 +6,8 @@
 #include <array>
 
 #include "libfrag/base/error.h"
-#include "libfrag/geometry/tiling.h"
 #include "libfrag/image/formats/samples.h"
+#include "libfrag/image/geometry/tiling.h"
 
 namespace frag {
 namespace {

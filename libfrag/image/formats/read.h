@@ -15,8 +15,8 @@
 #include <string>
 #include <string_view>
 
-#include "libfrag/geometry/box.h"
 #include "libfrag/image/formats/formats.h"
+#include "libfrag/image/geometry/box.h"
 #include "libfrag/image/image.h"
 #include "libfrag/image/page.h"
 

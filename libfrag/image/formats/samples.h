@@ -6,7 +6,7 @@
 
 #include <cstdint>
 
-#include "libfrag/geometry/box.h"
+#include "libfrag/image/geometry/box.h"
 #include "libfrag/image/image.h"
 #include "libfrag/image/page.h"
 

@@ -8,8 +8,8 @@
 #include <string_view>
 #include <vector>
 
-#include "libfrag/geometry/box.h"
 #include "libfrag/image/formats/tiff_directory.h"
+#include "libfrag/image/geometry/box.h"
 
 namespace frag {
 

@@ -11,7 +11,7 @@
 
 #include "libfrag/base/error.h"
 #include "libfrag/image/formats/tiff_pixels.h"
-#include "libfrag/tiff/microscope.h"
+#include "libfrag/image/formats/tiff_tags/microscope.h"
 
 namespace frag {
 namespace {

@@ -13,7 +13,7 @@
 #include <string_view>
 
 #include "libfrag/base/file.h"
-#include "libfrag/tiff/tags.h"
+#include "libfrag/image/formats/tiff_tags/tags.h"
 
 namespace frag {
 

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Presents the directories of a TIFF file as images (libfrag/tiff/layout.h). Private to
-// libfrag/image. Thread-safe.
+// Presents the directories of a TIFF file as images (libfrag/image/formats/tiff_tags/layout.h).
+// Private to libfrag/image. Thread-safe.
 #pragma once
 
 #include <memory>
 
 #include "libfrag/image/formats/paged_file.h"
-#include "libfrag/tiff/layout.h"
+#include "libfrag/image/formats/tiff_tags/layout.h"
 
 namespace frag {
 

@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-#include "libfrag/tiff/tags.h"
+#include "libfrag/image/formats/tiff_tags/tags.h"
 
 namespace frag {
 

@@ -8,8 +8,8 @@
 #include <utility>
 
 #include "libfrag/base/error.h"
+#include "libfrag/image/formats/tiff_tags/tags.h"
 #include "libfrag/image/pixel_scale.h"
-#include "libfrag/tiff/tags.h"
 
 namespace frag {
 namespace {

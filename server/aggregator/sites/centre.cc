@@ -6,7 +6,7 @@
 #include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
 #include "libfrag/http/invitation.h"
-#include "libfrag/sums/messages.h"
+#include "libfrag/secure_aggregation/messages.h"
 #include "server/aggregator/sites/certificate.h"
 #include "server/aggregator/state_directory.h"
 #include "server/aggregator/token_file.h"

@@ -2,8 +2,8 @@
 #include "server/aggregator/sites/replay_sums.h"
 
 #include "libfrag/base/text.h"
-#include "libfrag/sums/board.h"
-#include "libfrag/sums/total.h"
+#include "libfrag/secure_aggregation/board.h"
+#include "libfrag/secure_aggregation/total.h"
 #include "server/aggregator/state_directory.h"
 
 namespace frag::aggregator {

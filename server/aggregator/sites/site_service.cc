@@ -10,8 +10,8 @@
 #include "libfrag/base/text.h"
 #include "libfrag/http/ranges.h"
 #include "libfrag/http/server/browser_guard.h"
-#include "libfrag/sums/status.h"
-#include "libfrag/sums/total.h"
+#include "libfrag/secure_aggregation/status.h"
+#include "libfrag/secure_aggregation/total.h"
 #include "server/aggregator/upload.h"
 
 namespace frag::aggregator {

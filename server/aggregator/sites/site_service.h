@@ -12,7 +12,7 @@
 #include <thread>
 
 #include "libfrag/http/server/router.h"
-#include "libfrag/sums/board.h"
+#include "libfrag/secure_aggregation/board.h"
 #include "server/aggregator/authorizer.h"
 #include "server/aggregator/upload_slots.h"
 #include "server/aggregator/vitals.h"

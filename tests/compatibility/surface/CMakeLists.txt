@@ -7,7 +7,7 @@ target_include_directories(released_api PRIVATE ${CMAKE_SOURCE_DIR}/libfrag/incl
 target_compile_options(released_api PRIVATE
   -Wall -Wextra -Wpedantic -Wno-missing-field-initializers $<$<CONFIG:Release>:-O1>)
 # LINK_ONLY leaves out the include paths of the library.
-target_link_libraries(released_api PRIVATE $<LINK_ONLY:frag_api>)
+target_link_libraries(released_api PRIVATE $<LINK_ONLY:libfrag_api>)
 add_dependencies(unit_tests released_api)
 add_test(NAME "compatibility: released C++ declarations" COMMAND released_api)
 set_tests_properties("compatibility: released C++ declarations" PROPERTIES

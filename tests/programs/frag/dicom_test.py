@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """`frag cut` reads a whole slide in DICOM as one image, if libvips has OpenSlide 4.
 
-Needs the folder $FRAG_OTHERS that tests/install-others makes. tests/image/slide has the two levels
-of a synthetic slide.
+Needs the folder $FRAG_OTHERS that tests/install-others makes. tests/libfrag/image/slide has the
+two levels of a synthetic slide.
 """
 import json
 import os
@@ -14,7 +14,7 @@ import tempfile
 from programs import program
 
 OPENSLIDE = pathlib.Path(os.environ.get("FRAG_OTHERS", "/nowhere")) / "openslide/lib"
-SLIDE = pathlib.Path(os.environ["FRAG_SOURCE_DIR"]) / "tests/image/slide"
+SLIDE = pathlib.Path(os.environ["FRAG_SOURCE_DIR"]) / "tests/libfrag/image/slide"
 
 if not OPENSLIDE.exists():
     print("SKIPPED: FRAG_OTHERS names no folder with OpenSlide 4; see tests/install-others",

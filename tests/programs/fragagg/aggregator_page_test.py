@@ -16,7 +16,7 @@ import threading
 import time
 import urllib.request
 
-sys.path.insert(0, os.path.join(os.environ["FRAG_SOURCE_DIR"], "tests/aggregator"))
+sys.path.insert(0, os.path.join(os.environ["FRAG_SOURCE_DIR"], "tests/server/aggregator"))
 from chromium import browser, open_tab
 from fragagg_process import Fragagg, call, job, weights_file
 

@@ -14,7 +14,7 @@ os.environ["OMP_WAIT_POLICY"] = "passive"
 
 import numpy as np
 
-sys.path.insert(0, os.path.join(os.environ["FRAG_SOURCE_DIR"], "tests/trainer/evaluation/measures"))
+sys.path.insert(0, os.path.join(os.environ["FRAG_SOURCE_DIR"], "tests/trainer/evaluation/metrics"))
 
 import measures_reference as reference
 from gels import cut_grouped_gels
@@ -78,12 +78,12 @@ def check_measures(folder):
     low, high = answer["baseline"]["accuracy_interval"]
     assert low <= answer["baseline"]["accuracy"] <= high
     first = path.read_bytes()
-    evaluate(folder, "--predictions", path)
+    table = evaluate(folder, "--predictions", path)
     assert path.read_bytes() == first and not list(folder.glob("*.part"))
+    return answer, table
 
 
-def check_table(folder):
-    answer, table = json.loads(evaluate(folder, "--json")), evaluate(folder)
+def check_table(folder, answer, table):
     low, high = answer["accuracy_interval"]
     line = next(line for line in table.splitlines() if line.startswith("accuracy "))
     assert f"{answer['accuracy']:.3f}  [{low:.3f}, {high:.3f}]" in line, line
@@ -107,11 +107,11 @@ def keys_of(json_value):
     return set().union(*map(keys_of, json_value)) if isinstance(json_value, list) else set()
 
 
-def check_documented(folder):
+def check_documented(answer):
     """docs/reference/evaluation.md has every key of the JSON."""
     path = Path(os.environ["FRAG_SOURCE_DIR"]) / "docs/reference/evaluation.md"
     page = path.read_text(encoding="utf-8")
-    keys = keys_of(json.loads(evaluate(folder, "--json")))
+    keys = keys_of(answer)
     missing = [key for key in keys if f"`{key}`" not in page and f'"{key}"' not in page]
     assert len(keys) > 25 and not missing, missing
 
@@ -158,9 +158,9 @@ def main():
     with tempfile.TemporaryDirectory() as name:
         folder = Path(name)
         prepare(folder)
-        check_measures(folder)
-        check_table(folder)
-        check_documented(folder)
+        answer, table = check_measures(folder)
+        check_table(folder, answer, table)
+        check_documented(answer)
         check_without_train(folder)
         check_unwritable(folder)
         check_folds(folder)

@@ -14,7 +14,7 @@ import termios
 import threading
 import time
 
-sys.path.insert(0, os.path.join(os.environ["FRAG_SOURCE_DIR"], "tests/aggregator"))
+sys.path.insert(0, os.path.join(os.environ["FRAG_SOURCE_DIR"], "tests/server/aggregator"))
 from fragagg_process import Fragagg, call, job, weights_file
 from ports import free_port
 

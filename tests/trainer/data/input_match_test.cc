@@ -4,7 +4,7 @@
 #include <catch2/catch.hpp>
 
 #include "tests/trainer/learning_sets.h"
-#include "trainer/transfer/pretrained/pretrained.h"
+#include "trainer/encoders/pretrained.h"
 
 using namespace frag;
 using namespace frag::trainer;

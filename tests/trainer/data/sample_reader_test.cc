@@ -4,8 +4,8 @@
 #include <catch2/catch.hpp>
 
 #include <set>
-#include "libfrag/cutting/cut.h"
-#include "libfrag/sampling/sampler.h"
+#include "libfrag/dataset/sampling/sampler.h"
+#include "libfrag/ingest/cut/cut.h"
 #include "tests/support/support.h"
 
 using namespace frag;

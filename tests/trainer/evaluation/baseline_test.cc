@@ -3,7 +3,7 @@
 
 #include "tests/support/support.h"
 #include "trainer/data/fragment_set.h"
-#include "trainer/evaluation/measures/neighbours.h"
+#include "trainer/evaluation/metrics/neighbours.h"
 
 using namespace frag;
 using namespace frag::trainer;

@@ -4,8 +4,8 @@
 #include <functional>
 #include <map>
 
-#include "trainer/evaluation/measures/probabilities.h"
-#include "trainer/evaluation/measures/shares.h"
+#include "trainer/evaluation/metrics/probabilities.h"
+#include "trainer/evaluation/metrics/shares.h"
 
 namespace frag::trainer {
 

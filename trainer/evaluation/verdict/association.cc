@@ -6,7 +6,7 @@
 #include <map>
 
 #include "libfrag/base/random.h"
-#include "trainer/evaluation/measures/members.h"
+#include "trainer/evaluation/metrics/members.h"
 
 namespace frag::trainer {
 namespace {

@@ -8,7 +8,7 @@
 #include <span>
 #include <vector>
 
-#include "trainer/evaluation/measures/shares.h"
+#include "trainer/evaluation/metrics/shares.h"
 #include "trainer/evaluation/verdict/trial.h"
 
 namespace frag::trainer {

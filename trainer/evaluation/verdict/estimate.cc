@@ -3,7 +3,7 @@
 
 #include <cmath>
 
-#include "trainer/evaluation/measures/members.h"
+#include "trainer/evaluation/metrics/members.h"
 
 namespace frag::trainer {
 

@@ -6,11 +6,11 @@
 #include <map>
 #include <set>
 
+#include "libfrag/base/formats/csv_text.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
-#include "libfrag/records/csv_text.h"
-#include "trainer/evaluation/measures/members.h"
-#include "trainer/evaluation/measures/neighbours.h"
+#include "trainer/evaluation/metrics/members.h"
+#include "trainer/evaluation/metrics/neighbours.h"
 #include "trainer/evaluation/verdict/association.h"
 #include "trainer/evaluation/verdict/marks.h"
 #include "trainer/evaluation/verdict/wording.h"

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // The verdict on a classifier of pixels, for programs.
+#include "libfrag/base/formats/csv_text.h"
 #include "libfrag/base/text.h"
-#include "libfrag/records/csv_text.h"
 #include "trainer/evaluation/verdict/pixel_verdict.h"
 
 namespace frag::trainer {

@@ -3,9 +3,9 @@
 // The verdict on a classifier of pixels, for people.
 #include <algorithm>
 
+#include "libfrag/base/formats/text_table.h"
 #include "libfrag/base/text.h"
 #include "libfrag/cli/help.h"
-#include "libfrag/records/text_table.h"
 #include "trainer/evaluation/verdict/pixel_verdict.h"
 
 namespace frag::trainer {

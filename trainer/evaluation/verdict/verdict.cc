@@ -6,8 +6,8 @@
 #include <numeric>
 #include <set>
 
-#include "trainer/evaluation/measures/members.h"
-#include "trainer/evaluation/measures/probabilities.h"
+#include "trainer/evaluation/metrics/members.h"
+#include "trainer/evaluation/metrics/probabilities.h"
 #include "trainer/evaluation/verdict/giveaways.h"
 #include "trainer/evaluation/verdict/wording.h"
 

@@ -5,8 +5,8 @@
 #include <map>
 #include <set>
 
-#include "libfrag/records/csv_text.h"
-#include "trainer/evaluation/measures/probabilities.h"
+#include "libfrag/base/formats/csv_text.h"
+#include "trainer/evaluation/metrics/probabilities.h"
 #include "trainer/evaluation/verdict/verdict.h"
 #include "trainer/evaluation/verdict/wording.h"
 

@@ -3,9 +3,9 @@
 // A verdict on a terminal.
 #include <algorithm>
 
+#include "libfrag/base/formats/text_table.h"
 #include "libfrag/base/text.h"
 #include "libfrag/cli/help.h"
-#include "libfrag/records/text_table.h"
 #include "trainer/evaluation/verdict/verdict.h"
 #include "trainer/evaluation/verdict/wording.h"
 

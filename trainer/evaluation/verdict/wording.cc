@@ -3,10 +3,10 @@
 
 #include <algorithm>
 
+#include "libfrag/base/formats/csv_text.h"
+#include "libfrag/base/formats/text_table.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
-#include "libfrag/records/csv_text.h"
-#include "libfrag/records/text_table.h"
 
 namespace frag::trainer {
 namespace {

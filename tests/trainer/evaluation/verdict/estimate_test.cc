@@ -4,7 +4,7 @@
 #include <catch2/catch.hpp>
 
 #include "tests/trainer/evaluation/verdict/simulated.h"
-#include "trainer/evaluation/measures/scores.h"
+#include "trainer/evaluation/metrics/scores.h"
 
 using namespace frag;
 using namespace frag::trainer;

@@ -9,7 +9,7 @@
 #include <numeric>
 
 #include "libfrag/base/random.h"
-#include "trainer/evaluation/measures/probabilities.h"
+#include "trainer/evaluation/metrics/probabilities.h"
 #include "trainer/evaluation/verdict/verdict.h"
 
 namespace frag::test {

@@ -3,8 +3,8 @@
 
 #include <catch2/catch.hpp>
 
+#include "libfrag/base/formats/text_table.h"
 #include "libfrag/base/text.h"
-#include "libfrag/records/text_table.h"
 #include "tests/support/support.h"
 #include "tests/trainer/evaluation/verdict/simulated.h"
 

@@ -1,0 +1,402 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "libfrag/dataset/recipe/label_rule.h"
+
+#include <algorithm>
+#include <charconv>
+#include <cmath>
+#include <cstdio>
+#include <filesystem>
+#include <iterator>
+#include <set>
+
+#include "libfrag/base/error.h"
+#include "libfrag/base/text.h"
+#include "libfrag/base/unicode.h"
+#include "libfrag/dataset/recipe/path_rule.h"
+
+namespace frag {
+namespace {
+
+struct FromName {
+  LabelsFrom from;
+  const char* name;
+};
+constexpr FromName kFroms[] = {{LabelsFrom::folder, "folder"},   {LabelsFrom::path, "path"},
+                               {LabelsFrom::csv, "csv"},         {LabelsFrom::mask, "mask"},
+                               {LabelsFrom::geojson, "geojson"}, {LabelsFrom::set, "set"}};
+constexpr const char* kDefaultFile = "labels.csv";
+constexpr MaskColour kGreyStep = 0x010101;
+
+[[noreturn]] void fail(const std::string& key, const std::string& why) {
+  throw Error(Errc::usage, "labels." + key + " " + why);
+}
+
+std::string text_of(const std::string& key, const Json& value) {
+  if (!value.is_string()) fail(key, "is " + value.dump() + "; it must be a string");
+  return value.get<std::string>();
+}
+
+MaskColour colour_of(const std::string& class_name, const Json& value) {
+  if (value.is_number_unsigned() && value.get<std::uint64_t>() < kLargeMaskValue) {
+    return mask_value(value.get<std::uint32_t>());
+  }
+  if (value.is_string()) {
+    const auto text = value.get<std::string>();
+    MaskColour colour = 0;
+    const char* end = text.data() + text.size();
+    if (text.size() == 7 && text[0] == '#' &&
+        std::from_chars(text.data() + 1, end, colour, 16).ptr == end) {
+      return colour;
+    }
+  }
+  fail("values", class_name + " = " + value.dump() +
+                     " is neither a number from 0 to 2^31 - 1 nor a colour as in \"#80ff00\"");
+}
+
+Json colour_json(MaskColour colour) {
+  if (colour >= kLargeMaskValue) return colour - kLargeMaskValue;
+  if (colour % kGreyStep == 0 && colour / kGreyStep <= 255) return colour / kGreyStep;
+  char text[8];
+  std::snprintf(text, sizeof text, "#%06x", colour & 0xffffffu);
+  return text;
+}
+
+std::int64_t share_of(const Json& value) {
+  const double share = value.is_number() ? value.get<double>() : -1;
+  if (!(share > 0 && share <= 1)) {
+    fail("min_share",
+         "is " + value.dump() + "; it must be a share of a fragment, above 0 and at most 1");
+  }
+  return std::max<std::int64_t>(1, std::llround(share * static_cast<double>(kMillion)));
+}
+
+void require_pattern(const std::string& key, const std::string& pattern,
+                     const std::string& example) {
+  if (pattern.empty())
+    fail(key,
+         "is missing; it gives the files' location, as in " + key + " = " + in_quotes(example));
+  for (std::size_t at = pattern.find('{'); at != std::string::npos;
+       at = pattern.find('{', at + 1)) {
+    const std::string word = pattern.substr(at, pattern.find('}', at) - at + 1);
+    if (word != "{dir}" && word != "{name}" && word != "{stem}") {
+      fail(key, "= " + in_quotes(pattern) + " has " + in_quotes(word) +
+                    "; use only {dir}, {name} and {stem}");
+    }
+  }
+  const std::string ending = lower_extension(pattern);
+  const bool may_list_images = key == "annotations" && (ending == ".json" || ending == ".xml");
+  if (!is_per_source(pattern) && !may_list_images) {
+    fail(key, "= " + in_quotes(pattern) +
+                  " is the same file for all sources; use {name} or {stem} in it");
+  }
+}
+
+void check_mask_classes(const LabelRule& rule) {
+  if (rule.values.empty())
+    fail("values",
+         "is missing; it must map each class to its value in the mask, as in --values "
+         "matrix=0,pore=255");
+  std::map<MaskColour, std::string> owner;
+  for (const auto& [name, colour] : rule.values) {
+    const std::string problem = class_name_problem(name);
+    if (!problem.empty()) fail("values", "has the class " + in_quotes(name) + ", which " + problem);
+    const auto [other, fresh] = owner.emplace(colour, name);
+    if (!fresh) {
+      fail("values", "gives " + in_quotes(other->second) + " and " + in_quotes(name) +
+                         " the same " + colour_json(colour).dump());
+    }
+    if (!rule.classes.empty() &&
+        std::find(rule.classes.begin(), rule.classes.end(), name) == rule.classes.end()) {
+      fail("classes", "does not list " + in_quotes(name) + ", which is in labels.values; add it");
+    }
+  }
+}
+
+void check_classes(const LabelRule& rule) {
+  std::set<std::string> seen;
+  for (const std::string& name : rule.classes) {
+    const std::string problem = class_name_problem(name);
+    if (!problem.empty()) fail("classes", "has " + in_quotes(name) + ", which " + problem);
+    if (!seen.insert(name).second) fail("classes", "lists " + in_quotes(name) + " twice");
+    if (rule.from == LabelsFrom::mask && !rule.values.contains(name)) {
+      fail("classes",
+           "lists " + in_quotes(name) + ", for which labels.values has no value; add one");
+    }
+  }
+  if (rule.within_sources() && std::max(rule.classes.size(), rule.values.size()) > kMaxMapClasses) {
+    fail("classes", "has more than " + std::to_string(kMaxMapClasses) +
+                        " entries, the limit for masks and annotations");
+  }
+}
+
+// { class = "Grade" }, or from a command line "class=Grade,group=".
+void set_columns(LabelRule& rule, const Json& value) {
+  if (value.is_object()) {
+    for (const auto& [role, title] : value.items()) rule.columns[role] = text_of("columns", title);
+    return;
+  }
+  std::string* title = nullptr;
+  for (const std::string& part : split_text(text_of("columns", value), ',')) {
+    if (const std::size_t equals = part.find('='); equals != std::string::npos) {
+      title = &rule.columns[std::string(trimmed(part.substr(0, equals)))];
+      *title = trimmed(part.substr(equals + 1));
+    } else if (title != nullptr) {
+      *title += "," + part;
+    } else {
+      fail("columns",
+           "is " + in_quotes(printable(part)) + "; write it as in class=Grade,group=Patient");
+    }
+  }
+}
+
+// { tumour = 255 }, or from a command line "tumour=255,stroma=#80ff00".
+void set_values(LabelRule& rule, const Json& value) {
+  if (value.is_object()) {
+    for (const auto& [name, colour] : value.items()) rule.values[name] = colour_of(name, colour);
+    return;
+  }
+  if (!value.is_string())
+    fail("values", "is " + value.dump() + "; write it as in { tumour = 255 }");
+  const std::string text = value.get<std::string>();
+  require_utf8(text, "a dataset");
+  rule.values.clear();
+  rule.classes.clear();
+  for (const std::string& part : split_text(text, ',')) {
+    const std::size_t equals = part.rfind('=');
+    if (equals == std::string::npos)
+      fail("values", "has " + in_quotes(part) + "; write it as in tumour=255,stroma=#80ff00");
+    const std::string name = normal_form(trimmed(part.substr(0, equals)));
+    const std::string written(trimmed(part.substr(equals + 1)));
+    const auto number = static_cast<std::uint64_t>(parse_integer(written).value_or(-1));
+    const Json colour = number < kLargeMaskValue ? Json(number) : Json(written);
+    if (!rule.values.emplace(name, colour_of(name, colour)).second)
+      fail("values", "names " + in_quotes(name) + " twice; a class has one value");
+  }
+}
+
+void check_rest(const LabelRule& rule) {
+  if (rule.rest.empty()) return;
+  if (const std::string problem = class_name_problem(rule.rest); !problem.empty())
+    fail("rest", "is " + in_quotes(printable(rule.rest)) + ", which " + problem);
+  if (!rule.classes.empty() && std::ranges::count(rule.classes, rule.rest) == 0)
+    fail("classes", "does not list " + in_quotes(rule.rest) + ", which is labels.rest; add it");
+}
+
+void check_columns(const LabelRule& rule) {
+  const std::vector<std::string> roles(kColumnRoles.begin(), kColumnRoles.end());
+  for (const auto& [role, title] : rule.columns) {
+    if (std::find(roles.begin(), roles.end(), role) == roles.end())
+      fail("columns", "has an unknown key: " + is_none_of(role, roles));
+    if (!is_utf8(title)) fail("columns", "has a title that is not UTF-8");
+    if (title.empty() && (role == "path" || role == "class"))
+      fail("columns", "has no title for " + role + ", but a table needs this column");
+  }
+}
+
+// A key of another kind of labels is an error; ignoring it would label by something else.
+void refuse_strangers(const LabelRule& rule) {
+  const auto only = [&rule](const char* key, bool set, LabelsFrom owner) {
+    if (set && rule.from != owner) {
+      fail(key, std::string("requires from = \"") + name_of(owner) + "\", but from is \"" +
+                    name_of(rule.from) + "\"");
+    }
+  };
+  only("file", !rule.file.empty(), LabelsFrom::csv);
+  only("columns", !rule.columns.empty(), LabelsFrom::csv);
+  only("sheet", !rule.sheet.empty(), LabelsFrom::csv);
+  only("mask", !rule.mask.empty(), LabelsFrom::mask);
+  only("values", !rule.values.empty(), LabelsFrom::mask);
+  only("annotations", !rule.annotations.empty(), LabelsFrom::geojson);
+  only("rest", !rule.rest.empty(), LabelsFrom::geojson);
+  if (rule.min_share != LabelRule().min_share && !rule.within_sources()) {
+    fail("min_share",
+         "requires from = \"mask\" or \"geojson\", but from is " + in_quotes(name_of(rule.from)));
+  }
+}
+
+void check_expression(const LabelRule& rule) {
+  if (rule.expression.empty()) {
+    if (rule.from == LabelsFrom::path) {
+      fail("expression",
+           "is missing; from = \"path\" needs it to capture the class, as in '(?P<class>[^/]+)/'");
+    }
+    return;
+  }
+  const PathRule path(rule.expression);
+  if (rule.from == LabelsFrom::path && !path.captures_class()) {
+    fail("expression", "= " + in_quotes(rule.expression) +
+                           " captures no class; mark the class's part as in (?P<class>[^/]+)");
+  }
+  if (rule.from != LabelsFrom::path && path.captures_class()) {
+    fail("expression", "= " + in_quotes(rule.expression) + " captures a class, but from is " +
+                           in_quotes(name_of(rule.from)) + "; write from = \"path\"");
+  }
+}
+
+}  // namespace
+
+const char* name_of(LabelsFrom from) {
+  for (const auto& row : kFroms) {
+    if (row.from == from) return row.name;
+  }
+  return "";
+}
+
+LabelsFrom parse_labels_from(std::string_view name) {
+  for (const auto& row : kFroms) {
+    if (row.name == name) return row.from;
+  }
+  fail("from", "= " + is_none_of(name, {"folder", "path", "csv", "mask", "geojson", "set"}));
+}
+
+std::vector<std::string> named_classes(const LabelRule& rule) {
+  if (!rule.classes.empty()) return rule.classes;
+  std::vector<std::string> names;
+  for (const auto& [name, colour] : rule.values) names.push_back(name);
+  return names;
+}
+
+std::string class_name_problem(std::string_view name) {
+  if (name.empty()) return "is empty";
+  if (name == "." || name == "..") return "cannot be the name of a folder";
+  for (const char c : name) {
+    if (c == '/' || c == '\\') return "has a slash; class names are used as folder names";
+    if (static_cast<unsigned char>(c) < 0x20 || c == 0x7f) return "has a control character";
+  }
+  return is_utf8(name) ? "" : "is not UTF-8";
+}
+
+std::string sidecar_name(const std::string& pattern, const std::string& name) {
+  const std::filesystem::path path(name);
+  const std::string dir = path.has_parent_path() ? path.parent_path().generic_string() : ".";
+  std::string out;
+  for (std::size_t at = 0; at < pattern.size();) {
+    const auto take = [&](std::string_view word, const std::string& value) {
+      if (pattern.compare(at, word.size(), word) != 0) return false;
+      out += value;
+      at += word.size();
+      return true;
+    };
+    if (take("{dir}", dir) || take("{name}", path.filename().string()) ||
+        take("{stem}", path.stem().string())) {
+      continue;
+    }
+    out += pattern[at++];
+  }
+  return std::filesystem::path(out).lexically_normal().generic_string();
+}
+
+void LabelRule::validate() const {
+  refuse_strangers(*this);
+  for (const std::string* text : {&file, &mask, &annotations}) require_utf8(*text, "a dataset");
+  check_expression(*this);
+  if (from == LabelsFrom::csv && file.empty()) {
+    fail("file", std::string("is missing; give the name of the table, as in file = \"") +
+                     kDefaultFile + "\"");
+  }
+  if (from == LabelsFrom::mask) {
+    require_pattern("mask", mask, "masks/{stem}.png");
+    check_mask_classes(*this);
+  }
+  if (from == LabelsFrom::geojson)
+    require_pattern("annotations", annotations, "{dir}/{stem}.geojson");
+  check_classes(*this);
+  check_columns(*this);
+  check_rest(*this);
+  if (min_share < 1 || min_share > kMillion) {
+    fail("min_share",
+         "is " + std::to_string(min_share) + " millionths; it must be from 1 to 1000000");
+  }
+}
+
+void set_key(LabelRule& rule, const std::string& key, const Json& value) {
+  if (key == "from") {
+    rule.from = parse_labels_from(text_of(key, value));
+  } else if (key == "expression") {
+    rule.expression = text_of(key, value);
+  } else if (key == "file") {
+    rule.file = text_of(key, value);
+  } else if (key == "columns") {
+    set_columns(rule, value);
+  } else if (key == "sheet") {
+    rule.sheet = text_of(key, value);
+  } else if (key == "mask") {
+    rule.mask = text_of(key, value);
+  } else if (key == "annotations") {
+    rule.annotations = text_of(key, value);
+  } else if (key == "min_share") {
+    rule.min_share = share_of(value);
+  } else if (key == "values") {
+    set_values(rule, value);
+  } else if (key == "rest") {
+    rule.rest = text_of(key, value);
+  } else if (key == "classes") {
+    if (!value.is_array()) fail(key, "is " + value.dump() + "; write it as in [\"a\", \"b\"]");
+    for (const Json& name : value) rule.classes.push_back(text_of(key, name));
+  } else {
+    throw Error(Errc::usage,
+                in_quotes(key) +
+                    " is not a key of labels; the keys are from, expression, file, mask, values, " +
+                    "annotations, rest, min_share, classes, columns and sheet");
+  }
+}
+
+std::string mask_value_text(MaskColour value) {
+  const Json json = colour_json(value);
+  return json.is_string() ? json.get<std::string>() : json.dump();
+}
+
+bool is_per_source(std::string_view pattern) {
+  return pattern.find("{stem}") != std::string_view::npos ||
+         pattern.find("{name}") != std::string_view::npos;
+}
+
+bool is_mask_pattern(std::string_view text) {
+  static const std::set<std::string> kEndings{".png", ".tif",  ".tiff", ".bmp", ".gif",
+                                              ".jpg", ".jpeg", ".pgm",  ".pbm", ".ppm"};
+  return is_per_source(text) &&
+         (text.ends_with("{name}") || kEndings.contains(lower_extension(text)));
+}
+
+bool is_table_name(std::string_view name) {
+  static const std::set<std::string> kEndings = {".txt",  ".tab", ".xlsx",    ".xlsm",  ".xls",
+                                                 ".xlsb", ".ods", ".numbers", ".jsonl", ".ndjson"};
+  const std::string ending = lower_extension(name);
+  return ending == ".csv" || ending == ".tsv" ||
+         (kEndings.contains(ending) && name.find('{') == std::string_view::npos);
+}
+
+Json to_json(const LabelRule& rule) {
+  const LabelRule defaults;
+  Json json = {{"from", name_of(rule.from)}};
+  const auto add_text = [&json](const char* key, const std::string& text) {
+    if (!text.empty()) json[key] = text;
+  };
+  add_text("expression", rule.expression);
+  add_text("file", rule.file);
+  if (!rule.columns.empty()) json["columns"] = rule.columns;
+  add_text("sheet", rule.sheet);
+  add_text("mask", rule.mask);
+  for (const auto& [name, colour] : rule.values) json["values"][name] = colour_json(colour);
+  add_text("annotations", rule.annotations);
+  add_text("rest", rule.rest);
+  if (rule.min_share != defaults.min_share) {
+    json["min_share"] = static_cast<double>(rule.min_share) / static_cast<double>(kMillion);
+  }
+  if (!rule.classes.empty()) json["classes"] = rule.classes;
+  return json;
+}
+
+LabelRule label_rule_from_json(const Json& json, const std::string& what) {
+  LabelRule rule;
+  try {
+    if (!json.is_object()) throw Error(Errc::usage, "labels is not a table");
+    for (const auto& [key, value] : json.items()) set_key(rule, key, value);
+    rule.validate();
+  } catch (const Error& error) {
+    throw Error(Errc::bad_input, what + ": " + error.what());
+  }
+  return rule;
+}
+
+}  // namespace frag

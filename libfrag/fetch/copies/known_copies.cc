@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "libfrag/fetch/copies/known_copies.h"
+
+#include <algorithm>
+#include <functional>
+
+#include "libfrag/base/file.h"
+#include "libfrag/base/file_lock.h"
+#include "libfrag/base/stop.h"
+#include "libfrag/dataset/folder.h"
+#include "libfrag/dataset/layout.h"
+#include "libfrag/http/client/client.h"
+#include "libfrag/http/client/known_servers.h"
+#include "libfrag/http/client/url.h"
+#include "libfrag/http/invitation.h"
+
+namespace frag {
+namespace {
+
+namespace fs = std::filesystem;
+
+fs::path list_of_copies(const fs::path& dataset) {
+  return fs::weakly_canonical(fs::absolute(dataset) / kDatasetFile).parent_path().string() +
+         ".copies.json";
+}
+
+// A folder is named from the list, so that a model's folder may move.
+void change_copies(const fs::path& dataset,
+                   const std::function<void(std::vector<KnownCopy>&)>& change) {
+  const fs::path file = list_of_copies(dataset);
+  const FileLock lock =
+      FileLock::wait(file.string() + ".lock",
+                     {.target = LockTarget::temporary_file, .without = WithoutLocks::proceed});
+  std::vector<KnownCopy> copies = known_copies(dataset);
+  change(copies);
+  Json list = Json::array();
+  for (const KnownCopy& copy : copies) {
+    list.push_back(
+        copy.folder.empty()
+            ? Json{{"invitation", copy.invitation.string()},
+                   {"address", copy.address},
+                   {"id", copy.id}}
+            : Json{{"folder", copy.folder.lexically_relative(file.parent_path()).string()}});
+  }
+  if (list.empty()) {
+    fs::remove(file);
+  } else {
+    write_file_atomic(file, json_text({{"copies", list}}, 2) + "\n");
+  }
+}
+
+KnownCopy with_full_paths(KnownCopy copy) {
+  for (fs::path* path : {&copy.folder, &copy.invitation}) {
+    if (!path->empty()) *path = fs::weakly_canonical(fs::absolute(*path));
+  }
+  return copy;
+}
+
+// The list may come from a stranger, so it must not be able to name just any folder.
+void delete_local_copy(const fs::path& folder) {
+  if (!fs::exists(folder)) return;
+  const bool is_named =
+      fs::exists(folder / kDatasetFile) && !DatasetFolder(folder).catalog().anonymous();
+  if (is_named || folder.filename() != kFolderOfCopy || !foreign_file_in(folder).empty())
+    throw Error(Errc::refused, "it has other files than those of a copy");
+  fs::remove_all(folder);
+}
+
+}  // namespace
+
+std::vector<KnownCopy> known_copies(const fs::path& dataset) {
+  constexpr std::uint64_t kMostBytes = std::uint64_t{1} << 24;
+  const fs::path file = list_of_copies(dataset);
+  if (!fs::exists(file)) return {};
+  const std::string what = file.string();
+  std::vector<KnownCopy> copies;
+  for (const Json& one :
+       json_get<std::vector<Json>>(parse_json(read_file(file, kMostBytes), what), "copies", what)) {
+    const auto text = [&](const char* key) { return json_get<std::string>(one, key, what); };
+    copies.push_back(one.contains("folder")
+                         ? KnownCopy{(file.parent_path() / text("folder")).lexically_normal()}
+                         : KnownCopy{{}, text("invitation"), text("address"), text("id")});
+  }
+  return copies;
+}
+
+void remember_copy(const fs::path& dataset, const KnownCopy& copy) {
+  change_copies(dataset, [full = with_full_paths(copy)](std::vector<KnownCopy>& copies) {
+    if (std::ranges::count(copies, full) == 0) copies.push_back(full);
+  });
+}
+
+void forget_copy(const fs::path& dataset, const KnownCopy& copy) {
+  if (!fs::exists(list_of_copies(dataset))) return;
+  change_copies(dataset, [&](std::vector<KnownCopy>& copies) {
+    std::erase(copies, copy);
+    std::erase(copies, with_full_paths(copy));
+  });
+}
+
+void delete_copy(const KnownCopy& copy) {
+  if (!copy.folder.empty()) return delete_local_copy(copy.folder);
+  const http::Invitation invited = http::read_invitation(copy.invitation);
+  if (invited.address != copy.address)
+    throw Error(Errc::refused, copy.invitation.string() + " is now for another grid");
+  http::know_servers({{.address = invited.address, .certificate = invited.certificate}});
+  http::Client({.bearer_token = invited.token, .cancelled = stop_requested})
+      .remove(invited.address + "/v1/data/" + http::percent_encode(copy.id))
+      .expect_ok(invited.address);
+}
+
+std::string describe(const KnownCopy& copy) {
+  return copy.folder.empty() ? "the copy at " + copy.address : "the copy " + copy.folder.string();
+}
+
+}  // namespace frag

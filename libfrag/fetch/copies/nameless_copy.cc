@@ -1,0 +1,123 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "libfrag/fetch/copies/nameless_copy.h"
+
+#include <map>
+
+#include "libfrag/base/progress.h"
+#include "libfrag/base/stop.h"
+#include "libfrag/base/text.h"
+#include "libfrag/dataset/origin.h"
+#include "libfrag/ingest/cut/store_writer.h"
+
+namespace frag {
+namespace {
+
+namespace fs = std::filesystem;
+
+// Expressions and tables of labels may name people.
+Tables nameless_tables(const DatasetFolder& dataset, CopiedFragments fragments) {
+  const Catalog& catalog = dataset.catalog();
+  Tables tables{.parent = {},
+                .decoder = catalog.decoder(),
+                .recipe = recipe_of_fragments(catalog.recipe()),
+                .classes = catalog.classes(),
+                .angles = catalog.angles(),
+                .sources = {},
+                .shards = {},
+                .in_place = {},
+                .stripped = catalog.stripped(),
+                .anonymous = true,
+                .packing = {}};
+  Recipe& recipe = tables.recipe;
+  if (fragments == CopiedFragments::as_cut) {
+    if (catalog.recipe().labels.within_sources()) recipe.labels = catalog.recipe().labels;
+    return tables;
+  }
+  recipe.fit = Fit::whole;
+  recipe.angles = "0";
+  recipe.min_detail = recipe.min_foreground = 0;
+  tables.angles = recipe.make_angles();
+  return tables;
+}
+
+// A slide is read by region, so it stays a file of its own.
+SourceFile store_again(const DatasetFolder& dataset, std::uint32_t source, StoreWriter& store) {
+  const Catalog& catalog = dataset.catalog();
+  SourceFile file = catalog.sources()[source].file;
+  const std::string extension = lower_extension(file.name);
+  fs::path alone;
+  if (file.shard == kNoShard) {
+    alone = fs::path(catalog.in_place()) / file.name;
+  } else if (const Shard& shard = catalog.shards()[file.shard]; shard.bytes == file.bytes) {
+    alone = dataset.path() / shard.file;
+  }
+  if (alone.empty()) {
+    store.add(dataset.read_source(source), extension, file);
+  } else {
+    store.add_alone(alone, extension, file);
+  }
+  return file;
+}
+
+void copy_labels(Source& row, const LabelBits& from, LabelBits& to) {
+  for (KeptClass& kept : row.kept) {
+    const FragmentBits old = from.view(kept.offset, row.fragments);
+    std::vector<bool> bits(row.fragments);
+    for (std::uint64_t i = 0; i < row.fragments; ++i) bits[i] = old.test(i);
+    kept.offset = to.append(bits);
+  }
+}
+
+// A slide that is used in place may consist of several files, but a store has only one.
+void require_whole_files(const Catalog& original, const std::vector<CopiedSource>& sources,
+                         const fs::path& folder) {
+  const DatasetFolder copy(folder);
+  for (std::uint32_t i = 0; i < sources.size(); ++i) {
+    try {
+      copy.open_source(i);
+    } catch (const Error& error) {
+      if (error.code() != Errc::bad_input) throw;
+      throw Error(Errc::bad_input,
+                  std::string(original.sources().name(sources[i].source)) +
+                      " cannot be read without the files around it; convert it to one TIFF file");
+    }
+  }
+}
+
+}  // namespace
+
+void write_nameless_copy(const DatasetFolder& dataset, const std::vector<CopiedSource>& sources,
+                         CopiedFragments fragments, const fs::path& folder) {
+  const Catalog& catalog = dataset.catalog();
+  Tables tables = nameless_tables(dataset, fragments);
+  fs::remove_all(folder);
+  make_folders(folder / "store");
+  StoreWriter store(folder, {}, [&](const Shard& shard) { tables.shards.push_back(shard); });
+  std::map<std::uint32_t, SourceFile> stored;  // by the number of the file
+  std::map<std::string, std::size_t> groups;
+  Progress progress("copy", sources.size(), "images");
+  for (const auto& [source, split, group] : sources) {
+    throw_if_stopped();
+    Source row = catalog.sources()[source];
+    const auto [file, is_new] = stored.try_emplace(catalog.sources().file_number(source));
+    if (is_new) file->second = store_again(dataset, source, store);
+    row.file = file->second;
+    row.name = "image" + std::to_string(tables.sources.size());
+    const auto known = groups.try_emplace(group.empty() ? row.group : group, groups.size()).first;
+    row.group = "group" + std::to_string(known->second);
+    if (!split.empty()) row.split = split;
+    if (fragments == CopiedFragments::whole) {
+      row.fragments = 1;
+      row.kept.clear();
+    }
+    copy_labels(row, *catalog.labels(), *tables.labels);
+    tables.sources.push_back(row);
+    progress.add(1);
+  }
+  store.finish();
+  tables.labels->seal();
+  write_metadata(folder, tables);
+  if (!catalog.in_place().empty()) require_whole_files(catalog, sources, folder);
+}
+
+}  // namespace frag

@@ -1,0 +1,137 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "libfrag/fetch/mirror_provider.h"
+
+#include <utility>
+
+#include "libfrag/base/error.h"
+
+namespace frag {
+namespace {
+
+constexpr int kConnectionsEach = 2;
+
+class ServiceProvider : public Provider {
+ public:
+  ServiceProvider(http::Downloader& downloader, http::Downloader& aside, std::string url,
+                  std::size_t number, const WantedSample& wanted, CrossCheck& cross_check)
+      : downloader_(downloader),
+        aside_(aside),
+        url_(std::move(url)),
+        number_(number),
+        wanted_(wanted),
+        cross_check_(cross_check) {}
+
+  void give(std::uint64_t first, std::uint64_t end, const Take& take) override {
+    const StatedDigests stated = cross_check_.ask(aside_, number_, first, end);
+    auto query = to_query(wanted_.spec);
+    query.emplace_back("format", name_of(wanted_.format));
+    query.emplace_back("dataset", wanted_.dataset);
+    query.emplace_back("skip", std::to_string(first));
+    query.emplace_back("limit", std::to_string(end - first));
+    downloader_.open(url_ + "/v1/sample" + http::make_query(query), most_bytes(first, end));
+    SampleReader reader(
+        [this](char* buffer, std::size_t capacity) { return downloader_.read(buffer, capacity); });
+    for (std::uint64_t position = first; position < end; ++position) {
+      auto fragment = next(reader);
+      if (!fragment) throw Error(Errc::unavailable, "the sample ended early");
+      const std::string problem = wanted_.problem(position, *fragment);
+      if (!problem.empty()) throw WrongAnswer("sent " + problem);
+      cross_check_.confirm(stated, position, *fragment);
+      fragment->id = wanted_.list.at(position);
+      if (!take(std::move(*fragment))) return;
+    }
+    if (next(reader)) throw WrongAnswer("sent more fragments than requested");
+  }
+
+ private:
+  // Image formats add little to the pixels even if they cannot compress them.
+  std::uint64_t most_bytes(std::uint64_t first, std::uint64_t end) const {
+    constexpr std::uint64_t kAroundAll = std::uint64_t{1} << 20, kAroundEach = 16384;
+    std::uint64_t most = kAroundAll;
+    for (std::uint64_t position = first; position < end; ++position) {
+      const Catalog& catalog = *wanted_.catalog;
+      most += kAroundEach + raw_bytes_of(catalog, catalog.locate(wanted_.list.at(position)));
+    }
+    return most;
+  }
+
+  // An invalid tar counts as a wrong answer.
+  static std::optional<EncodedFragment> next(SampleReader& reader) {
+    try {
+      return reader.next();
+    } catch (const Error& error) {
+      if (error.code() == Errc::bad_input) throw WrongAnswer(std::string("sent ") + error.what());
+      throw;
+    }
+  }
+
+  http::Downloader& downloader_;
+  http::Downloader& aside_;  // for cross-checks with other mirrors
+  const std::string url_;
+  const std::size_t number_;
+  const WantedSample& wanted_;
+  CrossCheck& cross_check_;
+};
+
+// Asks for the kind of mirror only when the first fragments are needed: it may be down until then.
+class MirrorProvider : public Provider {
+ public:
+  MirrorProvider(const Mirrors& mirrors, std::size_t number, ShardSets& shards,
+                 const WantedSample& wanted, CrossCheck& cross_check,
+                 const std::function<bool()>& cancelled)
+      : mirrors_(mirrors),
+        number_(number),
+        shards_(shards),
+        wanted_(wanted),
+        cross_check_(cross_check),
+        downloader_(mirrors.options().client, cancelled),
+        aside_(cross_check.client(), cancelled) {}
+
+  void give(std::uint64_t first, std::uint64_t end, const Take& take) override {
+    if (!provider_) connect();
+    provider_->give(first, end, take);
+  }
+
+ private:
+  void connect() {
+    const MirrorAddress mirror = mirrors_.mirror(number_, downloader_);
+    if (mirror.kind == MirrorKind::folder)
+      throw Error(Errc::refused, "provides files only and renders no samples");
+    if (mirror.kind == MirrorKind::service) {
+      if (wanted_.catalog == nullptr)
+        throw Error(Errc::refused, "answered only after the sample was drawn from packed shards");
+      provider_ = std::make_unique<ServiceProvider>(downloader_, aside_, mirror.url, number_,
+                                                    wanted_, cross_check_);
+    } else {
+      provider_ = std::make_unique<ShardProvider>(downloader_, mirror,
+                                                  shards_.at(downloader_, mirror), wanted_);
+    }
+  }
+
+  const Mirrors& mirrors_;
+  const std::size_t number_;
+  ShardSets& shards_;
+  const WantedSample& wanted_;
+  CrossCheck& cross_check_;
+  http::Downloader downloader_, aside_;
+  std::unique_ptr<Provider> provider_;
+};
+
+}  // namespace
+
+std::vector<Connection> connections_to(const Mirrors& mirrors, ShardSets& shards,
+                                       const WantedSample& wanted, CrossCheck& cross_check) {
+  std::vector<Connection> connections;
+  for (int connection = 0; connection < kConnectionsEach; ++connection) {
+    for (std::size_t i = 0; i < mirrors.size(); ++i) {
+      connections.push_back({mirrors.name(i), [&mirrors, &shards, &wanted, &cross_check,
+                                               i](const std::function<bool()>& cancelled) {
+                               return std::make_unique<MirrorProvider>(mirrors, i, shards, wanted,
+                                                                       cross_check, cancelled);
+                             }});
+    }
+  }
+  return connections;
+}
+
+}  // namespace frag

@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "libfrag/fetch/withdrawals.h"
+
+#include <chrono>
+#include <optional>
+
+#include "libfrag/base/stop.h"
+#include "libfrag/dataset/features/withdrawn_features.h"
+#include "libfrag/dataset/layout.h"
+#include "libfrag/dataset/withdrawn.h"
+#include "libfrag/fetch/file_cache.h"
+#include "libfrag/http/client/client.h"
+#include "libfrag/http/client/url.h"
+
+namespace frag {
+namespace {
+
+constexpr std::chrono::seconds kBriefly{2};
+
+// nullopt without an answer.
+std::optional<http::Answer> ask_briefly(const std::string& mirror, const std::string& path) {
+  if (!mirror.starts_with("http")) return std::nullopt;
+  try {
+    http::Client client({.connect_timeout = kBriefly,
+                         .stall_timeout = kBriefly,
+                         .bearer_token = "",
+                         .cancelled = stop_requested});
+    return client.get(http::normalise_base_url(mirror.substr(0, mirror.find('?'))) + path);
+  } catch (const Error& error) {
+    if (error.code() == Errc::interrupted) throw;
+    return std::nullopt;
+  }
+}
+
+std::optional<http::Answer> ask_for_version(const std::string& mirror, const char* key,
+                                            const std::string& id) {
+  return ask_briefly(mirror, std::string("/files/") + kDatasetFile + http::make_query({{key, id}}));
+}
+
+// Of the newest version of `id`. If the mirror knows none, because the dataset was cut again or its
+// split undone, the marks of all its datasets: they stand for content, whatever version has it.
+History newest_history(const std::string& mirror, const std::string& id) {
+  const auto newest = ask_for_version(mirror, "newest", id);
+  if (!newest) return {};
+  try {
+    if (newest->status == 200) return history_of(newest->body);
+    const auto list = newest->status == 409 ? ask_briefly(mirror, "/v1/datasets") : std::nullopt;
+    if (!list) return {};
+    History all;
+    for (const Json& one : json_get<Json>(list->json(mirror), "datasets", mirror)) {
+      const auto other =
+          ask_for_version(mirror, "dataset", json_get<std::string>(one, "id", mirror));
+      if (other && other->status == 200) all.withdrawn.merge(history_of(other->body).withdrawn);
+    }
+    return all;
+  } catch (const Error& error) {
+    if (error.code() == Errc::interrupted) throw;
+    return {};  // a page for people
+  }
+}
+
+}  // namespace
+
+void forget_withdrawn_sources(const Marks& marks) {
+  std::error_code absent;
+  if (std::filesystem::exists(usual_cache_folder(), absent))
+    FileCache(usual_cache_folder(), kUsualCacheBytes).drop_withdrawn(marks);
+}
+
+void heed_withdrawals(const std::vector<std::string>& urls, const std::string& id,
+                      const Catalog* catalog) {
+  for (const std::string& url : urls) {
+    const History newest = newest_history(url, id);
+    const Marks& marks = newest.withdrawn;
+    if (marks.empty()) continue;
+    forget_withdrawn_sources(marks);
+    heed_in_feature_cache(marks);
+    const std::string version = "dataset " + id.substr(0, 12), at = http::shown_url(url);
+    constexpr const char* kWayOut =
+        "; update any copy among the mirrors with frag mirror, and submit the job again";
+    if (catalog != nullptr) {
+      if (holds_withdrawn(*catalog, marks))
+        throw Withdrawn(version + " holds images that were withdrawn, says " + at + kWayOut);
+    } else if (const auto own = ask_for_version(url, "dataset", id);
+               newest.has(id) && own && own->status == 409) {
+      throw Withdrawn(version + " has ended at " + at + ", where images were withdrawn" + kWayOut);
+    }
+  }
+}
+
+}  // namespace frag

@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The inner loop of rendering, in vector code. Private to libfrag/image. Pure and thread-safe.
+#pragma once
+
+#include <span>
+
+#include "libfrag/image/rotation/runs.h"
+
+namespace frag {
+
+// Renders at most kRunLength runs with the same columns in consecutive rows, using the best
+// instruction set of this machine. Reads up to 8 bytes from each pixel used and from the pixel
+// below it, and may read any other pixels in the layout's rows.
+void render_runs(const PixelLayout& layout, const RunColumns& columns, std::span<const Run> runs);
+
+// The instruction set that render_runs() uses on this machine: "AVX2".
+const char* instruction_set();
+
+}  // namespace frag

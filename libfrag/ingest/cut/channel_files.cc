@@ -1,0 +1,204 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "libfrag/ingest/cut/channel_files.h"
+
+#include <re2/re2.h>
+
+#include <algorithm>
+#include <deque>
+#include <map>
+#include <optional>
+#include <set>
+#include <span>
+#include <utility>
+
+#include "libfrag/base/error.h"
+#include "libfrag/base/text.h"
+
+namespace frag {
+namespace {
+
+namespace fs = std::filesystem;
+
+// So that "_w1" is not found in "_w10".
+bool is_within_number(const std::string& name, std::size_t at) {
+  const auto is_digit = [](char letter) { return letter >= '0' && letter <= '9'; };
+  return at > 0 && at < name.size() && is_digit(name[at - 1]) && is_digit(name[at]);
+}
+
+// The name with a zero byte for each match of the mark; nullopt if there is none.
+std::optional<std::string> without_mark(const std::string& name, const RE2& mark) {
+  std::string rest;
+  std::size_t copied = 0;
+  re2::StringPiece match;
+  for (std::size_t from = 0;
+       from < name.size() && mark.Match(name, from, name.size(), RE2::UNANCHORED, &match, 1);) {
+    const auto begin = static_cast<std::size_t>(match.data() - name.data());
+    const std::size_t end = begin + match.size();
+    from = begin + 1;
+    if (match.empty() || is_within_number(name, begin) || is_within_number(name, end)) continue;
+    rest += name.substr(copied, begin - copied) + '\0';
+    from = copied = end;
+  }
+  if (copied == 0) return std::nullopt;
+  return rest + name.substr(copied);
+}
+
+ChannelField field_of_files(const std::vector<std::vector<std::string>>& by_channel,
+                            const std::vector<std::string>& marks) {
+  ChannelField field;
+  std::vector<std::string> missing;
+  for (std::size_t i = 0; i < marks.size(); ++i) {
+    const std::vector<std::string>& files = by_channel[i];
+    field.files.insert(field.files.end(), files.begin(), files.end());
+    if (files.empty()) missing.push_back(std::to_string(i) + " (" + marks[i] + ")");
+    if (files.size() > 1) {
+      field.problem = files[0] + " and " + files[1] + " are both channel " + std::to_string(i) +
+                      " of one field; make the mark " + marks[i] + " match only one";
+    }
+  }
+  if (!missing.empty()) {
+    field.problem = "its field has no file for channel " + join(missing, ", ") +
+                    "; the paths of a field must be equal except for the marks of channel_files";
+  }
+  return field;
+}
+
+// An image that has no labels of its own may still be a channel.
+bool lacks_only_labels(const LeftOut& left) {
+  return left.reason == LeftOutFor::unlisted || left.reason == LeftOutFor::no_labels ||
+         left.reason == LeftOutFor::no_match;
+}
+
+class FieldJoiner {
+ public:
+  FieldJoiner(fs::path images, SourceScan scan)
+      : images_(std::move(images)), scan_(std::move(scan)), single_(std::move(scan_.files)) {
+    scan_.files.clear();
+  }
+
+  SourceScan run(const std::vector<std::string>& marks) {
+    const ChannelFields found = find_channel_fields(names(), marks);
+    for (const ChannelField& field : found.fields) take(field);
+    std::erase_if(scan_.left_out, [this](const LeftOut& left) {
+      return lacks_only_labels(left) && in_fields_.contains(left.name);
+    });
+    pass_over(found.unmarked);
+    require_a_field(marks);
+    std::ranges::stable_sort(scan_.files, {}, &LabelledFile::name);
+    std::ranges::stable_sort(scan_.left_out, {}, &LeftOut::name);
+    std::ranges::stable_sort(scan_.passed, {}, &PassedOver::name);
+    return std::move(scan_);
+  }
+
+ private:
+  std::vector<std::string> names() const {
+    std::set<std::string> all;
+    for (const LabelledFile& file : single_) all.insert(file.name);
+    for (const LeftOut& left : scan_.left_out) {
+      if (lacks_only_labels(left)) all.insert(left.name);
+    }
+    return {all.begin(), all.end()};
+  }
+
+  std::span<const LabelledFile> entries_of(const std::string& name) const {
+    return {std::ranges::lower_bound(single_, name, {}, &LabelledFile::name),
+            std::ranges::upper_bound(single_, name, {}, &LabelledFile::name)};
+  }
+
+  // Empty if the labelled files of a field agree with `own`.
+  std::string disagreement(const ChannelField& field, std::span<const LabelledFile> own) const {
+    const auto agree = [](const LabelledFile& a, const LabelledFile& b) {
+      return a.class_name == b.class_name && a.group == b.group && a.split == b.split &&
+             a.page == b.page && a.box == b.box;
+    };
+    for (const std::string& name : field.files) {
+      const auto other = entries_of(name);
+      if (!other.empty() && !std::ranges::equal(own, other, agree))
+        return name + " is a channel of the same field, but has other labels; make them equal";
+    }
+    return {};
+  }
+
+  void take(const ChannelField& field) {
+    const auto labelled = std::ranges::find_if(
+        field.files, [this](const std::string& name) { return !entries_of(name).empty(); });
+    if (labelled == field.files.end()) return;
+    in_fields_.insert(field.files.begin(), field.files.end());
+    const auto entries = entries_of(*labelled);
+    const std::string problem =
+        field.problem.empty() ? disagreement(field, entries) : field.problem;
+    for (const std::string& name : field.files) {
+      if (name != *labelled) scan_.passed.push_back({name, "a channel of " + *labelled});
+    }
+    if (!problem.empty()) {
+      scan_.left_out.push_back({*labelled, LeftOutFor::bad_field, problem});
+      return;
+    }
+    for (LabelledFile entry : entries) {
+      for (const std::string& name : field.files) entry.channel_files.push_back(images_ / name);
+      scan_.files.push_back(std::move(entry));
+    }
+  }
+
+  void pass_over(std::vector<std::string> unmarked) {
+    std::erase_if(unmarked, [this](const std::string& name) { return entries_of(name).empty(); });
+    if (unmarked.empty()) return;
+    for (const std::string& name : unmarked) scan_.passed.push_back({name, kUnmarked});
+    scan_.notes.push_back("not used: " + count_of(unmarked.size(), "image") + ", for example " +
+                          unmarked.front() + ": " + kUnmarked);
+  }
+
+  void require_a_field(const std::vector<std::string>& marks) const {
+    if (!scan_.files.empty()) return;
+    const auto bad = std::ranges::find(scan_.left_out, LeftOutFor::bad_field, &LeftOut::reason);
+    const std::string example = bad == scan_.left_out.end()
+                                    ? single_.front().name + ": " + kUnmarked
+                                    : bad->name + ": " + bad->text;
+    throw Error(Errc::bad_input, images_.string() + ": no field can be joined from " +
+                                     join(marks, ", ") + "; for example " + example);
+  }
+
+  fs::path images_;
+  SourceScan scan_;
+  std::vector<LabelledFile> single_;  // as scanned: sorted by name
+  std::set<std::string> in_fields_;
+};
+
+}  // namespace
+
+ChannelFields find_channel_fields(const std::vector<std::string>& names,
+                                  const std::vector<std::string>& marks) {
+  const std::deque<RE2> expressions(marks.begin(), marks.end());
+  ChannelFields found;
+  std::map<std::string, std::vector<std::vector<std::string>>> fields;
+  for (const std::string& name : names) {
+    std::vector<std::pair<std::size_t, std::string>> matches;  // channel, field
+    for (std::size_t i = 0; i < marks.size(); ++i) {
+      if (auto field = without_mark(name, expressions[i])) matches.emplace_back(i, *field);
+    }
+    if (matches.empty()) {
+      found.unmarked.push_back(name);
+    } else if (matches.size() > 1) {
+      found.fields.push_back({{name},
+                              "its path has the marks of two channels, " + marks[matches[0].first] +
+                                  " and " + marks[matches[1].first] + "; give longer marks"});
+    } else {
+      auto& by_channel = fields.try_emplace(matches[0].second, marks.size()).first->second;
+      by_channel[matches[0].first].push_back(name);
+    }
+  }
+  for (const auto& [field, by_channel] : fields)
+    found.fields.push_back(field_of_files(by_channel, marks));
+  return found;
+}
+
+SourceScan scan_for_recipe(const fs::path& images, const Recipe& recipe, Decoder decoder,
+                           bool other_columns, const std::vector<std::string>& not_groups) {
+  SourceScan scan = scan_sources(images, recipe.labels,
+                                 {decoder, !recipe.group.empty(), other_columns, not_groups,
+                                  recipe.exclude, recipe.links == FolderLinks::all});
+  if (recipe.channel_files.empty()) return scan;
+  return FieldJoiner(images, std::move(scan)).run(recipe.channel_files);
+}
+
+}  // namespace frag

@@ -1,0 +1,482 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "libfrag/ingest/cut/cut.h"
+
+#include <oneapi/tbb/parallel_pipeline.h>
+
+#include <algorithm>
+#include <functional>
+#include <memory>
+#include <utility>
+
+#include "libfrag/base/error.h"
+#include "libfrag/base/file.h"
+#include "libfrag/base/processors.h"
+#include "libfrag/base/progress.h"
+#include "libfrag/base/stop.h"
+#include "libfrag/base/text.h"
+#include "libfrag/base/unicode.h"
+#include "libfrag/dataset/folder.h"
+#include "libfrag/dataset/layout.h"
+#include "libfrag/dataset/mixed_scales.h"
+#include "libfrag/ingest/cut/channel_files.h"
+#include "libfrag/ingest/cut/cut_report.h"
+#include "libfrag/ingest/cut/early_split.h"
+#include "libfrag/ingest/cut/existing.h"
+#include "libfrag/ingest/cut/group_notes.h"
+#include "libfrag/ingest/cut/journal.h"
+#include "libfrag/ingest/cut/label_notes.h"
+#include "libfrag/ingest/cut/remarks.h"
+#include "libfrag/ingest/cut/resume.h"
+#include "libfrag/ingest/cut/splits.h"
+#include "libfrag/ingest/cut/staging.h"
+#include "libfrag/ingest/cut/table_builder.h"
+#include "libfrag/ingest/cut/tile_notes.h"
+#include "libfrag/ingest/update/moved_splits.h"
+#include "libfrag/ingest/update/new_version.h"
+#include "libfrag/ingest/update/revision.h"
+#include "libfrag/ingest/update/store_repack.h"
+#include "libfrag/ingest/update/update.h"
+#include "libfrag/ingest/withdraw/withdrawn_filter.h"
+#include "libfrag/labels/labels.h"
+#include "libfrag/labels/scan_notes.h"
+
+namespace frag {
+namespace {
+
+namespace fs = std::filesystem;
+
+// The entries of one image file, which is opened once for all its pages and boxes.
+using FileEntries = std::span<const LabelledFile>;
+
+std::vector<FileEntries> by_file(const std::vector<LabelledFile>& files) {
+  std::vector<FileEntries> jobs;
+  for (std::size_t from = 0; from < files.size();) {
+    std::size_t to = from + 1;
+    while (to < files.size() && files[to].name == files[from].name) ++to;
+    jobs.push_back(FileEntries(files).subspan(from, to - from));
+    from = to;
+  }
+  return jobs;
+}
+
+// The dataset's own recipe if there is one, with what the options say about the dataset.
+Recipe recipe_of(const CutOptions& options, const DatasetFolder* old) {
+  if (old == nullptr) return options.recipe;
+  Recipe recipe = old->catalog().recipe();
+  if (!options.recipe.about.empty()) recipe.about = options.recipe.about;
+  return recipe;
+}
+
+class Cutter {
+ public:
+  // With `update`, the sources of `old` may change too.
+  Cutter(const CutOptions& options, const DatasetFolder* old, const UpdateOptions* update = nullptr)
+      : options_(options),
+        recipe_(recipe_of(options, old)),
+        angles_(old != nullptr ? old->catalog().angles() : recipe_.make_angles()),
+        scan_(scan_for_split(options.images, recipe_,
+                             update != nullptr && update->as_cut ? nullptr : old)),
+        builder_(recipe_, angles_, options, old),
+        withdrawn_(options) {
+    result_.notes = scan_.notes;
+    note(note_on_unlisted(scan_));
+    if (old == nullptr && !options.replaces_any) require_replaceable(options.dataset, scan_.files);
+    if (old == nullptr && options.expects_updates) checked_.emplace(options.dataset);
+    for (const PassedOver& passed : scan_.passed) report_.add_left_out(passed.name, passed.text);
+    for (const LeftOut& left : scan_.left_out) {
+      report_.add_left_out(left.name, left.text);
+      if (left.reason != LeftOutFor::unlisted) result_.skipped.push_back({left.name, left.text});
+      const bool broken = left.reason == LeftOutFor::dead_link ||
+                          left.reason == LeftOutFor::unreadable ||
+                          left.reason == LeftOutFor::bad_field;
+      if (broken && options.on_bad_image == OnBadImage::stop)
+        throw Error(Errc::bad_input, left.name + ": " + left.text);
+    }
+    if (update != nullptr) {
+      withdrawn_.admit(update->admit, scan_);
+      revision_.emplace(*old, *update, scan_);
+    }
+    KnownFiles* known = builder_.known();
+    for (const FileEntries& entries : by_file(scan_.files)) {
+      if (revision_ ? !revision_->keeps(entries)
+                    : known == nullptr || !known->has(entries.front().name)) {
+        for (const LabelledFile& entry : entries) builder_.require_group(entry);
+        if (checked_) checked_->look_at(entries, recipe_.labels);
+        jobs_.push_back(entries);
+        continue;
+      }
+      ++result_.known;
+      if (!revision_) known->compare(entries);
+      report_.add_known(entries.front().name);
+    }
+    if (known != nullptr) {
+      for (std::string& note : known->notes(options.images))
+        result_.notes.push_back(std::move(note));
+    } else {
+      explain_groups(scan_, [this] { require_possible_split(scan_.files, recipe_); });
+      note(note_on_shares(recipe_.split));
+    }
+  }
+
+  CutResult run(const DatasetFolder* old) {
+    const auto target = old != nullptr                 ? Staging::Target::grown
+                        : fs::exists(options_.dataset) ? Staging::Target::replaced
+                                                       : Staging::Target::fresh;
+    if (old != nullptr && jobs_.empty()) return without_images(*old);
+    Staging staging(options_.dataset, target);
+    resumable(staging, [&] {
+      read_all(staging);
+      note(note_on_small_images(result_.skipped));
+      if (old != nullptr && result_.added == 0) {
+        result_ = without_images(*old);
+      } else {
+        finish(staging, old);
+      }
+    });
+    return std::move(result_);
+  }
+
+  UpdateResult run(const DatasetFolder& old, const UpdateOptions& update) {
+    SourceChanges changes;
+    if (update.dry_run) {
+      read_from(0, [this](Examination& examined) { revision_->finds_stored(examined); });
+      const Catalog planned(old.catalog().id(), revise(update, changes));
+      changes.any() ? conclude(planned) : describe(planned);
+      result_.parent = old.catalog().parent();
+    } else {
+      Staging staging(options_.dataset, Staging::Target::grown);
+      resumable(staging, [&] {
+        read_all(staging);
+        finish_update(staging, old, update, changes);
+      });
+    }
+    return {old.catalog().id(), std::move(result_), std::move(changes)};
+  }
+
+ private:
+  static void resumable(Staging& staging, const std::function<void()>& work) {
+    try {
+      work();
+    } catch (const Error& error) {
+      if (!staging.give_up(error.code())) throw;
+      throw Error(error.code(), error.what() +
+                                    ("; finished work is kept in " + staging.folder().string()) +
+                                    ", run the same command again to resume");
+    }
+  }
+
+  void note(const std::string& text) {
+    if (!text.empty()) result_.notes.push_back(text);
+  }
+
+  // No image was added, but the recipe may say something new about the dataset.
+  CutResult without_images(const DatasetFolder& old) {
+    if (recipe_.about == old.catalog().recipe().about) {
+      describe(old.catalog());
+    } else {
+      Tables tables = old.read_tables();
+      tables.parent = old.catalog().id();
+      tables.recipe.about = recipe_.about;
+      const std::string id = publish_version(old, tables, kUsualKeepDays);
+      describe(Catalog(id, std::move(tables)));
+    }
+    report_.save(report_file_of(options_.dataset));
+    return std::move(result_);
+  }
+
+  // Identifies the cut: an interrupted cut can be resumed only if all of this is equal.
+  Json title() const {
+    Json json = {{"journal", 1},
+                 {"recipe", to_json(recipe_)},
+                 {"images", printable(fs::canonical(options_.images).string())},
+                 {"storage", static_cast<int>(options_.storage)},
+                 {"adds_to", builder_.parent()}};
+    if (builder_.decoder() != Decoder::v1) json["decoder"] = static_cast<int>(builder_.decoder());
+    if (!withdrawn_.admitted().empty()) json["admits"] = withdrawn_.admitted();
+    return json;
+  }
+
+  // Reuses the work of an interrupted cut and does the rest.
+  void read_all(Staging& staging) {
+    JournalState done =
+        accept_journal(staging, title(), jobs_, recipe_.labels, builder_.store_begin());
+    JournalWriter journal(staging.journal(), title(), done);
+    StoreWriter store(staging.folder(),
+                      done.entries.empty() ? builder_.store_begin() : done.entries.back().store,
+                      [&](const Shard& shard) {
+                        journal.add(shard);
+                        builder_.add(shard);
+                      });
+    for (const Shard& shard : done.shards) builder_.add(shard);
+    for (JournalEntry& entry : done.entries) {
+      require_good(entry.examined);
+      take(std::move(entry.examined));
+    }
+    result_.resumed = done.entries.size();
+    read_from(done.entries.size(), [&](Examination& examined) {
+      if (!revision_ || !revision_->finds_stored(examined)) put_or_leave_out(examined, store);
+      require_good(examined);
+      journal.add({examined, store.position()});
+    });
+    store.finish();
+  }
+
+  // Decodes in parallel and writes the store in name order. Files in flight are a window of
+  // consecutive files, held in a ring of slots, because the pipeline itself would leak its items on
+  // an error.
+  void read_from(std::size_t next, const std::function<void(Examination&)>& write) {
+    namespace tbb = oneapi::tbb;
+    Progress progress("cut", jobs_.size(), "images");
+    progress.add(next);
+    const ExamineSettings settings{recipe_, angles_, options_.storage, options_.whole_bytes,
+                                   builder_.decoder()};
+    struct Slot {
+      FileEntries entries;
+      Examination examined;
+    };
+    std::vector<Slot> ring(static_cast<std::size_t>(usable_processors()) * 2);
+    const auto start = [&](tbb::flow_control& flow) -> Slot* {
+      if (next == jobs_.size()) {
+        flow.stop();
+        return nullptr;
+      }
+      Slot& slot = ring[next % ring.size()];
+      slot = {jobs_[next++], {}};
+      return &slot;
+    };
+    const auto decode = [&](Slot* slot) {
+      slot->examined = examine(slot->entries, settings);
+      return slot;
+    };
+    const auto finish = [&](Slot* slot) {
+      throw_if_stopped();
+      withdrawn_.apply(slot->examined);
+      require_good(slot->examined);
+      write(slot->examined);
+      take(std::move(slot->examined));
+      progress.add(1);
+    };
+    using tbb::filter_mode;
+    tbb::parallel_pipeline(ring.size(),
+                           tbb::make_filter<void, Slot*>(filter_mode::serial_in_order, start) &
+                               tbb::make_filter<Slot*, Slot*>(filter_mode::parallel, decode) &
+                               tbb::make_filter<Slot*, void>(filter_mode::serial_in_order, finish));
+    for (const std::string& text : withdrawn_.notes()) note(text);
+  }
+
+  void require_good(const Examination& examined) const {
+    if (examined.problems.empty() || options_.on_bad_image != OnBadImage::stop) return;
+    const std::string& problem = examined.problems.front();
+    throw Error(Errc::bad_input, examined.name + ": " + problem +
+                                     (smaller_tile_fits(problem) ? "; see --tile auto" : ""));
+  }
+
+  // A file may vanish or change after it was examined.
+  void put_or_leave_out(Examination& examined, StoreWriter& store) {
+    try {
+      put(examined, store);
+    } catch (const Error& error) {
+      if (error.code() != Errc::not_found && error.code() != Errc::bad_input) throw;
+      examined.problems.push_back(error.what());
+      examined.sources.clear();
+    }
+  }
+
+  // Stores the bodies of a file and records their position in the journal.
+  void put(Examination& examined, StoreWriter& store) {
+    std::vector<ExaminedSource>& sources = examined.sources;
+    if (sources.empty()) return;
+    if (options_.storage == Storage::in_place) {
+      for (ExaminedSource& source : sources) {
+        source.row.file.name = examined.name;
+        source.row.file.shard = kNoShard;
+      }
+      return;
+    }
+    if (options_.storage == Storage::strip) {
+      for (std::size_t i = 0; i < sources.size(); ++i) {
+        store.add(examined.bodies[i], examined.extension, sources[i].row.file);
+        result_.bytes += examined.bodies[i].size();
+      }
+    } else {
+      SourceFile file = sources.front().row.file;
+      examined.stored_from_path ? store.add_alone(examined.file.path, examined.extension, file)
+                                : store.add(examined.bodies.front(), examined.extension, file);
+      result_.bytes += file.bytes;
+      for (ExaminedSource& source : sources) source.row.file = file;
+    }
+    examined.bodies.clear();
+    store.flush();
+  }
+
+  void take(Examination examined) {
+    if (withdrawn_.skips(examined)) return;
+    for (const std::string& problem : examined.problems)
+      result_.skipped.push_back({examined.name, problem});
+    remarks_.add(examined);
+    label_notes_.add(examined);
+    report_.add(examined);
+    result_.added += examined.sources.size();
+    for (const ExaminedSource& source : examined.sources)
+      ++sizes_[{source.row.width, source.row.height}];
+    if (revision_) return revision_->add(std::move(examined));
+    if (checked_ && is_unremarkable(examined)) {
+      CheckedFiles::Sources sources;
+      for (const ExaminedSource& source : examined.sources) sources.push_back(&source);
+      checked_->confirm(examined.name, sources);
+    }
+    for (ExaminedSource& source : examined.sources) builder_.add(std::move(source));
+  }
+
+  // The tables of the next version, with the store as it was read.
+  Tables revise(const UpdateOptions& update, SourceChanges& changes) {
+    builder_.replace_old(revision_->settle());
+    if (update.as_cut) builder_.renumber_classes();
+    Tables tables;
+    explain_groups(scan_, [&] { tables = builder_.finish(); });
+    changes = revision_->changes(tables, builder_.originals());
+    for (const std::string& text : revision_->notes()) note(text);
+    if (update.show) update.show(changes);
+    return tables;
+  }
+
+  void finish_update(Staging& staging, const DatasetFolder& old, const UpdateOptions& update,
+                     SourceChanges& changes) {
+    note(note_on_small_images(result_.skipped));
+    Tables tables = revise(update, changes);
+    if (update.as_cut) note(note_on_moved_splits(options_.dataset, tables));
+    if (update.as_cut && !changes.any_but_groups()) {
+      staging.tidy(old);
+      const std::string id = amend_version(old, tables);
+      conclude(Catalog(id, std::move(tables)));
+    } else if (changes.any()) {
+      repack_store(old, staging.folder(), tables);
+      builder_.save_key();
+      const std::string id = staging.publish_next(old, tables, update.keep_days);
+      conclude(Catalog(id, std::move(tables)));
+    } else {
+      staging.tidy(old);
+      delete_ended_versions(options_.dataset);
+      describe(old.catalog());
+    }
+    report_.save(report_file_of(options_.dataset));
+    revision_->save_checked();
+  }
+
+  void finish(Staging& staging, const DatasetFolder* old) {
+    if (result_.added == 0) {
+      report_.save(report_file_of(options_.dataset));
+      if (result_.skipped.empty())
+        throw Error(Errc::bad_input, options_.images.string() +
+                                         ": all of its images were withdrawn from " +
+                                         options_.dataset.string());
+      const std::string small = note_on_small_images(result_.skipped);
+      throw Error(Errc::bad_input,
+                  options_.images.string() + ": none of its " + std::to_string(jobs_.size()) +
+                      " images can be used; the first is " + result_.skipped.front().name + ": " +
+                      result_.skipped.front().reason + (small.empty() ? "" : "; ") + small);
+    }
+    Tables tables;
+    explain_groups(scan_, [&] { tables = build(); });
+    builder_.save_key();
+    if (old == nullptr) note(note_on_moved_splits(options_.dataset, tables));
+    const std::string id = old != nullptr ? staging.publish_next(*old, tables, kUsualKeepDays)
+                                          : staging.publish(tables, withdrawn_.marks());
+    if (checked_) checked_->save();
+    report_.save(report_file_of(options_.dataset));
+    conclude(Catalog(id, std::move(tables)));
+  }
+
+  void conclude(const Catalog& catalog) {
+    describe(catalog);
+    const bool stated = std::any_of(scan_.files.begin(), scan_.files.end(),
+                                    [](const LabelledFile& file) { return !!file.split; });
+    if (!stated) note(note_on_splits(catalog));
+    for (const std::string& text : notes_on_groups(catalog)) note(text);
+    note(note_on_scales(catalog));
+    note(note_on_empty_angles(sizes_, angles_, recipe_.tiling()));
+    for (const std::string& text : remarks_.notes()) note(text);
+    for (const std::string& text : label_notes_.notes()) note(text);
+  }
+
+  // Groups may be missing because images were left out; the error then names the first of them.
+  Tables build() {
+    try {
+      return builder_.finish();
+    } catch (const Error& error) {
+      if (error.code() != Errc::bad_input || result_.skipped.empty()) throw;
+      const SkippedImage& first = result_.skipped.front();
+      throw Error(error.code(), error.what() + ("; " + count_of(result_.skipped.size(), "image")) +
+                                    " left out before, for example " + first.name + ": " +
+                                    first.reason);
+    }
+  }
+
+  void describe(const Catalog& catalog) {
+    result_.id = catalog.id();
+    result_.parent = catalog.parent();
+    result_.anonymous = catalog.anonymous();
+    result_.sources = catalog.sources().size();
+    result_.fragments = catalog.kept();
+    result_.left_out = catalog.fragments() - catalog.kept();
+  }
+
+  const CutOptions& options_;
+  const Recipe recipe_;
+  const std::vector<Angle> angles_;
+  const SourceScan scan_;
+  std::vector<FileEntries> jobs_;
+  TableBuilder builder_;
+  WithdrawnFilter withdrawn_;
+  std::optional<Revision> revision_;     // only in an update
+  std::optional<CheckedFiles> checked_;  // only if a new dataset expects updates
+  CutReport report_;
+  Remarks remarks_;
+  LabelNotes label_notes_;
+  SizeCounts sizes_;  // of the added sources
+  CutResult result_;
+};
+
+}  // namespace
+
+fs::path report_file_of(const fs::path& dataset) {
+  return (dataset.has_filename() ? dataset : dataset.parent_path()).string() + ".report.csv";
+}
+
+fs::path key_file_of(const fs::path& dataset) {
+  return (dataset.has_filename() ? dataset : dataset.parent_path()).string() + ".key.csv";
+}
+
+CutResult cut(const CutOptions& options) {
+  options.recipe.validate();
+  if (options.anonymous && options.storage == Storage::in_place) {
+    throw Error(Errc::usage,
+                "--in-place keeps file names, so the dataset cannot be --anonymous; leave out one "
+                "of the two "
+                "options");
+  }
+  const auto old = open_existing(options);
+  if (old == nullptr) return Cutter(options, nullptr).run(nullptr);
+  const CutOptions adopted = adopt(options, *old);
+  return Cutter(adopted, old.get()).run(old.get());
+}
+
+UpdateResult update(const UpdateOptions& options) {
+  const DatasetFolder old(options.dataset);
+  const CutOptions adopted = adopt({.images = options.images,
+                                    .dataset = options.dataset,
+                                    .recipe = old.catalog().recipe(),
+                                    .asked_keys = std::nullopt,
+                                    .on_bad_image = options.on_bad_image,
+                                    .groups = options.groups},
+                                   old);
+  const std::string& place = old.catalog().in_place();
+  std::error_code absent;
+  if (!place.empty() && fs::canonical(options.images, absent) != place) {
+    throw Error(Errc::usage, options.dataset.string() + ": its sources are used in place in " +
+                                 place + "; name that folder");
+  }
+  return Cutter(adopted, &old, &options).run(old, options);
+}
+
+}  // namespace frag

@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Lays the mask or the outlines of a source on its pixels. Thread-safe.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "libfrag/dataset/source_table.h"
+#include "libfrag/image/formats/read.h"
+#include "libfrag/labels/labels.h"
+#include "libfrag/labels/masks/label_map.h"
+
+namespace frag {
+
+struct SourceLabels {
+  LabelMap map;
+  std::vector<std::string> classes;  // names for its numbers
+  std::vector<std::string> notes;
+};
+
+// The recipe's labels are within sources. With a tile of kLattice, each pixel is a cell, up to
+// CellGrid::kMaxCells. Errc::bad_input if the labels are missing, damaged or of another size.
+SourceLabels read_source_labels(const LabelledFile& entry, const ImageFile& file,
+                                const Recipe& recipe, const Source& row);
+
+// The same errors, as far as the size of a mask or the outlines show them. Reads no pixels.
+void require_labels(const LabelledFile& entry, const ImageFile& file, const Recipe& recipe,
+                    const Source& row);
+
+}  // namespace frag

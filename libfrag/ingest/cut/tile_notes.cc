@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "libfrag/ingest/cut/tile_notes.h"
+
+#include <re2/re2.h>
+
+#include <algorithm>
+#include <set>
+
+#include "libfrag/base/text.h"
+
+namespace frag {
+
+std::size_t empty_angles(std::int64_t width, std::int64_t height, std::span<const Angle> angles,
+                         const TilingSpec& spec) {
+  return static_cast<std::size_t>(std::ranges::count_if(angles, [&](const Angle& angle) {
+    return AngleGrid(width, height, angle, spec).tiles() == 0;
+  }));
+}
+
+// Reasons are only text, also in the journal of an interrupted cut.
+bool smaller_tile_fits(const std::string& reason) {
+  static const RE2 kFits(R"(too small for a fragment of \d+ pixels; a tile of (\d+) would fit$)");
+  std::int64_t tile = 0;
+  return RE2::PartialMatch(reason, kFits, &tile) && tile >= kSmallestTile;
+}
+
+std::string note_on_small_images(const std::vector<SkippedImage>& skipped) {
+  std::set<std::string> names;
+  for (const SkippedImage& image : skipped) {
+    if (smaller_tile_fits(image.reason)) names.insert(image.name);
+  }
+  if (names.empty()) return {};
+  return count_of(names.size(), "image") + (names.size() == 1 ? " is" : " are") +
+         " too small for the tile; for a new dataset, --tile auto chooses one that fits all";
+}
+
+std::string note_on_empty_angles(const SizeCounts& sizes, std::span<const Angle> angles,
+                                 const TilingSpec& spec) {
+  std::uint64_t all = 0, affected = 0, most = 0;
+  std::string example;
+  for (const auto& [size, count] : sizes) {
+    all += count;
+    const std::size_t empty = empty_angles(size.first, size.second, angles, spec);
+    if (2 * empty <= angles.size()) continue;
+    affected += count;
+    if (count <= most) continue;
+    most = count;
+    example = std::to_string(size.first) + "x" + std::to_string(size.second) +
+              " pixels hold a tile of " + std::to_string(spec.tile) + " at only " +
+              std::to_string(angles.size() - empty) + " of " + count_of(angles.size(), "angle");
+  }
+  if (affected == 0 || 2 * affected < all) return {};
+  return "most angles yield no fragment in " + format_count(affected) + " of " +
+         count_of(all, "source") + ": " + example +
+         "; a smaller tile, as from --tile auto, can be turned";
+}
+
+}  // namespace frag

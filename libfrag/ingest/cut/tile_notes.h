@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Notes on a tile that is too large for the images. Pure functions; thread-safe.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <span>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "frag/cut.h"
+#include "libfrag/image/geometry/tiling.h"
+
+namespace frag {
+
+// The smallest tile that Recipe::validate() accepts.
+inline constexpr std::int64_t kSmallestTile = 8;
+
+// Numbers of sources, by width and height.
+using SizeCounts = std::map<std::pair<std::int64_t, std::int64_t>, std::uint64_t>;
+
+// How many of `angles` give an image of this size no fragment.
+std::size_t empty_angles(std::int64_t width, std::int64_t height, std::span<const Angle> angles,
+                         const TilingSpec& spec);
+
+// Whether `reason` is a too_small_text() for which a valid tile would do.
+bool smaller_tile_fits(const std::string& reason);
+
+// Points to --tile auto if images were left out for their size; otherwise empty.
+std::string note_on_small_images(const std::vector<SkippedImage>& skipped);
+
+// Empty unless most angles give no fragment in at least half of the sources.
+std::string note_on_empty_angles(const SizeCounts& sizes, std::span<const Angle> angles,
+                                 const TilingSpec& spec);
+
+}  // namespace frag

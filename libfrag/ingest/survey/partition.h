@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Divisions of sources into parts, such as classes or groups. Pure functions; thread-safe.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <vector>
+
+#include "libfrag/dataset/split/united_groups.h"
+
+namespace frag {
+
+// For each source, the first source of its part. So equal divisions are equal vectors.
+using Partition = std::vector<std::uint32_t>;
+
+// Sources with equal key_of(source) are one part.
+template <class KeyOf>
+Partition partition_by(std::size_t sources, const KeyOf& key_of) {
+  std::map<decltype(key_of(0U)), std::uint32_t> first_of;
+  Partition parts(sources);
+  for (std::uint32_t i = 0; i < sources; ++i)
+    parts[i] = first_of.emplace(key_of(i), i).first->second;
+  return parts;
+}
+
+template <class Value>
+Partition partition_of(const std::vector<Value>& values) {
+  return partition_by(values.size(), [&](std::uint32_t i) { return values[i]; });
+}
+
+std::size_t count_parts(const Partition& parts);
+// Pairs each source with the first one of its part, for unite_groups().
+std::vector<SourcePair> pairs_of(const Partition& parts);
+
+// Sources share a part if they do in both.
+Partition intersected(const Partition& one, const Partition& other);
+// Sources share a part if a chain of parts of either connects them.
+Partition united(const Partition& one, const Partition& other);
+// Whether each part of `fine` lies within one of `coarse`.
+bool refines(const Partition& fine, const Partition& coarse);
+
+}  // namespace frag

@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Proposes the keys `channels`, `dyes`, `range` and `field` from some of the images. Thread-safe.
+#pragma once
+
+#include <vector>
+
+#include "libfrag/dataset/recipe/asked_recipe.h"
+#include "libfrag/ingest/survey/proposal.h"
+#include "libfrag/labels/labels.h"
+
+namespace frag {
+
+struct PixelScope {
+  std::size_t images = 64;   // that are read
+  bool converts = true;      // vendor files are converted, and channel files joined, to read them
+  bool blends_dyes = false;  // fragments may have at most three channels
+};
+
+// Proposes no key that `asked` states. Images that cannot be read say nothing.
+std::vector<Proposal> survey_pixels(const std::vector<LabelledFile>& files,
+                                    const AskedRecipe& asked, const PixelScope& scope);
+
+}  // namespace frag

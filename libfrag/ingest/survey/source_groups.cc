@@ -1,0 +1,145 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "libfrag/ingest/survey/source_groups.h"
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "libfrag/audit/check.h"
+#include "libfrag/base/csv_cell.h"
+#include "libfrag/base/text.h"
+#include "libfrag/base/unicode.h"
+#include "libfrag/ingest/cut/group_table.h"
+#include "libfrag/ingest/cut/splits.h"
+#include "libfrag/ingest/update/new_version.h"
+
+namespace frag {
+namespace {
+
+using SourceNames = std::vector<std::string>;  // a text per source
+
+SourceNames given_groups(const DatasetFolder& folder, const std::filesystem::path& table) {
+  Tables tables = folder.read_tables();
+  if (!table.empty()) GroupTable(table).apply(tables);
+  SourceNames groups;
+  for (std::size_t i = 0; i < tables.sources.size(); ++i)
+    groups.push_back(normal_form(tables.sources.group(i)));
+  return groups;
+}
+
+// The groups that sources have if the user states none: the pages and boxes of a file.
+SourceNames plain_groups(const Catalog& catalog) {
+  SourceNames groups;
+  for (std::size_t i = 0; i < catalog.sources().size(); ++i) {
+    std::string name(catalog.sources().name(i));
+    const std::size_t end = name.find('#', name.find_last_not_of("#0123456789,"));
+    if (catalog.recipe().labels.from != LabelsFrom::set && end != std::string::npos)
+      name.resize(end);
+    groups.push_back(normal_form(name));
+  }
+  return groups;
+}
+
+// Groups of copies are named after a file. The user's have other names, unless a rule states them.
+bool are_stated(const Catalog& catalog, const SourceNames& given, const SourceNames& plain) {
+  const std::set<std::string> files(plain.begin(), plain.end());
+  if (catalog.anonymous()) return partition_of(given) != partition_of(plain);
+  return !catalog.recipe().group.empty() ||
+         std::ranges::any_of(given, [&](const std::string& name) { return !files.contains(name); });
+}
+
+// With masks or outlines, sources are compared with those that have the same classes.
+Partition classes_of_sources(const Catalog& catalog) {
+  return partition_by(catalog.sources().size(), [&](std::uint32_t source) {
+    std::set classes{catalog.sources().class_number(source)};
+    for (const ClassRun& run : catalog.runs(source)) {
+      if (run.count > 0) classes.insert(run.class_number);
+    }
+    return classes;
+  });
+}
+
+std::string with_count(const GroupEvidence& evidence) {
+  return evidence.origin + " (" + count_of(evidence.groups, "group") + ")";
+}
+
+}  // namespace
+
+SourceGroups survey_groups(const DatasetFolder& folder, const GroupRequest& request) {
+  const Catalog& catalog = folder.catalog();
+  const SourceNames plain = plain_groups(catalog);
+  const bool compares = plain.size() <= kMostCompared;
+  SourceGroups groups;
+  groups.given = given_groups(folder, request.table);
+  groups.inferred =
+      request.infers && request.table.empty() && !are_stated(catalog, groups.given, plain);
+  Resemblances similar =
+      groups.inferred ? find_resemblances(folder, compares)
+                      : Resemblances{compares ? find_copies(folder) : find_equal_sources(catalog)};
+  groups.copies = std::move(similar.copies);
+  groups.united = unite_groups(groups.given, groups.copies);
+  groups.given_join =
+      !refines(partition_of(groups.given), partition_of(unite_groups(plain, groups.copies)));
+  if (groups.given_join) groups.inferred = false;
+  if (!groups.inferred) return groups;
+
+  groups.overlaps = std::move(similar.overlaps);
+  groups.hidden = find_hidden_groups({plain, classes_of_sources(catalog), request.columns},
+                                     similar.appearances, partition_of(groups.united),
+                                     partition_of(unite_groups(groups.united, groups.overlaps)));
+  groups.united = unite_groups(groups.given, pairs_of(groups.hidden.groups));
+  return groups;
+}
+
+std::string evidence_for(const HiddenGroups& hidden) {
+  if (hidden.taken.empty()) return "from images that show the same place";
+  std::vector<std::string> origins, correlations;
+  for (const GroupEvidence& one : hidden.taken) {
+    origins.push_back(one.origin);
+    correlations.push_back(format_fixed(one.correlation, 2));
+  }
+  return "from " + join(origins, ", and ") +
+         ": their images are more similar than others of their class (correlation " +
+         join(correlations, " and ") + ")";
+}
+
+std::vector<std::string> doubts_about(const HiddenGroups& hidden) {
+  std::vector<std::string> doubts;
+  if (!hidden.finer.empty()) {
+    doubts.push_back(
+        "the specimens could also be " + with_count(hidden.finer.front()) +
+        "; the coarser groups are used, unless you state yours with --group or --groups");
+  }
+  if (!hidden.across.empty()) {
+    doubts.push_back(
+        "images are also similar by " + with_count(hidden.across.front()) +
+        "; tests do not keep those apart, unless you state them with --group or --groups");
+  }
+  return doubts;
+}
+
+// resplit() would overrule stated splits, and give an id that no cut gives.
+std::string regroup(const DatasetFolder& folder, const SourceNames& groups, bool keeps_splits) {
+  Tables tables = folder.read_tables();
+  bool changed = false;
+  for (std::size_t i = 0; i < groups.size(); ++i) {
+    if (normal_form(tables.sources.group(i)) == groups[i]) continue;
+    tables.sources.set_group(i, groups[i]);
+    changed = true;
+  }
+  if (!changed) return folder.catalog().id();
+  if (!keeps_splits) assign_splits(tables, parse_split(tables.recipe.split), tables.recipe.seed);
+  return amend_version(folder, tables);
+}
+
+std::string table_of_groups(const SourceTable& sources, const SourceNames& groups) {
+  std::map<std::string, std::uint32_t> members;
+  for (const std::string& group : groups) ++members[group];
+  std::string csv = "source,group\n";
+  for (std::size_t i = 0; i < sources.size(); ++i) {
+    if (members[groups[i]] > 1) csv += csv_cell(sources.name(i)) + "," + csv_cell(groups[i]) + "\n";
+  }
+  return csv;
+}
+
+}  // namespace frag

@@ -1,0 +1,171 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "libfrag/ingest/survey/surveyed_cut.h"
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <string_view>
+
+#include "libfrag/base/error.h"
+#include "libfrag/base/text.h"
+#include "libfrag/dataset/folder.h"
+#include "libfrag/dataset/layout.h"
+#include "libfrag/dataset/recipe/recipe_toml.h"
+#include "libfrag/ingest/cut/early_split.h"
+#include "libfrag/ingest/cut/group_notes.h"
+#include "libfrag/ingest/cut/splits.h"
+#include "libfrag/ingest/survey/folder_survey.h"
+#include "libfrag/ingest/survey/source_groups.h"
+
+namespace frag {
+namespace {
+
+constexpr PixelScope kForAdvice{.images = 4, .converts = false};
+
+const std::filesystem::path& usable_place(const CutRequest& request) {
+  if (request.storage == Storage::in_place && is_image_archive(request.images)) {
+    throw Error(
+        Errc::usage,
+        "the images of an archive cannot be used in place; unpack it, or leave out --in-place");
+  }
+  return request.images;
+}
+
+std::string command_of_request(const CutRequest& request) {
+  const std::string images = shell_word(request.images.string());
+  std::string command = request.dataset.empty()
+                            ? "frag plan " + images
+                            : "frag cut " + images + " " + shell_word(request.dataset.string());
+  if (request.on_existing == OnExisting::replace) command += " --force";
+  if (request.on_bad_image == OnBadImage::stop) command += " --strict";
+  if (request.storage == Storage::strip) command += " --strip";
+  if (request.storage == Storage::in_place) command += " --in-place";
+  if (request.anonymous) command += " --anonymous";
+  if (!request.groups.empty()) command += " --groups " + shell_word(request.groups.string());
+  return command + options_text(request.recipe, request.keys) + " --survey";
+}
+
+// Pages and boxes are one group anyway, so the first row of their file stands for them.
+NamedColumns columns_of_files(const SourceScan& scan, const SourceTable& sources) {
+  std::map<std::string_view, const LabelledFile*> entry_of;
+  for (const LabelledFile& file : scan.files) entry_of.emplace(file.name, &file);
+  NamedColumns columns;
+  for (const std::string& title : scan.other_columns) columns.emplace_back(title, sources.size());
+  for (std::size_t i = 0; i < sources.size(); ++i) {
+    const auto entry = entry_of.find(sources.group(i));
+    for (std::size_t k = 0; k < columns.size() && entry != entry_of.end(); ++k)
+      columns[k].second[i] = entry->second->others[k];
+  }
+  return columns;
+}
+
+std::vector<std::string> notes_on_division(const Catalog& catalog) {
+  std::vector<std::string> notes = notes_on_groups(catalog);
+  notes.push_back(note_on_splits(catalog));
+  std::erase(notes, "");
+  return notes;
+}
+
+}  // namespace
+
+SurveyedCut::SurveyedCut(const CutRequest& request)
+    : recipe_(request.recipe, request.keys),
+      images_(usable_place(request)),
+      notes_(images_.notes()) {
+  if (request.on_existing == OnExisting::add && !request.dataset.empty() &&
+      std::filesystem::exists(request.dataset / kDatasetFile)) {
+    is_new_ = false;
+    follow_dataset(request);
+  } else {
+    survey_new(request);
+  }
+}
+
+void SurveyedCut::survey_new(const CutRequest& request) {
+  // The surround of a round field would pass for the specimen, and the specimen be left out.
+  const bool needs_field = recipe_.provisional().detail_rule().seeks_dark_foreground();
+  const FolderSurvey survey =
+      survey_folder(images(), recipe_, {.pixels = request.survey ? PixelScope() : kForAdvice});
+  if (request.survey) survey.require_clear(command_of_request(request));
+  std::vector<KeyText> keys;
+  for (const Proposal& proposal : survey.proposals) {
+    const bool applies = request.survey || (needs_field && proposal.key == "field");
+    if (applies) keys.emplace_back(proposal.key, proposal.value);
+    notes_.push_back(
+        proposal.evidence +
+        (applies ? ", so the recipe has " : "; a cut ignores this unless you add --survey or ") +
+        proposal.option());
+  }
+  recipe_ = recipe_.with(keys);
+  notes_.insert(notes_.end(), survey.notes.begin(), survey.notes.end());
+  if (!survey.problem.empty()) notes_.push_back(survey.problem);
+  for (const Proposal& reading : survey.readings)
+    notes_.back() += "; if " + reading.evidence + ", give " + reading.option();
+}
+
+void SurveyedCut::group_sources(const CutRequest& request, CutResult& result) const {
+  if (!request.survey) return;
+  std::vector<std::string>& notes = result.notes;
+  if (!is_new_ || request.anonymous) {
+    notes.emplace_back(
+        "groups are searched only in a new dataset that is not anonymous; state them with --group "
+        "or --groups");
+    return;
+  }
+  const DatasetFolder folder(request.dataset);
+  const SourceTable& sources = folder.catalog().sources();
+  const SourceScan scan = scan_for_split(images(), folder.catalog().recipe(), nullptr, true);
+  const SourceGroups groups =
+      survey_groups(folder, {request.groups, columns_of_files(scan, sources)});
+  for (std::string& doubt : doubts_about(groups.hidden)) notes.push_back(std::move(doubt));
+  if (groups.united == groups.given) return;
+  const Partition parts = partition_of(groups.united);
+  const std::string found = "the survey has found " + count_of(count_parts(parts), "group") + ", " +
+                            evidence_for(groups.hidden) +
+                            "; if each image is a specimen, give --group '(.*)'";
+  notes.push_back(found);
+  if (std::ranges::any_of(scan.files,
+                          [](const LabelledFile& file) { return file.split.has_value(); })) {
+    const auto split_of = [&](std::uint32_t source) { return sources.split(source); };
+    if (!refines(parts, partition_by(parts.size(), split_of)))
+      notes.emplace_back(
+          "the stated splits divide some of these groups, so a test will promise too much; frag "
+          "split divides the dataset again");
+    result.id = regroup(folder, groups.united, true);
+    return;
+  }
+  try {
+    result.id = regroup(folder, groups.united, false);
+  } catch (const Error& error) {
+    if (error.code() != Errc::bad_input) throw;
+    throw Error(error.code(),
+                error.what() + ("\n  " + found) +
+                    "\n  the dataset is split by image until you cut it again with --force");
+  }
+  for (const std::string& note : notes_on_division(folder.catalog())) std::erase(notes, note);
+  for (std::string& note : notes_on_division(DatasetFolder(request.dataset).catalog()))
+    notes.push_back(std::move(note));
+}
+
+// A dataset keeps what the survey of its first images has chosen.
+void SurveyedCut::follow_dataset(const CutRequest& request) {
+  std::set<std::string_view> surveyed{"field"};
+  if (request.survey) surveyed.insert({"labels", "exclude", "links", "channels", "range"});
+  const Recipe its = DatasetFolder(request.dataset).catalog().recipe();
+  const Json all = to_json(its);
+  std::vector<KeyText> kept;
+  for (const auto& [key, value] : all.items()) {
+    if (surveyed.contains(key) && !recipe_.states(key))
+      kept.emplace_back(key, value.is_string() ? value.get<std::string>() : value.dump());
+  }
+  recipe_ = recipe_.with(kept);
+  for (const Proposal& proposal :
+       survey_folder(images(), AskedRecipe::of_toml(to_toml(its))).proposals) {
+    notes_.push_back(
+        proposal.evidence +
+        ", but the dataset keeps its recipe; to act on that, cut all images again with --force " +
+        proposal.option());
+  }
+}
+
+}  // namespace frag

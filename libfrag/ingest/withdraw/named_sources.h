@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Which sources the names of a withdrawal mean. Belongs to one thread.
+#pragma once
+
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "libfrag/dataset/catalog.h"
+#include "libfrag/ingest/withdraw/withdraw.h"
+#include "libfrag/labels/labels.h"
+
+namespace frag {
+
+class NamedForWithdrawal {
+ public:
+  // `options` must outlive it. With their `folder`, errors as scan_for_split().
+  NamedForWithdrawal(const WithdrawOptions& options, const Recipe& recipe);
+
+  // `row` has its original name and group.
+  bool has(const Source& row);
+  bool has_group(const std::string& name) const;
+  // Errc::not_found, with a similar name, if one of the names has matched no row so far.
+  void require_found() const;
+
+ private:
+  std::string group_of(const Source& row) const;
+  std::string similar_to(const std::string& name) const;
+
+  const WithdrawOptions& options_;
+  std::map<std::string, bool> groups_, images_;              // whether a source has the name
+  std::map<std::string, std::vector<LabelledFile>> stated_;  // by file; each has its group
+  std::set<std::string> others_;                             // names that were not asked for
+};
+
+}  // namespace frag

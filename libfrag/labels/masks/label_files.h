@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Writes a LabelImage with a palette, for ImageJ, QuPath and napari. Both functions replace `path`
+// atomically, and throw Errc::io.
+#pragma once
+
+#include <cstdint>
+#include <filesystem>
+#include <string>
+#include <vector>
+
+#include "libfrag/image/draw.h"
+#include "libfrag/labels/masks/label_image.h"
+
+namespace frag {
+
+// How a class is written.
+struct PaletteEntry {
+  std::uint8_t number = 0;
+  Colour colour{};
+};
+
+// It holds all pixels in memory.
+void write_label_png(const std::filesystem::path& path, const LabelImage& labels,
+                     const std::vector<PaletteEntry>& classes);
+
+// A pyramidal OME-TIFF without loss. A scale of 0 means unknown.
+void write_label_tiff(const std::filesystem::path& path, const LabelImage& labels,
+                      const std::vector<PaletteEntry>& classes, const std::string& name,
+                      double micrometres_per_pixel);
+
+}  // namespace frag

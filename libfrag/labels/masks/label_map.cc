@@ -1,0 +1,186 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "libfrag/labels/masks/label_map.h"
+
+#include <algorithm>
+#include <cstdlib>
+#include <utility>
+
+#include "libfrag/base/error.h"
+
+namespace frag {
+
+LabelMap::LabelMap(CellGrid grid, std::vector<std::uint8_t> cells)
+    : grid_(std::move(grid)), cells_(std::move(cells)) {
+  if (static_cast<std::int64_t>(cells_.size()) != grid_.cells()) {
+    throw Error(Errc::internal, "a label map of " + std::to_string(cells_.size()) +
+                                    " cells for a grid of " + std::to_string(grid_.cells()));
+  }
+  for (const std::uint8_t cell : cells_) {
+    if (cell != kNone) classes_ = std::max<std::size_t>(classes_, cell + std::size_t{1});
+  }
+}
+
+std::optional<std::uint32_t> class_of_tile(const LabelMap& map, const Angle& angle,
+                                           const TileFrame& frame, std::int64_t min_share) {
+  TileCells cells;
+  map.grid().cells_of_tile(angle, frame, cells);
+  // Neighbouring points mostly have the same class; four counters used in turn avoid waiting for
+  // one another.
+  constexpr std::size_t kTurns = 4;
+  std::uint16_t counts[kTurns][LabelMap::kNone + 1];
+  for (auto& turn : counts) {
+    std::fill_n(turn, map.classes(), std::uint16_t{0});
+    turn[LabelMap::kNone] = 0;
+  }
+  const std::uint8_t* classes = map.cells().data();
+  for (std::size_t i = 0; i < cells.size(); i += kTurns) {
+    for (std::size_t turn = 0; turn < kTurns; ++turn) ++counts[turn][classes[cells[i + turn]]];
+  }
+  std::int64_t most = 0;
+  std::uint32_t best = 0;
+  for (std::uint32_t number = 0; number < map.classes(); ++number) {
+    std::int64_t count = 0;
+    for (const auto& turn : counts) count += turn[number];
+    if (count <= most) continue;
+    most = count;
+    best = number;
+  }
+  if (most * kMillion < std::max<std::int64_t>(1, min_share) * kLatticePoints) return std::nullopt;
+  return best;
+}
+
+CellGrid mask_grid(const Placement& placement, std::int64_t mask_width, std::int64_t mask_height,
+                   std::int64_t tile) {
+  const std::int64_t width = placement.original_width, height = placement.original_height;
+  const Box& region = placement.region;
+  if (mask_width == region.width && mask_height == region.height) {
+    const Placement shown{placement.width,
+                          placement.height,
+                          {0, 0, mask_width, mask_height},
+                          mask_width,
+                          mask_height};
+    return CellGrid::for_tile(shown, mask_width, mask_height, tile);
+  }
+  // At 1/k of the size, each edge differs from width / k and height / k by less than one of its own
+  // pixels.
+  const std::int64_t skew = std::abs(mask_width * height - mask_height * width);
+  if (mask_width > width || mask_height > height || skew >= std::max(width, height)) {
+    const auto size = [](std::int64_t w, std::int64_t h) {
+      return std::to_string(w) + "x" + std::to_string(h);
+    };
+    const bool is_cropped = region.width != width || region.height != height;
+    throw Error(Errc::bad_input,
+                "the mask has " + size(mask_width, mask_height) + " pixels and its source " +
+                    size(width, height) +
+                    (is_cropped ? " (" + size(region.width, region.height) + " after the crop)"
+                                : std::string()) +
+                    "; it must show the whole source, at the same or a smaller scale" +
+                    (is_cropped ? ", or the cropped source at the same scale" : ""));
+  }
+  return CellGrid::for_tile(placement, mask_width, mask_height, tile);
+}
+
+LabelMapBuilder::LabelMapBuilder(CellGrid grid, std::span<const MaskColour> colours)
+    : grid_(std::move(grid)),
+      colours_(colours.begin(), colours.end()),
+      counts_(static_cast<std::size_t>(grid_.columns()) * (colours.size() + 1)) {
+  if (colours_.size() > kMaxMapClasses) {
+    throw Error(Errc::usage, "the mask has " + std::to_string(colours_.size()) +
+                                 " classes; the limit is " + std::to_string(kMaxMapClasses));
+  }
+  for (MaskColour gray = 0; gray < 256; ++gray) gray_kinds_.push_back(kind_of(gray * 0x010101));
+  cells_.reserve(static_cast<std::size_t>(grid_.cells()));
+}
+
+std::uint8_t LabelMapBuilder::kind_of(MaskColour colour) const {
+  return static_cast<std::uint8_t>(std::find(colours_.begin(), colours_.end(), colour) -
+                                   colours_.begin());
+}
+
+void LabelMapBuilder::add_rows(std::int64_t top, const Image& band) {
+  if (top != next_row_ || band.width() != grid_.raster_width() ||
+      band.height() > grid_.raster_height() - top) {
+    throw Error(Errc::internal, "rows of a mask out of order: " + std::to_string(band.height()) +
+                                    " of " + std::to_string(band.width()) + " pixels at " +
+                                    std::to_string(top));
+  }
+  for (std::int64_t y = 0; y < band.height(); ++y) {
+    count_row(kinds_of_row(band, y));
+    ++next_row_;
+    if (next_row_ % grid_.cell() == 0 || next_row_ == grid_.raster_height()) close_cells();
+  }
+}
+
+// The class number of each pixel in a row; the number of classes stands for no class.
+const std::uint8_t* LabelMapBuilder::kinds_of_row(const Image& band, std::int64_t y) {
+  line_.resize(static_cast<std::size_t>(band.width()));
+  std::uint8_t* out = line_.data();
+  const std::uint8_t* row = band.row(y);
+  const std::uint16_t* deep = band.row16(y);
+  if (band.bits() == 16) {
+    for (std::size_t x = 0; x < line_.size(); ++x)
+      out[x] = deep[x] < 256 ? gray_kinds_[deep[x]] : kind_of(mask_value(deep[x]));
+  } else if (band.channels() == 1) {
+    for (std::size_t x = 0; x < line_.size(); ++x) out[x] = gray_kinds_[row[x]];
+  } else {
+    // Masks are flat: the previous pixel nearly always has the same colour.
+    MaskColour last = 0;
+    std::uint8_t kind = gray_kinds_[0];
+    for (std::size_t x = 0; x < line_.size(); ++x, row += 3) {
+      const auto colour = static_cast<MaskColour>(row[0] << 16 | row[1] << 8 | row[2]);
+      if (colour != last) kind = kind_of(last = colour);
+      out[x] = kind;
+    }
+  }
+  return out;
+}
+
+// Counts by runs, because most pixels of a mask's cell have the same class.
+void LabelMapBuilder::count_row(const std::uint8_t* kinds) {
+  const std::size_t width = line_.size();
+  const auto cell = static_cast<std::size_t>(grid_.cell());
+  std::uint32_t* counts = counts_.data();
+  for (std::size_t x = 0; x < width; counts += colours_.size() + 1) {
+    const std::size_t right = std::min(x + cell, width);
+    while (x < right) {
+      const std::size_t first = x;
+      while (x < right && kinds[x] == kinds[first]) ++x;
+      counts[kinds[first]] += static_cast<std::uint32_t>(x - first);
+    }
+  }
+}
+
+void LabelMapBuilder::close_cells() {
+  const std::size_t kinds = colours_.size() + 1;
+  for (std::size_t at = 0; at < counts_.size(); at += kinds) {
+    std::uint8_t best = LabelMap::kNone;
+    std::uint32_t most = counts_[at + kinds - 1];
+    has_others_ = has_others_ || most > 0;
+    for (std::size_t i = 0; i + 1 < kinds; ++i) {
+      if (counts_[at + i] <= most) continue;
+      most = counts_[at + i];
+      best = static_cast<std::uint8_t>(i);
+    }
+    cells_.push_back(best);
+  }
+  std::fill(counts_.begin(), counts_.end(), 0);
+}
+
+LabelMap LabelMapBuilder::finish() {
+  return LabelMap(std::move(grid_), std::move(cells_));
+}
+
+std::vector<MaskColour> mask_colours(const LabelRule& rule, std::span<const std::string> classes) {
+  std::vector<MaskColour> colours;
+  for (const std::string& name : classes) {
+    const auto found = rule.values.find(name);
+    if (found == rule.values.end()) {
+      throw Error(Errc::usage,
+                  "labels.values has no value for the class \"" + name + "\"; add one");
+    }
+    colours.push_back(found->second);
+  }
+  return colours;
+}
+
+}  // namespace frag

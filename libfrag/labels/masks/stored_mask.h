@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The numbers that a mask stores, if a reader of images would change them: the indices of a
+// palette, and TIFF samples that are signed, floats or deeper than 16 bits.
+//
+// Errors are Errc::bad_input. An object belongs to one thread.
+#pragma once
+
+#include <cstdint>
+#include <filesystem>
+#include <functional>
+#include <memory>
+#include <span>
+#include <vector>
+
+#include "libfrag/dataset/recipe/label_rule.h"
+
+namespace frag {
+
+class StoredMask {
+ public:
+  // Stands for a float that is not a whole number.
+  static constexpr std::int64_t kFraction = INT64_MIN;
+  using VisitRow = std::function<void(std::span<const std::int64_t> numbers)>;
+
+  // Null for any other file, and for a palette unless `as_indices`.
+  static std::unique_ptr<StoredMask> open(const std::filesystem::path& path, bool as_indices);
+  virtual ~StoredMask() = default;
+
+  // Visits the rows of a page from the top.
+  virtual void read(std::uint32_t page, const VisitRow& visit) = 0;
+
+  std::int64_t width = 0;
+  std::int64_t height = 0;
+  std::uint32_t pages = 1;
+  std::vector<MaskColour> palette;  // empty: none
+};
+
+}  // namespace frag

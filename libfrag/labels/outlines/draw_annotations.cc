@@ -1,0 +1,158 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Rasterizes polygons to cells: an even-odd scan over cell centres in exact integers.
+#include <algorithm>
+#include <utility>
+
+#include "libfrag/base/error.h"
+#include "libfrag/labels/masks/label_map.h"
+
+namespace frag {
+namespace {
+
+// The cell centres along one axis of the raster, in annotation units.
+class CellAxis {
+ public:
+  CellAxis(std::int64_t pixels, std::int64_t cell, std::int64_t count)
+      : pixels_(pixels), cell_(cell), count_(count) {}
+
+  // The last cell may be truncated by the end of the raster.
+  std::int64_t centre(std::int64_t i) const {
+    return (i * cell_ + std::min((i + 1) * cell_, pixels_)) * (kAnnotationUnit / 2);
+  }
+  // The first cell whose centre is at or after `place`; the count of cells if there is none.
+  std::int64_t first_at(std::int64_t place) const {
+    const std::int64_t step = cell_ * kAnnotationUnit;
+    // distance from the centre of an untruncated cell 0
+    const std::int64_t beyond = place - step / 2;
+    const std::int64_t i = beyond <= 0 ? 0 : std::min((beyond + step - 1) / step, count_ - 1);
+    return centre(i) >= place ? i : count_;
+  }
+
+ private:
+  const std::int64_t pixels_;
+  const std::int64_t cell_;
+  const std::int64_t count_;
+};
+
+// ceil(a / b), b > 0.
+std::int64_t ceil_div(std::int64_t a, std::int64_t b) {
+  return a / b + (a % b > 0 ? 1 : 0);
+}
+
+struct Range {
+  std::int64_t first = 0;
+  std::int64_t end = 0;
+};
+
+class Painter {
+ public:
+  explicit Painter(const CellGrid& grid)
+      : cells(static_cast<std::size_t>(grid.cells()), LabelMap::kNone),
+        columns_(grid.columns()),
+        x_axis_(grid.raster_width(), grid.cell(), grid.columns()),
+        y_axis_(grid.raster_height(), grid.cell(), grid.rows()) {}
+
+  void paint(const Region& region, std::uint8_t class_number) {
+    AnnotationPoint low = region.rings.front().front(), high = low;
+    for (const auto& ring : region.rings) {
+      for (const auto& point : ring) {
+        low = {std::min(low.x, point.x), std::min(low.y, point.y)};
+        high = {std::max(high.x, point.x), std::max(high.y, point.y)};
+      }
+    }
+    rows_ = {y_axis_.first_at(low.y), y_axis_.first_at(high.y)};
+    touched_ = {x_axis_.first_at(low.x), x_axis_.first_at(high.x)};
+    if (rows_.first == rows_.end || touched_.first == touched_.end) return;
+    std::vector<std::uint8_t> inside = inside_of(region.rings);
+    for (const AnnotationRing& ring : region.cut_outs) cut_out(ring, inside);
+    fill(inside, class_number);
+  }
+
+  std::vector<std::uint8_t> cells;
+
+ private:
+  std::int64_t width() const { return touched_.end - touched_.first + 1; }
+
+  // 1 for each of the region's cells that lies within an odd number of the rings.
+  std::vector<std::uint8_t> inside_of(std::span<const AnnotationRing> rings) {
+    flips_.assign(static_cast<std::size_t>((rows_.end - rows_.first) * width()), 0);
+    for (const auto& ring : rings) {
+      for (std::size_t i = 0; i < ring.size(); ++i) cross(ring[i], ring[(i + 1) % ring.size()]);
+    }
+    // Each row has an even number of crossings, so it ends outside.
+    std::uint8_t inside = 0;
+    for (std::uint8_t& flip : flips_) flip = inside ^= flip;
+    return std::move(flips_);
+  }
+
+  void cut_out(const AnnotationRing& ring, std::vector<std::uint8_t>& inside) {
+    const auto [top, bottom] = std::minmax_element(
+        ring.begin(), ring.end(), [](const auto& a, const auto& b) { return a.y < b.y; });
+    const Range all = rows_;
+    rows_ = {std::max(all.first, y_axis_.first_at(top->y)),
+             std::min(all.end, y_axis_.first_at(bottom->y))};
+    if (rows_.first < rows_.end) {
+      std::uint8_t* cell = inside.data() + (rows_.first - all.first) * width();
+      for (const std::uint8_t cut : inside_of({&ring, 1})) *cell++ &= cut ^ 1;
+    }
+    rows_ = all;
+  }
+
+  // Marks, in every row that the edge crosses, the first cell to the right of the crossing. An edge
+  // crosses the rows whose centre is at or below its upper end and above its lower end, so that a
+  // corner counts once. Coordinates are below 2^30 in magnitude, their products below 2^62.
+  void cross(AnnotationPoint a, AnnotationPoint b) {
+    if (a.y > b.y) std::swap(a, b);
+    const std::int64_t end = std::min(rows_.end, y_axis_.first_at(b.y));
+    for (std::int64_t row = std::max(rows_.first, y_axis_.first_at(a.y)); row < end; ++row) {
+      const std::int64_t fall = y_axis_.centre(row) - a.y;
+      const std::int64_t at = a.x + ceil_div(fall * (b.x - a.x), b.y - a.y);
+      const std::int64_t column = std::clamp(x_axis_.first_at(at), touched_.first, touched_.end);
+      flips_[static_cast<std::size_t>((row - rows_.first) * width() + column - touched_.first)] ^=
+          1;
+    }
+  }
+
+  void fill(const std::vector<std::uint8_t>& inside, std::uint8_t class_number) {
+    const std::uint8_t* cell = inside.data();
+    for (std::int64_t row = rows_.first; row < rows_.end; ++row, ++cell) {
+      std::uint8_t* out = cells.data() + row * columns_;
+      for (std::int64_t column = touched_.first; column < touched_.end; ++column) {
+        if (*cell++ != 0) out[column] = class_number;
+      }
+    }
+  }
+
+  const std::int64_t columns_;
+  const CellAxis x_axis_;
+  const CellAxis y_axis_;
+  // For the region being painted: its rows, its columns, and where inside and outside change. One
+  // extra column takes the crossings to the right of all centres.
+  Range rows_;
+  Range touched_;
+  std::vector<std::uint8_t> flips_;
+};
+
+}  // namespace
+
+LabelMap draw_annotations(const CellGrid& grid, const Annotations& annotations,
+                          std::span<const std::string> classes) {
+  if (classes.size() > kMaxMapClasses) {
+    throw Error(Errc::usage, "the annotations have " + std::to_string(classes.size()) +
+                                 " classes; the limit is " + std::to_string(kMaxMapClasses) +
+                                 ": list the classes to use in labels.classes");
+  }
+  Painter painter(grid);
+  for (const Region& region : annotations.regions) {
+    const auto found = std::find(classes.begin(), classes.end(), region.class_name);
+    if (found != classes.end()) {
+      painter.paint(region, static_cast<std::uint8_t>(found - classes.begin()));
+    } else if (region.class_name.empty()) {
+      painter.paint(region, LabelMap::kNone);
+    }
+  }
+  return LabelMap(grid, std::move(painter.cells));
+}
+
+}  // namespace frag

@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// What the readers of outlines in JSON share. Private to libfrag/labels.
+#pragma once
+
+#include <simdjson.h>
+
+#include <string>
+#include <string_view>
+
+#include "libfrag/labels/outlines/outline_list.h"
+
+namespace frag::json_parts {
+
+using simdjson::dom::array;
+using simdjson::dom::element;
+using simdjson::dom::object;
+// A value that may be missing.
+using JsonPart = simdjson::simdjson_result<element>;
+
+// The string at `key`, or "".
+inline std::string_view text_at(const object& json, std::string_view key) {
+  std::string_view text;
+  return json[key].get(text) == simdjson::SUCCESS ? text : std::string_view();
+}
+
+inline array json_list(const JsonPart& json, const char* what) {
+  array list;
+  if (json.get(list) != simdjson::SUCCESS)
+    throw OddOutline(std::string(what) + " is missing or not a list");
+  return list;
+}
+
+inline double json_number(const JsonPart& json, const char* otherwise) {
+  double number = 0;
+  std::string_view text;
+  if (json.get(number) == simdjson::SUCCESS) return number;
+  if (json.get(text) == simdjson::SUCCESS) return coordinate_in(text);
+  throw OddOutline(otherwise);
+}
+
+// A string, or the text of a whole number; "" for anything else.
+inline std::string json_name(const JsonPart& json) {
+  std::string_view text;
+  std::int64_t number = 0;
+  if (json.get(text) == simdjson::SUCCESS) return std::string(text);
+  return json.get(number) == simdjson::SUCCESS ? std::to_string(number) : std::string();
+}
+
+// Fills `of_images`. `top` has the lists "images" and "annotations".
+void read_coco(const object& top, OutlineList& list);
+
+}  // namespace frag::json_parts

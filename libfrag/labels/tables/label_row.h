@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// A row of a table of labels (label_table.h). Plain data.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "libfrag/image/geometry/box.h"
+
+namespace frag {
+
+struct LabelRow {
+  std::string path;  // relative, without "." and empty parts
+  std::string class_name;
+  std::string group;                  // empty: not given
+  std::string split;                  // empty: not given
+  std::optional<std::int64_t> page;   // nullopt: every page of the file
+  std::optional<Box> box;             // nullopt: the whole page
+  double micrometres_per_pixel = 0;   // 0: not given
+  std::int64_t line = 0;              // line number in the table
+  bool says_no_group = false;         // the group's cell is not empty, but NA or similar
+  std::vector<std::string> others{};  // cells of LabelTable::other_columns; empty: no value
+  std::string foreign_path{};         // as written, if it is absolute or has ".."
+};
+
+}  // namespace frag

@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The table of labels: each row gives the class of one source, which is a file, a page of a file,
+// or a box of either.
+//
+//   path,class,group,split,page,x,y,w,h,mpp
+//   2024/slide-07.png,gel,patient-3,train,,,,,,0.25
+//
+// path and class are required; table_columns.h finds the columns, table_shapes.h makes them from
+// others, and table_file.h reads the file. table_paths.h and table_specimens.h find the images that
+// a path means. Pages count from 0. A box is in pixels of the upright page; its four columns must
+// all be present and filled, or all be empty. mpp is micrometres per pixel. Pure functions.
+#pragma once
+
+#include <functional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "libfrag/dataset/recipe/label_rule.h"
+#include "libfrag/image/page.h"
+#include "libfrag/labels/tables/label_row.h"
+
+namespace frag {
+
+// What the reading of a table depends on besides its rule.
+struct TableContext {
+  // Before v3, cells are taken literally, paths must be exact, and only `group` is the group.
+  Decoder decoder = kNewestDecoder;
+  bool has_group_rule = false;           // an expression gives groups, so none are guessed
+  std::span<const std::string> files{};  // in the image folder, sorted
+  std::function<bool(const std::string&)> is_image = [](const std::string&) { return true; };
+  bool other_columns = false;             // keep the columns that have a title and no role
+  std::vector<std::string> not_groups{};  // titles that are not guessed to be the group
+};
+
+struct LabelTable {
+  std::vector<LabelRow> rows;                // with a class, sorted by path, page and box
+  std::vector<LabelRow> unlabelled;          // without one, sorted likewise; a path may be empty
+  std::vector<std::string> notes;            // for people: what was guessed, left out or not used
+  std::string about_groups;                  // those of the notes that say how groups were guessed
+  std::vector<std::string> other_columns{};  // their titles, if the context asks for them
+  std::string guessed_group{};               // the title of the group's column, if that was a guess
+};
+
+// The table in `bytes`, under the columns, sheet and classes of `rule`. If the rows of a file give
+// one group, its rows without a group get that one too. Classes and groups are in normal form
+// (base/unicode.h). A path that means one of the context's files gets its spelling. Errc::bad_input
+// with `name` and the line for:
+//
+// - everything that read_shaped_table() refuses, a missing column, a formula without a result, a
+// class without a path, a path with several meanings, absolute paths if no row fits an image, an
+// invalid split, and a number that is invalid or out of range;
+//
+// - the same path, page and box in two rows, a file listed both as a whole and by pages, and a file
+// with several groups and a row without one; the message names both lines.
+LabelTable parse_label_table(std::string_view bytes, const std::string& name,
+                             const LabelRule& rule = {}, const TableContext& context = {});
+
+}  // namespace frag

@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Reads a table as people save it: CSV in several encodings, JSON lines or an Excel workbook, with
+// titles above its header and with empty rows. The first bytes decide the format, not the name.
+// Pure functions.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "libfrag/labels/tables/csv.h"
+
+namespace frag {
+
+// A table of a million rows with long paths is well below this.
+inline constexpr std::uint64_t kMaxTableBytes = std::uint64_t{1} << 31;
+// The header is among this many first rows.
+inline constexpr std::size_t kMaxHeaderRows = 100;
+// The least rating of a row that names all required columns.
+inline constexpr int kCompleteHeader = 100;
+
+struct TableSearch {
+  // How much a row looks like the header, from 0. The first row with the best rating is the header.
+  std::function<int(std::span<const std::string>)> rate;
+  std::string sheet{};  // empty: the first visible sheet with a complete header
+  // If the first row names an image and no header is complete, the table gets the titles path and
+  // class, or with more columns path, column2, column3 and so on.
+  bool may_lack_header = false;
+};
+
+// Calls `take` for the header, then for each row below it that is not empty; all have the same
+// number of fields. Returns notes for people on what was guessed or skipped. Errc::bad_input with
+// `name` for other formats, and as recode_table(), read_workbook(), read_json_lines() and
+// read_csv_rows().
+std::vector<std::string> read_table(std::string_view bytes, const std::string& name,
+                                    const TableSearch& search,
+                                    const std::function<void(const CsvRow&)>& take);
+
+}  // namespace frag

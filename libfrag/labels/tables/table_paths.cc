@@ -1,0 +1,212 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "libfrag/labels/tables/table_paths.h"
+
+#include <re2/re2.h>
+
+#include <algorithm>
+#include <array>
+#include <filesystem>
+#include <map>
+
+#include "libfrag/base/text.h"
+#include "libfrag/base/unicode.h"
+#include "libfrag/labels/tables/csv.h"
+#include "libfrag/labels/tables/table_cells.h"
+
+namespace frag {
+namespace {
+
+std::string without_ome(const std::string& stem) {
+  return lower_extension(stem) == ".ome" ? stem.substr(0, stem.size() - 4) : stem;
+}
+
+// "a/b/c", "b/c" and "c" for "a/b/c"; at most the last 64 parts.
+std::vector<std::string> ends_of_path(const std::string& path) {
+  constexpr std::size_t kMostParts = 64;
+  std::vector<std::string> ends;
+  for (std::size_t at = path.size(); at-- > 0 && ends.size() < kMostParts;) {
+    if (at == 0 || path[at - 1] == '/') ends.push_back(path.substr(at));
+  }
+  std::ranges::reverse(ends);
+  return ends;
+}
+
+// Label Studio puts eight hexadecimal digits before the name of an uploaded file.
+std::string without_upload_mark(std::string path) {
+  static const RE2 kMark(R"(^(?:.*/)?upload/\d+/[0-9a-f]{8}-)");
+  RE2::Replace(&path, kMark, "");
+  return path;
+}
+
+// Images by the ways to name them, the most complete way first. Their names must outlive this.
+class LooseNames {
+ public:
+  using Found = std::span<const std::string_view>;
+
+  void add(const std::string& file) {
+    std::size_t way = 0;
+    for (const std::string& end : ends_of_path(without_case(tidy_cell(file)))) {
+      files_.at(way)[end].push_back(file);
+      files_.at(way + 1)[without_image_extension(end)].push_back(file);
+      way = kWholeWays;
+    }
+  }
+
+  // The images whose path is `path`.
+  Found at(const std::string& path) const { return find(path, kWholeWays); }
+  // Those, or else the images whose path ends in `path`.
+  Found ending_in(const std::string& path) const { return find(path, kWays); }
+  // The same two, for the longest end of `path` that finds any.
+  Found at_end_of(const std::string& path) const { return find_end(path, kWholeWays); }
+  Found ending_like(const std::string& path) const { return find_end(path, kWays); }
+
+ private:
+  static constexpr std::size_t kWholeWays = 2;
+  static constexpr std::size_t kWays = 4;
+
+  Found find(const std::string& path, std::size_t ways) const {
+    for (const std::string& name : {tidy_cell(path), name_in_cell(path), without_ome(path)}) {
+      const std::string key = without_case(name);
+      for (const auto& files : std::span(files_).first(ways)) {
+        if (const auto found = files.find(key); found != files.end()) return found->second;
+      }
+    }
+    return {};
+  }
+
+  Found find_end(const std::string& path, std::size_t ways) const {
+    for (const std::string& end : ends_of_path(path)) {
+      if (const Found found = find(end, ways); !found.empty()) return found;
+    }
+    return {};
+  }
+
+  std::array<std::map<std::string, std::vector<std::string_view>>, kWays> files_;
+};
+
+// Gives open rows their images, one way of searching after the other.
+class PathCompleter {
+ public:
+  PathCompleter(std::vector<LabelRow*> open, std::string name)
+      : open_(std::move(open)), name_(std::move(name)) {}
+
+  void search(const std::function<LooseNames::Found(const LabelRow&)>& find) {
+    std::erase_if(open_, [&](LabelRow* row) { return complete(*row, find(*row)); });
+  }
+
+  std::size_t open() const { return open_.size(); }
+  std::string note() const {
+    return completed_ == 0
+               ? ""
+               : "the path is completed in " + count_of(completed_, "row") + ": " + example_;
+  }
+
+ private:
+  bool complete(LabelRow& row, LooseNames::Found found) {
+    if (found.empty() || (found.size() > 1 && row.class_name.empty())) return false;
+    const std::string written = in_quotes(row.foreign_path.empty() ? row.path : row.foreign_path);
+    const std::string image(found[0]);
+    if (found.size() > 1) {
+      refuse_line(name_, row.line,
+                  written + " can mean " + image + " or " + std::string(found[1]) +
+                      "; write the whole path from the image folder, with its extension");
+    }
+    if (const std::size_t slash = row.path.rfind('/');
+        slash != std::string::npos && !row.class_name.empty()) {
+      const std::string folder = without_case(row.path.substr(0, slash));
+      const Claim& first = claims_.emplace(found[0], Claim{folder, row.line}).first->second;
+      if (first.folder != folder) {
+        refuse_line(name_, row.line,
+                    written + " and the path in line " + std::to_string(first.line) +
+                        " both end like " + image +
+                        "; give the folder that has both images, or remove the row of the other");
+      }
+    }
+    if (completed_++ == 0) example_ = written + " is " + image;
+    row.path = image;
+    return true;
+  }
+
+  struct Claim {
+    std::string folder;
+    std::int64_t line = 0;
+  };
+
+  std::vector<LabelRow*> open_;
+  std::string name_;
+  std::map<std::string_view, Claim> claims_;  // by image
+  std::size_t completed_ = 0;
+  std::string example_;
+};
+
+}  // namespace
+
+std::string without_image_extension(const std::string& path) {
+  return without_ome(path.substr(0, path.size() - lower_extension(path).size()));
+}
+
+void set_path(LabelRow& row, const std::string& cell) {
+  std::string path = cell;
+  std::ranges::replace(path, '\\', '/');
+  bool is_foreign =
+      path.starts_with('/') || path.find(":/") == 1 || path.find("://") != std::string::npos;
+  std::vector<std::string> parts;
+  for (std::string& part : split_text(path, '/')) {
+    if (part == "..") {
+      is_foreign = true;
+      if (!parts.empty()) parts.pop_back();
+    } else if (!part.empty() && part != ".") {
+      parts.push_back(std::move(part));
+    }
+  }
+  row.path = join(parts, "/");
+  row.foreign_path = is_foreign ? cell : "";
+}
+
+std::string complete_paths(std::vector<LabelRow>& rows, const std::string& name,
+                           const std::string& table, std::span<const std::string> files,
+                           const std::function<bool(const std::string&)>& is_image) {
+  std::vector<bool> listed(files.size());
+  std::vector<LabelRow*> open;
+  for (LabelRow& row : rows) {
+    const auto file = std::lower_bound(files.begin(), files.end(), row.path);
+    if (file != files.end() && *file == row.path && row.foreign_path.empty()) {
+      listed[static_cast<std::size_t>(file - files.begin())] = true;
+    } else if (!row.path.empty()) {
+      open.push_back(&row);
+    }
+  }
+  if (open.empty()) return {};
+  LooseNames names;
+  for (std::size_t i = 0; i < files.size(); ++i) {
+    if (!listed[i] && is_utf8(files[i]) && is_image(files[i])) names.add(files[i]);
+  }
+  const std::size_t all = open.size();
+  const bool has_exact = std::find(listed.begin(), listed.end(), true) != listed.end();
+  PathCompleter paths(std::move(open), name);
+  const auto none_fits = [&] { return !has_exact && paths.open() == all; };
+  const std::filesystem::path folder = std::filesystem::path(table).parent_path();
+  paths.search([&](const LabelRow& row) {
+    LooseNames::Found found = names.at(row.path);
+    if (found.empty()) found = names.at((folder / row.path).lexically_normal().string());
+    const bool is_missing = has_exact && row.path.find('/') != std::string::npos;
+    return found.empty() && !is_missing ? names.ending_in(row.path) : found;
+  });
+  // If other rows fit better, these name missing files, and must not get their namesakes.
+  const bool is_from_above = none_fits();
+  paths.search([&](const LabelRow& row) {
+    return is_from_above || !row.foreign_path.empty() ? names.at_end_of(row.path)
+                                                      : LooseNames::Found();
+  });
+  const bool is_rearranged = none_fits();
+  paths.search([&](const LabelRow& row) {
+    const LooseNames::Found found = is_rearranged && !row.foreign_path.empty()
+                                        ? names.ending_like(row.path)
+                                        : LooseNames::Found();
+    const std::string unmarked = without_upload_mark(row.path);
+    return found.empty() && unmarked != row.path ? names.ending_in(unmarked) : found;
+  });
+  return paths.note();
+}
+
+}  // namespace frag

@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Finds the images that a table names loosely: without extension, without folder, in another letter
+// case, or by their paths from another folder or on another machine. Pure functions.
+#pragma once
+
+#include <functional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "libfrag/labels/tables/label_row.h"
+
+namespace frag {
+
+// "a/b" for "a/b.png" and "a/b.ome.tif".
+std::string without_image_extension(const std::string& path);
+
+// Sets path and foreign_path of `row`. The path never leads out of the image folder, and is equal
+// for two spellings; it is empty if the cell names no file.
+void set_path(LabelRow& row, const std::string& cell);
+
+// Gives each row whose path is not in `files` (sorted) the one image that it can mean, among those
+// that no row names exactly. `table` is the table's own path from the image folder. Returns a note
+// on this, or "". Errc::bad_input with `name` and the line if a path can mean several images, or
+// paths in different folders the same one.
+std::string complete_paths(std::vector<LabelRow>& rows, const std::string& name,
+                           const std::string& table, std::span<const std::string> files,
+                           const std::function<bool(const std::string&)>& is_image);
+
+}  // namespace frag

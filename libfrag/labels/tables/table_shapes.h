@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Gives tables of other shapes the columns of a table of labels (label_table.h). If no title says
+// which column is the path, the class or the box, the cells decide:
+//
+//   ,label               the column with names of images, or a first one without a title: the path
+//   patient,label        else the patient stands for the path
+//   path,gel,sol         columns of 0 and 1: the class
+//   xmin,ymin,xmax,ymax  corners: the box, if an image has several rows or xmin is named as x
+//
+// Pure functions.
+#pragma once
+
+#include <functional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "libfrag/labels/tables/table_columns.h"
+
+namespace frag {
+
+struct TableShape {
+  std::vector<std::string> notes;  // for people
+  std::string specimens;           // the title of the column that stands for the path, if any
+};
+
+// As read_table(), with the columns that the cells imply. Errc::bad_input with `name` and the line
+// also if a row marks two classes, or its corners make no box.
+TableShape read_shaped_table(std::string_view bytes, const std::string& name,
+                             const ColumnSearch& search, const std::string& sheet,
+                             const std::function<void(const CsvRow&)>& take);
+
+// The titles that LabelRule::columns can name; with "class" if columns of 0 and 1 give one. None if
+// the header cannot be read; later faults are left to read_shaped_table().
+std::vector<std::string> titles_of_table(std::string_view bytes);
+
+}  // namespace frag

@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Finds images that show the same place in part: copies at any angle, and crops that overlap.
+// Keypoints propose how two images lie on each other, and their detail confirms it.
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <utility>
+#include <vector>
+
+#include "libfrag/similarity/appearance.h"
+#include "libfrag/similarity/keypoints.h"
+#include "libfrag/similarity/view.h"
+
+namespace frag {
+
+struct SearchedImage {
+  const View& view;
+  const Keypoints& keypoints;
+  const Appearance& appearance;  // ranked
+  std::uint32_t class_number = 0;
+};
+
+// Pairs of positions, in order. More than `at_once` images are divided by class and then by
+// appearance, and each part is searched by itself, so the time grows with their number.
+// Errc::interrupted after a stop signal.
+std::vector<std::pair<std::uint32_t, std::uint32_t>> find_overlaps(
+    std::span<const SearchedImage> images, std::size_t at_once = 4000);
+
+}  // namespace frag

@@ -1,0 +1,506 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/auto/automatic.h"
+
+#include <algorithm>
+#include <cstdio>
+#include <set>
+#include <utility>
+
+#include "libfrag/base/digest.h"
+#include "libfrag/base/file.h"
+#include "libfrag/base/note.h"
+#include "libfrag/base/shell_word.h"
+#include "libfrag/base/text.h"
+#include "libfrag/dataset/renderer.h"
+#include "libfrag/ingest/recipe_options.h"
+#include "trainer/auto/budget.h"
+#include "trainer/auto/explaining.h"
+#include "trainer/auto/fair_test.h"
+#include "trainer/auto/from_scratch.h"
+#include "trainer/auto/item_map.h"
+#include "trainer/auto/model_folder.h"
+#include "trainer/auto/pixels/fragment_shares.h"
+#include "trainer/auto/pixels/pixel_learning.h"
+#include "trainer/auto/prepare/preparing.h"
+#include "trainer/auto/sketches.h"
+#include "trainer/auto/training/first_stage.h"
+#include "trainer/auto/training/network_stage.h"
+#include "trainer/auto/usual_encoder.h"
+#include "trainer/auto/with_encoder.h"
+#include "trainer/evaluation/trials.h"
+#include "trainer/nn/compute.h"
+#include "trainer/report/report.h"
+
+namespace frag::trainer {
+namespace {
+
+constexpr std::size_t kFoldsFromScratch = 3;  // each trains a network
+constexpr std::uint64_t kMostFragmentItems = 3000;
+// If a network may train, the views get half of the time, but no less than this.
+constexpr double kSecondsOfViewsAlone = 1800;
+
+// Cutting and grouping many images takes minutes, so this comes before them. Unless the usual
+// encoder sees all of them, only that time is known.
+void tell_time(const AutoRequest& request, const Workload& work, const Recipe& recipe,
+               Choices& choices) {
+  if (work.images.empty() || !request.invitation.empty()) return;
+  const double seconds = 60 * request.minutes;
+  const EncoderRequest& encoder = request.encoder;
+  const bool is_known = encoder.from.empty() && !encoder.input && encoder.depths.empty() &&
+                        !request.from_scratch && request.split.empty() &&
+                        !recipe.labels.within_sources();
+  const double needed = is_known ? plan_views(work, usual_encoder_costs(), seconds).seconds
+                                 : seconds_to_prepare(work);
+  if (const auto choice = explain_overtime(work, needed, seconds, is_known)) choices.add(*choice);
+}
+
+void check_options_for_pixels(const AutoRequest& request) {
+  if (request.invitation.empty() && !request.natural_frequencies && request.encoder.depths.empty())
+    return;
+  throw Error(Errc::usage,
+              "a classifier of pixels learns on this machine and chooses its features; leave "
+              "out --invitation, --frequencies and --depths");
+}
+
+DataRequest data_request(const AutoRequest& request, const std::optional<Pretrained>& named,
+                         Choices& choices) {
+  DataRequest data = request.data;
+  data.keeps_groups = request.per_group;
+  data.has_history = !request.history.empty();
+  data.blends_dyes = !request.from_scratch && (!named || named->mean.size() <= 3);
+  data.before_writing = [model = request.model, command = data.command] {
+    begin_model(model, command);
+  };
+  data.before_working = [&](const Workload& work, const Recipe& recipe) {
+    tell_time(request, work, recipe, choices);
+  };
+  data.before_pixels = [&] { check_options_for_pixels(request); };
+  return data;
+}
+
+class AutoRun {
+ public:
+  // A wrong --from or invitation is found before the images are cut.
+  AutoRun(const AutoRequest& request, Choices& choices)
+      : request_(request),
+        choices_(choices),
+        history_(request.history.empty() ? LabelHistory() : read_label_history(request.history)),
+        grid_(request.invitation.empty() ? nullptr : std::make_unique<Grid>(request.invitation)),
+        named_(request.encoder.from.empty() ? std::nullopt
+                                            : std::optional(read_encoder(request.encoder))),
+        data_(prepare_data(data_request(request, named_, choices), request.model, choices)),
+        catalog_(data_.folder->catalog()),
+        from_{catalog_, data_.groups,
+              sources_in(catalog_, request.split.empty() ? data_.learned_splits : request.split),
+              data_.own_groups} {
+    if (!request.history.empty() && catalog_.recipe().labels.within_sources())
+      throw Error(Errc::usage, "--history is for the classes of whole images; leave it out");
+    if (std::string note = FairTest(history_, catalog_).note_on_strangers(); !note.empty())
+      data_.notes.push_back(std::move(note));
+    print_skipped(data_.skipped);
+    print_notes(data_.notes);
+    for (std::string& warning : std::exchange(data_.warnings, {})) warn(std::move(warning));
+  }
+
+  Json run() {
+    tell_split();
+    if (data_.per_pixel) return run_for_pixels();
+    const Unit unit = choose_unit();
+    has_all_classes_ = check_classes_present();
+    seen_ = seen_by_encoder();
+    Learned learned = learn(unit);
+    if (!data_.label_files.empty())
+      of_shares_ = test_fragment_shares(learned.classifier, {data_, from_.sources}, choices_);
+    choices_.add({"device", compute_device(), reason_for_device()});
+    const bool trains = has_time_to_train(learned);
+    if (trains) begin_training(request_.model, request_.data.command);
+    Json record = write_model(learned, all_rows(learned.items.all.size()));
+    if (trains) {
+      print_note(request_.model.string() +
+                 " can be used now. A network trains to improve it; if you stop that, the same "
+                 "command continues");
+      const double seconds = seconds_ - learned.planned_seconds;
+      record = write_model(learned, stage_->run(learned, seconds, key_, choices_));
+    }
+    if (grid_) grid_->finish();
+    end_training(request_.model, data_.folder->path(), trains);
+    return record;
+  }
+
+ private:
+  std::unique_ptr<Encoder> encoder_for_pixels() {
+    if (request_.from_scratch) {
+      choices_.add({"encoder", "none", "as --from-scratch says, so it uses filters alone"});
+      return nullptr;
+    }
+    EncoderRequest wanted = request_.encoder;
+    wanted.depths = "none";
+    std::string problem;
+    auto encoder = open_encoder(wanted, std::exchange(named_, {}), catalog_, choices_, problem);
+    if (!encoder) warn("it uses filters alone; " + problem);
+    return encoder;
+  }
+
+  Json run_for_pixels() {
+    choices_.add({"unit", "one class per pixel",
+                  request_.data.per_pixel ? "as --per says" : "the images have masks"});
+    seen_ = seen_by_encoder();
+    const LabelledImages images(data_, from_.sources);
+    auto [classifier, test] =
+        learn_pixels({images, encoder_for_pixels().get(),
+                      request_.encoder.precision == Precision::automatic, seconds_, request_.seed},
+                     choices_);
+    choices_.add({"device", compute_device(), reason_for_device()});
+    if (const auto warning = warning_of_seen(seen_)) test.verdict.warnings.push_back(*warning);
+    classifier.card.verdict = to_json(test.verdict);
+    const Json record =
+        record_of(classifier.card, classifier.card.verdict, format_verdict(test.verdict));
+    write_file_atomic(request_.model / kModelRecord, json_text(record, 2) + "\n");
+    write_file_atomic(request_.model / kModelHeldOut, trial_csv(test.trial, data_.group_names));
+    write_file_atomic(
+        request_.model / kModelReport,
+        write_pixel_report(report_of(classifier.card), test.verdict, &test.trial, test.examples));
+    write_file_atomic(request_.model / kModelWeights, classifier.weights());
+    end_model(request_.model);
+    end_training(request_.model, data_.folder->path(), false);
+    return record;
+  }
+
+  Report report_of(const ModelCard& card) const {
+    return {.title = request_.model.string(),
+            .card = card,
+            .record = {.choices = to_json(choices_), .day = day_of(std::time(nullptr))},
+            .warnings = remarks()};
+  }
+
+  // The verdict rests on those rows.
+  Json write_model(const Learned& learned, const ItemRows& rows) {
+    const Trial all = trial_of(learned);
+    FairVerdict judged = FairTest(history_, catalog_).judge(all, rows);
+    const Trial& trial = judged.trial;
+    Verdict& verdict = judged.verdict;
+    verdict.seconds_per_image = learned.seconds_per_image;
+    warn_if_seen(verdict, seen_);
+    verdict.has_flawed_data = !has_all_classes_ || has_image_in_two_classes();
+    if (of_shares_) verdict.warnings.push_back(*of_shares_);
+    const Json record =
+        record_of(learned.classifier.card(), to_json(verdict), format_verdict(verdict));
+    Report facts = report_of(learned.classifier.card());
+    facts.verdict = &verdict;
+    facts.trial = &trial;
+    facts.image_of = [&](std::size_t item) { return shown(learned.items, judged.rows[item]); };
+    const std::string report = write_report(facts);
+    write_file_atomic(request_.model / kModelRecord, json_text(record, 2) + "\n");
+    write_file_atomic(request_.model / kModelHeldOut,
+                      trial_csv(trial, verdict, FirstColumns::of_images));
+    write_file_atomic(request_.model / kModelMap, map_csv(learned, all, *data_.folder));
+    write_file_atomic(request_.model / kModelReport, report);
+    write_file_atomic(request_.model / kModelWeights,
+                      learned.classifier.weights(figures_of(verdict)));
+    end_model(request_.model);
+    return record;
+  }
+
+  void warn(std::string warning) {
+    std::fprintf(stderr, "warning: %s\n", warning.c_str());
+    data_.warnings.push_back(std::move(warning));
+  }
+
+  // What it has learned of these images is in every fold.
+  SeenCounts seen_by_encoder() const {
+    if (!named_ || named_->seen().trainings.empty()) return {};
+    ModelCard card;
+    card.seen = named_->seen();
+    return count_seen(from_.sources, card, catalog_);
+  }
+
+  std::vector<std::string> remarks() const {
+    constexpr std::size_t kNamedImages = 10;
+    std::vector<std::string> all = data_.warnings;
+    const std::vector<SkippedImage>& skipped = data_.skipped;
+    for (std::size_t i = 0; i < std::min(skipped.size(), kNamedImages); ++i)
+      all.push_back("Left out " + skipped[i].name + ": " + skipped[i].reason);
+    if (skipped.size() > kNamedImages)
+      all.push_back("Left out " + format_count(skipped.size() - kNamedImages) +
+                    " more; auto.json lists all");
+    for (const std::string& note : data_.notes) all.push_back("Note: " + note);
+    return all;
+  }
+
+  void tell_split() {
+    if (!request_.split.empty()) {
+      choices_.add({"split", request_.split, "as --only-split says"});
+    } else if (!data_.learned_splits.empty()) {
+      choices_.add({"split", data_.learned_splits,
+                    "the test folder is kept for: fragtrain eval " +
+                        shell_word(request_.model.string()) + " " +
+                        shell_word(data_.per_pixel ? request_.data.places.front()
+                                                   : data_.folder->path().string()) +
+                        " --split test"});
+    } else if (catalog_.splits().size() > 1) {
+      choices_.add({"split", join(catalog_.splits(), ", "),
+                    "it learns from all images; --only-split keeps the others for a test"});
+    }
+  }
+
+  Unit choose_unit() {
+    const bool within = catalog_.recipe().labels.within_sources();
+    if (request_.per_group && (within || !data_.stated_groups)) {
+      throw Error(Errc::usage,
+                  within ? "masks and outlines give classes to fragments; leave out --per group"
+                         : "--per group needs groups of several images; name them with --group or "
+                           "with a column of the table of labels");
+    }
+    if (within && request_.natural_frequencies) {
+      throw Error(Errc::usage,
+                  "fragments of masks and outlines are drawn evenly over the classes; leave out "
+                  "--frequencies");
+    }
+    if (within) {
+      choices_.add({"unit", "one class per fragment",
+                    "for maps and shares of area that are right to the pixel, use --per pixel"});
+      return Unit::fragment;
+    }
+    if (request_.per_group) {
+      choices_.add({"unit", "one class per group", "as --per says"});
+    } else if (data_.stated_groups) {
+      choices_.add({"unit", "one class per image",
+                    "if only some images of a group show its class, use --per group"});
+    }
+    return request_.per_group ? Unit::group : Unit::image;
+  }
+
+  bool has_image_in_two_classes() const {
+    return std::ranges::any_of(
+        data_.copies, [&sources = catalog_.sources()](const SourcePair& pair) {
+          return sources.class_number(pair.first) != sources.class_number(pair.second);
+        });
+  }
+
+  // Returns whether all are.
+  bool check_classes_present() {
+    std::set<std::string> absent(catalog_.classes().begin(), catalog_.classes().end());
+    for (const std::uint32_t source : from_.sources) {
+      for (const ClassRun& run : catalog_.runs(source)) {
+        if (run.count > 0) absent.erase(catalog_.classes()[run.class_number]);
+      }
+    }
+    if (absent.empty()) return true;
+    const std::string problem = "there are no fragments of " +
+                                join({absent.begin(), absent.end()}, ", ") +
+                                (request_.split.empty() ? "" : " in the split " + request_.split);
+    if (absent.size() + 2 > catalog_.classes().size())
+      throw Error(Errc::bad_input, problem + "; a classifier needs images of two classes");
+    warn(problem + ", so the classifier cannot learn them");
+    return false;
+  }
+
+  AskedViews asked_views(Unit unit) {
+    const bool upright = catalog_.angles() == std::vector{Angle()};
+    if (data_.stated_angles && !upright && unit != Unit::fragment) {
+      data_.notes.emplace_back(
+          "views are rotated by quarter turns; other --angles shape only the dataset");
+      print_note(data_.notes.back());
+    }
+    return {data_.stated_tile ? catalog_.recipe().tile : 0, data_.stated_angles && upright,
+            request_.encoder.input.has_value()};
+  }
+
+  void consider_training(Unit unit, bool upright) {
+    if (!request_.trains) return;
+    if (unit != Unit::image)
+      return choices_.add(
+          {"training", "none", "a network is trained only for one class per image"});
+    Items items = image_items(from_);
+    items.folds = folds_of_heads(items, request_.seed);
+    std::optional<HeldBack> held =
+        can_be_measured(items) ? hold_back(items, request_.seed) : std::nullopt;
+    if (!held) {
+      return choices_.add({"training", "none",
+                           "to judge a network besides the heads, it takes about 1,000 groups"});
+    }
+    stage_.emplace(NetworkTask{*data_.folder, std::move(items), std::move(*held),
+                               request_.model / kModelTraining, request_.seed, upright,
+                               request_.natural_frequencies, grid_.get()});
+  }
+
+  bool has_time_to_train(const Learned& learned) {
+    if (!stage_) return false;
+    const double needed = learned.planned_seconds + stage_->least_seconds();
+    if (needed <= seconds_ || stage_->has_begun(key_)) return true;
+    choices_.add({"training", "none",
+                  "there is no time for a network besides the heads; give at least --minutes " +
+                      format_fixed(std::ceil(request_.minutes * needed / seconds_), 0)});
+    return false;
+  }
+
+  // All that decides the first stage, but for the number of workers.
+  std::string key_of(const Encoder& encoder, AskedViews asked) const {
+    const EncoderRequest& wanted = request_.encoder;
+    return sha256_hex(Json{catalog_.id(), data_.groups, data_.image_groups, from_.sources,
+                           request_.seed, request_.minutes, request_.natural_frequencies,
+                           asked.tile, asked.upright, encoder.pretrained().digest, encoder.model(),
+                           encoder.shape().edge, asked.input, wanted.pooling, wanted.depths,
+                           name_of(wanted.precision), grid_ != nullptr}
+                          .dump());
+  }
+
+  void count_workers() {
+    if (!grid_) return;
+    const std::int64_t workers = grid_->workers();
+    seconds_ *= std::max(1.0, static_cast<double>(workers) / 2);
+    choices_.add(
+        {"grid",
+         count_of(static_cast<std::uint64_t>(workers), "worker") + " at " + grid_->address(),
+         workers > 1 ? "each counts as one core for --minutes"
+                     : "the time is planned for two cores, so it takes longer"});
+  }
+
+  Learned learn_heads(std::unique_ptr<Encoder> encoder, const Workload& work, Unit unit) {
+    if (request_.natural_frequencies)
+      choices_.add({"expect", "classes as frequent as here", "as --frequencies says"});
+    const AskedViews asked = asked_views(unit);
+    count_workers();
+    consider_training(unit, asked.upright);
+    if (stage_) {
+      key_ = key_of(*encoder, asked);
+      if (auto kept = kept_first_stage(request_.model, key_, stage_->items(), choices_))
+        return std::move(*kept);
+    }
+    std::optional<GridData> copy;
+    const GridData* on_grid = nullptr;
+    if (grid_ && stage_) {
+      on_grid = &stage_->data();
+    } else if (grid_) {
+      std::vector<CopiedSource> sources;
+      for (const std::uint32_t source : from_.sources) sources.push_back({source});
+      on_grid = &copy.emplace(*data_.folder, sources, CopiedFragments::as_cut);
+    }
+    const double seconds =
+        stage_ ? std::max(std::min(seconds_, kSecondsOfViewsAlone), seconds_ / 2) : seconds_;
+    const std::size_t earlier_choices = choices_.all().size();
+    Learned learned = learn_with_encoder(
+        std::move(encoder),
+        {*data_.folder, from_, work, unit, seconds, request_.seed, request_.encoder, asked,
+         data_.image_groups, request_.natural_frequencies, grid_.get(), on_grid},
+        choices_);
+    if (stage_)
+      keep_first_stage(request_.model, key_, learned,
+                       std::span(choices_.all()).subspan(earlier_choices));
+    return learned;
+  }
+
+  Learned learn(Unit unit) {
+    const Workload work{sizes_of(from_), catalog_.classes().size(), data_.searched_groups};
+    std::string problem = "leave out --from-scratch";
+    if (request_.from_scratch) {
+      choices_.add({"encoder", "none", "as --from-scratch says"});
+    } else if (auto encoder = open_encoder(request_.encoder, std::exchange(named_, {}), catalog_,
+                                           choices_, problem)) {
+      return learn_heads(std::move(encoder), work, unit);
+    }
+    if (grid_) throw Error(Errc::usage, "--invitation needs an encoder; " + problem);
+    if (unit == Unit::group) throw Error(Errc::usage, "--per group needs an encoder; " + problem);
+    if (request_.natural_frequencies)
+      throw Error(Errc::usage, "--frequencies natural needs an encoder; " + problem);
+    if (!request_.encoder.depths.empty() || request_.encoder.precision == Precision::int8)
+      warn("--depths and --precision int8 have no effect without an encoder");
+    if (!request_.from_scratch) warn(problem);
+    Items items =
+        unit == Unit::image ? image_items(from_) : fragment_items(from_, kMostFragmentItems);
+    if (can_be_measured(items)) items.folds = folds_of(items, kFoldsFromScratch, request_.seed);
+    const auto access = open_access({data_.folder->path().string()});
+    return learn_from_scratch(*access, items, seconds_ - seconds_to_prepare(work), request_.seed,
+                              choices_, request_.model / kModelCurves);
+  }
+
+  Trial trial_of(const Learned& learned) const {
+    const std::vector<Item>& items = learned.items.all;
+    Trial trial;
+    trial.unit = name_of(learned.items.unit);
+    trial.classes = catalog_.classes();
+    trial.probabilities = learned.probabilities;
+    trial.with_half = learned.with_half;
+    trial.by_image = learned.by_image;
+    trial.found_groups = !data_.image_groups.empty();
+    trial.moments = learned.moments;
+    trial.target_accuracy = request_.target_accuracy;
+    if (!trial.probabilities.empty() && !learned.classifier.trained)
+      trial.folds = learned.items.folds;
+    for (const Item& item : items) {
+      trial.sources.push_back(item.sources.front());
+      trial.truth.push_back(item.label);
+      if (learned.items.unit == Unit::fragment) trial.ids.push_back(item.fragment);
+    }
+    describe_sources(trial, catalog_);
+    trial.group_names = data_.group_names;
+    for (std::size_t i = 0; i < items.size(); ++i) {
+      trial.groups[i] = items[i].group;
+      if (learned.items.unit == Unit::group) trial.names[i] = data_.own_groups[trial.sources[i]];
+    }
+    for (const Column& column : data_.columns) {
+      trial.columns.push_back({column.name, {}});
+      for (const std::uint32_t source : trial.sources)
+        trial.columns.back().values.push_back(column.values[source]);
+    }
+    trial.sketches = sketch_items(trial, *data_.folder);
+    return trial;
+  }
+
+  Image shown(const Items& items, std::size_t item) const {
+    const Item& one = items.all[item];
+    if (items.unit != Unit::fragment) return data_.folder->picture_of(one.sources.front());
+    return FragmentRenderer(*data_.folder).render(one.fragment);
+  }
+
+  Json record_of(const ModelCard& card, const Json& verdict, const std::string& text) const {
+    Json copies = Json::array();
+    for (const auto& [one, other] : data_.copies)
+      copies.push_back(Json::array({catalog_.sources().name(one), catalog_.sources().name(other)}));
+    return {{"model", request_.model.string()},
+            {"weights", (request_.model / kModelWeights).string()},
+            {"dataset", data_.folder->path().string()},
+            {"report", (request_.model / kModelReport).string()},
+            {"classes", card.classes},
+            {"device", compute_device()},
+            {"choices", to_json(choices_)},
+            {"views", card.views.empty() ? Json(nullptr) : to_json(card.views)},
+            {"verdict", verdict},
+            {"verdict_text", text},
+            {"skipped", skipped_json(data_.skipped)},
+            {"warnings", data_.warnings},
+            {"notes", data_.notes},
+            {"copies", copies}};
+  }
+
+  const AutoRequest& request_;
+  Choices& choices_;
+  const LabelHistory history_;
+  const std::unique_ptr<Grid> grid_;
+  std::optional<Pretrained> named_;
+  PreparedData data_;
+  const Catalog& catalog_;
+  const ItemSources from_;
+  bool has_all_classes_ = true;
+  SeenCounts seen_;
+  std::optional<VerdictWarning> of_shares_;
+  double seconds_ = 60 * request_.minutes;  // of two cores, with those of the grid's workers
+  std::optional<NetworkStage> stage_;       // if a network may train
+  std::string key_;                         // of the first stage, then
+};
+
+}  // namespace
+
+Json make_classifier(const AutoRequest& request, Choices& choices) {
+  check_model_folder(request.model, request.data);
+  try {
+    return AutoRun(request, choices).run();
+  } catch (const Error&) {
+    const std::filesystem::path previous = request.model / kModelPrevious;
+    if (std::filesystem::exists(previous / kModelWeights))
+      print_note("the earlier classifier is in " + previous.string());
+    throw;
+  }
+}
+
+}  // namespace frag::trainer

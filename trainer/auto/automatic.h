@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// From images to a classifier and a verdict, with the parts of cut, check, embed and eval
+// (docs/reference/auto.md).
+#pragma once
+
+#include <cstdint>
+#include <filesystem>
+#include <string>
+
+#include "trainer/auto/prepare/choices.h"
+#include "trainer/auto/prepare/preparing_types.h"
+#include "trainer/encoders/embedding/encoder.h"
+
+namespace frag::trainer {
+
+struct AutoRequest {
+  DataRequest data;
+  std::filesystem::path model;                             // the folder to write
+  EncoderRequest encoder{.from = "", .joins_mean = true};  // an empty `from`: the usual one
+  double minutes = 10;
+  std::uint64_t seed = 1;
+  bool per_group = false;     // a class belongs to all images of a group together
+  std::string split = {};     // to learn from; empty: all
+  bool from_scratch = false;  // without an encoder
+  double target_accuracy = kUsualTargetAccuracy;  // as in Trial
+  bool natural_frequencies = false;               // it expects classes as frequent as in training
+  bool trains = false;                            // a network too, if images and time allow it
+  std::filesystem::path invitation = {};          // to the grid that computes; empty: none
+  std::filesystem::path history = {};             // of the labels; empty: it is unknown
+};
+
+// Writes the model's folder, and returns the content of its auto.json. Notes, warnings and images
+// that are left out are printed to standard error at once. After an error or a stop signal, the
+// same request continues with the features and rounds that were kept.
+Json make_classifier(const AutoRequest& request, Choices& choices);
+
+}  // namespace frag::trainer

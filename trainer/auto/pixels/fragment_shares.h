@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Whether a classifier of fragments can measure areas. Its verdict tests only fragments that one
+// class dominates, and thin phases dominate none.
+#pragma once
+
+#include <optional>
+
+#include "trainer/auto/pixels/labelled_images.h"
+#include "trainer/auto/prepare/choices.h"
+#include "trainer/evaluation/verdict/findings.h"
+#include "trainer/model/classifier.h"
+
+namespace frag::trainer {
+
+// Compares the shares that it gives some of the completely labelled parts of its own images with
+// their labels. New images would hardly fare better. Returns a warning if they are far off.
+std::optional<VerdictWarning> test_fragment_shares(Classifier& classifier,
+                                                   const LabelledImages& images, Choices& choices);
+
+}  // namespace frag::trainer

@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Fits perceptrons to a sample of pixels, and chooses their features by held-out images.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <vector>
+
+#include "trainer/evaluation/verdict/pixel_verdict.h"
+#include "trainer/model/heads/perceptron.h"
+#include "trainer/model/pixels/filters.h"
+
+namespace frag::trainer {
+
+struct PixelSample {
+  FilterBank filters;
+  std::vector<std::size_t> patch_widths{};  // of each scale
+  std::vector<double> rates{};              // per class: the share of its pixels that is drawn
+  bool is_sparse = false;                   // the labels are strokes
+  std::vector<float> rows{};                // [pixels, the filters and then each scale]
+  std::vector<std::uint8_t> labels{};
+  std::vector<std::uint32_t> folds{};
+
+  std::size_t width() const;
+};
+
+// The share of each class to draw from this many labelled pixels. Rare classes get more than
+// theirs.
+std::vector<double> rates_of_classes(std::span<const double> labelled);
+
+struct PixelCandidate {
+  enum class Trust {
+    levels,   // brightness and contrast are as in training
+    filters,  // they vary
+    patches,  // the filters serve only the edges
+  };
+  std::optional<std::size_t> scale{};  // absent: filters alone
+  Trust trust = Trust::filters;
+};
+
+// Learns from all folds but that one.
+Perceptron fit_candidate(const PixelSample& sample, const PixelCandidate& candidate,
+                         std::optional<std::uint32_t> without, std::uint64_t seed);
+
+// Something to choose, with what it made of each held-out fold.
+using HeldOutCounts = std::vector<PixelCounts>;
+double held_out_iou(const HeldOutCounts& folds, std::optional<std::uint32_t> without = {});
+// The index with the best mean IoU; the first among equals.
+std::size_t best_of(std::span<const HeldOutCounts> all, std::optional<std::uint32_t> without = {});
+
+struct PixelContest {
+  std::vector<PixelCandidate> candidates;
+  std::vector<HeldOutCounts> counts;           // per candidate
+  std::vector<std::vector<Perceptron>> heads;  // per candidate and held-out fold
+};
+
+// On all threads. There are at least two folds.
+PixelContest try_candidates(const PixelSample& sample, std::uint32_t folds, std::uint64_t seed);
+
+}  // namespace frag::trainer

@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/auto/pixels/pixel_evaluation.h"
+
+#include <algorithm>
+
+#include "libfrag/base/text.h"
+#include "trainer/auto/items.h"
+#include "trainer/auto/test_images.h"
+
+namespace frag::trainer {
+namespace {
+
+std::vector<KeyText> keys_of_labels(const LabelRule& trained, std::vector<KeyText> keys) {
+  const auto stated = [&](const char* name) {
+    return std::ranges::find(keys, name, &KeyText::first);
+  };
+  const auto by_default = [&](const char* name, const std::string& text) {
+    if (!text.empty() && stated(name) == keys.end()) keys.emplace_back(name, text);
+  };
+  if (stated("values") == keys.end()) by_default("labels", trained.annotations);
+  if (stated("labels") != keys.end() && !is_mask_pattern(stated("labels")->second)) {
+    by_default("rest", trained.rest);
+    return keys;
+  }
+  std::vector<std::string> values;
+  values.reserve(trained.values.size());
+  for (const auto& [name, value] : trained.values)
+    values.push_back(name + "=" + mask_value_text(value));
+  by_default("values", join(values, ","));
+  return keys;
+}
+
+}  // namespace
+
+PixelEvaluation evaluate_pixels(PixelClassifier& classifier, const std::vector<std::string>& places,
+                                const std::vector<KeyText>& keys, const EvaluationRequest& asked) {
+  const EvaluationRequest usual;
+  if (asked.count || asked.views != 1 || asked.as_cut || asked.balance != usual.balance ||
+      asked.seed != usual.seed || asked.target_accuracy != usual.target_accuracy) {
+    throw Error(Errc::usage,
+                "all labelled pixels are tested; leave out --count, --views, --as-cut, --balance, "
+                "--seed and --target-accuracy");
+  }
+  const TestImages test(places, classifier.card, keys_of_labels(classifier.labels, keys), asked,
+                        true);
+  const PreparedData& data = test.data();
+  const Catalog& catalog = data.folder->catalog();
+  const bool has_splits = catalog.splits().size() > 1 || asked.split != usual.split;
+  const LabelledImages images(data, sources_in(catalog, has_splits ? asked.split : ""));
+  return {test_pixels(classifier, images), data.group_names, data.skipped};
+}
+
+}  // namespace frag::trainer

@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Tests a classifier of pixels on a folder of images with masks or outlines.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "trainer/auto/pixels/pixel_test.h"
+#include "trainer/model/predict/measuring.h"
+
+namespace frag::trainer {
+
+struct PixelEvaluation {
+  PixelTest test;
+  std::vector<std::string> group_names;
+  std::vector<SkippedImage> skipped;
+};
+
+// The images are prepared as in training. `keys` may name other labels; by default, masks are found
+// as `auto` finds them and have the values of training, and outlines have its pattern. If folders
+// are splits, only that of `asked` is tested. Prints notes on standard error. Errors as
+// prepare_data().
+PixelEvaluation evaluate_pixels(PixelClassifier& classifier, const std::vector<std::string>& places,
+                                const std::vector<KeyText>& keys, const EvaluationRequest& asked);
+
+}  // namespace frag::trainer

@@ -1,0 +1,322 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/auto/pixels/pixel_learning.h"
+
+#include <algorithm>
+#include <array>
+#include <map>
+#include <numeric>
+#include <set>
+#include <utility>
+
+#include "libfrag/base/random.h"
+#include "libfrag/base/text.h"
+#include "trainer/auto/budget.h"
+#include "trainer/auto/items.h"
+#include "trainer/auto/pixels/pixel_card.h"
+#include "trainer/auto/pixels/pixel_choice.h"
+#include "trainer/auto/pixels/windows.h"
+#include "trainer/model/pixels/pixel_map.h"
+#include "trainer/model/pixels/planes.h"
+
+namespace frag::trainer {
+namespace {
+
+constexpr std::size_t kPixelFolds = 5;
+constexpr std::array kSmoothings{1.5, 0.0, kMostSmoothing};  // the first needs no evidence
+constexpr double kShareOfStrokes = 0.1;                      // of the windows' pixels, at most
+// On two cores, besides the encoder.
+constexpr double kSecondsToChoose = 60, kSecondsOfPixel = 1e-6;
+constexpr double kFragmentsOfPixel = 50e-6;  // at all scales
+constexpr double kLeastLearnedPixels = 2e6, kMostLearnedPixels = 500e6;
+
+// An image that has windows.
+struct LearnedImage {
+  std::vector<Box> boxes;
+  std::uint32_t group = 0, fold = 0;
+  std::vector<PatchMap> maps;  // per scale
+};
+
+class PixelLearner {
+ public:
+  PixelLearner(const PixelTask& task, Choices& choices)
+      : task_(task),
+        choices_(choices),
+        made_(unfitted_classifier(task, task.images.classes(), choices)) {}
+
+  PixelsLearned run() && {
+    choose_windows();
+    assign_folds();
+    if (made_.encoder) fit_scales(*made_.encoder);
+    draw_sample();
+    PixelCandidate chosen{.scale = scales_.empty() ? std::nullopt : std::optional<std::size_t>(0)};
+    made_.smoothing = kSmoothings.front();
+    if (folds_ > 1) {
+      const PixelContest contest = try_candidates(sample_, folds_, task_.seed);
+      chosen = contest.candidates[best_of(contest.counts)];
+      explain(contest);
+      test_folds(contest);
+    } else {
+      choices_.add({"features", describe(chosen), "one image leaves nothing to choose by"});
+    }
+    made_.head = fit_candidate(sample_, chosen, std::nullopt, task_.seed);
+    finish(chosen);
+    return {std::move(made_), std::move(test_)};
+  }
+
+ private:
+  const std::vector<std::string>& classes() const { return made_.card.classes; }
+  const SourceTable& table() const { return task_.images.catalog().sources(); }
+  Box extent(std::uint32_t source) const {
+    return {0, 0, table().width(source), table().height(source)};
+  }
+
+  // Of the whole image, not only of its windows.
+  double coverage_of(std::uint32_t source) const {
+    return static_cast<double>(labelled_.at(source)) /
+           static_cast<double>(table().width(source) * table().height(source));
+  }
+
+  double affordable_pixels() const {
+    double seconds = kSecondsOfPixel;
+    if (const std::optional<Network>& encoder = made_.encoder) {
+      seconds += kFragmentsOfPixel *
+                 seconds_of({.input = encoder->input_near(kPatchTile)},
+                            {.input_near = {},
+                             .operations = std::bind_front(&Network::operations, &*encoder)});
+    }
+    return std::clamp((task_.seconds - kSecondsToChoose) / seconds, kLeastLearnedPixels,
+                      kMostLearnedPixels);
+  }
+
+  void choose_windows() {
+    std::vector<Window> all = labelled_windows(task_.images, classes());
+    const double area = pixels_in(all);
+    for (const Window& window : all)
+      labelled_[window.source] += std::reduce(window.labelled.begin(), window.labelled.end());
+    const std::vector<Window> windows = some_windows(std::move(all), affordable_pixels());
+    std::vector<double> labelled(classes().size());
+    for (const Window& window : windows) {
+      images_[window.source].boxes.push_back(window.box);
+      std::ranges::transform(
+          window.labelled, labelled, labelled.begin(),
+          [](std::uint64_t more, double sum) { return sum + static_cast<double>(more); });
+    }
+    if (std::ranges::count_if(labelled, [](double pixels) { return pixels > 0; }) < 2)
+      refuse_one_class(made_.labels);
+    for (const auto& [source, image] : images_) sources_.push_back(source);
+    const double taken = pixels_in(windows),
+                 share = std::reduce(labelled.begin(), labelled.end()) / taken;
+    tested_share_ = taken / area;
+    sample_ = {.filters = made_.filters,
+               .rates = rates_of_classes(labelled),
+               .is_sparse = share < kShareOfStrokes};
+    choices_.add({"pixels",
+                  format_fixed(taken / 1e6, 2) + " megapixels in " +
+                      count_of(images_.size(), "image") + ", " + format_fixed(100 * share, 1) +
+                      " % labelled",
+                  taken < area ? "of " + format_fixed(area / 1e6, 1) +
+                                     "; only these are tested too, and more --minutes take more"
+                               : "all windows of 512 px that have labels"});
+  }
+
+  void assign_folds() {
+    std::set<std::uint32_t> groups;
+    for (auto& [source, image] : images_)
+      groups.insert(image.group = task_.images.data().groups[source]);
+    is_one_group_ = groups.size() == 1;
+    Items items;
+    for (const auto& [source, image] : images_)
+      items.all.push_back({.sources = {source}, .group = is_one_group_ ? source : image.group});
+    const std::vector<std::uint32_t> folds = folds_of(items, kPixelFolds, task_.seed);
+    for (std::size_t i = 0; i < folds.size(); ++i) images_.at(sources_[i]).fold = folds[i];
+    folds_ = std::ranges::max(folds) + 1;
+  }
+
+  // Those whose fragments are not much larger than the usual image.
+  void list_scales(const Network& encoder) {
+    std::vector<std::int64_t> edges;
+    edges.reserve(sources_.size());
+    for (const std::uint32_t source : sources_)
+      edges.push_back(std::min(table().width(source), table().height(source)));
+    std::ranges::sort(edges);
+    for (const std::int64_t factor : {1, 2, 4}) {
+      if (factor > 1 && 3 * edges[edges.size() / 2] < 2 * factor * kPatchTile) break;
+      scales_.push_back(patch_scale(encoder, factor));
+    }
+  }
+
+  void fit_scales(Network& encoder) {
+    list_scales(encoder);
+    std::map<std::uint32_t, std::vector<Box>> boxes;
+    for (const auto& [source, image] : images_) boxes[source] = image.boxes;
+    fit_patch_components(scales_, encoder, task_.images, boxes);
+    for (const PatchScale& scale : scales_) sample_.patch_widths.push_back(scale.features());
+  }
+
+  // A window gives at least one pixel, so that no fold is empty.
+  PixelSample sample_of_window(const Picture& picture, const PixelLabels& labels,
+                               const Box& box) const {
+    const LearnedImage& image = images_.at(picture.source.value());
+    const std::vector<float> planes =
+        pixel_features(made_.filters, image.maps, *picture.pixels, box);
+    const std::string numbers = labels.part(box).packed();
+    SplitMix64 random(mix64(mix64(task_.seed) + picture.source.value()) +
+                      mix64(static_cast<std::uint64_t>(box.y * kMaxEdge + box.x)));
+    PixelSample drawn{.filters = {}};
+    for (std::size_t i = 0; i < numbers.size(); ++i) {
+      const auto label = static_cast<std::uint8_t>(numbers[i]);
+      if (label == LabelMap::kNone ||
+          (random.uniform() >= sample_.rates[label] && !drawn.labels.empty()))
+        continue;
+      drawn.labels.push_back(label);
+      for (std::size_t at = i; at < planes.size(); at += numbers.size())
+        drawn.rows.push_back(planes[at]);
+    }
+    return drawn;
+  }
+
+  void draw_sample() {
+    std::map<std::uint32_t, std::vector<PixelSample>> drawn;  // by source and window
+    for (const auto& [source, image] : images_) drawn[source].resize(image.boxes.size());
+    task_.images.for_each(sources_, nullptr, "features", [&](const Picture& picture) {
+      const std::uint32_t source = picture.source.value();
+      LearnedImage& image = images_.at(source);
+      std::vector<Box> known;
+      for (const Box& box : image.boxes)
+        known.push_back(box_to_classify(box, extent(source), kMostSmoothing));
+      for (const PatchScale& scale : scales_)
+        image.maps.emplace_back(scale, extent(source))
+            .prepare(made_.encoder.value(), *picture.pixels, known);
+      const PixelLabels labels = task_.images.labels_of(source, extent(source), classes());
+      side_by_side(image.boxes.size(), [&](std::size_t i) {
+        drawn.at(source)[i] = sample_of_window(picture, labels, image.boxes[i]);
+      });
+    });
+    for (auto& [source, windows] : drawn) {
+      for (const PixelSample& one : std::exchange(windows, {})) {
+        sample_.rows.insert(sample_.rows.end(), one.rows.begin(), one.rows.end());
+        sample_.labels.insert(sample_.labels.end(), one.labels.begin(), one.labels.end());
+      }
+      sample_.folds.resize(sample_.labels.size(), images_.at(source).fold);
+    }
+  }
+
+  // Tests one image with each smoothing.
+  void test_image(const Picture& picture, const PixelContest& contest,
+                  std::vector<ImageTest>& tests) const {
+    const std::uint32_t source = picture.source.value();
+    const LearnedImage& image = images_.at(source);
+    const std::size_t k = best_of(contest.counts, image.fold);
+    const std::optional<std::size_t> scale = contest.candidates[k].scale;
+    const std::span maps = std::span(image.maps).subspan(scale.value_or(0), scale ? 1 : 0);
+    const PixelLabels labels = task_.images.labels_of(source, extent(source), classes());
+    for (const Box& box : image.boxes) {
+      const Box known = box_to_classify(box, extent(source), kMostSmoothing);
+      const std::vector<float> probabilities = contest.heads[k][image.fold].probabilities(
+          pixel_features(made_.filters, maps, *picture.pixels, known));
+      const Image truth = labels.part(box);
+      for (std::size_t i = 0; i < kSmoothings.size(); ++i)
+        tests[i].add(*picture.pixels, box, truth,
+                     classes_in(box, probabilities, known, kSmoothings[i]));
+    }
+  }
+
+  // A fold's features and smoothing are those that the other folds favour.
+  void test_folds(const PixelContest& contest) {
+    std::map<std::uint32_t, std::vector<ImageTest>> tests;
+    for (std::size_t i = 0; i < sources_.size() * kSmoothings.size(); ++i) {
+      const std::size_t place = i / kSmoothings.size();
+      const std::uint32_t source = sources_[place];
+      tests[source].emplace_back(std::string(table().name(source)), images_.at(source).group,
+                                 classes().size(), is_example(place, sources_.size()));
+    }
+    task_.images.for_each(sources_, nullptr, "measure", [&](const Picture& picture) {
+      test_image(picture, contest, tests.at(picture.source.value()));
+    });
+    std::vector smoothed(kSmoothings.size(), HeldOutCounts(folds_, PixelCounts(classes().size())));
+    for (const auto& [source, own] : tests) {
+      for (std::size_t i = 0; i < own.size(); ++i)
+        smoothed[i][images_.at(source).fold].add(own[i].counts());
+    }
+    for (auto& [source, own] : tests)
+      own[best_of(smoothed, images_.at(source).fold)].move_to(test_, coverage_of(source));
+    made_.smoothing = kSmoothings[best_of(smoothed)];
+    choices_.add(
+        {"smoothing", format_fixed(made_.smoothing, 1) + " px", "the best of 0, 1.5 and 4"});
+    choices_.add(
+        {"measure", count_of(folds_, "fold"),
+         std::string(
+             "each image is mapped once, by features and a head that were chosen without ") +
+             (is_one_group_ ? "it" : "its group")});
+  }
+
+  std::string describe(const PixelCandidate& candidate) const {
+    if (!candidate.scale) return "filters alone";
+    return "filters and patches of " +
+           std::to_string(scales_[*candidate.scale].factor * kPatchTile / 16) + " px";
+  }
+
+  void explain(const PixelContest& contest) {
+    std::map<std::optional<std::size_t>, double> best;
+    for (std::size_t k = 0; k < contest.candidates.size(); ++k) {
+      double& iou = best[contest.candidates[k].scale];
+      iou = std::max(iou, held_out_iou(contest.counts[k]));
+    }
+    std::vector<std::string> figures;
+    figures.reserve(best.size());
+    for (const auto& [scale, iou] : best)
+      figures.push_back(format_fixed(iou, 3) + " with " + describe({scale}));
+    const PixelCandidate& chosen = contest.candidates[best_of(contest.counts)];
+    choices_.add({"features", describe(chosen),
+                  "the mean IoU of held-out pixels is " + join(figures, ", ")});
+    constexpr std::array kTrusts{"brightness and contrast as they are",
+                                 "brightness and contrast varied", "mostly by the patches"};
+    choices_.add(
+        {"head", kTrusts[static_cast<std::size_t>(chosen.trust)], "the best for these features"});
+  }
+
+  void finish(const PixelCandidate& chosen) {
+    if (chosen.scale) {
+      made_.patches = scales_[*chosen.scale];
+      made_.card = made_.encoder.value().card();
+    } else {
+      made_.encoder.reset();
+    }
+    test_.trial.classes = classes();
+    test_.trial.cross_validated = true;
+    made_.shares = mean_shares(test_.trial.images);
+    test_.verdict = judge(test_.trial);
+    if (tested_share_ < 1 && folds_ > 1) {
+      test_.verdict.warnings.push_back(
+          {"sampled", "Only " + percent_text(tested_share_) +
+                          " of the labelled parts were tested, with more of the rare classes, so "
+                          "the shares here are not those of whole images. Give more --minutes, or "
+                          "test other images with fragtrain eval."});
+    }
+    if (is_one_group_ && folds_ > 1) {
+      test_.verdict.warnings.push_back(
+          {"one_group", "All images are one group, so the maps of other specimens may be worse."});
+    }
+  }
+
+  const PixelTask& task_;
+  Choices& choices_;
+  PixelClassifier made_;
+  std::vector<PatchScale> scales_;
+  std::map<std::uint32_t, LearnedImage> images_;     // by source
+  std::vector<std::uint32_t> sources_;               // of these
+  std::map<std::uint32_t, std::uint64_t> labelled_;  // pixels, by source
+  double tested_share_ = 1;                          // of the windows that have labels
+  bool is_one_group_ = false;                        // then folds divide its images
+  std::uint32_t folds_ = 1;
+  PixelSample sample_;
+  PixelTest test_;
+};
+
+}  // namespace
+
+PixelsLearned learn_pixels(const PixelTask& task, Choices& choices) {
+  return PixelLearner(task, choices).run();
+}
+
+}  // namespace frag::trainer

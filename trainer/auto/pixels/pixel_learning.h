@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// From labelled images to a classifier of pixels, and its maps of held-out images.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "trainer/auto/pixels/labelled_images.h"
+#include "trainer/auto/pixels/pixel_test.h"
+#include "trainer/auto/prepare/choices.h"
+#include "trainer/encoders/embedding/encoder.h"
+
+namespace frag::trainer {
+
+struct PixelTask {
+  const LabelledImages& images;
+  const Encoder* encoder;  // null: filters alone
+  bool may_round;          // the encoder may compute in 8 bits
+  double seconds;          // of two cores
+  std::uint64_t seed;
+};
+
+struct PixelsLearned {
+  PixelClassifier classifier;  // fitted to all images
+  PixelTest test;
+};
+
+// Errc::bad_input unless two classes have pixels.
+PixelsLearned learn_pixels(const PixelTask& task, Choices& choices);
+
+}  // namespace frag::trainer

@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/auto/pixels/pixel_test.h"
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+#include "libfrag/base/scattered.h"
+#include "libfrag/report/on_screen.h"
+#include "trainer/evaluation/trials.h"
+#include "trainer/model/pixels/pixel_map.h"
+#include "trainer/model/pixels/planes.h"
+
+namespace frag::trainer {
+
+ImageTest::ImageTest(std::string name, std::uint32_t group, std::size_t classes, bool is_shown)
+    : image_{std::move(name), group, PixelCounts(classes)}, is_shown_(is_shown) {}
+
+void ImageTest::add(const DecodedSource& pixels, const Box& box, const Image& labels,
+                    const Image& predicted) {
+  PixelCounts counts(image_.counts.classes());
+  for (std::int64_t y = 0; y < box.height; ++y) {
+    for (std::int64_t x = 0; x < box.width; ++x) {
+      if (labels.row(y)[x] != LabelMap::kNone) counts.add(labels.row(y)[x], predicted.row(y)[x]);
+    }
+  }
+  area_ += static_cast<double>(box.width * box.height);
+  image_.counts.add(counts);
+  double commonest = 0;
+  for (std::size_t c = 0; c < counts.classes(); ++c)
+    commonest = std::max(commonest, counts.labelled(c));
+  const double variety = counts.all() - commonest;
+  if (!is_shown_ || counts.all() == 0 || variety <= variety_) return;
+  variety_ = variety;
+  example_ = {image_.name, on_screen(mirrored_part(pixels, box)), labels.clone(),
+              predicted.clone()};
+}
+
+void ImageTest::move_to(PixelTest& test, std::optional<double> coverage) {
+  if (image_.counts.all() == 0) return;
+  image_.coverage = coverage.value_or(image_.counts.all() / area_);
+  test.trial.images.push_back(std::move(image_));
+  if (is_shown_) test.examples.push_back(std::move(example_));
+}
+
+bool is_example(std::size_t place, std::size_t images) {
+  constexpr std::uint64_t kExamples = 6;
+  return std::ranges::binary_search(scattered(images, kExamples), place);
+}
+
+PixelTest test_pixels(PixelClassifier& classifier, const LabelledImages& images) {
+  const std::vector<std::string>& classes = classifier.card.classes;
+  const std::vector<std::uint32_t>& sources = images.sources();
+  std::map<std::uint32_t, ImageTest> tests;
+  for (std::size_t i = 0; i < sources.size(); ++i) {
+    tests.try_emplace(sources[i], std::string(images.catalog().sources().name(sources[i])),
+                      images.data().groups[sources[i]], classes.size(),
+                      is_example(i, sources.size()));
+  }
+  images.for_each(sources, &classifier.card, "measure", [&](const Picture& picture) {
+    const std::uint32_t source = picture.source.value();
+    const PixelLabels labels = images.labels_of(source, extent_of(*picture.pixels), classes);
+    const LabelImage map = map_pixels(classifier, *picture.pixels, [](std::uint64_t) {}).labels;
+    for (std::size_t tile = 0; tile < map.tiles(); ++tile) {
+      const Box box = map.box_of(tile);
+      tests.at(source).add(*picture.pixels, box, labels.part(box), map.part(box));
+    }
+  });
+  PixelTest test{{.classes = classes, .guess = classifier.shares}};
+  for (auto& [source, one] : tests) one.move_to(test);
+  test.verdict = judge(test.trial);
+  if (const auto seen = warning_of_seen(count_seen(sources, classifier.card, images.catalog())))
+    test.verdict.warnings.insert(test.verdict.warnings.begin(), *seen);
+  return test;
+}
+
+}  // namespace frag::trainer

@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Compares the maps of a classifier of pixels with the labels.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "trainer/auto/pixels/labelled_images.h"
+#include "trainer/evaluation/verdict/pixel_verdict.h"
+#include "trainer/model/pixels/pixel_classifier.h"
+#include "trainer/report/pixel_report.h"
+
+namespace frag::trainer {
+
+struct PixelTest {
+  PixelTrial trial;
+  PixelVerdict verdict{};
+  std::vector<PixelExample> examples{};
+};
+
+// Collects one image's windows.
+class ImageTest {
+ public:
+  // With `is_shown`, it keeps the most varied window as an example.
+  ImageTest(std::string name, std::uint32_t group, std::size_t classes, bool is_shown);
+
+  // Both have class numbers, for that box of the pixels.
+  void add(const DecodedSource& pixels, const Box& box, const Image& labels,
+           const Image& predicted);
+
+  const PixelCounts& counts() const { return image_.counts; }
+  // Nothing, if it has no labelled pixel. `coverage` as in TestedImage; default: that of its
+  // windows.
+  void move_to(PixelTest& test, std::optional<double> coverage = {});
+
+ private:
+  TestedImage image_;
+  bool is_shown_;
+  double area_ = 0;
+  double variety_ = -1;  // the labelled pixels of the example, without its commonest class
+  PixelExample example_;
+};
+
+// Whether the image at that place among this many is an example in the report.
+bool is_example(std::size_t place, std::size_t images);
+
+// Maps all of these images, as `predict` does. The verdict warns of those that training has seen.
+PixelTest test_pixels(PixelClassifier& classifier, const LabelledImages& images);
+
+}  // namespace frag::trainer

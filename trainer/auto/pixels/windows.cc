@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/auto/pixels/windows.h"
+
+#include <algorithm>
+#include <numeric>
+
+#include "libfrag/base/progress.h"
+#include "libfrag/base/scattered.h"
+#include "libfrag/labels/masks/label_image.h"
+#include "trainer/nn/network.h"
+
+namespace frag::trainer {
+namespace {
+
+constexpr std::size_t kWindowsOfRareClass = 5;
+
+std::vector<Window> windows_of_source(const LabelledImages& images, std::uint32_t source,
+                                      const std::vector<std::string>& classes) {
+  const SourceTable& table = images.catalog().sources();
+  const LabelImage grid(table.width(source), table.height(source));
+  const PixelLabels labels = images.labels_of(source, {0, 0, grid.width(), grid.height()}, classes);
+  std::vector<Window> windows;
+  for (std::size_t tile = 0; tile < grid.tiles(); ++tile) {
+    Window window{source, grid.box_of(tile), std::vector<std::uint64_t>(LabelMap::kNone + 1)};
+    for (const char number : labels.part(window.box).packed())
+      ++window.labelled[static_cast<std::uint8_t>(number)];
+    window.labelled.resize(classes.size());
+    window.labelled.shrink_to_fit();
+    if (std::ranges::max(window.labelled) > 0) windows.push_back(std::move(window));
+  }
+  return windows;
+}
+
+}  // namespace
+
+std::vector<Window> labelled_windows(const LabelledImages& images,
+                                     const std::vector<std::string>& classes) {
+  std::vector<std::vector<Window>> of_sources(images.sources().size());
+  Progress progress("labels", of_sources.size(), "images");
+  side_by_side(of_sources.size(), [&](std::size_t i) {
+    of_sources[i] = windows_of_source(images, images.sources()[i], classes);
+    progress.add(1);
+  });
+  std::vector<Window> all;
+  for (std::vector<Window>& some : of_sources) std::ranges::move(some, std::back_inserter(all));
+  return all;
+}
+
+std::vector<Window> some_windows(std::vector<Window> all, double pixels) {
+  const double share = pixels / pixels_in(all);
+  if (share >= 1) return all;
+  std::vector<bool> is_taken(all.size());
+  for (const std::uint64_t i : scattered(
+           all.size(), 1 + static_cast<std::uint64_t>(share * static_cast<double>(all.size()))))
+    is_taken[i] = true;
+  std::vector<std::size_t> order(all.size());
+  std::iota(order.begin(), order.end(), 0);
+  for (std::size_t c = 0; c < all.front().labelled.size(); ++c) {
+    const auto of_class = [&](std::size_t i) { return all[i].labelled[c]; };
+    auto shown = static_cast<std::size_t>(std::ranges::count_if(
+        order, [&](std::size_t i) { return is_taken[i] && of_class(i) > 0; }));
+    std::ranges::stable_sort(order, std::greater(), of_class);
+    for (const std::size_t i : order) {
+      if (shown >= kWindowsOfRareClass || of_class(i) == 0) break;
+      if (!is_taken[i]) ++shown;
+      is_taken[i] = true;
+    }
+  }
+  std::vector<Window> some;
+  for (std::size_t i = 0; i < all.size(); ++i) {
+    if (is_taken[i]) some.push_back(std::move(all[i]));
+  }
+  return some;
+}
+
+double pixels_in(const std::vector<Window>& windows) {
+  double pixels = 0;
+  for (const Window& window : windows)
+    pixels += static_cast<double>(window.box.width * window.box.height);
+  return pixels;
+}
+
+}  // namespace frag::trainer

@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Brings the dataset in a model's folder in line with the images.
+#pragma once
+
+#include "libfrag/ingest/cut/cut_options.h"
+#include "libfrag/labels/labels.h"
+#include "trainer/auto/prepare/choices.h"
+
+namespace frag::trainer {
+
+// Whether the dataset has none of the names in `scan`, but may be replaced: all images have moved,
+// or `force` allows it. Errc::usage if it is one of other images, or has foreign files.
+bool holds_renamed(const std::filesystem::path& dataset, const SourceScan& scan, bool force);
+
+struct ModelDataset {
+  CutResult cut;
+  bool is_updated = false;  // so its sources have kept their splits
+};
+
+// Updates the dataset if `options` expect that and it was cut in the same way, or else cuts it.
+// Either way it then has just the images, classes and groups that are stated now, in the same
+// order.
+ModelDataset cut_or_update(const CutOptions& options, Choices& choices);
+
+}  // namespace frag::trainer

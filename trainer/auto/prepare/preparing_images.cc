@@ -1,0 +1,325 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/auto/prepare/preparing_images.h"
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <string_view>
+#include <utility>
+
+#include "libfrag/base/error.h"
+#include "libfrag/base/file.h"
+#include "libfrag/base/text.h"
+#include "libfrag/base/unicode.h"
+#include "libfrag/dataset/recipe/cell_grid.h"
+#include "libfrag/image/formats/formats.h"
+#include "libfrag/ingest/cut/auto_tile.h"
+#include "libfrag/ingest/cut/group_notes.h"
+#include "libfrag/ingest/survey/folder_survey.h"
+#include "libfrag/ingest/survey/given_images.h"
+#include "libfrag/labels/label_history.h"
+#include "libfrag/labels/scan_notes.h"
+#include "libfrag/labels/tables/table_notes.h"
+#include "trainer/auto/prepare/model_dataset.h"
+
+namespace frag::trainer {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr const char* kImageAngles = "0:330:30";
+constexpr const char* kSlideAngles = "0:270:90";  // a slide has enough fragments without more
+constexpr const char* kGlassDetail = "4";         // bare glass deviates by up to 3 grey levels
+constexpr std::int64_t kSlidePixels = std::int64_t{1} << 26;
+
+struct SlideCount {
+  std::uint64_t slides = 0;
+  std::uint64_t files = 0;
+  bool needs_storing = false;  // some file is converted, so it cannot be used in place
+
+  bool are_usual() const { return slides > 0 && 2 * slides >= files; }
+};
+
+SlideCount count_slides(const Survey& survey) {
+  SlideCount count;
+  for (std::size_t i = 0; i < survey.headers.size(); ++i) {
+    const std::vector<ExaminedSource>& sources = survey.headers[i].sources;
+    if (sources.empty()) continue;
+    const LabelledFile& file = survey.scan.files[i];
+    const Source& row = sources.front().row;
+    ++count.files;
+    if (row.width * row.height >= kSlidePixels || named_like_slide(file.name)) ++count.slides;
+    count.needs_storing = count.needs_storing || needs_preparing(file);
+  }
+  return count;
+}
+
+// The user's recipe, with the defaults of `auto` for the keys that it does not state.
+AskedRecipe with_auto_defaults(const DataRequest& request, bool of_slides) {
+  const AskedRecipe own(request.recipe, request.keys);
+  std::vector<KeyText> keys;
+  const auto by_default = [&](const char* key, const char* value) {
+    if (!own.states(key)) keys.emplace_back(key, value);
+  };
+  by_default("tile", kAutoTile);
+  by_default("split", request.usual_split.c_str());
+  if (request.seed) keys.emplace_back("seed", std::to_string(*request.seed));
+  by_default("angles", of_slides ? kSlideAngles : kImageAngles);
+  // Masks and outlines say themselves what counts, and glass may be one of their classes.
+  if (of_slides && !own.states("min_foreground") && !own.provisional().labels.within_sources())
+    by_default("min_detail", kGlassDetail);
+  keys.insert(keys.end(), request.keys.begin(), request.keys.end());
+  return {request.recipe, std::move(keys)};
+}
+
+void take_survey(const FolderSurvey& survey, DataRequest& request, Choices& choices,
+                 PreparedData& data) {
+  std::string command = request.command;
+  if (!survey.learned_splits.empty() && command.find(" --only-split") == std::string::npos)
+    command += " --only-split " + survey.learned_splits;
+  survey.require_clear(command);
+  for (const Proposal& proposal : survey.proposals) {
+    choices.add({"survey", proposal.option(), proposal.evidence});
+    request.keys.emplace_back(proposal.key, proposal.value);
+  }
+  data.notes.insert(data.notes.end(), survey.notes.begin(), survey.notes.end());
+  if (!survey.learned_splits.empty()) data.learned_splits = survey.learned_splits;
+}
+
+// The request with the keys that the survey proposes.
+DataRequest with_proposals(DataRequest request, const fs::path& images, Choices& choices,
+                           PreparedData& data) {
+  if (!request.surveys_layout) return request;
+  take_survey(survey_masks(images, request.recipe, request.keys, request.masks), request, choices,
+              data);
+  const AskedRecipe asked(request.recipe, request.keys);
+  data.per_pixel =
+      request.per_pixel || (request.masks == MaskSearch::without_classes &&
+                            std::ranges::any_of(request.keys, [](const KeyText& key) {
+                              return key.first == "labels" && is_mask_pattern(key.second);
+                            }));
+  if (request.masks == MaskSearch::always && !asked.provisional().labels.within_sources()) {
+    throw Error(Errc::usage,
+                "found no masks or outlines; put them into a folder masks next to images, or name "
+                "them, as in --labels 'masks/{stem}.png' or --labels '{dir}/{stem}.geojson'");
+  }
+  SurveyScope scope{.classes = request.classes};
+  if (request.surveys_pixels) scope.pixels = {.blends_dyes = request.blends_dyes};
+  take_survey(survey_folder(images, asked, scope), request, choices, data);
+  return request;
+}
+
+// The dataset only holds the images and their groups. With such fragments, one labelled pixel
+// keeps an image in it.
+SettledRecipe recipe_for_pixels(const DataRequest& request, const AskedRecipe& completed,
+                                PreparedData& data) {
+  const Recipe stated = completed.provisional();
+  Recipe recipe = with_keys(stated, std::vector<KeyText>{{"tile", std::to_string(kLattice)},
+                                                         {"overlap", "0"},
+                                                         {"angles", "0"},
+                                                         {"fit", "largest"},
+                                                         {"anchor", "spread"},
+                                                         {"min_detail", "0"},
+                                                         {"min_foreground", "0"}});
+  if (recipe.labels.within_sources()) recipe.labels.min_share = 1;
+  const AskedRecipe own(request.recipe, request.keys);
+  if (stated != recipe && (own.states("tile") || own.states("angles") || stated.leaves_out()))
+    data.notes.emplace_back(
+        "pixels need no tile, angles, min_detail or min_foreground; they are not used");
+  return {recipe, "each pixel has its own class"};
+}
+
+Survey survey_for_model(const fs::path& images, const Recipe& recipe) {
+  try {
+    return survey_images(images, recipe, "measure", true);
+  } catch (const Error& error) {
+    if (error.code() != Errc::bad_input || recipe.labels.from != LabelsFrom::folder) throw;
+    throw Error(error.code(),
+                error.what() + std::string("; if a table or the file names give the classes, say "
+                                           "so with --labels"));
+  }
+}
+
+// Scans pass over the folder of a trained network, so its images would be lost in the next run.
+void require_apart(const fs::path& images, const fs::path& model, const SourceScan& scan) {
+  if (!lies_within(model, images)) return;
+  const fs::path below = fs::weakly_canonical(model).lexically_relative(fs::canonical(images));
+  const std::string start = below == "." ? "" : (below / "").string();
+  for (const LabelledFile& file : scan.files) {
+    if (!file.name.starts_with(start)) continue;
+    throw Error(Errc::usage, model.string() + " contains images, for example " + file.name +
+                                 "; give the model a folder of its own with -o");
+  }
+}
+
+// Saves the cut if the headers already show a single class.
+void require_two_classes_in(const Survey& survey, const LabelRule& rule) {
+  if (rule.within_sources() || rule.from == LabelsFrom::set) return;
+  std::set<std::string> classes;
+  for (const LabelledFile& file : survey.scan.files) classes.insert(file.class_name);
+  std::vector<std::string> hints = survey.scan.notes;
+  std::erase(hints, "all images are of one class, " + in_quotes(*classes.begin()));
+  require_two_classes({classes.begin(), classes.end()}, rule, hints);
+}
+
+void tell_tile(const SettledRecipe& settled, Choices& choices, PreparedData& data) {
+  const Recipe& recipe = settled.recipe;
+  if (recipe.fit == Fit::whole) return choices.add({"tile", "whole images", "as you asked"});
+  const std::string tile = std::to_string(recipe.tile) + " px";
+  choices.add({"tile",
+               tile + " at " + count_of(recipe.make_angles().size(), "angle") + " in the dataset",
+               settled.reason.empty() ? "as you asked" : settled.reason});
+  if (!settled.is_forced) return;
+  data.warnings.push_back("the tile is only " + tile + ", because " + settled.reason +
+                          "; remove such small images, or give --tile");
+}
+
+void tell_slides(const SlideCount& count, const CutOptions& options, Choices& choices) {
+  if (count.slides == 0) return;
+  std::string chosen = options.storage == Storage::in_place ? "used in place" : "copied";
+  if (options.recipe.min_detail > 0)
+    chosen += ", without blank fragments (--min-detail " +
+              format_fixed(options.recipe.min_detail, 1) + ")";
+  choices.add({"slides", chosen,
+               format_count(count.slides) + " of " + count_of(count.files, "image") +
+                   (count.slides == 1 ? " is a slide" : " are slides") + " or very large"});
+}
+
+// Null for a source that the survey does not have.
+std::vector<const LabelledFile*> entries_by_source(const Survey& survey,
+                                                   const SourceTable& sources) {
+  std::map<std::string_view, const LabelledFile*> entry_of;
+  for (std::size_t i = 0; i < survey.headers.size(); ++i) {
+    for (const ExaminedSource& source : survey.headers[i].sources)
+      entry_of[source.row.name] = &survey.scan.files[i];
+  }
+  std::vector<const LabelledFile*> entries;
+  entries.reserve(sources.size());
+  for (std::size_t i = 0; i < sources.size(); ++i) entries.push_back(entry_of[sources.name(i)]);
+  return entries;
+}
+
+void describe_by_source(const Survey& survey, const Catalog& catalog, PreparedData& data) {
+  for (const std::string& name : survey.scan.other_columns) data.columns.push_back({name, {}});
+  for (const LabelledFile* entry : entries_by_source(survey, catalog.sources())) {
+    for (std::size_t k = 0; k < data.columns.size(); ++k)
+      data.columns[k].values.push_back(entry != nullptr ? entry->others[k] : "");
+    if (catalog.recipe().labels.within_sources())
+      data.label_files.push_back(entry != nullptr ? *entry : LabelledFile());
+  }
+}
+
+// Without a test folder, which `learned_splits` then leaves out.
+Workload workload_of_headers(const Survey& survey, const DataRequest& request,
+                             const std::string& learned_splits, const Recipe& recipe) {
+  Workload work{.images = {}, .searches_groups = request.may_search_groups(recipe)};
+  std::set<std::string_view> classes;
+  for (std::size_t i = 0; i < survey.headers.size(); ++i) {
+    classes.insert(survey.scan.files[i].class_name);
+    for (const ExaminedSource& source : survey.headers[i].sources) {
+      if (learned_splits.empty() || source.split != "test")
+        work.images.push_back({source.row.width, source.row.height});
+    }
+  }
+  work.classes = std::max(work.classes, classes.size());
+  return work;
+}
+
+bool states_splits(const Survey& survey) {
+  return std::ranges::any_of(survey.headers, [](const Headers& headers) {
+    return !headers.sources.empty() && headers.sources.front().split.has_value();
+  });
+}
+
+}  // namespace
+
+bool lies_within(const fs::path& path, const fs::path& folder) {
+  const auto full = [](const fs::path& one) {
+    return fs::weakly_canonical(fs::absolute(one)) / "";
+  };
+  return full(path).string().starts_with(full(folder).string());
+}
+
+void require_two_classes(const std::vector<std::string>& classes, const LabelRule& rule,
+                         const std::vector<std::string>& hints) {
+  if (classes.size() >= 2) return;
+  std::string text = "a classifier needs at least two classes, but there is only " +
+                     in_quotes(join(classes, "")) + "; ";
+  if (rule.within_sources()) {
+    text += "mark regions of another class too, such as the background, or give a smaller --tile";
+    if (rule.from == LabelsFrom::geojson)
+      text += "; --rest background names all that is not marked";
+  } else if (rule.from == LabelsFrom::folder) {
+    text += "add a folder with images of another class, or name the classes with --labels";
+  } else {
+    text += "add images of another class, or check --labels";
+  }
+  for (const std::string& hint : hints) text += "\n  " + hint;
+  throw Error(Errc::bad_input, text);
+}
+
+bool cut_for_model(const DataRequest& asked, const fs::path& model, Choices& choices,
+                   PreparedData& data) {
+  data.given = std::make_shared<const GivenImages>(asked.places.front());
+  const fs::path& images = data.given->folder();
+  data.notes = data.given->notes();
+  const DataRequest request = with_proposals(asked, images, choices, data);
+  if (data.per_pixel) request.before_pixels();
+  const Recipe provisional = with_auto_defaults(request, false).provisional();
+  const Survey survey = survey_for_model(images, provisional);
+  require_apart(images, fs::absolute(model), survey.scan);
+  if (!request.allows_one_class) require_two_classes_in(survey, provisional.labels);
+  const SlideCount slides = count_slides(survey);
+  const AskedRecipe completed = with_auto_defaults(request, slides.are_usual());
+  const SettledRecipe settled = data.per_pixel ? recipe_for_pixels(request, completed, data)
+                                               : settle_recipe(completed, survey);
+  CutOptions options;
+  options.images = images;
+  options.dataset = model / kModelDataset;
+  options.recipe = settled.recipe;
+  options.on_existing = OnExisting::replace;
+  if (slides.slides > 0 && !slides.needs_storing && !is_image_archive(asked.places.front()))
+    options.storage = Storage::in_place;
+  options.groups = request.groups;
+  options.expects_updates = request.updates;
+  options.replaces_any = holds_renamed(options.dataset, survey.scan, request.force);
+  data.stated_tile = settled.reason.empty() && settled.recipe.fit != Fit::whole;
+  data.stated_angles = AskedRecipe(request.recipe, request.keys).states("angles");
+  if (!data.per_pixel) tell_tile(settled, choices, data);
+  tell_slides(slides, options, choices);
+  request.before_working(workload_of_headers(survey, request, data.learned_splits, settled.recipe),
+                         settled.recipe);
+
+  make_folders(model);
+  request.before_writing();
+  auto [result, is_updated] = cut_or_update(options, choices);
+  data.is_updated = is_updated;
+  data.folder = std::make_unique<const DatasetFolder>(options.dataset);
+  const Catalog& catalog = data.folder->catalog();
+  std::vector<std::string> hints;
+  if (!result.skipped.empty()) {
+    hints.push_back(count_of(result.skipped.size(), "image") + " left out, for example " +
+                    result.skipped.front().name + ": " + result.skipped.front().reason);
+  }
+  if (data.per_pixel) {
+    std::erase(result.notes, note_on_named_classes(catalog));  // thin phases dominate no fragment
+  } else if (!request.allows_one_class) {
+    require_two_classes(catalog.classes(), options.recipe.labels, hints);
+  }
+  describe_by_source(survey, catalog, data);
+  std::erase_if(data.columns, [&](const Column& column) {
+    return request.has_history &&
+           std::ranges::count(kHistoryColumns, without_case(column.name)) > 0;
+  });
+  if (request.has_history && data.columns.empty())
+    std::erase_if(result.notes, is_note_on_unused_columns);
+  data.skipped = std::move(result.skipped);
+  data.notes.insert(data.notes.end(), result.notes.begin(), result.notes.end());
+  if (const std::string note = note_on_unlisted(survey.scan);
+      !request.has_history && std::erase(data.notes, note) > 0)
+    data.warnings.push_back(note + "; the classifier does not learn from those");
+  if (data.label_files.empty()) data.given.reset();
+  return states_splits(survey);
+}
+
+}  // namespace frag::trainer

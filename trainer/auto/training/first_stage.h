@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// What `fragtrain auto` has learned before it trains, so that a command which continues the
+// training need not choose and measure its heads again.
+#pragma once
+
+#include <filesystem>
+#include <optional>
+#include <span>
+
+#include "trainer/auto/learned.h"
+#include "trainer/auto/prepare/choices.h"
+
+namespace frag::trainer {
+
+// `key` stands for all that decides it, and `choices` are those that it made. The classifier is the
+// one that the model's folder has, or is about to get.
+void keep_first_stage(const std::filesystem::path& model, const std::string& key,
+                      const Learned& learned, std::span<const Choice> choices);
+
+// Adds its choices. Absent if there is none with that key, or if the classifier is another one.
+std::optional<Learned> kept_first_stage(const std::filesystem::path& model, const std::string& key,
+                                        Items items, Choices& choices);
+
+}  // namespace frag::trainer

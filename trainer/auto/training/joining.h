@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Joins the answers of a trained network with those of the heads. Pure functions.
+#pragma once
+
+#include <span>
+#include <vector>
+
+#include "trainer/model/heads/bags.h"
+
+namespace frag::trainer {
+
+// For the same items, [items, classes] each; neither has seen these items.
+struct TwoAnswers {
+  std::vector<float> of_heads;    // probabilities
+  std::vector<float> of_network;  // logits; it has learned the classes as frequent as they are
+};
+
+// The joint logits are heads * (logits of the heads) + network * (logits of the network) + shifts.
+struct Joining {
+  float heads = 1, network = 0;
+  std::vector<float> shifts;  // per class
+
+  // Of the items that it was fitted to, which count as Labels::weights() says.
+  double accuracy = 0, accuracy_of_heads = 0;
+  bool is_better =
+      false;  // its loss is lower by two standard errors over groups, at no loss of accuracy
+
+  std::vector<float> probabilities(const TwoAnswers& answers) const;
+};
+
+// `answers` and `groups` are those of `rows`.
+Joining fit_joining(const TwoAnswers& answers, const Labels& labels, const ItemRows& rows,
+                    std::span<const std::uint32_t> groups);
+
+}  // namespace frag::trainer

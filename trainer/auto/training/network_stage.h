@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The second stage of `fragtrain auto`: a network learns from rotated fragments in rounds, here or
+// on a grid, and joins the heads if held-out groups say that this is better.
+#pragma once
+
+#include <filesystem>
+#include <optional>
+
+#include "trainer/auto/learned.h"
+#include "trainer/auto/prepare/choices.h"
+#include "trainer/auto/training/held_back.h"
+#include "trainer/auto/training/training_plan.h"
+#include "trainer/grid/grid.h"
+
+namespace frag::trainer {
+
+struct NetworkTask {
+  const DatasetFolder& dataset;
+  Items items;  // images, in the folds of the first stage
+  HeldBack held;
+  std::filesystem::path folder;  // for the job file, its dataset and its progress
+  std::uint64_t seed = 1;
+  bool upright = false;
+  bool natural_frequencies = false;
+  Grid* grid = nullptr;  // null: it trains here
+};
+
+class NetworkStage {
+ public:
+  explicit NetworkStage(NetworkTask task);
+
+  // The job's dataset, which has the images of all items. The first call writes it.
+  const GridData& data();
+  const Items& items() const { return task_.items; }
+  // In seconds of two cores.
+  double least_seconds() const { return least_training_seconds(budget_); }
+  bool has_begun(const std::string& key);
+
+  // Trains for about that time, or resumes the training whose `key` was the same. If the network
+  // stays, it changes the classifier, and the probabilities of the rows that it returns. Returns
+  // the rows that a verdict may rest on.
+  ItemRows run(Learned& learned, double seconds, const std::string& key, Choices& choices);
+
+ private:
+  std::string job_name(const std::string& key);
+  std::filesystem::path job_file(double seconds, const std::string& key);
+  Network train(const std::filesystem::path& file, Choices& choices);
+  std::vector<float> logits_of(Network& network, const ViewScale& scale,
+                               const ItemRows& rows) const;
+
+  const NetworkTask task_;
+  TrainingBudget budget_;
+  std::optional<GridData> data_;
+};
+
+}  // namespace frag::trainer

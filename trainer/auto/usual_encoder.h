@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The encoder of `fragtrain auto`.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "trainer/auto/budget.h"
+#include "trainer/auto/prepare/choices.h"
+#include "trainer/encoders/embedding/encoder.h"
+
+namespace frag::trainer {
+
+// DINOv2-S, which `request` then names. Errors as read_encoder().
+Pretrained read_usual_encoder(EncoderRequest& request);
+
+// Those of DINOv2-S with its usual depths, without reading it.
+EncoderCosts usual_encoder_costs();
+
+// `network` must outlive them.
+EncoderCosts costs_of(const Network& network);
+
+// The features are kept under the network's layers, where `eval` of a classifier looks too.
+FeatureHome home_under_layers(const Encoder& encoder, const Network& network);
+
+// The encoder with the weights `named`, or else DINOv2-S. Null if that one cannot be had or
+// does not suit the images; `problem` then says why, and what to do. Errors as Encoder.
+std::unique_ptr<Encoder> open_encoder(EncoderRequest request, std::optional<Pretrained> named,
+                                      const Catalog& catalog, Choices& choices,
+                                      std::string& problem);
+
+}  // namespace frag::trainer

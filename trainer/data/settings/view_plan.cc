@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/data/settings/view_plan.h"
+
+#include "libfrag/base/error.h"
+#include "libfrag/base/text.h"
+#include "libfrag/image/render.h"
+
+namespace frag::trainer {
+namespace {
+
+constexpr std::size_t kMostScales = 8;
+constexpr std::int64_t kMostViewInput = 4096, kMostViews = 65536, kWidestAttention = 4096;
+
+std::int64_t view_number(const Json& json, const char* key, std::int64_t least, std::int64_t most,
+                         const std::string& what) {
+  const auto number = json_get<std::int64_t>(json, key, what);
+  if (number >= least && number <= most) return number;
+  throw Error(Errc::bad_input, what + ": key " + in_quotes(key) + " must be between " +
+                                   std::to_string(least) + " and " + std::to_string(most));
+}
+
+}  // namespace
+
+std::size_t ViewPlan::shown() const {
+  std::size_t i = 0;
+  while (i + 1 < encoded() && scales[i].attention == 0) ++i;
+  return i;
+}
+
+Json to_json(const ViewScale& scale) {
+  Json json{{"tile", scale.tile},
+            {"input", scale.input},
+            {"most", scale.most},
+            {"attention", scale.attention},
+            {"turned", scale.turned}};
+  if (scale.logistic) json["logistic"] = true;
+  if (!scale.network.is_null()) json["network"] = scale.network;
+  return json;
+}
+
+Json to_json(const ViewPlan& plan) {
+  Json scales = Json::array();
+  for (const ViewScale& scale : plan.scales) scales.push_back(to_json(scale));
+  Json json{{"scales", scales}, {"least_edge", plan.least_edge}, {"most_edge", plan.most_edge}};
+  if (plan.per_group) json["group"] = plan.group;
+  return json;
+}
+
+ViewPlan view_plan_from_json(const Json& json, const std::string& what) {
+  const auto scales = json_get<Json>(json, "scales", what);
+  if (!scales.is_array() || scales.empty() || scales.size() > kMostScales) {
+    throw Error(Errc::bad_input,
+                what + ": key \"scales\" must list 1 to " + count_of(kMostScales, "scale"));
+  }
+  ViewPlan plan{.scales = {},
+                .least_edge = view_number(json, "least_edge", 1, kMaxEdge, what),
+                .most_edge = view_number(json, "most_edge", 1, kMaxEdge, what),
+                .per_group = json.contains("group"),
+                .group = json_get_or<std::string>(json, "group", "", what)};
+  for (const Json& scale : scales) {
+    plan.scales.push_back({.tile = view_number(scale, "tile", 0, kMaxTile, what),
+                           .input = view_number(scale, "input", 1, kMostViewInput, what),
+                           .most = view_number(scale, "most", 1, kMostViews, what),
+                           .attention = view_number(scale, "attention", 0, kWidestAttention, what),
+                           .turned = json_get<bool>(scale, "turned", what),
+                           .logistic = json_get_or(scale, "logistic", false, what),
+                           .network = scale.value("network", Json())});
+    if (plan.encoded() < plan.scales.size() &&
+        (plan.encoded() == 0 || plan.scales.size() < scales.size()))
+      throw Error(Errc::bad_input,
+                  what + ": only the last of several scales may have a \"network\"");
+  }
+  return plan;
+}
+
+std::string describe(const ViewScale& scale) {
+  if (scale.tile == 0 && scale.most > 1)
+    return "the whole image in " + count_of(static_cast<std::uint64_t>(scale.most), "quarter turn");
+  if (scale.tile == 0) return "the whole image";
+  return count_of(static_cast<std::uint64_t>(scale.most),
+                  scale.turned ? "rotated fragment" : "fragment") +
+         " of " + std::to_string(scale.tile) + " px";
+}
+
+}  // namespace frag::trainer

@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The licences of the libraries that a project passes on to its hosts.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "trainer/distributed/boinc/bridge/task_libraries.h"
+
+namespace frag::bridge {
+
+// A text with each library's licence and source package, from Debian's records. Throws
+// Errc::not_found if a library does not belong to a package.
+std::string notices_of(const Libraries& libraries);
+
+// The libraries that python/wheel/licenses.csv does not list.
+std::vector<std::string> with_unknown_license(const Libraries& libraries);
+
+}  // namespace frag::bridge

@@ -1,0 +1,341 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/distributed/client/aggregator_link.h"
+
+#include <pwd.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <cmath>
+#include <utility>
+#include <vector>
+
+#include "libfrag/base/digest.h"
+#include "libfrag/base/stop.h"
+#include "libfrag/base/text.h"
+#include "libfrag/http/client/url.h"
+
+namespace frag::trainer {
+namespace {
+
+// Maximum size of weights in bytes, which an aggregator accepts from submitters too.
+constexpr std::uint64_t kMostWeightBytes = std::uint64_t{4} << 30;
+
+// Empty if the system does not know it.
+std::string user_name() {
+  passwd entry{};
+  passwd* found = nullptr;
+  std::array<char, 4096> text{};
+  ::getpwuid_r(::geteuid(), &entry, text.data(), text.size(), &found);
+  return found == nullptr ? "" : found->pw_name;
+}
+
+// The detail of application/problem+json; the status if there is none.
+std::string reason_of(const http::Answer& answer) {
+  const Json problem = parse_if_json(answer.body);
+  if (problem.is_object() && problem.contains("detail") && problem["detail"].is_string()) {
+    return problem["detail"].get<std::string>();
+  }
+  return "HTTP " + std::to_string(answer.status);
+}
+
+template <class Lease>
+Offered<Lease> offer_in(const http::Answer& sent, Lease (*read)(const Json&),
+                        const std::string& what) {
+  Json answer;
+  try {
+    answer = sent.expect_ok(what).json(what);
+  } catch (const http::AnswerError& error) {
+    // An aggregator with many workers lets them take turns, which is no outage.
+    const auto pause = error.retry_after();
+    if (error.status() != 429 || !pause) throw;
+    return {.come_back = std::chrono::ceil<std::chrono::seconds>(*pause)};
+  }
+  const auto state = json_get<std::string>(answer, "state", what);
+  if (state == "finished") return {.state = TaskState::finished};
+  if (state == "wait") return {.state = TaskState::wait};
+  if (state != "task" || !answer.contains("lease")) {
+    throw Error(Errc::bad_input, what + ": unknown answer \"" + state + "\"");
+  }
+  return {.state = TaskState::task, .lease = read(answer["lease"])};
+}
+
+// The status after another `seconds` in which only the time changed. "heard" then counts in whole
+// minutes, so each worker stays within its minute.
+rounds::JobStatus aged(rounds::JobStatus status, double seconds) {
+  for (rounds::WorkerStatus& worker : status.workers) {
+    const double minute = std::floor(worker.heard / 60) * 60;
+    worker.heard = std::min(worker.heard + seconds, minute + 59);
+  }
+  if (!status.history.empty() && status.history.back().state == "open")
+    status.history.back().seconds += seconds;
+  return status;
+}
+
+}  // namespace
+
+std::string path_of(const rounds::Lease& lease) {
+  return "/v1/tasks/" + http::percent_encode(lease.task);
+}
+
+std::string path_of(const rounds::EvaluationLease& lease) {
+  return "/v1/evaluations/" + std::to_string(lease.weights);
+}
+
+AggregatorLink::AggregatorLink(const std::string& url, const std::string& token)
+    : url_(http::normalise_base_url(url)),
+      has_token_(!token.empty()),
+      client_(http::ClientOptions{.bearer_token = token, .cancelled = stop_requested}) {}
+
+void AggregatorLink::end_after(std::chrono::milliseconds time) {
+  const auto until = std::chrono::steady_clock::now() + time;
+  client_.set_cancelled([until] { return std::chrono::steady_clock::now() > until; });
+}
+
+http::Answer AggregatorLink::ask(const std::function<http::Answer()>& send) const {
+  http::Answer answer;
+  try {
+    answer = send();
+  } catch (const Error& error) {
+    if (error.code() != Errc::unavailable) throw;
+    throw Error(error.code(), std::string(error.what()) + "; check that fragagg runs there");
+  }
+  const auto refuse = [&](Errc code, const std::string& why) {
+    throw http::AnswerError(code, url_ + " " + why, answer.status, std::nullopt);
+  };
+  if (answer.status == 401 && has_token_)
+    refuse(Errc::refused, "does not accept this token; it is wrong or was revoked");
+  if (answer.status == 401)
+    refuse(Errc::refused, "requires a token; give --token TOKEN or set FRAG_TOKEN");
+  if (answer.status == 404) {
+    // An aggregator gives another reason, such as a job that does not exist.
+    const std::string reason = reason_of(answer);
+    if (reason == "HTTP 404" || reason.starts_with("nothing is served at"))
+      refuse(Errc::not_found, "is not an aggregator; give the address of fragagg");
+  }
+  return answer;
+}
+
+std::string AggregatorLink::join(const std::string& name) {
+  const std::string what = url_ + ": joining";
+  const http::Answer answer = ask([&] {
+    return client_.post_json(at("/v1/workers"), {{"name", name}});
+  });
+  const auto token = json_get<std::string>(answer.expect_ok(what).json(what), "token", what);
+  client_.set_bearer_token(token);
+  return token;
+}
+
+Offered<rounds::Lease> AggregatorLink::ask_for_task(double wait_s, const rounds::Abilities& can) {
+  const std::string what = url_ + ": asking for a task";
+  Json asked{{"wait_s", wait_s}};
+  if (!can.empty()) asked["can"] = can;
+  return offer_in(client_.post_json(at("/v1/tasks"), asked), rounds::lease_from_json, what);
+}
+
+std::string AggregatorLink::weights(std::int64_t version) {
+  const std::string number = std::to_string(version);
+  return download("/v1/weights/" + number, url_ + ": weights version " + number);
+}
+
+std::string AggregatorLink::download(const std::string& path, const std::string& what) {
+  if (std::exchange(arriving_path_, path) != path) arriving_ = {};
+  const http::Answer answer = client_.get_rest(at(path), arriving_, kMostWeightBytes);
+  if (answer.status != 416) answer.expect_ok(what);  // before the partial body is dropped
+  http::PartialBody whole = std::exchange(arriving_, {});
+  if (answer.status == 416)
+    throw Error(Errc::unavailable,
+                what + ": the transfer broke off at its end; requesting the file again");
+  if (!whole.tag.empty() && whole.tag != "\"" + xxh3_128_hex(whole.bytes) + "\"") {
+    throw Error(Errc::unavailable, what + ": the bytes do not match their digest");
+  }
+  return std::move(whole.bytes);
+}
+
+// The bytes of an interrupted upload of this result that the aggregator kept. Retries on 429 and
+// 5xx.
+std::uint64_t AggregatorLink::kept_of(const std::string& path) {
+  if (broken_upload_ != path) return 0;
+  const http::Answer answer = client_.head(path);
+  if (answer.status == 429 || answer.status >= 500)
+    answer.expect_ok(path + ": asking how much of the upload arrived");
+  const auto offset = answer.headers.find("upload-offset");
+  if (answer.status != 200 || offset == answer.headers.end()) return 0;
+  return static_cast<std::uint64_t>(
+      std::max<std::int64_t>(0, parse_integer(offset->second).value_or(0)));
+}
+
+// Sends the whole file, or the rest if an upload was interrupted.
+http::Answer AggregatorLink::put_result(const std::string& path, const std::string& file) {
+  std::uint64_t kept = kept_of(path);
+  if (kept >= file.size()) kept = 0;
+  std::vector<std::string> headers{"Content-Type: application/octet-stream"};
+  if (kept > 0) {
+    headers.push_back("Content-Range: bytes " + std::to_string(kept) + "-" +
+                      std::to_string(file.size() - 1) + "/" + std::to_string(file.size()));
+  }
+  broken_upload_ = path;
+  http::Answer answer = client_.put(path, std::string_view(file).substr(kept), headers);
+  // A 5xx may come from a proxy after bytes got through, and 429 comes before any byte is read.
+  if (answer.status < 500 && answer.status != 429) broken_upload_.clear();
+  return answer;
+}
+
+ResultAnswer AggregatorLink::send_result(const std::string& task, const std::string& file) {
+  const http::Answer answer =
+      put_result(at("/v1/tasks/" + http::percent_encode(task) + "/result"), file);
+  if (answer.status == 409 && answer.headers.contains("upload-offset")) {
+    throw Error(Errc::unavailable, url_ + ": the aggregator kept a different part of the result: " +
+                                       reason_of(answer));
+  }
+  if (answer.status == 409) return {.verdict = Reception::late, .reason = reason_of(answer)};
+  if (answer.status == 413 || answer.status == 422)
+    return {.verdict = Reception::refused, .reason = reason_of(answer)};
+  answer.expect_ok(url_ + ": sending a result");
+  return {};
+}
+
+bool AggregatorLink::heartbeat(const std::string& path) {
+  const http::Answer answer = client_.post_json(at(path + "/heartbeat"), Json::object());
+  if (answer.status == 409) return false;
+  answer.expect_ok(url_ + ": heartbeat");
+  return true;
+}
+
+void AggregatorLink::give_up(const std::string& path) {
+  client_.remove(at(path)).expect_ok(url_ + ": giving up a lease");
+}
+
+void AggregatorLink::report_withdrawal(const std::string& path, const std::string& why) {
+  const http::Answer answer = client_.post_json(at(path + "/withdrawn"), {{"reason", why}});
+  if (answer.status != 409) answer.expect_ok(url_ + ": stopping the job, since " + why);
+}
+
+Offered<rounds::EvaluationLease> AggregatorLink::ask_for_evaluation(double wait_s) {
+  const std::string what = url_ + ": asking for a version to measure";
+  return offer_in(client_.post_json(at("/v1/evaluations"), {{"wait_s", wait_s}}),
+                  rounds::evaluation_lease_from_json, what);
+}
+
+bool AggregatorLink::send_measurement(const rounds::Measurement& measurement) {
+  const http::Answer answer =
+      client_.put(at("/v1/evaluations/" + std::to_string(measurement.weights)),
+                  rounds::to_json(measurement).dump(), {"Content-Type: application/json"});
+  if (answer.status == 409) return false;
+  answer.expect_ok(url_ + ": sending a measurement");
+  return true;
+}
+
+std::int64_t AggregatorLink::submit(const rounds::JobSpec& job, Turn turn) {
+  const std::string query =
+      turn == Turn::in_queue ? http::make_query({{"queue", "1"}, {"owner", user_name()}}) : "";
+  const std::string what = url_ + ": submitting the job";
+  const http::Answer answer =
+      ask([&] { return client_.post_json(at("/v1/jobs" + query), rounds::to_json(job)); });
+  return json_get<std::int64_t>(answer.expect_ok(what).json(what), "job", what);
+}
+
+void AggregatorLink::send_first_weights(std::int64_t job, const std::string& file) {
+  client_
+      .put(at("/v1/jobs/" + std::to_string(job) + "/weights"), file,
+           {"Content-Type: application/octet-stream"})
+      .expect_ok(url_ + ": sending the first weights");
+}
+
+std::string AggregatorLink::control(std::int64_t job, const std::string& what,
+                                    const std::string& reason) {
+  const std::string doing = url_ + ": job " + std::to_string(job) + ": " + what;
+  const std::string path = "/v1/jobs/" + std::to_string(job) + "/" + what;
+  const http::Answer answer = ask([&] {
+    return client_.post_json(at(path), {{"reason", reason}});
+  });
+  const Json json = answer.expect_ok(doing).json(doing);
+  if (json_get_or<bool>(json, "stopped", false, doing)) return "stopped";
+  return json_get<std::string>(json, "state", doing);
+}
+
+rounds::JobStatus AggregatorLink::status(std::optional<std::int64_t> job) {
+  const std::string what = url_ + ": status";
+  const std::string path = job ? "/v1/jobs/" + std::to_string(*job) : "/v1/status";
+  const auto now = std::chrono::steady_clock::now();
+  const bool known = known_ && known_->path == path && !known_->tag.empty();
+  std::vector<std::string> headers;
+  if (known) headers.push_back("If-None-Match: " + known_->tag);
+  const http::Answer answer = ask([&] { return client_.get(at(path), headers); });
+  if (known && answer.status == 304) {
+    return aged(known_->status, std::chrono::duration<double>(now - known_->when).count());
+  }
+  rounds::JobStatus status = rounds::job_status_from_json(answer.expect_ok(what).json(what));
+  const auto tag = answer.headers.find("etag");
+  known_ = KnownStatus{.path = path,
+                       .tag = tag == answer.headers.end() ? "" : tag->second,
+                       .when = now,
+                       .status = status};
+  return status;
+}
+
+std::vector<std::int64_t> AggregatorLink::computed_parts(std::int64_t job) {
+  const std::string number = std::to_string(job), what = url_ + ": results of job " + number;
+  const http::Answer answer =
+      ask([&] { return client_.get(at("/v1/jobs/" + number + "/results")); });
+  return json_get<std::vector<std::int64_t>>(answer.expect_ok(what).json(what), "parts", what);
+}
+
+std::string AggregatorLink::computed(std::int64_t job, std::int64_t part) {
+  const std::string number = std::to_string(job);
+  return download("/v1/jobs/" + number + "/results/" + std::to_string(part),
+                  url_ + ": a result of job " + number);
+}
+
+Json AggregatorLink::owner() {
+  try {
+    return ask([&] { return client_.get(at("/v1/owner")); }).expect_ok(url_).json(url_);
+  } catch (const Error& error) {
+    if (error.code() != Errc::not_found) throw;
+    throw Error(Errc::refused, url_ + " cannot keep images; its operator must update fragagg");
+  }
+}
+
+void AggregatorLink::send_data(const std::string& id, const std::string& name,
+                               const FileReader& file,
+                               const std::function<void(std::uint64_t)>& sent) {
+  constexpr std::uint64_t kAtOnce = std::uint64_t{32} << 20;
+  const std::string place = hosted_at(url_) + "/" + id + "/" + name;
+  const std::string what = url_ + ": sending " + name;
+  if (client_.head(place).status == 200) return sent(file.size());
+  for (std::uint64_t first = 0; first < file.size(); first += kAtOnce) {
+    const std::uint64_t count = std::min(kAtOnce, file.size() - first);
+    const std::string range = "Content-Range: bytes " + std::to_string(first) + "-" +
+                              std::to_string(first + count - 1) + "/" + std::to_string(file.size());
+    const http::Answer answer = client_.put(place, file.read(first, count),
+                                            {"Content-Type: application/octet-stream", range});
+    if (answer.status == 409 && answer.headers.contains("upload-offset"))
+      throw Error(Errc::unavailable, what + ": the aggregator has lost its first part");
+    answer.expect_ok(what);
+    sent(count);
+  }
+}
+
+void AggregatorLink::remove(std::int64_t job) {
+  const std::string number = std::to_string(job);
+  ask([&] {
+    return client_.remove(at("/v1/jobs/" + number));
+  }).expect_ok(url_ + ": removing job " + number);
+}
+
+Json AggregatorLink::jobs() {
+  const std::string what = url_ + ": list of jobs";
+  return ask([&] { return client_.get(at("/v1/jobs")); }).expect_ok(what).json(what);
+}
+
+JobBrief AggregatorLink::brief(std::int64_t job) {
+  const std::string what = url_ + ": list of jobs";
+  for (const Json& line : json_get<Json>(jobs(), "jobs", what)) {
+    if (json_get<std::int64_t>(line, "job", what) != job) continue;
+    return {.state = json_get<std::string>(line, "state", what),
+            .closed = json_get<std::int64_t>(line, "closed", what)};
+  }
+  throw Error(Errc::not_found, what + ": there is no job " + std::to_string(job));
+}
+
+}  // namespace frag::trainer

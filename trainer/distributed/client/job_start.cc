@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/distributed/client/job_start.h"
+
+#include "trainer/distributed/client/retry_policy.h"
+
+namespace frag::trainer {
+namespace {
+
+// A job without weights blocks later jobs, so the error says how to end it.
+void send_first_weights(AggregatorLink& link, std::int64_t job, const std::string& file) {
+  try {
+    RetryPolicy(link.url()).persist([&] {
+      link.send_first_weights(job, file);
+      return true;
+    });
+  } catch (const Error& error) {
+    const std::string number = std::to_string(job);
+    throw Error(error.code(),
+                std::string(error.what()) + "; job " + number +
+                    " still waits for its weights: end it with `fragtrain job stop --aggregator " +
+                    link.url() + " --job " + number + "`");
+  }
+}
+
+}  // namespace
+
+std::int64_t start_job(AggregatorLink& link, const rounds::JobSpec& job, const std::string& weights,
+                       Turn turn) {
+  const std::int64_t number = link.submit(job, turn);
+  send_first_weights(link, number, weights);
+  return number;
+}
+
+}  // namespace frag::trainer

@@ -1,0 +1,17 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Hands a new job and its first weights to an aggregator.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "trainer/distributed/client/aggregator_link.h"
+
+namespace frag::trainer {
+
+// `weights` is a safetensors file. Returns the job's number. Errors as AggregatorLink.
+std::int64_t start_job(AggregatorLink& link, const rounds::JobSpec& job, const std::string& weights,
+                       Turn turn = Turn::at_once);
+
+}  // namespace frag::trainer

@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/distributed/status/job_news.h"
+
+#include <algorithm>
+#include <array>
+#include <string_view>
+#include <utility>
+
+#include "trainer/distributed/status/job_table.h"
+
+namespace frag::trainer {
+
+std::vector<std::string> JobNews::lines(const rounds::JobStatus& status) {
+  static constexpr std::array<std::string_view, 4> kProblems{"refused", "extended", "below quorum",
+                                                             "paused"};
+  std::vector<std::string> news;
+  if (std::exchange(ahead_, status.ahead) != status.ahead && status.ahead > 0)
+    news.push_back("queued with " + std::to_string(status.ahead) + " ahead");
+  for (const rounds::RoundStatus& round : status.history) {
+    if (round.round <= round_ || round.state != "closed") continue;
+    if (rounds_ == Rounds::said) news.push_back(format_round_line(round));
+    round_ = round.round;
+  }
+  for (const rounds::EventStatus& event : status.events) {
+    if (event.number <= event_) continue;
+    event_ = event.number;
+    if (std::ranges::find(kProblems, event.kind) != kProblems.end())
+      news.push_back("round " + std::to_string(event.round) + ": " + event.kind + ": " +
+                     event.text);
+  }
+  if (std::exchange(trouble_, status.trouble) != status.trouble && !status.trouble.empty())
+    news.push_back("cannot continue: " + status.trouble);
+  if (std::exchange(stranded_, status.stranded) != status.stranded && !status.stranded.empty())
+    news.push_back("stranded: " + status.stranded);
+  return news;
+}
+
+}  // namespace frag::trainer

@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// A worker's membership with its aggregator. It joins under a name, asks for leases until the job
+// has ended, retries when the aggregator does not answer, and holds the current weights in memory.
+//
+// Belongs to one thread.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
+
+#include "libfrag/base/stop.h"
+#include "trainer/distributed/client/aggregator_link.h"
+#include "trainer/distributed/client/given_up.h"
+#include "trainer/distributed/client/retry_policy.h"
+#include "trainer/distributed/worker/version_in_memory.h"
+
+namespace frag::trainer {
+
+class Membership {
+ public:
+  // Joins. Throws Errc::unavailable if the aggregator does not answer for ten minutes. `join_token`
+  // may be empty. `say_line` takes each line; without one, they go to standard output.
+  Membership(const std::string& url, const std::string& join_token, const std::string& name,
+             std::function<void(const std::string&)> say_line);
+
+  // A link that uses the worker's own token; the tokens are for further links.
+  AggregatorLink& link() { return link_; }
+  const std::string& token() const { return token_; }
+  const std::string& join_token() const { return join_token_; }
+
+  // RetryPolicy::persist for requests to the aggregator.
+  template <class Ask>
+  auto persist(Ask ask) {
+    return retry_.persist(ask);
+  }
+
+  // Asks for leases with `ask(wait_s)` and passes each to `work(lease)`, until the job has ended.
+  // If `work` fails, gives up the lease first, so that another worker gets it at once. Returns
+  // false if no first lease has come within `minutes`.
+  template <class Lease>
+  bool serve(const std::function<Offered<Lease>(double)>& ask,
+             const std::function<void(const Lease&)>& work, std::optional<double> minutes);
+
+  // The weights of a version, valid until the next call. Throws GivenUp if the aggregator no longer
+  // keeps them; errors as check_digest() for the lease's `digest`.
+  const rounds::ModelWeights& weights(std::int64_t version, const std::string& digest);
+  // Of the file that those came from.
+  const std::string& weights_digest() const { return weights_.digest(); }
+
+  // Prints a line that starts with the worker's name.
+  void say(const std::string& line) const;
+
+ private:
+  // Calls `work`. If that fails, gives up the lease with this path.
+  void do_or_give_up(const std::function<void()>& work, const std::string& path);
+  // Prints a failure.
+  void give_up_lease(const std::string& path);
+  std::string fetch_weights(std::int64_t version);
+
+  // Shorter than the aggregator's own limit, so that the worker notices a stop soon.
+  static constexpr double kPollSeconds = 4;
+  static constexpr std::chrono::milliseconds kShortestPoll{200};
+
+  const std::string name_;
+  const std::string join_token_;
+  const std::function<void(const std::string&)> say_;
+  AggregatorLink link_;
+  RetryPolicy retry_;
+  std::string token_;
+  VersionInMemory weights_;
+};
+
+template <class Lease>
+bool Membership::serve(const std::function<Offered<Lease>(double)>& ask,
+                       const std::function<void(const Lease&)>& work,
+                       std::optional<double> minutes) {
+  const auto began = std::chrono::steady_clock::now();
+  bool first = true;
+  while (true) {
+    throw_if_stopped();
+    const auto asked = std::chrono::steady_clock::now();
+    const Offered<Lease> answer = persist([&] { return ask(kPollSeconds); });
+    if (answer.state == TaskState::finished) return true;
+    if (first && answer.state == TaskState::wait) say("waiting for a task");
+    first = false;
+    if (answer.state == TaskState::task) {
+      minutes.reset();
+      do_or_give_up([&] { work(answer.lease); }, path_of(answer.lease));
+    } else if (minutes && asked - began >= std::chrono::duration<double>(60 * *minutes)) {
+      say("leaving, since no task has come");
+      return false;
+    } else if (answer.come_back.count() > 0) {
+      wait_for_stop(answer.come_back);
+    } else if (std::chrono::steady_clock::now() - asked < kShortestPoll) {
+      wait_for_stop(kShortestPoll);  // do not flood an aggregator that answers polls at once
+    }
+  }
+}
+
+}  // namespace frag::trainer

@@ -1,0 +1,291 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/distributed/worker/worker.h"
+
+#include <unistd.h>
+
+#include <array>
+#include <atomic>
+#include <chrono>
+
+#include "libfrag/base/stop.h"
+#include "libfrag/base/text.h"
+#include "libfrag/fetch/withdrawals.h"
+#include "libfrag/rounds/result_writer.h"
+#include "trainer/data/batch_feed.h"
+#include "trainer/distributed/client/heartbeat.h"
+#include "trainer/distributed/worker/lease_checks.h"
+#include "trainer/distributed/worker/local_task.h"
+#include "trainer/distributed/worker/membership.h"
+
+namespace frag::trainer {
+namespace {
+
+// Limits the share of time spent on training, so that the machine stays usable.
+class Throttle {
+ public:
+  // `share` in (0, 1]; 1 never pauses.
+  explicit Throttle(double share) : share_(share), resumed_(Clock::now()) {}
+
+  // Starts to measure the time of training.
+  void start() { resumed_ = Clock::now(); }
+
+  // Pauses in proportion to the time trained since start() or the last pause, until a signal at
+  // most.
+  void pause() {
+    if (share_ < 1.0) {
+      const std::chrono::duration<double> worked = Clock::now() - resumed_;
+      wait_for_stop(
+          std::chrono::duration_cast<std::chrono::milliseconds>(worked * (1.0 / share_ - 1.0)));
+    }
+    resumed_ = Clock::now();
+  }
+
+ private:
+  using Clock = std::chrono::steady_clock;
+
+  double share_;
+  Clock::time_point resumed_;
+};
+
+// Continues a read where it failed, while the mirrors may come back and the lease is wanted.
+ReadFragments patient(ReadFragments read, const Heartbeat& heartbeat) {
+  return [read = std::move(read), &heartbeat](const ReadRequest& request,
+                                              const std::function<void(Fragment)>& visit) {
+    std::uint64_t next = request.skip;
+    heartbeat.read_while_wanted([&](const std::function<bool()>& unwanted) {
+      ReadRequest rest = request;
+      rest.skip = next;
+      rest.cancelled = [&] { return unwanted() || (request.cancelled && request.cancelled()); };
+      rest.expect_wanted();
+      read(rest, [&](Fragment fragment) {
+        visit(std::move(fragment));
+        ++next;
+      });
+      return true;
+    });
+  };
+}
+
+// A worker with data of its own reads no other.
+rounds::Abilities abilities_of(const WorkerOptions& options, const Learner& learner) {
+  rounds::Abilities can = options.data.empty() ? learner.kinds() : rounds::Abilities();
+  if (!can.empty()) can.emplace_back(rounds::kReadsHosted);
+  return can;
+}
+
+class Worker {
+ public:
+  Worker(const WorkerOptions& options, Learner& learner)
+      : learner_(learner),
+        check_(options.check),
+        wait_(options.wait),
+        can_(abilities_of(options, learner)),
+        memory_(options.keep),
+        throttle_(options.throttle),
+        reader_({.mirrors = options.mirrors, .data = options.data, .who = options.name}),
+        membership_(options.aggregator, options.token, options.name, options.say) {}
+
+  void run();
+
+ private:
+  void do_or_stop(rounds::Lease lease);
+  void do_lease(const rounds::Lease& lease);
+  void do_part(const rounds::Lease& lease);
+  void send(const rounds::Lease& lease, const std::string& file, const std::string& summary);
+  HeartbeatOptions beating(const TaskPlan& plan);
+  TaskResult train(const TaskInput& input, const AfterStep& after_step);
+
+  Learner& learner_;
+  const std::function<void()> check_;
+  const std::optional<double> wait_;
+  const rounds::Abilities can_;
+  TaskMemory memory_;
+  Throttle throttle_;
+  SampleReader reader_;
+  Membership membership_;  // after reader_, because a worker without data must not join
+
+  std::int64_t taken_ = 0;
+  std::int64_t late_ = 0;
+};
+
+void Worker::run() {
+  const bool has_ended = membership_.serve<rounds::Lease>(
+      [this](double wait_s) {
+        check_();
+        return membership_.link().ask_for_task(wait_s, can_);
+      },
+      [this](const rounds::Lease& lease) { do_or_stop(lease); }, wait_);
+  if (!has_ended) return;
+  membership_.say("the job has ended; " + count_of(static_cast<std::uint64_t>(taken_), "result") +
+                  " taken, " + std::to_string(late_) + " late");
+  memory_.forget_others(TaskMemory::kNoJob);
+}
+
+void Worker::do_or_stop(rounds::Lease lease) {
+  if (lease.hosted) lease.mirrors = {hosted_at(membership_.link().url()) + "/" + lease.dataset};
+  try {
+    lease.compute ? do_part(lease) : do_lease(lease);
+  } catch (const Withdrawn& error) {
+    membership_.persist([&] {
+      membership_.link().report_withdrawal(path_of(lease), error.what());
+      return true;
+    });
+    throw GivenUp{error.what()};
+  }
+}
+
+void Worker::do_lease(const rounds::Lease& lease) {
+  const ModuleFile* module = learner_.admit(lease.job, lease.model, lease.module_sha256);
+  const TaskPlan plan = plan_task(lease);
+  const Heartbeat heartbeat(beating(plan));
+  const rounds::ModelWeights& start = membership_.weights(lease.weights, lease.weights_digest);
+  const ModelCard card = card_of_lease(lease, start.layout);
+  TaskSample sample = heartbeat.read_while_wanted([&](const std::function<bool()>&) {
+    check_();
+    return reader_.open(plan.wanted, card);
+  });
+  sample.read = patient(std::move(sample.read), heartbeat);
+  throttle_.start();
+  const auto after_step = [&](const TaskProgress&) {
+    check_();
+    heartbeat.expect_wanted();
+    throttle_.pause();
+  };
+  const TaskInput input{.plan = plan,
+                        .start = start,
+                        .card = card,
+                        .sample = sample,
+                        .module = module,
+                        .start_digest = membership_.weights_digest()};
+  const TaskResult result = train(input, after_step);
+  send(lease, result.file, format_task(result));
+}
+
+// A part that fails here would stop the job at every worker, so its owner gets the reason instead.
+void Worker::do_part(const rounds::Lease& lease) {
+  const rounds::Computation& compute = *lease.compute;
+  const auto admit = [&] {
+    try {
+      return learner_.admit(lease.job, lease.model, lease.module_sha256);
+    } catch (const Error& error) {
+      throw Error(Errc::bad_input, error.what());
+    }
+  };
+  const TaskPlan plan = plan_task(lease);
+  const Heartbeat heartbeat(beating(plan));
+  const rounds::ModelWeights& weights = membership_.weights(lease.weights, lease.weights_digest);
+  const auto began = std::chrono::steady_clock::now();
+  const auto check = [&] {
+    throw_if_stopped();
+    check_();
+    heartbeat.expect_wanted();
+    throttle_.pause();
+  };
+  throttle_.start();
+  ComputedPart part;
+  try {
+    const ModuleFile* module = admit();
+    heartbeat.read_while_wanted([&](const std::function<bool()>&) {
+      reader_.use(plan.wanted, [&](const std::shared_ptr<Access>& access) {
+        part = learner_.compute(compute.kind, {compute.common, compute.parts.front(), weights,
+                                               lease.weights_digest, access, module, check});
+      });
+      return true;
+    });
+  } catch (const Error& error) {
+    if (error.code() != Errc::bad_input && error.code() != Errc::usage) throw;
+    part = ComputedPart::failed(error.what());
+  }
+  const std::chrono::duration<double> took = std::chrono::steady_clock::now() - began;
+  const rounds::ResultReport report{.task = lease.task,
+                                    .fragments = part.fragments,
+                                    .seconds = took.count(),
+                                    .start = lease.weights_digest,
+                                    .dataset = lease.dataset};
+  std::string file = write_part(part, report);
+  if (file.size() > compute.result_bytes) {
+    part = ComputedPart::failed("its result is larger than the job allows");
+    file = write_part(part, report);
+  }
+  const std::string done = count_of(static_cast<std::uint64_t>(part.fragments), "fragment") +
+                           " in " + format_seconds(took.count());
+  send(lease, file, compute.kind + ", " + (part.failure().empty() ? done : part.failure()));
+}
+
+TaskResult Worker::train(const TaskInput& input, const AfterStep& after_step) {
+  try {
+    return do_task(learner_, input, memory_, after_step);
+  } catch (const LossNotFinite& error) {
+    membership_.say(std::string("training diverged: ") + error.what());
+    return diverged_result(input);
+  }
+}
+
+// Continues with a lost lease while its result may still count, because the aggregator accepts a
+// result for a part that no other worker has delivered; also while the next task needs the kept
+// state.
+HeartbeatOptions Worker::beating(const TaskPlan& plan) {
+  const rounds::Lease& lease = plan.lease;
+  const bool over_with_round = plan.pace == rounds::Pace::rounds && !plan.owes;
+  const auto why_over = [round = lease.round, over_with_round](const JobBrief& job) -> std::string {
+    if (job.state == "finished") return "the job has ended";
+    if (over_with_round && job.closed >= round)
+      return "round " + std::to_string(round) + " has closed";
+    return "";
+  };
+  return {.url = membership_.link().url(),
+          .token = membership_.token(),
+          .join_token = membership_.join_token(),
+          .path = path_of(lease),
+          .job = lease.job,
+          .lease_s = lease.lease_s,
+          .why_over = why_over};
+}
+
+void Worker::send(const rounds::Lease& lease, const std::string& file, const std::string& summary) {
+  const ResultAnswer answer =
+      membership_.persist([&] { return membership_.link().send_result(lease.task, file); });
+  std::string line = "round " + std::to_string(lease.round) + ", part " +
+                     std::to_string(lease.part) + ": " + summary + ", ";
+  switch (answer.verdict) {
+    case Reception::accepted:
+      ++taken_;
+      line += "taken";
+      break;
+    case Reception::late:
+      ++late_;
+      line += "late (" + answer.reason + ")";
+      break;
+    case Reception::refused:
+      line += "refused (" + answer.reason + ")";
+      break;
+  }
+  membership_.say(line);
+}
+
+// HOST-PID, which is unique among the workers of one machine; further ones in a process count on.
+std::string default_name() {
+  static std::atomic<int> workers = 0;
+  const int number = ++workers;
+  std::array<char, 256> host{};
+  if (::gethostname(host.data(), host.size() - 1) != 0) host[0] = '\0';
+  return std::string(host[0] == '\0' ? "worker" : host.data()) + "-" + std::to_string(::getpid()) +
+         (number > 1 ? "-" + std::to_string(number) : "");
+}
+
+}  // namespace
+
+WorkerOptions with_defaults(WorkerOptions options) {
+  if (options.name.empty()) {
+    options.name = default_name();
+  } else if (options.keep.empty()) {
+    options.keep = usual_memory_folder(options.aggregator, options.name);
+  }
+  return options;
+}
+
+void run_worker(const WorkerOptions& options, Learner& learner) {
+  Worker(options, learner).run();
+}
+
+}  // namespace frag::trainer

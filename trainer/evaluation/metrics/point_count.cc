@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/evaluation/metrics/point_count.h"
+
+#include <algorithm>
+#include <array>
+#include <cmath>
+
+#include "trainer/evaluation/metrics/shares.h"
+
+namespace frag::trainer {
+namespace {
+
+// The chance of at most `hits`, for 0 < share < 1.
+double binomial_tail(std::uint64_t hits, std::uint64_t trials, double share) {
+  const double log_odds = std::log(share / (1 - share));
+  double log_term = static_cast<double>(trials) * std::log1p(-share), sum = 0;
+  for (std::uint64_t k = 0; k <= hits; ++k) {
+    sum += std::exp(log_term);
+    log_term += log_odds + std::log(static_cast<double>(trials - k) / static_cast<double>(k + 1));
+  }
+  return sum;
+}
+
+double exact_upper_limit(std::uint64_t hits, std::uint64_t trials) {
+  constexpr int kHalvings = 30;
+  constexpr double kTail = 0.025;
+  if (hits == trials) return 1;
+  double low = 0, high = 1;
+  for (int i = 0; i < kHalvings; ++i) {
+    const double middle = (low + high) / 2;
+    (binomial_tail(hits, trials, middle) > kTail ? low : high) = middle;
+  }
+  return high;
+}
+
+// The pixels that the model gives a class, or all others.
+struct PointStratum {
+  double area = 0;
+  std::uint64_t points = 0, hits = 0, unnamed = 0;
+
+  double rate(std::uint64_t count) const {
+    return points == 0 ? 0 : static_cast<double>(count) / static_cast<double>(points);
+  }
+};
+
+// The limits of the strata add as their variances do (Zou and Donner 2008).
+Interval interval_of_strata(const std::array<PointStratum, 2>& strata) {
+  double least = 0, most = 0, below = 0, above = 0;
+  for (const PointStratum& one : strata) {
+    const std::uint64_t possible = one.hits + one.unnamed;
+    const double high = one.points == 0 ? 1 : one.rate(possible);
+    least += one.area * one.rate(one.hits);
+    most += one.area * high;
+    below = std::hypot(below,
+                       one.area * (one.rate(one.hits) - exact_interval(one.hits, one.points).low));
+    above = std::hypot(above, one.area * (exact_interval(possible, one.points).high - high));
+  }
+  return {std::max(0.0, least - below), std::min(1.0, most + above)};
+}
+
+// Each class of the map is divided as its named points are. Without any, it stays as it is.
+std::vector<double> corrected_shares(std::span<const double> mapped,
+                                     std::span<const CountedPoint> points) {
+  std::vector<double> named(mapped.size()), shares(mapped.size());
+  for (const CountedPoint& point : points) named[point.predicted] += point.named ? 1 : 0;
+  for (const CountedPoint& point : points) {
+    if (point.named) shares[*point.named] += mapped[point.predicted] / named[point.predicted];
+  }
+  for (std::size_t c = 0; c < mapped.size(); ++c) shares[c] += named[c] == 0 ? mapped[c] : 0;
+  return shares;
+}
+
+}  // namespace
+
+Interval exact_interval(std::uint64_t hits, std::uint64_t trials) {
+  return {1 - exact_upper_limit(trials - hits, trials), exact_upper_limit(hits, trials)};
+}
+
+std::vector<CountedShare> count_shares(std::span<const double> mapped,
+                                       std::span<const CountedPoint> points) {
+  const std::vector<double> shares = corrected_shares(mapped, points);
+  std::vector<CountedShare> counted;
+  for (std::uint32_t c = 0; c < mapped.size(); ++c) {
+    std::array<PointStratum, 2> strata{{{.area = 1 - mapped[c]}, {.area = mapped[c]}}};
+    PointStratum all;
+    for (const CountedPoint& point : points) {
+      for (PointStratum* one : {&strata[point.predicted == c ? 1 : 0], &all}) {
+        ++one->points;
+        one->hits += point.named == c ? 1U : 0U;
+        one->unnamed += point.named ? 0U : 1U;
+      }
+    }
+    const Interval interval = interval_of_strata(strata);
+    const auto count = static_cast<double>(all.points);
+    counted.push_back({all.hits,
+                       shares[c],
+                       {std::min(interval.low, shares[c]), std::max(interval.high, shares[c])},
+                       {wilson_interval(all.rate(all.hits), count).low,
+                        wilson_interval(all.rate(all.hits + all.unnamed), count).high}});
+  }
+  return counted;
+}
+
+}  // namespace frag::trainer

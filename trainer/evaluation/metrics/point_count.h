@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Shares of area from a model's map and a person's classes at random points. The points correct
+// the map, so the interval holds however poor the model is: prediction-powered inference
+// (Angelopoulos et al. 2023), here as strata by the model's class. Pure functions.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <vector>
+
+#include "trainer/evaluation/metrics/bootstrap.h"
+
+namespace frag::trainer {
+
+struct CountedPoint {
+  std::uint32_t predicted = 0;
+  std::optional<std::uint32_t> named{};  // absent: the person could not tell
+};
+
+struct CountedShare {
+  std::uint64_t points = 0;  // that the person gave this class
+  double share = 0;
+  Interval interval;   // 95 %
+  Interval by_points;  // the same without the model, by Wilson's rule
+};
+
+// The exact 95 % interval of Clopper and Pearson (1934); from 0 to 1 without trials.
+Interval exact_interval(std::uint64_t hits, std::uint64_t trials);
+
+// `mapped` has the share of each class in the whole map; `points` are drawn evenly from it, and are
+// at least one. The shares sum to 1. An interval holds whichever classes the unnamed points have.
+std::vector<CountedShare> count_shares(std::span<const double> mapped,
+                                       std::span<const CountedPoint> points);
+
+}  // namespace frag::trainer

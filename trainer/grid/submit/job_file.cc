@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/grid/submit/job_file.h"
+
+#include <utility>
+
+#include "libfrag/base/file.h"
+#include "libfrag/base/unicode.h"
+#include "trainer/fit/fit_config.h"
+#include "trainer/nn/network.h"
+
+namespace frag::trainer {
+namespace {
+
+constexpr std::uint64_t kSizeLimit = std::uint64_t{1} << 20;
+
+// Removes the keys that only `submit` reads. The model is that of the weights, if they name it.
+std::optional<Pretrained> take_pretrained(JobTable& table) {
+  Json& json = table.json;
+  const Json pooling = json.value("pooling", Json(""));
+  if (json.contains("pooling") && (!json.contains("from") || !pooling.is_string()))
+    table.refuse("pooling", "key \"pooling\" needs \"from\", and is class or class-mean");
+  if (!json.contains("from")) return std::nullopt;
+  const Json place = json["from"];
+  json.erase("from");
+  json.erase("pooling");
+  if (!place.is_string()) table.refuse("from", "key \"from\" must be the path of weights");
+  Pretrained pretrained = read_pretrained(place.get<std::string>(), pooling.get<std::string>());
+  std::optional<std::string> model;
+  if (json.contains("model") && json["model"].is_string()) model = json["model"];
+  try {
+    json["model"] = model_of(pretrained, model);
+  } catch (const Error& error) {
+    table.refuse("from", error.what());
+  }
+  return pretrained;
+}
+
+// Replaces a module's path by what a job says about it; the file itself stays here.
+std::optional<ModuleFile> take_module(JobTable& table) {
+  Json& json = table.json;
+  if (!json["model"].is_string()) return std::nullopt;
+  const auto model = json["model"].get<std::string>();
+  if (model == kTorchScript) {
+    table.refuse("model",
+                 "key \"model\" must be the path of the module's file, not \"torchscript\"");
+  }
+  if (!names_module_file(model)) return std::nullopt;
+  ModuleFile module = read_module_file(model);
+  json["model"] = kTorchScript;
+  json["module_sha256"] = module.sha256;
+  return module;
+}
+
+}  // namespace
+
+JobFile parse_job_file(std::string_view toml, const std::string& name, const std::string& mirror) {
+  return job_file_of(parse_toml(toml, name), name, mirror);
+}
+
+JobFile job_file_of(const TomlValue& toml, const std::string& name, const std::string& mirror) {
+  JobTable table(toml, name);
+  Json& json = table.json;
+  if (!mirror.empty()) json["mirrors"] = Json::array({mirror});
+  std::optional<Pretrained> pretrained = take_pretrained(table);
+  if (!json.contains("model")) json["model"] = "small";
+  std::optional<ModuleFile> module = take_module(table);
+  if (json["model"].is_string()) {
+    json["local"] = with_defaults_of_model(
+        json["local"], model_info(json["model"].get<std::string>()), pretrained.has_value());
+  }
+  JobFile file{table.settings(), std::move(module), std::move(pretrained)};
+  if (file.job.local.freeze != 0 && !file.pretrained && !file.module) {
+    throw Error(
+        Errc::bad_input,
+        name + ": key \"freeze\" would keep random weights; give learned ones with \"from\"");
+  }
+  return file;
+}
+
+JobFile read_job_file(const std::filesystem::path& path, const std::string& mirror) {
+  JobFile file = parse_job_file(read_file(path, kSizeLimit), path.string(), mirror);
+  if (file.job.name == path.string()) file.job.name = printable(path.stem().string());
+  return file;
+}
+
+}  // namespace frag::trainer

@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/grid/submit/prepared_job.h"
+
+#include <cstdio>
+
+#include "trainer/data/dyes.h"
+#include "trainer/data/input_match.h"
+#include "trainer/distributed/jobs/job_data.h"
+#include "trainer/distributed/jobs/job_defaults.h"
+#include "trainer/distributed/worker/task_plan.h"
+#include "trainer/fit/probe.h"
+#include "trainer/grid/local_training/kept_optimiser.h"
+
+namespace frag::trainer {
+namespace {
+
+std::int64_t steps_per_round(const rounds::JobSpec& job, const Sampler& sampler) {
+  if (job.local.steps > 0) return job.local.steps;
+  const auto nodes = static_cast<std::uint64_t>(job.nodes);
+  const auto fragments =
+      static_cast<std::int64_t>(sampler.draw(sample_of_part(job.sample, 1, 0, nodes)).size());
+  return job.local.epochs * ((fragments + job.local.batch - 1) / job.local.batch);
+}
+
+Network first_network(const JobFile& file, const JobData& data) {
+  const Catalog& catalog = data.access->catalog();
+  const std::int64_t usual = file.pretrained ? input_of(*file.pretrained, file.job.model)
+                                             : model_info(file.job.model).input;
+  const InputShape shape = shape_to_train(catalog, file.input.value_or(usual), file.job.local);
+  if (const std::string note = bits_note(catalog, shape); !note.empty())
+    std::fprintf(stderr, "fragtrain: note: %s\n", note.c_str());
+  const FragmentSet fragments =
+      data.statistics_sample(shape, file.pretrained ? file.pretrained->seen() : SeenSources());
+  ModelCard card = file.module ? make_card(*file.module, catalog, fragments)
+                               : make_card(file.job.model, catalog, fragments);
+  if (const std::string note = magnification_note(card); !note.empty())
+    std::fprintf(stderr, "fragtrain: note: %s\n", note.c_str());
+  record_dyes(card, *data.access, fragments);
+  card.seen.trainings = {data.record()};
+  card.precision = file.job.local.precision == Precision::full ? Precision::full : Precision::mixed;
+  if (file.module) card.seen.published = {published_name(*file.module)};
+  const std::uint64_t seed = file.job.sample.seed;
+  if (file.pretrained) return begin_with(*file.pretrained, std::move(card), seed, fragments);
+  Network network(std::move(card), seed, file.module ? &*file.module : nullptr);
+  network.fit_to(fragments);
+  return network;
+}
+
+}  // namespace
+
+std::string first_weights(Network& network, const rounds::JobSpec& job) {
+  rounds::Lease lease;
+  lease.local = job.local;
+  lease.rule = job.rule;
+  const Training training(network, plan_task(lease).training);
+  if (!sends_optimiser(job.local)) return network.weights();
+  return rounds::write_weights(with_optimiser(network.numbers(), training, job.local.state));
+}
+
+void choose_schedule(PreparedJob& job) {
+  if (job.usual_schedule) set_usual_schedule(job.job, steps_per_round(job.job, *job.sampler));
+}
+
+PreparedJob prepare_job(const JobFile& file, const std::vector<std::string>& places) {
+  const JobData data(file, places);
+  for (const std::string& note : data.access->notes())
+    std::fprintf(stderr, "fragtrain: %s\n", note.c_str());
+  PreparedJob prepared{.job = data.job,
+                       .weights = {},
+                       .sampler = data.sampler,
+                       .usual_schedule = file.usual_schedule};
+  choose_schedule(prepared);
+  for (const std::string& warning : data.warnings())
+    std::fprintf(stderr, "fragtrain: warning: %s\n", warning.c_str());
+  Network network = first_network(file, data);
+  prepared.weights = first_weights(network, prepared.job);
+  const ModelCard& card = network.card();
+  prepared.start = {card.input, file.pretrained ? file.pretrained->digest : "",
+                    to_json(card.transformer)};
+  // Their digest does not cover a scaling that a configuration file states.
+  if (file.pretrained) prepared.start += Json{file.pretrained->mean, file.pretrained->deviation};
+  return prepared;
+}
+
+}  // namespace frag::trainer

@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// With FRAG_TORCHSCRIPT=OFF, this replaces all files that need TorchScript: each entry refuses.
+#include <stdexcept>
+
+#include "libfrag/base/error.h"
+#include "trainer/model/export/export.h"
+#include "trainer/model/export/onnx/module.h"
+#include "trainer/nn/models/script.h"
+
+namespace frag {
+namespace {
+
+constexpr char kNoScriptExport[] =
+    "this fragtrain was built without TorchScript; use --to onnx or --to safetensors";
+constexpr char kNoScriptModules[] =
+    "this fragtrain was built without TorchScript and cannot run modules; use one that was built "
+    "with it, a network of `fragtrain models`, or your own in Python with libfrag.Worker";
+
+}  // namespace
+
+std::string trainer::Network::torchscript() const {
+  throw Error(Errc::usage, kNoScriptExport);
+}
+
+std::string trainer::to_torchscript(const Classifier& /*classifier*/) {
+  throw Error(Errc::usage, kNoScriptExport);
+}
+
+std::shared_ptr<models::Model> models::load_script(const std::string& /*bytes*/,
+                                                   const Shape& /*shape*/) {
+  throw std::invalid_argument(kNoScriptModules);
+}
+
+std::string onnx::convert_module(const models::Layer& /*module*/, const std::string& /*input*/,
+                                 const std::vector<std::int64_t>& /*sizes*/, Graph& /*graph*/) {
+  throw Error(Errc::bad_input, kNoScriptModules);
+}
+
+}  // namespace frag

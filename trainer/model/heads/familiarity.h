@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// How far features are from those of the training items. A classifier answers with confidence even
+// if an image shows none of its classes. A value and pure functions.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <vector>
+
+#include "trainer/model/heads/fitting.h"
+
+namespace frag::trainer {
+
+// A summary of low rank; it does not hold the features of single items.
+struct Familiarity {
+  std::vector<float> mean, scale;  // [features]; z = (features - mean) * scale
+  // [rank, features]: the principal directions of z, shortened as ridge regression would.
+  std::vector<float> directions;
+
+  // The squared length of z that the directions do not explain. Above 1, it is unfamiliar.
+  double distance(std::span<const float> features) const;
+};
+
+// One in twenty examples exceeds 1 if its fold is held out. `folds` has a number per example.
+// Absent if too few can be held out, or if they are all equal.
+std::optional<Familiarity> fit_familiarity(const Examples& examples,
+                                           std::span<const std::uint32_t> folds,
+                                           std::size_t most_directions = INT32_MAX);
+
+}  // namespace frag::trainer

@@ -1,0 +1,158 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/model/pixels/pixel_classifier.h"
+
+#include <algorithm>
+#include <cmath>
+#include <utility>
+
+namespace frag::trainer {
+namespace {
+
+constexpr int kPixelsVersion = 1;  // of the filters, the fragments and their blending
+constexpr std::int64_t kLargestFactor = 16;
+const char* const kPixelTensors = "pixels.";
+
+std::string layer_name(std::size_t number) {
+  return "head." + std::to_string(number);
+}
+
+void put_layer(rounds::ModelWeights& weights, const std::string& name, const LinearHead& layer) {
+  const std::int64_t outputs = std::ssize(layer.bias);
+  weights.layout.tensors.push_back({.name = kPixelTensors + name + ".weight",
+                                    .shape = {outputs, std::ssize(layer.weight) / outputs}});
+  weights.layout.tensors.push_back({.name = kPixelTensors + name + ".bias", .shape = {outputs}});
+  weights.numbers.push_back({.floats = layer.weight, .integers = {}});
+  weights.numbers.push_back({.floats = layer.bias, .integers = {}});
+}
+
+class PixelWeightsReader {
+ public:
+  PixelWeightsReader(rounds::ModelWeights weights, const std::string& what)
+      : weights_(std::move(weights)), what_(what), key_(what + ": key \"pixels\"") {
+    plan_ = json_get<Json>(weights_.layout.card, "pixels", what);
+    weights_.layout.card.erase("pixels");
+    require(json_get<int>(plan_, "version", key_) == kPixelsVersion,
+            "this program does not know its version; use a newer one");
+    for (std::size_t i = weights_.numbers.size(); i-- > 0;) {
+      std::vector<rounds::TensorInfo>& tensors = weights_.layout.tensors;
+      if (!tensors[i].name.starts_with(kPixelTensors)) continue;
+      own_.layout.tensors.push_back(tensors[i]);
+      own_.numbers.push_back(std::move(weights_.numbers[i]));
+      tensors.erase(tensors.begin() + static_cast<std::ptrdiff_t>(i));
+      weights_.numbers.erase(weights_.numbers.begin() + static_cast<std::ptrdiff_t>(i));
+    }
+  }
+
+  PixelClassifier read() {
+    const ModelCard card = model_card_from_json(weights_.layout.card, what_);
+    PixelClassifier made{
+        .card = card,
+        .filters = {card.channels, json_get<double>(plan_, "deviation", key_)},
+        .smoothing = json_get<double>(plan_, "smoothing", key_),
+        .labels = label_rule_from_json(json_get<Json>(plan_, "labels", key_), key_),
+        .shares = json_get<std::vector<double>>(plan_, "shares", key_)};
+    require(card.classes.size() <= kMaxMapClasses && card.recipe && card.depths.empty(),
+            "it does not fit its card");
+    require(made.filters.deviation > 0 && made.smoothing >= 0 && made.smoothing <= kMostSmoothing &&
+                (made.shares.empty() || made.shares.size() == card.classes.size()),
+            "a number is out of range");
+    if (card.model != kFiltersAlone) read_patches(made);
+    auto inputs = static_cast<std::int64_t>(made.filters.features() +
+                                            (made.patches ? made.patches->features() : 0));
+    for (std::size_t i = 0; i < kPerceptronLayers; ++i) {
+      const std::int64_t outputs =
+          i + 1 < kPerceptronLayers ? kPerceptronWidth : std::ssize(card.classes);
+      made.head.layers.push_back(layer(layer_name(i), outputs, inputs));
+      inputs = outputs;
+    }
+    return made;
+  }
+
+ private:
+  void require(bool holds, const std::string& problem) const {
+    if (!holds) throw Error(Errc::bad_input, key_ + ": " + problem);
+  }
+
+  std::vector<float> tensor(const std::string& name, const std::vector<std::int64_t>& shape) const {
+    const rounds::TensorInfo* found = own_.layout.find(kPixelTensors + name);
+    std::vector<float> numbers;
+    if (found != nullptr && found->shape == shape) numbers = own_.of(*found).floats;
+    require(!numbers.empty() &&
+                std::ranges::all_of(numbers, [](float one) { return std::isfinite(one); }),
+            "the tensor " + (kPixelTensors + name) + " must hold " + rounds::shape_text(shape) +
+                " finite numbers");
+    return numbers;
+  }
+
+  LinearHead layer(const std::string& name, std::int64_t outputs, std::int64_t inputs) const {
+    return {tensor(name + ".weight", {outputs, inputs}), tensor(name + ".bias", {outputs})};
+  }
+
+  void read_patches(PixelClassifier& made) const {
+    PatchScale scale{json_get<std::int64_t>(plan_, "factor", key_),
+                     json_get<std::vector<std::int64_t>>(plan_, "depths", key_)};
+    Network& encoder = made.encoder.emplace(made.card, weights_, what_);
+    require(scale.factor >= 1 && scale.factor <= kLargestFactor && !scale.depths.empty() &&
+                std::ranges::is_sorted(scale.depths) &&
+                std::ranges::includes(encoder.usual_depths(), scale.depths),
+            "its factor or its depths are out of range");
+    const std::int64_t width = encoder.patch_width(scale.depths);
+    scale.components = layer("components", std::min(width, kPatchComponents), width);
+    made.patches = std::move(scale);
+  }
+
+  rounds::ModelWeights weights_, own_;
+  const std::string& what_;
+  const std::string key_;
+  Json plan_;
+};
+
+}  // namespace
+
+bool PixelClassifier::writes_masks() const {
+  return std::ranges::all_of(card.classes, [&](const std::string& name) {
+    return labels.values.contains(name) && labels.values.at(name) < kLargeMaskValue;
+  });
+}
+
+std::vector<PaletteEntry> PixelClassifier::palette() const {
+  const bool are_greys = std::ranges::all_of(
+      labels.values, [](const auto& one) { return one.second == mask_value(one.second % 256); });
+  const bool as_masks = writes_masks();
+  std::vector<PaletteEntry> entries;
+  for (const std::string& name : card.classes) {
+    PaletteEntry entry{static_cast<std::uint8_t>(entries.size()), class_colour(entries.size())};
+    const auto byte = [&](int shift) {
+      return static_cast<std::uint8_t>(labels.values.at(name) >> shift);
+    };
+    if (as_masks && are_greys) entry.number = byte(0);
+    if (as_masks && !are_greys) entry.colour = {byte(16), byte(8), byte(0)};
+    entries.push_back(entry);
+  }
+  return entries;
+}
+
+std::string PixelClassifier::weights() const {
+  rounds::ModelWeights all = encoder ? encoder->numbers() : rounds::ModelWeights();
+  all.layout.card = to_json(card);
+  Json plan{{"version", kPixelsVersion},
+            {"deviation", filters.deviation},
+            {"smoothing", smoothing},
+            {"labels", to_json(labels)},
+            {"shares", shares}};
+  if (patches) {
+    plan["factor"] = patches->factor;
+    plan["depths"] = patches->depths;
+    put_layer(all, "components", patches->components);
+  }
+  all.layout.card["pixels"] = std::move(plan);
+  for (std::size_t i = 0; i < head.layers.size(); ++i)
+    put_layer(all, layer_name(i), head.layers[i]);
+  return rounds::write_weights(all);
+}
+
+PixelClassifier pixel_classifier_of(rounds::ModelWeights weights, const std::string& what) {
+  return PixelWeightsReader(std::move(weights), what).read();
+}
+
+}  // namespace frag::trainer

@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// A classifier of pixels, and its weights file. The card's key "pixels" marks it, and its own
+// tensors begin with "pixels." (docs/reference/pixels.md).
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "libfrag/labels/masks/label_files.h"
+#include "libfrag/weights/model_weights.h"
+#include "trainer/model/heads/perceptron.h"
+#include "trainer/model/pixels/filters.h"
+#include "trainer/model/pixels/patch_map.h"
+
+namespace frag::trainer {
+
+inline constexpr const char* kFiltersAlone = "filters";  // the card's model without an encoder
+inline constexpr double kMostSmoothing = 4;
+
+struct PixelClassifier {
+  ModelCard card;
+  FilterBank filters;
+  std::optional<PatchScale> patches{};
+  std::optional<Network> encoder{};  // present with `patches`
+  Perceptron head{};                 // reads the filters, then the patches
+  double smoothing = 0;              // sigma of the blur of its probabilities, in pixels
+  LabelRule labels{};                // of its training
+  std::vector<double> shares{};      // of the classes in complete training masks; may be empty
+
+  // Whether the palette has the numbers or colours of the training masks. Else it counts the
+  // classes.
+  bool writes_masks() const;
+  std::vector<PaletteEntry> palette() const;
+  // A complete safetensors file.
+  std::string weights() const;
+};
+
+// Errc::bad_input begins with `what`.
+PixelClassifier pixel_classifier_of(rounds::ModelWeights weights, const std::string& what);
+
+}  // namespace frag::trainer

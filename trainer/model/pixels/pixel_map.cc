@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/model/pixels/pixel_map.h"
+
+#include <algorithm>
+#include <cmath>
+#include <mutex>
+#include <opencv2/imgproc.hpp>
+#include <utility>
+
+#include "libfrag/base/stop.h"
+#include "libfrag/image/mat.h"
+#include "trainer/model/pixels/planes.h"
+
+namespace frag::trainer {
+namespace {
+
+int smoothing_radius(double sigma) {
+  return static_cast<int>(std::ceil(3 * sigma));
+}
+
+}  // namespace
+
+Box box_to_classify(const Box& box, const Box& image, double smoothing) {
+  return common_part(widened(box, smoothing_radius(smoothing)), image);
+}
+
+std::vector<float> pixel_features(const FilterBank& filters, std::span<const PatchMap> maps,
+                                  const DecodedSource& pixels, const Box& box) {
+  throw_if_stopped();
+  const auto count = static_cast<std::size_t>(box.width * box.height);
+  std::size_t features = filters.features();
+  for (const PatchMap& map : maps) features += map.features();
+  std::vector<float> planes(features * count);
+  std::span<float> rest = planes;
+  const auto take = [&](std::size_t some) {
+    return std::exchange(rest, rest.subspan(some * count)).first(some * count);
+  };
+  filters.apply(pixels, box, take(filters.features()));
+  for (const PatchMap& map : maps) map.apply(box, take(map.features()));
+  return planes;
+}
+
+Image classes_in(const Box& box, std::span<const float> probabilities, const Box& known,
+                 double smoothing) {
+  Image classes(box.width, box.height, 1);
+  cv::Mat called = as_mat(classes), best;
+  const auto count = static_cast<std::size_t>(known.width * known.height);
+  const int size = 2 * smoothing_radius(smoothing) + 1;
+  for (std::size_t c = 0; c * count < probabilities.size(); ++c) {
+    const cv::Mat all =
+        cv::Mat(static_cast<int>(known.height), static_cast<int>(known.width), CV_32F,
+                const_cast<float*>(&probabilities[c * count]));  // NOLINT: only read
+    cv::Mat own;
+    cv::GaussianBlur(all(cv::Rect(static_cast<int>(box.x - known.x),
+                                  static_cast<int>(box.y - known.y), called.cols, called.rows)),
+                     own, {size, size}, smoothing);
+    if (c > 0) called.setTo(static_cast<double>(c), own > best);
+    best = c > 0 ? cv::max(best, own) : own;
+  }
+  return classes;
+}
+
+PixelMap map_pixels(PixelClassifier& classifier, const DecodedSource& pixels,
+                    const std::function<void(std::uint64_t)>& done) {
+  const Box image = extent_of(pixels);
+  PixelMap map{LabelImage(image.width, image.height),
+               std::vector<std::uint64_t>(classifier.head.classes())};
+  std::vector<PatchMap> patches;
+  if (classifier.patches) patches.emplace_back(*classifier.patches, image);
+  std::mutex counting;
+  const auto classify = [&](std::size_t tile, const Box& known) {
+    const Box box = map.labels.box_of(tile);
+    const Image classes = classes_in(
+        box,
+        classifier.head.probabilities(pixel_features(classifier.filters, patches, pixels, known)),
+        known, classifier.smoothing);
+    map.labels.set(tile, classes);
+    const std::lock_guard lock(counting);
+    for (std::int64_t y = 0; y < box.height; ++y) {
+      for (std::int64_t x = 0; x < box.width; ++x) ++map.pixels[classes.row(y)[x]];
+    }
+    done(static_cast<std::uint64_t>(box.width * box.height));
+  };
+  // Narrow images need several rows of tiles to keep the threads busy.
+  const std::size_t at_once =
+      std::max(map.labels.tiles_per_row(), 8 * static_cast<std::size_t>(compute_threads()));
+  for (std::size_t first = 0; first < map.labels.tiles(); first += at_once) {
+    std::vector<Box> known;
+    for (std::size_t tile = first; tile < std::min(first + at_once, map.labels.tiles()); ++tile)
+      known.push_back(box_to_classify(map.labels.box_of(tile), image, classifier.smoothing));
+    for (PatchMap& one : patches) one.prepare(classifier.encoder.value(), pixels, known);
+    side_by_side(known.size(), [&](std::size_t i) { classify(first + i, known[i]); });
+  }
+  return map;
+}
+
+}  // namespace frag::trainer

@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/model/pixels/planes.h"
+
+#include <algorithm>
+#include <opencv2/imgproc.hpp>
+
+#include "libfrag/image/mat.h"
+#include "libfrag/image/part.h"
+
+namespace frag::trainer {
+
+Box extent_of(const DecodedSource& pixels) {
+  if (pixels.whole) return {0, 0, pixels.whole->width(), pixels.whole->height()};
+  return {0, 0, pixels.by_region->width(), pixels.by_region->height()};
+}
+
+Box widened(const Box& box, std::int64_t margin) {
+  return {box.x - margin, box.y - margin, box.width + 2 * margin, box.height + 2 * margin};
+}
+
+Box common_part(const Box& one, const Box& other) {
+  const std::int64_t x = std::max(one.x, other.x), y = std::max(one.y, other.y);
+  return {x, y, std::min(one.x + one.width, other.x + other.width) - x,
+          std::min(one.y + one.height, other.y + other.height) - y};
+}
+
+Image mirrored_part(const DecodedSource& pixels, const Box& box) {
+  const Box all = extent_of(pixels);
+  // What is mirrored into the box may lie outside of it.
+  const std::int64_t beyond = std::max<std::int64_t>(
+      {0, -box.x, -box.y, box.x + box.width - all.width, box.y + box.height - all.height});
+  const Box read = common_part(widened(box, beyond), all), inside = common_part(box, all);
+  Image part = pixels.whole ? part_of(*pixels.whole, read) : pixels.by_region->region(read);
+  if (beyond == 0) return part;
+  const auto before = [](std::int64_t from, std::int64_t to) {
+    return static_cast<int>(std::max<std::int64_t>(0, to - from));
+  };
+  const int left = before(box.x, 0), top = before(box.y, 0);
+  cv::Mat padded;
+  cv::copyMakeBorder(as_mat(part), padded, top, before(all.height, box.y + box.height), left,
+                     before(all.width, box.x + box.width), cv::BORDER_REFLECT);
+  Image result(box.width, box.height, part.channels(), part.bits());
+  const cv::Mat to = as_mat(result);
+  padded(cv::Rect(before(read.x, inside.x), before(read.y, inside.y), to.cols, to.rows)).copyTo(to);
+  return result;
+}
+
+Box cells_around(const Box& box, std::int64_t step) {
+  const std::int64_t x = box.x / step - 1, y = box.y / step - 1;
+  return {x, y, (box.x + box.width - 1) / step + 2 - x, (box.y + box.height - 1) / step + 2 - y};
+}
+
+void enlarge_cells(const float* cells, std::size_t stride, std::int64_t step, const Box& box,
+                   std::span<float> plane) {
+  const Box around = cells_around(box, step);
+  const cv::Mat small(static_cast<int>(around.height), static_cast<int>(around.width), CV_32F,
+                      const_cast<float*>(cells), stride * sizeof(float));  // NOLINT: only read
+  cv::Mat large = small;
+  if (step > 1) cv::resize(small, large, small.size() * static_cast<int>(step));
+  const cv::Mat to(static_cast<int>(box.height), static_cast<int>(box.width), CV_32F, plane.data());
+  large(cv::Rect(static_cast<int>(box.x - around.x * step),
+                 static_cast<int>(box.y - around.y * step), to.cols, to.rows))
+      .copyTo(to);
+}
+
+}  // namespace frag::trainer

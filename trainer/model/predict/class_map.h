@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// An image overlaid with the classes of its fragments, or with the evidence for its class, for
+// people.
+#pragma once
+
+#include <filesystem>
+#include <string>
+#include <vector>
+
+#include "libfrag/image/draw.h"
+#include "libfrag/image/image.h"
+#include "trainer/model/pixels/pixel_map.h"
+#include "trainer/model/predict/prediction.h"
+
+namespace frag::trainer {
+
+// The longest edge of a map, in pixels, if the image itself is larger.
+inline constexpr std::int64_t kMapEdge = 2048;
+
+// What to lay over an image.
+struct Overlay {
+  struct Line {
+    Colour colour;
+    std::string text;
+  };
+
+  Image colours;  // RGB, of any size
+  Image opacity;  // grey, of the same size
+  std::vector<Line> legend;
+};
+
+// For each fragment, the area nearest to its centre in the colour of its class, the more opaque the
+// more probable the class. Areas of excluded fragments stay clear. The legend has the share of each
+// class. Only the first angle is used. `prediction` belongs to `picture`. Any thread.
+Overlay overlay_of_classes(const Picture& picture, const PicturePrediction& prediction,
+                           const ModelCard& card);
+
+// By class: its share of the area that overlay_of_classes() colours.
+std::vector<double> area_shares(const Picture& picture, const PicturePrediction& prediction,
+                                std::size_t classes);
+
+// Each pixel in the colour of its class. It has the size of a map, or with `is_fine` that of the
+// image, up to 4,096 pixels per edge.
+Overlay overlay_of_pixels(const PixelMap& map, const std::vector<std::string>& classes,
+                          bool is_fine);
+
+// `image` as RGB, with each pixel tinted by its class. Numbers from `classes` on have no class.
+Image with_classes(const Image& image, const Image& numbers, std::size_t classes);
+
+// The evidence for the image's class in its colour, the more opaque the stronger. `maps` are for
+// the fragments of the first angle.
+Overlay overlay_of_evidence(const Picture& picture, const PicturePrediction& prediction,
+                            const ModelCard& card, const ActivationMaps& maps);
+
+// RGB: the image at the size of its overlay; below it, its name and the legend.
+Image draw_map(const Picture& picture, const Overlay& overlay);
+
+// The image at its own size, without a legend, as a pyramidal OME-TIFF.
+void write_map(const std::filesystem::path& path, const Picture& picture, const Overlay& overlay);
+
+// One fragment (RGB) with its evidence for a class over it.
+Image with_evidence(const Image& fragment, const ActivationMaps& maps, std::size_t number,
+                    Colour colour);
+
+}  // namespace frag::trainer

@@ -1,0 +1,199 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/model/predict/open_pictures.h"
+
+#include <algorithm>
+#include <array>
+#include <filesystem>
+#include <numeric>
+#include <utility>
+
+#include "libfrag/base/file.h"
+#include "libfrag/base/text.h"
+#include "libfrag/base/unicode.h"
+#include "libfrag/dataset/folder.h"
+#include "libfrag/dataset/layout.h"
+#include "libfrag/image/formats/formats.h"
+#include "libfrag/ingest/cut/channel_files.h"
+#include "libfrag/ingest/cut/prepared_file.h"
+#include "libfrag/labels/file_walk.h"
+#include "libfrag/labels/image_files.h"
+#include "libfrag/labels/scan_notes.h"
+#include "trainer/model/predict/dataset_pictures.h"
+#include "trainer/model/predict/page_cutter.h"
+
+namespace frag::trainer {
+namespace {
+
+namespace fs = std::filesystem;
+
+struct NamedPath {
+  std::string name;
+  fs::path path;
+  std::vector<fs::path> channel_files{};  // if `path` is one channel of a field
+  std::string problem{};                  // why its field cannot be joined
+};
+
+class FilePictures : public PictureSource {
+ public:
+  FilePictures(std::vector<NamedPath> files, Ignored ignored, PictureRules rules)
+      : files_(std::move(files)), ignored_(std::move(ignored)), rules_(std::move(rules)) {
+    rules_.as_cut = false;
+    rules_.recipe.angles = rules_.angles;
+    rules_.recipe.make_angles();  // refuses wrong angles before the first file
+  }
+
+  std::size_t size() const override { return files_.size(); }
+  Ignored ignored() const override { return ignored_; }
+
+  void read(std::size_t i, const Visit& visit, const LeftOut& left_out) const override {
+    const NamedPath& named = files_[i];
+    if (!is_utf8(named.name)) return left_out(printable(named.name), kNotUtf8);
+    if (!fs::exists(named.path)) return left_out(named.name, "it was removed or renamed");
+    if (!may_read(named.path)) return left_out(named.name, "no permission to read it");
+    if (!named.problem.empty()) return left_out(named.name, named.problem);
+    const auto attempt = [&](const std::string& prefix, const auto& work) {
+      try {
+        work();
+      } catch (const Error& error) {
+        if (error.code() != Errc::bad_input) throw;
+        left_out(named.name, prefix + error.what());
+      }
+    };
+    LabelledFile entry;
+    entry.name = named.name;
+    entry.path = named.path;
+    entry.channel_files = named.channel_files;
+    PreparedFile prepared;
+    std::optional<ImageFile> file;
+    std::vector<std::uint32_t> pages;
+    std::vector<StackSlice> slices(1);
+    attempt("", [&] {
+      prepared = prepare_file(entry, rules_.recipe, rules_.decoder);
+      file = ImageFile::from_path(prepared.path, rules_.decoder);
+      if (named.channel_files.empty()) require_all_channels(*file);
+      if (file->pages() > 1) slices = slices_of_stack(prepared.path, file->pages());
+      pages = pages_of(*file);
+    });
+    for (const std::uint32_t page : pages) {
+      std::optional<Picture> picture;
+      attempt(file->pages() > 1 ? "page " + std::to_string(page) + ": " : "",
+              [&] { picture = cut_page(*file, entry, page, rules_.recipe, rules_); });
+      if (!picture) continue;
+      picture->slice = slices[page];
+      visit(*picture);
+    }
+  }
+
+ private:
+  // The colours of one channel's file would pass for three dyes.
+  void require_all_channels(const ImageFile& file) const {
+    const std::vector<std::string>& marks = rules_.recipe.channel_files;
+    if (marks.empty() || !file.info(0, {0}).names.empty()) return;
+    throw Error(Errc::bad_input,
+                "the network takes one file per channel, marked " + join(marks, ", ") +
+                    "; give a folder with all of them, or their marks with --channel-files");
+  }
+
+  std::vector<std::uint32_t> pages_of(const ImageFile& file) const {
+    std::vector<std::uint32_t> pages(file.pages());
+    std::iota(pages.begin(), pages.end(), 0U);
+    const std::optional<std::int64_t>& one = rules_.recipe.page;
+    if (!one) return pages;
+    if (*one < file.pages()) return {static_cast<std::uint32_t>(*one)};
+    throw Error(Errc::bad_input, "it has no page " + std::to_string(*one) +
+                                     "; its pages are 0 to " + std::to_string(file.pages() - 1));
+  }
+
+  const std::vector<NamedPath> files_;
+  const Ignored ignored_;
+  PictureRules rules_;
+};
+
+// An earlier prediction may have left them among the images.
+bool is_map(const std::string& name) {
+  constexpr std::array kEndings{".map.png",          ".evidence.png", ".map.ome.tif",
+                                ".evidence.ome.tif", ".labels.png",   ".labels.ome.tif"};
+  return std::ranges::any_of(kEndings, [&](const char* ending) { return name.ends_with(ending); });
+}
+
+NamedPath named_field(const fs::path& folder, const ChannelField& field, std::string name) {
+  NamedPath named{std::move(name), folder / field.files.front(), {}, field.problem};
+  for (const std::string& file : field.files) named.channel_files.push_back(folder / file);
+  return named;
+}
+
+// A file that is named alone finds its other channels in its folder.
+NamedPath with_other_channels(const fs::path& path, const std::vector<std::string>& marks) {
+  if (marks.empty()) return {path.string(), path};
+  const fs::path folder = fs::absolute(path).parent_path();
+  std::vector<std::string> names;
+  std::error_code unlisted;  // then the file is read alone
+  for (const fs::directory_entry& entry : fs::directory_iterator(folder, unlisted))
+    names.push_back(entry.path().filename().string());
+  std::ranges::sort(names);
+  for (const ChannelField& field : find_channel_fields(names, marks).fields) {
+    if (std::ranges::count(field.files, path.filename().string()) > 0)
+      return named_field(folder, field, path.string());
+  }
+  return {path.string(), path};
+}
+
+std::unique_ptr<PictureSource> open_folder(const fs::path& folder, const PictureRules& rules) {
+  const auto shown = [&](const std::string& name) {
+    return rules.whole_paths ? (folder / name).string() : name;
+  };
+  const FolderWalk walk = walk_folder(folder);
+  std::vector<std::string> images;
+  PictureSource::Ignored ignored;
+  for (const std::string& name : walk.files) {
+    const FileKind kind = is_map(name) ? FileKind{FileKind::other,
+                                                  "it is named like a map of predict; to classify "
+                                                  "it, give its path"}
+                                       : kind_of_file(folder, name);
+    if (kind.is == FileKind::image) images.push_back(name);
+    if (kind.is == FileKind::other) ignored.emplace_back(printable(shown(name)), kind.reason);
+  }
+  // Without any field, the files may hold all their channels themselves.
+  const ChannelFields found = find_channel_fields(images, rules.recipe.channel_files);
+  std::vector<NamedPath> files;
+  for (const ChannelField& field : found.fields)
+    files.push_back(named_field(folder, field, shown(field.files.front())));
+  for (const std::string& name : found.unmarked) {
+    if (found.fields.empty()) {
+      files.push_back({shown(name), folder / name});
+    } else {
+      ignored.emplace_back(printable(shown(name)), kUnmarked);
+    }
+  }
+  for (const Passed& entry : walk.passed) {
+    const bool is_clutter = entry.why == Passed::hidden && !entry.name.ends_with('/') &&
+                            (!looks_like_image(entry.name) ||
+                             fs::path(entry.name).filename().string().starts_with("._"));
+    if (!is_clutter) ignored.emplace_back(printable(shown(entry.name)), text_of(entry));
+  }
+  if (!files.empty())
+    return std::make_unique<FilePictures>(std::move(files), std::move(ignored), rules);
+  throw Error(Errc::not_found,
+              folder.string() + ": this folder contains no image" +
+                  (ignored.empty() ? "" : "; " + ignored[0].first + ": " + ignored[0].second));
+}
+
+}  // namespace
+
+std::unique_ptr<PictureSource> open_pictures(const std::string& place, const PictureRules& rules) {
+  if (!fs::exists(place))
+    throw Error(Errc::not_found, place + ": this image, folder or dataset does not exist");
+  if (fs::exists(fs::path(place) / kDatasetFile))
+    return open_dataset_pictures(std::make_shared<DatasetFolder>(place), place, rules);
+  if (!rules.split.empty())
+    throw Error(Errc::usage, place + " is not a dataset and has no splits; leave out --split");
+  if (fs::is_directory(place)) return open_folder(place, rules);
+  std::vector<NamedPath> files{with_other_channels(place, rules.recipe.channel_files)};
+  // A pattern such as *.tif names each field once per channel.
+  if (!files[0].channel_files.empty() && rules.fields != nullptr &&
+      !rules.fields->insert(files[0].path.string()).second)
+    files.clear();
+  return std::make_unique<FilePictures>(std::move(files), PictureSource::Ignored(), rules);
+}
+
+}  // namespace frag::trainer

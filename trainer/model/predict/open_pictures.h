@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Finds the images to classify in what a user names.
+#pragma once
+
+#include <memory>
+#include <string>
+
+#include "trainer/model/predict/picture.h"
+
+namespace frag::trainer {
+
+// `place` is an image file, a folder of image files, or a dataset folder. The sources of a dataset
+// keep their crop, level and channels, and are cut at those of its angles that `rules` names.
+// Throws Errc::not_found if `place` does not exist or has no image; Errc::usage for angles or a
+// split that `place` does not have.
+std::unique_ptr<PictureSource> open_pictures(const std::string& place, const PictureRules& rules);
+
+}  // namespace frag::trainer

@@ -1,0 +1,197 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/model/predict/page_cutter.h"
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "libfrag/base/error.h"
+#include "libfrag/base/text.h"
+#include "libfrag/dataset/features/feature_store.h"
+#include "libfrag/dataset/withdrawn.h"
+#include "libfrag/ingest/cut/examine.h"
+#include "trainer/data/dyes.h"
+
+namespace frag::trainer {
+namespace {
+
+// Beyond it, the stated pixel size is probably wrong, and the image would fill the memory.
+constexpr double kMostEnlargement = 8;
+
+class PageCutter {
+ public:
+  PageCutter(const ImageFile& file, LabelledFile entry, std::uint32_t page,
+             const PictureRules& rules)
+      : file_(file), entry_(std::move(entry)), page_(page), rules_(rules) {
+    if (rules.pixel_size > 0) entry_.micrometres_per_pixel = rules.pixel_size;
+  }
+
+  // Channels go by their names, if both the card and the file have them.
+  Picture run(Recipe recipe) const {
+    const std::vector<std::string>& dyes = rules_.trained.dyes;
+    if (dyes.empty() || rules_.as_cut || !recipe.channel_files.empty()) return at_size(recipe);
+    const std::string names = join(dyes, ", ");
+    const PickedChannels named = channels_named(file_, page_, dyes);
+    if (named == recipe.picked) return at_size(recipe);
+    if (!named.empty()) {
+      recipe.picked = named;
+      return remarked(at_size(recipe),
+                      names + " are taken from the channels " + channels_text(recipe));
+    }
+    const std::vector<std::string> own = dyes_of(file_, page_, recipe.picked);
+    const std::string given = own.empty() ? "have no names" : "are " + join(own, ", ");
+    return remarked(
+        at_size(recipe),
+        "the channels " + given + ", but were " + names + " in training; they are taken by number",
+        !own.empty());
+  }
+
+ private:
+  Picture at_size(Recipe recipe) const {
+    if (recipe.fit != Fit::whole) recipe.angles = rules_.angles;
+    const double size = pixel_size(recipe);
+    if (recipe.micrometres_per_pixel > 0 && size <= 0) {
+      throw Error(Errc::bad_input,
+                  "the file states no pixel size, which the network needs; give it in micrometres "
+                  "with --pixel-size");
+    }
+    const auto misfit = [&](double micrometres) -> std::string {
+      for (const Difference& one :
+           compare_input(rules_.trained, facts_of_image(recipe, micrometres)))
+        if (one.aspect == Aspect::pixel_size) return one.text;
+      return "";
+    };
+    const bool scaled = recipe.micrometres_per_pixel > 0;
+    if (const std::string text = scaled ? misfit(recipe.micrometres_per_pixel) : ""; !text.empty())
+      return remarked(cut(recipe), text, true);
+    const std::string difference = misfit(size);
+    if (difference.empty()) return cut(recipe);
+    if (size <= 0) return remarked(cut(recipe), difference + "; if it differs, give --pixel-size");
+    const std::string adapted = difference + ", so the image is scaled";
+    if (scaled) return remarked(cut(recipe), adapted);
+    std::string why = "as it is";
+    if (!rules_.as_cut) {
+      if (auto picture = cut_scaled(recipe, size, why))
+        return warn_of_median(remarked(std::move(*picture), adapted), size);
+    }
+    return remarked(cut(recipe), difference + "; the image is classified " + why, true);
+  }
+
+  static Picture remarked(Picture picture, std::string text, bool warns = false) {
+    picture.remarks.push_back({std::move(text), warns});
+    return picture;
+  }
+
+  Picture warn_of_median(Picture picture, double size) const {
+    const PixelSizes& sizes = *rules_.trained.pixel_sizes;
+    const double target = rules_.trained.scaled(size);
+    if (target == std::clamp(size, sizes.least, sizes.most)) return picture;
+    return remarked(std::move(picture),
+                    "these older weights scale to their median pixel size, " +
+                        pixel_size_text(target) + "; train again to use the nearest one",
+                    true);
+  }
+
+  // At the recipe's level; 0 if it is unknown.
+  double pixel_size(const Recipe& recipe) const {
+    Recipe unscaled = recipe;
+    unscaled.micrometres_per_pixel = 0;
+    unscaled.resize.reset();
+    return laid_out(unscaled).micrometres_per_pixel;
+  }
+
+  Source laid_out(const Recipe& recipe) const {
+    Source row;
+    row.page = page_;
+    row.level = static_cast<std::uint32_t>(recipe.level);
+    row.box = entry_.box;
+    lay_out_source(file_, recipe, row, {entry_.micrometres_per_pixel, rules_.pixel_size > 0});
+    return row;
+  }
+
+  // nullopt, with the reason in `why`, if the image cannot be scaled.
+  std::optional<Picture> cut_scaled(Recipe recipe, double size, std::string& why) const {
+    recipe.micrometres_per_pixel = rules_.trained.scaled(size);
+    why = "as it is, because that is too far";
+    if (rules_.pixel_size <= 0) why += "; if the file is wrong, give --pixel-size";
+    if (size > kMostEnlargement * recipe.micrometres_per_pixel) return std::nullopt;
+    try {
+      return cut(recipe);
+    } catch (const Error& error) {
+      if (error.code() != Errc::bad_input) throw;
+      why = std::string("as it is, because scaling fails: ") + error.what();
+      return std::nullopt;
+    }
+  }
+
+  Picture cut(Recipe recipe) const {
+    const Source row = laid_out(recipe);
+    if (Tiling(row.width, row.height, recipe.make_angles(), recipe.tiling()).tiles() > 0)
+      return picture_of(recipe);
+    const std::string tile = std::to_string(recipe.tile);
+    recipe.fit = Fit::whole;
+    recipe.angles = "0";
+    recipe.min_detail = recipe.min_foreground = 0;
+    if (rules_.for_views) return picture_of(recipe);
+    return remarked(
+        picture_of(recipe),
+        "the image is smaller than a tile of " + tile +
+            " px, so it is resized as a whole, to another magnification than in training",
+        true);
+  }
+
+  // Examines the page as `frag cut` does, so contrast, scale and exclusions match.
+  Picture picture_of(const Recipe& recipe) const {
+    const std::vector<Angle> angles = recipe.make_angles();
+    const ExaminedSource source = examine_page(file_, entry_, page_,
+                                               {.recipe = recipe,
+                                                .angles = angles,
+                                                .storage = Storage::in_place,
+                                                .decoder = file_.decoder(),
+                                                .entry_overrules = rules_.pixel_size > 0});
+    const Source& row = source.row;
+    Picture picture{.name = row.name,
+                    .pixels = nullptr,
+                    .angles = angles,
+                    .tiling = Tiling(row.width, row.height, angles, recipe.tiling()),
+                    .tiles = {}};
+    for (std::uint64_t number = 0; number < picture.tiling.tiles(); ++number) {
+      if (source.kept.empty() || source.kept.front().bits[number]) picture.tiles.push_back(number);
+    }
+    const SourcePixels pixels(file_, row, recipe);
+    picture.footprint = pixels.footprint();
+    picture.pixels_key = pixels_key(row);
+    picture.marks = marks_of(row);
+    picture.is_cropped = row.box.has_value();
+    auto decoded = std::make_shared<DecodedSource>();
+    if (pixels.by_region()) {
+      decoded->by_region = pixels;
+    } else {
+      decoded->whole = pixels.whole();
+    }
+    picture.pixels = std::move(decoded);
+    return picture;
+  }
+
+  const ImageFile& file_;
+  LabelledFile entry_;
+  const std::uint32_t page_;
+  const PictureRules& rules_;
+};
+
+}  // namespace
+
+InputFacts facts_of_image(const Recipe& recipe, double pixel_size) {
+  return {.tile = recipe.fit == Fit::whole ? 0 : recipe.tile,
+          .recipe = recipe,
+          .pixel_sizes = pixel_sizes_of({pixel_size})};
+}
+
+Picture cut_page(const ImageFile& file, LabelledFile entry, std::uint32_t page, Recipe recipe,
+                 const PictureRules& rules) {
+  return PageCutter(file, std::move(entry), page, rules).run(std::move(recipe));
+}
+
+}  // namespace frag::trainer

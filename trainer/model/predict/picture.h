@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Images to classify, cut like the network's training fragments: from image files or from the
+// sources of a dataset.
+//
+// A PictureSource belongs to one thread.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "libfrag/dataset/recipe/recipe.h"
+#include "libfrag/dataset/source_cache.h"
+#include "libfrag/image/geometry/tiling.h"
+#include "libfrag/labels/outlines/slices.h"
+#include "trainer/data/input_match.h"
+
+namespace frag::trainer {
+
+// How an image was adapted to the network, or how it still differs from the training images.
+struct PictureRemark {
+  std::string text;
+  bool warns = false;
+
+  auto operator<=>(const PictureRemark&) const = default;
+};
+
+// An image and the fragments in it to classify.
+struct Picture {
+  std::string name;
+  std::shared_ptr<const DecodedSource> pixels;
+  std::vector<Angle> angles;
+  Tiling tiling;                     // for its width and height, at `angles`
+  std::vector<std::uint64_t> tiles;  // indices into `tiling`, ascending; at least one
+  // Absent in stripped datasets, which no longer have the files.
+  std::optional<Footprint> footprint{};
+  std::vector<PictureRemark> remarks{};
+  // Only if it is a source of a dataset.
+  std::optional<std::uint32_t> source{};
+  std::string group{};
+  std::optional<StackSlice> slice = StackSlice();  // of its page; absent if unknown
+  std::string pixels_key{};                        // as pixels_key() gives it; empty if unknown
+  std::string marks{};                             // marks_of() the same source
+  bool is_cropped = false;                         // it is a box of its page
+};
+
+// The part of the image that is nearer to a tile's centre than to any other's. Without a neighbour
+// it ends at the tile's edge, or at the image's if the tile is upright.
+TileFrame own_part(const Picture& picture, const TileAddress& tile);
+
+Image render_tile(const Picture& picture, std::uint64_t number);
+
+// How files are cut into fragments.
+struct PictureRules {
+  Recipe recipe;                     // as for the network's fragments
+  std::string angles = "0";          // rotation of the fragments, as in a recipe
+  std::string split = {};            // for datasets: only the sources of this split; empty: all
+  Decoder decoder = kNewestDecoder;  // for files: as for the network's fragments
+  bool whole_paths = false;          // names begin with their folder, to tell several folders apart
+  InputFacts trained = {};           // the network's input
+  double pixel_size = 0;             // of the images in micrometres, whatever they state; 0: theirs
+  bool as_cut = false;               // datasets keep their own fragments
+
+  // If set, the first files of the fields that were named so far; each is classified once.
+  std::set<std::string>* fields = nullptr;
+  bool for_views = false;  // fragments only say what is left out, so their size does not matter
+  std::vector<std::uint32_t> sources = {};  // for datasets: these instead of a split's
+};
+
+class PictureSource {
+ public:
+  virtual ~PictureSource() = default;
+
+  // The number of files, or of sources in a dataset.
+  virtual std::size_t size() const = 0;
+
+  // Calls `visit` for every image in the i-th file or source: a file with pages may have several or
+  // none. `left_out` receives the reason why a file or a page of it gave none. Throws Errc::io on a
+  // disk error.
+  using Visit = std::function<void(const Picture& picture)>;
+  using LeftOut = std::function<void(const std::string& name, const std::string& reason)>;
+  virtual void read(std::size_t i, const Visit& visit, const LeftOut& left_out) const = 0;
+
+  // Entries of a folder that may be or hold images, but are not read: name and reason.
+  using Ignored = std::vector<std::pair<std::string, std::string>>;
+  virtual Ignored ignored() const { return {}; }
+};
+
+}  // namespace frag::trainer

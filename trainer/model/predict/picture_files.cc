@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/model/predict/picture_files.h"
+
+#include <utility>
+
+#include "libfrag/base/file.h"
+#include "libfrag/base/unicode.h"
+#include "libfrag/image/encode.h"
+
+namespace frag::trainer {
+
+PictureFiles::PictureFiles(Wanted wanted) : wanted_(std::move(wanted)) {
+  if (!wanted_.maps.empty()) make_folders(wanted_.maps);
+  if (!wanted_.outlines.empty()) make_folders(wanted_.outlines);
+}
+
+std::filesystem::path PictureFiles::write(const Picture& picture,
+                                          const PicturePrediction& prediction,
+                                          const ModelCard& card,
+                                          const std::function<ActivationMaps()>& evidence) {
+  const std::string stem = next_stem(picture.name);
+  std::filesystem::path outlines;
+  if (!wanted_.outlines.empty()) {
+    outlines = wanted_.outlines / (stem + ".geojson");
+    write_file_atomic(outlines, geojson_of(picture, prediction, card, wanted_.outline_form));
+  }
+  if (wanted_.maps.empty()) return outlines;
+  if (picture.tiles.size() > 1)
+    write_overlaid(stem + ".map", picture, overlay_of_classes(picture, prediction, card));
+  if (const ActivationMaps maps = evidence(); maps.edge > 0)
+    write_overlaid(stem + ".evidence", picture,
+                   overlay_of_evidence(picture, prediction, card, maps));
+  return outlines;
+}
+
+PictureFiles::Written PictureFiles::write(const Picture& picture, const PixelMap& map,
+                                          const PixelClassifier& classifier) {
+  constexpr std::int64_t kMostPngPixels = std::int64_t{1} << 26;
+  const std::string stem = next_stem(picture.name);
+  const std::vector<std::string>& classes = classifier.card.classes;
+  Written written;
+  if (!wanted_.outlines.empty()) {
+    written.outlines = wanted_.outlines / (stem + ".geojson");
+    write_file_atomic(written.outlines, geojson_of(picture, map.labels, classes));
+  }
+  if (wanted_.maps.empty()) return written;
+  if (wanted_.ome_tiff || map.labels.width() * map.labels.height() > kMostPngPixels) {
+    written.labels = wanted_.maps / (stem + ".labels.ome.tif");
+    write_label_tiff(written.labels, map.labels, classifier.palette(), picture.name,
+                     picture.footprint ? picture.footprint->micrometres_per_pixel : 0);
+  } else {
+    written.labels = wanted_.maps / (stem + ".labels.png");
+    write_label_png(written.labels, map.labels, classifier.palette());
+  }
+  write_overlaid(stem + ".map", picture, overlay_of_pixels(map, classes, wanted_.ome_tiff));
+  return written;
+}
+
+// A unique name without an extension; folders become part of it.
+std::string PictureFiles::next_stem(const std::string& picture) {
+  constexpr std::size_t kLongestStem = 220;  // file systems allow 255 bytes
+  std::string stem;
+  for (const std::filesystem::path& part : std::filesystem::path(picture)) {
+    if (part == "/" || part == "." || part == "..") continue;
+    stem += (stem.empty() ? "" : "_") + part.string();
+  }
+  if (stem.size() > kLongestStem) stem.erase(0, stem.size() - kLongestStem);
+  while (!is_utf8(stem)) stem.erase(0, 1);  // the rest of a character
+  std::string name = stem;
+  for (int i = 2; !taken_.insert(name).second; ++i) name = stem + "-" + std::to_string(i);
+  return name;
+}
+
+void PictureFiles::write_overlaid(const std::string& stem, const Picture& picture,
+                                  const Overlay& overlay) const {
+  if (wanted_.ome_tiff) {
+    write_map(wanted_.maps / (stem + ".ome.tif"), picture, overlay);
+  } else {
+    write_file_atomic(wanted_.maps / (stem + ".png"), encode_png(draw_map(picture, overlay)));
+  }
+}
+
+}  // namespace frag::trainer

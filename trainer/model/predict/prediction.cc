@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/model/predict/prediction.h"
+
+#include <algorithm>
+#include <iterator>
+#include <span>
+
+#include "trainer/evaluation/metrics/shares.h"
+
+namespace frag::trainer {
+namespace {
+
+std::int64_t channels_of(const DecodedSource& source) {
+  return source.whole ? source.whole->channels()
+                      : source.by_region->region({0, 0, 1, 1}).channels();
+}
+
+}  // namespace
+
+std::optional<double> PicturePrediction::unfamiliarity() const {
+  if (unfamiliar.empty()) return std::nullopt;
+  std::vector<double> sorted = unfamiliar;
+  const auto middle = sorted.begin() + static_cast<std::ptrdiff_t>(sorted.size() / 2);
+  std::nth_element(sorted.begin(), middle, sorted.end());
+  return *middle;
+}
+
+bool is_foreign_batch(std::uint64_t unfamiliar, std::uint64_t all) {
+  constexpr double kMostShare = 0.25;  // leaves room for a limit that comes from few images
+  const auto count = static_cast<double>(all);
+  return unfamiliar > 0 &&
+         wilson_interval(static_cast<double>(unfamiliar) / count, count).low > kMostShare;
+}
+
+// The text has no figures, so that images with the same difference can be counted.
+void compare_pixels(const ModelCard& card, const Picture& picture, const LevelCounter& counter,
+                    std::vector<PictureRemark>& remarks) {
+  const InputFacts given{
+      .channels = channels_of(*picture.pixels), .levels = counter.levels(), .all_classes = false};
+  for (const Difference& difference : compare_input(facts_of(card), given)) {
+    if (difference.aspect != Aspect::levels) {
+      remarks.push_back({difference.text, difference.severe});
+      continue;
+    }
+    const bool dark = given.levels->high < card.levels->high;
+    remarks.push_back({std::string("the levels are much ") + (dark ? "darker" : "brighter") +
+                           " than in training" + kLevelsAdvice,
+                       true});
+  }
+  remarks.insert(remarks.end(), picture.remarks.begin(), picture.remarks.end());
+}
+
+}  // namespace frag::trainer

@@ -1,0 +1,282 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/model/predict/predictor.h"
+
+#include <algorithm>
+#include <array>
+#include <iterator>
+#include <utility>
+
+#include "libfrag/base/text.h"
+#include "trainer/data/texture.h"
+#include "trainer/evaluation/metrics/probabilities.h"
+#include "trainer/evaluation/verdict/verdict.h"
+#include "trainer/model/views.h"
+
+namespace frag::trainer {
+namespace {
+
+constexpr double kUsualSizeFactor = 1.3;
+
+// The whole image is resized and tiles are not, so one of them shows something else than it did in
+// training.
+void compare_size(const ViewPlan& plan, const Tiling& tiling, std::vector<PictureRemark>& remarks) {
+  const auto edge = static_cast<double>(std::min(tiling.width(), tiling.height()));
+  const bool smaller = edge * kUsualSizeFactor < static_cast<double>(plan.least_edge);
+  if (!smaller && edge <= kUsualSizeFactor * static_cast<double>(plan.most_edge)) return;
+  const auto pixels = [](std::int64_t count) { return std::to_string(count); };
+  const std::string most = plan.most_edge > plan.least_edge ? " to " + pixels(plan.most_edge) : "";
+  remarks.push_back({std::string("the image is ") + (smaller ? "smaller" : "larger") +
+                         " than those in training, whose shorter edge has " +
+                         pixels(plan.least_edge) + most +
+                         " px; give images of that size and magnification",
+                     true});
+}
+
+void take_fragments(std::vector<float> probabilities, std::size_t classes,
+                    PicturePrediction& prediction) {
+  prediction.probabilities = std::move(probabilities);
+  prediction.called = most_probable(Probabilities(prediction.probabilities, classes));
+  prediction.votes.assign(classes, 0);
+  for (const std::uint32_t called : prediction.called) ++prediction.votes[called];
+}
+
+std::optional<Verdict> verdict_in(const ModelCard& card) {
+  if (card.verdict.is_null()) return std::nullopt;
+  return verdict_of_figures(card.verdict, card.classes, "the model card");
+}
+
+std::vector<float> mean_features(const Viewed& viewed, std::size_t scales) {
+  std::vector<float> means(viewed.feature_sums.size());
+  const std::size_t width = means.size() / scales;
+  for (std::size_t i = 0; i < means.size(); ++i) {
+    const auto views = static_cast<double>(viewed.scales[i / width].attention.size());
+    means[i] = static_cast<float>(viewed.feature_sums[i] / views);
+  }
+  return means;
+}
+
+}  // namespace
+
+PictureRules rules_of(const ModelCard& card, RemarkList& remarks) {
+  PictureRules rules{.recipe = card.recipe.value_or(Recipe()),
+                     .decoder = card.decoder,
+                     .trained = facts_of(card),
+                     .for_views = !card.views.empty()};
+  if (rules.trained.recipe) return rules;
+  if (!card.recipe) rules.recipe.bits = card.bits;
+  if (!card.recipe && card.fragment > 0) rules.recipe.tile = card.fragment;
+  if (!card.recipe && card.fragment == 0) {
+    rules.recipe.fit = frag::Fit::whole;
+    rules.recipe.angles = "0";
+  }
+  remarks.add({"the weights do not record how their fragments were cut; cutting images into " +
+                   (card.fragment == 0 ? "one fragment each"
+                                       : "fragments of " + std::to_string(card.fragment) + " px") +
+                   ". If that is wrong, cut them with frag cut and give the dataset",
+               true});
+  return rules;
+}
+
+void Viewed::append(const Viewed& more) {
+  scales.resize(more.scales.size());
+  for (std::size_t i = 0; i < scales.size(); ++i) scales[i].append(more.scales[i]);
+  std::ranges::copy(more.probabilities, std::back_inserter(probabilities));
+  std::ranges::copy(more.unfamiliar, std::back_inserter(unfamiliar));
+  if (moments.empty()) moments = more.moments;
+  feature_sums.resize(more.feature_sums.size());
+  std::ranges::transform(feature_sums, more.feature_sums, feature_sums.begin(), std::plus());
+}
+
+Predictor::Predictor(Classifier& classifier, int symmetries, const std::optional<FeatureHome>& home)
+    : classifier_(classifier),
+      card_(classifier.card()),
+      scales_(card_.views.scales),
+      shown_(card_.views.shown()),
+      symmetries_(symmetries),
+      verdict_(verdict_in(card_)),
+      keeper_(classifier.network, home) {
+  if (classifier.trained) classifier.trained->pack();
+}
+
+// With all tiles of the scale that the recipe does not leave out.
+Picture Predictor::at_scale(const Picture& picture, std::size_t scale) const {
+  Picture scaled = picture;
+  if (scales_.empty()) return scaled;
+  scaled.angles = {Angle()};
+  scaled.tiling = view_grid(picture.tiling.width(), picture.tiling.height(), scales_[scale].tile);
+  const bool upright =
+      picture.angles[picture.tiling.locate(picture.tiles.front()).angle] == Angle();
+  scaled.tiles = tiles_within(scaled.tiling, picture.tiling,
+                              std::span(picture.tiles).first(upright ? picture.tiles.size() : 0));
+  return scaled;
+}
+
+FragmentSet Predictor::render(const Picture& scaled, std::span<const std::uint64_t> tiles,
+                              std::size_t scale) const {
+  InputShape shape = scales_.empty() ? shape_of(card_) : classifier_.network_of(scale).input();
+  if (!scales_.empty()) shape.edge = scales_[scale].input;
+  FragmentSet set(shape);
+  for (const std::uint64_t tile : tiles) {
+    set.add(scales_.empty() ? render_tile(scaled, tile)
+                            : render_view(*scaled.pixels, scaled.tiling, tile, scales_[scale]),
+            0, 0);
+  }
+  return set;
+}
+
+// With `levels`, the views are also described. All but the network's work is done meanwhile.
+void Predictor::answer(const Picture& scaled, std::size_t scale, Viewed& viewed,
+                       LevelCounter* levels, const Done& done) {
+  const auto prepare = [&](std::span<const std::uint64_t> tiles) {
+    FragmentSet set = render(scaled, tiles, scale);
+    if (levels == nullptr) return set;
+    levels->add(set);
+    if (card_.textures && !classifier_.familiarity)
+      std::ranges::copy(unfamiliarity(*card_.textures, set), std::back_inserter(viewed.unfamiliar));
+    if (viewed.moments.empty())
+      std::copy_n(set.moments().begin(), 2 * card_.channels, std::back_inserter(viewed.moments));
+    return set;
+  };
+  in_batches(scaled.tiles, prepare, [&](std::span<const std::uint64_t> tiles, const auto& set) {
+    std::vector<float> rows;
+    if (scales_.empty()) {
+      FragmentAnswers answers = classifier_.classify(set, symmetries_);
+      rows = std::move(answers.probabilities);
+      std::ranges::copy(answers.unfamiliar, std::back_inserter(viewed.unfamiliar));
+    } else if (scale == card_.views.encoded()) {
+      viewed.scales[scale].append(
+          apply_head(classifier_.heads[scale], classifier_.trained->view_features(set)));
+    } else {
+      const std::string& key = scaled.pixels_key;
+      const std::vector<float> features = keeper_.of_views(
+          set, key.empty() ? key : series_of_views(key, scales_[scale]), scaled.marks, tiles);
+      const std::size_t width = features.size() / set.size();
+      viewed.feature_sums.resize(card_.views.encoded() * width);
+      for (std::size_t i = 0; i < features.size(); ++i)
+        viewed.feature_sums[scale * width + i % width] += features[i];
+      const ViewOutputs outputs = apply_head(classifier_.heads[scale], features);
+      viewed.scales[scale].append(outputs);
+      if (scale == shown_) rows = softmax(outputs.logits, card_.classes.size(), card_.temperature);
+    }
+    std::ranges::copy(rows, std::back_inserter(viewed.probabilities));
+    done(set.size());
+  });
+}
+
+Viewed Predictor::view(const Picture& picture, const Done& done) {
+  Viewed viewed;
+  viewed.scales.resize(scales_.size());
+  LevelCounter levels;
+  for (std::size_t i = 0; i < std::max<std::size_t>(1, scales_.size()); ++i) {
+    Picture scaled = at_scale(picture, i);
+    if (!scales_.empty()) scaled.tiles = views_among(scaled.tiles, scales_[i]);
+    answer(scaled, i, viewed, i == 0 ? &levels : nullptr, done);
+  }
+  compare_pixels(card_, picture, levels, viewed.remarks);
+  if (!scales_.empty()) compare_size(card_.views, picture.tiling, viewed.remarks);
+  return viewed;
+}
+
+std::vector<std::future<Viewed>> Predictor::view(
+    std::span<const Picture> pictures, const std::function<Done(const Picture&)>& done_of) {
+  std::vector<std::future<Viewed>> results(pictures.size());
+  const auto view_one = [&](std::size_t i) {
+    std::packaged_task<Viewed()> task([&] { return view(pictures[i], done_of(pictures[i])); });
+    results[i] = task.get_future();
+    task();
+  };
+  if (scales_.empty()) {
+    for (std::size_t i = 0; i < pictures.size(); ++i) view_one(i);
+  } else {
+    classifier_.network.side_by_side(pictures.size(), view_one);
+  }
+  return results;
+}
+
+PicturePrediction Predictor::predict(const std::string& name, const Viewed& viewed) const {
+  const std::size_t classes = card_.classes.size();
+  PicturePrediction prediction;
+  prediction.name = name;
+  prediction.unfamiliar = viewed.unfamiliar;
+  if (classifier_.familiarity && !scales_.empty())
+    prediction.unfamiliar = {
+        classifier_.familiarity->distance(mean_features(viewed, card_.views.encoded()))};
+  prediction.remarks = viewed.remarks;
+  take_fragments(viewed.probabilities, classes, prediction);
+  std::vector<double>& mean = prediction.mean;
+  const std::vector<float> joined =
+      scales_.empty() ? viewed.probabilities
+                      : softmax(pooled_logits(viewed.scales), classes, card_.temperature);
+  mean.resize(classes);
+  for (std::size_t i = 0; i < joined.size(); ++i) mean[i % classes] += joined[i];
+  const std::size_t rows = joined.size() / classes;
+  for (double& one : mean) one /= static_cast<double>(rows);
+  prediction.class_number =
+      static_cast<std::uint32_t>(std::ranges::max_element(mean) - mean.begin());
+  mark_for_checking(prediction);
+  return prediction;
+}
+
+// A verdict on fragments says nothing about their mean, and one on images nothing about fragments.
+void Predictor::mark_for_checking(PicturePrediction& prediction) const {
+  if (prediction.is_unfamiliar()) prediction.check = true;
+  if (!verdict_ || !verdict_->answerable) return;
+  const Answerable& answerable = *verdict_->answerable;
+  if (verdict_->unit != "fragment" || !scales_.empty()) {
+    prediction.check =
+        prediction.is_unfamiliar() || !answerable.covers(prediction.mean[prediction.class_number]);
+    return;
+  }
+  const Probabilities rows(prediction.probabilities, card_.classes.size());
+  for (std::size_t i = 0; i < rows.size(); ++i) {
+    const bool is_unfamiliar = !prediction.unfamiliar.empty() && prediction.unfamiliar[i] > 1;
+    prediction.check_fragments.push_back(is_unfamiliar ||
+                                         !answerable.covers(rows.row(i)[prediction.called[i]]));
+  }
+}
+
+Predictor::Map Predictor::map(const Picture& picture, const Viewed& viewed, const Done& done) {
+  Map map{at_scale(picture, shown_), predict(picture.name, viewed), {}};
+  if (scales_.empty()) return map;
+  map.prediction.unfamiliar.clear();  // it is known for the image, not for each tile
+  Viewed all = viewed;
+  if (map.picture.tiles.size() > map.prediction.fragments()) {
+    all.scales[shown_] = {};
+    all.probabilities.clear();
+    answer(map.picture, shown_, all, nullptr, done);
+    take_fragments(all.probabilities, card_.classes.size(), map.prediction);
+  }
+  if (scales_[shown_].attention > 0) map.attention = view_shares(all.scales[shown_]);
+  return map;
+}
+
+ActivationMaps Predictor::evidence(const Map& map) {
+  if (!map.attention.empty()) return {.edge = 1, .values = map.attention};
+  const Picture& picture = map.picture;
+  const std::uint32_t chosen = map.prediction.class_number;
+  if (card_.pads) return {};  // its maps would cover the padding too
+  ActivationMaps maps{.edge = 1, .values = {}};
+  // The network's own last layer is the head of the first scale only.
+  if (!scales_.empty() && scales_[shown_].tile > 0) {
+    const Probabilities rows(map.prediction.probabilities, card_.classes.size());
+    const float chance = 1 / static_cast<float>(rows.classes());
+    for (std::size_t i = 0; i < rows.size(); ++i)
+      maps.values.push_back(std::max(0.0F, rows.row(i)[chosen] - chance));
+    return maps;
+  }
+  const auto angle_of = [&](std::uint64_t tile) { return picture.tiling.locate(tile).angle; };
+  const auto end =
+      std::ranges::upper_bound(picture.tiles, angle_of(picture.tiles.front()), {}, angle_of);
+  in_batches(
+      {picture.tiles.begin(), end},
+      [&](std::span<const std::uint64_t> tiles) { return render(picture, tiles, shown_); },
+      [&](std::span<const std::uint64_t> tiles, const FragmentSet& set) {
+        const ActivationMaps some =
+            classifier_.network.activation(set, std::vector(tiles.size(), chosen));
+        maps.edge = some.edge;
+        std::ranges::copy(some.values, std::back_inserter(maps.values));
+      });
+  return maps;
+}
+
+}  // namespace frag::trainer

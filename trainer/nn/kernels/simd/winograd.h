@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Convolutions with 3x3 filters, stride 1 and padding 1, and their gradients, in 32 bits.
+// Winograd's method (toom_cook.h) needs 2 to 5 times fewer multiplications than the definition. It
+// rounds more: errors are about 1e-5 of the results.
+//
+// Maps are [images, rows, columns, channels]. Equal numbers of threads give equal bits. Each
+// calling thread keeps the working memory of its largest call.
+#pragma once
+
+#include <cstdint>
+
+#include "trainer/nn/kernels/simd/threads.h"
+
+namespace frag::vectors {
+
+struct ConvolutionShape {
+  std::int64_t images = 0, rows = 0, columns = 0;
+  std::int64_t in = 0, out = 0;  // channels of the filters: multiples of kChannelStep
+  std::int64_t given = 0;        // channels of x, at most `in`; the others count as 0
+  bool pools = false;            // the result is the largest of each 2x2 outputs
+
+  std::int64_t result_rows() const { return pools ? rows / 2 : rows; }
+  std::int64_t result_columns() const { return pools ? columns / 2 : columns; }
+};
+
+// The edge of the tiles with which a step of training is fastest; 0 if the definition is faster.
+int fastest_tile(const ConvolutionShape& shape);
+
+struct Forward {
+  const float* x;
+  const float* filters;  // [out, 3, 3, in]
+  float* y;
+  std::uint8_t* chosen;  // like y, if it pools: which of the four outputs is the largest
+};
+void convolve(const ConvolutionShape& shape, int tile, const Forward& data, const Threads& threads);
+
+struct Backward {
+  const float* x;
+  const float* filters;
+  const float* of_y;
+  const std::uint8_t* chosen;
+  float* of_x;        // nullptr: not wanted
+  float* of_filters;  // the same
+};
+void convolution_gradients(const ConvolutionShape& shape, int tile, const Backward& data,
+                           const Threads& threads);
+
+}  // namespace frag::vectors

@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// What a layer computes, as calls of LibTorch's functions. Each form of export implements it.
+//
+// The calls only evaluate: dropout does nothing, and batch norm uses its running statistics. No
+// argument depends on the number of fragments. A ScriptBody belongs to one thread.
+#pragma once
+
+#include <ATen/core/Tensor.h>
+
+#include <cstdint>
+#include <string>
+#include <variant>
+#include <vector>
+
+#include "trainer/nn/models/layer.h"
+
+namespace frag::models {
+
+using Integers = std::vector<std::int64_t>;
+using Variables = std::vector<std::string>;
+
+// A string is a variable: the name of a tensor, as a ScriptBody returned it.
+using ScriptArgument = std::variant<std::string, Variables, std::int64_t, Integers, double, bool>;
+
+// The variable for an optional tensor that is left out.
+inline constexpr char kNoTensor[] = "None";
+
+class ScriptBody {
+ public:
+  virtual ~ScriptBody() = default;
+
+  // The result of a function of ATen, named with its overload: "relu", "add.Tensor". Arguments at
+  // the end may be left out if they have defaults.
+  virtual std::string add(const std::string& function,
+                          const std::vector<ScriptArgument>& arguments) = 0;
+
+  // The layer's own tensor, by name; kNoTensor if it is not defined.
+  virtual std::string tensor(const std::string& name, const at::Tensor& value) = 0;
+
+  // The result of the child of that name for `x`; "blocks.0" is a child's child.
+  virtual std::string call(const std::string& name, const Layer& child, const std::string& x) = 0;
+};
+
+}  // namespace frag::models

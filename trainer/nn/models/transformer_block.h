@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The parts of a vision transformer that work on tokens, [N, tokens, width], with timm's names.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "trainer/data/settings/transformer_shape.h"
+#include "trainer/nn/models/layers.h"
+
+namespace frag::models {
+
+// Layer norm of each token.
+LayerPtr token_norm(const trainer::TransformerShape& shape);
+
+// x += ls1 * attn(norm1(x)), then x += ls2 * mlp(norm2(x)). Tokens keep 32 bits between blocks.
+class TransformerBlock : public Layer {
+ public:
+  explicit TransformerBlock(const trainer::TransformerShape& shape);
+
+  at::Tensor forward(const at::Tensor& x) override { return finish(x, normalised(x)); }
+  std::string script(ScriptBody& body, const std::string& x) const override;
+  // Also takes at::kChar: its linear layers then multiply in 8 bits.
+  void pack(std::optional<at::ScalarType> type) override;
+
+  // forward() in two steps: what the attention reads, and the rest.
+  at::Tensor normalised(const at::Tensor& x) { return norm1_->forward(x); }
+  at::Tensor finish(const at::Tensor& x, const at::Tensor& normal);
+
+ private:
+  class Branch;
+  class Scale;
+  struct Packed;
+
+  const trainer::TransformerShape shape_;
+  LayerPtr norm1_, norm2_;
+  std::shared_ptr<Branch> attention_, mlp_;
+  std::shared_ptr<Scale> scale1_, scale2_;
+  std::shared_ptr<Packed> packed_;
+};
+
+// Learned positions, [1, grid * grid, width], for a grid of `to` * `to` patches.
+at::Tensor resize_positions(const at::Tensor& positions, std::int64_t to,
+                            trainer::PositionResizing resizing);
+
+}  // namespace frag::models

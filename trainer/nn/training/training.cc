@@ -1,0 +1,294 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/nn/training/training.h"
+
+#include <ATen/Context.h>
+#include <ATen/Functions.h>
+#include <c10/core/GradMode.h>
+#include <torch/types.h>
+// After torch/types.h, which it needs but does not include.
+#include <torch/nn/utils/clip_grad.h>
+
+#include <chrono>
+#include <cmath>
+#include <optional>
+
+#include "libfrag/base/random.h"
+#include "libfrag/base/stop.h"
+#include "libfrag/settings/train_keys.h"
+#include "trainer/data/settings/class_weights.h"
+#include "trainer/data/settings/schedule.h"
+#include "trainer/nn/compute_impl.h"
+#include "trainer/nn/models/layers.h"
+#include "trainer/nn/network_impl.h"
+#include "trainer/nn/training/joint_training.h"
+#include "trainer/nn/training/mixing.h"
+#include "trainer/nn/training/optimiser.h"
+#include "trainer/nn/training/tuning.h"
+
+namespace frag::trainer {
+namespace {
+
+constexpr std::size_t kNamedFragments = 5;    // fragments of a batch named in a message
+constexpr std::int64_t kIgnoredLabel = -100;  // adds nothing to the loss
+
+std::uint64_t derived_seed(std::uint64_t seed, std::int64_t epoch, std::uint64_t purpose) {
+  return mix64(mix64(mix64(seed + 1) + static_cast<std::uint64_t>(epoch)) + purpose);
+}
+
+// Each step has its own seed, so that an epoch can be resumed at any step.
+std::uint64_t dropout_seed(std::uint64_t seed, std::int64_t epoch, std::int64_t step) {
+  return mix64(derived_seed(seed, epoch, 0) + static_cast<std::uint64_t>(step));
+}
+
+at::Tensor tensor_of_labels(const Batch& batch, at::Device device) {
+  return at::tensor(at::ArrayRef<std::int64_t>(batch.labels), at::kLong).to(device);
+}
+
+std::int64_t count_correct(const at::Tensor& logits, const at::Tensor& targets) {
+  return logits.argmax(1).eq(targets).sum().item<std::int64_t>();
+}
+
+[[noreturn]] void refuse_loss(const Batch& batch, const TrainPosition& position) {
+  std::string fragments;
+  const std::size_t named = std::min(kNamedFragments, batch.size());
+  for (std::size_t i = 0; i < named; ++i) {
+    fragments += (i == 0 ? "" : ", ") + std::to_string(batch.ids[i]);
+  }
+  if (batch.size() > named) fragments += " and " + std::to_string(batch.size() - named) + " more";
+  throw LossNotFinite("the loss is not finite in epoch " + std::to_string(position.epoch + 1) +
+                      ", batch " + std::to_string(position.step + 1) + " (fragments " + fragments +
+                      "); try a lower learning rate");
+}
+
+}  // namespace
+
+struct Training::Impl {
+  Network::Impl& network;
+  const TrainSettings settings;
+  const Precision precision = precision_for(settings.precision, network.card.model);
+  const Tuning tuning;
+  Optimiser optimiser;
+  TrainPosition position;
+  std::vector<double> weights_of_classes;  // empty: all equal
+  at::Tensor class_weights;                // the same; undefined: all equal
+  at::Tensor shifts;                       // of the logits in the loss; undefined: none
+  std::vector<at::Tensor> centres;         // per parameter, for the proximal term; otherwise empty
+  std::optional<JointTraining> joint;      // with the other ranks of this process's group
+
+  Impl(Network::Impl& network_in, const TrainSettings& settings_in)
+      : network(network_in),
+        settings(settings_in),
+        tuning(*network.model, network.card, settings),
+        optimiser(*network.model, settings, tuning.rates()) {
+    check_class_weights(settings, network.card.classes);
+    if (Group* group = Group::current()) join(*group);
+    if (settings.proximal <= 0) return;
+    for (const at::Tensor& parameter : network.model->parameters()) {
+      centres.push_back(parameter.detach().clone());
+    }
+  }
+
+  void join(Group& group) {
+    if (settings.mixup > 0 || settings.cutmix > 0)
+      throw Error(Errc::usage,
+                  "mixup and cutmix need all fragments of a batch, but each rank has only its "
+                  "share; leave them out");
+    joint.emplace(group);
+  }
+
+  // The gradient of the proximal term: mu (W - W0).
+  void add_pull() const {
+    const c10::NoGradGuard no_grad;
+    const std::vector<at::Tensor> parameters = network.model->parameters();
+    for (std::size_t i = 0; i < centres.size(); ++i) {
+      at::Tensor gradient = parameters[i].grad();
+      if (gradient.defined()) gradient.add_(parameters[i] - centres[i], settings.proximal);
+    }
+  }
+
+  struct Step {
+    double loss = 0;  // mean over the batch
+    std::int64_t correct = 0;
+  };
+
+  at::Tensor cross_entropy(const at::Tensor& logits, const at::Tensor& targets) const {
+    const c10::optional<at::Tensor> weights =
+        class_weights.defined() ? c10::make_optional(class_weights) : c10::nullopt;
+    const at::Tensor loss = at::cross_entropy_loss(
+        shifts.defined() ? logits + shifts : logits, targets, weights,
+        joint ? at::Reduction::Sum : at::Reduction::Mean, kIgnoredLabel, settings.label_smoothing);
+    return joint ? joint->term_of(loss) : loss;
+  }
+
+  at::Tensor loss_of(const at::Tensor& logits, const at::Tensor& targets) const {
+    const at::Tensor loss = cross_entropy(logits, targets);
+    const at::Tensor auxiliary = network.model->auxiliary_logits();
+    if (!auxiliary.defined()) return loss;
+    return loss + models::kAuxiliaryWeight * cross_entropy(auxiliary.to(at::kFloat), targets);
+  }
+
+  at::Tensor forward(const at::Tensor& pixels) const {
+    const MixedPrecision mixed(precision == Precision::mixed, network.device);
+    return network.model->forward(pixels).to(at::kFloat);
+  }
+
+  // `fragments`: those of all ranks.
+  Step step(const Mixture& input, const at::Tensor& targets, double learning_rate,
+            std::int64_t fragments) {
+    network.unpack();
+    optimiser.clear_gradients();
+    const at::Tensor logits = forward(input.pixels);
+    at::Tensor loss = loss_of(logits, targets);
+    if (input.share < 1)
+      loss = input.share * loss + (1 - input.share) * loss_of(logits, targets.flip(0));
+    Step done{.loss = loss.item<double>(), .correct = count_correct(logits.detach(), targets)};
+    if (joint) joint->add_up(done.loss, done.correct);
+    if (!std::isfinite(done.loss)) return done;
+    if (joint) {
+      joint->backward(*network.model, [&] { loss.backward(); });
+    } else {
+      loss.backward();
+    }
+    add_pull();
+    if (settings.clip > 0) {
+      torch::nn::utils::clip_grad_norm_(network.model->parameters(), settings.clip);
+    }
+    optimiser.step(learning_rate,
+                   static_cast<double>(fragments) / static_cast<double>(settings.batch));
+    return done;
+  }
+
+  // A rank without fragments must still join every sum. Some of LibTorch's layers fail on empty
+  // tensors, so it computes one row that does not count.
+  Step step_without_fragments(double learning_rate, std::int64_t fragments) {
+    const ModelCard& card = network.card;
+    const at::Tensor pixels = at::zeros({1, card.channels, card.input, card.input}, network.device);
+    return step({.pixels = pixels}, at::tensor(kIgnoredLabel).to(network.device), learning_rate,
+                fragments);
+  }
+
+  // For the step that begins after `done` of the epoch's positions.
+  double learning_rate(std::int64_t done, std::uint64_t positions) const {
+    const double share = static_cast<double>(done) / static_cast<double>(positions);
+    return settings.learning_rate *
+           learning_rate_share(settings, static_cast<double>(position.epoch) + share);
+  }
+
+  void set_classes(const EpochOutline& outline) {
+    const auto tensor = [this](const std::vector<double>& of_classes) {
+      return of_classes.empty() ? at::Tensor()
+                                : at::tensor(of_classes, at::kFloat).to(network.device);
+    };
+    weights_of_classes = class_weights_of(settings, outline.class_counts);
+    class_weights = tensor(weights_of_classes);
+    shifts = tensor(logit_shifts(settings.logit_adjustment, outline.class_counts));
+  }
+
+  // The number of fragments in the batch, of all ranks.
+  std::int64_t size_of(const Batch& batch, std::uint64_t positions) {
+    if (!joint) return static_cast<std::int64_t>(batch.size());
+    const std::int64_t begin = position.step * settings.batch;
+    const std::int64_t left = static_cast<std::int64_t>(positions) - begin;
+    return joint->begin(batch, weights_of_classes, std::min(left, settings.batch));
+  }
+
+  // Counts the step in `position`; a batch without fragments is skipped. Returns its number of
+  // fragments.
+  std::int64_t train_on(const Batch& batch, double rate, std::uint64_t positions) {
+    const std::int64_t count = size_of(batch, positions);
+    if (count > 0) {
+      std::optional<models::WithJointBatch> layers;
+      if (joint) layers.emplace(joint->batch());
+      const std::int64_t epoch = settings.first_epoch + position.epoch;
+      const std::uint64_t seed = dropout_seed(settings.seed, epoch, position.step);
+      at::manual_seed(seed);
+      const auto usual = std::min(settings.batch, static_cast<std::int64_t>(positions));
+      models::set_share_of_batch(*network.model,
+                                 static_cast<double>(count) / static_cast<double>(usual));
+      const Step done = batch.size() == 0
+                            ? step_without_fragments(rate, count)
+                            : step(mixed(network.tensor_of(batch), settings, seed),
+                                   tensor_of_labels(batch, network.device), rate, count);
+      if (!std::isfinite(done.loss)) refuse_loss(batch, position);
+      position.fragments += count;
+      position.loss += done.loss * static_cast<double>(count);
+      position.correct += done.correct;
+    }
+    ++position.step;
+    return count;
+  }
+};
+
+Training::Training(Network& network, const TrainSettings& settings)
+    : impl_(std::make_unique<Impl>(*network.impl_, settings)) {}
+
+Training::~Training() = default;
+
+EpochResult Training::epoch(BatchFeed& feed, std::int64_t epoch, const AfterBatch& after_batch) {
+  using Clock = std::chrono::steady_clock;
+  TrainPosition& position = impl_->position;
+  if (position.epoch != epoch) position = {.epoch = epoch};
+  const double seconds_before = position.seconds;
+  const auto start = Clock::now();
+  impl_->tuning.begin(*impl_->network.model);
+  const EpochOutline outline = feed.begin(epoch, position.step);
+  impl_->set_classes(outline);
+  const std::int64_t size = impl_->settings.batch;
+  while (const Batch* batch = feed.next()) {
+    const double rate = impl_->learning_rate(position.step * size, outline.positions);
+    const std::int64_t count = impl_->train_on(*batch, rate, outline.positions);
+    position.seconds = seconds_before + std::chrono::duration<double>(Clock::now() - start).count();
+    if (after_batch) after_batch(count);
+    if (!impl_->joint) throw_if_stopped();  // ranks stop together, before their next step
+  }
+  const auto trained = static_cast<double>(position.fragments);
+  const EpochResult result{
+      .loss = position.loss / trained,
+      .accuracy = static_cast<double>(position.correct) / trained,
+      .learning_rate = impl_->learning_rate((position.step - 1) * size, outline.positions),
+      .seconds = position.seconds,
+      .images_per_second = trained / position.seconds,
+      .left_out = feed.left_out()};
+  position = {.epoch = epoch + 1};
+  return result;
+}
+
+EpochResult Training::epoch(const FragmentSet& set, std::int64_t epoch,
+                            const AfterBatch& after_batch) {
+  const Network::Impl& network = impl_->network;
+  SetFeed feed(set, network.normaliser, impl_->settings, network.card.classes.size());
+  return this->epoch(feed, epoch, after_batch);
+}
+
+Training::Averaged::Averaged(Training& training) : training_(training) {
+  training_.impl_->optimiser.swap_averages();
+}
+
+Training::Averaged::~Averaged() {
+  training_.impl_->optimiser.swap_averages();
+}
+
+void Training::continue_averages(std::int64_t steps) {
+  impl_->optimiser.continue_averages(steps);
+}
+
+TrainPosition Training::position() const {
+  return impl_->position;
+}
+
+rounds::ModelWeights Training::optimiser_numbers() const {
+  return impl_->optimiser.state();
+}
+
+void Training::fill_optimiser(
+    const std::function<const std::vector<float>*(const rounds::TensorInfo&)>& floats_for) {
+  impl_->optimiser.fill(floats_for);
+}
+
+void Training::restore(const TrainPosition& position, const rounds::ModelWeights& optimiser,
+                       const std::string& what) {
+  impl_->optimiser.restore(optimiser, what);
+  impl_->position = position;
+}
+
+}  // namespace frag::trainer

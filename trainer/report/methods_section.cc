@@ -1,0 +1,241 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// A paragraph of methods with its references. It says only what the card and the record know.
+#include <algorithm>
+#include <set>
+
+#include "libfrag/base/text.h"
+#include "libfrag/report/html.h"
+#include "trainer/data/input_match.h"
+#include "trainer/report/run_sections.h"
+
+namespace frag::trainer {
+namespace {
+
+struct Work {
+  const char *cited, *reference;
+};
+
+constexpr Work kBates{
+    "Bates et al. 2024",
+    "Bates S, Hastie T, Tibshirani R (2024). Cross-validation: what does it estimate and how well "
+    "does it do it? Journal of the American Statistical Association 119, 1434-1445."};
+constexpr Work kBonawitz{
+    "Bonawitz et al. 2017",
+    "Bonawitz K et al. (2017). Practical secure aggregation for privacy-preserving machine "
+    "learning. ACM Conference on Computer and Communications Security, 1175-1191."};
+constexpr Work kGuo{"Guo et al. 2017",
+                    "Guo C, Pleiss G, Sun Y, Weinberger KQ (2017). On calibration of modern neural "
+                    "networks. International Conference on Machine Learning, 1321-1330."};
+constexpr Work kHoerl{"Hoerl and Kennard 1970",
+                      "Hoerl AE, Kennard RW (1970). Ridge regression: biased estimation for "
+                      "nonorthogonal problems. Technometrics 12, 55-67."};
+constexpr Work kIlse{"Ilse et al. 2018",
+                     "Ilse M, Tomczak JM, Welling M (2018). Attention-based deep multiple instance "
+                     "learning. International Conference on Machine Learning, 2127-2136."};
+constexpr Work kKish{"Kish 1965", "Kish L (1965). Survey Sampling. Wiley."};
+constexpr Work kNewcombe{
+    "Newcombe 2006",
+    "Newcombe RG (2006). Confidence intervals for an effect size measure based on the Mann-Whitney "
+    "statistic. Part 2: asymptotic methods and evaluation. Statistics in Medicine 25, 559-573."};
+constexpr Work kOquab{"Oquab et al. 2024",
+                      "Oquab M et al. (2024). DINOv2: learning robust visual features without "
+                      "supervision. Transactions on Machine Learning Research."};
+constexpr Work kVarma{"Varma and Simon 2006",
+                      "Varma S, Simon R (2006). Bias in error estimation when using "
+                      "cross-validation for model selection. BMC Bioinformatics 7, 91."};
+constexpr Work kWilson{
+    "Wilson 1927",
+    "Wilson EB (1927). Probable inference, the law of succession, and statistical inference. "
+    "Journal of the American Statistical Association 22, 209-212."};
+
+class Methods {
+ public:
+  explicit Methods(const Report& report) : report_(report), card_(report.card) {}
+
+  std::string html() && {
+    sentences_.push_back("Images were classified into " + format_count(card_.classes.size()) +
+                         " classes with libfrag " FRAG_VERSION ".");
+    describe_preparation();
+    describe_network();
+    describe_training();
+    if (report_.verdict != nullptr && report_.verdict->accuracy) describe_test(*report_.verdict);
+    std::string html = "<h2>Methods</h2>\n<p>" + html_text(join(sentences_, " ")) + "</p>\n";
+    for (const std::string& reference : references_)
+      html += "<p class=\"soft\">" + html_text(reference) + "</p>\n";
+    return html;
+  }
+
+ private:
+  std::string cite(const Work& work) {
+    references_.insert(work.reference);
+    return std::string(" (") + work.cited + ")";
+  }
+
+  // Empty if there is no choice on that topic.
+  std::string chosen(const char* topic) const {
+    for (const Json& choice : report_.record.choices) {
+      if (json_get<std::string>(choice, "topic", "a choice") == topic)
+        return json_get<std::string>(choice, "chosen", "a choice");
+    }
+    return "";
+  }
+
+  void describe_preparation() {
+    if (!card_.recipe) return;
+    const Recipe& recipe = *card_.recipe;
+    std::vector<std::string> steps;
+    if (recipe.crop != Crop())
+      steps.push_back("margins were cropped (" + crop_text(recipe.crop) + " px)");
+    if (!recipe.picked.empty())
+      steps.push_back("the channels " +
+                      (card_.dyes.empty() ? channels_text(recipe) : join(card_.dyes, ", ")) +
+                      " were used");
+    if (recipe.micrometres_per_pixel > 0)
+      steps.push_back("pixels were scaled to " + pixel_size_text(recipe.micrometres_per_pixel));
+    if (recipe.contrast != Contrast::none)
+      steps.push_back(std::string("the contrast was corrected (") + name_of(recipe.contrast) + ")");
+    if (!recipe.range.empty())
+      steps.push_back("the 16-bit levels " + range_text(recipe.range) +
+                      " were spread from black to white");
+    if (recipe.dyes == ManyDyes::blend) steps.emplace_back("the channels were blended into RGB");
+    if (recipe.field == FieldOfView::round)
+      steps.emplace_back("round fields of view were cropped to their largest rectangle");
+    if (recipe.leaves_out()) steps.emplace_back("blank areas were left out");
+    if (!steps.empty()) sentences_.push_back("In each training image, " + join(steps, "; ") + ".");
+  }
+
+  void describe_network() {
+    std::string network = "the network " + card_.model;
+    if (!card_.seen.published.empty()) {
+      const std::string names = join(card_.seen.published, ", ");
+      network +=
+          (card_.views.empty() ? ", which began with the weights of " : ", with the weights of ") +
+          names + (names.find("dinov2") == std::string::npos ? "" : cite(kOquab));
+    }
+    card_.views.empty() ? describe_fragments(network) : describe_views(network);
+    if (!card_.depths.empty())
+      sentences_.push_back("Features were pooled after " + describe_depths(card_) + ".");
+    if (!chosen("expect").empty())
+      sentences_.emplace_back("Classes were weighted by their frequency in training.");
+    if (card_.precision == Precision::int8)
+      sentences_.emplace_back("The encoder's linear layers were quantised to 8 bits.");
+    if (const std::string sums = chosen("sums"); !sums.empty()) {
+      sentences_.push_back(
+          "Several sites trained it by federated learning, without sharing images" +
+          (sums == "secure" ? ", under secure aggregation" + cite(kBonawitz) : "") + ".");
+    }
+    const bool was_tested =
+        chosen("sums").empty() || (report_.verdict != nullptr && report_.verdict->accuracy);
+    if (card_.temperature != 1 && was_tested)
+      sentences_.push_back("Probabilities were calibrated by temperature scaling" + cite(kGuo) +
+                           ".");
+  }
+
+  void describe_fragments(const std::string& network) {
+    const std::string what =
+        card_.fragment == 0 ? "Whole images" : "Tiles of " + std::to_string(card_.fragment) + " px";
+    sentences_.push_back(what + " were learned at " + std::to_string(card_.input) + " px by " +
+                         network + ".");
+    if (chosen("head") == "ridge regression")
+      sentences_.push_back("Only its last layer was fitted, by ridge regression" + cite(kHoerl) +
+                           ".");
+    if (chosen("head") == "logistic regression")
+      sentences_.emplace_back("Only its last layer was fitted, by logistic regression.");
+    const Evaluation* evaluation = report_.evaluation;
+    if (card_.fragment > 0 && evaluation != nullptr && evaluation->judged.unit == "image")
+      sentences_.emplace_back("An image got the mean probabilities of its sampled tiles.");
+  }
+
+  void describe_views(const std::string& network) {
+    std::vector<std::string> views;
+    std::set<std::string> heads;
+    const ViewPlan& plan = card_.views;
+    for (const ViewScale& scale : std::span(plan.scales).first(plan.encoded())) {
+      views.push_back((scale.tile > 0 ? "up to " : "") + describe(scale) + " (" +
+                      (scale.turned ? "by quarter turns, " : "") + "resized to " +
+                      std::to_string(scale.input) + " px)");
+      if (scale.attention > 0) {
+        heads.insert("gated attention" + cite(kIlse));
+      } else {
+        heads.insert(scale.logistic ? "logistic regression on the mean features"
+                                    : "ridge regression on the mean features" + cite(kHoerl));
+      }
+    }
+    sentences_.push_back("Features of " + join(views, " and of ") +
+                         " were computed, without fine-tuning, by " + network + ".");
+    if (chosen("examples").starts_with("each image"))
+      sentences_.emplace_back("Each training image was also learned after a quarter turn.");
+    sentences_.push_back(
+        std::string("Each ") + (card_.views.per_group ? "group of images" : "image") +
+        " was classified by " + join({heads.begin(), heads.end()}, " and by ") +
+        (views.size() > 1 ? ", with one head per scale and the mean of their logits." : "."));
+    if (plan.encoded() == plan.scales.size()) return;
+    const ViewScale& own = plan.scales.back();
+    const std::string trained = chosen("training");
+    sentences_.push_back(
+        "These logits were joined with those of a small convolutional network on " + describe(own) +
+        ", which was trained from random weights" + (trained.empty() ? "" : " (" + trained + ")") +
+        ". Its weight was chosen on held-out groups that were not part of the test.");
+  }
+
+  void describe_training() {
+    if (!report_.record.history.empty()) {
+      sentences_.push_back("It was trained for " +
+                           count_of(report_.record.history.front().values.size(), "epoch") + ".");
+    }
+    if (report_.evaluation == nullptr || card_.dataset.empty()) return;
+    const bool is_same = card_.dataset == report_.evaluation->dataset;
+    sentences_.push_back("Its training images are of the dataset " + card_.dataset.substr(0, 12) +
+                         (is_same ? "." : ", which is not that of the test."));
+  }
+
+  void describe_test(const Verdict& verdict) {
+    std::string items = count_of(verdict.items, verdict.unit);
+    if (verdict.unit != "group" || verdict.groups != verdict.items)
+      items += " in " + count_of(verdict.groups, "group");
+    std::string how = " that were held out from training";
+    if (verdict.cross_validated) how = " by cross-validation over groups";
+    if (verdict.cross_validated && !chosen("measure").empty())
+      how = " by nested cross-validation over groups" + cite(kVarma) + ", in " + chosen("measure");
+    if (const Evaluation* evaluation = report_.evaluation)
+      how = " of the split " + in_quotes(evaluation->split) + " of the dataset " +
+            evaluation->dataset.substr(0, 12);
+    sentences_.push_back("The classifier was tested on " + items + how + ".");
+    if (report_.evaluation == nullptr && card_.views.encoded() < card_.views.scales.size())
+      sentences_.emplace_back("Afterwards, its heads were fitted again to all images.");
+    sentences_.emplace_back(
+        "A group is a set of images that were not taken as independent; by default, one image.");
+    if (verdict.found_groups) {
+      sentences_.emplace_back(
+          "Groups were inferred from overlaps between images, and from names or columns whose "
+          "images were more similar than others of their class.");
+    }
+    if (std::ranges::count(verdict.warnings, std::string("seen"), &VerdictWarning::kind) > 0)
+      sentences_.emplace_back("Training had used some of these images, or may have.");
+    sentences_.push_back(
+        "The balanced accuracy is the mean sensitivity of the classes. Its interval and those of "
+        "sensitivity and specificity are 95\u00a0% "
+        "score intervals" +
+        cite(kWilson) +
+        (verdict.roc_auc ? ", also for the area under the ROC curve" + cite(kNewcombe) : "") +
+        ", with the design effect of groups" + cite(kKish) + ".");
+    if (verdict.cross_validated)
+      sentences_.push_back(
+          "The intervals were widened by a factor of 1.3, because folds share their training data" +
+          cite(kBates) + ".");
+  }
+
+  const Report& report_;
+  const ModelCard& card_;
+  std::vector<std::string> sentences_;
+  std::set<std::string> references_;
+};
+
+}  // namespace
+
+std::string methods_section(const Report& report) {
+  return Methods(report).html();
+}
+
+}  // namespace frag::trainer
