@@ -2,7 +2,7 @@
 //
 // Runs an optimizer for optimizers_test.py, which compares it with PyTorch's.
 //
-//   probe optimizer KIND RATE MOMENTUM WEIGHT_DECAY STEPS
+//   probe optimizer KIND RATE MOMENTUM WEIGHT_DECAY STEPS [KIND ...]
 //
 // The model has the parameters w [2, 3] = 0.1, 0.2, ... and b [2] = 1, -1. In step t, from 1, the
 // gradient of element i is sin(t + i) for w and cos(t + i) for b. In step 2, b has no gradient.
@@ -51,9 +51,7 @@ void print_numbers(const at::Tensor& tensor) {
     std::printf("%.9g\n", tensor.data_ptr<float>()[i]);
 }
 
-}  // namespace
-
-void probe::optimizer(const Words& words) {
+void run_optimizer(const probe::Words& words) {
   const auto number = [&words](std::size_t i) { return std::stod(words.at(i)); };
   const TwoTensors model;
   Optimiser optimiser(model, {{.optimizer = optimizer_named(words.at(0)),
@@ -67,4 +65,12 @@ void probe::optimizer(const Words& words) {
     print_numbers(model.w);
     print_numbers(model.b);
   }
+}
+
+}  // namespace
+
+void probe::optimizer(const Words& words) {
+  constexpr int kWords = 5;
+  for (auto first = words.begin(); words.end() - first >= kWords; first += kWords)
+    run_optimizer({first, first + kWords});
 }

@@ -18,11 +18,12 @@ PROBE = sys.argv[1]
 STEPS = 5
 
 
-def ours(kind, rate, momentum, decay):
-    """The parameters after each step."""
-    command = [PROBE, "optimizer", kind, rate, momentum, decay, STEPS]
+def ours(cases):
+    """For each case, the parameters after each step."""
+    command = [PROBE, "optimizer", *(word for case in cases for word in (*case, STEPS))]
     printed = subprocess.check_output(list(map(str, command)), text=True)
-    return torch.tensor([float(line) for line in printed.split()]).view(STEPS, 8)
+    numbers = torch.tensor([float(line) for line in printed.split()])
+    return dict(zip(cases, numbers.view(len(cases), STEPS, 8)))
 
 
 def theirs(kind, rate, momentum, decay, steps):
@@ -57,8 +58,8 @@ def main():
         ("muon", 0.1, 0, 0),
         ("muon", 0.1, 0.6, 0.1),
     ]
-    for case in cases:
-        mine = ours(*case)
+    found = ours(cases)
+    for case, mine in found.items():
         for steps in range(1, STEPS + 1):
             torch.testing.assert_close(
                 mine[steps - 1],
@@ -68,10 +69,10 @@ def main():
                 msg=lambda message: f"{case}, step {steps}: {message}",
             )
     # Calculated by hand. w[0] is 0.1 and its first gradient sin 1. SGD with weight decay 0.01:
-    first = ours("sgd", 0.1, 0.9, 0.01)[0, 0].item()
+    first = found["sgd", 0.1, 0.9, 0.01][0, 0].item()
     assert abs(first - (0.1 - 0.1 * (math.sin(1) + 0.01 * 0.1))) < 1e-7
     # The first step of Adam has the length of the rate.
-    first = ours("adam", 0.01, 0, 0)[0, 0].item()
+    first = found["adam", 0.01, 0, 0][0, 0].item()
     assert abs(first - (0.1 - 0.01)) < 1e-7
 
 
