@@ -26,6 +26,11 @@ struct WorkbenchArguments {
 // Replaces this process.
 void run(const WorkbenchArguments& arguments) {
   const std::string program = (own_folder() / FRAG_WORKBENCH_PATH).lexically_normal();
+  if (!std::filesystem::exists(program)) {
+    throw Error(Errc::io, program +
+                              " is missing; install frag again, which includes it. After "
+                              "./quickstart, build it with: cmake --build --preset release");
+  }
   std::vector<std::string> words{"frag", "--port", std::to_string(arguments.port)};
   if (!arguments.work.empty()) words.push_back("--work=" + arguments.work);
   words.push_back("--device=" + arguments.device);

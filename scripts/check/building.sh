@@ -3,6 +3,7 @@
 #
 # How ./quickstart and ./check get their packages and build.
 root=$(realpath "$(dirname "${BASH_SOURCE[0]}")/../..")
+source "$root/scripts/check/steps.sh"
 
 # choose_packages PART...: prints "debian" if ./install-packages can provide these parts, otherwise
 # "conda". FRAG_PACKAGES overrides that.
@@ -21,15 +22,16 @@ choose_packages() {
 # install_packages PART...: installs what is missing. Sets $builds, the folder of the presets.
 install_packages() {
   packages=$(choose_packages "$@")
-  if [[ $packages == debian ]]; then
-    builds=$root/build
-    "$root/install-packages" "$@"
-  else
-    builds=$root/build/conda
-    echo "Using the packages of conda-forge; those of Debian need root on Debian 12 or 13."
-    with_packages true
-  fi
+  builds=$root/build
+  [[ $packages == debian ]] || builds+=/conda
   mkdir -p "$builds"
+  if [[ $packages == debian ]]; then
+    step "Installing Debian's packages" "$builds/packages.log" "$root/install-packages" "$@"
+  else
+    echo "Debian's packages need root on Debian 12 or 13, so those of conda-forge are used."
+    echo "The first run downloads 0.8 GB, and fills 4 GB in ${XDG_CACHE_HOME:-~/.cache}/libfrag."
+    step "Installing conda-forge's packages" "$builds/packages.log" with_packages true
+  fi
 }
 
 # with_packages COMMAND...: runs a program of those packages in the checkout.
@@ -41,16 +43,6 @@ with_packages() {
   fi
 }
 
-# logged FILE: writes the input to a file, and shows the steps of ninja and ctest on a terminal.
-logged() {
-  local line
-  [[ -t 1 ]] || { cat >"$1"; return; }
-  tee "$1" | while IFS= read -r line; do
-    [[ ! $line =~ ^[\ []*([0-9]+)/([0-9]+) ]] || printf '\r\033[K%s of %s' "${BASH_REMATCH[@]:1}"
-  done
-  printf '\r\033[K'
-}
-
 # Prints how many compilers or tests may run at once: one per processor, if each gets 2 GiB.
 job_count() {
   local kib processors fitting
@@ -59,11 +51,10 @@ job_count() {
   echo "${CMAKE_BUILD_PARALLEL_LEVEL:-$((fitting < processors ? fitting : processors))}"
 }
 
-# build PRESET [TARGET...]
-build() {
-  local log=$builds/$1
-  with_packages cmake --preset "$1" >"$log.configure.log" 2>&1 ||
-    { cat "$log.configure.log"; exit 1; }
-  with_packages cmake --build --preset "$1" -j "$(job_count)" ${2:+--target "${@:2}"} 2>&1 |
-    logged "$log.build.log" || { tail -n 60 "$log.build.log"; exit 1; }
+configure_and_build() {
+  with_packages cmake --preset "$1" &&
+    with_packages cmake --build --preset "$1" -j "$(job_count)" ${2:+--target "${@:2}"}
 }
+
+# build PRESET [TARGET...]
+build() { step "Building the preset $1" "$builds/$1.build.log" configure_and_build "$@"; }

@@ -19,9 +19,19 @@ libraries=$(ldd usr/bin/fragagg)
 (($(wc -l <<<"$libraries") <= 30)) || fail "fragagg loads more than 30 libraries: $libraries"
 ! grep -E 'vips|opencv|turbojpeg|openslide|torch|curl' <<<"$libraries" ||
   fail "fragagg loads libraries that it does not use"
+# A program links whole units of a library, and loads all that they call: see UNITS in CMake.
+for program in usr/bin/{fragboinc,fragtrain}; do
+  [[ ! -x $program ]] || ! ldd "$program" | grep -E 'vips|opencv|torch|civetweb' ||
+    fail "$program loads libraries that it does not use"
+done
+! nm -C "$(find usr -name libfrag.a)" | grep -E ' U (mg_|frag::cli::|sodium_)' ||
+  fail "libfrag.a calls libraries that its package files do not name"
 
 recipe=usr/share/libfrag/manifests/pva-cryogel.toml
 equal "$(frag plan "$recipe" --size 2272x1704 --json | jq .fragments)" 6972 "an installed recipe"
+
+rm usr/libexec/libfrag/frag-workbench
+expect 5 usr/bin/frag workbench; says "frag-workbench is missing; install frag again"
 
 if [[ -x usr/bin/fragtrain ]]; then
   usr/bin/fragtrain models --json | jq -e 'length > 5' >/dev/null ||
