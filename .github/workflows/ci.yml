@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 #
-# Runs the stages of .ci/run side by side.
+# Runs the stages of ./check --full side by side.
 name: CI
 on:
   push:
@@ -18,7 +18,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stage: [lint, tests, long, tsan, asan]
+        stage: [lint, tests, long, tsan, asan, torch]
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     container:
@@ -48,7 +48,11 @@ jobs:
           init-shell: none
       - uses: actions/cache@v4
         with:
-          path: /var/cache/ci
+          # The torch of the wheels would fill the repository's cache.
+          path: |
+            /var/cache/ci/ccache
+            /var/cache/ci/libfrag/lint-*
+            /var/cache/ci/libfrag/others
           key: ${{ matrix.stage }}-${{ github.sha }}
           restore-keys: ${{ matrix.stage }}-
       - run: .ci/run ${{ matrix.stage }}

@@ -2,9 +2,9 @@
 """Prints ctest's numbers of the tests that changed files can affect.
 
 A test depends on the files that it includes, imports or names, and on the programs that it names.
-A file of the product stands for its row in the table of modules, and a module depends on those that
-it includes. A change that cannot be traced, such as one of the build, affects all tests, and a test
-without known files is affected by all changes. Long tests are chosen only if their own script or
+A file of the product stands for its library, and a library depends on those that it includes. A
+change that cannot be traced, such as one of the build, affects all tests, and a test without known
+files is affected by all changes. Without --long, a long test is chosen only if its own script or
 page has changed.
 """
 
@@ -17,22 +17,23 @@ from collections import defaultdict
 from dataclasses import dataclass
 from pathlib import Path
 
-TABLE = Path("docs/explanation/architecture.md")
-PUBLIC, API = Path("libfrag/include/frag"), Path("libfrag/api")
-# Words of a script or page, and the modules of the programs that they start.
+# The folder of the library or program to which a path belongs.
+LIBRARY = re.compile(r"((libfrag|server|trainer)/\w+|python(?=/src/|/libfrag/)|server|tools)(?=/)")
+PUBLIC, API = Path("libfrag/include"), Path("libfrag/api")
+# Words of a script or page, and the folders of the programs that they start.
 PROGRAMS = {
     r"frag": ["tools"],
     r"fragd": ["server/mirror"],
     r"fragagg": ["server/aggregator"],
-    r"fragboinc": ["trainer/jobs/bridge", "trainer/commands"],
+    r"fragboinc": ["trainer/commands"],
     r"fragtrain": ["trainer/commands"],
     r"fragtrain\W+up|(?<=\")up(?=\")": ["server/mirror", "server/aggregator"],
     r"workbench": ["server/workbench", "trainer/commands"],
-    r"(import|from) libfrag": ["python/src", "trainer/commands"],
+    r"(import|from) libfrag": ["python", "trainer/commands"],
 }
 # Files that make the build, and those that only the tests with the label `sources` read.
 BUILD = re.compile(r"(.*/)?CMakeLists\.txt|.*\.cmake")
-PROSE = re.compile(r"docs/.*|[^/]*\.(md|cff)")
+PROSE = re.compile(r"docs/.*|[^/]*\.(md|cff)|(libfrag|python|server|trainer)/.*\.md")
 
 
 @dataclass
@@ -43,15 +44,10 @@ class Test:
 
 
 class Graph:
-    """What depends on what. A node is a module's first folder, or a file outside the modules."""
+    """What depends on what. A node is the folder of a library, or a file outside them."""
 
     def __init__(self, files: set[Path]) -> None:
         self.files = files
-        self.modules: dict[Path, Path] = {}
-        for cell in re.findall(r"^\| (`[^|]+/`) \|", TABLE.read_text(), re.MULTILINE):
-            folders = [Path(name) for name in re.findall(r"`([^`]+)`", cell)]
-            self.modules |= dict.fromkeys(folders, folders[0])
-        self.modules[Path("python/libfrag")] = Path("python/src")
         self.scripts: dict[str, list[Path]] = defaultdict(list)
         for file in files:
             if file.suffix in {".py", ".sh"} and self.node(file) == file:
@@ -64,14 +60,14 @@ class Graph:
                 self.uses[file] = self.used_by_script(file)
 
     def node(self, file: Path) -> Path:
-        folder = file.parent.parent if file.parent.name == "web" else file.parent
-        return self.modules.get(folder, file)
+        library = LIBRARY.match(str(file))
+        return Path(library[0]) if library and file.suffix != ".md" else file
 
     def used_by_code(self, file: Path) -> set[Path]:
         names = re.findall(r'^#\s*include [<"](.+?)[>"]', file.read_text(), re.MULTILINE)
-        paths = {base / name for name in names for base in (Path(), file.parent, PUBLIC.parent)}
+        paths = {base / name for name in names for base in (Path(), file.parent, PUBLIC)}
         used = {self.node(path) for path in (paths | {file.with_suffix(".cc")}) & self.files}
-        # The library's own modules take only types from the public headers.
+        # The libraries in libfrag/ take only types from the public headers.
         return used | {API} if PUBLIC in used and file.parts[0] != "libfrag" else used
 
     def used_by_script(self, file: Path) -> set[Path]:
@@ -79,9 +75,9 @@ class Graph:
         imported = re.findall(r"^\s*(?:import|from) (\w+)", text, re.MULTILINE)
         names = [f"{name}.py" for name in imported] + re.findall(r"\w+\.(?:py|sh)\b", text)
         used = {script for name in names for script in self.scripts[name]}
-        for words, modules in PROGRAMS.items():
+        for words, folders in PROGRAMS.items():
             if re.search(rf"\b({words})\b", text):
-                used.update(map(Path, modules))
+                used.update(map(Path, folders))
         return used
 
     def reached_from(self, files: set[Path]) -> set[Path]:
@@ -138,7 +134,7 @@ def pages_of(test: Test) -> set[Path]:
     return {Path(name) for text in texts for name in re.findall(r"docs/[\w/-]+\.md", text)}
 
 
-def choose(tests: list[Test], graph: Graph, changed: set[Path]) -> list[Test]:
+def choose(tests: list[Test], graph: Graph, changed: set[Path], long: bool) -> list[Test]:
     reached = {test.number: graph.reached_from(test.files) for test in tests}
     traced = set().union(*reached.values())
     untraced = [
@@ -152,8 +148,8 @@ def choose(tests: list[Test], graph: Graph, changed: set[Path]) -> list[Test]:
     nodes = set(map(graph.node, changed))
 
     def affected(test: Test) -> bool:
-        if "full" in test.labels:
-            return bool(test.files & changed)
+        if ("full" in test.labels) != long:
+            return not long and bool(test.files & changed)
         always = "sources" in test.labels or not test.files
         return bool(untraced or always or reached[test.number] & nodes or pages_of(test) & changed)
 
@@ -164,11 +160,13 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("build", type=Path, help="build folder")
     parser.add_argument("commit", nargs="?", help="default: the upstream branch, or else HEAD")
+    parser.add_argument("--long", action="store_true", help="choose among the long tests alone")
     arguments = parser.parse_args()
     files, changed = existing_files(), changed_files(arguments.commit)
     tests = read_tests(arguments.build, files)
-    chosen = choose(tests, Graph(files), changed)
-    print(f"Changed files: {len(changed)}. Tests: {len(chosen)} of {len(tests)}.", file=sys.stderr)
+    chosen = choose(tests, Graph(files), changed, arguments.long)
+    total = sum("full" in test.labels for test in tests) if arguments.long else len(tests)
+    print(f"Changed files: {len(changed)}. Tests: {len(chosen)} of {total}.", file=sys.stderr)
     print(*(test.number for test in chosen), sep=",")
 
 

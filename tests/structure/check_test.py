@@ -1,9 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
-"""./check chooses the tests of a change, lists skips, and fails on a skip that is not allowed.
+"""./check and .ci/run choose the tests of a change, show progress, and list skips.
 
-Runs a copy of it, with the real CMake and git, in a small project that needs no packages.
+Runs copies of them, with the real CMake and git, in a small project that needs no packages.
 """
 
+import contextlib
 import os
 import re
 import shutil
@@ -14,10 +15,11 @@ from pathlib import Path
 SOURCE = Path(__file__).resolve().parents[2]
 SKIP = "SKIPPED:"
 PROJECT = {
-    ".gitignore": "/build/\n",
+    ".gitignore": "/build/\n__pycache__/\n",
     "install-packages": "#!/bin/sh\n",
-    "docs/explanation/architecture.md": "| `libfrag/low/`, `libfrag/low/more/` | x | - |\n"
-    "| `libfrag/high/` | x | - |\n| `server/mirror/` | x | - |\n",
+    "lint": "#!/bin/sh\necho lint >>build/stages\n",
+    "tests/install-others": "#!/bin/sh\n",
+    "tests/structure/lint_test.py": "#!/bin/sh\n",
     "docs/page.md": "",
     "docs/read.md": "",
     "libfrag/low/low.h": "",
@@ -61,10 +63,11 @@ def make_project():
     for name, text in PROJECT.items():
         Path(name).parent.mkdir(parents=True, exist_ok=True)
         Path(name).write_text(text)
-    Path("install-packages").chmod(0o755)
+        if text.startswith("#!"):
+            Path(name).chmod(0o755)
     for name in ("check", "quickstart", "CMakePresets.json"):
         shutil.copy(SOURCE / name, name)
-    for name in ("conda", "tools/check"):
+    for name in (".ci", "conda", "scripts/check"):
         shutil.copytree(SOURCE / name, name)
     git("init")
     git("add", ".")
@@ -78,11 +81,24 @@ def run(*command, status=0, cwd=None, **variables):
     return result.stdout + result.stderr
 
 
-def chosen(*words):
-    log = Path("build/changed.tests.log")
+def started(stage):
+    """The tests that a stage has run since the last call."""
+    log = Path(f"build/{stage}.tests.log")
+    tests = set(re.findall(r"Start +\d+: (\w+)", log.read_text())) if log.exists() else set()
     log.unlink(missing_ok=True)
-    run("./check", "--changed", *words)
-    return set(re.findall(r"Start +\d+: (\w+)", log.read_text())) if log.exists() else set()
+    return tests
+
+
+def chosen(*words, mode="--changed"):
+    run("./check", mode, *words)
+    return started("changed")
+
+
+def change(name):
+    with open(name, "a") as file:
+        file.write("\n")
+    git("add", ".")
+    git("commit", "-m", name)
 
 
 def test_changes():
@@ -101,12 +117,68 @@ def test_changes():
     }.items():
         Path(name).write_text(PROJECT.get(name, "") + "\n")
         assert chosen() == {"prose", "unknown", *tests.split()}, name
+        long = {"long"} if {"long", "mirror"} & set(tests.split()) else set()
+        assert chosen(mode="--long") == long, name
         git("add", ".")
         git("commit", "-m", name)
     git("rm", "libfrag/high/untracked.cc")
     git("commit", "-m", "remove")
     assert chosen("HEAD~") == {"high", "mirror", "prose", "unknown"}
     assert "no-such-commit" in run("./check", "--changed", "no-such-commit", status=1)
+
+
+def test_ci():
+    """In a fresh clone, as CI makes one, and in a branch that is ahead of its upstream."""
+
+    def long_tests(status=0):
+        Path("build/stages").unlink(missing_ok=True)
+        run(".ci/run", status=status, XDG_CACHE_HOME=cache)
+        assert Path("build/stages").read_text() == "lint\n"
+        assert started("tests") == {"low", "high", "mirror", "prose", "unknown"}
+        return started("changed")
+
+    def in_fresh_clone(status=0):
+        git("clone", ".", "build/clone")
+        with contextlib.chdir("build/clone"):
+            tests = long_tests(status)
+        shutil.rmtree("build/clone")
+        return tests
+
+    cache = os.path.abspath("build/cache")
+    change("libfrag/high/high.cc")
+    assert in_fresh_clone() == {"long"}
+    change("docs/page.md")
+    assert in_fresh_clone() == set()
+    # The change reaches back to the last commit that passed, also over one that failed.
+    Path("tests/prose.sh").write_text("exit 1")
+    change("libfrag/low/low.h")
+    assert in_fresh_clone(status=1) == {"long"}
+    Path("tests/prose.sh").write_text("")
+    change("docs/page.md")
+    assert in_fresh_clone() == {"long"}
+
+    git("clone", ".", "build/branch")
+    shutil.rmtree(cache)
+    with contextlib.chdir("build/branch"):
+        change("docs/page.md")
+        assert long_tests() == set()
+        change("server/mirror/main.cc")
+        assert long_tests() == {"long"}
+
+
+def test_steps():
+    """The output of a step goes to its log. Its progress is shown without a terminal too."""
+    apt = ["0 upgraded, 2 newly installed", "Get:1 a", "Get:2 b", "Unpacking a", "E: disk is full"]
+    script = "#!/bin/sh\n[ $# = 0 ] || exit 0\n" + "".join(f"echo {line}\n" for line in apt)
+    Path("install-packages").write_text(script)
+    said = run("./check", FRAG_PROGRESS_SECONDS="0")
+    assert "Unpacking" not in said and "  1 of 2, " in said and "  5 of 5, " in said, said
+    assert Path("build/packages.log").read_text().splitlines() == apt
+    Path("install-packages").write_text(script + "exit 100\n")
+    said = run("./check", status=1)
+    assert "disk is full" in said and "build/packages.log" in said, said
+    assert "Building" not in said, said
+    Path("install-packages").write_text(PROJECT["install-packages"])
 
 
 def test_skips():
@@ -129,7 +201,7 @@ def test_other_systems():
     """Without Debian's packages and without conda, both commands say how to get micromamba."""
     Path("install-packages").write_text("#!/bin/sh\nexit 1\n")
     Path("bin").mkdir()
-    for name in "bash cat dirname mkdir nproc realpath sha256sum uname".split():
+    for name in "bash cat dirname mkdir nproc realpath sha256sum tail tee uname".split():
         Path("bin", name).symlink_to(shutil.which(name))
     bare = {"PATH": os.path.abspath("bin"), "XDG_CACHE_HOME": os.path.abspath("cache")}
     bare |= {"MAMBA_EXE": "", "CONDA_EXE": ""}
@@ -152,6 +224,8 @@ with tempfile.TemporaryDirectory() as folder:
     os.chdir(folder)
     make_project()
     test_changes()
+    test_ci()
+    test_steps()
     test_skips()
     test_other_systems()
     test_archives()
