@@ -287,6 +287,14 @@ void added_in_0_3_0() {
       &R::within, &R::look, &R::united, &R::warnings, &R::hash_lookups);
 }
 
+void added_in_0_4_0() {
+  using Q = CutRequest;
+  has_members<Q, Path, Path, Path, Pairs, OnBadImage, OnExisting, Storage, bool, Path, bool>(
+      "CutRequest", &Q::images, &Q::dataset, &Q::recipe, &Q::keys, &Q::on_bad_image,
+      &Q::on_existing, &Q::storage, &Q::anonymous, &Q::groups, &Q::survey);
+  expect(!Q{}.survey, "by default, a survey chooses no key");
+}
+
 void write_images(const Path& folder) {
   std::mt19937 random(1);
   for (int number = 0; number < 8; ++number) {
@@ -385,6 +393,7 @@ int main() {
     defaults();
     small_functions();
     added_in_0_3_0();
+    added_in_0_4_0();
     const Path images = Path(folder) / "images", dataset = Path(folder) / "gels.frag";
     write_images(images);
     make_dataset(images, dataset);
