@@ -5,27 +5,15 @@ import contextlib
 import json
 import os
 import shutil
-import sys
-import tarfile
-import tempfile
 import time
 from pathlib import Path
 
 import numpy as np
 from PIL import Image
 from release_0_2_0_test import call, do_task
-from release_0_3_0_test import (
-    ENCODER,
-    FLOOR,
-    PARTS,
-    SITES,
-    STORED,
-    aggregator,
-    answers_of,
-    fragtrain,
-    join,
-)
+from release_0_3_0_test import ENCODER, FLOOR, RELEASE, SITES, aggregator, join
 from site_jobs import centre, run_study, start_lead, start_site, write_study
+from stored_release import fragtrain
 from workbench_page import workbench
 
 from programs import fragd, program
@@ -89,19 +77,19 @@ def make_images():
             )
 
 
-def make_encoder():
-    """A vision transformer with one block and random weights, in the form that timm publishes."""
-    width = 8
-    layers = {
-        "patch_embed.proj": (width, 3, 4, 4),
-        "blocks.0.norm1": (width,),
-        "blocks.0.attn.qkv": (3 * width, width),
-        "blocks.0.attn.proj": (width, width),
-        "blocks.0.norm2": (width,),
-        "blocks.0.mlp.fc1": (4 * width, width),
-        "blocks.0.mlp.fc2": (width, 4 * width),
-        "norm": (width,),
+def make_encoder(width=8, blocks=1):
+    """A vision transformer with random weights, in the form that timm publishes."""
+    block = {
+        "norm1": (width,),
+        "attn.qkv": (3 * width, width),
+        "attn.proj": (width, width),
+        "norm2": (width,),
+        "mlp.fc1": (4 * width, width),
+        "mlp.fc2": (width, 4 * width),
     }
+    layers = {"patch_embed.proj": (width, 3, 4, 4)}
+    layers |= {f"blocks.{i}.{name}": block[name] for i in range(blocks) for name in block}
+    layers["norm"] = (width,)
     shapes = {"cls_token": (1, 1, width), "pos_embed": (1, 65, width)}
     for name, shape in layers.items():
         shapes |= {f"{name}.weight": shape, f"{name}.bias": shape[:1]}
@@ -252,37 +240,8 @@ def make_rounds():
         wait_for(2, "answered answered awaited")
 
 
-def pack():
-    def without_owner(member):
-        member.uid, member.gid, member.uname, member.gname = 0, 0, "", ""
-        member.mtime = int(member.mtime)
-        return member
-
-    STORED.mkdir(exist_ok=True)
-    with tarfile.open(STORED / "stored.tar.xz", "w:xz") as tar:
-        for name in sorted(set(os.listdir()) - {"cache"}):
-            tar.add(name, filter=without_owner)
-
-
-def main():
-    if STORED.exists() or program("frag", "--version").split() != ["frag", STORED.name]:
-        sys.exit(f"only the programs of {STORED.name} write its folder, and only once")
-    with tempfile.TemporaryDirectory() as folder, contextlib.chdir(folder):
-        os.environ["XDG_CACHE_HOME"] = os.path.join(folder, "cache")
-        make_images()
-        make_encoder()
-        make_datasets()
-        make_models()
-        make_from_scratch()
-        make_workbench()
-        make_job()
-        make_joint_model()
-        make_exchange()
-        make_rounds()
-        pack()
-    answers = {part: answers_of(part) for part in PARTS}
-    (STORED / "answers.json").write_text(json.dumps(answers, indent=1) + "\n")
-
+STEPS = [make_images, make_encoder, make_datasets, make_models, make_from_scratch, make_workbench]
+STEPS += [make_job, make_joint_model, make_exchange, make_rounds]
 
 if __name__ == "__main__":
-    main()
+    RELEASE.write(STEPS)

@@ -7,22 +7,19 @@ Each part returns its answers; make_0_3_0.py recorded them with the same functio
 """
 
 import contextlib
-import csv
 import hashlib
 import json
 import os
 import shutil
-import sys
-import tempfile
 from pathlib import Path
 
 from release_0_2_0_test import call, do_task
 from site_jobs import centre, run_study
+from stored_release import Release, evaluated, fragtrain, only, predicted
 from workbench_page import workbench
 
 from programs import BIN, program, server
 
-STORED = Path(__file__).resolve().parent / "0.3.0"
 # Processors round differently, and training adds their differences up. Sites round features to
 # 1/4,096, so one of them may differ by that step.
 PREDICTED, TRAINED, SUMMED = 1e-5, 1e-4, 1e-3
@@ -38,35 +35,6 @@ MODELS = {
     "scratch": "new",
     "sites": "new",
 }
-
-
-def fragtrain(*words):
-    return json.loads(program("fragtrain", *words, "--threads", 1, "--json"))
-
-
-def table(path):
-    def value(cell):
-        with contextlib.suppress(ValueError):
-            return float(cell)
-        return cell
-
-    with open(path, newline="", encoding="utf-8") as file:
-        return [{key: value(cell) for key, cell in row.items()} for row in csv.DictReader(file)]
-
-
-def only(keys, record):
-    return {key: record[key] for key in keys.split()}
-
-
-def predicted(model, images="new", *options):
-    return fragtrain("predict", model, f"images/{images}", *options)["images"]
-
-
-def evaluated(model, dataset, *options):
-    said = fragtrain(
-        "eval", model, dataset, "--split", "train", "--predictions", "eval.csv", *options
-    )
-    return {"seen": only("trained not_trained", said["seen"]), "rows": table("eval.csv")}
 
 
 def dataset():
@@ -202,39 +170,14 @@ PARTS = {
     "exchange": (lambda: finish_study("exchange"), SUMMED),
     "rounds": (lambda: finish_study("rounds"), TRAINED),
 }
-
-
-def answers_of(part):
-    with tempfile.TemporaryDirectory() as folder, contextlib.chdir(folder):
-        shutil.unpack_archive(STORED / "stored.tar.xz")
-        os.environ["XDG_CACHE_HOME"] = os.path.join(folder, "cache")
-        return PARTS[part][0]()
-
-
-def distance(now, then, limit, place):
-    """The largest difference between numbers. All else must be equal, but new keys pass."""
-    if isinstance(then, dict):
-        assert then.keys() <= now.keys(), (place, now, then)
-        keys = list(then)
-    elif isinstance(then, list):
-        assert len(now) == len(then), (place, now, then)
-        keys = range(len(then))
-    elif isinstance(then, float):
-        assert abs(now - then) <= limit, (place, now, then)
-        return abs(now - then)
-    else:
-        assert now == then, (place, now, then)
-        return 0
-    return max((distance(now[key], then[key], limit, f"{place}/{key}") for key in keys), default=0)
+RELEASE = Release("0.3.0", PARTS)
 
 
 def main():
-    recorded = json.loads((STORED / "answers.json").read_text())
+    recorded = RELEASE.recorded()
     for image in recorded["features"]["auto"]:
         del image["unfamiliar"]  # this model is made again, so it judges by features
-    for part in sys.argv[1:] or PARTS:
-        largest = distance(answers_of(part), recorded[part], PARTS[part][1], part)
-        print(f"{part}: differs by at most {largest:.1e}", flush=True)
+    RELEASE.check(recorded)
 
 
 if __name__ == "__main__":
