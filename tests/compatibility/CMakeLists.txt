@@ -3,6 +3,8 @@
 # Reads files that earlier versions wrote. README.md describes them. They must never change.
 frag_test(compatibility ONLY datasets_test rounds_test USES libfrag/fetch server/aggregator)
 add_subdirectory(surface)
+frag_script_test("the versions and the withdrawal of 0.4.0 hold" RELEASE_ONLY
+  SCRIPT release_0_4_0_test.py ARGS versions withdrawal)
 if(FRAG_TRAINER)
   frag_test(compatibility NAME compatibility_training ONLY training_test
     USES server/aggregator trainer/grid)
@@ -16,4 +18,8 @@ if(FRAG_TRAINER)
   endif()
   frag_script_test("the jobs that 0.3.0 began finish" RELEASE_ONLY
     SCRIPT release_0_3_0_test.py ARGS job exchange rounds)
+  frag_script_test("what 0.4.0 stored gives its answers" RELEASE_ONLY
+    SCRIPT release_0_4_0_test.py ARGS models 8-bits features pixels count workbench)
+  frag_script_test("the jobs in the queue of 0.4.0 finish" RELEASE_ONLY
+    SCRIPT release_0_4_0_test.py ARGS grid)
 endif()

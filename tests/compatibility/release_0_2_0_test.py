@@ -91,11 +91,11 @@ def call(url, body=None, token=None, method=None):
         return answer.read()
 
 
-def do_task(url, worker, token, dataset="masks.frag"):
-    lease = json.loads(call(f"{url}/v1/tasks", b"{}", token))["lease"]
+def do_task(url, worker, token, dataset="masks.frag", asked=b"{}"):
+    lease = json.loads(call(f"{url}/v1/tasks", asked, token))["lease"]
     assert lease["part"] == "ab".index(worker), lease
     Path("task.json").write_text(json.dumps(lease))
-    Path("start.safetensors").write_bytes(call(f"{url}/v1/weights/{lease['weights']}"))
+    Path("start.safetensors").write_bytes(call(f"{url}/v1/weights/{lease['weights']}", token=token))
     program("fragtrain", "task", "task.json", "--weights", "start.safetensors", "--threads", 1,
             "--data", dataset, "--keep", f"kept/{worker}", "-o", "result")  # fmt: skip
     call(f"{url}/v1/tasks/{lease['task']}/result", Path("result").read_bytes(), token, "PUT")
