@@ -57,6 +57,8 @@ OTHER_RECIPES = [
         },
         {"labels.min_share": 0.8},
     ),
+    ({}, {"range": "100:4095", "dyes": "blend", "field": "round", "exclude": "_m", "links": "all"}),
+    ({"labels.from": "geojson", "labels.annotations": "coco.json"}, {"labels.rest": "ground"}),
 ]
 
 
@@ -107,6 +109,17 @@ def recipes(seen):
             "--bits": "16 8",
         },
     )
+    seen.choices(
+        f"{PLAN} --tile 32 --channels 0,1,2,3",
+        {
+            "--range": "full 100:4095 1:9,2:9,3:9,4:9",
+            "--dyes": "keep blend",
+            "--field": "all round",
+            "--links": "top all",
+        },
+    )
+    seen.form("masks", f"{PLAN} --tile 32 --labels masks/{{stem}}.png --values a=0,b=#ff0000")
+    seen.form("outlines of COCO", f"{PLAN} --tile 32 --labels coco.json --rest ground")
 
 
 def bad_images(seen):

@@ -87,6 +87,11 @@ def unmarked(words):
     return [re.sub(r"^[A-Z]+=", "", word) for word in words]
 
 
+def key_of(key):
+    """Addresses and ids are keys that differ from run to run."""
+    return "URL" if "://" in key else re.sub(r"^[0-9a-f]{64}$", "ID", key)
+
+
 def call_of(words):
     marks = [found[1] for word in words if (found := re.match(r"([A-Z]+)=", word))]
     return " ".join(["call", command_of(words), *marks])
@@ -199,7 +204,7 @@ class Observer:
         self.add(f"json {name}: {path or '.'} {TYPES[type(value)]}")
         if isinstance(value, dict):
             for key, part in value.items():
-                self.json(name, part, f"{path}.{'URL' if '://' in key else key}")
+                self.json(name, part, f"{path}.{key_of(key)}")
                 if key in NAMING_KEYS and isinstance(part, str):
                     self.add(f'json {name}: {path}.{key} = "{part}"')
         elif isinstance(value, list):

@@ -95,8 +95,10 @@ SETTINGS_JOB = {
     "local.augment": "rotate,shift",
     "local.steps": 2,
     "local.onward": True,
+    "local.head_rate": 2,
 }
 SPARSE_JOB = {"compression.wire": "dgc", "compression.decay": 0.9, "compression.least": 2}
+WHOLE_JOB = {"local.pad": True}
 FOLDS = {
     "sample.fold": 0,
     "evaluation.sample.fold": 0,
@@ -241,6 +243,9 @@ def jobs(seen):
         with seen.server("fragd DATASET=folds.frag --port 0") as mirror:
             submit(seen, aggregator, mirror, FOLD_JOB, needed=FOLDS)
             aggregator.ask("POST /v1/tasks", {"wait_s": 20}, join(aggregator, "folds"))
+        with seen.server("fragd DATASET=whole.frag --port 0") as mirror:
+            submit(seen, aggregator, mirror, WHOLE_JOB)
+            aggregator.ask("POST /v1/tasks", {"wait_s": 20}, join(aggregator, "whole"))
         with seen.server("fragd DATASET=gels.frag --port 0") as mirror:
             submit(seen, aggregator, mirror, COMPRESSED_JOB)
             aggregator.ask("POST /v1/tasks", {"wait_s": 20}, join(aggregator, "compressed"))
@@ -336,6 +341,7 @@ def one_machine(seen):
         line = "fragtrain simulate JOB=simulated.toml --workers 2 --rate 100 --threads 1 --json"
         seen.form("quorums with commas", f"{line} --quorum 0.5,1")
         seen.form("quorums with spaces", f"{line} --quorum 0.5 1 --times-only")
+        seen.form("progress in a folder", f"{line} --keep simulated")
 
 
 def boinc(seen):

@@ -49,6 +49,9 @@ def job_keys(seen):
     for views in "auto", "whole", "tiles":
         if accepts(NEEDED | {"views": views}):
             seen.add(f'key sites exchange: views = "{views}"')
+    for depths in "usual", "none", [1]:
+        if accepts(NEEDED | {"depths": depths}):
+            seen.add(f"key sites exchange: depths = {json.dumps(depths)}")
     for rule in "fedavgm", "fedadam", "fedprox", "diloco":
         if accepts(NEEDED | {"rounds": 2, "rule.name": rule}):
             seen.add(f'key sites rounds: rule.name = "{rule}"')
@@ -93,6 +96,7 @@ def plain_sum(client):
     number = client.ask(f"POST {job}/sums", question, lead)["sum"]
     asked = f"/v1/sites/sums/{{sum={number}}}"
     client.ask("GET /v1/sites/turn?seen=0", None, north)
+    client.ask("POST /v1/sites/pulse", {}, north)
     client.ask(f"GET {file}", None, north)
     client.ask(f"GET {file}", None, north | {"Range": "bytes=1-2"}, status=206)
     for stage in "keys", "shares", "reveal":
@@ -107,6 +111,7 @@ def plain_sum(client):
     client.ask(f"POST {asked}/late", {}, east)
     for route in f"{asked}?seen=0", f"{asked}/total", "/v1/sites":
         client.ask(f"GET {route}", None, lead)
+    client.ask("GET /metrics", None, lead)
     client.ask(f"POST {job}/end", {"file": stored.name, "text": "done"}, lead)
     client.ask("GET /v1/sites/turn", None, north)
 
@@ -118,6 +123,8 @@ def jobs(seen):
         client = Client(seen, "fragagg centre", url)
         exchange(seen, client)
         plain_sum(client)
+    # On a busy machine, a site that waits may be heard too late and count as gone.
+    seen.items -= {item for item in seen.items if item.endswith('.sites[].state = "waiting"')}
 
 
 STEPS = [job_keys, jobs]

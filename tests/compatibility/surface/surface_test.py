@@ -15,18 +15,21 @@ from pathlib import Path
 
 import classifiers
 import datasets
+import grids
+import labelling
 import mirrors
 import options
 import python_names
 import rounds
 import sites
 import training
+import versions
 from observer import Observer, execute
 
 HERE = Path(__file__).resolve().parent
 STEPS = [options.observe_programs]
 STEPS += datasets.STEPS + mirrors.STEPS + training.STEPS + rounds.STEPS + python_names.STEPS
-STEPS += classifiers.STEPS + sites.STEPS
+STEPS += classifiers.STEPS + sites.STEPS + versions.STEPS + labelling.STEPS + grids.STEPS
 MOST_ARGUMENTS = 20
 
 

@@ -47,6 +47,15 @@ CHOICES_OF_0_3_0 = {
     "grid.precision": ["auto"],
     "grid.augment": ["shift,alternate"],
 }
+CHOICES_OF_0_4_0 = {"grid.balance": ["class", "none"]}
+FIT_OF_0_4_0 = {
+    "balance": "none",
+    "repeats": True,
+    "logit_adjustment": 1,
+    "pad": True,
+    "head_rate": 2,
+}
+EVOLUTION = {"evolve.runs": 3, "evolve.choices.input.integers": [2, 8]}
 RANGES = {
     "random.seed": 1,
     "random.choices.clip.uniform": [0.5, 1],
@@ -66,6 +75,9 @@ def fit(seen):
     line = "fragtrain fit DATASET=folds.frag --config keys.toml -o folds --force"
     seen.file_keys("fit.toml", line, SMALL | {"folds": 2}, transfer, named={"augment", "watch"})
     seen.file("fragtrain fit folds.json", "folds/folds.json")
+    seen.run("frag cut IMAGES=images DATASET=whole.frag --fit whole --split 50/25/25")
+    line = "fragtrain fit DATASET=whole.frag --config keys.toml -o uneven --force"
+    seen.file_keys("fit.toml", line, SMALL, FIT_OF_0_4_0, named={"balance"})
 
 
 def sweeps(seen):
@@ -74,9 +86,19 @@ def sweeps(seen):
     seen.file_keys("sweep", line, common | {"random.runs": 1, "random.choices.lr": [0.01]}, RANGES)
     seen.file("fragtrain sweep sweep.csv", "sweep/sweep.csv")
     line = "fragtrain sweep FILE=keys.toml -o grid --dry-run --json"
-    for choices in CHOICES, CHOICES_OF_0_3_0:
+    for choices in CHOICES, CHOICES_OF_0_3_0, CHOICES_OF_0_4_0:
         needed = common | {"grid.seed": [1]}
         seen.file_keys("sweep", line, needed, choices, named=choices, name="--dry-run")
+
+
+def evolution(seen):
+    """With one epoch, no run is stopped early."""
+    line = "fragtrain sweep FILE=keys.toml -o evolved --json"
+    needed = SMALL | {"dataset": ["gels.frag"]} | EVOLUTION
+    del needed["input"]
+    keys = {"evolve.population": 3, "evolve.seed": 1}
+    seen.file_keys("sweep", line, needed, keys, name="that evolves")
+    seen.file("fragtrain sweep that evolves sweep.csv", "evolved/sweep.csv")
 
 
 def use(seen):
@@ -114,4 +136,4 @@ def models(seen):
     seen.run("fragtrain doctor")
 
 
-STEPS = [fit, sweeps, use, models]
+STEPS = [fit, sweeps, evolution, use, models]
