@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
 frag_program(frag tools USES libfrag/api libfrag/report)
-add_dependencies(frag frag-workbench)
 file(RELATIVE_PATH workbench_path /${CMAKE_INSTALL_BINDIR} /${FRAG_HELPER_DIR}/frag-workbench)
 target_compile_definitions(frag PRIVATE FRAG_WORKBENCH_PATH="${workbench_path}")
 

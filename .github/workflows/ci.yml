@@ -55,7 +55,7 @@ jobs:
             /var/cache/ci/libfrag/others
           key: ${{ matrix.stage }}-${{ github.sha }}
           restore-keys: ${{ matrix.stage }}-
-      - run: .ci/run ${{ matrix.stage }}
+      - run: .ci/run --full ${{ matrix.stage }}
       - uses: actions/upload-artifact@v4
         if: failure()
         with:

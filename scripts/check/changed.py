@@ -29,7 +29,7 @@ PROGRAMS = {
     r"fragtrain": ["trainer/commands"],
     r"fragtrain\W+up|(?<=\")up(?=\")": ["server/mirror", "server/aggregator"],
     r"workbench": ["server/workbench", "trainer/commands"],
-    r"(import|from) libfrag": ["python", "trainer/commands"],
+    r"(import|from) ([\w.]+, )*libfrag|import_module\W+libfrag": ["python", "trainer/commands"],
 }
 # Files that make the build, and those that only the tests with the label `sources` read.
 BUILD = re.compile(r"(.*/)?CMakeLists\.txt|.*\.cmake")

@@ -17,7 +17,7 @@ import time
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 os.environ["FRAG_BIN_DIR"] = sys.argv[1]
-sys.path.insert(0, str(ROOT / "tests" / "aggregator"))
+sys.path.insert(0, str(ROOT / "tests/server/aggregator"))
 sys.dont_write_bytecode = True
 import selectors
 

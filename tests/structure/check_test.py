@@ -34,7 +34,8 @@ PROJECT = {
     "tests/kit.cc": '#include "libfrag/high/high.h"\n',
     "tests/serving.sh": "# fragd\n",
     "tests/mirror.sh": "# serving.sh\n",
-    "tests/long.sh": "# fragd\n",
+    "tests/long.sh": "# fragd\n# import sys, libfrag\n",
+    "python/libfrag/loader.py": "",
     "tests/prose.sh": "",
     "CMakeLists.txt": """cmake_minimum_required(VERSION 3.25)
 project(small NONE)
@@ -121,6 +122,8 @@ def test_changes():
         assert chosen(mode="--long") == long, name
         git("add", ".")
         git("commit", "-m", name)
+    change("python/libfrag/loader.py")
+    assert chosen("HEAD~", mode="--long") == {"long"}
     git("rm", "libfrag/high/untracked.cc")
     git("commit", "-m", "remove")
     assert chosen("HEAD~") == {"high", "mirror", "prose", "unknown"}

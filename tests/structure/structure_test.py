@@ -222,6 +222,18 @@ def check_openings(sources):
     return problems
 
 
+def check_named_files(sources):
+    """A file that a comment names by a path exists. The path may leave out its first folders."""
+    ends = {path.split("/", n)[-1] for path in sources for n in range(path.count("/"))}
+    return [
+        f"{path}:{number}: names {name}, which does not exist"
+        for path, lines in sources.items()
+        for number, line in enumerate(lines, 1)
+        for name in re.findall(r"(?<![\w/<])\w[\w/]*/\w+\.(?:h|cc)\b", line.partition("//")[2])
+        if name not in ends and not name.startswith(("tests/", "torch/"))
+    ]
+
+
 def check(root):
     """Returns every problem as "file:line: what"."""
     modules, sources = read_modules(root), read_sources(root)
@@ -244,7 +256,7 @@ def check(root):
                 problems += check_library(path, number, name, modules)
     problems += check_cycles(edges, is_split_unit)
     problems += check_cycles(headers, lambda cycle: False)
-    return problems + check_openings(sources)
+    return problems + check_openings(sources) + check_named_files(sources)
 
 
 def check_planted_faults():
@@ -276,7 +288,7 @@ def check_planted_faults():
         "libfrag/top/parts/part.cc": '#include <odd/odd.h>\n#include "libfrag/lost.h"\n'
         '#include "libfrag/top/other.h"\n',
         "libfrag/top/other.h": "// May be included by its parts.\n#include <vector>\n",
-        "server/mirror/serve.h": "// Serves.\n",
+        "server/mirror/serve.h": "// Serves, see base/unit.h.\n// And base/lost.h.\n",
         "tools/tool.cc": '#include "server/mirror/serve.h"\n',
         "libfrag/unlisted/unit.cc": "",
     }
@@ -294,6 +306,7 @@ def check_planted_faults():
         "libfrag/top/parts/part.h:3",
         "libfrag/top/parts/part.cc:3",
         "libfrag/top/parts/part.cc:4",
+        "server/mirror/serve.h:4",
         "tools/tool.cc:3",
         "libfrag/unlisted:1",
     }

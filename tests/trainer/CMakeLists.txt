@@ -5,6 +5,7 @@
 frag_test(trainer/evaluation USES trainer/evaluation)
 frag_test(trainer/distributed
   USES server/aggregator trainer/distributed
+  UNITS boinc/  # its helpers have the names of others
   FULL client/sites/faults_test)
 if(NOT FRAG_TRAINER)
   return()
@@ -12,7 +13,7 @@ endif()
 
 frag_test(trainer/data USES trainer/encoders)
 frag_test(trainer/nn
-  USES trainer/fit
+  USES libfrag/rounds trainer/fit
   LIBRARIES hwy::hwy
   WITHOUT kernels/blas_test
   FULL inference_test models_learn_test)

@@ -22,7 +22,7 @@ namespace frag::trainer {
 struct FitConfig {
   std::vector<std::string> places = {};  // a dataset folder or mirrors
   std::string run = {};
-  std::string from = {};  // weights to begin with (trainer/transfer/); empty: random ones
+  std::string from = {};  // weights to begin with (trainer/encoders/); empty: random ones
   std::optional<std::string> model = {};
   std::string split = "train";
   std::optional<std::int64_t> folds = {};   // instead of `split`

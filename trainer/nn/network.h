@@ -202,7 +202,7 @@ class Network {
   // holds a class number per fragment.
   ActivationMaps activation(const FragmentSet& set, std::span<const std::uint32_t> classes);
 
-  // These change the card. See fitted_temperature() in measures/calibration.h, and data/texture.h.
+  // These change the card. See fitted_temperature() in metrics/calibration.h, and data/texture.h.
   void set_temperature(double temperature);
   void set_precision(Precision precision);
   void set_textures(std::optional<TextureDistribution> textures);
@@ -214,7 +214,7 @@ class Network {
  private:
   Network();
 
-  // `symmetry` as in settings/augmentation.h.
+  // `symmetry` as in data/augmentation.h.
   std::vector<float> logits(const FragmentSet& set, std::uint8_t symmetry);
 
   friend class Training;

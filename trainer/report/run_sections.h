@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The sections of a report, as HTML. Internal to trainer/reporting.
+// The sections of a report, as HTML. Internal to trainer/report.
 #pragma once
 
 #include <string>

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Lays out the rows of one AngleGrid: the arithmetic of the four fits. Private to libfrag/geometry.
+// Lays out the rows of one AngleGrid: the arithmetic of the four fits. Private to
+// libfrag/image/geometry.
 #pragma once
 
 #include <cstdint>

@@ -10,6 +10,7 @@
 #include "trainer/fit/cross_validation.h"
 #include "trainer/fit/run_folder.h"
 #include "trainer/model/predict/measuring.h"
+#include "trainer/model/predict/open_pictures.h"
 #include "trainer/model/predict/predictor.h"
 
 using namespace frag;

@@ -10,7 +10,7 @@
 // Some keys are present only if they apply:
 //   "bits": 16      the network takes 16-bit pixels; absent: they are reduced to 8 bits
 //   "decoder": 2    how images are decoded, as in dataset.json; absent: 1
-//   "seen"          the sources that it and its ancestors have seen (libfrag/seen/)
+//   "seen"          the sources that it and its ancestors have seen (libfrag/dataset/provenance/)
 //   "sources"       up to 1,000 of them, for programs of 0.2.0 (training_sources.h)
 //   "pixel_sizes"   least, median and largest of its training sources, in micrometres
 //   "levels"        {"low", "high", "dimmest", "coloured"} of its training fragments
@@ -85,7 +85,7 @@ struct ModelCard {
   TrainingSources sources = {};    // unknown for jobs
   std::string module_sha256 = {};  // of the TorchScript file; empty for other models
   std::optional<TextureDistribution> textures = {};  // absent if unknown
-  double temperature = 1;                            // above 0; see measures/calibration.h
+  double temperature = 1;                            // above 0; see metrics/calibration.h
   std::optional<double> norm_epsilon = {};           // in (0, 1); absent: the model's own
   SeenSources seen = {};                             // empty before 0.3.0; read it with seen_by()
   std::optional<PixelSizes> pixel_sizes = {};        // absent if unknown

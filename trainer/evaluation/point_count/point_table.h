@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "trainer/evaluation/metrics/point_count.h"
+#include "trainer/evaluation/point_count/point_count.h"
 #include "trainer/evaluation/point_count/point_record.h"
 
 namespace frag::trainer {

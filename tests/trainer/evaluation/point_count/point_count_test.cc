@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "trainer/evaluation/metrics/point_count.h"
+#include "trainer/evaluation/point_count/point_count.h"
 
 #include <algorithm>
 #include <array>
