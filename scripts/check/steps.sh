@@ -32,7 +32,7 @@ follow() {
 
 # try_step TITLE LOG COMMAND...: returns the command's status.
 try_step() {
-  local title=$1 log=$2 start=$SECONDS status=0 outcome=done
+  local title=$1 log=$2 start=$SECONDS status=0 outcome='done'
   [[ -t 1 ]] || printf '%s\n' "$title"
   "${@:3}" 2>&1 | tee "$log" | follow "$title" || status=$?
   ((status == 0)) || outcome=FAILED

@@ -118,7 +118,9 @@ def test_changes():
     }.items():
         Path(name).write_text(PROJECT.get(name, "") + "\n")
         assert chosen() == {"prose", "unknown", *tests.split()}, name
-        long = {"long"} if {"long", "mirror"} & set(tests.split()) else set()
+        # The long test starts fragd as the test `mirror` does, but not through serving.sh.
+        serves = "mirror" in tests and name != "tests/serving.sh"
+        long = {"long"} if serves or tests == "long" else set()
         assert chosen(mode="--long") == long, name
         git("add", ".")
         git("commit", "-m", name)
