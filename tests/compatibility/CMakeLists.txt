@@ -16,10 +16,10 @@ if(FRAG_TRAINER)
     frag_script_test("Python reads the features that 0.3.0 kept" RELEASE_ONLY
       SCRIPT release_0_3_0_test.py ARGS python)
   endif()
-  frag_script_test("the jobs that 0.3.0 began finish" RELEASE_ONLY
+  frag_script_test("the jobs that 0.3.0 began finish"
     SCRIPT release_0_3_0_test.py ARGS job exchange rounds)
-  frag_script_test("what 0.4.0 stored gives its answers" RELEASE_ONLY
+  frag_script_test("what 0.4.0 stored gives its answers"
     SCRIPT release_0_4_0_test.py ARGS models 8-bits features pixels count workbench)
-  frag_script_test("the jobs in the queue of 0.4.0 finish" RELEASE_ONLY
+  frag_script_test("the jobs in the queue of 0.4.0 finish"
     SCRIPT release_0_4_0_test.py ARGS grid)
 endif()

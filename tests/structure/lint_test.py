@@ -112,7 +112,7 @@ def make_base():
     git("init", "--initial-branch=main")
     for name in COPIED:
         shutil.copy(SOURCE / name, name)
-    shutil.copytree(SOURCE / "scripts/lint", "tools/lint")
+    shutil.copytree(SOURCE / "scripts/lint", "scripts/lint")
     write(OLD)
     commit()
     git("tag", "base")
