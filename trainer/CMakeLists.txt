@@ -50,8 +50,7 @@ endif()
 frag_library(trainer/encoders
   USES trainer/nn
   LIBRARIES PkgConfig::LIBARCHIVE
-  O3 checkpoints/stored_tensors
-  UNITS checkpoints/,hub/)  # their fuzzers load no LibTorch
+  O3 checkpoints/stored_tensors)
 
 frag_library(trainer/model
   USES libfrag/report trainer/encoders
@@ -66,8 +65,7 @@ frag_library(trainer/report USES trainer/fit DEFINITIONS ${FRAG_VERSION_MACRO})
 
 frag_library(trainer/grid USES trainer/distributed trainer/report)
 
-# The test of prepare/ runs a mirror, whose threads have too small a stack for LibTorch.
-frag_library(trainer/auto USES trainer/grid UNITS prepare/)
+frag_library(trainer/auto USES trainer/grid UNITS prepare/)  # its test links that unit alone
 
 frag_library(trainer/federated
   USES trainer/auto

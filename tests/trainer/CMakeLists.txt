@@ -26,5 +26,8 @@ frag_test(trainer/fit USES trainer/fit)
 frag_test(trainer/report USES trainer/report)
 frag_test(trainer/grid USES trainer/grid)
 frag_test(trainer/auto USES trainer/auto WITHOUT prepare/)
-frag_test(trainer/auto NAME prepare ONLY prepare/ USES libfrag/api server/mirror trainer/auto)
+frag_test(trainer/auto NAME prepare ONLY prepare/ USES libfrag/api server/mirror)
+# It starts a mirror, so it takes only these objects: the library would bring LibTorch.
+target_sources(prepare_test PRIVATE
+  "$<FILTER:$<TARGET_OBJECTS:trainer_auto>,INCLUDE,[.]dir/.*prepare>")
 frag_test(trainer/federated USES trainer/federated)
