@@ -17,7 +17,7 @@ endfunction()
 #   USES       the folders whose headers it includes; it also gets those that they use
 #   LIBRARIES  outside libraries; they are linked privately
 #   O3         the sources with loops over pixels, weights or fragments; `ALL` for all. The others
-#              decide, parse and wait, and get -O1, which compiles in about half of the time.
+#              decide, parse and wait, and get -O1, which compiles faster.
 #   UNITS      see frag_units()
 #   WITHOUT    sources that this build leaves out, or that belong to a program
 #
