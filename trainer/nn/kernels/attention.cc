@@ -8,6 +8,7 @@
 
 #include "trainer/nn/kernels/kernels.h"
 #include "trainer/nn/kernels/onednn.h"
+#include "trainer/nn/kernels/trial.h"
 #include "trainer/nn/kernels/simd/token_loops.h"
 #include "trainer/nn/kernels/threads.h"
 

@@ -15,6 +15,7 @@
 
 #include "trainer/nn/kernels/kernels.h"
 #include "trainer/nn/kernels/processor.h"
+#include "trainer/nn/kernels/trial.h"
 
 namespace frag::kernels {
 namespace {
@@ -62,6 +63,8 @@ struct PackedConvolution::Impl {
   Convolution own;
   at::Tensor packed{};  // the weights, from the first call on
   std::once_flag packing{};
+  std::map<std::vector<std::int64_t>, bool> right_in_bfloat16{};  // by the sizes of the input
+  std::mutex trying{};                                            // guards it
 
   // [rows, in] -> [rows, out]
   at::Tensor multiply_bytes(const at::Tensor& rows) {
@@ -87,12 +90,28 @@ struct PackedConvolution::Impl {
   }
 
   // at::conv2d would choose its code by the size of the batch.
+  at::Tensor convolve_in(at::ScalarType type, const at::Tensor& in) const {
+    return at::mkldnn_convolution(in.to(type), own.weight.to(type), own.bias.to(type), own.padding,
+                                  {own.stride, own.stride}, {1, 1}, own.groups);
+  }
+
+  at::Tensor checked_convolution(const at::Tensor& in) {
+    std::unique_lock lock(trying);
+    auto entry = right_in_bfloat16.find(in.sizes().vec());
+    if (entry == right_in_bfloat16.end()) {
+      const at::Tensor x = trial_numbers(in.sizes()).contiguous(at::MemoryFormat::ChannelsLast);
+      const bool is_right = agree(convolve_in(at::kBFloat16, x), convolve_in(at::kFloat, x));
+      entry = right_in_bfloat16.emplace(in.sizes().vec(), is_right).first;
+    }
+    lock.unlock();
+    return convolve_in(entry->second ? at::kBFloat16 : at::kFloat, in).to(at::kBFloat16);
+  }
+
   at::Tensor convolve(const at::Tensor& in) {
+    if (in.scalar_type() != at::kFloat) return checked_convolution(in);
+    if (!kPacksWeights) return convolve_in(at::kFloat, in);
     const std::vector<std::int64_t> padding(own.padding.begin(), own.padding.end());
     const std::vector<std::int64_t> stride(2, own.stride), dilation(2, 1);
-    if (!kPacksWeights || in.scalar_type() != at::kFloat)
-      return at::mkldnn_convolution(in, own.weight, own.bias, padding, stride, dilation,
-                                    own.groups);
     // If a later size needs another order, torch converts the weights in each call.
     std::call_once(packing, [&] {
       packed = call_operator("mkldnn::_reorder_convolution_weight",

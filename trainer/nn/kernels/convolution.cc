@@ -9,6 +9,7 @@
 
 #include "trainer/nn/kernels/kernels.h"
 #include "trainer/nn/kernels/onednn.h"
+#include "trainer/nn/kernels/trial.h"
 
 namespace frag::kernels {
 namespace {

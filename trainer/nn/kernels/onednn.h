@@ -6,7 +6,6 @@
 
 #include <ATen/Functions.h>
 #include <ATen/TensorOperators.h>
-#include <c10/util/accumulate.h>
 
 #include <dnnl.hpp>
 #include <unordered_map>
@@ -113,27 +112,6 @@ inline dnnl::pooling_forward max_pooling(const dnnl::memory::desc& from,
   return choose_code<dnnl::pooling_forward>({}, kInference, kMaximum, from, to, strides, kernel,
                                             dilation, padding, padding);
 #endif
-}
-
-// Some kernels for bfloat16 are wrong for some sizes, such as 2.6's convolution of five places. So
-// each is first compared with 32 bits, on these numbers.
-inline at::Tensor trial_numbers(at::IntArrayRef sizes) {
-  const at::Tensor places = at::arange(c10::multiply_integers(sizes), at::kLong);
-  return ((places * places + places).remainder(1021) - 510).div(256).to(at::kBFloat16).view(sizes);
-}
-
-// The same for 8 bits: bytes of any size, repeated with a period that is prime.
-inline at::Tensor trial_bytes(const dnnl::memory::dims& maps) {
-  constexpr std::int64_t kPeriod = 1021;
-  const std::int64_t count = c10::multiply_integers(maps);
-  const at::Tensor period = at::arange(kPeriod, at::kLong).pow(3).remainder(kPeriod).remainder(256);
-  const at::Tensor all = period.to(at::kByte).repeat(count / kPeriod + 1).slice(0, 0, count);
-  return all.view({maps[0], maps[2], maps[3], maps[1]}).permute({0, 3, 1, 2});
-}
-
-// The tolerance is a share of the largest number.
-inline bool agree(const at::Tensor& rounded, const at::Tensor& exact, float tolerance = 0.03F) {
-  return (rounded - exact).abs().max().item<float>() <= tolerance * exact.abs().max().item<float>();
 }
 
 }  // namespace frag::kernels
