@@ -41,6 +41,7 @@ set(FRAG_TEST_ENVIRONMENT
     XDG_CACHE_HOME=${CMAKE_BINARY_DIR}/test-cache OMP_WAIT_POLICY=passive
     OPENBLAS_THREAD_TIMEOUT=4 GLIBC_TUNABLES=glibc.malloc.hugetlb=1
     ONEDNN_MAX_CPU_ISA=${FRAG_TEST_ISA}
+    FRAG_PROGRESS_MS=0  # else what a program prints would depend on the load of the machine
     FRAG_BIN_DIR=${CMAKE_RUNTIME_OUTPUT_DIRECTORY} FRAG_SOURCE_DIR=${CMAKE_SOURCE_DIR}
     FRAG_PYTHON=${FRAG_PYTHON} FRAG_SKIMAGE_DATA=${skimage}/data
     PYTHONPATH=${CMAKE_SOURCE_DIR}/tests/programs:${CMAKE_BINARY_DIR}/python)

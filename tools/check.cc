@@ -9,8 +9,8 @@
 
 #include "frag/error.h"
 #include "libfrag/audit/check.h"
+#include "libfrag/base/events.h"
 #include "libfrag/base/file.h"
-#include "libfrag/base/progress_log.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
 #include "libfrag/dataset/folder.h"
@@ -130,8 +130,8 @@ void write_groups(const std::string& file, const AuditReport& report) {
     groups.insert(group);
   }
   write_file_atomic(file, text);
-  std::cerr << "note: " << printable(file) << " unites " << count_of(report.united.size(), "source")
-            << " in " << count_of(groups.size(), "group") << "\n";
+  tell_note(file + " unites " + count_of(report.united.size(), "source") + " in " +
+            count_of(groups.size(), "group"));
 }
 
 // One line per kind, and its first few warnings. --json prints all.
@@ -152,13 +152,12 @@ void print_warnings(const std::vector<AuditWarning>& warnings) {
 }
 
 void run(const CheckArguments& arguments) {
-  log_progress(std::chrono::seconds(10));
   const DatasetFolder dataset(arguments.dataset);
   const AuditReport report = check(dataset, arguments.options);
   std::vector<std::string> notes = notes_on_groups(dataset.catalog());
   if (arguments.near_bits || arguments.likeness)
     notes.emplace_back("--near and --likeness have no effect; images are compared by their detail");
-  print_notes(notes);
+  tell_notes(notes);
   if (arguments.json) {
     Json json = to_json(report);
     add_keys_of_hashes(json, arguments, report);

@@ -8,8 +8,10 @@
 #include <set>
 
 #include "libfrag/base/error.h"
+#include "libfrag/base/events.h"
 #include "libfrag/base/json.h"
 #include "libfrag/base/text.h"
+#include "libfrag/ingest/cut/tell_skipped.h"
 #include "libfrag/ingest/recipe_options.h"
 #include "tools/commands.h"
 
@@ -80,8 +82,8 @@ void run(CutArguments& arguments) {
                     : arguments.in_place ? Storage::in_place
                                          : Storage::copy;
   const CutResult result = cut(cutting);
-  print_skipped(result.skipped);
-  print_notes(result.notes);
+  tell_skipped(result.skipped);
+  tell_notes(result.notes);
   if (arguments.json) {
     std::cout << json_text(cut_json(cutting, result)) << "\n";
   } else {

@@ -6,6 +6,7 @@
 #include <memory>
 
 #include "libfrag/base/error.h"
+#include "libfrag/base/events.h"
 #include "libfrag/base/json.h"
 #include "libfrag/base/progress.h"
 #include "libfrag/base/text.h"
@@ -88,7 +89,7 @@ void run(FetchArguments& arguments) {
         << "\n";
     return;
   }
-  for (const std::string& note : notes) std::cerr << "frag: note: " << note << "\n";
+  tell_notes(notes);
   out << arguments.output << ": " << format_count(wanted.list.size()) << " fragments"
       << (kept > 0 ? ", " + format_count(kept) + " of them already there" : "") << ", "
       << format_fixed(seconds, 1) << " s";

@@ -6,6 +6,7 @@
 #include <optional>
 
 #include "libfrag/base/error.h"
+#include "libfrag/base/events.h"
 #include "libfrag/base/progress.h"
 #include "libfrag/base/text.h"
 #include "libfrag/fetch/mirror_copy.h"
@@ -50,7 +51,7 @@ void run(MirrorArguments& arguments) {
   const MirrorCopy copy = arguments.dry_run ? plan_copy(*mirrors, arguments.folder, other)
                                             : copy_with_progress(*mirrors, arguments.folder, other,
                                                                  arguments.keep_days);
-  for (const std::string& note : copy.notes) std::cerr << "frag: note: " << note << "\n";
+  tell_notes(copy.notes);
   const std::string would = arguments.dry_run ? "would copy dataset " : "copied dataset ";
   std::cout << arguments.folder << ": " << (copy.changed ? would : "already has dataset ")
             << mirrors->dataset() << ", " << format_bytes(copy.fetched_bytes)

@@ -13,10 +13,12 @@
 #include <vector>
 
 #include "libfrag/base/error.h"
+#include "libfrag/base/events.h"
 #include "libfrag/base/json.h"
 #include "libfrag/base/text.h"
 #include "libfrag/export/archive/sample_tar.h"
 #include "libfrag/ingest/cut/auto_tile.h"
+#include "libfrag/ingest/cut/tell_skipped.h"
 #include "libfrag/ingest/recipe_options.h"
 #include "libfrag/ingest/survey/surveyed_cut.h"
 #include "tools/commands.h"
@@ -239,8 +241,8 @@ void run(PlanOptions& options) {
     plan = plan_size(width, height, options.sources, recipe);
   }
   settled.explain(plan.notes);
-  print_skipped(plan.skipped);
-  print_notes(plan.notes);
+  tell_skipped(plan.skipped);
+  tell_notes(plan.notes);
   if (options.json) {
     std::cout << json_text(plan_json(plan, recipe)) << "\n";
   } else {

@@ -6,6 +6,7 @@
 
 #include "frag/error.h"
 #include "frag/split.h"
+#include "libfrag/base/events.h"
 #include "libfrag/dataset/folder.h"
 #include "libfrag/ingest/cut/group_notes.h"
 #include "libfrag/ingest/cut/splits.h"
@@ -43,7 +44,7 @@ void run(const SplitArguments& arguments) {
                                     note_on_splits(catalog)};
   std::erase(notes, "");
   for (std::string& note : notes_on_groups(catalog)) notes.push_back(std::move(note));
-  print_notes(notes);
+  tell_notes(notes);
   if (arguments.json) {
     const Json splits = to_json(catalog.splits(), count_splits(catalog));
     std::cout << json_text(

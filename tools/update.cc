@@ -10,8 +10,10 @@
 #include <set>
 
 #include "libfrag/base/error.h"
+#include "libfrag/base/events.h"
 #include "libfrag/base/json.h"
 #include "libfrag/base/text.h"
+#include "libfrag/ingest/cut/tell_skipped.h"
 #include "libfrag/ingest/recipe_options.h"
 #include "libfrag/ingest/survey/given_images.h"
 #include "tools/commands.h"
@@ -114,8 +116,8 @@ void run(const UpdateArguments& arguments) {
   UpdateResult result = update(options);
   std::vector<std::string>& notes = result.cut.notes;
   notes.insert(notes.end(), images.notes().begin(), images.notes().end());
-  print_skipped(result.cut.skipped);
-  print_notes(notes);
+  tell_skipped(result.cut.skipped);
+  tell_notes(notes);
   if (arguments.json) {
     std::cout << json_text(update_json(result)) << "\n";
   } else {

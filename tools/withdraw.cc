@@ -7,6 +7,7 @@
 #include <memory>
 
 #include "libfrag/base/error.h"
+#include "libfrag/base/events.h"
 #include "libfrag/base/json.h"
 #include "libfrag/base/shell_word.h"
 #include "libfrag/base/text.h"
@@ -198,7 +199,7 @@ void run(const WithdrawArguments& arguments) {
   note_datasets_of_models(done, options.dataset);
   done.notes.insert(done.notes.end(), notes.begin(), notes.end());
   done.notes.emplace_back(kBeyondReach);
-  print_notes(done.notes);
+  tell_notes(done.notes);
   if (arguments.json) {
     std::cout << json_text(json_of(done, feature_files)) << "\n";
   } else {

@@ -76,13 +76,13 @@ frag_library(trainer/federated
 # LibTorch takes most of a second to load, so commands that compute are a program of their own,
 # which fragtrain starts.
 frag_program(fragtrain-learn trainer/commands HELPER
-  WITHOUT control main status
+  WITHOUT control job_watch main status
   USES trainer/federated
   LIBRARIES c10 frag_blas frag_gpus)  # c10 for c10::Error in commands/learn_main.cc
 target_include_directories(fragtrain-learn SYSTEM PRIVATE ${TORCH_INCLUDE_DIRS})
 
 frag_program(fragtrain trainer/commands
-  ONLY aggregator_options control main status
+  ONLY aggregator_options control job_watch main status
   USES trainer/distributed)
 add_dependencies(fragtrain fragtrain-learn)
 target_compile_definitions(fragtrain PRIVATE FRAG_LEARN_PATH="${learn_path}")

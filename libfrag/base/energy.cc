@@ -5,7 +5,6 @@
 #include <chrono>
 #include <condition_variable>
 #include <cstdint>
-#include <cstdio>
 #include <ctime>
 #include <fstream>
 #include <mutex>
@@ -13,6 +12,7 @@
 #include <utility>
 #include <vector>
 
+#include "libfrag/base/events.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
 
@@ -84,7 +84,7 @@ class EnergyMeter::Counters {
     const double joules = static_cast<double>(std::exchange(microjoules_, 0)) / 1e6;
     const bool was_known = std::exchange(known_, gap_.empty());
     if (known_) return joules;
-    if (was_known) std::fprintf(stderr, "note: some energy is not measured: %s\n", gap_.c_str());
+    if (was_known) tell_status("some energy is not measured: " + gap_);
     gap_ = unreadable;  // what that counter has counted so far must not go to the next call
     return std::nullopt;
   }

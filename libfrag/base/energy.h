@@ -26,7 +26,7 @@ class EnergyMeter {
 
   // Joules since the last call or the construction; nullopt if they cannot be measured. If a
   // counter could not be read for a while, or the process stood still for so long that one may have
-  // started again twice, this call returns nullopt and prints a note on standard error.
+  // started again twice, this call returns nullopt and tells that as an event.
   std::optional<double> take();
 
   // Why nothing can be measured, and the way out; empty if it can.

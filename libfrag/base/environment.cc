@@ -12,7 +12,8 @@ namespace {
 constexpr EnvironmentVariables kVariables[] = {
     {"FRAG_THREADS", "Threads of frag, if --threads is not given"},
     {"FRAG_PROGRESS_MS",
-     "If standard error is no terminal: milliseconds between lines of progress"},
+     "If standard error is no terminal: milliseconds between lines of progress, or 0 for none "
+     "(default: 30000)"},
     {"FRAG_TOKEN", "Token for the aggregator, if --token is not given"},
     {"FRAG_MIRROR_TOKENS",
      "File with the addresses and tokens of private mirrors, as --mirror-tokens"},

@@ -1,89 +1,171 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "libfrag/base/progress.h"
 
-#include <unistd.h>
-
 #include <algorithm>
-#include <atomic>
-#include <string_view>
+#include <cmath>
+#include <condition_variable>
+#include <exception>
 #include <utility>
+#include <vector>
 
-#include "libfrag/base/progress_log.h"
+#include "libfrag/base/events.h"
 #include "libfrag/base/text.h"
-#include "libfrag/base/unicode.h"
+#include "libfrag/base/time_left.h"
 
 namespace frag {
 namespace {
 
-constexpr int kBarWidth = 24;
+using ProgressClock = std::chrono::steady_clock;
 
-std::atomic<bool> g_hidden = false;
-std::atomic<std::chrono::milliseconds> g_log_pause{};
+double seconds_since(ProgressClock::time_point start) {
+  return std::chrono::duration<double>(ProgressClock::now() - start).count();
+}
 
-// Not through stderr, which programs keep free of terminal commands (libfrag/cli/safe_output.h).
-void show(std::string_view text) {
-  [[maybe_unused]] const auto written = ::write(STDERR_FILENO, text.data(), text.size());
+// The text is only that of the phase: "embed 30/120 images".
+Event event_of_phase(const std::string& what, const Event::Progress& counts) {
+  std::string text = what;
+  if (!counts.unit.empty()) {
+    text += " " + format_count(counts.done) +
+            (counts.total > 0 ? "/" + format_count(counts.total) : "") + " " + counts.unit;
+  }
+  return {.kind = Event::Kind::progress, .text = text, .subject = what, .progress = counts};
+}
+
+struct RunState {
+  ProgressClock::time_point start = ProgressClock::now();
+  TimeLeft time{};
+  std::vector<std::pair<const Progress*, Event>> phases{};  // the innermost last
+};
+
+std::mutex g_run_mutex;         // guards g_run
+std::optional<RunState> g_run;  // while a WholeRun exists
+
+// Calls work(run, now) if there is a run, and returns whether there is.
+template <class Work>
+bool within_run(const Work& work) {
+  const std::lock_guard lock(g_run_mutex);
+  if (g_run) work(*g_run, seconds_since(g_run->start));
+  return g_run.has_value();
+}
+
+// An estimate has no more than two significant digits.
+std::string rough_seconds(double seconds) {
+  const double step = seconds < 20 ? 1 : seconds < 120 ? 5 : 60;
+  const auto rounded = static_cast<std::uint64_t>(std::max(1.0, std::round(seconds / step)) * step);
+  if (rounded >= 3600) return format_seconds(static_cast<double>(rounded));
+  return rounded < 120 ? std::to_string(rounded) + " s" : std::to_string(rounded / 60) + " min";
+}
+
+Event event_of_run(RunState& run, double now) {
+  Event event = run.phases.empty() ? event_of_phase("", {}) : run.phases.back().second;
+  Event::Progress& progress = event.progress;
+  progress.fraction = run.time.fraction(now);
+  progress.seconds_left = run.time.seconds(now);
+  const std::string whole = progress.fraction && progress.seconds_left
+                                ? format_fixed(std::floor(100 * *progress.fraction), 0) +
+                                      " %, about " + rough_seconds(*progress.seconds_left) + " left"
+                                : rough_seconds(now) + " so far";
+  event.text = event.text.empty() ? whole : whole + ": " + event.text;
+  return event;
+}
+
+void tell_run_until(const std::stop_token& stop) {
+  std::mutex mutex;
+  std::condition_variable_any never;
+  std::unique_lock lock(mutex);
+  while (!never.wait_for(lock, stop, std::chrono::milliseconds(500),
+                         [&stop] { return stop.stop_requested(); })) {
+    Event event;
+    within_run([&](RunState& run, double now) { event = event_of_run(run, now); });
+    tell(event);
+  }
 }
 
 }  // namespace
 
-void log_progress(std::chrono::milliseconds pause) {
-  g_log_pause = pause;
+Progress::Progress(std::string what, std::uint64_t total, std::string unit,
+                   std::optional<double> seconds)
+    : what_(std::move(what)), total_(total), unit_(std::move(unit)), start_(Clock::now()) {
+  within_run([&](RunState& run, double now) {
+    run.time.begin(this, what_, seconds, now);
+    run.phases.emplace_back(this, event_of_phase(what_, {0, total_, unit_}));
+  });
 }
-
-Progress::Progress(std::string what, std::uint64_t total, std::string unit)
-    : what_(std::move(what)),
-      total_(total),
-      unit_(std::move(unit)),
-      shown_(!g_hidden && ::isatty(STDERR_FILENO) == 1),
-      start_(Clock::now()) {}
 
 Progress::~Progress() {
-  if (shown_) show("\r\033[K");
-}
-
-void Progress::hide_all() {
-  g_hidden = true;
+  const bool is_part = within_run([this](RunState& run, double now) {
+    run.time.end(this, now);
+    std::erase_if(run.phases, [this](const auto& phase) { return phase.first == this; });
+  });
+  if (is_part || told_ == Clock::time_point()) return;
+  Event last = event_of_phase(what_, {.done = done_, .total = total_, .unit = unit_});
+  if (total_ > 0 && done_ >= total_) last.progress.fraction = 1;
+  last.progress.has_ended = true;
+  tell(last);
 }
 
 void Progress::add(std::uint64_t count) {
-  const std::chrono::milliseconds pause = g_log_pause;
-  if (!shown_ && (g_hidden || pause.count() == 0)) return;
   const std::lock_guard lock(mutex_);
   done_ += count;
-  const auto now = Clock::now();
-  if (!shown_ && now - std::max(drawn_, start_) < pause) return;
-  if (shown_ && now - drawn_ < std::chrono::milliseconds(100) && done_ != total_) return;
-  drawn_ = now;
-  draw(now);
+  tell_if_due();
 }
 
 void Progress::say(std::string words) {
   const std::lock_guard lock(mutex_);
   words_ = std::move(words);
+  tell_if_due();
 }
 
-void Progress::draw(Clock::time_point now) {
-  const double elapsed = std::chrono::duration<double>(now - start_).count();
-  const double rate = elapsed > 0 ? static_cast<double>(done_) / elapsed : 0;
-  std::string line = what_ + " ";
-  if (total_ > 0) {
-    const double share = std::min(1.0, static_cast<double>(done_) / static_cast<double>(total_));
-    const auto filled = static_cast<std::size_t>(share * kBarWidth);
-    if (shown_)
-      line += "[" + std::string(filled, '#') + std::string(kBarWidth - filled, '.') + "] ";
-    line += format_count(done_) + "/" + format_count(total_) + " " + unit_;
-    // The first items include the start-up cost, so no rate is shown yet.
-    if (rate > 0 && elapsed >= 2)
-      line += ", " + format_seconds(static_cast<double>(total_ - std::min(done_, total_)) / rate) +
-              " left";
-  } else {
-    line += format_count(done_) + " " + unit_;
+void Progress::tell_if_due() {
+  const Clock::time_point now = Clock::now();
+  if (told_ != Clock::time_point() && now - told_ < std::chrono::milliseconds(200)) return;
+  told_ = now;
+  const auto done = static_cast<double>(done_);
+  const double share = total_ > 0 ? std::min(1.0, done / static_cast<double>(total_)) : 0;
+  Event event = event_of_phase(what_, {done_, total_, unit_});
+  const bool is_part = within_run([&](RunState& run, double /*now*/) {
+    run.time.advance(this, share);
+    for (auto& [phase, shown] : run.phases) {
+      if (phase == this) shown = event;
+    }
+  });
+  if (is_part) return;
+  const double elapsed = seconds_since(start_);
+  const std::optional<double> left = seconds_left_by_rate(share, elapsed);
+  if (total_ > 0) event.progress.fraction = share;
+  event.progress.seconds_left = left;
+  if (left) event.text += ", " + format_seconds(*left) + " left";
+  if (elapsed > 0) event.text += ", " + format_fixed(done / elapsed, 1) + "/s";
+  if (!words_.empty()) event.text += ", " + words_;
+  tell(event);
+}
+
+WholeRun::WholeRun() : exceptions_(std::uncaught_exceptions()) {
+  const std::lock_guard lock(g_run_mutex);
+  if (g_run) return;
+  teller_ = std::jthread(tell_run_until);
+  g_run = RunState();
+}
+
+WholeRun::~WholeRun() {
+  if (!teller_.joinable()) return;
+  teller_.request_stop();
+  teller_.join();
+  {
+    const std::lock_guard lock(g_run_mutex);
+    g_run.reset();
   }
-  line += ", " + format_fixed(rate, 1) + "/s";
-  if (!words_.empty()) line += ", " + words_;
-  line = one_line(line, line.size());
-  show(shown_ ? "\r" + line + "\033[K" : line + "\n");
+  Event last{.kind = Event::Kind::progress, .text = "stopped", .progress = {.has_ended = true}};
+  if (std::uncaught_exceptions() == exceptions_) {
+    last.text = "100 %";
+    last.progress.fraction = 1;
+    last.progress.seconds_left = 0;
+  }
+  tell(last);
+}
+
+void expect_phase(const std::string& name, double seconds) {
+  within_run([&](RunState& run, double /*now*/) { run.time.expect(name, seconds); });
 }
 
 }  // namespace frag

@@ -210,6 +210,10 @@ void Command::prints_data(std::function<bool()> condition) {
   spec_->prints_data = std::move(condition);
 }
 
+void Command::shows_details(std::function<bool()> condition) {
+  spec_->shows_details = std::move(condition);
+}
+
 void Command::before(std::function<void()> work) {
   spec_->before = std::move(work);
 }

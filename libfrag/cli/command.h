@@ -100,6 +100,9 @@ class Command {
   // Says if standard output carries data, which --quiet must not drop. With --json it always does.
   void prints_data(std::function<bool()> condition);
 
+  // Says if events that are details are printed. By default, they are.
+  void shows_details(std::function<bool()> condition);
+
   // Sets what runs before the action of this command or a subcommand, and the action.
   void before(std::function<void()> work);
   void action(std::function<void()> work);

@@ -6,8 +6,7 @@
 #include <iostream>
 
 #include "libfrag/base/environment.h"
-#include "libfrag/base/progress.h"
-#include "libfrag/base/progress_log.h"
+#include "libfrag/base/events.h"
 #include "libfrag/base/shell_word.h"
 #include "libfrag/base/stop.h"
 #include "libfrag/base/text.h"
@@ -15,14 +14,23 @@
 #include "libfrag/cli/explain.h"
 #include "libfrag/cli/help.h"
 #include "libfrag/cli/parse.h"
+#include "libfrag/cli/printer.h"
 #include "libfrag/cli/safe_output.h"
 
 namespace frag::cli {
 namespace {
 
-int report(const CommandSpec& program, const std::string& message, Errc code) {
-  std::cerr << program.name << ": " << message << "\n";
+constexpr const char* kEventsFlag = "--events";
+
+int report(const std::string& message, Errc code) {
+  tell({.kind = Event::Kind::error, .text = message, .code = code});
   return exit_status(code);
+}
+
+// It is known before the parser runs, whose errors are events too.
+bool asks_for_events(const std::vector<std::string>& arguments) {
+  const auto end = std::ranges::find(arguments, "--");
+  return std::find(arguments.begin(), end, kEventsFlag) != end;
 }
 
 // The command that `help COMMAND...` names. Errc::usage if there is none.
@@ -57,24 +65,29 @@ bool prints_data(const CommandSpec& command) {
          (command.prints_data && command.prints_data());
 }
 
-void log_progress_if_asked() {
+void read_log_pause(PrintStyle& style) {
   const std::string text = environment("FRAG_PROGRESS_MS");
   if (text.empty()) return;
   const std::optional<std::int64_t> pause = parse_integer(text);
   if (!pause || *pause < 0)
     throw Error(Errc::usage,
                 "FRAG_PROGRESS_MS is " + in_quotes(text) + "; give a number, such as 1000");
-  log_progress(std::chrono::milliseconds(*pause));
+  style.log_pause = std::chrono::milliseconds(*pause);
 }
 
 std::string g_typed_command;
 
-int run(Command& command, const std::vector<std::string>& arguments, SafeOutput& output) {
+int run(Command& command, const std::vector<std::string>& arguments, SafeOutput& output,
+        PrintStyle& style) {
   CommandSpec& program = command.spec();
   g_typed_command = program.name;
-  for (const std::string& word : arguments) g_typed_command += " " + shell_word(word);
-  bool quiet = false;
+  for (const std::string& word : arguments) {
+    if (word != kEventsFlag) g_typed_command += " " + shell_word(word);
+  }
+  bool quiet = false, events = false;
   command.flag("-q,--quiet", quiet, "Print only errors, warnings and data such as JSON");
+  command.flag(kEventsFlag, events,
+               "Print notes, progress and errors as lines of JSON, on standard error");
   if (!arguments.empty() && arguments.front() == "--complete") {
     std::cout << completions(program, {arguments.begin() + 1, arguments.end()});
     return 0;
@@ -87,9 +100,11 @@ int run(Command& command, const std::vector<std::string>& arguments, SafeOutput&
   try {
     answer_words(program, arguments);
     const auto chosen = parse_command_line(program, arguments, {});
-    log_progress_if_asked();
-    if (quiet) Progress::hide_all();
-    if (quiet && !prints_data(*chosen.back())) output.silence();
+    read_log_pause(style);
+    style.shows_progress = !quiet;
+    style.output_is_data = prints_data(*chosen.back());
+    style.shows_details = !chosen.back()->shows_details || chosen.back()->shows_details();
+    if (quiet && !style.output_is_data) output.silence();
     for (const CommandSpec* one : chosen) {
       if (one->before) one->before();
     }
@@ -112,16 +127,18 @@ int run_program(Command& program, int argc, char** argv) {
   install_stop_handler();
   program.allow_options_after_command();
   SafeOutput output;
+  const std::vector<std::string> arguments(argv + (argc > 0 ? 1 : 0), argv + argc);
+  Printer printer({.program = program.spec().name, .as_json = asks_for_events(arguments)});
   try {
-    const int status = run(program, {argv + (argc > 0 ? 1 : 0), argv + argc}, output);
+    const int status = run(program, arguments, output, printer.style());
     output.flush();
     return status;
   } catch (const Error& error) {
-    return report(program.spec(), error.what(), error.code());
+    return report(error.what(), error.code());
   } catch (const std::filesystem::filesystem_error& error) {
-    return report(program.spec(), error.path1().string() + ": " + error.code().message(), Errc::io);
+    return report(error.path1().string() + ": " + error.code().message(), Errc::io);
   } catch (const std::exception& error) {
-    return report(program.spec(), std::string("internal error: ") + error.what(), Errc::internal);
+    return report(std::string("internal error: ") + error.what(), Errc::internal);
   }
 }
 

@@ -11,7 +11,7 @@ namespace frag::cli {
 
 // Parses the arguments and runs the action of the chosen command. Answers --help, --version,
 // `help [COMMAND]` and `version` on standard output, and `--complete WORD...` for shells. Prints
-// errors to standard error as "PROGRAM: message". Returns the exit status
+// all events, and an error as "PROGRAM: message" (libfrag/cli/printer.h). Returns the exit status
 // (docs/reference/errors.md).
 int run_program(Command& program, int argc, char** argv);
 

@@ -70,7 +70,8 @@ struct CommandSpec {
   std::vector<CommandGroup> command_groups;
   std::function<std::vector<FileKey>()> file_keys;  // may be empty
   std::function<void()> before, action;
-  std::function<bool()> prints_data;  // may be empty
+  std::function<bool()> prints_data;    // may be empty
+  std::function<bool()> shows_details;  // empty: it does
   bool options_after_command = false;
 
   bool needs_command() const { return !commands.empty() && !action; }

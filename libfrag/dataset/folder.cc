@@ -5,8 +5,8 @@
 
 #include "libfrag/base/digest.h"
 #include "libfrag/base/error.h"
+#include "libfrag/base/events.h"
 #include "libfrag/base/file.h"
-#include "libfrag/base/note.h"
 #include "libfrag/base/signature.h"
 #include "libfrag/base/unicode.h"
 #include "libfrag/dataset/layout.h"
@@ -66,7 +66,7 @@ std::vector<std::string> keep_made_for_old(const fs::path& folder) {
 void remove_made_for_old(const fs::path& folder, const std::vector<std::string>& notes) {
   std::error_code ignored;
   for (const char* file : {kSignatureFile, kCroissantFile}) fs::remove(folder / file, ignored);
-  for (const std::string& note : notes) print_note(note);
+  for (const std::string& note : notes) tell_status(note);
 }
 
 }  // namespace

@@ -9,9 +9,9 @@
 #include <set>
 
 #include "libfrag/base/error.h"
+#include "libfrag/base/events.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/json.h"
-#include "libfrag/base/note.h"
 #include "libfrag/base/text.h"
 #include "libfrag/dataset/layout.h"
 
@@ -127,8 +127,8 @@ void keep_version(const DatasetFolder& dataset, double days) {
   } catch (const std::runtime_error& error) {
     std::error_code ignored;
     for (const fs::path& path : {part, record}) fs::remove_all(path, ignored);
-    print_note("the replaced version is not kept, so fragd serves it only until its restart: " +
-               std::string(error.what()));
+    tell_status("the replaced version is not kept, so fragd serves it only until its restart: " +
+                std::string(error.what()));
   }
 }
 
@@ -168,8 +168,8 @@ void delete_ended_versions(const fs::path& dataset) {
       return end && *end <= now - (is_record ? kRecordSeconds : 0);
     });
   } catch (const Error& error) {
-    print_note("an earlier version has ended, but is still on the disk: " +
-               std::string(error.what()));
+    tell_status("an earlier version has ended, but is still on the disk: " +
+                std::string(error.what()));
   }
 }
 

@@ -38,7 +38,7 @@ std::string with_history(const std::string& dataset_json, const History& history
 // NAME.versions next to the dataset's folder. It has a dataset folder for each kept version, by id.
 std::filesystem::path kept_versions_of(const std::filesystem::path& dataset);
 
-// Call before `dataset` is replaced: keeps it for `days`, as hard links. Prints a note instead if
+// Call before `dataset` is replaced: keeps it for `days`, as hard links. Tells a note instead if
 // that is not possible. A dataset in place is not kept, because no mirror serves it.
 void keep_version(const DatasetFolder& dataset, double days);
 
@@ -51,7 +51,7 @@ bool is_version_kept(const std::filesystem::path& dataset, const std::string& id
 // The folders of all kept versions, also of unfinished ones and those that have ended; sorted.
 std::vector<std::filesystem::path> kept_version_folders(const std::filesystem::path& dataset);
 
-// Deletes the versions that have ended. Prints a note if it cannot.
+// Deletes the versions that have ended. Tells a note if it cannot.
 void delete_ended_versions(const std::filesystem::path& dataset);
 // Deletes all kept versions. Errc::io.
 void delete_kept_versions(const std::filesystem::path& dataset);

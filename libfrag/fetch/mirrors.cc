@@ -9,8 +9,8 @@
 
 #include "libfrag/base/digest.h"
 #include "libfrag/base/error.h"
+#include "libfrag/base/events.h"
 #include "libfrag/base/json.h"
-#include "libfrag/base/note.h"
 #include "libfrag/base/signature.h"
 #include "libfrag/base/stop.h"
 #include "libfrag/base/text.h"
@@ -136,7 +136,7 @@ Mirrors::Mirrors(const std::vector<std::string>& urls, const MirrorsOptions& opt
     if (std::find(urls_.begin(), urls_.end(), base) == urls_.end()) urls_.push_back(base);
   }
   if (!options_.client.limits)
-    options_.client.limits = std::make_shared<http::RateLimits>(urls_, print_note);
+    options_.client.limits = std::make_shared<http::RateLimits>(urls_, tell_status);
   known_.resize(urls_.size());
   find_dataset();
   if (!files_.dataset_json.empty()) load_tables();

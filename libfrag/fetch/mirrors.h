@@ -25,7 +25,7 @@ class Mirrors {
   // A URL may end in "?dataset=NAME" instead of the option. Contacts all at once; takes the
   // metadata from the first, in the given order, that answers soon. The message of
   // Errc::unavailable lists each mirror's error. Errc::usage for an invalid address. Unless
-  // the options have their own RateLimits, waits for a mirror are announced on standard error.
+  // the options have their own RateLimits, waits for a mirror are told as events.
   Mirrors(const std::vector<std::string>& urls, const MirrorsOptions& options);
 
   // The id of the dataset.

@@ -2,7 +2,6 @@
 #include "libfrag/ingest/recipe_options.h"
 
 #include <algorithm>
-#include <iostream>
 
 namespace frag {
 
@@ -54,15 +53,6 @@ void RecipeOptions::add_to(cli::Command& command,
   add_of_labels("rest", "Class of all that the outlines of --labels do not cover (default: none)");
   add_of_labels("expression",
                 "Regular expression that finds the split in a path, as in (?P<split>train|test)/");
-}
-
-void print_notes(const std::vector<std::string>& notes) {
-  for (const std::string& note : notes) std::cerr << "note: " << note << "\n";
-}
-
-void print_skipped(const std::vector<SkippedImage>& skipped) {
-  for (const SkippedImage& image : skipped)
-    std::cerr << "left out " << image.name << ": " << image.reason << "\n";
 }
 
 }  // namespace frag

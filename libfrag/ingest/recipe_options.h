@@ -24,8 +24,4 @@ struct RecipeOptions {
   std::vector<KeyText> keys;  // keys given on the command line
 };
 
-// Print to standard error: the images that were left out, with reasons, and possible mistakes.
-void print_skipped(const std::vector<SkippedImage>& skipped);
-void print_notes(const std::vector<std::string>& notes);
-
 }  // namespace frag

@@ -4,6 +4,7 @@
 // have names, defaults and documentation.
 #include "frag/error.h"
 #include "libfrag/base/programs.h"
+#include "libfrag/cli/printer.h"
 #include "python/src/binding.h"
 
 namespace frag::python {
@@ -23,6 +24,8 @@ void translate(std::exception_ptr failure) {
 
 PYBIND11_MODULE(_native, module) {
   py::register_exception_translator(translate);
+  // It stays to the end of the process, because threads may outlast the interpreter.
+  [[maybe_unused]] static const auto* const printer = new cli::Printer({.program = "libfrag"});
   add_memory(module);
   add_dataset(module);
   add_features(module);

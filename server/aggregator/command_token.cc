@@ -7,7 +7,7 @@
 #include <string>
 
 #include "libfrag/base/error.h"
-#include "libfrag/base/note.h"
+#include "libfrag/base/events.h"
 #include "server/aggregator/state_directory.h"
 #include "server/aggregator/token_file.h"
 
@@ -78,7 +78,7 @@ void add_list(cli::Command& program, const Shared& arguments) {
   command.flag("--json", arguments->json, "Print JSON, with the SHA-256 of each token");
   command.action([arguments] {
     const auto listed = read_tokens(file_of(*arguments));
-    if (!listed) print_note("there is no " + file_of(*arguments).string() + "; check --state");
+    if (!listed) tell_note("there is no " + file_of(*arguments).string() + "; check --state");
     const auto tokens = listed.value_or(std::vector<Token>());
     if (arguments->json) {
       std::printf("%s\n", to_json(tokens).dump(1).c_str());

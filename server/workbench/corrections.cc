@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "libfrag/base/note.h"
+#include "libfrag/base/events.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
 #include "libfrag/labels/tables/table_shapes.h"
@@ -135,7 +135,7 @@ void CorrectionTable::follow() {
   try {
     store();
   } catch (const Error& error) {  // they still apply, and the next change reports it
-    print_note(error.what());
+    tell_status(error.what());
   }
 }
 

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "libfrag/base/child_process.h"
-#include "libfrag/base/note.h"
+#include "libfrag/base/events.h"
 #include "libfrag/http/message.h"
 #include "server/workbench/commands.h"
 
@@ -25,7 +25,7 @@ Tasks::Tasks(Project& project, std::function<TaskPlan(const Task&)> plan)
     launch({json_get<std::string>(state_, "kind", file_), json_get<int>(state_, "number", file_)},
            true);
   } catch (const Error& error) {
-    print_note(std::string("the last task is not continued: ") + error.what());
+    tell_status(std::string("the last task is not continued: ") + error.what());
     state_ = nullptr;
   }
 }
@@ -78,7 +78,7 @@ void Tasks::end(const char* state, const std::string& problem) {
   try {
     write_json(file_, state_);
   } catch (const Error& error) {
-    print_note(error.what());
+    tell_status(error.what());
   }
 }
 

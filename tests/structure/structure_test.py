@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """Checks that each folder includes only the folders and libraries that its CMakeLists.txt names.
 
-Also checks that docs/explanation/architecture.md lists the folders, and checks opening comments and
-license lines. Reads files only.
+Also checks that only programs print, that docs/explanation/architecture.md lists the folders, and
+opening comments and license lines. Reads files only.
 """
 
 import collections
@@ -23,6 +23,17 @@ SYSTEM = re.compile(
     r"(sys|net|netinet|arpa|linux|ext)/|"
     r"(dirent|dlfcn|elf|fcntl|grp|iconv|immintrin|malloc|netdb|poll|pwd|sched|spawn|stdio_ext|"
     r"unistd|wordexp)\.h$"
+)
+# The code of programs. All other code tells events (libfrag/base/events.h).
+PROGRAMS = re.compile(r"libfrag/cli/|server/|tools/|trainer/commands/|.*/main\.cc$")
+PRINTS = re.compile(
+    r"\b(w?(cout|cerr|clog)|stdout|stderr|STD(OUT|ERR)_FILENO)\b|"
+    r"(?<![\w.>])(v?[df]?printf|puts|putchar|perror)\("
+)
+MAY_NAME_STREAMS = (
+    "libfrag/base/child_process.cc",  # passes them on
+    "libfrag/base/file.cc",  # opens standard output for a program
+    "trainer/distributed/boinc/absent_library.cc",  # a signal handler, which can only call write()
 )
 # Third-party libraries, by their names in CMake, and the headers of each.
 LIBRARIES = {
@@ -234,6 +245,16 @@ def check_named_files(sources):
     ]
 
 
+def check_printing(sources):
+    return [
+        f"{path}:{number}: only programs print; tell an event instead"
+        for path, lines in sources.items()
+        if not PROGRAMS.match(path) and path not in MAY_NAME_STREAMS
+        for number, line in enumerate(lines, 1)
+        if PRINTS.search(re.sub(r'"(\\.|[^"\\])*"', "", line).partition("//")[0])
+    ]
+
+
 def check(root):
     """Returns every problem as "file:line: what"."""
     modules, sources = read_modules(root), read_sources(root)
@@ -256,7 +277,8 @@ def check(root):
                 problems += check_library(path, number, name, modules)
     problems += check_cycles(edges, is_split_unit)
     problems += check_cycles(headers, lambda cycle: False)
-    return problems + check_openings(sources) + check_named_files(sources)
+    problems += check_openings(sources)
+    return problems + check_named_files(sources) + check_printing(sources)
 
 
 def check_planted_faults():
@@ -282,6 +304,7 @@ def check_planted_faults():
         "libfrag/base/unit_part.h": '// Part.\n#include "libfrag/base/unit.h"\n',
         "libfrag/base/self.h": '// A cycle of headers.\n#include "libfrag/base/other.h"\n',
         "libfrag/base/other.h": '// The other.\n#include "libfrag/base/self.h"\n',
+        "libfrag/base/loud.cc": 'std::cerr << 1;\nstd::printf("");\nf("stdout");  // stderr\n',
         "libfrag/base/bare.cc": "// No license.\n",
         "libfrag/top/top.h": '// Top.\n#include "libfrag/top/parts/part.h"\n#include <xxhash.h>\n',
         "libfrag/top/parts/part.h": "#pragma once\n",
@@ -289,13 +312,15 @@ def check_planted_faults():
         '#include "libfrag/top/other.h"\n',
         "libfrag/top/other.h": "// May be included by its parts.\n#include <vector>\n",
         "server/mirror/serve.h": "// Serves, see base/unit.h.\n// And base/lost.h.\n",
-        "tools/tool.cc": '#include "server/mirror/serve.h"\n',
+        "tools/tool.cc": '#include "server/mirror/serve.h"\nstd::puts("a program");\n',
         "libfrag/unlisted/unit.cc": "",
     }
     expected = {
         f"{PAGE}:1",
         f"{PAGE}:2",
         "libfrag/base/bare.cc:1",
+        "libfrag/base/loud.cc:3",
+        "libfrag/base/loud.cc:4",
         "libfrag/base/up.cc:4",
         "libfrag/base/one.h:4",
         "libfrag/base/two.h:4",

@@ -2,18 +2,18 @@
 #include "trainer/auto/automatic.h"
 
 #include <algorithm>
-#include <cstdio>
 #include <set>
 #include <utility>
 
 #include "libfrag/base/digest.h"
+#include "libfrag/base/events.h"
 #include "libfrag/base/file.h"
-#include "libfrag/base/note.h"
+#include "libfrag/base/progress.h"
 #include "libfrag/base/shell_word.h"
 #include "libfrag/base/text.h"
 #include "libfrag/dataset/renderer.h"
-#include "libfrag/ingest/recipe_options.h"
 #include "trainer/auto/budget.h"
+#include "trainer/auto/expected_time.h"
 #include "trainer/auto/explaining.h"
 #include "trainer/auto/fair_test.h"
 #include "trainer/auto/from_scratch.h"
@@ -21,6 +21,7 @@
 #include "trainer/auto/model_folder.h"
 #include "trainer/auto/pixels/fragment_shares.h"
 #include "trainer/auto/pixels/pixel_learning.h"
+#include "trainer/auto/prepare/choices.h"
 #include "trainer/auto/prepare/preparing.h"
 #include "trainer/auto/sketches.h"
 #include "trainer/auto/training/first_stage.h"
@@ -41,17 +42,21 @@ constexpr double kSecondsOfViewsAlone = 1800;
 
 // Cutting and grouping many images takes minutes, so this comes before them. Unless the usual
 // encoder sees all of them, only that time is known.
-void tell_time(const AutoRequest& request, const Workload& work, const Recipe& recipe,
-               Choices& choices) {
+void tell_time(const AutoRequest& request, const Workload& work, const Recipe& recipe) {
   if (work.images.empty() || !request.invitation.empty()) return;
   const double seconds = 60 * request.minutes;
   const EncoderRequest& encoder = request.encoder;
   const bool is_known = encoder.from.empty() && !encoder.input && encoder.depths.empty() &&
                         !request.from_scratch && request.split.empty() &&
                         !recipe.labels.within_sources();
-  const double needed = is_known ? plan_views(work, usual_encoder_costs(), seconds).seconds
-                                 : seconds_to_prepare(work);
-  if (const auto choice = explain_overtime(work, needed, seconds, is_known)) choices.add(*choice);
+  double needed = seconds_to_prepare(work);
+  if (is_known) {
+    const ViewBudget budget = plan_views(work, usual_encoder_costs(), seconds);
+    needed = budget.seconds;
+    expect_preparation(work);
+    expect_views(work, usual_encoder_costs(), budget, false);
+  }
+  if (const auto choice = explain_overtime(work, needed, seconds, is_known)) tell_choice(*choice);
 }
 
 void check_options_for_pixels(const AutoRequest& request) {
@@ -62,8 +67,7 @@ void check_options_for_pixels(const AutoRequest& request) {
               "out --invitation, --frequencies and --depths");
 }
 
-DataRequest data_request(const AutoRequest& request, const std::optional<Pretrained>& named,
-                         Choices& choices) {
+DataRequest data_request(const AutoRequest& request, const std::optional<Pretrained>& named) {
   DataRequest data = request.data;
   data.keeps_groups = request.per_group;
   data.has_history = !request.history.empty();
@@ -72,7 +76,7 @@ DataRequest data_request(const AutoRequest& request, const std::optional<Pretrai
     begin_model(model, command);
   };
   data.before_working = [&](const Workload& work, const Recipe& recipe) {
-    tell_time(request, work, recipe, choices);
+    tell_time(request, work, recipe);
   };
   data.before_pixels = [&] { check_options_for_pixels(request); };
   return data;
@@ -81,25 +85,21 @@ DataRequest data_request(const AutoRequest& request, const std::optional<Pretrai
 class AutoRun {
  public:
   // A wrong --from or invitation is found before the images are cut.
-  AutoRun(const AutoRequest& request, Choices& choices)
+  explicit AutoRun(const AutoRequest& request)
       : request_(request),
-        choices_(choices),
         history_(request.history.empty() ? LabelHistory() : read_label_history(request.history)),
         grid_(request.invitation.empty() ? nullptr : std::make_unique<Grid>(request.invitation)),
         named_(request.encoder.from.empty() ? std::nullopt
                                             : std::optional(read_encoder(request.encoder))),
-        data_(prepare_data(data_request(request, named_, choices), request.model, choices)),
+        data_(prepare_data(data_request(request, named_), request.model)),
         catalog_(data_.folder->catalog()),
         from_{catalog_, data_.groups,
               sources_in(catalog_, request.split.empty() ? data_.learned_splits : request.split),
               data_.own_groups} {
     if (!request.history.empty() && catalog_.recipe().labels.within_sources())
       throw Error(Errc::usage, "--history is for the classes of whole images; leave it out");
-    if (std::string note = FairTest(history_, catalog_).note_on_strangers(); !note.empty())
-      data_.notes.push_back(std::move(note));
-    print_skipped(data_.skipped);
-    print_notes(data_.notes);
-    for (std::string& warning : std::exchange(data_.warnings, {})) warn(std::move(warning));
+    if (const std::string note = FairTest(history_, catalog_).note_on_strangers(); !note.empty())
+      tell_note(note);
   }
 
   Json run() {
@@ -110,17 +110,19 @@ class AutoRun {
     seen_ = seen_by_encoder();
     Learned learned = learn(unit);
     if (!data_.label_files.empty())
-      of_shares_ = test_fragment_shares(learned.classifier, {data_, from_.sources}, choices_);
-    choices_.add({"device", compute_device(), reason_for_device()});
+      of_shares_ = test_fragment_shares(learned.classifier, {data_, from_.sources});
+    tell_choice({"device", compute_device(), reason_for_device()});
     const bool trains = has_time_to_train(learned);
+    if (!trains) expect_phase("training", 0);
     if (trains) begin_training(request_.model, request_.data.command);
     Json record = write_model(learned, all_rows(learned.items.all.size()));
     if (trains) {
-      print_note(request_.model.string() +
-                 " can be used now. A network trains to improve it; if you stop that, the same "
-                 "command continues");
+      tell_status(request_.model.string() +
+                  " can be used now. A network trains to improve it; if you stop that, the same "
+                  "command continues");
       const double seconds = seconds_ - learned.planned_seconds;
-      record = write_model(learned, stage_->run(learned, seconds, key_, choices_));
+      expect_phase("training", grid_ ? 0 : seconds);
+      record = write_model(learned, stage_->run(learned, seconds, key_));
     }
     if (grid_) grid_->finish();
     end_training(request_.model, data_.folder->path(), trains);
@@ -130,27 +132,26 @@ class AutoRun {
  private:
   std::unique_ptr<Encoder> encoder_for_pixels() {
     if (request_.from_scratch) {
-      choices_.add({"encoder", "none", "as --from-scratch says, so it uses filters alone"});
+      tell_choice({"encoder", "none", "as --from-scratch says, so it uses filters alone"});
       return nullptr;
     }
     EncoderRequest wanted = request_.encoder;
     wanted.depths = "none";
     std::string problem;
-    auto encoder = open_encoder(wanted, std::exchange(named_, {}), catalog_, choices_, problem);
-    if (!encoder) warn("it uses filters alone; " + problem);
+    auto encoder = open_encoder(wanted, std::exchange(named_, {}), catalog_, problem);
+    if (!encoder) tell_warning("it uses filters alone; " + problem);
     return encoder;
   }
 
   Json run_for_pixels() {
-    choices_.add({"unit", "one class per pixel",
-                  request_.data.per_pixel ? "as --per says" : "the images have masks"});
+    tell_choice({"unit", "one class per pixel",
+                 request_.data.per_pixel ? "as --per says" : "the images have masks"});
     seen_ = seen_by_encoder();
     const LabelledImages images(data_, from_.sources);
     auto [classifier, test] =
         learn_pixels({images, encoder_for_pixels().get(),
-                      request_.encoder.precision == Precision::automatic, seconds_, request_.seed},
-                     choices_);
-    choices_.add({"device", compute_device(), reason_for_device()});
+                      request_.encoder.precision == Precision::automatic, seconds_, request_.seed});
+    tell_choice({"device", compute_device(), reason_for_device()});
     if (const auto warning = warning_of_seen(seen_)) test.verdict.warnings.push_back(*warning);
     classifier.card.verdict = to_json(test.verdict);
     const Json record =
@@ -169,12 +170,13 @@ class AutoRun {
   Report report_of(const ModelCard& card) const {
     return {.title = request_.model.string(),
             .card = card,
-            .record = {.choices = to_json(choices_), .day = day_of(std::time(nullptr))},
+            .record = {.choices = to_json(choices_in(told_)), .day = day_of(std::time(nullptr))},
             .warnings = remarks()};
   }
 
   // The verdict rests on those rows.
   Json write_model(const Learned& learned, const ItemRows& rows) {
+    const Progress writing("report", 0, "");
     const Trial all = trial_of(learned);
     FairVerdict judged = FairTest(history_, catalog_).judge(all, rows);
     const Trial& trial = judged.trial;
@@ -201,11 +203,6 @@ class AutoRun {
     return record;
   }
 
-  void warn(std::string warning) {
-    std::fprintf(stderr, "warning: %s\n", warning.c_str());
-    data_.warnings.push_back(std::move(warning));
-  }
-
   // What it has learned of these images is in every fold.
   SeenCounts seen_by_encoder() const {
     if (!named_ || named_->seen().trainings.empty()) return {};
@@ -216,30 +213,30 @@ class AutoRun {
 
   std::vector<std::string> remarks() const {
     constexpr std::size_t kNamedImages = 10;
-    std::vector<std::string> all = data_.warnings;
+    std::vector<std::string> all = told_.texts(Event::Kind::warning);
     const std::vector<SkippedImage>& skipped = data_.skipped;
     for (std::size_t i = 0; i < std::min(skipped.size(), kNamedImages); ++i)
       all.push_back("Left out " + skipped[i].name + ": " + skipped[i].reason);
     if (skipped.size() > kNamedImages)
       all.push_back("Left out " + format_count(skipped.size() - kNamedImages) +
                     " more; auto.json lists all");
-    for (const std::string& note : data_.notes) all.push_back("Note: " + note);
+    for (const std::string& note : told_.texts(Event::Kind::note)) all.push_back("Note: " + note);
     return all;
   }
 
   void tell_split() {
     if (!request_.split.empty()) {
-      choices_.add({"split", request_.split, "as --only-split says"});
+      tell_choice({"split", request_.split, "as --only-split says"});
     } else if (!data_.learned_splits.empty()) {
-      choices_.add({"split", data_.learned_splits,
-                    "the test folder is kept for: fragtrain eval " +
-                        shell_word(request_.model.string()) + " " +
-                        shell_word(data_.per_pixel ? request_.data.places.front()
-                                                   : data_.folder->path().string()) +
-                        " --split test"});
+      tell_choice({"split", data_.learned_splits,
+                   "the test folder is kept for: fragtrain eval " +
+                       shell_word(request_.model.string()) + " " +
+                       shell_word(data_.per_pixel ? request_.data.places.front()
+                                                  : data_.folder->path().string()) +
+                       " --split test"});
     } else if (catalog_.splits().size() > 1) {
-      choices_.add({"split", join(catalog_.splits(), ", "),
-                    "it learns from all images; --only-split keeps the others for a test"});
+      tell_choice({"split", join(catalog_.splits(), ", "),
+                   "it learns from all images; --only-split keeps the others for a test"});
     }
   }
 
@@ -257,15 +254,15 @@ class AutoRun {
                   "--frequencies");
     }
     if (within) {
-      choices_.add({"unit", "one class per fragment",
-                    "for maps and shares of area that are right to the pixel, use --per pixel"});
+      tell_choice({"unit", "one class per fragment",
+                   "for maps and shares of area that are right to the pixel, use --per pixel"});
       return Unit::fragment;
     }
     if (request_.per_group) {
-      choices_.add({"unit", "one class per group", "as --per says"});
+      tell_choice({"unit", "one class per group", "as --per says"});
     } else if (data_.stated_groups) {
-      choices_.add({"unit", "one class per image",
-                    "if only some images of a group show its class, use --per group"});
+      tell_choice({"unit", "one class per image",
+                   "if only some images of a group show its class, use --per group"});
     }
     return request_.per_group ? Unit::group : Unit::image;
   }
@@ -291,16 +288,14 @@ class AutoRun {
                                 (request_.split.empty() ? "" : " in the split " + request_.split);
     if (absent.size() + 2 > catalog_.classes().size())
       throw Error(Errc::bad_input, problem + "; a classifier needs images of two classes");
-    warn(problem + ", so the classifier cannot learn them");
+    tell_warning(problem + ", so the classifier cannot learn them");
     return false;
   }
 
   AskedViews asked_views(Unit unit) {
     const bool upright = catalog_.angles() == std::vector{Angle()};
     if (data_.stated_angles && !upright && unit != Unit::fragment) {
-      data_.notes.emplace_back(
-          "views are rotated by quarter turns; other --angles shape only the dataset");
-      print_note(data_.notes.back());
+      tell_note("views are rotated by quarter turns; other --angles shape only the dataset");
     }
     return {data_.stated_tile ? catalog_.recipe().tile : 0, data_.stated_angles && upright,
             request_.encoder.input.has_value()};
@@ -309,15 +304,14 @@ class AutoRun {
   void consider_training(Unit unit, bool upright) {
     if (!request_.trains) return;
     if (unit != Unit::image)
-      return choices_.add(
-          {"training", "none", "a network is trained only for one class per image"});
+      return tell_choice({"training", "none", "a network is trained only for one class per image"});
     Items items = image_items(from_);
     items.folds = folds_of_heads(items, request_.seed);
     std::optional<HeldBack> held =
         can_be_measured(items) ? hold_back(items, request_.seed) : std::nullopt;
     if (!held) {
-      return choices_.add({"training", "none",
-                           "to judge a network besides the heads, it takes about 1,000 groups"});
+      return tell_choice({"training", "none",
+                          "to judge a network besides the heads, it takes about 1,000 groups"});
     }
     stage_.emplace(NetworkTask{*data_.folder, std::move(items), std::move(*held),
                                request_.model / kModelTraining, request_.seed, upright,
@@ -328,9 +322,9 @@ class AutoRun {
     if (!stage_) return false;
     const double needed = learned.planned_seconds + stage_->least_seconds();
     if (needed <= seconds_ || stage_->has_begun(key_)) return true;
-    choices_.add({"training", "none",
-                  "there is no time for a network besides the heads; give at least --minutes " +
-                      format_fixed(std::ceil(request_.minutes * needed / seconds_), 0)});
+    tell_choice({"training", "none",
+                 "there is no time for a network besides the heads; give at least --minutes " +
+                     format_fixed(std::ceil(request_.minutes * needed / seconds_), 0)});
     return false;
   }
 
@@ -349,7 +343,7 @@ class AutoRun {
     if (!grid_) return;
     const std::int64_t workers = grid_->workers();
     seconds_ *= std::max(1.0, static_cast<double>(workers) / 2);
-    choices_.add(
+    tell_choice(
         {"grid",
          count_of(static_cast<std::uint64_t>(workers), "worker") + " at " + grid_->address(),
          workers > 1 ? "each counts as one core for --minutes"
@@ -358,13 +352,13 @@ class AutoRun {
 
   Learned learn_heads(std::unique_ptr<Encoder> encoder, const Workload& work, Unit unit) {
     if (request_.natural_frequencies)
-      choices_.add({"expect", "classes as frequent as here", "as --frequencies says"});
+      tell_choice({"expect", "classes as frequent as here", "as --frequencies says"});
     const AskedViews asked = asked_views(unit);
     count_workers();
     consider_training(unit, asked.upright);
     if (stage_) {
       key_ = key_of(*encoder, asked);
-      if (auto kept = kept_first_stage(request_.model, key_, stage_->items(), choices_))
+      if (auto kept = kept_first_stage(request_.model, key_, stage_->items()))
         return std::move(*kept);
     }
     std::optional<GridData> copy;
@@ -378,15 +372,16 @@ class AutoRun {
     }
     const double seconds =
         stage_ ? std::max(std::min(seconds_, kSecondsOfViewsAlone), seconds_ / 2) : seconds_;
-    const std::size_t earlier_choices = choices_.all().size();
+    if (stage_ && !grid_) expect_training(seconds_ / 2);
+    const std::size_t earlier_choices = choices_in(told_).size();
     Learned learned = learn_with_encoder(
         std::move(encoder),
         {*data_.folder, from_, work, unit, seconds, request_.seed, request_.encoder, asked,
-         data_.image_groups, request_.natural_frequencies, grid_.get(), on_grid},
-        choices_);
-    if (stage_)
-      keep_first_stage(request_.model, key_, learned,
-                       std::span(choices_.all()).subspan(earlier_choices));
+         data_.image_groups, request_.natural_frequencies, grid_.get(), on_grid});
+    if (stage_) {
+      const std::vector<Choice> all = choices_in(told_);
+      keep_first_stage(request_.model, key_, learned, std::span(all).subspan(earlier_choices));
+    }
     return learned;
   }
 
@@ -394,9 +389,9 @@ class AutoRun {
     const Workload work{sizes_of(from_), catalog_.classes().size(), data_.searched_groups};
     std::string problem = "leave out --from-scratch";
     if (request_.from_scratch) {
-      choices_.add({"encoder", "none", "as --from-scratch says"});
-    } else if (auto encoder = open_encoder(request_.encoder, std::exchange(named_, {}), catalog_,
-                                           choices_, problem)) {
+      tell_choice({"encoder", "none", "as --from-scratch says"});
+    } else if (auto encoder =
+                   open_encoder(request_.encoder, std::exchange(named_, {}), catalog_, problem)) {
       return learn_heads(std::move(encoder), work, unit);
     }
     if (grid_) throw Error(Errc::usage, "--invitation needs an encoder; " + problem);
@@ -404,14 +399,15 @@ class AutoRun {
     if (request_.natural_frequencies)
       throw Error(Errc::usage, "--frequencies natural needs an encoder; " + problem);
     if (!request_.encoder.depths.empty() || request_.encoder.precision == Precision::int8)
-      warn("--depths and --precision int8 have no effect without an encoder");
-    if (!request_.from_scratch) warn(problem);
+      tell_warning("--depths and --precision int8 have no effect without an encoder");
+    if (!request_.from_scratch) tell_warning(problem);
+    for (const char* phase : {"embed", "validate"}) expect_phase(phase, 0);
     Items items =
         unit == Unit::image ? image_items(from_) : fragment_items(from_, kMostFragmentItems);
     if (can_be_measured(items)) items.folds = folds_of(items, kFoldsFromScratch, request_.seed);
     const auto access = open_access({data_.folder->path().string()});
     return learn_from_scratch(*access, items, seconds_ - seconds_to_prepare(work), request_.seed,
-                              choices_, request_.model / kModelCurves);
+                              request_.model / kModelCurves);
   }
 
   Trial trial_of(const Learned& learned) const {
@@ -463,18 +459,18 @@ class AutoRun {
             {"report", (request_.model / kModelReport).string()},
             {"classes", card.classes},
             {"device", compute_device()},
-            {"choices", to_json(choices_)},
+            {"choices", to_json(choices_in(told_))},
             {"views", card.views.empty() ? Json(nullptr) : to_json(card.views)},
             {"verdict", verdict},
             {"verdict_text", text},
             {"skipped", skipped_json(data_.skipped)},
-            {"warnings", data_.warnings},
-            {"notes", data_.notes},
+            {"warnings", told_.texts(Event::Kind::warning)},
+            {"notes", told_.texts(Event::Kind::note)},
             {"copies", copies}};
   }
 
   const AutoRequest& request_;
-  Choices& choices_;
+  const Transcript told_{};
   const LabelHistory history_;
   const std::unique_ptr<Grid> grid_;
   std::optional<Pretrained> named_;
@@ -491,14 +487,15 @@ class AutoRun {
 
 }  // namespace
 
-Json make_classifier(const AutoRequest& request, Choices& choices) {
+Json make_classifier(const AutoRequest& request) {
   check_model_folder(request.model, request.data);
   try {
-    return AutoRun(request, choices).run();
+    const WholeRun whole;
+    return AutoRun(request).run();
   } catch (const Error&) {
     const std::filesystem::path previous = request.model / kModelPrevious;
     if (std::filesystem::exists(previous / kModelWeights))
-      print_note("the earlier classifier is in " + previous.string());
+      tell_status("the earlier classifier is in " + previous.string());
     throw;
   }
 }

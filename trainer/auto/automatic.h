@@ -8,7 +8,6 @@
 #include <filesystem>
 #include <string>
 
-#include "trainer/auto/prepare/choices.h"
 #include "trainer/auto/prepare/preparing_types.h"
 #include "trainer/encoders/embedding/encoder.h"
 
@@ -31,8 +30,8 @@ struct AutoRequest {
 };
 
 // Writes the model's folder, and returns the content of its auto.json. Notes, warnings and images
-// that are left out are printed to standard error at once. After an error or a stop signal, the
+// that are left out are told as events at once. After an error or a stop signal, the
 // same request continues with the features and rounds that were kept.
-Json make_classifier(const AutoRequest& request, Choices& choices);
+Json make_classifier(const AutoRequest& request);
 
 }  // namespace frag::trainer

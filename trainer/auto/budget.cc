@@ -31,21 +31,6 @@ ImageSize median_size(std::vector<ImageSize> images) {
   return *middle;
 }
 
-// Of choosing, measuring and fitting the head of one scale. With few items, kSecondsPerView has it.
-double seconds_of_heads(const Workload& work, const EncoderCosts& encoder) {
-  // Five outer folds learn from 4/5 and from 2/5 of the items, and the last head from all.
-  constexpr double kChoices = 6, kFitsOfAll = 7;
-  constexpr double kPassesOfLogistic = 110, kPassesOfRidge = 3;
-  const auto items = static_cast<double>(work.groups.value_or(work.images.size()));
-  if (items < kManyItems) return 0;
-  const double compared = std::min(items, static_cast<double>(kMostComparedItems));
-  const double logistic = (kFitsOfAll * items + kChoices * compared) * kPassesOfLogistic *
-                          static_cast<double>(work.classes);
-  const double ridge = kChoices * kPassesOfRidge * compared * compared;
-  return (work.measures_twice ? 2 : 1) * (logistic + ridge) *
-         static_cast<double>(encoder.feature_count) / kOperationsPerSecond;
-}
-
 // A scale with as many views as are worth their time.
 struct Wish {
   ViewScale scale;
@@ -113,6 +98,20 @@ std::vector<std::int64_t> inputs_for(const Workload& work, const EncoderCosts& e
 double seconds_of(const ViewScale& scale, const EncoderCosts& encoder) {
   const auto operations = static_cast<double>(encoder.operations(scale.input));
   return static_cast<double>(scale.most) * (operations / kOperationsPerSecond + kSecondsPerView);
+}
+
+double seconds_of_heads(const Workload& work, const EncoderCosts& encoder) {
+  // Five outer folds learn from 4/5 and from 2/5 of the items, and the last head from all.
+  constexpr double kChoices = 6, kFitsOfAll = 7;
+  constexpr double kPassesOfLogistic = 110, kPassesOfRidge = 3;
+  const auto items = static_cast<double>(work.groups.value_or(work.images.size()));
+  if (items < kManyItems) return 0;
+  const double compared = std::min(items, static_cast<double>(kMostComparedItems));
+  const double logistic = (kFitsOfAll * items + kChoices * compared) * kPassesOfLogistic *
+                          static_cast<double>(work.classes);
+  const double ridge = kChoices * kPassesOfRidge * compared * compared;
+  return (work.measures_twice ? 2 : 1) * (logistic + ridge) *
+         static_cast<double>(encoder.feature_count) / kOperationsPerSecond;
 }
 
 double seconds_to_prepare(const Workload& work) {

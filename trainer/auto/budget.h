@@ -38,6 +38,10 @@ struct ViewBudget {
 // What the views of one image take.
 double seconds_of(const ViewScale& scale, const EncoderCosts& encoder);
 
+// What choosing, measuring and fitting the head of one scale take. With few items, it is 0, because
+// seconds_of() includes it.
+double seconds_of_heads(const Workload& work, const EncoderCosts& encoder);
+
 // What cutting, auditing, grouping and decoding take, whatever the views. Slides do not count: most
 // of their time goes to reading them once, which no choice shortens.
 double seconds_to_prepare(const Workload& work);

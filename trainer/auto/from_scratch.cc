@@ -8,6 +8,7 @@
 #include "libfrag/base/formats/csv_text.h"
 #include "libfrag/base/progress.h"
 #include "libfrag/base/text.h"
+#include "trainer/auto/prepare/choices.h"
 #include "trainer/auto/scratch_fragments.h"
 #include "trainer/auto/scratch_plan.h"
 #include "trainer/data/dyes.h"
@@ -161,11 +162,15 @@ std::vector<float> scratch_map(Network& network, const ScratchFragments& fragmen
 }  // namespace
 
 Learned learn_from_scratch(Access& access, const Items& items, double seconds, std::uint64_t seed,
-                           Choices& choices, const std::filesystem::path& curves) {
+                           const std::filesystem::path& curves) {
   const Catalog& catalog = access.catalog();
   const std::size_t classes = catalog.classes().size();
   const ScratchPlan plan = plan_scratch(catalog, items, seconds, seed);
-  choices.add(plan.choice);
+  tell_choice(plan.choice);
+  const double steps = static_cast<double>((plan.folds + 1) * plan.per_epoch) *
+                       static_cast<double>(plan.settings.epochs) /
+                       static_cast<double>(plan.settings.batch);
+  expect_phase("training", steps * seconds_of_step(plan.shape, classes, plan.settings.batch));
   const ScratchFragments fragments =
       read_scratch_fragments(access, items, plan.shape, plan.per_source, seed);
 

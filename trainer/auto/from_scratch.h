@@ -9,7 +9,6 @@
 
 #include "libfrag/fetch/access.h"
 #include "trainer/auto/learned.h"
-#include "trainer/auto/prepare/choices.h"
 
 namespace frag::trainer {
 
@@ -18,6 +17,6 @@ namespace frag::trainer {
 // choice "training". Throws Errc::interrupted after a stop signal, else as read_fragments().
 // If `curves` is given, that table is written after every epoch.
 Learned learn_from_scratch(Access& access, const Items& items, double seconds, std::uint64_t seed,
-                           Choices& choices, const std::filesystem::path& curves = {});
+                           const std::filesystem::path& curves = {});
 
 }  // namespace frag::trainer

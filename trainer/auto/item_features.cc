@@ -10,6 +10,7 @@
 #include "libfrag/base/stop.h"
 #include "libfrag/dataset/renderer.h"
 #include "libfrag/dataset/withdrawn.h"
+#include "trainer/auto/usual_encoder.h"
 #include "trainer/model/views.h"
 
 namespace frag::trainer {
@@ -109,7 +110,14 @@ void ItemEmbedder::embed_images(const ScaleList& scales, const ItemRows& rows,
   for (const std::uint32_t row : rows) {
     for (const std::uint32_t source : items_.all[row].sources) jobs.push_back({row, source});
   }
-  Progress progress("embed", jobs.size(), "images");
+  double seconds = 0;
+  for (const std::size_t scale : scales) {
+    const auto lacking =
+        std::ranges::count_if(jobs, [&](const Job& job) { return !bags[scale].has(job.item); });
+    if (lacking > 0 && grid_ == nullptr)
+      seconds += static_cast<double>(lacking) * seconds_of(scales_[scale], costs_of(network_));
+  }
+  Progress progress("embed", jobs.size(), "images", seconds);
   const auto work = [&](Job& job) {
     throw_if_stopped();
     const auto pixels = read_source(store_, job.source);

@@ -2,15 +2,15 @@
 #include "trainer/auto/test_images.h"
 
 #include <algorithm>
-#include <cstdio>
 #include <utility>
 
+#include "libfrag/base/events.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
 #include "libfrag/dataset/layout.h"
 #include "libfrag/dataset/recipe/recipe_toml.h"
 #include "libfrag/export/shards/local_shards.h"
-#include "libfrag/ingest/recipe_options.h"
+#include "trainer/auto/prepare/choices.h"
 #include "trainer/auto/prepare/preparing.h"
 
 namespace frag::trainer {
@@ -51,13 +51,9 @@ TestImages::TestImages(const std::vector<std::string>& places, const ModelCard& 
   Json recipe = keys_as_in_training(card, !per_pixel && card.views.empty());
   if (per_pixel) recipe.erase("angles");
   write_file_atomic(request.recipe, keys_to_toml(recipe));
-  Choices choices(stderr);
-  data_ = prepare_data(request, folder_.path(), choices);
-  print_skipped(data_.skipped);
-  print_notes(data_.notes);
-  print_notes(data_.warnings);
+  data_ = prepare_data(request, folder_.path());
   if (data_.folder->catalog().splits().size() > 1)
-    choices.add({"split", asked.split, "the folders are splits; --split names another"});
+    tell_choice({"split", asked.split, "the folders are splits; --split names another"});
 }
 
 TestPlaces::TestPlaces(std::vector<std::string> places, const ModelCard& card,

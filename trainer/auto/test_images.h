@@ -17,7 +17,7 @@ namespace frag::trainer {
 class TestImages {
  public:
   // `keys` may name labels and groups; else the survey finds them. If folders are splits, only that
-  // of `asked` is tested. Prints notes on standard error. Errors as prepare_data().
+  // of `asked` is tested. Errors as prepare_data().
   TestImages(const std::vector<std::string>& places, const ModelCard& card,
              std::vector<KeyText> keys, const EvaluationRequest& asked, bool per_pixel);
 

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "libfrag/dataset/fragment_shape.h"
+#include "trainer/auto/prepare/choices.h"
 
 namespace frag::trainer {
 namespace {
@@ -56,15 +57,14 @@ FeatureHome home_under_layers(const Encoder& encoder, const Network& network) {
 }
 
 std::unique_ptr<Encoder> open_encoder(EncoderRequest request, std::optional<Pretrained> named,
-                                      const Catalog& catalog, Choices& choices,
-                                      std::string& problem) {
+                                      const Catalog& catalog, std::string& problem) {
   if (named) {
     auto encoder = std::make_unique<Encoder>(request, std::move(*named), catalog);
-    choices.add({"encoder", request.from, "as --from says"});
+    tell_choice({"encoder", request.from, "as --from says"});
     return encoder;
   }
   if (natural_channels(catalog) > 3) {
-    choices.add({"encoder", "none", "DINOv2-S takes at most three channels"});
+    tell_choice({"encoder", "none", "DINOv2-S takes at most three channels"});
     problem =
         "without an encoder, a classifier needs many more images; to use one, name up to "
         "three channels, as in --channels 0,1,4";
@@ -76,7 +76,7 @@ std::unique_ptr<Encoder> open_encoder(EncoderRequest request, std::optional<Pret
     encoder = std::make_unique<Encoder>(request, std::move(usual), catalog);
   } catch (const Error& error) {
     if (!is_trouble_with_hub(error)) throw;
-    choices.add({"encoder", "none", "the Hugging Face hub does not deliver DINOv2-S"});
+    tell_choice({"encoder", "none", "the Hugging Face hub does not deliver DINOv2-S"});
     problem = std::string(
                   "without an encoder, a classifier needs many more images. To bring it, "
                   "download config.json, preprocessor_config.json and model.safetensors "
@@ -85,7 +85,7 @@ std::unique_ptr<Encoder> open_encoder(EncoderRequest request, std::optional<Pret
               " into a folder, and add --from FOLDER --force. The cause: " + error.what();
     return nullptr;
   }
-  choices.add({"encoder", "DINOv2-S", "it suits most kinds of images; --from names another"});
+  tell_choice({"encoder", "DINOv2-S", "it suits most kinds of images; --from names another"});
   return encoder;
 }
 

@@ -8,7 +8,6 @@
 #include <string>
 
 #include "trainer/auto/budget.h"
-#include "trainer/auto/prepare/choices.h"
 #include "trainer/encoders/embedding/encoder.h"
 
 namespace frag::trainer {
@@ -28,7 +27,6 @@ FeatureHome home_under_layers(const Encoder& encoder, const Network& network);
 // The encoder with the weights `named`, or else DINOv2-S. Null if that one cannot be had or
 // does not suit the images; `problem` then says why, and what to do. Errors as Encoder.
 std::unique_ptr<Encoder> open_encoder(EncoderRequest request, std::optional<Pretrained> named,
-                                      const Catalog& catalog, Choices& choices,
-                                      std::string& problem);
+                                      const Catalog& catalog, std::string& problem);
 
 }  // namespace frag::trainer

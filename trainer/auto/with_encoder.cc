@@ -12,9 +12,11 @@
 #include "libfrag/base/text.h"
 #include "trainer/auto/budget.h"
 #include "trainer/auto/eight_bits.h"
+#include "trainer/auto/expected_time.h"
 #include "trainer/auto/explaining.h"
 #include "trainer/auto/heads/selection.h"
 #include "trainer/auto/item_features.h"
+#include "trainer/auto/prepare/choices.h"
 #include "trainer/auto/usual_encoder.h"
 #include "trainer/data/input_match.h"
 #include "trainer/data/texture.h"
@@ -106,12 +108,12 @@ std::vector<float> map_of(LearningSet set, const Candidate& chosen) {
 
 class EncoderLearner {
  public:
-  EncoderLearner(std::unique_ptr<Encoder> encoder, const EncoderTask& task, Choices& choices)
-      : network_(network_for(*encoder, task)), task_(task), choices_(choices) {
+  EncoderLearner(std::unique_ptr<Encoder> encoder, const EncoderTask& task)
+      : network_(network_for(*encoder, task)), task_(task) {
     if (chooses_depths()) network_.set_depths(network_.usual_depths());
     task.unit == Unit::fragment ? plan_for_fragments() : plan_for_images();
     if (task.encoder.precision == Precision::automatic && int8_is_faster(network_.card()))
-      choices.add(try_eight_bits(network_, task.dataset, items_, budget_.whole()));
+      tell_choice(try_eight_bits(network_, task.dataset, items_, budget_.whole()));
     home_ = home_under_layers(*encoder, network_);
     encoder.reset();  // frees a copy of the weights
   }
@@ -172,13 +174,14 @@ class EncoderLearner {
     if (const std::uint64_t bytes = bytes_of_bags();
         bytes > kMostBytesOfDepths && chooses_depths() && !network_.card().depths.empty()) {
       network_.set_depths({});
-      choices_.add({"depths", "none",
-                    "their features would need " + format_bytes(bytes) +
-                        " of memory; --depths usual takes them"});
+      tell_choice({"depths", "none",
+                   "their features would need " + format_bytes(bytes) +
+                       " of memory; --depths usual takes them"});
       plan();
     }
-    choices_.add(explain_budget(budget_, task_.seconds));
-    if (budget_.shrinks_input) choices_.add(explain_shrinking(budget_, network_.card().input));
+    expect_views(work, encoder_costs(), budget_, task_.grid != nullptr);
+    tell_choice(explain_budget(budget_, task_.seconds));
+    if (budget_.shrinks_input) tell_choice(explain_shrinking(budget_, network_.card().input));
   }
 
   void plan_for_fragments() {
@@ -188,9 +191,11 @@ class EncoderLearner {
     budget_ = {.scales = {{.tile = 0, .input = costs.input}}, .roles = {ScaleRole::given}};
     const double expected =
         to_prepare + static_cast<double>(items_.all.size()) * seconds_of(budget_.whole(), costs);
-    choices_.add({"embed", count_of(items_.all.size(), "fragment"),
-                  "spread over classes and images; about " + format_seconds(std::round(expected)) +
-                      " on two cores"});
+    expect_phase("embed", task_.grid != nullptr ? 0 : expected - to_prepare);
+    expect_heads(task_.work, costs, 1);
+    tell_choice({"embed", count_of(items_.all.size(), "fragment"),
+                 "spread over classes and images; about " + format_seconds(std::round(expected)) +
+                     " on two cores"});
   }
 
   // A smaller input replaces the usual one, unless folds disagree.
@@ -242,21 +247,21 @@ class EncoderLearner {
   }
 
   void explain(const HeadChoice& choice, const LearningSet& set) {
-    for (Choice& saving : explain_savings(choice, budget_)) choices_.add(std::move(saving));
+    for (Choice& saving : explain_savings(choice, budget_)) tell_choice(std::move(saving));
     if (ModelCard card = network_.card(); !card.depths.empty()) {
       card.depths = depths_of(choice.compared.chosen);
-      choices_.add(explain_depths(choice.compared, set, card));
+      tell_choice(explain_depths(choice.compared, set, card));
     }
-    if (task_.unit != Unit::fragment) choices_.add(explain_scales(choice.compared, budget_.scales));
-    choices_.add(explain_heads(choice.compared, budget_.scales));
+    if (task_.unit != Unit::fragment) tell_choice(explain_scales(choice.compared, budget_.scales));
+    tell_choice(explain_heads(choice.compared, budget_.scales));
   }
 
   OuterFolds measure(LearningSet& set) {
     const std::size_t folds = std::set(set.folds.begin(), set.folds.end()).size();
-    choices_.add({"measure", count_of(folds, "fold"),
-                  std::string("each ") + name_of(task_.unit) +
-                      " is tested once, by views and heads that were chosen without its group"});
-    Progress progress("measure", folds, "folds");
+    tell_choice({"measure", count_of(folds, "fold"),
+                 std::string("each ") + name_of(task_.unit) +
+                     " is tested once, by views and heads that were chosen without its group"});
+    Progress progress("validate", folds, "folds");
     return measure_choice(set, [&] { progress.add(1); });
   }
 
@@ -311,7 +316,6 @@ class EncoderLearner {
   Network network_;
   FeatureHome home_;
   const EncoderTask& task_;
-  Choices& choices_;
   Items items_;
   ViewBudget budget_;
   std::optional<std::size_t> attended_;  // as in LearningSet
@@ -323,9 +327,8 @@ std::vector<std::uint32_t> folds_of_heads(const Items& items, std::uint64_t seed
   return folds_of(items, items.all.size() <= kFewItems ? kFoldsOfFew : kFoldsOfMany, seed);
 }
 
-Learned learn_with_encoder(std::unique_ptr<Encoder> encoder, const EncoderTask& task,
-                           Choices& choices) {
-  return EncoderLearner(std::move(encoder), task, choices).run();
+Learned learn_with_encoder(std::unique_ptr<Encoder> encoder, const EncoderTask& task) {
+  return EncoderLearner(std::move(encoder), task).run();
 }
 
 }  // namespace frag::trainer

@@ -10,7 +10,6 @@
 
 #include "libfrag/dataset/folder.h"
 #include "trainer/auto/learned.h"
-#include "trainer/auto/prepare/choices.h"
 #include "trainer/encoders/embedding/encoder.h"
 #include "trainer/grid/grid.h"
 
@@ -35,7 +34,6 @@ struct EncoderTask {
 // Those in which learn_with_encoder() measures.
 std::vector<std::uint32_t> folds_of_heads(const Items& items, std::uint64_t seed);
 
-Learned learn_with_encoder(std::unique_ptr<Encoder> encoder, const EncoderTask& task,
-                           Choices& choices);
+Learned learn_with_encoder(std::unique_ptr<Encoder> encoder, const EncoderTask& task);
 
 }  // namespace frag::trainer

@@ -59,8 +59,7 @@ AutoRequest auto_request(const AutoArguments& arguments) {
 
 void run_auto(const AutoArguments& arguments) {
   use_compute(arguments.threads, arguments.device);
-  Choices choices(arguments.json ? stderr : stdout);
-  const Json record = make_classifier(auto_request(arguments), choices);
+  const Json record = make_classifier(auto_request(arguments));
   const auto text = [&](const char* key) { return record[key].get<std::string>(); };
   if (arguments.json) {
     std::printf("%s\n", json_text(record, 2).c_str());

@@ -2,9 +2,9 @@
 #include <cstdio>
 #include <memory>
 
+#include "libfrag/base/events.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/formats/text_table.h"
-#include "libfrag/base/note.h"
 #include "libfrag/base/text.h"
 #include "libfrag/cli/help.h"
 #include "trainer/commands/commands.h"
@@ -68,7 +68,7 @@ void run_count(const CountArguments& arguments) {
                                {"interval_of_points", {one.by_points.low, one.by_points.high}}});
   }
   json["notes"] = named.notes;
-  for (const std::string& note : named.notes) print_note(note);
+  tell_notes(named.notes);
   const std::string text = arguments.json
                                ? json_text(json, 2)
                                : table.text() + "\n" + cli::wrapped(scope, kTerminalWidth, 0, 0);

@@ -5,6 +5,7 @@
 #include <cstdio>
 #include <memory>
 
+#include "libfrag/base/events.h"
 #include "libfrag/base/text.h"
 #include "trainer/commands/aggregator_access.h"
 #include "trainer/commands/commands.h"
@@ -47,7 +48,7 @@ Embedded embed_or_advise(const EmbedArguments& arguments, Access& access, Grid* 
 
 void run(const EmbedArguments& arguments) {
   use_compute(arguments.threads, arguments.device);
-  if (!arguments.json) print_device();
+  if (!arguments.json) tell_device();
   std::optional<Grid> grid;
   if (!arguments.invitation.empty()) grid.emplace(arguments.invitation);
   const auto access = open_access(arguments.places, "", kEmbeddingCacheBytes);
@@ -55,8 +56,7 @@ void run(const EmbedArguments& arguments) {
   const auto [folder, fragments, computed] =
       embed_or_advise(arguments, *access, grid ? &*grid : nullptr);
   const std::chrono::duration<double> took = std::chrono::steady_clock::now() - began;
-  for (const std::string& note : access->notes())
-    std::fprintf(stderr, "fragtrain: %s\n", note.c_str());
+  for (const std::string& note : access->notes()) tell_status(note);
   const Json& encoder = folder.description();
   const std::string root = std::filesystem::absolute(folder.path()).parent_path();
   if (arguments.json) {

@@ -52,7 +52,7 @@ void eval_pixels(const EvalArguments& arguments) {
 
 void run(const EvalArguments& arguments) {
   use_compute(arguments.threads, arguments.device);
-  if (!arguments.json) print_device();
+  if (!arguments.json) tell_device();
   if (classifies_pixels(arguments.weights)) return eval_pixels(arguments);
   Classifier classifier = open_classifier(arguments.weights);
   const ModelCard& card = classifier.card();
@@ -66,7 +66,7 @@ void run(const EvalArguments& arguments) {
   const std::optional<double> joules = energy.take();
   for (const std::string& note : access->notes())
     std::fprintf(stderr, "fragtrain: %s\n", note.c_str());
-  print_remarks(evaluation);
+  tell_remarks(evaluation);
   if (predictions) {
     const bool of_fragments = evaluation.trial.unit == "fragment";
     predictions->write(

@@ -6,8 +6,8 @@
 #include <optional>
 #include <utility>
 
+#include "libfrag/base/events.h"
 #include "libfrag/base/file.h"
-#include "libfrag/base/note.h"
 #include "libfrag/base/text.h"
 #include "trainer/commands/commands.h"
 #include "trainer/fit/run_folder.h"
@@ -32,10 +32,10 @@ std::string exported(const Classifier& classifier, const std::string& form) {
 
 void note_missing_loader() {
   if (std::pair(TORCH_VERSION_MAJOR, TORCH_VERSION_MINOR) < std::pair(2, 16)) return;
-  print_note("PyTorch " + std::to_string(TORCH_VERSION_MAJOR) + "." +
-             std::to_string(TORCH_VERSION_MINOR) +
-             " has no torch.jit.load, so it cannot load this file in Python; use --to onnx or --to "
-             "safetensors for it");
+  tell_note("PyTorch " + std::to_string(TORCH_VERSION_MAJOR) + "." +
+            std::to_string(TORCH_VERSION_MINOR) +
+            " has no torch.jit.load, so it cannot load this file in Python; use --to onnx or --to "
+            "safetensors for it");
 }
 
 void print_view_inputs(const ViewPlan& plan) {

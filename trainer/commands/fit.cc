@@ -2,6 +2,7 @@
 #include <cstdio>
 #include <memory>
 
+#include "libfrag/base/events.h"
 #include "trainer/commands/commands.h"
 #include "trainer/fit/cross_validation.h"
 #include "trainer/nn/compute.h"
@@ -15,15 +16,14 @@ void run(FitConfig config, bool distributed) {
   use_compute(config.threads, config.device);
   if (group && group->rank() > 0) {  // rank 0 prints and writes the run
     std::printf("rank %d, ", group->rank());
-    print_device();
+    tell_device();
     config.quiet = true;
     config.existing = Existing::overwrite;
   }
   if (!config.training.contains("precision")) config.training["precision"] = "auto";
   const auto access = open_access(config.places);
   fit_all(config, *access);
-  for (const std::string& note : access->notes())
-    std::fprintf(stderr, "fragtrain: %s\n", note.c_str());
+  for (const std::string& note : access->notes()) tell_status(note);
 }
 
 // Stores the option's value in `given`, under its key.

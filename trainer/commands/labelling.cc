@@ -7,8 +7,8 @@
 #include <cstdio>
 #include <memory>
 
+#include "libfrag/base/events.h"
 #include "libfrag/base/file.h"
-#include "libfrag/base/note.h"
 #include "libfrag/base/stop.h"
 #include "libfrag/base/text.h"
 #include "libfrag/image/encode.h"
@@ -65,9 +65,7 @@ void run_sort(const LabellingArguments& arguments) {
     return arguments.labels.empty() ? LabelHistory() : read_label_history(arguments.labels);
   };
   history();  // a wrong table is found before the features are computed
-  const bool prints_json = arguments.json || arguments.serves;
-  Choices choices(prints_json ? stderr : stdout);
-  const Sorter sorter(arguments.request, 60 * arguments.minutes, choices);
+  const Sorter sorter(arguments.request, 60 * arguments.minutes);
   const std::filesystem::path table = arguments.request.folder / "proposals.csv";
   const auto sorted = [&](const LabelHistory& labels) {
     Sorting sorting = sorter.sort(labels);
@@ -77,7 +75,7 @@ void run_sort(const LabellingArguments& arguments) {
   const auto as_json = [&](const std::string& /*line*/) {
     Json json = to_json(sorted(history()), sorter.layout());
     json["skipped"] = skipped_json(sorter.data().skipped);
-    json["notes"] = sorter.data().notes;
+    json["notes"] = sorter.notes();
     return json;
   };
   if (arguments.serves) return serve_lines(as_json);
@@ -85,8 +83,8 @@ void run_sort(const LabellingArguments& arguments) {
   const LabelHistory labels = history();
   const Sorting sorting = sorted(labels);
   if (!sorting.strangers.empty()) {
-    print_note(arguments.labels + " names " + count_of(sorting.strangers.size(), "image") +
-               " that the folder lacks, for example " + sorting.strangers.front());
+    tell_note(arguments.labels + " names " + count_of(sorting.strangers.size(), "image") +
+              " that the folder lacks, for example " + sorting.strangers.front());
   }
   std::printf("%stable    %s\n", format_sorting(sorting, sorter.layout()).c_str(), table.c_str());
 }
@@ -97,10 +95,9 @@ void run_paint(const LabellingArguments& arguments) {
   if (!is_mask_pattern(arguments.labels))
     throw Error(Errc::usage,
                 "--labels must lead from an image to its mask, as in 'strokes/{stem}.png'");
-  Choices choices(arguments.json || arguments.serves ? stderr : stdout);
   LabellingRequest request = arguments.request;
   request.encoder.depths = "none";
-  Painter painter(request, arguments.labels, choices);
+  Painter painter(request, arguments.labels);
   const std::filesystem::path file = request.folder / "preview.png";
   const auto answer = [&](const std::string& name) {
     const Preview preview = painter.preview(name);
@@ -132,6 +129,7 @@ void add_labelling_options(cli::Command& command, LabellingArguments& arguments,
       .value_name("FILE");
   command.flag("--serve", arguments.serves,
                "Keep running; print a line of JSON for each line on standard input, " + of_line);
+  command.prints_data([&arguments] { return arguments.serves; });
   command.option("--seed", request.seed, "Seed of the random choices");
   command.flag("--json", arguments.json, "Print JSON");
   add_encoder(command, request.encoder, "DINOv2-S, 84 MiB from the Hugging Face hub");

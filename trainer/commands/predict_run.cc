@@ -110,7 +110,7 @@ void PredictRun::finish(Json images, const Json& more, const std::string& summar
     json.update(more);
     std::printf("%s\n", json_text(json, 2).c_str());
   } else if (!arguments_.output.empty()) {
-    print_device();
+    tell_device();
     std::printf("%s\n", summary.c_str());
   }
   remarks_.print();

@@ -5,6 +5,7 @@
 #include <cstdio>
 #include <memory>
 
+#include "libfrag/base/events.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
 #include "trainer/commands/commands.h"
@@ -23,15 +24,14 @@ struct ProbeArguments {
 
 void run(const ProbeArguments& arguments) {
   use_compute(arguments.threads, arguments.device);
-  print_device();
+  tell_device();
   require_writable(arguments.output);
   const auto access = open_access(arguments.places);
   const auto began = std::chrono::steady_clock::now();
   const Probe fitted = probe(arguments.request, *access);
   const std::chrono::duration<double> took = std::chrono::steady_clock::now() - began;
   write_file_atomic(arguments.output, fitted.network.weights());
-  for (const std::string& note : access->notes())
-    std::fprintf(stderr, "fragtrain: %s\n", note.c_str());
+  for (const std::string& note : access->notes()) tell_status(note);
   std::printf("%s: last layer fitted to %s in %s\n", fitted.network.card().model.c_str(),
               count_of(fitted.fragments, "fragment").c_str(), format_seconds(took.count()).c_str());
   if (fitted.validation)

@@ -6,8 +6,8 @@
 #include <optional>
 #include <set>
 
+#include "libfrag/base/events.h"
 #include "libfrag/base/file.h"
-#include "libfrag/base/note.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
 #include "libfrag/cli/connection_options.h"
@@ -45,7 +45,7 @@ std::string title_of(const ReportArguments& arguments) {
 
 void write_figures(const Report& report, const std::filesystem::path& folder) {
   if (report.verdict == nullptr || !report.verdict->accuracy)
-    return print_note("there are no figures; they need a dataset with three groups in each class");
+    return tell_note("there are no figures; they need a dataset with three groups in each class");
   std::set<std::string> written;
   for (const Figure& figure : draw_figures(*report.verdict, report.trial)) {
     write_file_atomic(folder / figure.name, figure.file());
@@ -55,7 +55,7 @@ void write_figures(const Report& report, const std::filesystem::path& folder) {
   for (const auto& entry : std::filesystem::directory_iterator(folder)) {
     const std::string name = entry.path().filename().string();
     if ((name.starts_with("roc-") || name == "confusion.svg") && !written.contains(name))
-      print_note(entry.path().string() + " is not of this report; give each report its own folder");
+      tell_note(entry.path().string() + " is not of this report; give each report its own folder");
   }
 }
 
@@ -107,14 +107,14 @@ void run(const ReportArguments& arguments) {
   std::optional<Measurement> measured;
   if (!arguments.places.empty()) {
     access = open_access(test.places());
-    if (!arguments.json) print_device();
+    if (!arguments.json) tell_device();
     measured = measure(classifier, *access, arguments.request);
     test.add_warnings(*measured);
     add_measurement(report, *measured, classifier.network, access->catalog());
     for (const std::string& note : access->notes())
       std::fprintf(stderr, "fragtrain: %s\n", note.c_str());
     warn_of_leaks(test.places(), access->catalog(), *measured);
-    print_remarks(*measured);
+    tell_remarks(*measured);
   }
   std::optional<Verdict> stored;
   if (!measured && !report.card.verdict.is_null())

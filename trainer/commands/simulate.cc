@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "libfrag/base/events.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/progress.h"
 #include "libfrag/base/text.h"
@@ -48,8 +49,7 @@ FleetSettings fleet_of(const SimulateArguments& arguments, const rounds::JobSpec
   fleet.workers = arguments.workers.value_or(job.nodes);
   if (!arguments.aggregator.empty()) {
     take_speeds(fleet, AggregatorLink(arguments.aggregator, arguments.token).status());
-    std::fprintf(stderr, "fragtrain: fragments per second of the last job's workers: %s\n",
-                 fleet.speeds.c_str());
+    tell_status("fragments per second of the last job's workers: " + fleet.speeds);
   }
   draw_speeds(fleet);
   return fleet;
@@ -163,7 +163,7 @@ std::string suggest_quorum(const SimulatedJob& trained, const PreparedJob& job,
 
 void run(const SimulateArguments& arguments) {
   use_compute(arguments.threads, arguments.device);
-  if (!arguments.json) print_device();
+  if (!arguments.json) tell_device();
   const JobFile file =
       read_job_file(arguments.job_file, arguments.places.empty() ? "" : arguments.places.front());
   for (const std::string& output : {arguments.weights, arguments.page}) {

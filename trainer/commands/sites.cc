@@ -21,8 +21,7 @@ struct LeadArguments {
 
 void run_lead(const LeadArguments& arguments) {
   use_compute(0);
-  Choices choices(arguments.json ? stderr : stdout);
-  const Json record = lead_sites(arguments.request, choices);
+  const Json record = lead_sites(arguments.request);
   const auto text = [&](const char* key) { return record[key].get<std::string>(); };
   if (arguments.json) {
     std::printf("%s\n", json_text(record, 2).c_str());
@@ -44,7 +43,7 @@ void run_site(const SiteArguments& arguments) {
   use_compute(arguments.threads, arguments.device);
   SiteRequest request = arguments.request;
   request.choices.data.places = {arguments.images};
-  if (!request.json) print_device();
+  if (!request.json) tell_device();
   Json record = take_part(request);
   record["device"] = compute_device();
   if (request.json) std::printf("%s\n", json_text(record, 2).c_str());

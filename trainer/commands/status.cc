@@ -7,12 +7,12 @@
 #include "libfrag/weights/optimiser_tensors.h"
 #include "trainer/commands/aggregator_access.h"
 #include "trainer/commands/commands.h"
+#include "trainer/commands/job_watch.h"
 #include "trainer/distributed/client/aggregator_link.h"
 #include "trainer/distributed/client/retry_policy.h"
 #include "trainer/distributed/client/sites/sites_link.h"
 #include "trainer/distributed/client/sites/sites_table.h"
 #include "trainer/distributed/status/job_table.h"
-#include "trainer/distributed/status/job_watch.h"
 
 namespace frag::trainer {
 namespace {

@@ -3,6 +3,7 @@
 #include <cstdio>
 #include <memory>
 
+#include "libfrag/base/events.h"
 #include "libfrag/base/stop.h"
 #include "libfrag/base/text.h"
 #include "libfrag/fetch/places.h"
@@ -84,9 +85,7 @@ void require_done(const rounds::JobStatus& status, const std::string& weights) {
 
 void submit_job(const JobFile& file, AggregatorLink& link, const Submission& submission) {
   if (!std::ranges::all_of(file.job.mirrors, is_mirror)) {
-    std::fprintf(stderr,
-                 "fragtrain: note: workers ignore folders in \"mirrors\"; start them with "
-                 "--mirror FOLDER\n");
+    tell_note("workers ignore folders in \"mirrors\"; start them with --mirror FOLDER");
   }
   if (!submission.weights.empty()) check_final_weights(submission.weights, file.module);
   const PreparedJob prepared = prepare_job(file);

@@ -4,6 +4,7 @@
 #include <memory>
 #include <optional>
 
+#include "libfrag/base/events.h"
 #include "libfrag/base/text.h"
 #include "libfrag/cli/connection_options.h"
 #include "trainer/commands/aggregator_access.h"
@@ -91,9 +92,9 @@ void name_others(const Sweep& sweep, const SweepBag& bag) {
   for (const SweepRow& row : sweep.rows()) names.push_back(row.run);
   const std::vector<std::string> others = bag.others(names);
   if (others.empty()) return;
-  std::fprintf(stderr, "fragtrain: note: ignoring %s that %s not belong to this sweep: %s\n",
-               count_of(others.size(), "run").c_str(), others.size() == 1 ? "does" : "do",
-               join(others, ", ").c_str());
+  tell_note("ignoring " + count_of(others.size(), "run") + " that " +
+            (others.size() == 1 ? "does" : "do") +
+            " not belong to this sweep: " + join(others, ", "));
 }
 
 void list_runs(const Sweep& sweep, bool json) {
@@ -116,7 +117,7 @@ void report(const SweepArguments& arguments, const Sweep& sweep, const SweepBag&
     std::printf("%s\n", json_text(json, 2).c_str());
   } else {
     std::fputs(sweep_text(rows, sweep.watch()).c_str(), stdout);
-    print_device();
+    tell_device();
     std::printf("table: %s\n", bag.table_path().c_str());
   }
   const auto count = [&rows](auto&& is) {
@@ -126,10 +127,8 @@ void report(const SweepArguments& arguments, const Sweep& sweep, const SweepBag&
   const std::uint64_t failed =
       count([](const SweepRow& row) { return row.record && row.record->failed(); });
   if (open > 0) {
-    std::fprintf(stderr,
-                 "fragtrain: note: other processes still train %s; the last to finish writes the "
-                 "complete table\n",
-                 count_of(open, "run").c_str());
+    tell_note("other processes still train " + count_of(open, "run") +
+              "; the last to finish writes the complete table");
   }
   if (failed > 0) {
     throw Error(Errc::partial, std::to_string(failed) + " of " + count_of(rows.size(), "run") +
@@ -161,7 +160,7 @@ void run(const SweepArguments& arguments) {
   if (file.evolves()) planned.clear();
   Sweep sweep(settle_runs(std::move(planned), file.name, bag, *access), bag, *access,
               arguments.retry_failed ? FailedRuns::retry : FailedRuns::keep,
-              arguments.json ? stderr : stdout, grid ? on_grid : Sweep::Elsewhere());
+              grid ? on_grid : Sweep::Elsewhere());
   const auto settle = [&](const SweptSettings& settings) {
     return settle_runs(runs_of(arguments, file, {settings}), file.name, bag, *access).front();
   };
@@ -172,8 +171,7 @@ void run(const SweepArguments& arguments) {
   if (arguments.dry_run) return list_runs(sweep, arguments.json);
   sweep.train();
   if (grid) grid->finish();
-  for (const std::string& note : access->notes())
-    std::fprintf(stderr, "fragtrain: %s\n", note.c_str());
+  for (const std::string& note : access->notes()) tell_status(note);
   report(arguments, sweep, bag);
 }
 

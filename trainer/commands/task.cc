@@ -21,7 +21,7 @@ struct TaskArguments {
 
 void run(TaskArguments arguments) {
   use_compute(arguments.threads, arguments.device);
-  print_device();
+  tell_device();
   FileTask& task = arguments.task;
   task.sources = {.mirrors = arguments.sources.mirrors, .data = arguments.sources.data, .who = ""};
   task.modules = arguments.sources.modules;

@@ -109,7 +109,7 @@ void run(WorkerArguments arguments) {
   read_leave(arguments);
   const std::unique_ptr<Group> group = join_group(arguments.distributed, command_as_typed());
   use_compute(arguments.threads, arguments.device);
-  print_device();
+  tell_device();
   if (group && group->rank() > 0) return help_worker(*group);
   WorkerOptions& worker = arguments.worker;
   worker.mirrors = arguments.sources.mirrors;

@@ -4,10 +4,9 @@
 #include <algorithm>
 #include <cctype>
 #include <climits>
-#include <cstdio>
 #include <set>
 
-#include "libfrag/base/note.h"
+#include "libfrag/base/events.h"
 #include "libfrag/base/scattered.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
@@ -73,7 +72,7 @@ std::vector<std::vector<std::string>> dyes_in(const Access& access, const Fragme
     }
   } catch (const Error& error) {
     if (error.code() == Errc::interrupted) throw;
-    print_note(std::string("the names of the channels are not compared: ") + error.what());
+    tell_note(std::string("the names of the channels are not compared: ") + error.what());
     return {};
   }
   lists.erase(std::vector<std::string>());
@@ -84,10 +83,9 @@ void record_dyes(ModelCard& card, const Access& access, const FragmentSet& sampl
   const std::vector<std::vector<std::string>> lists = dyes_in(access, sample);
   if (lists.size() == 1) card.dyes = lists.front();
   if (lists.size() < 2) return;
-  std::fprintf(stderr,
-               "fragtrain: warning: the picked channels are %s in some images, but %s in others; "
-               "if these are other dyes, save all images in one order\n",
-               join(lists[0], ", ").c_str(), join(lists[1], ", ").c_str());
+  tell_warning("the picked channels are " + join(lists[0], ", ") + " in some images, but " +
+               join(lists[1], ", ") +
+               " in others; if these are other dyes, save all images in one order");
 }
 
 }  // namespace frag::trainer

@@ -3,11 +3,11 @@
 
 #include <algorithm>
 #include <cmath>
-#include <cstdio>
 #include <limits>
 #include <map>
 #include <set>
 
+#include "libfrag/base/events.h"
 #include "libfrag/base/progress.h"
 #include "libfrag/base/stop.h"
 #include "libfrag/base/text.h"
@@ -162,9 +162,8 @@ void warn_of_absent_classes(const Catalog& catalog, const SampleSpec& pool) {
     if (!by_class.contains(number)) absent.push_back(catalog.classes()[number]);
   }
   if (absent.empty()) return;
-  std::fprintf(stderr,
-               "fragtrain: warning: the network cannot learn %s: %s has no such fragments\n",
-               join(absent, ", ").c_str(), describe_pool(pool).c_str());
+  tell_warning("the network cannot learn " + join(absent, ", ") + ": " + describe_pool(pool) +
+               " has no such fragments");
 }
 
 void warn_of_seen_sources(const Catalog& catalog, const SampleSpec& pool,
@@ -177,17 +176,14 @@ void warn_of_seen_sources(const Catalog& catalog, const SampleSpec& pool,
     if (!in_pool[i] && image_of(catalog, i) == i) ++counts[check.trained(i)];
   }
   if (counts[Answer::yes] > 0) {
-    std::fprintf(
-        stderr,
-        "fragtrain: warning: the first weights were trained on %s, so scores there will be "
-        "too high\n",
-        count_of(counts[Answer::yes], "held-out source").c_str());
+    tell_warning("the first weights were trained on " +
+                 count_of(counts[Answer::yes], "held-out source") +
+                 ", so scores there will be too high");
   }
   if (counts[Answer::cannot_tell] > 0) {
-    std::fprintf(stderr,
-                 "fragtrain: warning: cannot tell whether the first weights were trained on %s; if "
-                 "they were, scores there will be too high\n",
-                 count_of(counts[Answer::cannot_tell], "held-out source").c_str());
+    tell_warning("cannot tell whether the first weights were trained on " +
+                 count_of(counts[Answer::cannot_tell], "held-out source") +
+                 "; if they were, scores there will be too high");
   }
 }
 

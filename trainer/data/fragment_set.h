@@ -89,7 +89,7 @@ FragmentSet read_fragments(Access& access, const SampleSpec& spec, InputShape sh
                            const std::string& what, const std::function<bool()>& cancelled = {},
                            const SampleList* instead = nullptr);
 
-// Warns on standard error if `pool` lacks a class, or if the first weights, which have seen
+// Tells a warning if `pool` lacks a class, or if the first weights, which have seen
 // `earlier`, may have been trained on sources outside of it.
 void warn_about_pool(const Catalog& catalog, const SampleSpec& pool, const SeenSources& earlier);
 

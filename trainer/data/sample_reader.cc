@@ -2,10 +2,10 @@
 #include "trainer/data/sample_reader.h"
 
 #include <algorithm>
-#include <cstdio>
 #include <iterator>
 #include <unordered_set>
 
+#include "libfrag/base/events.h"
 #include "libfrag/base/text.h"
 #include "libfrag/dataset/sampling/sampler.h"
 #include "libfrag/fetch/places.h"
@@ -76,7 +76,7 @@ SampleReader::SampleReader(SampleReaderOptions options) : options_(std::move(opt
 TaskSample SampleReader::open(const WantedSet& wanted, const ModelCard& card) {
   const Catalog& catalog = connect(wanted).catalog();
   look_for_withdrawals(wanted);
-  print_new_notes();
+  tell_new_notes();
   check_classes(card, catalog.classes(),
                 options_.data.empty() ? "dataset " + catalog.id() : options_.data);
   const auto read_on = [this, wanted](const ReadRequest& request,
@@ -165,9 +165,9 @@ void SampleReader::use(const WantedSet& wanted,
     connect(wanted);
     look_for_withdrawals(wanted);
     work(access_);
-    print_new_notes();
+    tell_new_notes();
   } catch (const Error& error) {
-    if (access_) print_new_notes();
+    if (access_) tell_new_notes();
     if (error.code() != Errc::interrupted) access_.reset();
     throw;
   }
@@ -230,14 +230,14 @@ void SampleReader::look_for_withdrawals(const WantedSet& wanted) {
   next_look_ = start + kPauseFactor * (std::chrono::steady_clock::now() - start);
 }
 
-void SampleReader::print_new_notes() {
+void SampleReader::tell_new_notes() {
   for (const std::string& note : access_->notes()) say_once(note);
 }
 
 void SampleReader::say_once(const std::string& note) {
   if (!notes_.insert(note).second) return;
   const std::string who = options_.who.empty() ? "" : options_.who + ": ";
-  std::fprintf(stderr, "fragtrain: %s%s\n", who.c_str(), note.c_str());
+  tell_status(who + note);
 }
 
 }  // namespace frag::trainer

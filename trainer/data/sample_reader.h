@@ -35,7 +35,7 @@ struct WantedSet {
 struct SampleReaderOptions {
   std::vector<std::string> mirrors;  // tried before the job's mirrors
   std::string data;  // the worker's own dataset instead of all mirrors: a folder, or tars
-  std::string who;   // prefix of messages on standard error; may be empty
+  std::string who;   // prefix of its events; may be empty
 };
 
 // What a worker draws from its own dataset for `sample`: its part is the whole dataset, and the
@@ -72,7 +72,7 @@ class SampleReader {
   void look_for_withdrawals(const WantedSet& wanted);
   TaskSample draw_own(const WantedSet& wanted, const ModelCard& card);
   void compare(const TaskSample& sample, const ModelCard& card);
-  void print_new_notes();
+  void tell_new_notes();
   void say_once(const std::string& note);
 
   const SampleReaderOptions options_;
@@ -83,7 +83,7 @@ class SampleReader {
   std::string dataset_;                     // of access_
   std::vector<std::string> places_;         // of access_
   std::chrono::steady_clock::time_point next_look_;  // for withdrawals
-  std::set<std::string> notes_;                      // already printed
+  std::set<std::string> notes_;                      // already told
 };
 
 }  // namespace frag::trainer

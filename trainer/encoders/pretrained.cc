@@ -2,13 +2,12 @@
 #include "trainer/encoders/pretrained.h"
 
 #include <cmath>
-#include <cstdio>
 #include <numeric>
 #include <unordered_set>
 
 #include "libfrag/base/digest.h"
+#include "libfrag/base/events.h"
 #include "libfrag/base/file.h"
-#include "libfrag/base/note.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
 #include "libfrag/weights/optimiser_tensors.h"
@@ -172,9 +171,9 @@ void adopt_published(Pretrained& pretrained, const HubSettings& hub) {
     assumed.push_back(count_of(static_cast<std::uint64_t>(transformer->shape.heads), "head"));
   if (hub.mean.empty()) assumed.emplace_back("ImageNet's mean and deviation");
   if (assumed.empty()) return;
-  print_note(pretrained.name +
-             " lacks a part of its configuration, so these are assumed: " + join(assumed, ", ") +
-             "; if the model's page states others, put them into .json files next to it");
+  tell_note(pretrained.name +
+            " lacks a part of its configuration, so these are assumed: " + join(assumed, ", ") +
+            "; if the model's page states others, put them into .json files next to it");
 }
 
 }  // namespace
@@ -341,10 +340,8 @@ void fill_from(const Pretrained& pretrained, const ModelCard& card, Network& net
     refuse(pretrained.name + " does not fit the model " + card.model + ": " +
            some_tensors(problems));
   if (!unused.empty()) {
-    std::fprintf(stderr,
-                 "fragtrain: note: the model %s does not use %s; that is right for a head, but not "
-                 "for layers before it\n",
-                 card.model.c_str(), some_tensors(unused).c_str());
+    tell_note("the model " + card.model + " does not use " + some_tensors(unused) +
+              "; that is right for a head, but not for layers before it");
   }
 }
 
@@ -357,8 +354,7 @@ void compare_architecture(const Pretrained& pretrained, const std::string& model
     refuse(named + ", which pads images as TensorFlow does, and " + model +
            " does not; use timm's weights without \"tf_\"");
   }
-  std::fprintf(stderr, "fragtrain: note: %s; %s may compute something else\n", named.c_str(),
-               model.c_str());
+  tell_note(named + "; " + model + " may compute something else");
 }
 
 // Published weights expect all levels; earlier ones of ours, those that their normalisation suits.
@@ -384,10 +380,9 @@ double compare_with_weights(const Pretrained& pretrained, const ModelCard& card)
     const bool levels = difference.aspect == Aspect::levels;
     if (levels) gain = std::exp2(std::round(std::log2(card.levels->high / trained.levels->high)));
     if (!difference.severe) continue;
-    std::fprintf(stderr, "fragtrain: note: for the first weights, %s; %s\n",
-                 difference.text.c_str(),
-                 levels ? "the network scales the levels to that range"
-                        : "what they learned may carry over less well");
+    tell_note("for the first weights, " + difference.text + "; " +
+              (levels ? "the network scales the levels to that range"
+                      : "what they learned may carry over less well"));
   }
   return gain;
 }

@@ -53,7 +53,7 @@ std::int64_t input_of(const Pretrained& pretrained, const std::string& model);
 
 // A network with these weights for the model, classes and channels of `card`. Its mean and
 // deviation are those that the weights expect, scaled if the card's levels are far from theirs.
-// Differences of the input are named on standard error. The last layer is random, unless the
+// Differences of the input are told as notes. The last layer is random, unless the
 // weights are for the same classes. Weights for colour are summed for grey, and those for grey are
 // spread over the colours. Throws Errc::bad_input that lists the tensors that do not fit.
 // The depths are those of `card`, not those of the weights. Without a seed, a new last layer is

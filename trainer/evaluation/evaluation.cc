@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "trainer/evaluation/evaluation.h"
 
-#include <cstdio>
-
+#include "libfrag/base/events.h"
 #include "libfrag/base/text.h"
 #include "trainer/evaluation/metrics/assessment_report.h"
 #include "trainer/evaluation/trials.h"
@@ -29,11 +28,9 @@ Evaluation evaluate(Trial trial, SeenCounts seen, std::uint64_t seed) {
   return evaluation;
 }
 
-void print_remarks(const Evaluation& evaluation) {
-  for (const std::string& note : evaluation.notes)
-    std::fprintf(stderr, "fragtrain: note: %s\n", note.c_str());
-  for (const std::string& warning : evaluation.warnings)
-    std::fprintf(stderr, "fragtrain: warning: %s\n", warning.c_str());
+void tell_remarks(const Evaluation& evaluation) {
+  tell_notes(evaluation.notes);
+  for (const std::string& warning : evaluation.warnings) tell_warning(warning);
 }
 
 Json to_json(const Evaluation& evaluation, const ModelCard& card) {

@@ -32,8 +32,8 @@ struct Evaluation {
 // `trial` has items, with their sources described. `seed` is for resampling.
 Evaluation evaluate(Trial trial, SeenCounts seen, std::uint64_t seed);
 
-// Writes the notes and the warnings to standard error.
-void print_remarks(const Evaluation& evaluation);
+// Tells the notes and the warnings as events.
+void tell_remarks(const Evaluation& evaluation);
 
 // docs/reference/evaluation.md describes the keys and the lines. The lines lack the verdict.
 Json to_json(const Evaluation& evaluation, const ModelCard& card);

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "trainer/fit/cross_validation.h"
 
-#include <cstdio>
-
+#include "libfrag/base/events.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
@@ -66,8 +65,9 @@ void keep_spread(const FitConfig& config, const std::vector<History>& histories)
       {"accuracies", accuracies}, {"mean", spread.mean}, {"deviation", spread.deviation}};
   write_file_atomic(std::filesystem::path(config.run) / kFoldsFile, json.dump(2) + "\n");
   if (config.quiet) return;
-  std::printf("accuracy on the held-out folds: mean %.3f, deviation %.3f over %zu folds\n",
-              spread.mean, spread.deviation, accuracies.size());
+  tell_result("accuracy on the held-out folds: mean " + format_fixed(spread.mean, 3) +
+              ", deviation " + format_fixed(spread.deviation, 3) + " over " +
+              std::to_string(accuracies.size()) + " folds");
 }
 
 }  // namespace
@@ -99,7 +99,7 @@ std::vector<History> fit_all(const FitConfig& config, Access& access) {
   const FitConfig chosen = settled(config, plans.front());
   std::vector<History> histories;
   for (const FitPlan& plan : plans) {
-    if (config.folds && !config.quiet) std::printf("%s\n", describe_pool(plan.training).c_str());
+    if (config.folds && !config.quiet) tell_result(describe_pool(plan.training));
     histories.push_back(fit(FitTask(chosen, access, plan)));
   }
   if (config.folds) keep_spread(config, histories);

@@ -15,7 +15,7 @@ namespace frag::trainer {
 std::vector<FitPlan> plans_of(const FitConfig& config, const Catalog& catalog);
 
 // Calls fit() for each plan and returns the histories. With folds it also writes RUN/folds.json and
-// prints mean and deviation; finished folds are kept if config.existing is Existing::resume.
+// tells mean and deviation; finished folds are kept if config.existing is Existing::resume.
 std::vector<History> fit_all(const FitConfig& config, Access& access);
 
 }  // namespace frag::trainer

@@ -3,10 +3,10 @@
 
 #include <algorithm>
 #include <chrono>
-#include <cstdio>
 #include <memory>
 
 #include "libfrag/base/energy.h"
+#include "libfrag/base/events.h"
 #include "libfrag/base/progress.h"
 #include "libfrag/base/stop.h"
 #include "libfrag/base/text.h"
@@ -122,7 +122,7 @@ void Fit::begin() {
     network_->load(rounds::read_weights(rounds::parse_weights(weights)), "the weights of rank 0");
   }
   training_ = std::make_unique<Training>(*network_, task_.settings());
-  if (!task_.config().quiet) print_start(*network_, task_.count());
+  if (!task_.config().quiet) tell_start(*network_, task_.count());
 }
 
 void Fit::go_on_from(const Checkpoint& checkpoint) {
@@ -135,10 +135,8 @@ void Fit::go_on_from(const Checkpoint& checkpoint) {
                     "folder");
   }
   if (checkpoint.threads != compute_threads()) {
-    std::fprintf(stderr,
-                 "fragtrain: note: trained with --threads %d before and %d now; weights may "
-                 "differ in their last bits\n",
-                 checkpoint.threads, compute_threads());
+    tell_note("trained with --threads " + std::to_string(checkpoint.threads) + " before and " +
+              std::to_string(compute_threads()) + " now; weights may differ in their last bits");
   }
   network_ = std::make_unique<Network>(checkpoint.network, name, task_.module_pointer());
   training_ = std::make_unique<Training>(*network_, task_.settings());
@@ -146,8 +144,8 @@ void Fit::go_on_from(const Checkpoint& checkpoint) {
   history_ = checkpoint.history;
   kept_ = checkpoint.position;
   if (task_.config().quiet) return;
-  print_start(*network_, task_.count());
-  std::printf("resuming after %s\n", describe(*kept_).c_str());
+  tell_start(*network_, task_.count());
+  tell_result("resuming after " + describe(*kept_));
 }
 
 void Fit::train() {
@@ -157,7 +155,7 @@ void Fit::train() {
   if (!done()) {
     for (const std::string& note : {bits_note(task_.access().catalog(), network_->input()),
                                     magnification_note(network_->card())}) {
-      if (!note.empty()) std::fprintf(stderr, "fragtrain: note: %s\n", note.c_str());
+      if (!note.empty()) tell_note(note);
     }
     if (writes()) task_.warn();
     validation_ = task_.draw_validation(network_->input());
@@ -168,7 +166,7 @@ void Fit::train() {
     throw_if_stopped();
     do_epoch(training_->position().epoch);
   }
-  if (!task_.config().quiet) print_end(folder_, history_, task_.watch(), reason_to_stop());
+  if (!task_.config().quiet) tell_end(folder_, history_, task_.watch(), reason_to_stop());
 }
 
 std::string Fit::reason_to_stop() const {
@@ -203,8 +201,8 @@ void Fit::do_epoch(std::int64_t epoch) {
   line.ended = seconds_since_1970();
   history_.push_back(line);
   save_epoch();
-  if (!task_.config().quiet) std::printf("%s\n", epoch_line(line, task_.settings().epochs).c_str());
-  print_left_out(result.left_out);
+  if (!task_.config().quiet) tell_result(epoch_line(line, task_.settings().epochs));
+  tell_damaged(result.left_out);
 }
 
 EpochResult Fit::train_epoch(std::int64_t epoch) {

@@ -9,7 +9,7 @@
 namespace frag::trainer {
 
 // Draws a sample each epoch, trains, validates, saves after every epoch and every
-// config().checkpoint_every steps, and prints a line per epoch. Returns the history of all epochs.
+// config().checkpoint_every steps, and tells a line per epoch. Returns the history of all epochs.
 // With Existing::resume it continues from the run's checkpoint; throws Errc::usage that names the
 // differences if that has other settings, another model or another dataset, and changes nothing.
 // After a stop signal the step is finished and saved, and Errc::interrupted contains the command

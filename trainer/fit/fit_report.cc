@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "trainer/fit/fit_report.h"
 
-#include <cstdio>
-
+#include "libfrag/base/events.h"
 #include "libfrag/base/formats/text_table.h"
 #include "libfrag/base/text.h"
 #include "trainer/nn/compute.h"
@@ -15,13 +14,13 @@ std::string describe(const TrainPosition& position) {
   return epochs + " and " + count_of(static_cast<std::uint64_t>(position.step), "step");
 }
 
-void print_start(const Network& network, std::uint64_t count) {
+void tell_start(const Network& network, std::uint64_t count) {
   const ModelCard& card = network.card();
-  std::printf("%s: %s parameters, %s fragments per epoch, %zu classes, dataset %s\n",
-              card.model.c_str(),
-              format_count(static_cast<std::uint64_t>(network.parameters())).c_str(),
-              format_count(count).c_str(), card.classes.size(), card.dataset.substr(0, 12).c_str());
-  print_device();
+  tell_result(card.model + ": " + format_count(static_cast<std::uint64_t>(network.parameters())) +
+              " parameters, " + format_count(count) + " fragments per epoch, " +
+              std::to_string(card.classes.size()) + " classes, dataset " +
+              card.dataset.substr(0, 12));
+  tell_device();
 }
 
 std::string epoch_line(const HistoryLine& line, std::int64_t epochs) {
@@ -38,25 +37,24 @@ std::string epoch_line(const HistoryLine& line, std::int64_t epochs) {
   return text + (text_width(text + speed + time) <= kTerminalWidth ? speed : "") + time;
 }
 
-void print_left_out(const LeftOut& left_out) {
+void tell_damaged(const LeftOut& left_out) {
   if (left_out.fragments == 0) return;
-  std::fprintf(stderr, "fragtrain: note: %s damaged and left out: %s%s\n",
-               count_of(left_out.fragments, "fragment").c_str(),
-               join(left_out.reasons, "; ").c_str(),
-               left_out.fragments > left_out.reasons.size() ? "; ..." : "");
+  tell_note(count_of(left_out.fragments, "fragment") +
+            " damaged and left out: " + join(left_out.reasons, "; ") +
+            (left_out.fragments > left_out.reasons.size() ? "; ..." : ""));
 }
 
-void print_end(const RunFolder& folder, const History& history, Watch watch,
-               const std::string& stopped) {
-  if (!stopped.empty()) std::printf("stopped early: %s\n", stopped.c_str());
-  std::printf("weights: %s\n", folder.weights_path().c_str());
+void tell_end(const RunFolder& folder, const History& history, Watch watch,
+              const std::string& stopped) {
+  if (!stopped.empty()) tell_result("stopped early: " + stopped);
+  tell_result("weights: " + folder.weights_path().string());
   if (const auto best = best_of(history, watch); best && watch != Watch::nothing) {
-    std::printf("best:    %s, of epoch %lld\n", folder.best_path().c_str(),
-                static_cast<long long>(history[*best].epoch));
+    tell_result("best:    " + folder.best_path().string() + ", of epoch " +
+                std::to_string(history[*best].epoch));
   }
   if (const auto joules = joules_of(history))
-    std::printf("energy:  %s J, by all programs\n",
-                format_count(static_cast<std::uint64_t>(*joules)).c_str());
+    tell_result("energy:  " + format_count(static_cast<std::uint64_t>(*joules)) +
+                " J, by all programs");
 }
 
 Json describe_run(const std::vector<std::string>& places, const Checkpoint& checkpoint,

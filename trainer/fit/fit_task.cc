@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "trainer/fit/fit_task.h"
 
-#include <cstdio>
-#include "libfrag/base/note.h"
+#include "libfrag/base/events.h"
 #include "libfrag/base/text.h"
 #include "trainer/data/dyes.h"
 #include "trainer/data/task_sample.h"
@@ -109,22 +108,20 @@ Json FitTask::identity() const {
 
 void FitTask::warn() const {
   if (config_.patience > 0 && !plan_.chooses()) {
-    std::fputs(
-        "fragtrain: warning: --patience stops each run where its tested fold scores best, so "
-        "the scores are too good\n",
-        stderr);
+    tell_warning(
+        "--patience stops each run where its tested fold scores best, so the scores are too good");
   }
   if (!plan_.validation && has_split(access_.catalog(), "val"))
-    std::fputs("fragtrain: note: no validation, because split \"val\" trains\n", stderr);
+    tell_note("no validation, because split \"val\" trains");
   SampleSpec all = plan_.training;
   all.balance = Balance::none;
   const std::uint64_t most = usual_count(access_.catalog(), all, kUsualFragments);
   if (!config_.count && kShortEpochFactor * count_ < most) {
-    print_note("the smallest class limits an epoch to " + count_of(count_, "fragment") +
-               "; use --balance none --logit-adjustment 1, or --repeats true");
+    tell_note("the smallest class limits an epoch to " + count_of(count_, "fragment") +
+              "; use --balance none --logit-adjustment 1, or --repeats true");
   }
   if (settings_.logit_adjustment > 0 && config_.balance != "none")
-    print_note("with equal classes, --logit-adjustment changes nothing; add --balance none");
+    tell_note("with equal classes, --logit-adjustment changes nothing; add --balance none");
   warn_about_pool(access_.catalog(), plan_.training,
                   pretrained_ ? pretrained_->seen() : SeenSources());
 }

@@ -45,7 +45,7 @@ class FitTask {
   // with an equal identity.
   Json identity() const;
 
-  // Prints what makes the results of this training doubtful.
+  // Tells what makes the results of this training doubtful.
   void warn() const;
 
   // The content of fit.toml.

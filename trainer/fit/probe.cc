@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <numeric>
 
-#include "libfrag/base/note.h"
+#include "libfrag/base/events.h"
 #include "libfrag/base/progress.h"
 #include "trainer/data/dyes.h"
 #include "trainer/evaluation/metrics/calibration.h"
@@ -126,11 +126,11 @@ Network begin_with(const Pretrained& pretrained, ModelCard card, std::uint64_t s
                    const FragmentSet& sample) {
   const bool knows_classes = pretrained.has_head_for(card);
   if (pretrained.card && pretrained.card->depths != card.depths) {
-    print_note("the last layer of " + pretrained.name +
-               " reads chosen depths; training begins with the whole encoder and a new last layer");
+    tell_note("the last layer of " + pretrained.name +
+              " reads chosen depths; training begins with the whole encoder and a new last layer");
   }
   if (pretrained.card && pretrained.card->pads && !card.pads)
-    print_note(pretrained.name + " has learned from padded images; set pad to continue so");
+    tell_note(pretrained.name + " has learned from padded images; set pad to continue so");
   const std::size_t classes = card.classes.size();
   Network network = network_from(pretrained, std::move(card), seed);
   if (knows_classes || network.feature_count() == 0) return network;

@@ -3,7 +3,7 @@
 
 #include <set>
 
-#include "libfrag/base/note.h"
+#include "libfrag/base/events.h"
 #include "libfrag/base/progress.h"
 #include "libfrag/base/shell_word.h"
 #include "libfrag/base/stop.h"
@@ -89,10 +89,10 @@ Grid::~Grid() {
   if (!job) return;
   const std::string which =
       " --job " + std::to_string(*job) + " --invitation " + shell_word(file_.string());
-  print_note("job " + std::to_string(*job) +
-             " stays on the grid, and the same command continues with it. To give it up and "
-             "delete its images: fragtrain job stop" +
-             which + " && fragtrain job remove" + which);
+  tell_status("job " + std::to_string(*job) +
+              " stays on the grid, and the same command continues with it. To give it up and "
+              "delete its images: fragtrain job stop" +
+              which + " && fragtrain job remove" + which);
 }
 
 // Workers that are started together arrive one by one, so the first is not taken for all.
@@ -106,9 +106,9 @@ std::int64_t Grid::workers() {
   for (std::chrono::steady_clock::time_point next_note{}; present == 0 || present > before;) {
     if (const auto now = std::chrono::steady_clock::now(); present == 0 && now >= next_note) {
       next_note = now + kRemindEvery;
-      print_note("no worker that can take this work is connected to " + address() +
-                 ", so it waits. Start one with fragtrain worker --invitation FILE, or leave out "
-                 "--invitation to compute here");
+      tell_status("no worker that can take this work is connected to " + address() +
+                  ", so it waits. Start one with fragtrain worker --invitation FILE, or leave out "
+                  "--invitation to compute here");
     }
     if (wait_for_stop(present == 0 ? kLookAtJobEvery : kGatherFor)) throw_if_stopped();
     before = std::exchange(present, count());
@@ -161,9 +161,9 @@ void Grid::host(const GridData& data) {
   }
   data.announce({{}, file_, address(), id});
   if (hosted_.emplace(id, data.original()).second) {
-    print_note(count_of(copy.catalog().sources().size(), "image") + " (" + format_bytes(bytes) +
-               ") leave this machine for " + address() +
-               ", where its operator and workers can read them. Their names stay here");
+    tell_status(count_of(copy.catalog().sources().size(), "image") + " (" + format_bytes(bytes) +
+                ") leave this machine for " + address() +
+                ", where its operator and workers can read them. Their names stay here");
   }
   if (there == bytes) return;
   Progress progress("send", bytes, "bytes");
@@ -197,8 +197,9 @@ void Grid::hand_over(std::int64_t job, std::int64_t part, const Take& take) {
     if (error.code() != Errc::bad_input) throw;
     failure = error.what();
   }
-  print_note("part " + std::to_string(part) + " of job " + std::to_string(job) +
-             " has failed on the grid, and is computed here: " + one_line(failure, kLongestReason));
+  tell_status(
+      "part " + std::to_string(part) + " of job " + std::to_string(job) +
+      " has failed on the grid, and is computed here: " + one_line(failure, kLongestReason));
 }
 
 // Without `take`, it is a job that trains.
@@ -210,9 +211,9 @@ rounds::JobStatus Grid::follow(std::int64_t job, const Take& take) {
   for (JobNews news(JobNews::Rounds::unsaid);;) {
     const rounds::JobStatus status = persist([&] { return link_.status(job); });
     const std::string name = "job " + std::to_string(job);
-    for (const std::string& line : news.lines(status)) print_note(name + ": " + line);
+    for (const std::string& line : news.lines(status)) tell_status(name + ": " + line);
     if (status.state == "open" && std::exchange(had_worker, has_a_worker(status)) && !had_worker)
-      print_note(name + " waits, because no worker is connected to " + address());
+      tell_status(name + " waits, because no worker is connected to " + address());
 
     const rounds::RoundTotals totals = totals_of(status);
     const std::int64_t done = take ? totals.taken : totals.closed;
@@ -284,11 +285,11 @@ void Grid::finish() {
   for (const auto& [id, original] : std::exchange(hosted_, {})) {
     if (copies.contains(id)) continue;
     forget_copy(original, {{}, file_, address(), id});
-    print_note("the grid has deleted its copy of the images");
+    tell_status("the grid has deleted its copy of the images");
   }
   if (const auto job = std::exchange(trained_, {})) {
-    print_note("the grid keeps the images until: fragtrain job remove --job " +
-               std::to_string(*job) + " --invitation " + shell_word(file_.string()));
+    tell_status("the grid keeps the images until: fragtrain job remove --job " +
+                std::to_string(*job) + " --invitation " + shell_word(file_.string()));
   }
 }
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "trainer/grid/grid_data.h"
 
+#include "libfrag/base/events.h"
 #include "libfrag/base/file.h"
-#include "libfrag/base/note.h"
 #include "libfrag/dataset/layout.h"
 #include "libfrag/dataset/withdrawn.h"
 #include "libfrag/fetch/places.h"
@@ -57,7 +57,7 @@ void GridData::announce(const KnownCopy& place) const {
     remember_copy(path_, place);
   } catch (const Error& error) {
     if (error.code() == Errc::interrupted) throw;
-    print_note("frag withdraw will not find " + describe(place) + ": " + error.what());
+    tell_status("frag withdraw will not find " + describe(place) + ": " + error.what());
   }
 }
 

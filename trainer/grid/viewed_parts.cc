@@ -10,9 +10,9 @@
 #include <thread>
 
 #include "libfrag/base/digest.h"
+#include "libfrag/base/events.h"
 #include "libfrag/base/fields.h"
 #include "libfrag/base/file.h"
-#include "libfrag/base/note.h"
 #include "libfrag/base/text.h"
 #include "trainer/grid/part_sizes.h"
 #include "trainer/model/predict/dataset_pictures.h"
@@ -149,7 +149,7 @@ std::optional<Viewed> GridViewings::of(const Picture& picture) {
         {json_get<std::string>(one, "text", what), json_get<bool>(one, "warns", what)});
   }
   if (fits(viewed, picture, classifier_)) return viewed;
-  print_note(what + " for " + picture.name + " does not fit, so it is computed here");
+  tell_status(what + " for " + picture.name + " does not fit, so it is computed here");
   return std::nullopt;
 }
 
@@ -168,8 +168,7 @@ ComputedPart compute_viewings(Classifier& classifier, const PartInput& input) {
   if (std::uint64_t{range[0]} + range[1] > input.access->catalog().sources().size() ||
       range[1] == 0)
     throw Error(Errc::bad_input, "the part does not fit the dataset");
-  RemarkList of_the_owner;
-  PictureRules rules = rules_of(classifier.card(), of_the_owner);
+  PictureRules rules = rules_of(classifier.card());
   rules.angles = options.angles;
   rules.pixel_size = options.pixel_size;
   rules.as_cut = options.as_cut;

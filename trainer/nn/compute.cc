@@ -9,10 +9,9 @@
 #include <torch/version.h>
 
 #include <algorithm>
-#include <cstdio>
 #include <mutex>
 
-#include "libfrag/base/note.h"
+#include "libfrag/base/events.h"
 #include "libfrag/base/processors.h"
 #include "libfrag/base/text.h"
 #include "trainer/data/settings/model_card.h"
@@ -91,8 +90,8 @@ std::string reason_for_device() {
   return g_device_choice.reason;
 }
 
-void print_device() {
-  std::printf("device: %s (%s)\n", compute_device().c_str(), reason_for_device().c_str());
+void tell_device() {
+  tell_result("device: " + compute_device() + " (" + reason_for_device() + ")");
 }
 
 at::Device device_of_networks() {
@@ -116,7 +115,7 @@ Precision precision_for(Precision wanted, const std::string& model) {
   const bool fast = kernels::bfloat16_support() == kernels::Bfloat16::in_hardware;
   if (wanted == Precision::mixed && g_device.is_cpu() && !fast) {
     static std::once_flag said;
-    std::call_once(said, print_note,
+    std::call_once(said, tell_status,
                    "this processor lacks bfloat16, so precision mixed is slower than full");
   }
   if (wanted != Precision::automatic) return wanted;

@@ -29,8 +29,8 @@ void set_compute_device(const std::string& name, int turn = 0);
 std::string compute_device();
 // "LibTorch finds no GPU"
 std::string reason_for_device();
-// Prints both as a line on standard output.
-void print_device();
+// Tells both as a result.
+void tell_device();
 
 // Resolves `automatic`: `mixed` if a built-in model computes on a processor that has bfloat16 in
 // hardware, otherwise `full`. Notes once that `mixed` is slow on other processors.

@@ -9,7 +9,7 @@
 #include <string_view>
 
 #include "libfrag/base/error.h"
-#include "libfrag/base/note.h"
+#include "libfrag/base/events.h"
 #include "libfrag/base/text.h"
 
 namespace frag::trainer {
@@ -42,9 +42,9 @@ std::string try_gpu(int gpu) {
 void note_passing_over(int gpu, const std::string& instead) {
   static std::set<int> noted;
   if (!noted.insert(gpu).second) return;
-  print_note(problem_of_gpu(gpu) + "; using " + instead +
-             " instead. Check that the GPU is free and that this build of torch supports it, or "
-             "choose with --device");
+  tell_status(problem_of_gpu(gpu) + "; using " + instead +
+              " instead. Check that the GPU is free and that this build of torch supports it, or "
+              "choose with --device");
 }
 
 // Tries no more GPUs than it must, because a process keeps memory on each that it has used.

@@ -14,7 +14,7 @@
 #include <numeric>
 #include <utility>
 
-#include "libfrag/base/note.h"
+#include "libfrag/base/events.h"
 #include "libfrag/base/stop.h"
 #include "trainer/nn/data_parallel/group.h"
 #include "trainer/nn/devices.h"
@@ -64,13 +64,13 @@ Precision Network::pack(std::optional<Precision> precision) {
       card().precision == Precision::mixed ? Precision::automatic : card().precision);
   const std::string lacking = lacking_for_int8(card());
   if (precision == Precision::int8 && !lacking.empty())
-    print_note("int8 needs " + lacking + "; using 32 bits");
+    tell_status("int8 needs " + lacking + "; using 32 bits");
   const bool packs = impl_->device.is_cpu() && card().model != kTorchScript;
   const bool may_mix = packs && kernels::bfloat16_support() != kernels::Bfloat16::absent;
   if (wanted == Precision::mixed && !may_mix)
-    print_note(impl_->device.is_cpu()
-                   ? "bfloat16 needs AVX-512 and a built-in model on the processor; using 32 bits"
-                   : "on a GPU, only training can use bfloat16; using 32 bits");
+    tell_status(impl_->device.is_cpu()
+                    ? "bfloat16 needs AVX-512 and a built-in model on the processor; using 32 bits"
+                    : "on a GPU, only training can use bfloat16; using 32 bits");
   if (!packs) return Precision::full;
   const bool possible = wanted == Precision::int8 ? lacking.empty() : may_mix;
   const Precision chosen = possible ? precision_for(wanted, card().model) : Precision::full;
@@ -153,8 +153,8 @@ std::size_t Network::Impl::in_fitting_batch(std::int64_t edge, std::size_t wante
     try {
       compute(size);
       if (halved)
-        print_note("the memory of " + device.str() + " was full; continuing with batches of " +
-                   std::to_string(size));
+        tell_status("the memory of " + device.str() + " was full; continuing with batches of " +
+                    std::to_string(size));
       return size;
     } catch (const std::exception& error) {
       if (size == 1 || !is_gpu_full(error)) throw;

@@ -6,8 +6,8 @@
 
 #include "libfrag/base/digest.h"
 #include "libfrag/base/error.h"
+#include "libfrag/base/events.h"
 #include "libfrag/base/file.h"
-#include "libfrag/base/note.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
 #include "libfrag/base/user_cache.h"
@@ -98,7 +98,7 @@ std::vector<EncoderFolder> EncoderFolder::all_in(const fs::path& root) {
     try {
       folders.push_back({root, path.filename().string(), description_in(path)});
     } catch (const Error& error) {
-      print_note(path.string() + " is left alone: " + error.what());
+      tell_status(path.string() + " is left alone: " + error.what());
     }
   }
   return folders;

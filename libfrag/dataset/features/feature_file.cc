@@ -9,8 +9,8 @@
 #include <array>
 
 #include "libfrag/base/error.h"
+#include "libfrag/base/events.h"
 #include "libfrag/base/file.h"
-#include "libfrag/base/note.h"
 
 namespace frag {
 namespace {
@@ -38,7 +38,7 @@ FeatureBlock read_feature_file(const EncoderFolder& folder, const std::string& n
   auto block = parse_feature_block(std::move(bytes), folder.width(), folder.digest() + name);
   if (block) return std::move(*block);
   if (damage == FeatureDamage::noted)
-    print_note(file.string() + " is damaged, so its features count as missing");
+    tell_status(file.string() + " is damaged, so its features count as missing");
   return {};
 }
 

@@ -8,8 +8,8 @@
 
 #include "libfrag/base/digest.h"
 #include "libfrag/base/error.h"
+#include "libfrag/base/events.h"
 #include "libfrag/base/file.h"
-#include "libfrag/base/note.h"
 #include "libfrag/base/stop.h"
 #include "libfrag/base/text.h"
 #include "libfrag/dataset/features/encoder_folder.h"
@@ -93,14 +93,14 @@ void heed_in_feature_cache(const Marks& marks) {
     const DeletedFeatures deleted = delete_withdrawn_features(
         root, marks, absent ? fs::file_time_type::min() : last - kCoarseClock);
     if (const std::uint64_t files = deleted.withdrawn + deleted.unmarked; files > 0) {
-      print_note("images were withdrawn from this dataset, so the cache of features lost " +
-                 count_of(files, "file") + " that may be theirs");
+      tell_status("images were withdrawn from this dataset, so the cache of features lost " +
+                  count_of(files, "file") + " that may be theirs");
     }
     fs::rename(next, record, absent);
   } catch (const Error& error) {
     if (error.code() == Errc::interrupted) throw;
-    print_note("features of withdrawn images may remain in the cache: " +
-               std::string(error.what()));
+    tell_status("features of withdrawn images may remain in the cache: " +
+                std::string(error.what()));
   }
 }
 

@@ -114,7 +114,7 @@ struct CheckOptions {
 };
 
 // Audits the dataset in `folder` on all cores. The report does not depend on their number. Needs
-// about 18 KB of memory per source image, and shows progress if standard error is a terminal.
+// about 18 KB of memory per source image, and tells its progress to a Listener.
 //
 // Errc::not_found if `folder` is not a dataset; Errc::bad_input if a source image is damaged;
 // Errc::interrupted after SIGINT or SIGTERM.

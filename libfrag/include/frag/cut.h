@@ -86,7 +86,7 @@ std::filesystem::path report_file_of(const std::filesystem::path& dataset);
 // The key of an anonymous dataset: a file next to it that maps hashes to names. Keep it secret.
 std::filesystem::path key_file_of(const std::filesystem::path& dataset);
 
-// Cuts the images on all cores, and prints progress if standard error is a terminal. The dataset
+// Cuts the images on all cores, and tells its progress to a Listener (events.h). The dataset
 // appears or changes in one atomic step. Equal images and recipes give equal bytes.
 //
 // To resume after a crash, Errc::io (for example a full disk) or Errc::interrupted, repeat the

@@ -4,11 +4,10 @@
 #include <fcntl.h>
 
 #include <cerrno>
-#include <cstdio>
 
 #include "libfrag/base/digest.h"
+#include "libfrag/base/events.h"
 #include "libfrag/base/file.h"
-#include "libfrag/base/note.h"
 #include "libfrag/base/signature.h"
 #include "libfrag/base/text.h"
 #include "libfrag/dataset/folder.h"
@@ -150,7 +149,7 @@ std::string Staging::publish(const Tables& tables, const Marks& withdrawn) {
   if (target_ == Target::replaced) {
     const auto notes = keep_made_for_version(dataset_, {kSignatureFile, kCroissantFile});
     exchange(folder_, dataset_);
-    for (const std::string& note : notes) print_note(note);
+    for (const std::string& note : notes) tell_status(note);
   } else {
     rename_durable(folder_, dataset_);
   }

@@ -10,6 +10,7 @@
 #include "libfrag/ingest/cut/cut.h"
 #include "tests/support/support.h"
 #include "tests/trainer/learning_sets.h"
+#include "trainer/auto/prepare/choices.h"
 #include "trainer/auto/scratch_fragments.h"
 #include "trainer/auto/scratch_plan.h"
 #include "trainer/evaluation/metrics/probabilities.h"
@@ -43,13 +44,11 @@ class Stripes {
     set_compute_threads(1);
   }
 
-  Learned learn(std::uint64_t seed = 1) {
-    return learn_from_scratch(*access, items, 0, seed, choices);
-  }
+  Learned learn(std::uint64_t seed = 1) { return learn_from_scratch(*access, items, 0, seed); }
 
   std::unique_ptr<Access> access;
   Items items;
-  Choices choices;
+  const Transcript told;
 
  private:
   test::TempDir folder_;
@@ -78,7 +77,7 @@ TEST_CASE("networks from scratch classify held-out images of all splits, repeata
   }
   CHECK(right >= 14);
   CHECK(learned.classifier.network.card().input == 12);
-  CHECK(stripes.choices.all().size() == 1);
+  CHECK(choices_in(stripes.told).size() == 1);
   CHECK(stripes.learn().classifier.network.weights() == learned.classifier.network.weights());
 }
 

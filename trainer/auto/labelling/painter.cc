@@ -7,8 +7,8 @@
 #include <utility>
 
 #include "libfrag/base/digest.h"
+#include "libfrag/base/events.h"
 #include "libfrag/base/file.h"
-#include "libfrag/base/note.h"
 #include "libfrag/base/scattered.h"
 #include "libfrag/base/text.h"
 #include "libfrag/dataset/renderer.h"
@@ -27,15 +27,14 @@ constexpr double kMostPreviewPixels = 400'000;
 constexpr std::size_t kKeptGrids = 2, kPreviewSlice = 2048;
 constexpr std::uint64_t kPixelsOfValue = 3000;  // that a head learns from, per image
 
-PixelClassifier features_for_painting(Unlabelled& images, const LabellingRequest& request,
-                                      Choices& choices) {
+PixelClassifier features_for_painting(Unlabelled& images, const LabellingRequest& request) {
   if (!images.encoder && !request.from_scratch)
-    print_note("it uses filters alone; " + images.problem);
+    tell_note("it uses filters alone; " + images.problem);
   const LabelledImages all(images.data, sources_in(images.catalog(), ""));
   PixelClassifier made =
       unfitted_classifier({all, images.encoder.get(),
                            request.encoder.precision == Precision::automatic, 0, request.seed},
-                          {"one", "other"}, choices);
+                          {"one", "other"});
   images.encoder.reset();
   if (!made.encoder) return made;
   std::map<std::uint32_t, std::vector<Box>> boxes;
@@ -50,12 +49,12 @@ PixelClassifier features_for_painting(Unlabelled& images, const LabellingRequest
 
 }  // namespace
 
-Painter::Painter(const LabellingRequest& request, std::string strokes, Choices& choices)
+Painter::Painter(const LabellingRequest& request, std::string strokes)
     : folder_(request.images),
       pattern_(std::move(strokes)),
       seed_(request.seed),
-      images_(request, true, choices),
-      made_(features_for_painting(images_, request, choices)) {}
+      images_(request, true),
+      made_(features_for_painting(images_, request)) {}
 
 std::size_t Painter::width() const {
   return made_.filters.features() + (made_.patches ? made_.patches->features() : 0);

@@ -26,7 +26,7 @@ struct Preview {
 class Painter {
  public:
   // `strokes` is a pattern for masks, as in a recipe. Errors as Unlabelled.
-  Painter(const LabellingRequest& request, std::string strokes, Choices& choices);
+  Painter(const LabellingRequest& request, std::string strokes);
 
   // Reads the masks that have changed. The result follows from the images and the masks alone.
   // Errc::not_found for an unknown image. Errc::bad_input for one with several pages or over

@@ -9,6 +9,7 @@
 #include "libfrag/dataset/renderer.h"
 #include "trainer/auto/eight_bits.h"
 #include "trainer/auto/labelling/offers.h"
+#include "trainer/auto/prepare/choices.h"
 #include "trainer/auto/usual_encoder.h"
 #include "trainer/encoders/embedding/embed.h"
 #include "trainer/model/heads/neighbour_map.h"
@@ -30,7 +31,7 @@ Network encoder_for_sorting(const Unlabelled& images, const EncoderRequest& requ
 
 // Without labels, nothing can be chosen, so these are the views that `auto` takes by default.
 std::vector<ViewScale> usual_scales(const Catalog& catalog, const Network& network, double seconds,
-                                    bool stated_input, Choices& choices) {
+                                    bool stated_input) {
   const Workload work{sizes_of({catalog, {}, sources_in(catalog, "")}), 2};
   const EncoderCosts costs = costs_of(network);
   const ViewBudget budget = plan_views(work, costs, seconds, {.input = stated_input});
@@ -42,7 +43,7 @@ std::vector<ViewScale> usual_scales(const Catalog& catalog, const Network& netwo
     views += scales.emplace_back(budget.scales[i]).most;
     needed += static_cast<double>(work.images.size()) * seconds_of(scales.back(), costs);
   }
-  choices.add(
+  tell_choice(
       {"embed", "up to " + count_of(static_cast<std::uint64_t>(views), "view") + " of each image",
        "about " + format_seconds(std::ceil(needed)) + " on two cores, unless they are kept"});
   return scales;
@@ -50,12 +51,10 @@ std::vector<ViewScale> usual_scales(const Catalog& catalog, const Network& netwo
 
 }  // namespace
 
-Sorter::Sorter(const LabellingRequest& request, double seconds, Choices& choices)
-    : seed_(request.seed),
-      images_(request, false, choices),
-      space_(lay_out(request, seconds, choices)) {}
+Sorter::Sorter(const LabellingRequest& request, double seconds)
+    : seed_(request.seed), images_(request, false), space_(lay_out(request, seconds)) {}
 
-FeatureSpace Sorter::lay_out(const LabellingRequest& request, double seconds, Choices& choices) {
+FeatureSpace Sorter::lay_out(const LabellingRequest& request, double seconds) {
   const DatasetFolder& dataset = *images_.data.folder;
   Items items;
   for (const auto& [name, sources] : images_.sources_of_files) {
@@ -65,9 +64,9 @@ FeatureSpace Sorter::lay_out(const LabellingRequest& request, double seconds, Ch
   }
   Network network = encoder_for_sorting(images_, request.encoder);
   const std::vector<ViewScale> scales =
-      usual_scales(dataset.catalog(), network, seconds, request.encoder.input.has_value(), choices);
+      usual_scales(dataset.catalog(), network, seconds, request.encoder.input.has_value());
   if (request.encoder.precision == Precision::automatic && int8_is_faster(network.card()))
-    choices.add(try_eight_bits(network, dataset, items, scales.front()));
+    tell_choice(try_eight_bits(network, dataset, items, scales.front()));
   FeatureKeeper keeper(network, home_under_layers(*images_.encoder, network));
   images_.encoder.reset();
   const std::vector<Bags> bags = embed_items(dataset, items, scales, network, keeper);

@@ -42,16 +42,17 @@ class Sorter {
  public:
   // Computes the features that are not kept, in about `seconds` on two cores. Errors as Unlabelled,
   // and Errc::unavailable without an encoder.
-  Sorter(const LabellingRequest& request, double seconds, Choices& choices);
+  Sorter(const LabellingRequest& request, double seconds);
 
   const ImageLayout& layout() const { return layout_; }
   const PreparedData& data() const { return images_.data; }
+  const std::vector<std::string>& notes() const { return images_.notes; }
 
   // The result points into `history`. Proposals never learn from the sample.
   Sorting sort(const LabelHistory& history) const;
 
  private:
-  FeatureSpace lay_out(const LabellingRequest& request, double seconds, Choices& choices);
+  FeatureSpace lay_out(const LabellingRequest& request, double seconds);
   void propose(const ItemRows& learned, const ItemRows& tested, Sorting& sorting) const;
 
   const std::uint64_t seed_;

@@ -4,10 +4,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "libfrag/base/events.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
 #include "libfrag/export/threads.h"
-#include "libfrag/ingest/recipe_options.h"
 #include "libfrag/labels/label_history.h"
 #include "libfrag/labels/tables/named_rows.h"
 #include "trainer/auto/prepare/preparing_images.h"
@@ -33,12 +33,11 @@ void check_labelling_folders(const LabellingRequest& request) {
 
 }  // namespace
 
-Unlabelled::Unlabelled(const LabellingRequest& request, bool for_pixels, Choices& choices) {
+Unlabelled::Unlabelled(const LabellingRequest& request, bool for_pixels) {
   const ThreadLimit threads(0);
   check_labelling_folders(request);
   std::optional<Pretrained> named;
   if (!request.encoder.from.empty()) named = read_encoder(request.encoder);
-  std::vector<std::string> notes;
   const AskedRecipe asked(request.recipe, {});
   const std::vector<std::string> names = unlabelled_images(request.images, asked, notes);
   if (names.empty() || names.size() > kMostUnlabelled) {
@@ -55,21 +54,24 @@ Unlabelled::Unlabelled(const LabellingRequest& request, bool for_pixels, Choices
                             {"split", "train"}};
   if (for_pixels && !asked.states("field"))
     keys.emplace_back("field", "all");  // strokes may lie anywhere
-  Choices untold;
-  cut_for_model({.places = {request.images},
-                 .recipe = request.recipe,
-                 .keys = std::move(keys),
-                 .force = true,
-                 .allows_one_class = true,
-                 .blends_dyes = !request.from_scratch && (!named || named->mean.size() <= 3),
-                 .per_pixel = for_pixels},
-                request.folder, untold, data);
-  data.notes = std::move(notes);  // the others are about classes and groups
-  for (const Choice& choice : untold.all()) {
-    if (choice.topic == "survey") choices.add(choice);
+  std::vector<Event> told;
+  {
+    const Transcript held(Transcript::Mode::holds_back);
+    cut_for_model({.places = {request.images},
+                   .recipe = request.recipe,
+                   .keys = std::move(keys),
+                   .force = true,
+                   .allows_one_class = true,
+                   .blends_dyes = !request.from_scratch && (!named || named->mean.size() <= 3),
+                   .per_pixel = for_pixels},
+                  request.folder, data);
+    told = held.events();
   }
-  print_skipped(data.skipped);
-  print_notes(data.notes);
+  for (const Event& event : told) {  // the others are about classes and groups
+    const bool is_of_survey = event.kind == Event::Kind::choice && event.subject == "survey";
+    if (is_of_survey || event.kind == Event::Kind::left_out) tell(event);
+  }
+  tell_notes(notes);
   for (std::uint32_t source = 0; source < catalog().sources().size(); ++source) {
     data.groups.push_back(source);
     const std::string name(catalog().sources().name(source));
@@ -77,7 +79,7 @@ Unlabelled::Unlabelled(const LabellingRequest& request, bool for_pixels, Choices
         source);
   }
   if (!request.from_scratch)
-    encoder = open_encoder(request.encoder, std::move(named), catalog(), choices, problem);
+    encoder = open_encoder(request.encoder, std::move(named), catalog(), problem);
 }
 
 }  // namespace frag::trainer

@@ -11,7 +11,6 @@
 #include <string>
 #include <vector>
 
-#include "trainer/auto/prepare/choices.h"
 #include "trainer/auto/prepare/preparing_types.h"
 #include "trainer/encoders/embedding/encoder.h"
 
@@ -29,9 +28,9 @@ struct LabellingRequest {
 };
 
 struct Unlabelled {
-  // Prints the images that are left out, and any notes. Errc::usage if `folder` has other files,
+  // Tells the images that are left out, and any notes. Errc::usage if `folder` has other files,
   // and for more than kMostUnlabelled images; others as prepare_data().
-  Unlabelled(const LabellingRequest& request, bool for_pixels, Choices& choices);
+  Unlabelled(const LabellingRequest& request, bool for_pixels);
 
   const Catalog& catalog() const { return data.folder->catalog(); }
 
@@ -39,6 +38,7 @@ struct Unlabelled {
   std::map<std::string, std::vector<std::uint32_t>> sources_of_files;
   std::unique_ptr<Encoder> encoder;  // null: `problem` says why there is none
   std::string problem;
+  std::vector<std::string> notes;  // on the folder
 };
 
 }  // namespace frag::trainer

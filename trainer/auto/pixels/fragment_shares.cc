@@ -7,6 +7,7 @@
 #include "libfrag/base/progress.h"
 #include "libfrag/base/scattered.h"
 #include "libfrag/base/text.h"
+#include "trainer/auto/prepare/choices.h"
 #include "trainer/evaluation/metrics/probabilities.h"
 #include "trainer/evaluation/verdict/pixel_verdict.h"
 #include "trainer/model/pixels/planes.h"
@@ -54,7 +55,7 @@ void count_tiles(Classifier& classifier, const LabelledImages& images, std::uint
 }  // namespace
 
 std::optional<VerdictWarning> test_fragment_shares(Classifier& classifier,
-                                                   const LabelledImages& images, Choices& choices) {
+                                                   const LabelledImages& images) {
   std::vector<std::string> classes = classifier.card().classes;
   for (const std::string& name : images.classes()) {  // some may dominate no fragment
     if (std::ranges::count(classes, name) == 0) classes.push_back(name);
@@ -67,7 +68,7 @@ std::optional<VerdictWarning> test_fragment_shares(Classifier& classifier,
     progress.add(1);
   }
   if (counts.all() == 0) {
-    choices.add({"shares", "untested", "the labels cover too little of the fragments"});
+    tell_choice({"shares", "untested", "the labels cover too little of the fragments"});
     return std::nullopt;
   }
   std::vector<std::string> wrong;
@@ -84,7 +85,7 @@ std::optional<VerdictWarning> test_fragment_shares(Classifier& classifier,
     wrong.push_back(short_name(classes[c]) + " covers " + percent_text(labelled) + " and gets " +
                     percent_text(mapped) + ", with an IoU of " + format_fixed(iou, 2));
   }
-  choices.add(
+  tell_choice(
       {"shares",
        "off by up to " + format_fixed(100 * most, 1) + " points, at a mean IoU of " +
            format_fixed(counts.mean_iou(), 2),

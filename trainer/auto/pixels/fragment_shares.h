@@ -7,7 +7,6 @@
 #include <optional>
 
 #include "trainer/auto/pixels/labelled_images.h"
-#include "trainer/auto/prepare/choices.h"
 #include "trainer/evaluation/verdict/findings.h"
 #include "trainer/model/classifier.h"
 
@@ -16,6 +15,6 @@ namespace frag::trainer {
 // Compares the shares that it gives some of the completely labelled parts of its own images with
 // their labels. New images would hardly fare better. Returns a warning if they are far off.
 std::optional<VerdictWarning> test_fragment_shares(Classifier& classifier,
-                                                   const LabelledImages& images, Choices& choices);
+                                                   const LabelledImages& images);
 
 }  // namespace frag::trainer

@@ -82,9 +82,8 @@ PixelLabels LabelledImages::labels_of(std::uint32_t source, const Box& size,
 void LabelledImages::for_each(const std::vector<std::uint32_t>& sources, const ModelCard* card,
                               const std::string& phase,
                               const std::function<void(const Picture&)>& work) const {
-  RemarkList unheard;
   PictureRules rules =
-      card != nullptr ? rules_of(*card, unheard) : PictureRules{.recipe = {}, .as_cut = true};
+      card != nullptr ? rules_of(*card) : PictureRules{.recipe = {}, .as_cut = true};
   rules.for_views = true;
   rules.sources = sources;
   std::vector<std::unique_ptr<PictureSource>> all;

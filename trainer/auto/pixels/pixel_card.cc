@@ -7,6 +7,7 @@
 
 #include "libfrag/base/scattered.h"
 #include "trainer/auto/eight_bits.h"
+#include "trainer/auto/prepare/choices.h"
 #include "trainer/data/data_card.h"
 #include "trainer/data/dyes.h"
 #include "trainer/encoders/embedding/embed.h"
@@ -31,13 +32,13 @@ ModelCard card_of_pixels(const PixelTask& task, const std::string& model, const 
   return card;
 }
 
-void choose_precision(Network& encoder, const PixelTask& task, Choices& choices) {
+void choose_precision(Network& encoder, const PixelTask& task) {
   if (!task.may_round || !int8_is_faster(encoder.card())) return;
   Items items;
   for (const std::uint32_t source : task.images.sources())
     items.all.push_back({.sources = {source}});
   encoder.set_depths(encoder.usual_depths());
-  choices.add(try_eight_bits(encoder, *task.images.data().folder, items,
+  tell_choice(try_eight_bits(encoder, *task.images.data().folder, items,
                              {.tile = kPatchTile, .input = encoder.input_near(kPatchTile)}));
   encoder.set_depths({});
 }
@@ -54,8 +55,7 @@ void refuse_one_class(const LabelRule& labels) {
                : ", or name it in --values"));
 }
 
-PixelClassifier unfitted_classifier(const PixelTask& task, std::vector<std::string> classes,
-                                    Choices& choices) {
+PixelClassifier unfitted_classifier(const PixelTask& task, std::vector<std::string> classes) {
   const Catalog& catalog = task.images.catalog();
   if (classes.size() < 2) refuse_one_class(catalog.recipe().labels);
   const auto access =
@@ -81,11 +81,11 @@ PixelClassifier unfitted_classifier(const PixelTask& task, std::vector<std::stri
   card.input = task.encoder->shape().edge;
   Network encoder = task.encoder->network(std::move(card));
   if (encoder.usual_depths().empty()) {
-    choices.add(
+    tell_choice(
         {"patches", "none", "the model " + encoder.card().model + " gives no maps of features"});
     return made;
   }
-  choose_precision(encoder, task, choices);
+  choose_precision(encoder, task);
   made.encoder = std::move(encoder);
   return made;
 }

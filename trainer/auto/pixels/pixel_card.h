@@ -11,8 +11,7 @@ namespace frag::trainer {
 [[noreturn]] void refuse_one_class(const LabelRule& labels);
 
 // An encoder without depths is left out.
-PixelClassifier unfitted_classifier(const PixelTask& task, std::vector<std::string> classes,
-                                    Choices& choices);
+PixelClassifier unfitted_classifier(const PixelTask& task, std::vector<std::string> classes);
 
 // With fragments of kPatchTile times `factor`, and without its components.
 PatchScale patch_scale(const Network& encoder, std::int64_t factor);

@@ -19,7 +19,7 @@ struct PixelEvaluation {
 
 // The images are prepared as in training. `keys` may name other labels; by default, masks are found
 // as `auto` finds them and have the values of training, and outlines have its pattern. If folders
-// are splits, only that of `asked` is tested. Prints notes on standard error. Errors as
+// are splits, only that of `asked` is tested. Errors as
 // prepare_data().
 PixelEvaluation evaluate_pixels(PixelClassifier& classifier, const std::vector<std::string>& places,
                                 const std::vector<KeyText>& keys, const EvaluationRequest& asked);

@@ -8,6 +8,7 @@
 #include <set>
 #include <utility>
 
+#include "libfrag/base/progress.h"
 #include "libfrag/base/random.h"
 #include "libfrag/base/text.h"
 #include "trainer/auto/budget.h"
@@ -15,6 +16,7 @@
 #include "trainer/auto/pixels/pixel_card.h"
 #include "trainer/auto/pixels/pixel_choice.h"
 #include "trainer/auto/pixels/windows.h"
+#include "trainer/auto/prepare/choices.h"
 #include "trainer/model/pixels/pixel_map.h"
 #include "trainer/model/pixels/planes.h"
 
@@ -38,10 +40,8 @@ struct LearnedImage {
 
 class PixelLearner {
  public:
-  PixelLearner(const PixelTask& task, Choices& choices)
-      : task_(task),
-        choices_(choices),
-        made_(unfitted_classifier(task, task.images.classes(), choices)) {}
+  explicit PixelLearner(const PixelTask& task)
+      : task_(task), made_(unfitted_classifier(task, task.images.classes())) {}
 
   PixelsLearned run() && {
     choose_windows();
@@ -56,7 +56,7 @@ class PixelLearner {
       explain(contest);
       test_folds(contest);
     } else {
-      choices_.add({"features", describe(chosen), "one image leaves nothing to choose by"});
+      tell_choice({"features", describe(chosen), "one image leaves nothing to choose by"});
     }
     made_.head = fit_candidate(sample_, chosen, std::nullopt, task_.seed);
     finish(chosen);
@@ -76,7 +76,7 @@ class PixelLearner {
            static_cast<double>(table().width(source) * table().height(source));
   }
 
-  double affordable_pixels() const {
+  double seconds_of_pixel() const {
     double seconds = kSecondsOfPixel;
     if (const std::optional<Network>& encoder = made_.encoder) {
       seconds += kFragmentsOfPixel *
@@ -84,8 +84,20 @@ class PixelLearner {
                             {.input_near = {},
                              .operations = std::bind_front(&Network::operations, &*encoder)});
     }
-    return std::clamp((task_.seconds - kSecondsToChoose) / seconds, kLeastLearnedPixels,
+    return seconds;
+  }
+
+  double affordable_pixels() const {
+    return std::clamp((task_.seconds - kSecondsToChoose) / seconds_of_pixel(), kLeastLearnedPixels,
                       kMostLearnedPixels);
+  }
+
+  // The filters are computed once to learn, and once for the test.
+  void expect_phases(double pixels) const {
+    constexpr double kShareOfFilters = 0.2;  // of the heads that are tried
+    expect_phase("features", pixels * (seconds_of_pixel() - kSecondsOfPixel / 2));
+    expect_phase("choose", kSecondsToChoose * (made_.encoder ? 1 : kShareOfFilters));
+    expect_phase("validate", pixels * kSecondsOfPixel / 2);
   }
 
   void choose_windows() {
@@ -107,16 +119,17 @@ class PixelLearner {
     const double taken = pixels_in(windows),
                  share = std::reduce(labelled.begin(), labelled.end()) / taken;
     tested_share_ = taken / area;
+    expect_phases(taken);
     sample_ = {.filters = made_.filters,
                .rates = rates_of_classes(labelled),
                .is_sparse = share < kShareOfStrokes};
-    choices_.add({"pixels",
-                  format_fixed(taken / 1e6, 2) + " megapixels in " +
-                      count_of(images_.size(), "image") + ", " + format_fixed(100 * share, 1) +
-                      " % labelled",
-                  taken < area ? "of " + format_fixed(area / 1e6, 1) +
-                                     "; only these are tested too, and more --minutes take more"
-                               : "all windows of 512 px that have labels"});
+    tell_choice({"pixels",
+                 format_fixed(taken / 1e6, 2) + " megapixels in " +
+                     count_of(images_.size(), "image") + ", " + format_fixed(100 * share, 1) +
+                     " % labelled",
+                 taken < area ? "of " + format_fixed(area / 1e6, 1) +
+                                    "; only these are tested too, and more --minutes take more"
+                              : "all windows of 512 px that have labels"});
   }
 
   void assign_folds() {
@@ -230,7 +243,7 @@ class PixelLearner {
       tests[source].emplace_back(std::string(table().name(source)), images_.at(source).group,
                                  classes().size(), is_example(place, sources_.size()));
     }
-    task_.images.for_each(sources_, nullptr, "measure", [&](const Picture& picture) {
+    task_.images.for_each(sources_, nullptr, "validate", [&](const Picture& picture) {
       test_image(picture, contest, tests.at(picture.source.value()));
     });
     std::vector smoothed(kSmoothings.size(), HeldOutCounts(folds_, PixelCounts(classes().size())));
@@ -241,9 +254,9 @@ class PixelLearner {
     for (auto& [source, own] : tests)
       own[best_of(smoothed, images_.at(source).fold)].move_to(test_, coverage_of(source));
     made_.smoothing = kSmoothings[best_of(smoothed)];
-    choices_.add(
+    tell_choice(
         {"smoothing", format_fixed(made_.smoothing, 1) + " px", "the best of 0, 1.5 and 4"});
-    choices_.add(
+    tell_choice(
         {"measure", count_of(folds_, "fold"),
          std::string(
              "each image is mapped once, by features and a head that were chosen without ") +
@@ -267,11 +280,11 @@ class PixelLearner {
     for (const auto& [scale, iou] : best)
       figures.push_back(format_fixed(iou, 3) + " with " + describe({scale}));
     const PixelCandidate& chosen = contest.candidates[best_of(contest.counts)];
-    choices_.add({"features", describe(chosen),
-                  "the mean IoU of held-out pixels is " + join(figures, ", ")});
+    tell_choice({"features", describe(chosen),
+                 "the mean IoU of held-out pixels is " + join(figures, ", ")});
     constexpr std::array kTrusts{"brightness and contrast as they are",
                                  "brightness and contrast varied", "mostly by the patches"};
-    choices_.add(
+    tell_choice(
         {"head", kTrusts[static_cast<std::size_t>(chosen.trust)], "the best for these features"});
   }
 
@@ -300,7 +313,6 @@ class PixelLearner {
   }
 
   const PixelTask& task_;
-  Choices& choices_;
   PixelClassifier made_;
   std::vector<PatchScale> scales_;
   std::map<std::uint32_t, LearnedImage> images_;     // by source
@@ -315,8 +327,8 @@ class PixelLearner {
 
 }  // namespace
 
-PixelsLearned learn_pixels(const PixelTask& task, Choices& choices) {
-  return PixelLearner(task, choices).run();
+PixelsLearned learn_pixels(const PixelTask& task) {
+  return PixelLearner(task).run();
 }
 
 }  // namespace frag::trainer

@@ -9,7 +9,6 @@
 
 #include "trainer/auto/pixels/labelled_images.h"
 #include "trainer/auto/pixels/pixel_test.h"
-#include "trainer/auto/prepare/choices.h"
 #include "trainer/encoders/embedding/encoder.h"
 
 namespace frag::trainer {
@@ -28,6 +27,6 @@ struct PixelsLearned {
 };
 
 // Errc::bad_input unless two classes have pixels.
-PixelsLearned learn_pixels(const PixelTask& task, Choices& choices);
+PixelsLearned learn_pixels(const PixelTask& task);
 
 }  // namespace frag::trainer

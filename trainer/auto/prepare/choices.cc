@@ -1,23 +1,48 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "trainer/auto/prepare/choices.h"
 
-#include <utility>
-
-#include "libfrag/base/unicode.h"
+#include <algorithm>
+#include <array>
+#include <string_view>
 
 namespace frag::trainer {
+namespace {
 
-void Choices::add(Choice choice) {
-  if (out_ != nullptr) {
-    std::fprintf(out_, "%-8s %s: %s\n", choice.topic.c_str(), printable(choice.chosen).c_str(),
-                 printable(choice.reason).c_str());
-  }
-  all_.push_back(std::move(choice));
+// What was found in the data, and what decides the time, is for the user to check.
+bool is_finding(const Choice& choice) {
+  constexpr std::array<std::string_view, 10> kTopics{"survey",   "labels", "groups", "split",
+                                                     "dataset",  "slides", "time",   "grid",
+                                                     "training", "network"};
+  if (choice.topic == "copies") return choice.chosen != "none";
+  return std::ranges::find(kTopics, choice.topic) != kTopics.end();
 }
 
-Json to_json(const Choices& choices) {
+}  // namespace
+
+void tell_choice(const Choice& choice) {
+  constexpr std::size_t kTopicWidth = 8;
+  std::string text = choice.topic;
+  text.resize(std::max(text.size(), kTopicWidth), ' ');
+  tell({.kind = Event::Kind::choice,
+        .text = text + " " + choice.chosen + ": " + choice.reason,
+        .subject = choice.topic,
+        .chosen = choice.chosen,
+        .reason = choice.reason,
+        .is_detail = !is_finding(choice)});
+}
+
+std::vector<Choice> choices_in(const Transcript& told) {
+  std::vector<Choice> choices;
+  for (const Event& event : told.events()) {
+    if (event.kind == Event::Kind::choice)
+      choices.push_back({event.subject, event.chosen, event.reason});
+  }
+  return choices;
+}
+
+Json to_json(const std::vector<Choice>& choices) {
   Json json = Json::array();
-  for (const Choice& choice : choices.all())
+  for (const Choice& choice : choices)
     json.push_back({{"topic", choice.topic}, {"chosen", choice.chosen}, {"reason", choice.reason}});
   return json;
 }

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What `fragtrain auto` decided, and why. One thread at a time.
+// What `fragtrain auto` found or decided, and why. Any thread.
 #pragma once
 
-#include <cstdio>
 #include <string>
 #include <vector>
 
+#include "libfrag/base/events.h"
 #include "libfrag/base/json.h"
 
 namespace frag::trainer {
@@ -17,19 +17,10 @@ struct Choice {
   std::string reason;  // "half of the usual shorter edge"
 };
 
-class Choices {
- public:
-  // Each choice is printed to `out` at once, unless that is null.
-  explicit Choices(std::FILE* out = nullptr) : out_(out) {}
+// What concerns only the method is told as a detail.
+void tell_choice(const Choice& choice);
 
-  void add(Choice choice);
-  const std::vector<Choice>& all() const { return all_; }
-
- private:
-  std::FILE* out_;
-  std::vector<Choice> all_;
-};
-
-Json to_json(const Choices& choices);
+std::vector<Choice> choices_in(const Transcript& told);
+Json to_json(const std::vector<Choice>& choices);
 
 }  // namespace frag::trainer

@@ -15,6 +15,7 @@
 #include "libfrag/ingest/cut/cut.h"
 #include "libfrag/ingest/cut/existing.h"
 #include "libfrag/ingest/update/update.h"
+#include "trainer/auto/prepare/choices.h"
 
 namespace frag::trainer {
 namespace {
@@ -82,7 +83,7 @@ bool holds_renamed(const fs::path& dataset, const SourceScan& scan, bool force) 
   return false;
 }
 
-ModelDataset cut_or_update(const CutOptions& options, Choices& choices) {
+ModelDataset cut_or_update(const CutOptions& options) {
   if (!options.expects_updates || !fs::exists(options.dataset / kDatasetFile))
     return {cut(options)};
   std::string reason;
@@ -94,7 +95,7 @@ ModelDataset cut_or_update(const CutOptions& options, Choices& choices) {
                                      .groups = options.groups,
                                      .keep_days = 0,
                                      .as_cut = true});
-      choices.add({"dataset", "updated", text_of_changes(updated.changes)});
+      tell_choice({"dataset", "updated", text_of_changes(updated.changes)});
       return {std::move(updated.cut), true};
     }
   } catch (const Error& error) {
@@ -103,7 +104,7 @@ ModelDataset cut_or_update(const CutOptions& options, Choices& choices) {
     const std::string problem = error.what();
     reason = problem.substr(0, problem.find(';'));
   }
-  choices.add({"dataset", "cut again", reason});
+  tell_choice({"dataset", "cut again", reason});
   return {cut(options)};
 }
 

@@ -5,7 +5,6 @@
 
 #include "libfrag/ingest/cut/cut_options.h"
 #include "libfrag/labels/labels.h"
-#include "trainer/auto/prepare/choices.h"
 
 namespace frag::trainer {
 
@@ -21,6 +20,6 @@ struct ModelDataset {
 // Updates the dataset if `options` expect that and it was cut in the same way, or else cuts it.
 // Either way it then has just the images, classes and groups that are stated now, in the same
 // order.
-ModelDataset cut_or_update(const CutOptions& options, Choices& choices);
+ModelDataset cut_or_update(const CutOptions& options);
 
 }  // namespace frag::trainer

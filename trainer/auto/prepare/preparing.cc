@@ -17,6 +17,7 @@
 #include "libfrag/fetch/mirror_copy.h"
 #include "libfrag/fetch/places.h"
 #include "libfrag/ingest/survey/given_images.h"
+#include "trainer/auto/prepare/choices.h"
 #include "trainer/auto/prepare/preparing_groups.h"
 #include "trainer/auto/prepare/preparing_images.h"
 
@@ -59,10 +60,9 @@ void require_no_recipe(const DataRequest& request) {
 }
 
 // A folder of images may hold an archive besides, so it counts as tars only if it has no image.
-bool cut_unless_tars(const DataRequest& request, const fs::path& model, Choices& choices,
-                     PreparedData& data) {
+bool cut_unless_tars(const DataRequest& request, const fs::path& model, PreparedData& data) {
   try {
-    return cut_for_model(request, model, choices, data);
+    return cut_for_model(request, model, data);
   } catch (const Error& error) {
     const std::string& place = request.places.front();
     const bool found_none = std::string(error.what()).starts_with(place + ": there are no ");
@@ -84,9 +84,9 @@ void copy_for_model(const DataRequest& request, const fs::path& model, PreparedD
       [&progress](std::uint64_t bytes) {
         if (progress) progress->add(bytes);
       });
-  data.notes = copy.notes;
+  tell_notes(copy.notes);
   if (!copy.moved_to.empty())
-    data.notes.push_back("the dataset that was there is now " + copy.moved_to.string());
+    tell_note("the dataset that was there is now " + copy.moved_to.string());
   data.folder = std::make_unique<const DatasetFolder>(dataset);
 }
 
@@ -101,21 +101,21 @@ void open_for_model(const DataRequest& request, const fs::path& model, PreparedD
   if (!request.allows_one_class) require_two_classes(catalog.classes(), catalog.recipe().labels);
   const fs::path own = model / kModelDataset;
   if (fs::exists(own) && !fs::equivalent(own, dataset))
-    data.notes.push_back(own.string() + " is from an earlier run and is not used");
+    tell_note(own.string() + " is from an earlier run and is not used");
   make_folders(model);
 }
 
-void describe_given(const Catalog& catalog, Choices& choices, PreparedData& data) {
+void describe_given(const Catalog& catalog) {
   const Recipe& recipe = catalog.recipe();
-  choices.add({"tile",
+  tell_choice({"tile",
                recipe.fit == Fit::whole ? "whole images" : std::to_string(recipe.tile) + " px",
                "as in the dataset"});
   if (recipe.labels.from == LabelsFrom::csv) {
-    data.notes.emplace_back(
+    tell_note(
         "a dataset lacks the other columns of its table, such as a site or scanner; to check "
         "whether they predict the class, give the images with --labels");
   }
-  if (const std::string note = note_on_scales(catalog); !note.empty()) data.notes.push_back(note);
+  if (const std::string note = note_on_scales(catalog); !note.empty()) tell_note(note);
 }
 
 Workload workload_of_dataset(const Catalog& catalog, const DataRequest& request) {
@@ -181,14 +181,14 @@ Json skipped_json(const std::vector<SkippedImage>& skipped) {
   return all;
 }
 
-PreparedData prepare_data(const DataRequest& request, const fs::path& model, Choices& choices) {
+PreparedData prepare_data(const DataRequest& request, const fs::path& model) {
   const ThreadLimit threads(0);
   const DataKind kind = kind_of_places(request.places);
   const bool is_own = kind == DataKind::images;
   PreparedData data;
   bool keeps_splits = true;
   if (is_own) {
-    keeps_splits = cut_unless_tars(request, model, choices, data);
+    keeps_splits = cut_unless_tars(request, model, data);
   } else {
     if (request.per_pixel) {
       throw Error(Errc::usage,
@@ -201,12 +201,12 @@ PreparedData prepare_data(const DataRequest& request, const fs::path& model, Cho
       open_for_model(request, model, data);
       request.before_writing();
     }
-    describe_given(data.folder->catalog(), choices, data);
+    describe_given(data.folder->catalog());
     const Catalog& catalog = data.folder->catalog();
     request.before_working(workload_of_dataset(catalog, request), catalog.recipe());
   }
-  choices.add(choice_of_labels(data.folder->catalog(), data.per_pixel));
-  find_groups(request, keeps_splits, choices, data);
+  tell_choice(choice_of_labels(data.folder->catalog(), data.per_pixel));
+  find_groups(request, keeps_splits, data);
   const fs::path table = model / kModelGroups;
   if (is_own) store_groups(table, request, keeps_splits, data);
   const bool has_groups = lies_within(data.folder->path(), model) && fs::exists(table);

@@ -5,7 +5,6 @@
 
 #include <filesystem>
 
-#include "trainer/auto/prepare/choices.h"
 #include "trainer/auto/prepare/preparing_types.h"
 
 namespace frag::trainer {
@@ -18,8 +17,7 @@ namespace frag::trainer {
 // Errc::usage for several tars, for a recipe with a dataset, and if `model` is among the images or
 // in the dataset; Errc::bad_input with fewer than two classes, or ambiguous ones; others as cut()
 // and copy_dataset().
-PreparedData prepare_data(const DataRequest& request, const std::filesystem::path& model,
-                          Choices& choices);
+PreparedData prepare_data(const DataRequest& request, const std::filesystem::path& model);
 
 // {"name", "reason"} of each.
 Json skipped_json(const std::vector<SkippedImage>& skipped);

@@ -10,6 +10,7 @@
 #include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
 #include "libfrag/ingest/survey/source_groups.h"
+#include "trainer/auto/prepare/choices.h"
 
 namespace frag::trainer {
 namespace {
@@ -49,8 +50,7 @@ Choice choice_of_groups(const Catalog& catalog, const SourceGroups& groups, bool
               "; if several show one specimen or patient, give --group or --groups"};
 }
 
-void warn_of_classes(const Catalog& catalog, const std::vector<SourcePair>& copies,
-                     std::vector<std::string>& warnings) {
+void warn_of_classes(const Catalog& catalog, const std::vector<SourcePair>& copies) {
   if (catalog.recipe().labels.within_sources()) return;
   const SourceTable& sources = catalog.sources();
   const auto described = [&](std::uint32_t i) {
@@ -66,19 +66,18 @@ void warn_of_classes(const Catalog& catalog, const std::vector<SourcePair>& copi
   }
   if (count == 0) return;
   if (count > kNamed) named.push_back("and " + count_of(count - kNamed, "more pair"));
-  warnings.push_back("the same image is in two classes: " + join(named, "; ") +
-                     "; remove the copy with the wrong class");
+  tell_warning("the same image is in two classes: " + join(named, "; ") +
+               "; remove the copy with the wrong class");
 }
 
 // `what` the pairs are, in the plural. Returns whether it has warned.
 bool warn_of_splits(const SourceTable& sources, const std::vector<SourcePair>& pairs,
-                    const std::string& what, const std::string& advice,
-                    std::vector<std::string>& warnings) {
+                    const std::string& what, const std::string& advice) {
   for (const auto& [one, other] : pairs) {
     if (sources.split(one) == sources.split(other)) continue;
-    warnings.push_back("the dataset has " + what + " in different splits, for example " +
-                       std::string(sources.name(one)) + " and " + std::string(sources.name(other)) +
-                       "; the folds here keep them together, " + advice);
+    tell_warning("the dataset has " + what + " in different splits, for example " +
+                 std::string(sources.name(one)) + " and " + std::string(sources.name(other)) +
+                 "; the folds here keep them together, " + advice);
     return true;
   }
   return false;
@@ -115,8 +114,7 @@ std::vector<std::uint32_t> numbers_of(const SourceNames& groups) {
 
 }  // namespace
 
-void find_groups(const DataRequest& request, bool keeps_splits, Choices& choices,
-                 PreparedData& data) {
+void find_groups(const DataRequest& request, bool keeps_splits, PreparedData& data) {
   const Catalog& catalog = data.folder->catalog();
   const SourceTable& sources = catalog.sources();
   GroupRequest asked{.table = request.groups, .infers = !request.independent};
@@ -133,14 +131,14 @@ void find_groups(const DataRequest& request, bool keeps_splits, Choices& choices
   data.image_groups = numbers_of(unite_groups(groups.given, groups.copies));
   if (data.image_groups == data.groups) data.image_groups.clear();
 
-  choices.add(choice_of_groups(catalog, groups, !request.groups.empty()));
-  choices.add(choice_of_copies(sources, groups));
-  for (std::string& doubt : doubts_about(groups.hidden)) data.notes.push_back(std::move(doubt));
-  warn_of_classes(catalog, groups.copies, data.warnings);
-  if (keeps_splits && !warn_of_splits(sources, groups.copies, "copies", "and frag check lists them",
-                                      data.warnings)) {
+  tell_choice(choice_of_groups(catalog, groups, !request.groups.empty()));
+  tell_choice(choice_of_copies(sources, groups));
+  tell_notes(doubts_about(groups.hidden));
+  warn_of_classes(catalog, groups.copies);
+  if (keeps_splits &&
+      !warn_of_splits(sources, groups.copies, "copies", "and frag check lists them")) {
     warn_of_splits(sources, pairs_of(groups.hidden.groups), "images of one group",
-                   "but a test on one of the splits will promise too much", data.warnings);
+                   "but a test on one of the splits will promise too much");
   }
 }
 
@@ -160,7 +158,7 @@ void store_groups(const std::filesystem::path& file, const DataRequest& request,
       return sources.split(pair.first) == sources.split(pair.second);
     });
     if (!keeps_splits)
-      data.notes.emplace_back(
+      tell_note(
           "images of different splits have turned out to be one group, so all images were divided "
           "again");
   }

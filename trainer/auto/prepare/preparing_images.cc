@@ -15,11 +15,13 @@
 #include "libfrag/image/formats/formats.h"
 #include "libfrag/ingest/cut/auto_tile.h"
 #include "libfrag/ingest/cut/group_notes.h"
+#include "libfrag/ingest/cut/tell_skipped.h"
 #include "libfrag/ingest/survey/folder_survey.h"
 #include "libfrag/ingest/survey/given_images.h"
 #include "libfrag/labels/label_history.h"
 #include "libfrag/labels/scan_notes.h"
 #include "libfrag/labels/tables/table_notes.h"
+#include "trainer/auto/prepare/choices.h"
 #include "trainer/auto/prepare/model_dataset.h"
 
 namespace frag::trainer {
@@ -72,26 +74,23 @@ AskedRecipe with_auto_defaults(const DataRequest& request, bool of_slides) {
   return {request.recipe, std::move(keys)};
 }
 
-void take_survey(const FolderSurvey& survey, DataRequest& request, Choices& choices,
-                 PreparedData& data) {
+void take_survey(const FolderSurvey& survey, DataRequest& request, PreparedData& data) {
   std::string command = request.command;
   if (!survey.learned_splits.empty() && command.find(" --only-split") == std::string::npos)
     command += " --only-split " + survey.learned_splits;
   survey.require_clear(command);
   for (const Proposal& proposal : survey.proposals) {
-    choices.add({"survey", proposal.option(), proposal.evidence});
+    tell_choice({"survey", proposal.option(), proposal.evidence});
     request.keys.emplace_back(proposal.key, proposal.value);
   }
-  data.notes.insert(data.notes.end(), survey.notes.begin(), survey.notes.end());
+  tell_notes(survey.notes);
   if (!survey.learned_splits.empty()) data.learned_splits = survey.learned_splits;
 }
 
 // The request with the keys that the survey proposes.
-DataRequest with_proposals(DataRequest request, const fs::path& images, Choices& choices,
-                           PreparedData& data) {
+DataRequest with_proposals(DataRequest request, const fs::path& images, PreparedData& data) {
   if (!request.surveys_layout) return request;
-  take_survey(survey_masks(images, request.recipe, request.keys, request.masks), request, choices,
-              data);
+  take_survey(survey_masks(images, request.recipe, request.keys, request.masks), request, data);
   const AskedRecipe asked(request.recipe, request.keys);
   data.per_pixel =
       request.per_pixel || (request.masks == MaskSearch::without_classes &&
@@ -105,14 +104,13 @@ DataRequest with_proposals(DataRequest request, const fs::path& images, Choices&
   }
   SurveyScope scope{.classes = request.classes};
   if (request.surveys_pixels) scope.pixels = {.blends_dyes = request.blends_dyes};
-  take_survey(survey_folder(images, asked, scope), request, choices, data);
+  take_survey(survey_folder(images, asked, scope), request, data);
   return request;
 }
 
 // The dataset only holds the images and their groups. With such fragments, one labelled pixel
 // keeps an image in it.
-SettledRecipe recipe_for_pixels(const DataRequest& request, const AskedRecipe& completed,
-                                PreparedData& data) {
+SettledRecipe recipe_for_pixels(const DataRequest& request, const AskedRecipe& completed) {
   const Recipe stated = completed.provisional();
   Recipe recipe = with_keys(stated, std::vector<KeyText>{{"tile", std::to_string(kLattice)},
                                                          {"overlap", "0"},
@@ -124,8 +122,7 @@ SettledRecipe recipe_for_pixels(const DataRequest& request, const AskedRecipe& c
   if (recipe.labels.within_sources()) recipe.labels.min_share = 1;
   const AskedRecipe own(request.recipe, request.keys);
   if (stated != recipe && (own.states("tile") || own.states("angles") || stated.leaves_out()))
-    data.notes.emplace_back(
-        "pixels need no tile, angles, min_detail or min_foreground; they are not used");
+    tell_note("pixels need no tile, angles, min_detail or min_foreground; they are not used");
   return {recipe, "each pixel has its own class"};
 }
 
@@ -152,35 +149,39 @@ void require_apart(const fs::path& images, const fs::path& model, const SourceSc
   }
 }
 
+bool is_note_on_one_class(const std::string& note) {
+  return note.starts_with("all images are of one class");
+}
+
 // Saves the cut if the headers already show a single class.
 void require_two_classes_in(const Survey& survey, const LabelRule& rule) {
   if (rule.within_sources() || rule.from == LabelsFrom::set) return;
   std::set<std::string> classes;
   for (const LabelledFile& file : survey.scan.files) classes.insert(file.class_name);
   std::vector<std::string> hints = survey.scan.notes;
-  std::erase(hints, "all images are of one class, " + in_quotes(*classes.begin()));
+  std::erase_if(hints, is_note_on_one_class);
   require_two_classes({classes.begin(), classes.end()}, rule, hints);
 }
 
-void tell_tile(const SettledRecipe& settled, Choices& choices, PreparedData& data) {
+void tell_tile(const SettledRecipe& settled) {
   const Recipe& recipe = settled.recipe;
-  if (recipe.fit == Fit::whole) return choices.add({"tile", "whole images", "as you asked"});
+  if (recipe.fit == Fit::whole) return tell_choice({"tile", "whole images", "as you asked"});
   const std::string tile = std::to_string(recipe.tile) + " px";
-  choices.add({"tile",
+  tell_choice({"tile",
                tile + " at " + count_of(recipe.make_angles().size(), "angle") + " in the dataset",
                settled.reason.empty() ? "as you asked" : settled.reason});
   if (!settled.is_forced) return;
-  data.warnings.push_back("the tile is only " + tile + ", because " + settled.reason +
-                          "; remove such small images, or give --tile");
+  tell_warning("the tile is only " + tile + ", because " + settled.reason +
+               "; remove such small images, or give --tile");
 }
 
-void tell_slides(const SlideCount& count, const CutOptions& options, Choices& choices) {
+void tell_slides(const SlideCount& count, const CutOptions& options) {
   if (count.slides == 0) return;
   std::string chosen = options.storage == Storage::in_place ? "used in place" : "copied";
   if (options.recipe.min_detail > 0)
     chosen += ", without blank fragments (--min-detail " +
               format_fixed(options.recipe.min_detail, 1) + ")";
-  choices.add({"slides", chosen,
+  tell_choice({"slides", chosen,
                format_count(count.slides) + " of " + count_of(count.files, "image") +
                    (count.slides == 1 ? " is a slide" : " are slides") + " or very large"});
 }
@@ -258,12 +259,11 @@ void require_two_classes(const std::vector<std::string>& classes, const LabelRul
   throw Error(Errc::bad_input, text);
 }
 
-bool cut_for_model(const DataRequest& asked, const fs::path& model, Choices& choices,
-                   PreparedData& data) {
+bool cut_for_model(const DataRequest& asked, const fs::path& model, PreparedData& data) {
   data.given = std::make_shared<const GivenImages>(asked.places.front());
   const fs::path& images = data.given->folder();
-  data.notes = data.given->notes();
-  const DataRequest request = with_proposals(asked, images, choices, data);
+  tell_notes(data.given->notes());
+  const DataRequest request = with_proposals(asked, images, data);
   if (data.per_pixel) request.before_pixels();
   const Recipe provisional = with_auto_defaults(request, false).provisional();
   const Survey survey = survey_for_model(images, provisional);
@@ -271,8 +271,8 @@ bool cut_for_model(const DataRequest& asked, const fs::path& model, Choices& cho
   if (!request.allows_one_class) require_two_classes_in(survey, provisional.labels);
   const SlideCount slides = count_slides(survey);
   const AskedRecipe completed = with_auto_defaults(request, slides.are_usual());
-  const SettledRecipe settled = data.per_pixel ? recipe_for_pixels(request, completed, data)
-                                               : settle_recipe(completed, survey);
+  const SettledRecipe settled =
+      data.per_pixel ? recipe_for_pixels(request, completed) : settle_recipe(completed, survey);
   CutOptions options;
   options.images = images;
   options.dataset = model / kModelDataset;
@@ -285,14 +285,14 @@ bool cut_for_model(const DataRequest& asked, const fs::path& model, Choices& cho
   options.replaces_any = holds_renamed(options.dataset, survey.scan, request.force);
   data.stated_tile = settled.reason.empty() && settled.recipe.fit != Fit::whole;
   data.stated_angles = AskedRecipe(request.recipe, request.keys).states("angles");
-  if (!data.per_pixel) tell_tile(settled, choices, data);
-  tell_slides(slides, options, choices);
+  if (!data.per_pixel) tell_tile(settled);
+  tell_slides(slides, options);
   request.before_working(workload_of_headers(survey, request, data.learned_splits, settled.recipe),
                          settled.recipe);
 
   make_folders(model);
   request.before_writing();
-  auto [result, is_updated] = cut_or_update(options, choices);
+  auto [result, is_updated] = cut_or_update(options);
   data.is_updated = is_updated;
   data.folder = std::make_unique<const DatasetFolder>(options.dataset);
   const Catalog& catalog = data.folder->catalog();
@@ -314,10 +314,12 @@ bool cut_for_model(const DataRequest& asked, const fs::path& model, Choices& cho
   if (request.has_history && data.columns.empty())
     std::erase_if(result.notes, is_note_on_unused_columns);
   data.skipped = std::move(result.skipped);
-  data.notes.insert(data.notes.end(), result.notes.begin(), result.notes.end());
-  if (const std::string note = note_on_unlisted(survey.scan);
-      !request.has_history && std::erase(data.notes, note) > 0)
-    data.warnings.push_back(note + "; the classifier does not learn from those");
+  tell_skipped(data.skipped);
+  if (request.allows_one_class) std::erase_if(result.notes, is_note_on_one_class);
+  const std::string unlisted = note_on_unlisted(survey.scan);
+  const bool warns = !request.has_history && std::erase(result.notes, unlisted) > 0;
+  tell_notes(result.notes);
+  if (warns) tell_warning(unlisted + "; the classifier does not learn from those");
   if (data.label_files.empty()) data.given.reset();
   return states_splits(survey);
 }

@@ -7,7 +7,6 @@
 #include <string>
 #include <vector>
 
-#include "trainer/auto/prepare/choices.h"
 #include "trainer/auto/prepare/preparing_types.h"
 
 namespace frag::trainer {
@@ -21,7 +20,7 @@ void require_two_classes(const std::vector<std::string>& classes, const LabelRul
 
 // Cuts asked.places.front() into the model's dataset, and fills all of `data` except its groups.
 // Returns true if the labels state splits.
-bool cut_for_model(const DataRequest& asked, const std::filesystem::path& model, Choices& choices,
+bool cut_for_model(const DataRequest& asked, const std::filesystem::path& model,
                    PreparedData& data);
 
 }  // namespace frag::trainer

@@ -69,7 +69,6 @@ struct PreparedData {
   bool stated_groups = false;            // the user's own groups join several sources
   std::vector<Column> columns;           // values per source
   std::vector<SkippedImage> skipped;
-  std::vector<std::string> warnings, notes;
   std::vector<std::string> own_groups;  // per source, before copies are united
   std::vector<SourcePair> copies;
   // As `groups`, but without overlaps and hidden specimens. Empty if there are none.

@@ -2,9 +2,10 @@
 #include "trainer/auto/training/first_stage.h"
 
 #include "libfrag/base/digest.h"
+#include "libfrag/base/events.h"
 #include "libfrag/base/file.h"
-#include "libfrag/base/note.h"
 #include "trainer/auto/model_folder.h"
+#include "trainer/auto/prepare/choices.h"
 #include "trainer/distributed/worker/computed_part.h"
 #include "trainer/fit/run_folder.h"
 
@@ -28,13 +29,13 @@ std::string digest_of_heads(const Classifier& classifier) {
 }  // namespace
 
 void keep_first_stage(const std::filesystem::path& model, const std::string& key,
-                      const Learned& learned, std::span<const Choice> choices) {
+                      const Learned& learned, std::span<const Choice> made) {
   ComputedPart kept{{{"key", key},
                      {"heads", digest_of_heads(learned.classifier)},
                      {"seconds_per_image", learned.seconds_per_image.value_or(0)},
                      {"planned_seconds", learned.planned_seconds},
                      {"choices", Json::array()}}};
-  for (const auto& [topic, chosen, reason] : choices)
+  for (const auto& [topic, chosen, reason] : made)
     kept.head["choices"].push_back(Json::array({topic, chosen, reason}));
   for (const auto& [name, list] : kLearnedLists) kept.set(name, learned.*list);
   make_folders(model / kModelTraining);
@@ -42,7 +43,7 @@ void keep_first_stage(const std::filesystem::path& model, const std::string& key
 }
 
 std::optional<Learned> kept_first_stage(const std::filesystem::path& model, const std::string& key,
-                                        Items items, Choices& choices) {
+                                        Items items) {
   const std::string file = model / kModelTraining / kTrainingFirstStage;
   if (!std::filesystem::exists(file) || !std::filesystem::exists(model / kModelWeights))
     return std::nullopt;
@@ -57,11 +58,11 @@ std::optional<Learned> kept_first_stage(const std::filesystem::path& model, cons
     learned.planned_seconds = json_get<double>(kept.head, "planned_seconds", file);
     for (const auto& [topic, chosen, reason] :
          json_get<std::vector<std::array<std::string, 3>>>(kept.head, "choices", file))
-      choices.add({topic, chosen, reason});
+      tell_choice({topic, chosen, reason});
     return learned;
   } catch (const Error& error) {
     if (error.code() != Errc::bad_input) throw;
-    print_note(std::string("the heads are fitted again: ") + error.what());
+    tell_status(std::string("the heads are fitted again: ") + error.what());
     return std::nullopt;
   }
 }

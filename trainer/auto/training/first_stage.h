@@ -13,13 +13,13 @@
 
 namespace frag::trainer {
 
-// `key` stands for all that decides it, and `choices` are those that it made. The classifier is the
+// `key` stands for all that decides it, and `made` are its choices. The classifier is the
 // one that the model's folder has, or is about to get.
 void keep_first_stage(const std::filesystem::path& model, const std::string& key,
-                      const Learned& learned, std::span<const Choice> choices);
+                      const Learned& learned, std::span<const Choice> made);
 
-// Adds its choices. Absent if there is none with that key, or if the classifier is another one.
+// Tells its choices. Absent if there is none with that key, or if the classifier is another one.
 std::optional<Learned> kept_first_stage(const std::filesystem::path& model, const std::string& key,
-                                        Items items, Choices& choices);
+                                        Items items);
 
 }  // namespace frag::trainer

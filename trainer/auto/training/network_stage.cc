@@ -15,6 +15,7 @@
 #include "trainer/auto/budget.h"
 #include "trainer/auto/item_features.h"
 #include "trainer/auto/model_folder.h"
+#include "trainer/auto/prepare/choices.h"
 #include "trainer/auto/training/joining.h"
 #include "trainer/evaluation/verdict/trial.h"
 #include "trainer/grid/simulation/kept_simulation.h"
@@ -179,10 +180,10 @@ fs::path NetworkStage::job_file(double seconds, const std::string& key) {
   return file;
 }
 
-Network NetworkStage::train(const fs::path& file, Choices& choices) {
+Network NetworkStage::train(const fs::path& file) {
   const fs::path copy = data().copy()->path();
   const JobFile job = read_job_file(file, copy);
-  choices.add({"training", describe_job(job, budget_.fragments), "as " + file.string() + " says"});
+  tell_choice({"training", describe_job(job, budget_.fragments), "as " + file.string() + " says"});
   const PreparedJob prepared = prepare_job(job, {copy});
   return bare_network(task_.grid != nullptr
                           ? task_.grid->train(data(), prepared.job, prepared.weights)
@@ -211,9 +212,8 @@ std::vector<float> NetworkStage::logits_of(Network& network, const ViewScale& sc
   return logits;
 }
 
-ItemRows NetworkStage::run(Learned& learned, double seconds, const std::string& key,
-                           Choices& choices) {
-  Network network = train(job_file(seconds, key), choices);
+ItemRows NetworkStage::run(Learned& learned, double seconds, const std::string& key) {
+  Network network = train(job_file(seconds, key));
   network.pack();
   ViewScale scale = budget_.fragments.scale(network.card().input);
   scale.network = to_json(network.card());
@@ -230,14 +230,14 @@ ItemRows NetworkStage::run(Learned& learned, double seconds, const std::string& 
   groups.reserve(choice.size());
   for (const std::uint32_t row : choice) groups.push_back(task_.items.all[row].group);
   const Joining joining = fit_joining(answers_of(choice), labels, choice, groups);
-  choices.add(explain_joining(joining, choice.size(), labels.natural));
+  tell_choice(explain_joining(joining, choice.size(), labels.natural));
   if (!joining.is_better) {
     return rows_where(all_rows(task_.items.all.size()), [&](std::uint32_t row) {
       return !std::ranges::binary_search(task_.held.choice, row);
     });
   }
 
-  choices.add({"test", count_of(verdict.size(), "image") + ", instead of all folds",
+  tell_choice({"test", count_of(verdict.size(), "image") + ", instead of all folds",
                "the network has learned from the others, so their labels are not checked either"});
   const std::vector<float> joint = joining.probabilities(answers_of(verdict));
   for (std::size_t i = 0; i < verdict.size(); ++i)

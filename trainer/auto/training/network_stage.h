@@ -8,7 +8,6 @@
 #include <optional>
 
 #include "trainer/auto/learned.h"
-#include "trainer/auto/prepare/choices.h"
 #include "trainer/auto/training/held_back.h"
 #include "trainer/auto/training/training_plan.h"
 #include "trainer/grid/grid.h"
@@ -40,12 +39,12 @@ class NetworkStage {
   // Trains for about that time, or resumes the training whose `key` was the same. If the network
   // stays, it changes the classifier, and the probabilities of the rows that it returns. Returns
   // the rows that a verdict may rest on.
-  ItemRows run(Learned& learned, double seconds, const std::string& key, Choices& choices);
+  ItemRows run(Learned& learned, double seconds, const std::string& key);
 
  private:
   std::string job_name(const std::string& key);
   std::filesystem::path job_file(double seconds, const std::string& key);
-  Network train(const std::filesystem::path& file, Choices& choices);
+  Network train(const std::filesystem::path& file);
   std::vector<float> logits_of(Network& network, const ViewScale& scale,
                                const ItemRows& rows) const;
 

@@ -2,8 +2,8 @@
 #include "trainer/distributed/client/retry_policy.h"
 
 #include <algorithm>
-#include <cstdio>
 
+#include "libfrag/base/events.h"
 #include "libfrag/base/stop.h"
 #include "libfrag/base/text.h"
 #include "libfrag/http/client/client.h"
@@ -46,16 +46,15 @@ void RetryPolicy::pause(Outage& outage, const Error& error) const {
 
 void RetryPolicy::report_begin(const Error& error, bool later) const {
   if (later) {
-    std::fprintf(stderr, "fragtrain: %s asked to retry later (%s); retrying\n", whom_.c_str(),
-                 error.what());
+    tell_status(whom_ + " asked to retry later (" + error.what() + "); retrying");
     return;
   }
-  std::fprintf(stderr, "fragtrain: no answer from %s (%s); retrying for up to %s\n", whom_.c_str(),
-               error.what(), format_seconds(static_cast<double>(limit_.count())).c_str());
+  tell_status("no answer from " + whom_ + " (" + error.what() + "); retrying for up to " +
+              format_seconds(static_cast<double>(limit_.count())));
 }
 
 void RetryPolicy::report_end() const {
-  std::fprintf(stderr, "fragtrain: %s answers again\n", whom_.c_str());
+  tell_status(whom_ + " answers again");
 }
 
 }  // namespace frag::trainer

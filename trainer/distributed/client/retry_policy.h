@@ -21,7 +21,7 @@ class RetryPolicy {
   // Calls `ask()`, and repeats it with growing pauses (0.25 s to 15 s) while it fails with
   // Errc::unavailable; rethrows that error when the limit is reached. 429, 503 and 507 do not count
   // as an outage: they reset the time limit, and the pause is their Retry-After. Reports an
-  // outage on standard error when it begins, every minute, and when it ends. Throws
+  // outage as an event when it begins, every minute, and when it ends. Throws
   // Errc::interrupted on SIGINT and SIGTERM.
   template <class Ask>
   auto persist(Ask ask) {

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "trainer/distributed/worker/local_task.h"
 
-#include <cstdio>
 #include <optional>
 #include <utility>
 
 #include "libfrag/base/energy.h"
+#include "libfrag/base/events.h"
 #include "libfrag/base/text.h"
 #include "libfrag/rounds/result_writer.h"
 #include "trainer/distributed/worker/elastic_pull.h"
@@ -19,7 +19,7 @@ namespace {
 // An optimizer may start from zero, so a folder that cannot be used must not stop the training.
 void expect_owed(const TaskPlan& plan, const Error& error) {
   if (plan.owes || error.code() != Errc::io) throw;
-  std::fprintf(stderr, "fragtrain: the optimizer starts each task from zero: %s\n", error.what());
+  tell_status(std::string("the optimizer starts each task from zero: ") + error.what());
 }
 
 KeptNumbers begin_from(const TaskMemory& memory, const TaskKey& key, const TaskPlan& plan) {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "trainer/distributed/worker/membership.h"
+#include "libfrag/base/events.h"
 #include "trainer/distributed/worker/lease_checks.h"
 
-#include <cstdio>
 #include <utility>
 
 namespace frag::trainer {
@@ -63,7 +63,7 @@ void Membership::give_up_lease(const std::string& path) {
 
 void Membership::say(const std::string& line) const {
   if (say_) return say_(name_ + ": " + line);
-  std::printf("%s: %s\n", name_.c_str(), line.c_str());
+  tell_result(name_ + ": " + line);
 }
 
 }  // namespace frag::trainer

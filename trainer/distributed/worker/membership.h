@@ -51,13 +51,13 @@ class Membership {
   // Of the file that those came from.
   const std::string& weights_digest() const { return weights_.digest(); }
 
-  // Prints a line that starts with the worker's name.
+  // Tells a line that starts with the worker's name.
   void say(const std::string& line) const;
 
  private:
   // Calls `work`. If that fails, gives up the lease with this path.
   void do_or_give_up(const std::function<void()>& work, const std::string& path);
-  // Prints a failure.
+  // Tells a failure.
   void give_up_lease(const std::string& path);
   std::string fetch_weights(std::int64_t version);
 

@@ -5,7 +5,6 @@
 
 #include <cctype>
 #include <cerrno>
-#include <cstdio>
 #include <cstring>
 #include <string_view>
 #include <system_error>
@@ -13,6 +12,7 @@
 
 #include "libfrag/base/digest.h"
 #include "libfrag/base/environment.h"
+#include "libfrag/base/events.h"
 #include "libfrag/base/file.h"
 #include "libfrag/http/client/client.h"
 #include "libfrag/http/client/url.h"
@@ -56,10 +56,8 @@ bool is_state_file(std::string_view name) {
 // If a result of this worker counts in the job, an earlier task must have kept something.
 void say_if_missed(const TaskKey& task) {
   if (task.accepted.empty()) return;
-  std::fprintf(stderr,
-               "fragtrain: found no kept state for job %lld, although task %s of this worker "
-               "counts; what it kept is lost and starts from zero\n",
-               static_cast<long long>(task.job), task.accepted.c_str());
+  tell_status("found no kept state for job " + std::to_string(task.job) + ", although task " +
+              task.accepted + " of this worker counts; what it kept is lost and starts from zero");
 }
 
 std::string one_word(const std::string& text) {
@@ -85,10 +83,8 @@ KeptNumbers KeptTask::*state_for(const TaskKey& newest, const TaskKey& task) {
   if (same_job && newest.task == task.task) return &KeptTask::before;
   if (same_job && newest.task == task.accepted) return &KeptTask::taken;
   if (same_job && newest.accepted == task.accepted) return &KeptTask::refused;
-  std::fprintf(stderr,
-               "fragtrain: ignoring the kept state of job %lld: it ends at task %s, which does not "
-               "match the aggregator's records\n",
-               static_cast<long long>(task.job), newest.task.c_str());
+  tell_status("ignoring the kept state of job " + std::to_string(task.job) + ": it ends at task " +
+              newest.task + ", which does not match the aggregator's records");
   return nullptr;
 }
 
@@ -112,8 +108,7 @@ KeptNumbers TaskMemory::begin_from_file(const TaskKey& task) const {
     }
   } catch (const Error& error) {
     if (error.code() != Errc::bad_input) throw;
-    std::fprintf(stderr, "fragtrain: ignoring damaged state in %s: %s\n", path.c_str(),
-                 error.what());
+    tell_status("ignoring damaged state in " + path.string() + ": " + error.what());
   }
   return {};
 }

@@ -42,7 +42,7 @@ class TaskMemory {
   explicit TaskMemory(std::filesystem::path folder = {}) : folder_(std::move(folder)) {}
 
   // The state from which `task` continues, chosen by what its key says about the previous task.
-  // Empty for a job's first task. Also empty, with a message on standard error, if the kept state
+  // Empty for a job's first task. Also empty, with an event that says so, if the kept state
   // is damaged, belongs to another history of the job, or is missing although a result of this
   // worker counts.
   //

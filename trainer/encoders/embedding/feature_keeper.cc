@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "libfrag/base/digest.h"
-#include "libfrag/base/note.h"
+#include "libfrag/base/events.h"
 #include "libfrag/base/text.h"
 #include "libfrag/dataset/features/feature_cache.h"
 
@@ -55,7 +55,7 @@ void FeatureKeeper::with_store(const Work& work) {
     work();
   } catch (const Error& error) {
     if (home_->required || (error.code() != Errc::io && error.code() != Errc::not_found)) throw;
-    print_note(std::string("features are not cached: ") + error.what());
+    tell_status(std::string("features are not cached: ") + error.what());
     store_.reset();
   }
 }
@@ -79,7 +79,7 @@ FeatureKeeper::~FeatureKeeper() {
   try {
     if (store_) store_->flush();
   } catch (const std::exception& error) {
-    print_note(std::string("the last features are not kept: ") + error.what());
+    tell_status(std::string("the last features are not kept: ") + error.what());
   }
 }
 
@@ -156,8 +156,8 @@ void FeatureKeeper::finish() {
   if (store_) with_store([&] { store_->flush(); });
   if (!store_ || !home_->root.empty() || computed_ == 0) return;
   if (const std::uint64_t removed = trim_features(usual_features_folder(), limit_, began_)) {
-    print_note("the cache of features was over " + format_bytes(limit_) + ", so the oldest " +
-               format_bytes(removed) + " were removed; --features names a folder without a limit");
+    tell_status("the cache of features was over " + format_bytes(limit_) + ", so the oldest " +
+                format_bytes(removed) + " were removed; --features names a folder without a limit");
   }
 }
 

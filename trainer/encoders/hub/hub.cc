@@ -5,8 +5,8 @@
 #include <memory>
 #include <set>
 
+#include "libfrag/base/events.h"
 #include "libfrag/base/file.h"
-#include "libfrag/base/note.h"
 #include "libfrag/base/stop.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
@@ -39,8 +39,8 @@ bool is_hub_word(std::string_view word) {
 http::ClientOptions options_with_pauses(HubRequest request) {
   http::ClientOptions options = options_for_hub(request);
   options.limits = std::make_shared<http::RateLimits>(
-      std::vector<std::string>{address_of_hub()}, [](const std::string& note) { print_note(note); },
-      http::Alternatives::none);
+      std::vector<std::string>{address_of_hub()},
+      [](const std::string& note) { tell_status(note); }, http::Alternatives::none);
   return options;
 }
 
@@ -113,9 +113,9 @@ class HubFetch {
       if (!is_cached(file) && !cache_.has_copy(revision_.commit, file)) lacking += file.bytes;
     }
     if (lacking > 0) {
-      print_note("downloading " + model_ + " (" + format_bytes(lacking) +
-                 ", licence: " + (revision_.licence.empty() ? "not stated" : revision_.licence) +
-                 ") from " + http::shown_url(address_) + " to " + cache_.root().string());
+      tell_status("downloading " + model_ + " (" + format_bytes(lacking) +
+                  ", licence: " + (revision_.licence.empty() ? "not stated" : revision_.licence) +
+                  ") from " + http::shown_url(address_) + " to " + cache_.root().string());
     }
     Progress progress(model_, all, "bytes");
     for (const HubFile& file : files) bring(file, progress);

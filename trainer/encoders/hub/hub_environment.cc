@@ -8,8 +8,8 @@
 #include <set>
 
 #include "libfrag/base/environment.h"
+#include "libfrag/base/events.h"
 #include "libfrag/base/file.h"
-#include "libfrag/base/note.h"
 #include "libfrag/base/text.h"
 #include "libfrag/http/client/url.h"
 #include "libfrag/http/message.h"
@@ -63,8 +63,8 @@ std::chrono::seconds timeout_in(const char* name) {
   const std::string text = variable_or(name, "0");
   const auto seconds = parse_integer(trimmed(text));
   if (seconds && *seconds >= 0) return std::chrono::seconds(std::min(*seconds, kHour));
-  print_note(std::string(name) + " is " + in_quotes(text) +
-             ", not a whole number of seconds, so it is ignored");
+  tell_status(std::string(name) + " is " + in_quotes(text) +
+              ", not a whole number of seconds, so it is ignored");
   return std::chrono::seconds(0);
 }
 
@@ -72,8 +72,8 @@ std::string authorities_for_hub() {
   if (!environment("SSL_CERT_FILE").empty()) return "";
   std::string file = environment("REQUESTS_CA_BUNDLE");
   if (file.empty() || (may_read(file) && fs::is_regular_file(file))) return file;
-  print_note("REQUESTS_CA_BUNDLE is " + in_quotes(file) +
-             ", not a readable file, so it is ignored");
+  tell_status("REQUESTS_CA_BUNDLE is " + in_quotes(file) +
+              ", not a readable file, so it is ignored");
   return "";
 }
 

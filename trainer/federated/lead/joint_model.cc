@@ -8,6 +8,7 @@
 #include "libfrag/rounds/result_writer.h"
 #include "libfrag/rounds/rules/catalog.h"
 #include "libfrag/weights/optimiser_tensors.h"
+#include "trainer/auto/prepare/choices.h"
 #include "trainer/federated/statistics/summed_change.h"
 #include "trainer/federated/statistics/tally.h"
 
@@ -34,17 +35,16 @@ std::vector<std::string> warnings_of_classes(const SiteTask& task,
   return {problem + ", so the classifier cannot learn that"};
 }
 
-void tell_ridge(const SummedRidge& ridge, const ViewPlan& views, const SiteTask& task,
-                Choices& choices) {
+void tell_ridge(const SummedRidge& ridge, const ViewPlan& views, const SiteTask& task) {
   std::vector<std::string> scales;
   for (const ViewScale& scale : views.scales) scales.push_back(describe(scale));
   const auto reason = [&](bool is_free) -> std::string {
     if (!is_free) return "as the job says";
     return ridge.error ? "by the held-out squared error" : "no fold can be held out to choose by";
   };
-  choices.add({"views", join(scales, " and "),
+  tell_choice({"views", join(scales, " and "),
                reason(task.ridge.may_drop_scale && task.moments.scales > 1)});
-  choices.add({"heads", "ridge regression with the penalty " + cli::number_text(ridge.penalty),
+  tell_choice({"heads", "ridge regression with the penalty " + cli::number_text(ridge.penalty),
                reason(task.ridge.penalties.size() > 1)});
 }
 
@@ -85,8 +85,7 @@ class RoundFiles {
 
 }  // namespace
 
-JointModel by_one_exchange(Asker& asker, const SiteTask& task, const std::string& encoder,
-                           Choices& choices) {
+JointModel by_one_exchange(Asker& asker, const SiteTask& task, const std::string& encoder) {
   const Moments moments(task.moments, asker.ask(question_of({}, task), {encoder}).numbers);
   const std::vector<std::string> warnings = warnings_of_classes(task, moments.counts());
   const SummedRidge ridge = fit_summed_ridge(moments, task.ridge);
@@ -95,7 +94,7 @@ JointModel by_one_exchange(Asker& asker, const SiteTask& task, const std::string
   ModelCard card = model_card_from_json(weights.layout.card, "the encoder");
   const std::vector<ViewScale> all = std::exchange(card.views.scales, {});
   for (const std::size_t scale : ridge.scales) card.views.scales.push_back(all[scale]);
-  tell_ridge(ridge, card.views, task, choices);
+  tell_ridge(ridge, card.views, task);
 
   Total test = asker.ask(question_of({.step = SiteStep::test, .counts = moments.counts()}, task),
                          {encoder, bytes_of_heads(ridge.without_fold)});
@@ -105,7 +104,7 @@ JointModel by_one_exchange(Asker& asker, const SiteTask& task, const std::string
   if (ridge.last_depth_only) {
     const std::int64_t last = classifier.card().depths.back();
     classifier.network.set_depths({last});
-    choices.add({"depths", std::to_string(last), "alone, it has a smaller held-out squared error"});
+    tell_choice({"depths", std::to_string(last), "alone, it has a smaller held-out squared error"});
   }
   classifier.network.set_head(ridge.heads.front().weight, ridge.heads.front().bias);
   for (const LinearHead& head : ridge.heads) classifier.heads.push_back({head});
@@ -113,9 +112,9 @@ JointModel by_one_exchange(Asker& asker, const SiteTask& task, const std::string
 }
 
 JointModel by_rounds(Asker& asker, const SiteTask& task, const std::string& first,
-                     const fs::path& progress, Choices& choices) {
+                     const fs::path& progress) {
   const rounds::JobSpec& job = task.in_rounds.value();
-  choices.add({"rounds",
+  tell_choice({"rounds",
                count_of(static_cast<std::uint64_t>(job.rounds), "round") + " of " + job.model,
                "with the rule " + job.rule.name});
   const RoundFiles files(progress);

@@ -7,7 +7,6 @@
 #include <string>
 #include <vector>
 
-#include "trainer/auto/prepare/choices.h"
 #include "trainer/distributed/client/sites/asker.h"
 #include "trainer/federated/site_task.h"
 #include "trainer/model/classifier.h"
@@ -21,11 +20,10 @@ struct JointModel {
 };
 
 // Two sums: features, and a test. Errc::bad_input if the sites have fewer than two classes.
-JointModel by_one_exchange(Asker& asker, const SiteTask& task, const std::string& encoder,
-                           Choices& choices);
+JointModel by_one_exchange(Asker& asker, const SiteTask& task, const std::string& encoder);
 
 // A sum per round, and a test. Keeps the newest weights and the rule's memory in `progress`.
 JointModel by_rounds(Asker& asker, const SiteTask& task, const std::string& first,
-                     const std::filesystem::path& progress, Choices& choices);
+                     const std::filesystem::path& progress);
 
 }  // namespace frag::trainer

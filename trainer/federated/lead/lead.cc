@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "trainer/federated/lead/lead.h"
 
-#include <cstdio>
-
 #include "libfrag/base/digest.h"
+#include "libfrag/base/events.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/file_lock.h"
 #include "libfrag/base/text.h"
 #include "trainer/auto/model_folder.h"
+#include "trainer/auto/prepare/choices.h"
 #include "trainer/distributed/client/sites/sites_table.h"
 #include "trainer/distributed/jobs/job_defaults.h"
 #include "trainer/evaluation/verdict/verdict.h"
@@ -128,7 +128,7 @@ SitesResult result_of(const Study& study, const JointModel& model, Json status,
 }
 
 Json record_of_sites(const fs::path& model, const SitesResult& result, const SiteTask& task,
-                     const Choices& choices) {
+                     const std::vector<Choice>& choices) {
   return {{"model", model.string()},
           {"weights", (model / kModelWeights).string()},
           {"report", (model / kModelReport).string()},
@@ -143,7 +143,8 @@ Json record_of_sites(const fs::path& model, const SitesResult& result, const Sit
 
 }  // namespace
 
-Json lead_sites(const LeadRequest& request, Choices& choices) {
+Json lead_sites(const LeadRequest& request) {
+  const Transcript told;
   constexpr std::uint64_t kMostJobBytes = std::uint64_t{1} << 20;
   const std::string toml = read_file(request.job, kMostJobBytes);
   Study study = parse_study(toml, request.job.string());
@@ -153,26 +154,24 @@ Json lead_sites(const LeadRequest& request, Choices& choices) {
   SiteTask& task = study.task;
   complete_task(task, first);
   if (task.in_rounds) {
-    for (const std::string& warning : learning_warnings(*task.in_rounds))
-      std::fprintf(stderr, "warning: %s\n", warning.c_str());
+    for (const std::string& warning : learning_warnings(*task.in_rounds)) tell_warning(warning);
   }
   Asker asker(link, {folder.id(), study.name, study.terms, to_json(task)}, request.force);
   folder.mark_submitted();
-  choices.add({"sums", study.terms.secure ? "secure" : "plain",
+  tell_choice({"sums", study.terms.secure ? "secure" : "plain",
                "each needs " + format_count(study.terms.quorum) + " of " +
                    count_of(study.terms.sites.size(), "site")});
-  if (!task.in_rounds) choices.add(choice_of_depths(study, first));
-  const JointModel model = task.in_rounds
-                               ? by_rounds(asker, task, first, folder.progress(), choices)
-                               : by_one_exchange(asker, task, first, choices);
+  if (!task.in_rounds) tell_choice(choice_of_depths(study, first));
+  const JointModel model = task.in_rounds ? by_rounds(asker, task, first, folder.progress())
+                                          : by_one_exchange(asker, task, first);
   Json status = asker.status();
   status["state"] = "finished";
   const SitesResult result =
       result_of(study, model, std::move(status), doubt_about_start(study, first));
-  Json record = record_of_sites(request.model, result, task, choices);
+  Json record = record_of_sites(request.model, result, task, choices_in(told));
   write_file_atomic(request.model / kSitesRecord, json_text(record, 2) + "\n");
   write_file_atomic(request.model / kModelReport,
-                    sites_report(result, model.classifier.card(), choices));
+                    sites_report(result, model.classifier.card(), choices_in(told)));
   const std::string weights = model.classifier.weights(figures_of(result.verdict));
   write_file_atomic(request.model / kModelWeights, weights);
   asker.end(weights, format_verdict(result.verdict));

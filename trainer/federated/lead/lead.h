@@ -5,8 +5,6 @@
 
 #include <filesystem>
 
-#include "trainer/auto/prepare/choices.h"
-
 namespace frag::trainer {
 
 struct LeadRequest {
@@ -17,6 +15,6 @@ struct LeadRequest {
 
 // Returns the content of MODEL/sites.json. After an error or a stop signal, the same request
 // without `force` continues.
-Json lead_sites(const LeadRequest& request, Choices& choices);
+Json lead_sites(const LeadRequest& request);
 
 }  // namespace frag::trainer

@@ -129,7 +129,8 @@ std::string format_sites_result(const SitesResult& result) {
   return text;
 }
 
-std::string sites_report(const SitesResult& result, const ModelCard& card, const Choices& choices) {
+std::string sites_report(const SitesResult& result, const ModelCard& card,
+                         const std::vector<Choice>& choices) {
   return write_report(
       {.title = result.name,
        .card = card,

@@ -34,6 +34,7 @@ Json sites_json(const SitesResult& result);
 std::string format_sites_result(const SitesResult& result);
 
 // A page that loads no other files.
-std::string sites_report(const SitesResult& result, const ModelCard& card, const Choices& choices);
+std::string sites_report(const SitesResult& result, const ModelCard& card,
+                         const std::vector<Choice>& choices);
 
 }  // namespace frag::trainer

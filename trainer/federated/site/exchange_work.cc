@@ -3,7 +3,7 @@
 // A site in one exchange: it embeds its images once, sums them, and tests the heads of each fold.
 #include <algorithm>
 
-#include "libfrag/base/note.h"
+#include "libfrag/base/events.h"
 #include "libfrag/base/text.h"
 #include "trainer/auto/item_features.h"
 #include "trainer/federated/site/site_work.h"
@@ -85,8 +85,7 @@ class ExchangeWork : public SiteWork {
         names.push_back(one.name);
     }
     if (!names.empty())
-      print_note("only this site seems to have " + join(names, ", ") +
-                 "; the total shows its sums");
+      tell_note("only this site seems to have " + join(names, ", ") + "; the total shows its sums");
   }
 
   const SiteScene scene_;

@@ -5,7 +5,7 @@
 #include <set>
 
 #include "libfrag/base/digest.h"
-#include "libfrag/base/note.h"
+#include "libfrag/base/events.h"
 #include "libfrag/base/progress.h"
 #include "libfrag/base/stop.h"
 #include "libfrag/base/text.h"
@@ -60,7 +60,7 @@ class RoundsWork : public SiteWork {
     try {
       test.alone = test_of(train_alone(weights_of(first))).joint;
     } catch (const LossNotFinite&) {
-      print_note("this site's own model has diverged, so the joint one is not compared with it");
+      tell_note("this site's own model has diverged, so the joint one is not compared with it");
     }
     return test;
   }

@@ -1,14 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "trainer/federated/site/site.h"
 
-#include <cstdio>
-
 #include "libfrag/base/digest.h"
+#include "libfrag/base/events.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/file_lock.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
-#include "libfrag/ingest/recipe_options.h"
 #include "libfrag/secure_aggregation/refusal.h"
 #include "libfrag/weights/model_weights.h"
 #include "trainer/data/input_match.h"
@@ -60,10 +58,8 @@ void warn_if_dark(const SiteData& data) {
   counter.add(read_fragments(*access, sample, natural_shape(access->catalog(), 32), "levels"));
   const double high = counter.levels().value_or(Levels{.high = kDarkest}).high;
   if (high >= kDarkest) return;
-  std::fprintf(stderr,
-               "warning: the levels of these images reach only %.0f of 255; ask the lead for "
-               "contrast = \"stretch\" in the job's recipe\n",
-               high);
+  tell_warning("the levels of these images reach only " + format_fixed(high, 0) +
+               " of 255; ask the lead for contrast = \"stretch\" in the job's recipe");
 }
 
 std::string score_text(const SiteScore& score) {
@@ -102,15 +98,16 @@ class SiteRun {
     record_["score"] = to_json(score_);
     record_["weights"] = request_.output.string();
     record_["verdict_text"] = outcome.text;
-    print("\nThe job " + in_quotes(job.name) + " has ended. Over all sites:\n\n" + outcome.text +
-          (score_ ? "\n" + score_text(*score_) : "") + "\nnext     fragtrain predict " +
-          request_.output.string() + " NEW_IMAGES\n");
+    tell_text("\nThe job " + in_quotes(job.name) + " has ended. Over all sites:\n\n" +
+              outcome.text + (score_ ? "\n" + score_text(*score_) : "") +
+              "\nnext     fragtrain predict " + request_.output.string() + " NEW_IMAGES\n");
     return record_;
   }
 
  private:
-  void print(const std::string& text) const {
-    if (!request_.json) std::fputs(printable(text).c_str(), stdout);
+  // `text` ends with a line break.
+  void tell_text(const std::string& text) const {
+    if (!request_.json) tell_result(text.substr(0, text.size() - 1));
   }
 
   // Other images or folds would end a running job, and the totals of two jobs would show the
@@ -120,10 +117,10 @@ class SiteRun {
     const fs::path mark = request_.work / kSurveyedFile;
     if (!fs::exists(request_.work / kJoinedFile)) write_file_atomic(mark, "");
     if (fs::exists(mark)) return choices;
-    print_notes(
-        {"this site has taken part without a survey of its images, so it keeps its layout and "
-         "groups; to use the survey, create the file " +
-         mark.string() + " between two jobs"});
+    tell_note(
+        "this site has taken part without a survey of its images, so it keeps its layout and "
+        "groups; to use the survey, create the file " +
+        mark.string() + " between two jobs");
     choices.data.surveys_layout = false;
     choices.data.independent = true;
     return choices;
@@ -133,18 +130,11 @@ class SiteRun {
     if (request_.only_secure && !job.terms.secure)
       throw sums::Refusal("it takes part only in secure sums", "ask the lead for secure = true");
     task_ = site_task_from_json(job.task);
-    Choices choices(request_.json ? stderr : stdout);
-    const SiteData& data = data_.emplace(choices_for_folder(), task_, request_.work, choices);
-    print_skipped(data.prepared().skipped);
-    for (const std::string& note : data.prepared().notes) {
-      if (!note.starts_with("all images are of one class")) print_notes({note});
-    }
-    for (const std::string& warning : data.prepared().warnings)
-      std::fprintf(stderr, "warning: %s\n", warning.c_str());
+    const SiteData& data = data_.emplace(choices_for_folder(), task_, request_.work);
     warn_if_dark(data);
     record_ = what_leaves(job, task_, data);
     record_["skipped"] = data.prepared().skipped.size();
-    print(format_leaving(record_));
+    tell_text(format_leaving(record_));
   }
 
   sums::Outcome attend(const sums::Job& job) {

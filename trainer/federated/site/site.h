@@ -19,7 +19,7 @@ struct SiteRequest {
   bool dry_run = false;
   bool only_secure = false;
   bool again = false;  // forget the ledger
-  bool json = false;   // nothing is printed to standard output
+  bool json = false;   // it tells no results as events
 };
 
 // Returns what_leaves(), and unless it is a dry run also "skipped", "score", "weights" and

@@ -36,7 +36,7 @@ void require_recipe_of_job(const Catalog& catalog, const SiteTask& task) {
 }
 
 PreparedData prepare_site(DataRequest request, const SiteTask& task,
-                          const std::filesystem::path& work, Choices& told) {
+                          const std::filesystem::path& work) {
   request.allows_one_class = true;
   request.updates = false;  // a job knows the site by its dataset's id
   request.classes = task.classes;
@@ -45,7 +45,7 @@ PreparedData prepare_site(DataRequest request, const SiteTask& task,
     request.recipe = work / "job-recipe.toml";
     write_file_atomic(request.recipe, keys_to_toml(fragment_recipe_json(task.recipe)));
   }
-  PreparedData data = prepare_data(request, work, told);
+  PreparedData data = prepare_data(request, work);
   const Catalog& catalog = data.folder->catalog();
   require_recipe_of_job(catalog, task);
   if (catalog.recipe().labels.within_sources()) {
@@ -86,8 +86,8 @@ class RelabelledAccess : public Access {
 }  // namespace
 
 SiteData::SiteData(const SiteChoices& choices, const SiteTask& task,
-                   const std::filesystem::path& work, Choices& told)
-    : choices_(choices), task_(task), prepared_(prepare_site(choices.data, task, work, told)) {
+                   const std::filesystem::path& work)
+    : choices_(choices), task_(task), prepared_(prepare_site(choices.data, task, work)) {
   match_classes();
   const SourceTable& sources = prepared_.folder->catalog().sources();
   for (std::size_t i = 0; i < sources.size(); ++i)

@@ -10,7 +10,6 @@
 #include <vector>
 
 #include "libfrag/fetch/access.h"
-#include "trainer/auto/prepare/choices.h"
 #include "trainer/auto/prepare/preparing_types.h"
 #include "trainer/federated/site_task.h"
 #include "trainer/federated/statistics/floor_folds.h"
@@ -42,8 +41,7 @@ class SiteData {
  public:
   // Cuts images into `work`. Throws sums::Refusal if a dataset has another recipe, if a class is
   // not the job's, or if all are withheld; other errors as prepare_data().
-  SiteData(const SiteChoices& choices, const SiteTask& task, const std::filesystem::path& work,
-           Choices& told);
+  SiteData(const SiteChoices& choices, const SiteTask& task, const std::filesystem::path& work);
 
   const SiteChoices& choices() const { return choices_; }
   const PreparedData& prepared() const { return prepared_; }

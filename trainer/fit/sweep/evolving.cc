@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "libfrag/base/note.h"
+#include "libfrag/base/events.h"
 #include "libfrag/base/stop.h"
 #include "trainer/fit/sweep/evolution.h"
 
@@ -38,7 +38,7 @@ void evolve(const SweepFile& file, const SettleRun& settle, Access& access, Swee
         if (sweep.add(run)) name = run.name;
       } catch (const Error& error) {
         if (is_first || error.code() != Errc::usage) throw;
-        print_note(std::string("skipped: ") + error.what());
+        tell_note(std::string("skipped: ") + error.what());
       }
     }
     if (names.empty() || (how == Evolving::list && has_open_run(sweep))) return;

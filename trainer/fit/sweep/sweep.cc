@@ -3,6 +3,7 @@
 
 #include <chrono>
 
+#include "libfrag/base/events.h"
 #include "libfrag/base/stop.h"
 #include "libfrag/base/text.h"
 
@@ -57,16 +58,16 @@ std::vector<SweepRun> settle_runs(std::vector<SweepRun> runs, const std::string&
     if (is_new) {
       settled.push_back(std::move(run));
     } else {
-      std::fprintf(stderr, "fragtrain: note: %s (%s) equals run %zu and is skipped\n",
-                   place.c_str(), describe(run.settings).c_str(), first->second + 1);
+      tell_note(place + " (" + describe(run.settings) + ") equals run " +
+                std::to_string(first->second + 1) + " and is skipped");
     }
   }
   return settled;
 }
 
 Sweep::Sweep(const std::vector<SweepRun>& runs, const SweepBag& bag, Access& access,
-             FailedRuns failed, std::FILE* lines, Elsewhere elsewhere)
-    : bag_(bag), access_(access), failed_(failed), lines_(lines), elsewhere_(std::move(elsewhere)) {
+             FailedRuns failed, Elsewhere elsewhere)
+    : bag_(bag), access_(access), failed_(failed), elsewhere_(std::move(elsewhere)) {
   for (const SweepRun& run : runs) add(run);
 }
 
@@ -175,8 +176,8 @@ void Sweep::say(std::size_t index, const SweepRecord& record) const {
                                                     ", loss " + format_fixed(result.val_loss, 4) +
                                                     "  " + format_seconds(result.seconds) +
                                                     (result.stopped ? ", stopped early" : "");
-  std::fprintf(lines_, "%s: %s -> %s\n", run_label(index, runs_.size()).c_str(),
-               describe(runs_[index].settings).c_str(), outcome.c_str());
+  tell_result(run_label(index, runs_.size()) + ": " + describe(runs_[index].settings) + " -> " +
+              outcome);
 }
 
 void Sweep::write_table() const {

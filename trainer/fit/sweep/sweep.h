@@ -3,7 +3,6 @@
 // A sweep: trains the runs of a bag one after the other, each like `fragtrain fit --resume`.
 #pragma once
 
-#include <cstdio>
 #include <functional>
 #include <map>
 #include <string>
@@ -22,8 +21,8 @@ struct SweepRun {
   std::optional<std::int64_t> operations = {};  // as in SweepRow
 };
 
-// Gives each run its name and folder, and keeps only the first of equal runs, with a note on
-// standard error. Throws Errc::usage that begins with `file` and the run's settings if these
+// Gives each run its name and folder, and keeps only the first of equal runs, with a note.
+// Throws Errc::usage that begins with `file` and the run's settings if these
 // contradict each other or do not fit the dataset, or if there is no validation to rank by. All
 // runs read from `access`.
 std::vector<SweepRun> settle_runs(std::vector<SweepRun> runs, const std::string& file,
@@ -42,9 +41,9 @@ class Sweep {
   using Finished = std::function<void(const SweepRun&, const SweepRecord&)>;
   using Elsewhere = std::function<void(const std::vector<const SweepRun*>&, const Finished&)>;
 
-  // `runs` are settled. `lines` receives a line for each run.
+  // `runs` are settled. It tells a result for each run.
   Sweep(const std::vector<SweepRun>& runs, const SweepBag& bag, Access& access, FailedRuns failed,
-        std::FILE* lines, Elsewhere elsewhere = {});
+        Elsewhere elsewhere = {});
 
   // False, and nothing changes, if it has a run of that name.
   bool add(const SweepRun& run);
@@ -70,7 +69,6 @@ class Sweep {
   const SweepBag& bag_;
   Access& access_;
   const FailedRuns failed_;
-  std::FILE* const lines_;
   const Elsewhere elsewhere_;
   std::map<std::string, SweepRecord> to_retry_;  // per run: earlier failures to retry
 };

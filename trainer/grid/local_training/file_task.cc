@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "trainer/grid/local_training/file_task.h"
 
-#include <cstdio>
-
+#include "libfrag/base/events.h"
 #include "libfrag/base/file.h"
 #include "trainer/distributed/worker/lease_checks.h"
 #include "trainer/distributed/worker/version_in_memory.h"
@@ -38,7 +37,7 @@ TaskResult do_or_say_diverged(const TaskInput& input, const std::string& keep,
   try {
     return do_task(input, memory, after_step);
   } catch (const LossNotFinite& error) {
-    std::fprintf(stderr, "fragtrain: the training diverged: %s\n", error.what());
+    tell_status(std::string("the training diverged: ") + error.what());
     return diverged_result(input);
   }
 }

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "trainer/grid/local_training/task_checkpoint.h"
 
-#include <cstdio>
 #include <optional>
 
 #include "libfrag/base/digest.h"
+#include "libfrag/base/events.h"
 #include "trainer/fit/checkpoint.h"
 #include "trainer/nn/compute.h"
 
@@ -16,7 +16,7 @@ std::optional<Checkpoint> read_if_sound(const std::filesystem::path& path) {
     return read_checkpoint(path);
   } catch (const Error& error) {
     if (error.code() == Errc::bad_input)
-      std::fprintf(stderr, "fragtrain: the task starts again: %s\n", error.what());
+      tell_status(std::string("the task starts again: ") + error.what());
     else if (error.code() != Errc::not_found)
       throw;
     return std::nullopt;
@@ -34,10 +34,8 @@ History TaskCheckpoint::resume(const rounds::Lease& lease, Network& network, Tra
   if (!checkpoint) return {};
   const std::string what = path_.string();
   if (checkpoint->settings != task_) {
-    std::fprintf(stderr,
-                 "fragtrain: the task starts again: %s does not name this task, these weights and "
-                 "this dataset\n",
-                 what.c_str());
+    tell_status("the task starts again: " + what +
+                " does not name this task, these weights and this dataset");
     return {};
   }
   network.load(rounds::read_weights(checkpoint->network), what);

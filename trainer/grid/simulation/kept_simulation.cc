@@ -4,8 +4,8 @@
 #include <algorithm>
 
 #include "libfrag/base/digest.h"
+#include "libfrag/base/events.h"
 #include "libfrag/base/file.h"
-#include "libfrag/base/note.h"
 #include "libfrag/base/text.h"
 
 namespace frag::trainer {
@@ -54,8 +54,8 @@ KeptSimulation::KeptSimulation(const fs::path& root, const PreparedJob& job,
   const fs::path file = folder_ / kSimulationJournal;
   if (!fs::exists(file)) {
     if (holds_journal(root))
-      print_note("starting at round 1: the progress in " + root.string() +
-                 " is for other settings or data, and stays there");
+      tell_status("starting at round 1: the progress in " + root.string() +
+                  " is for other settings or data, and stays there");
     return;
   }
   try {
@@ -69,7 +69,7 @@ KeptSimulation::KeptSimulation(const fs::path& root, const PreparedJob& job,
   kept_rounds_ = std::ranges::count_if(journal_, [](const Json& one) {
     return one.is_object() && one.value("call", "") == "close";
   });
-  print_note("resuming after " + count_of(static_cast<std::uint64_t>(kept_rounds_), "round"));
+  tell_status("resuming after " + count_of(static_cast<std::uint64_t>(kept_rounds_), "round"));
 }
 
 fs::path KeptSimulation::state_after(std::size_t calls) const {

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "trainer/grid/submit/prepared_job.h"
 
-#include <cstdio>
-
+#include "libfrag/base/events.h"
 #include "trainer/data/dyes.h"
 #include "trainer/data/input_match.h"
 #include "trainer/distributed/jobs/job_data.h"
@@ -27,14 +26,12 @@ Network first_network(const JobFile& file, const JobData& data) {
   const std::int64_t usual = file.pretrained ? input_of(*file.pretrained, file.job.model)
                                              : model_info(file.job.model).input;
   const InputShape shape = shape_to_train(catalog, file.input.value_or(usual), file.job.local);
-  if (const std::string note = bits_note(catalog, shape); !note.empty())
-    std::fprintf(stderr, "fragtrain: note: %s\n", note.c_str());
+  if (const std::string note = bits_note(catalog, shape); !note.empty()) tell_note(note);
   const FragmentSet fragments =
       data.statistics_sample(shape, file.pretrained ? file.pretrained->seen() : SeenSources());
   ModelCard card = file.module ? make_card(*file.module, catalog, fragments)
                                : make_card(file.job.model, catalog, fragments);
-  if (const std::string note = magnification_note(card); !note.empty())
-    std::fprintf(stderr, "fragtrain: note: %s\n", note.c_str());
+  if (const std::string note = magnification_note(card); !note.empty()) tell_note(note);
   record_dyes(card, *data.access, fragments);
   card.seen.trainings = {data.record()};
   card.precision = file.job.local.precision == Precision::full ? Precision::full : Precision::mixed;
@@ -63,15 +60,13 @@ void choose_schedule(PreparedJob& job) {
 
 PreparedJob prepare_job(const JobFile& file, const std::vector<std::string>& places) {
   const JobData data(file, places);
-  for (const std::string& note : data.access->notes())
-    std::fprintf(stderr, "fragtrain: %s\n", note.c_str());
+  for (const std::string& note : data.access->notes()) tell_status(note);
   PreparedJob prepared{.job = data.job,
                        .weights = {},
                        .sampler = data.sampler,
                        .usual_schedule = file.usual_schedule};
   choose_schedule(prepared);
-  for (const std::string& warning : data.warnings())
-    std::fprintf(stderr, "fragtrain: warning: %s\n", warning.c_str());
+  for (const std::string& warning : data.warnings()) tell_warning(warning);
   Network network = first_network(file, data);
   prepared.weights = first_weights(network, prepared.job);
   const ModelCard& card = network.card();

@@ -5,6 +5,7 @@
 #include <map>
 #include <set>
 
+#include "libfrag/base/events.h"
 #include "libfrag/base/progress.h"
 #include "libfrag/base/stop.h"
 #include "libfrag/base/text.h"
@@ -16,6 +17,7 @@
 #include "trainer/model/predict/dataset_pictures.h"
 #include "trainer/model/predict/predictor.h"
 #include "trainer/model/predict/read_ahead.h"
+#include "trainer/model/predict/remark_list.h"
 #include "trainer/model/views.h"
 
 namespace frag::trainer {
@@ -48,37 +50,38 @@ class Measurer {
   }
 
   Measurement run() && {
+    const Transcript held(Transcript::Mode::holds_back);
     const Precision precision = classifier_.network.pack(request_.precision);
     card_.views.empty() ? try_fragments() : try_images(precision);
     describe_sources(trial_, catalog_);
     if (!card_.seen.published.empty()) {
-      remarks_.add({"the network began with the weights of " + join(card_.seen.published, ", ") +
-                    ", whose images are not listed"});
+      tell_remark({"the network began with the weights of " + join(card_.seen.published, ", ") +
+                   ", whose images are not listed"});
     }
     trial_.target_accuracy = request_.target_accuracy;
     trial_.is_foreign =
         2 * unfamiliar_ > trial_.truth.size() ||
         (trial_.unit != "fragment" && is_foreign_batch(unfamiliar_, trial_.truth.size()));
     if (unfamiliar_ > 0 && (trial_.unit != "fragment" || trial_.is_foreign)) {
-      remarks_.add({format_count(unfamiliar_) + " of " +
-                        count_of(trial_.truth.size(), trial_.unit) +
-                        " do not look like those that the network was trained on",
-                    trial_.is_foreign});
+      tell_remark({format_count(unfamiliar_) + " of " + count_of(trial_.truth.size(), trial_.unit) +
+                       " do not look like those that the network was trained on",
+                   trial_.is_foreign});
     }
     Measurement result{
         evaluate(std::move(trial_), count_seen(measured_, card_, catalog_), request_.seed),
         std::move(fragments_), std::move(image_of_)};
     result.split = request_.split;
     result.dataset = catalog_.id();
-    std::ranges::copy(remarks_.lines(true), std::back_inserter(result.warnings));
-    std::ranges::copy(remarks_.lines(false), std::back_inserter(result.notes));
+    remarks_.tell();
+    std::ranges::copy(held.texts(Event::Kind::warning), std::back_inserter(result.warnings));
+    std::ranges::copy(held.texts(Event::Kind::note), std::back_inserter(result.notes));
     return result;
   }
 
  private:
   // Of these sources; none: of the split.
   void read_pictures(std::vector<std::uint32_t> sources, const VisitSome& visit) {
-    PictureRules rules = rules_of(card_, remarks_);
+    PictureRules rules = rules_of(card_);
     rules.split = request_.split;
     rules.as_cut = request_.as_cut;
     rules.sources = std::move(sources);
@@ -203,7 +206,7 @@ class Measurer {
         is_cut_again(catalog_, trained, given, differences))
       return true;
     for (const Difference& difference : differences)
-      remarks_.add({difference.with_advice(), difference.severe});
+      tell_remark({difference.with_advice(), difference.severe});
     return false;
   }
 
@@ -236,7 +239,7 @@ class Measurer {
     given.channels = card_.channels;  // the levels tell whether they differ
     given.bits = 0;
     for (const Difference& difference : compare_input(facts_of(card_), given))
-      remarks_.add({difference.with_advice(), difference.severe});
+      tell_remark({difference.with_advice(), difference.severe});
     return set;
   }
 

@@ -6,6 +6,7 @@
 #include <iterator>
 #include <utility>
 
+#include "libfrag/base/events.h"
 #include "libfrag/base/text.h"
 #include "trainer/data/texture.h"
 #include "trainer/evaluation/metrics/probabilities.h"
@@ -57,7 +58,7 @@ std::vector<float> mean_features(const Viewed& viewed, std::size_t scales) {
 
 }  // namespace
 
-PictureRules rules_of(const ModelCard& card, RemarkList& remarks) {
+PictureRules rules_of(const ModelCard& card) {
   PictureRules rules{.recipe = card.recipe.value_or(Recipe()),
                      .decoder = card.decoder,
                      .trained = facts_of(card),
@@ -69,11 +70,10 @@ PictureRules rules_of(const ModelCard& card, RemarkList& remarks) {
     rules.recipe.fit = frag::Fit::whole;
     rules.recipe.angles = "0";
   }
-  remarks.add({"the weights do not record how their fragments were cut; cutting images into " +
-                   (card.fragment == 0 ? "one fragment each"
-                                       : "fragments of " + std::to_string(card.fragment) + " px") +
-                   ". If that is wrong, cut them with frag cut and give the dataset",
-               true});
+  tell_warning("the weights do not record how their fragments were cut; cutting images into " +
+               (card.fragment == 0 ? "one fragment each"
+                                   : "fragments of " + std::to_string(card.fragment) + " px") +
+               ". If that is wrong, cut them with frag cut and give the dataset");
   return rules;
 }
 

@@ -1,27 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Collects what a prediction has to say about its images, so that each thing is said once.
+// Joins equal remarks on several images, so that each is told once.
 #pragma once
 
 #include <cstdint>
 #include <map>
 #include <string>
-#include <vector>
 
 #include "trainer/model/predict/picture.h"
 
 namespace frag::trainer {
 
+// As a note or a warning.
+void tell_remark(const PictureRemark& remark);
+
 class RemarkList {
  public:
-  // About the whole prediction.
-  void add(PictureRemark remark) { general_.push_back(std::move(remark)); }
   void add(const std::string& image, const PictureRemark& remark);
-
-  // The warnings or the notes: "a.png and 11 more: ...".
-  std::vector<std::string> lines(bool warnings) const;
-  // Writes both to standard error, at most 20 of each.
-  void print() const;
+  // "a.png and 11 more: ...". After 20 notes or 20 warnings, the others are details.
+  void tell() const;
 
  private:
   struct Images {
@@ -29,7 +26,6 @@ class RemarkList {
     std::uint64_t count = 0;
   };
 
-  std::vector<PictureRemark> general_;
   std::map<PictureRemark, Images> of_images_;
 };
 

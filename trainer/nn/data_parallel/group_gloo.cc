@@ -6,11 +6,11 @@
 
 #include <array>
 #include <chrono>
-#include <cstdio>
 #include <future>
 
 #include "libfrag/base/environment.h"
 #include "libfrag/base/error.h"
+#include "libfrag/base/events.h"
 #include "libfrag/base/stop.h"
 #include "trainer/nn/data_parallel/addresses.h"
 #include "trainer/nn/data_parallel/group_impl.h"
@@ -187,10 +187,8 @@ class WaitingNote {
   explicit WaitingNote(const RankPlace& place)
       : note_(std::async(std::launch::async, [place, met = met_.get_future()] {
           if (met.wait_for(std::chrono::seconds(10)) == std::future_status::ready) return;
-          std::fprintf(stderr,
-                       "note: %s waits for the others at %s, for up to five minutes; MASTER_ADDR "
-                       "must name the machine of rank 0\n",
-                       name_of_rank(place).c_str(), where_ranks_meet(place).c_str());
+          tell_status(name_of_rank(place) + " waits for the others at " + where_ranks_meet(place) +
+                      ", for up to five minutes; MASTER_ADDR must name the machine of rank 0");
         })) {}
   ~WaitingNote() { met_.set_value(); }
 

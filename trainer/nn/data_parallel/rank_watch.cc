@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "trainer/nn/data_parallel/rank_watch.h"
 
-#include <cstdio>
 #include <cstdlib>
 #include <future>
 
 #include "libfrag/base/error.h"
+#include "libfrag/base/events.h"
 
 namespace frag::trainer {
 namespace {
@@ -78,10 +78,11 @@ void RankWatch::look() {
 }
 
 void RankWatch::end_because_of(int rank) const {
-  std::fflush(stdout);
-  std::fprintf(stderr, "fragtrain: rank %d (%s) ended or does not answer%s%s\n", rank,
-               names_[static_cast<std::size_t>(rank)].c_str(),
-               advice_.empty() ? "" : ". To resume:\n  ", advice_.c_str());
+  tell({.kind = Event::Kind::error,
+        .text = "rank " + std::to_string(rank) + " (" + names_[static_cast<std::size_t>(rank)] +
+                ") ended or does not answer" + (advice_.empty() ? "" : ". To resume:\n  ") +
+                advice_,
+        .code = Errc::unavailable});
   std::_Exit(exit_status(Errc::unavailable));
 }
 

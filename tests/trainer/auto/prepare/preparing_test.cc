@@ -10,6 +10,7 @@
 #include "libfrag/image/formats/read.h"
 #include "tests/libfrag/fetch/test_mirror.h"
 #include "tests/support/support.h"
+#include "trainer/auto/prepare/choices.h"
 
 using namespace frag;
 using namespace frag::trainer;
@@ -19,13 +20,8 @@ namespace fs = std::filesystem;
 
 namespace {
 
-PreparedData prepared(const DataRequest& request, const fs::path& model) {
-  Choices choices;
-  return prepare_data(request, model, choices);
-}
-
 std::string refusal(const DataRequest& request, const fs::path& model) {
-  return test::error_of([&] { prepared(request, model); }).what();
+  return test::error_of([&] { prepare_data(request, model); }).what();
 }
 
 std::string id_of(const PreparedData& data) {
@@ -54,10 +50,10 @@ TEST_CASE("copies among real images get one group, and the model's recipe repeat
   const fs::path images = test::copy_real_images(dir / "images");
   const Image tissue = decode_image(read_file(images / "samples/ihc.png"));
   test::write_png(images / "samples/cropped.png", test::crop(tissue, {5, 5, 502, 502}));
-  Choices choices;
-  const PreparedData data = prepare_data({{images}}, dir / "model", choices);
+  const Transcript told;
+  const PreparedData data = prepare_data({{images}}, dir / "model");
   std::vector<std::string> topics;
-  for (const Choice& choice : choices.all()) topics.push_back(choice.topic);
+  for (const Choice& choice : choices_in(told)) topics.push_back(choice.topic);
   CHECK(join(topics, " ") == "tile labels groups copies");
   CHECK(data.skipped.empty());
   CHECK(data.groups.size() == 13);
@@ -85,7 +81,7 @@ TEST_CASE("tiles of one photograph are one group, unless the user says otherwise
     }
   }
   DataRequest request{{dir / "images"}};
-  const PreparedData data = prepared(request, dir / "model");
+  const PreparedData data = prepare_data(request, dir / "model");
   CHECK(data.group_names == std::vector<std::string>{"a/0_brick.png", "a/0_grass.png",
                                                      "b/0_gravel.png", "b/0_moon.png"});
   CHECK(data.image_groups.back() == 23);
@@ -95,11 +91,11 @@ TEST_CASE("tiles of one photograph are one group, unless the user says otherwise
              .recipe = dir / "model" / kModelRecipe,
              .groups = dir / "model" / kModelGroups})
             .id == id_of(data));
-  CHECK(prepared(request, dir / "model").image_groups == data.image_groups);
+  CHECK(prepare_data(request, dir / "model").image_groups == data.image_groups);
 
   request.independent = GENERATE(false, true);
   if (!request.independent) request.keys = {{"group", "(.*)"}};
-  CHECK(prepared(request, dir / "model").group_names.size() == 24);
+  CHECK(prepare_data(request, dir / "model").group_names.size() == 24);
 }
 
 TEST_CASE("an image in two classes is a warning and one group") {
@@ -108,22 +104,25 @@ TEST_CASE("an image in two classes is a warning and one group") {
   fs::copy(dir / "images/class0/0.png", dir / "images/class1/copy.png");
   DataRequest request{{dir / "images"}};
   if (GENERATE(false, true)) request.keys = {{"split", "3 folds"}};
-  const PreparedData data = prepared(request, dir / "model");
+  const Transcript told;
+  const PreparedData data = prepare_data(request, dir / "model");
   CHECK(data.groups.front() == data.groups.back());
   CHECK(check(data.folder->path()).clean());
-  REQUIRE(data.warnings.size() == 1);
-  CHECK_THAT(data.warnings[0], Contains("two classes") && Contains("class1/copy.png"));
+  const std::vector<std::string> warnings = told.texts(Event::Kind::warning);
+  REQUIRE(warnings.size() == 1);
+  CHECK_THAT(warnings[0], Contains("two classes") && Contains("class1/copy.png"));
 }
 
 TEST_CASE("splits that the labels state are kept, and copies across them are a warning") {
   const TempDir dir;
   test::write_image_set(dir / "images/train", 2, 2, 64, 64);
   fs::copy(dir / "images/train", dir / "images/test", fs::copy_options::recursive);
-  const PreparedData data = prepared(
+  const Transcript told;
+  const PreparedData data = prepare_data(
       {{dir / "images"}, "", {{"labels", "(?P<split>[^/]+)/(?P<class>[^/]+)/"}}}, dir / "model");
   CHECK(data.folder->catalog().splits().size() == 2);
   CHECK(data.group_names.size() == 4);
-  CHECK_THAT(join(data.warnings, "\n"), Contains("different splits"));
+  CHECK_THAT(join(told.texts(Event::Kind::warning), "\n"), Contains("different splits"));
 }
 
 TEST_CASE("the survey finds the test folder, and the model's recipe repeats its cut") {
@@ -131,7 +130,7 @@ TEST_CASE("the survey finds the test folder, and the model's recipe repeats its 
   std::uint64_t seed = 0;
   for (const char* folder : {"train/a", "train/b", "valid/a", "test/b", "train/a/@eaDir"})
     test::write_png(dir / "images/set" / folder / "1.png", test::noise_image(64, 64, 1, ++seed));
-  const PreparedData data = prepared({{dir / "images"}}, dir / "model");
+  const PreparedData data = prepare_data({{dir / "images"}}, dir / "model");
   CHECK(join(data.folder->catalog().classes(), " ") == "a b");
   CHECK(data.learned_splits == "train,val");
   CHECK(data.groups.size() == 4);
@@ -146,7 +145,7 @@ TEST_CASE("ambiguous classes are refused with both commands, unless the classes 
              Contains("model --labels folder") && Contains("model --labels '^[^/]+/(?P<class>"));
   CHECK_FALSE(fs::exists(dir / "model"));
   const DataRequest known{.places = {dir / "images"}, .classes = {"class0", "class1"}};
-  CHECK(prepared(known, dir / "model").folder->catalog().classes() == known.classes);
+  CHECK(prepare_data(known, dir / "model").folder->catalog().classes() == known.classes);
 }
 
 TEST_CASE("another run gives the dataset of the images as they are now") {
@@ -154,18 +153,18 @@ TEST_CASE("another run gives the dataset of the images as they are now") {
   const fs::path images = dir / "images";
   const fs::path model = GENERATE(false, true) ? images / "model" : dir / "model";
   test::write_image_set(images, 2, 3, 64, 64);
-  const std::string first = id_of(prepared({{images}}, model));
-  CHECK(id_of(prepared({{images}}, model)) == first);
+  const std::string first = id_of(prepare_data({{images}}, model));
+  CHECK(id_of(prepare_data({{images}}, model)) == first);
   CHECK(cut({images, dir / "plain", model / kModelRecipe}).id == first);
   fs::rename(images / "class0/0.png", images / "class1/moved.png");
   fs::remove(images / "class1/1.png");
   fs::rename(images / "class0", images / "a");
   fs::rename(images / "class1", images / "b");
   test::write_png(images / "c/alone.png", test::noise_image(64, 64, 1, 77));
-  const PreparedData data = prepared({{images}}, model);
+  const PreparedData data = prepare_data({{images}}, model);
   CHECK(join(data.folder->catalog().classes(), " ") == "a b c");
   CHECK(data.folder->catalog().parent() == first);
-  CHECK(content_of(data) == content_of(prepared({{images}}, dir / "fresh")));
+  CHECK(content_of(data) == content_of(prepare_data({{images}}, dir / "fresh")));
 }
 
 TEST_CASE("an updated dataset loses groups, splits and images that no longer hold") {
@@ -181,10 +180,10 @@ TEST_CASE("an updated dataset loses groups, splits and images that no longer hol
   const DataRequest request{.places = {images}, .keys = {{"labels", "labels.csv"}}};
   int run = 0;
   const auto require_as_fresh = [&] {
-    const PreparedData data = prepared(request, dir / "model");
+    const PreparedData data = prepare_data(request, dir / "model");
     CHECK(data.is_updated == (run > 0));
-    CHECK(content_of(data) == content_of(prepared(request, dir / std::to_string(run++))));
-    CHECK(id_of(prepared(request, dir / "model")) == id_of(data));
+    CHECK(content_of(data) == content_of(prepare_data(request, dir / std::to_string(run++))));
+    CHECK(id_of(prepare_data(request, dir / "model")) == id_of(data));
   };
   list("class0/1.png,z,p0,train\nclass1/1.png,m,p2,test\nclass1/3.png,m,p3,test\n");
   require_as_fresh();
@@ -212,7 +211,7 @@ TEST_CASE("an update repeats what the cut has said about a file") {
   test::write_png(dir / "images/class0/dark.png", dark);
   const DataRequest request{.places = {dir / "images"}, .surveys_pixels = false};
   for (int run = 0; run < 3; ++run)
-    CHECK_THAT(join(prepared(request, dir / "model").notes, " "), Contains("dark.png"));
+    CHECK_THAT(join(prepare_data(request, dir / "model").notes, " "), Contains("dark.png"));
 }
 
 TEST_CASE("an update keeps the splits that it has drawn, and another recipe cuts again") {
@@ -221,17 +220,17 @@ TEST_CASE("an update keeps the splits that it has drawn, and another recipe cuts
   test::write_image_set(images, 2, 10, 64, 64);
   DataRequest request{.places = {images}, .keys = {{"split", "50/0/50"}}};
   fs::copy_file(images / "class0/5.png", images / "class0/copy.png");
-  auto splits = splits_of(prepared(request, dir / "model"));
+  auto splits = splits_of(prepare_data(request, dir / "model"));
   fs::remove(images / "class0/0.png");
   splits.erase("class0/0.png");
   test::write_png(images / "class1/new.png", test::noise_image(64, 64, 1, 99));
-  auto later = splits_of(prepared(request, dir / "model"));
+  auto later = splits_of(prepare_data(request, dir / "model"));
   CHECK(later.erase("class1/new.png") == 1);
   CHECK(later == splits);
   request.keys.emplace_back("tile", "16");
-  Choices choices;
-  CHECK_FALSE(prepare_data(request, dir / "model", choices).is_updated);
-  CHECK_THAT(to_json(choices).dump(), Contains("cut again") && Contains("tile"));
+  const Transcript told;
+  CHECK_FALSE(prepare_data(request, dir / "model").is_updated);
+  CHECK_THAT(to_json(choices_in(told)).dump(), Contains("cut again") && Contains("tile"));
 }
 
 TEST_CASE("the stored images of an unfinished cut among the images are no class") {
@@ -239,7 +238,7 @@ TEST_CASE("the stored images of an unfinished cut among the images are no class"
   test::write_image_set(dir.path(), 2, 2, 64, 64);
   test::write_text(dir / "model/dataset.frag.part/journal.jsonl", "");
   test::write_png(dir / "model/dataset.frag.part/store/00000.png", test::noise_image(64, 64, 1, 5));
-  CHECK(prepared({{dir.path()}}, dir / "model").groups.size() == 4);
+  CHECK(prepare_data({{dir.path()}}, dir / "model").groups.size() == 4);
 }
 
 TEST_CASE("a dataset of other images is replaced only by force") {
@@ -247,9 +246,9 @@ TEST_CASE("a dataset of other images is replaced only by force") {
   test::write_image_set(dir / "one", 2, 2, 64, 64);
   test::write_png(dir / "two/x/1.png", test::noise_image(64, 64, 1, 501));
   test::write_png(dir / "two/y/1.png", test::noise_image(64, 64, 1, 502));
-  prepared({{dir / "one"}}, dir / "model");
+  prepare_data({{dir / "one"}}, dir / "model");
   CHECK_THAT(refusal({{dir / "two"}}, dir / "model"), Contains("--force"));
-  CHECK(prepared({.places = {dir / "two"}, .force = true}, dir / "model").groups.size() == 2);
+  CHECK(prepare_data({.places = {dir / "two"}, .force = true}, dir / "model").groups.size() == 2);
 }
 
 TEST_CASE("a table gives classes, groups and its other columns by source") {
@@ -260,7 +259,7 @@ TEST_CASE("a table gives classes, groups and its other columns by source") {
                    "site,path,class,patient\nB,class1/1.png,y,p2\nNA,class1/0.png,y,p2\n"
                    "C,class0/bad.png,x,p1\nA,class0/0.png,x,p1\nA,class0/1.png,x,p3\n");
   const PreparedData data =
-      prepared({{dir / "images"}, "", {{"labels", "labels.csv"}}}, dir / "model");
+      prepare_data({{dir / "images"}, "", {{"labels", "labels.csv"}}}, dir / "model");
   CHECK(data.stated_groups);
   CHECK(data.groups == std::vector<std::uint32_t>{0, 1, 2, 2});
   CHECK(join(data.group_names, " ") == "p1 p3 p2");
@@ -277,7 +276,7 @@ TEST_CASE("a slide is used in place and without its glass") {
     make_folders(dir / name);
     fs::create_symlink(dir / "tissue.svs", dir / name / "tissue.svs");
   }
-  const PreparedData data = prepared({{dir / "images"}}, dir / "model");
+  const PreparedData data = prepare_data({{dir / "images"}}, dir / "model");
   const Catalog& catalog = data.folder->catalog();
   CHECK_FALSE(catalog.in_place().empty());
   CHECK(catalog.kept() < catalog.fragments());
@@ -289,7 +288,7 @@ TEST_CASE("a dataset is only read, and that of a mirror is copied") {
   const std::string id = DatasetFolder(dataset).catalog().id();
   test::write_text(dir / "groups.csv", "source,group\nclass0/0.png,g\nclass0/1.png,g\n");
   const PreparedData data =
-      prepared({.places = {dataset}, .groups = dir / "groups.csv"}, dir / "model");
+      prepare_data({.places = {dataset}, .groups = dir / "groups.csv"}, dir / "model");
   CHECK(data.stated_groups);
   CHECK(data.groups[0] == data.groups[1]);
   CHECK(DatasetFolder(dataset).catalog().id() == id);
@@ -297,7 +296,7 @@ TEST_CASE("a dataset is only read, and that of a mirror is copied") {
   CHECK_THAT(refusal({{dataset}, "", {{"min_detail", "3"}}}, dir / "m"), Contains("--min-detail"));
   CHECK_THAT(refusal({{dataset}}, dataset / "model"), Contains("within the dataset"));
   const test::TestMirror mirror(dataset);
-  CHECK(id_of(prepared({{mirror.url()}}, dir / "copy")) == id);
+  CHECK(id_of(prepare_data({{mirror.url()}}, dir / "copy")) == id);
   CHECK(fs::exists(dir / "copy" / kModelDataset));
 }
 

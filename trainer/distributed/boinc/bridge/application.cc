@@ -4,9 +4,9 @@
 #include <algorithm>
 
 #include "libfrag/base/error.h"
+#include "libfrag/base/events.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/file_lock.h"
-#include "libfrag/base/note.h"
 #include "libfrag/base/text.h"
 #include "trainer/distributed/boinc/bridge/app_version.h"
 #include "trainer/distributed/boinc/bridge/boinc_project.h"
@@ -77,8 +77,8 @@ void Application::add_own() const {
     take(pack_application(staging.path()));
   } catch (const Error& error) {
     if (error.code() != Errc::not_found) throw;
-    print_note("no application was packed: " + std::string(error.what()));
-    print_note(
+    tell_note("no application was packed: " + std::string(error.what()));
+    tell_note(
         "you can run `fragboinc pack` on another machine, and add its folder here with "
         "--application");
     if (summary().empty()) add_script();

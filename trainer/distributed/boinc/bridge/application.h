@@ -18,7 +18,7 @@ class Application {
 
   // Adds version 1.0 for all platforms.
   void add_script() const;
-  // Packs this machine's fragtrain. If there is none to pack, prints a note, and adds version 1.0
+  // Packs this machine's fragtrain. If there is none to pack, tells a note, and adds version 1.0
   // unless the project has a version.
   void add_own() const;
   // Adds the platforms in a folder of pack_application(). Errc::bad_input if it has none.

@@ -2,9 +2,9 @@
 #include "trainer/distributed/boinc/bridge/bridge.h"
 
 #include <algorithm>
-#include <cstdio>
 
 #include "libfrag/base/digest.h"
+#include "libfrag/base/events.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
 #include "libfrag/rounds/rules/catalog.h"
@@ -26,7 +26,7 @@ std::string task_file_of(const std::string& unit) {
 }
 
 void say(const Unit& unit, const std::string& what) {
-  std::printf("%s, task %s: %s\n", unit.name.c_str(), unit.task.c_str(), what.c_str());
+  tell_result(unit.name + ", task " + unit.task + ": " + what);
 }
 
 }  // namespace

@@ -5,7 +5,7 @@
 
 #include "libfrag/base/child_process.h"
 #include "libfrag/base/error.h"
-#include "libfrag/base/note.h"
+#include "libfrag/base/events.h"
 #include "libfrag/base/programs.h"
 #include "libfrag/base/temporary_folder.h"
 #include "libfrag/base/text.h"
@@ -95,8 +95,8 @@ fs::path pack_application(const fs::path& folder) {
   try_to_start(version / writer.finish("fragtrain-start", script + kScriptEnd));
 
   if (const auto unknown = with_unknown_license(libraries); !unknown.empty()) {
-    print_note("libfrag does not know the licences of " + join(unknown, ", ") + "; read them in " +
-               licenses + " before you pass the application on");
+    tell_note("libfrag does not know the licences of " + join(unknown, ", ") + "; read them in " +
+              licenses + " before you pass the application on");
   }
   return version;
 }

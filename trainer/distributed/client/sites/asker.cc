@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "trainer/distributed/client/sites/asker.h"
 
-#include <cstdio>
 #include <cstring>
 #include <map>
 #include <utility>
 
+#include "libfrag/base/events.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
 #include "trainer/distributed/client/sites/attendant.h"
@@ -43,7 +43,7 @@ std::string closing_text(const Json& sum) {
 }
 
 void say_of_sum(const Json& sum, const std::string& text) {
-  std::fprintf(stderr, "%s\n", printable(sum.at("title").get<std::string>() + ": " + text).c_str());
+  tell_status(sum.at("title").get<std::string>() + ": " + text);
 }
 
 }  // namespace

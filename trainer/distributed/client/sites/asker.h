@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Asks the sites of one job for totals, and says on standard error what it waits for. It outlasts
+// Asks the sites of one job for totals, and tells what it waits for. It outlasts
 // outages, and a question that was asked before gets the same total. One thread.
 #pragma once
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "trainer/distributed/client/sites/attendant.h"
 
-#include <cstdio>
 #include <utility>
 
+#include "libfrag/base/events.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
 #include "libfrag/secure_aggregation/refusal.h"
@@ -12,7 +12,7 @@ namespace frag::trainer {
 namespace {
 
 void say_of(const sums::Call& call, const std::string& text) {
-  std::fprintf(stderr, "%s: %s\n", call.question.title.c_str(), printable(text).c_str());
+  tell_status(call.question.title + ": " + text);
 }
 
 }  // namespace
@@ -27,8 +27,8 @@ sums::Turn await_job(SitesLink& link, const std::string& earlier) {
     sums::Turn turn = patient_with(link).persist([&] { return link.turn(seen); });
     if (turn.job && turn.job->id != earlier && (turn.call || turn.outcome)) return turn;
     if (said) continue;
-    std::fprintf(stderr, "waiting for a %sjob that names this site at %s\n",
-                 earlier.empty() ? "" : "new ", link.address().c_str());
+    tell_status(std::string("waiting for a ") + (earlier.empty() ? "" : "new ") +
+                "job that names this site at " + link.address());
   }
 }
 
@@ -117,9 +117,9 @@ bool Attendant::send_part(const sums::Call& call) {
 void Attendant::say_new_fingerprints() {
   const auto fingerprints = participant_.fingerprints();
   if (std::exchange(fingerprints_, fingerprints.size()) == fingerprints.size()) return;
-  std::fputs("keys to compare with the other sites, by telephone for example:\n", stderr);
-  for (const auto& [site, fingerprint] : fingerprints)
-    std::fprintf(stderr, "  %s  %s\n", fingerprint.c_str(), printable(site).c_str());
+  std::string keys = "keys to compare with the other sites, by telephone for example:";
+  for (const auto& [site, fingerprint] : fingerprints) keys += "\n  " + fingerprint + "  " + site;
+  tell_status(keys);
 }
 
 bool Attendant::act(const sums::Call& call) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Takes part in the sums of one job for a site, and says so on standard error. A site computes
+// Takes part in the sums of one job for a site, and tells so as events. A site computes
 // before it answers anything, so a slow one misses the first stage and sends nothing. One thread.
 #pragma once
 

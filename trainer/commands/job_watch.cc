@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "trainer/distributed/status/job_watch.h"
+#include "trainer/commands/job_watch.h"
 
 #include <sys/ioctl.h>
 #include <unistd.h>
@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "libfrag/base/environment.h"
+#include "libfrag/base/events.h"
 #include "libfrag/base/stop.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
@@ -60,7 +61,7 @@ class PlainDisplay : public Display {
  public:
   void trouble(const Error& error) override {
     if (!std::exchange(silent_, true))
-      std::fprintf(stderr, "fragtrain: %s; retrying until it answers\n", error.what());
+      tell_status(std::string(error.what()) + "; retrying until it answers");
   }
 
  protected:

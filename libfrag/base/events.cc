@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "libfrag/base/events.h"
+
+#include <array>
+#include <mutex>
+#include <utility>
+
+namespace frag {
+namespace {
+
+struct Listeners {
+  std::recursive_mutex mutex;  // guards `all`, and lets one event pass at a time
+  std::vector<const std::function<void(const Event&)>*> all;
+};
+
+// It is never destroyed, because threads may still tell events while the process ends.
+Listeners& listeners() {
+  static auto* const of_process = new Listeners;
+  return *of_process;
+}
+
+thread_local Transcript* g_transcript = nullptr;
+
+bool is_of_record(Event::Kind kind) {
+  using enum Event::Kind;
+  return kind == choice || kind == note || kind == warning || kind == left_out;
+}
+
+}  // namespace
+
+const char* name_of(Event::Kind kind) {
+  constexpr std::array kNames{"status",  "result",   "choice",   "note",
+                              "warning", "left_out", "progress", "error"};
+  return kNames.at(static_cast<std::size_t>(kind));
+}
+
+Listener::Listener(std::function<void(const Event&)> receive) : receive_(std::move(receive)) {
+  const std::lock_guard lock(listeners().mutex);
+  listeners().all.push_back(&receive_);
+}
+
+Listener::~Listener() {
+  const std::lock_guard lock(listeners().mutex);
+  std::erase(listeners().all, &receive_);
+}
+
+void tell(const Event& event) {
+  for (Transcript* one = g_transcript; one != nullptr && is_of_record(event.kind);
+       one = one->outer_) {
+    one->events_.push_back(event);
+    if (one->mode_ == Transcript::Mode::holds_back) return;
+  }
+  const std::lock_guard lock(listeners().mutex);
+  if (!listeners().all.empty()) (*listeners().all.back())(event);
+}
+
+void tell_status(const std::string& text) {
+  tell({Event::Kind::status, text});
+}
+
+void tell_result(const std::string& text) {
+  tell({Event::Kind::result, text});
+}
+
+void tell_note(const std::string& text) {
+  tell({Event::Kind::note, text});
+}
+
+void tell_notes(const std::vector<std::string>& texts) {
+  for (const std::string& text : texts) tell_note(text);
+}
+
+void tell_warning(const std::string& text) {
+  tell({Event::Kind::warning, text});
+}
+
+void tell_left_out(const std::string& image, const std::string& reason) {
+  tell({.kind = Event::Kind::left_out,
+        .text = "left out " + image + ": " + reason,
+        .subject = image,
+        .reason = reason});
+}
+
+Transcript::Transcript(Mode mode) : mode_(mode), outer_(std::exchange(g_transcript, this)) {}
+
+Transcript::~Transcript() {
+  g_transcript = outer_;
+}
+
+std::vector<std::string> Transcript::texts(Event::Kind kind) const {
+  std::vector<std::string> all;
+  for (const Event& event : events_) {
+    if (event.kind == kind) all.push_back(event.text);
+  }
+  return all;
+}
+
+}  // namespace frag

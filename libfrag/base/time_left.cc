@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "libfrag/base/time_left.h"
+
+#include <algorithm>
+
+namespace frag {
+
+std::optional<double> seconds_left_by_rate(double share, double elapsed) {
+  constexpr double kStartUp = 2;
+  if (share <= 0 || elapsed < kStartUp) return std::nullopt;
+  return elapsed * (1 - share) / share;
+}
+
+void TimeLeft::expect(const std::string& name, double seconds) {
+  auto found = std::ranges::find(expected_, name, &std::pair<std::string, double>::first);
+  if (found == expected_.end()) found = expected_.emplace(found, name, 0);
+  found->second = std::max(0.0, seconds);
+}
+
+void TimeLeft::begin(Phase phase, const std::string& name, std::optional<double> seconds,
+                     double now) {
+  Running& running = running_[phase] = {.planned = seconds.value_or(0), .began = now};
+  const auto found = std::ranges::find(expected_, name, &std::pair<std::string, double>::first);
+  if (found == expected_.end()) return;
+  running.planned = seconds.value_or(found->second);
+  found->second = std::max(0.0, found->second - running.planned);
+  std::for_each(expected_.begin(), found, [](auto& passed) { passed.second = 0; });
+}
+
+void TimeLeft::advance(Phase phase, double share) {
+  if (const auto found = running_.find(phase); found != running_.end()) found->second.share = share;
+}
+
+void TimeLeft::end(Phase phase, double now) {
+  const auto ended = running_.extract(phase);
+  if (ended.empty() || ended.mapped().planned <= 0) return;
+  planned_ += ended.mapped().planned;
+  taken_ += now - ended.mapped().began;
+}
+
+// The seconds here for one on the reference machine.
+double TimeLeft::pace(double now) const {
+  constexpr double kTrustInPlan = 5;  // seconds; it keeps a short phase from setting the pace
+  double planned = planned_ + kTrustInPlan, taken = taken_ + kTrustInPlan;
+  for (const auto& [phase, one] : running_) {
+    if (one.planned <= 0 || one.share <= 0) continue;
+    planned += one.planned * one.share;
+    taken += now - one.began;
+  }
+  return taken / planned;
+}
+
+std::optional<double> TimeLeft::seconds(double now) const {
+  if (expected_.empty()) return std::nullopt;
+  const double factor = pace(now);
+  double left = 0;
+  for (const auto& [name, planned] : expected_) left += factor * planned;
+  for (const auto& [phase, one] : running_) {
+    left += seconds_left_by_rate(one.share, now - one.began)
+                .value_or(factor * one.planned * (1 - one.share));
+  }
+  return left;
+}
+
+// What is missing is spread evenly over the time that is left, so a new estimate changes only the
+// speed of a bar.
+std::optional<double> TimeLeft::fraction(double now) {
+  constexpr double kMost = 0.99, kLeastLeft = 1;
+  const std::optional<double> left = seconds(now);
+  if (!left) return std::nullopt;
+  const double passed = now - std::exchange(judged_, now);
+  fraction_ += (1 - fraction_) * passed / (passed + std::max(*left, kLeastLeft));
+  return std::min(fraction_, kMost);
+}
+
+}  // namespace frag

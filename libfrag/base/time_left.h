@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Estimates the time that a run of several phases still needs. It has no clock: times are seconds
+// since the run began. One thread at a time.
+//
+// A plan gives the seconds of each phase on a reference machine. A phase that has run for a while
+// is judged by its own rate, and the others by the pace of the planned work so far.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace frag {
+
+// Of a phase by itself; absent at first, because the first items include the start-up cost.
+std::optional<double> seconds_left_by_rate(double share, double elapsed);
+
+class TimeLeft {
+ public:
+  using Phase = const void*;  // any address that tells the running phases apart
+
+  // Phases are expected in the order of their first call; a later one changes the seconds.
+  void expect(const std::string& name, double seconds);
+
+  // Takes `seconds`, or all, from what is expected under that name. If that name is expected at
+  // all, those before it will not come any more. Phases may run within each other.
+  void begin(Phase phase, const std::string& name, std::optional<double> seconds, double now);
+  void advance(Phase phase, double share);
+  void end(Phase phase, double now);
+
+  // Absent until a phase is expected.
+  std::optional<double> seconds(double now) const;
+  // Of the run. It never falls, and stays below 1.
+  std::optional<double> fraction(double now);
+
+ private:
+  struct Running {
+    double planned = 0, began = 0, share = 0;
+  };
+
+  double pace(double now) const;
+
+  std::vector<std::pair<std::string, double>> expected_;
+  std::map<Phase, Running> running_;
+  double planned_ = 0, taken_ = 0;    // by the planned phases that have ended
+  double fraction_ = 0, judged_ = 0;  // and when that was estimated
+};
+
+}  // namespace frag

@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Prints the events of a program: for people on a terminal or in a log, or as lines of JSON for
+// other programs (docs/reference/events.md).
+#pragma once
+
+#include <chrono>
+#include <optional>
+#include <string>
+
+#include "frag/events.h"
+#include "libfrag/base/json.h"
+
+namespace frag::cli {
+
+struct PrintStyle {
+  std::string program{};        // begins the line of an error
+  bool as_json = false;         // all events go to standard error, as lines of JSON
+  bool output_is_data = false;  // results and choices go to standard error too
+  bool shows_progress = true;
+  bool shows_details = true;
+  // Between lines of progress, if standard error is no terminal; 0: there are none.
+  std::chrono::milliseconds log_pause = std::chrono::seconds(30);
+};
+
+// Listens while it exists.
+class Printer {
+ public:
+  explicit Printer(PrintStyle style = {});
+
+  // Change it only while no other thread tells events.
+  PrintStyle& style() { return style_; }
+
+ private:
+  using Clock = std::chrono::steady_clock;
+
+  void print(const Event& event);
+  void print_progress(const Event& event);
+  void clear_bar();
+
+  PrintStyle style_;
+  bool shows_bar_ = false;
+  Clock::time_point logged_ = Clock::now();  // the last line of any kind
+  const Listener listener_;                  // last, so that it ends first
+};
+
+// The line for people, without its end: "warning: ...".
+std::string line_of(const Event& event, const std::string& program);
+
+Json to_json(const Event& event);
+// The inverse, for the kind, the text and whether it is a detail. Absent if `json` is no event.
+std::optional<Event> event_from_json(const Json& json);
+
+}  // namespace frag::cli

@@ -1,0 +1,17 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Tells the images that a cut has left out, as events.
+#pragma once
+
+#include <vector>
+
+#include "frag/cut.h"
+#include "libfrag/base/events.h"
+
+namespace frag {
+
+inline void tell_skipped(const std::vector<SkippedImage>& skipped) {
+  for (const SkippedImage& image : skipped) tell_left_out(image.name, image.reason);
+}
+
+}  // namespace frag
