@@ -67,6 +67,10 @@ frag_library(trainer/grid USES trainer/distributed trainer/report)
 
 frag_library(trainer/auto USES trainer/grid UNITS prepare/)  # its test links that unit alone
 
+# c10 for c10::Error, and for the version of LibTorch.
+frag_library(trainer/api USES trainer/auto LIBRARIES c10)
+target_include_directories(trainer_api SYSTEM PRIVATE ${TORCH_INCLUDE_DIRS})
+
 frag_library(trainer/federated
   USES trainer/auto
   LIBRARIES opencv_core
@@ -77,9 +81,8 @@ frag_library(trainer/federated
 # which fragtrain starts.
 frag_program(fragtrain-learn trainer/commands HELPER
   WITHOUT control job_watch main status
-  USES trainer/federated
-  LIBRARIES c10 frag_blas frag_gpus)  # c10 for c10::Error in commands/learn_main.cc
-target_include_directories(fragtrain-learn SYSTEM PRIVATE ${TORCH_INCLUDE_DIRS})
+  USES trainer/api trainer/federated
+  LIBRARIES frag_blas frag_gpus)
 
 frag_program(fragtrain trainer/commands
   ONLY aggregator_options control job_watch main status

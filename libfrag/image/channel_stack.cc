@@ -20,29 +20,6 @@ std::string stack_attribute(const std::string& name, const std::string& value) {
   return text + "\"";
 }
 
-std::string ome_of_stack(const StackShape& shape) {
-  const auto number = [](const char* name, auto value) {
-    return stack_attribute(name, Json(value).dump());
-  };
-  std::string xml =
-      R"(<?xml version="1.0" encoding="UTF-8"?>)"
-      R"(<OME xmlns="http://www.openmicroscopy.org/Schemas/OME/2016-06"><Image ID="Image:0">)"
-      R"(<Pixels ID="Pixels:0" DimensionOrder="XYZCT" SizeT="1")";
-  xml += stack_attribute("Type", shape.bits == 16 ? "uint16" : "uint8") +
-         number("SizeX", shape.width) + number("SizeY", shape.height) +
-         number("SizeZ", shape.pages) + number("SizeC", shape.channels.size());
-  if (shape.micrometres_per_pixel > 0) {
-    xml += number("PhysicalSizeX", shape.micrometres_per_pixel) +
-           number("PhysicalSizeY", shape.micrometres_per_pixel);
-  }
-  xml += ">";
-  for (std::size_t i = 0; i < shape.channels.size(); ++i) {
-    xml += "<Channel" + stack_attribute("ID", "Channel:0:" + std::to_string(i)) +
-           stack_attribute("Name", shape.channels[i]) + R"( SamplesPerPixel="1"/>)";
-  }
-  return xml + "<TiffData/></Pixels></Image></OME>";
-}
-
 int read_stack_rows(VipsRegion* region, void* /*sequence*/, void* samples, void* /*unused*/,
                     gboolean* /*stop*/) {
   const VipsRect& part = region->valid;
@@ -81,6 +58,29 @@ void save_stack(FileReader& samples, const StackShape& shape, const std::string&
 }
 
 }  // namespace
+
+std::string ome_of_stack(const StackShape& shape) {
+  const auto number = [](const char* name, auto value) {
+    return stack_attribute(name, Json(value).dump());
+  };
+  std::string xml =
+      R"(<?xml version="1.0" encoding="UTF-8"?>)"
+      R"(<OME xmlns="http://www.openmicroscopy.org/Schemas/OME/2016-06"><Image ID="Image:0">)"
+      R"(<Pixels ID="Pixels:0" DimensionOrder="XYZCT" SizeT="1")";
+  xml += stack_attribute("Type", shape.bits == 16 ? "uint16" : "uint8") +
+         number("SizeX", shape.width) + number("SizeY", shape.height) +
+         number("SizeZ", shape.pages) + number("SizeC", shape.channels.size());
+  if (shape.micrometres_per_pixel > 0) {
+    xml += number("PhysicalSizeX", shape.micrometres_per_pixel) +
+           number("PhysicalSizeY", shape.micrometres_per_pixel);
+  }
+  xml += ">";
+  for (std::size_t i = 0; i < shape.channels.size(); ++i) {
+    xml += "<Channel" + stack_attribute("ID", "Channel:0:" + std::to_string(i)) +
+           stack_attribute("Name", shape.channels[i]) + R"( SamplesPerPixel="1"/>)";
+  }
+  return xml + "<TiffData/></Pixels></Image></OME>";
+}
 
 ChannelStack::ChannelStack(const std::filesystem::path& folder, StackShape shape)
     : folder_(folder), shape_(std::move(shape)), samples_(folder / kStackSamples) {

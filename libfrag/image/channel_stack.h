@@ -24,6 +24,9 @@ struct StackShape {
   double micrometres_per_pixel = 0;   // 0: unknown
 };
 
+// The description in the first page of such a file.
+std::string ome_of_stack(const StackShape& shape);
+
 class ChannelStack {
  public:
   // Keeps its files in `folder`, which must exist.

@@ -1,10 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "trainer/commands/predict_run.h"
+#include "trainer/api/predict_run.h"
 
-#include <cstdio>
+#include <algorithm>
 #include <map>
+#include <utility>
 
+#include "libfrag/base/option_names.h"
 #include "libfrag/base/text.h"
+#include "libfrag/dataset/layout.h"
+#include "libfrag/export/threads.h"
+#include "trainer/api/checked_call.h"
 #include "trainer/model/predict/open_pictures.h"
 #include "trainer/model/predict/predictor.h"
 #include "trainer/model/predict/read_ahead.h"
@@ -13,61 +18,129 @@
 namespace frag::trainer {
 namespace {
 
-void require_own_files(const std::vector<std::pair<std::string, std::string>>& options) {
+void require_own_files(const PredictOptions& options) {
   std::map<std::filesystem::path, std::string> owners;
-  for (const auto& [option, file] : options) {
+  for (const auto& [option, file] : {std::pair{"--output", options.table},
+                                     {"--fragments", options.fragments_table},
+                                     {"--by-group", options.groups_table},
+                                     {"--points", options.points_table}}) {
     if (file.empty()) continue;
     const auto [owner, is_new] =
         owners.emplace(std::filesystem::weakly_canonical(std::filesystem::absolute(file)), option);
-    if (!is_new) {
-      throw Error(Errc::usage,
-                  owner->second + " and " + option + " are both " + file + "; name two files");
-    }
+    if (is_new) continue;
+    throw Error(Errc::usage, spelled(owner->second) + " and " + spelled(option) + " are both " +
+                                 file.string() + "; name two files");
   }
+}
+
+void warn_of_options_for_other_input(const PredictInput& input, const PredictOptions& options) {
+  const auto datasets = std::ranges::count_if(input.places, [](const std::filesystem::path& place) {
+    std::error_code absent;
+    return std::filesystem::exists(place / kDatasetFile, absent);
+  });
+  const bool are_arrays = input.places.empty();
+  warn_of_unused({{"--as-cut", options.as_cut && datasets == 0},
+                  {"--split", !options.split.empty() && are_arrays}},
+                 "these images are not in a dataset");
+  warn_of_unused(
+      {{"--channel-files", !options.channel_files.empty() && datasets == std::ssize(input.places)},
+       {"--group", !options.group.empty() && are_arrays}},
+      "these images are not read from a folder");
+}
+
+Json json_of_skipped(const std::vector<SkippedImage>& images) {
+  Json all = Json::array();
+  for (const auto& [name, reason] : images) all.push_back({{"image", name}, {"reason", reason}});
+  return all;
 }
 
 }  // namespace
 
-PredictRun::PredictRun(const PredictArguments& arguments, const ModelCard& card, bool of_pixels)
-    : arguments_(arguments), card_(card) {
-  PictureRules rules = rules_of(card, remarks_);
-  rules.angles = arguments.angles;
-  rules.split = arguments.split;
-  rules.whole_paths = arguments.places.size() > 1;
-  rules.pixel_size = arguments.pixel_size;
-  rules.as_cut = arguments.as_cut;
+PredictRun::PredictRun(const ModelCard& card, const PredictInput& input,
+                       const PredictOptions& options, bool of_pixels)
+    : card_(card), input_(input), options_(options), of_pixels_(of_pixels) {
+  if (options.pixel_size != 0) require_range("--pixel-size", options.pixel_size, 1e-6, 1e6);
+  require_choice("--views", std::to_string(options.views), {"1", "2", "6", "8"});
+  require_choice("--map-form", options.map_form, {"png", "ome-tiff"});
+  if (!options.outline_form.empty())
+    require_choice("--geojson-form", options.outline_form, {"tiles", "regions"});
+  require_range("--count", static_cast<double>(options.points), 1, 10000);
+  require_own_files(options);
+}
+
+void PredictRun::open_images() {
+  PictureRules rules = rules_of(card_);
+  rules.angles = options_.angles;
+  rules.split = options_.split;
+  rules.whole_paths = input_.places.size() > 1;
+  rules.pixel_size = options_.pixel_size;
+  rules.as_cut = options_.as_cut;
   rules.fields = &fields_;
-  rules.for_views = rules.for_views || of_pixels;
-  if (!arguments.channel_files.empty())
-    rules.recipe.channel_files = channel_marks_of(arguments.channel_files);
-  if (arguments.pixel_size > 0 && (!rules.trained.pixel_sizes || rules.trained.tile == 0)) {
-    remarks_.add({"--pixel-size scales nothing, because the weights record no pixel size of tiles",
-                  !of_pixels});
+  rules.for_views = rules.for_views || of_pixels_;
+  if (!options_.channel_files.empty())
+    rules.recipe.channel_files = channel_marks_of(options_.channel_files);
+  for (const std::string& place : input_.places) sources_.push_back(open_pictures(place, rules));
+  if (!input_.images.empty()) sources_.push_back(pictures_in_memory(input_.images, rules));
+
+  if (options_.pixel_size > 0 && (!rules.trained.pixel_sizes || rules.trained.tile == 0)) {
+    tell_remark({spelled("--pixel-size") +
+                     " scales nothing, because the weights record no pixel size of tiles",
+                 !of_pixels_});
   }
-  for (const std::string& place : arguments.places) sources_.push_back(open_pictures(place, rules));
-  require_own_files({{"--output", arguments.output},
-                     {"--fragments", arguments.fragments},
-                     {"--by-group", arguments.by_group},
-                     {"--points", arguments.points}});
-  if (!arguments.output.empty()) table_.emplace(arguments.output);
-  if (arguments.maps.empty() && arguments.outlines.empty()) return;
-  const bool joins = arguments.outline_form == kRegions;
-  files_.emplace(PictureFiles::Wanted{arguments.maps, arguments.outlines,
-                                      arguments.map_form == kOmeTiff,
+  warn_of_unused(
+      {{"--angles", options_.angles != "0" && rules.recipe.fit == Fit::whole && !options_.as_cut}},
+      "the network takes each image as a whole");
+  warn_of_options_for_other_input(input_, options_);
+}
+
+void PredictRun::open_files() {
+  if (!options_.table.empty()) table_.emplace(options_.table);
+  if (options_.map_folder.empty() && options_.outline_folder.empty()) return;
+  const bool joins = options_.outline_form == "regions";
+  files_.emplace(PictureFiles::Wanted{options_.map_folder, options_.outline_folder,
+                                      options_.map_form == "ome-tiff",
                                       joins ? OutlineForm::regions : OutlineForm::tiles});
 }
 
-void PredictRun::read(bool side_by_side,
-                      const std::function<void(std::span<const Picture>, Progress&)>& take) {
-  std::uint64_t all = 0;
-  for (const auto& source : sources_) all += source->size();
-  Progress progress("predict", all, "images");
-  read_ahead(
-      sources_, side_by_side, [&](std::span<const Picture> pictures) { take(pictures, progress); },
-      [&](const std::string& name, const std::string& reason) {
-        left_out_.emplace_back(name, reason);
-      },
-      [&] { progress.add(1); });
+Predictions PredictRun::run() {
+  const ThreadLimit threads(0);
+  open_images();
+  open_files();
+  write_line(begin());
+  {
+    std::uint64_t all = 0;
+    for (const auto& source : sources_) all += source->size();
+    Progress progress("predict", all, "images");
+    read_ahead(
+        sources_, of_pixels_ || !card_.views.empty(),
+        [&](std::span<const Picture> pictures) { take(pictures, progress); },
+        std::bind_front(&PredictRun::leave_out, this), [&] { progress.add(1); });
+  }
+  const Json more = finish();
+  if (table_) table_->commit();
+  std::vector<SkippedImage> ignored;
+  for (const auto& source : sources_) {
+    for (const auto& [name, reason] : source->ignored()) {
+      ignored.push_back({name, reason});
+      remarks_.add(name, {"ignored: " + reason, true});
+    }
+  }
+  remarks_.tell();
+  result_.notes = told_.texts(Event::Kind::note);
+  result_.warnings = told_.texts(Event::Kind::warning);
+  if (options_.json) {
+    Json json{{"model", card_.model},
+              {"classes", card_.classes},
+              {"images", std::move(rows_)},
+              {"left_out", json_of_skipped(result_.left_out)},
+              {"ignored", json_of_skipped(ignored)},
+              {"warnings", result_.warnings},
+              {"notes", result_.notes},
+              {"device", compute_device()}};
+    json.update(more);
+    result_.json = json_text(json, 2);
+  }
+  return std::move(result_);
 }
 
 void PredictRun::attempt(const Picture& picture, const std::function<void()>& work) {
@@ -77,49 +150,25 @@ void PredictRun::attempt(const Picture& picture, const std::function<void()>& wo
     throw;
   } catch (const Error& error) {
     if (error.code() != Errc::bad_input) throw;
-    left_out_.emplace_back(picture.name, error.what());  // a slide shows its damage only now
+    leave_out(picture.name, error.what());  // a slide shows its damage only now
   }
 }
 
-void PredictRun::write_row(const std::string& line) {
-  if (table_) {
-    table_->write(line);
-  } else if (!arguments_.json) {
-    std::fputs(line.c_str(), stdout);
-  }
+void PredictRun::leave_out(const std::string& name, const std::string& reason) {
+  result_.left_out.push_back({name, reason});
+  tell_left_out(name, reason);
 }
 
-void PredictRun::finish(Json images, const Json& more, const std::string& summary,
-                        std::uint64_t done) {
-  if (table_) table_->commit();
-  Json ignored = Json::array();
-  for (const auto& source : sources_) {
-    for (const auto& [name, reason] : source->ignored()) {
-      ignored.push_back({{"image", name}, {"reason", reason}});
-      remarks_.add(name, {"ignored: " + reason, true});
-    }
-  }
-  if (arguments_.json) {
-    Json left_out = Json::array();
-    for (const auto& [name, reason] : left_out_)
-      left_out.push_back({{"image", name}, {"reason", reason}});
-    Json json{{"model", card_.model},           {"classes", card_.classes},
-              {"images", std::move(images)},    {"left_out", std::move(left_out)},
-              {"ignored", std::move(ignored)},  {"warnings", remarks_.lines(true)},
-              {"notes", remarks_.lines(false)}, {"device", compute_device()}};
-    json.update(more);
-    std::printf("%s\n", json_text(json, 2).c_str());
-  } else if (!arguments_.output.empty()) {
-    tell_device();
-    std::printf("%s\n", summary.c_str());
-  }
-  remarks_.print();
-  for (const auto& [name, reason] : left_out_)
-    std::fprintf(stderr, "fragtrain: %s: %s\n", name.c_str(), reason.c_str());
-  if (left_out_.empty() || (arguments_.skip_bad && done > 0)) return;
-  throw Error(done > 0 ? Errc::partial : Errc::bad_input, count_of(left_out_.size(), "image") +
-                                                              " could not be classified, " +
-                                                              format_count(done) + " could");
+void PredictRun::add(Prediction prediction, const std::string& line,
+                     const std::function<Json()>& json) {
+  write_line(line);
+  if (options_.json) rows_.push_back(json());
+  result_.images.push_back(std::move(prediction));
+}
+
+void PredictRun::write_line(const std::string& line) {
+  if (table_) table_->write(line);
+  if (options_.on_line) options_.on_line(line);
 }
 
 }  // namespace frag::trainer

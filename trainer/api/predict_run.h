@@ -1,19 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What `fragtrain predict` does for every kind of classifier: it opens the images, writes the table
-// and tells what was left out.
+// One prediction by any kind of model: it opens the images, writes the table, and tells what was
+// left out. Make one on the stack for each call.
 #pragma once
 
-#include <cstdint>
 #include <functional>
 #include <memory>
 #include <optional>
 #include <set>
 #include <span>
 #include <string>
-#include <utility>
 #include <vector>
 
+#include "frag/model.h"
+#include "libfrag/base/events.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/progress.h"
 #include "trainer/model/predict/picture_files.h"
@@ -21,69 +21,66 @@
 
 namespace frag::trainer {
 
-inline constexpr const char *kPng = "png", *kOmeTiff = "ome-tiff";
-inline constexpr const char *kTiles = "tiles", *kRegions = "regions";
-
-struct PredictArguments {
-  std::string weights;
+// Either of the two.
+struct PredictInput {
   std::vector<std::string> places;
-  std::string output;     // empty: the table goes to standard output
-  std::string fragments;  // file to write; empty: none
-  std::string maps;       // folder to write to; empty: none
-  std::string map_form = kPng;
-  std::string outlines;      // as `maps`
-  std::string outline_form;  // empty: tiles, or regions of pixels
-  std::string angles = "0";
-  std::string split;
-  double pixel_size = 0;  // micrometres; 0: as the images state
-  bool as_cut = false;
-  int views = 1;
-  int threads = 0;
-  std::string device = "auto";
-  std::optional<Precision> precision;
-  bool skip_bad = false;
-  bool json = false;
-  std::string channel_files;  // empty: as in training
-  std::string group;          // the same
-  bool shares = false;
-  std::string invitation;
-  // Only for a classifier of pixels.
-  std::string by_group, points;  // files to write; empty: none
-  std::size_t count = 200;
-  std::uint64_t seed = 1;
+  std::span<const NamedPixels> images;
 };
 
 class PredictRun {
  public:
-  // Both must outlive it.
-  PredictRun(const PredictArguments& arguments, const ModelCard& card, bool of_pixels);
+  PredictRun(const PredictRun&) = delete;
+  PredictRun& operator=(const PredictRun&) = delete;
 
+  Predictions run();
+
+ protected:
+  // All three must outlive it. Errc::usage for an invalid option.
+  PredictRun(const ModelCard& card, const PredictInput& input, const PredictOptions& options,
+             bool of_pixels);
+  ~PredictRun() = default;
+
+  const ModelCard& card() const { return card_; }
+  const PredictInput& input() const { return input_; }
+  const PredictOptions& options() const { return options_; }
   RemarkList& remarks() { return remarks_; }
-  // Null unless maps or outlines are wanted.
+  // Null unless maps or outlines are to be written.
   PictureFiles* files() { return files_ ? &*files_ : nullptr; }
+  // So far. The kind of model fills in the summary.
+  Predictions& result() { return result_; }
 
-  // `side_by_side` as for read_ahead().
-  void read(bool side_by_side,
-            const std::function<void(std::span<const Picture>, Progress&)>& take);
+  bool wants_map() const { return options_.map || options_.probability_map; }
+  bool wants_picture() const { return result_.images.size() < options_.pictures; }
+
   // If `work` finds the image damaged, that is left out.
   void attempt(const Picture& picture, const std::function<void()>& work);
-  void write_row(const std::string& line);
-
-  // Prints `more` with --json, after `images`, and else `summary` if the table went to a file. Then
-  // the remarks follow. Throws if images were left out.
-  void finish(Json images, const Json& more, const std::string& summary, std::uint64_t done);
+  // `line` is its row of the table. `json` is called only if that is wanted.
+  void add(Prediction prediction, const std::string& line, const std::function<Json()>& json);
 
  private:
-  const PredictArguments& arguments_;
+  // Called once the images are open. Returns the header of the table.
+  virtual std::string begin() = 0;
+  virtual void take(std::span<const Picture> pictures, Progress& progress) = 0;
+  // Returns its further keys of the JSON.
+  virtual Json finish() = 0;
+
+  void open_images();
+  void open_files();
+  void leave_out(const std::string& name, const std::string& reason);
+  void write_line(const std::string& line);
+
+  const Transcript told_{};
   const ModelCard& card_;
+  const PredictInput& input_;
+  const PredictOptions& options_;
+  const bool of_pixels_;
   RemarkList remarks_;
   std::set<std::string> fields_;
   std::vector<std::unique_ptr<PictureSource>> sources_;
   std::optional<AtomicFile> table_;
   std::optional<PictureFiles> files_;
-  std::vector<std::pair<std::string, std::string>> left_out_;  // name and reason
+  Predictions result_;
+  Json rows_ = Json::array();
 };
-
-void predict_pixels(const PredictArguments& arguments);
 
 }  // namespace frag::trainer

@@ -8,6 +8,7 @@
 #include "libfrag/base/digest.h"
 #include "libfrag/base/events.h"
 #include "libfrag/base/file.h"
+#include "libfrag/base/option_names.h"
 #include "libfrag/base/progress.h"
 #include "libfrag/base/shell_word.h"
 #include "libfrag/base/text.h"
@@ -67,6 +68,16 @@ void check_options_for_pixels(const AutoRequest& request) {
               "out --invitation, --frequencies and --depths");
 }
 
+void warn_of_encoder_options(const EncoderRequest& given) {
+  warn_of_unused({{"--model", given.model.has_value()},
+                  {"--input", given.input.has_value()},
+                  {"--pooling", !given.pooling.empty()},
+                  {"--depths", !given.depths.empty()},
+                  {"--precision", given.precision != Precision::automatic},
+                  {"--features", !given.features.empty()}},
+                 "this classifier has no encoder");
+}
+
 DataRequest data_request(const AutoRequest& request, const std::optional<Pretrained>& named) {
   DataRequest data = request.data;
   data.keeps_groups = request.per_group;
@@ -102,7 +113,7 @@ class AutoRun {
       tell_note(note);
   }
 
-  Json run() {
+  MadeClassifier run() {
     tell_split();
     if (data_.per_pixel) return run_for_pixels();
     const Unit unit = choose_unit();
@@ -115,37 +126,47 @@ class AutoRun {
     const bool trains = has_time_to_train(learned);
     if (!trains) expect_phase("training", 0);
     if (trains) begin_training(request_.model, request_.data.command);
-    Json record = write_model(learned, all_rows(learned.items.all.size()));
+    MadeClassifier made = write_model(learned, all_rows(learned.items.all.size()));
     if (trains) {
       tell_status(request_.model.string() +
                   " can be used now. A network trains to improve it; if you stop that, the same "
                   "command continues");
       const double seconds = seconds_ - learned.planned_seconds;
       expect_phase("training", grid_ ? 0 : seconds);
-      record = write_model(learned, stage_->run(learned, seconds, key_));
+      made = write_model(learned, stage_->run(learned, seconds, key_));
     }
     if (grid_) grid_->finish();
     end_training(request_.model, data_.folder->path(), trains);
-    return record;
+    return made;
   }
 
  private:
   std::unique_ptr<Encoder> encoder_for_pixels() {
     if (request_.from_scratch) {
       tell_choice({"encoder", "none", "as --from-scratch says, so it uses filters alone"});
+      warn_of_encoder_options(request_.encoder);
       return nullptr;
     }
     EncoderRequest wanted = request_.encoder;
     wanted.depths = "none";
     std::string problem;
     auto encoder = open_encoder(wanted, std::exchange(named_, {}), catalog_, problem);
-    if (!encoder) tell_warning("it uses filters alone; " + problem);
+    if (encoder) {
+      warn_of_unused(
+          {{"--pooling", !wanted.pooling.empty()}, {"--features", !wanted.features.empty()}},
+          "a classifier of pixels reads the maps of its encoder, and keeps none");
+    } else {
+      tell_warning("it uses filters alone; " + problem);
+      warn_of_encoder_options(request_.encoder);
+    }
     return encoder;
   }
 
-  Json run_for_pixels() {
+  MadeClassifier run_for_pixels() {
     tell_choice({"unit", "one class per pixel",
                  request_.data.per_pixel ? "as --per says" : "the images have masks"});
+    warn_of_unused({{"--target-accuracy", request_.target_accuracy != kUsualTargetAccuracy}},
+                   "a classifier of pixels marks no answers to check");
     seen_ = seen_by_encoder();
     const LabelledImages images(data_, from_.sources);
     auto [classifier, test] =
@@ -164,7 +185,7 @@ class AutoRun {
     write_file_atomic(request_.model / kModelWeights, classifier.weights());
     end_model(request_.model);
     end_training(request_.model, data_.folder->path(), false);
-    return record;
+    return {test.verdict, data_.skipped, record};
   }
 
   Report report_of(const ModelCard& card) const {
@@ -175,7 +196,7 @@ class AutoRun {
   }
 
   // The verdict rests on those rows.
-  Json write_model(const Learned& learned, const ItemRows& rows) {
+  MadeClassifier write_model(const Learned& learned, const ItemRows& rows) {
     const Progress writing("report", 0, "");
     const Trial all = trial_of(learned);
     FairVerdict judged = FairTest(history_, catalog_).judge(all, rows);
@@ -200,7 +221,7 @@ class AutoRun {
     write_file_atomic(request_.model / kModelWeights,
                       learned.classifier.weights(figures_of(verdict)));
     end_model(request_.model);
-    return record;
+    return {verdict, data_.skipped, record};
   }
 
   // What it has learned of these images is in every fold.
@@ -398,8 +419,7 @@ class AutoRun {
     if (unit == Unit::group) throw Error(Errc::usage, "--per group needs an encoder; " + problem);
     if (request_.natural_frequencies)
       throw Error(Errc::usage, "--frequencies natural needs an encoder; " + problem);
-    if (!request_.encoder.depths.empty() || request_.encoder.precision == Precision::int8)
-      tell_warning("--depths and --precision int8 have no effect without an encoder");
+    warn_of_encoder_options(request_.encoder);
     if (!request_.from_scratch) tell_warning(problem);
     for (const char* phase : {"embed", "validate"}) expect_phase(phase, 0);
     Items items =
@@ -487,7 +507,7 @@ class AutoRun {
 
 }  // namespace
 
-Json make_classifier(const AutoRequest& request) {
+MadeClassifier make_classifier(const AutoRequest& request) {
   check_model_folder(request.model, request.data);
   try {
     const WholeRun whole;

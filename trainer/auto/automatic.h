@@ -7,9 +7,11 @@
 #include <cstdint>
 #include <filesystem>
 #include <string>
+#include <variant>
 
 #include "trainer/auto/prepare/preparing_types.h"
 #include "trainer/encoders/embedding/encoder.h"
+#include "trainer/evaluation/verdict/pixel_verdict.h"
 
 namespace frag::trainer {
 
@@ -29,9 +31,15 @@ struct AutoRequest {
   std::filesystem::path history = {};             // of the labels; empty: it is unknown
 };
 
-// Writes the model's folder, and returns the content of its auto.json. Notes, warnings and images
+struct MadeClassifier {
+  std::variant<Verdict, PixelVerdict> verdict;
+  std::vector<SkippedImage> skipped;
+  Json record;  // the content of auto.json
+};
+
+// Writes the model's folder. Notes, warnings and images
 // that are left out are told as events at once. After an error or a stop signal, the
 // same request continues with the features and rounds that were kept.
-Json make_classifier(const AutoRequest& request);
+MadeClassifier make_classifier(const AutoRequest& request);
 
 }  // namespace frag::trainer

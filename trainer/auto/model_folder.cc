@@ -26,9 +26,14 @@ bool is_from_auto(const fs::path& model) {
   return fs::is_regular_file(recipe) && read_file(recipe).starts_with(kRecipeTitle);
 }
 
+// `frag auto` is the same command as `fragtrain auto`.
+std::string digest_of_command(const std::string& command) {
+  return sha256_hex(command.starts_with("frag ") ? "fragtrain" + command.substr(4) : command);
+}
+
 bool continues(const fs::path& model, const std::string& command) {
   const fs::path file = model / kModelTraining / kTrainingCommand;
-  return fs::exists(file) && read_file(file) == sha256_hex(command);
+  return !command.empty() && fs::exists(file) && read_file(file) == digest_of_command(command);
 }
 
 }  // namespace
@@ -71,7 +76,7 @@ void begin_model(const fs::path& model, const std::string& command) {
 }
 
 void begin_training(const fs::path& model, const std::string& command) {
-  write_file_atomic(model / kModelTraining / kTrainingCommand, sha256_hex(command));
+  write_file_atomic(model / kModelTraining / kTrainingCommand, digest_of_command(command));
 }
 
 void end_training(const fs::path& model, const fs::path& dataset, bool has_trained) {

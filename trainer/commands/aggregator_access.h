@@ -24,6 +24,6 @@ struct AggregatorAccess {
 void add_aggregator(cli::Command& command, AggregatorAccess& access, const std::string& role);
 
 // --invitation alone, for a command that can give its `work` to a grid.
-void add_grid(cli::Command& command, std::string& invitation, const std::string& work);
+void add_grid(cli::Command& command, const cli::Value& invitation, const std::string& work);
 
 }  // namespace frag::trainer

@@ -35,7 +35,7 @@ void add_aggregator(cli::Command& command, AggregatorAccess& access, const std::
   cli::add_connection_options(command);
 }
 
-void add_grid(cli::Command& command, std::string& invitation, const std::string& work) {
+void add_grid(cli::Command& command, const cli::Value& invitation, const std::string& work) {
   command
       .option("--invitation", invitation,
               "Let the workers of a grid " + work +

@@ -13,13 +13,13 @@
 #include <utility>
 #include <vector>
 
+#include "frag/model.h"
 #include "libfrag/cli/command.h"
 #include "libfrag/settings/train_spec.h"
 
 namespace frag::trainer {
 
 struct EncoderRequest;
-struct EvaluationRequest;
 struct FitConfig;
 class Group;
 
@@ -30,6 +30,7 @@ void add_embed(cli::Command& program);
 void add_eval(cli::Command& program);
 void add_export(cli::Command& program);
 void add_predict(cli::Command& program);
+void add_serve(cli::Command& program);
 void add_count(cli::Command& program);
 void add_sort(cli::Command& program);
 void add_paint(cli::Command& program);
@@ -69,11 +70,25 @@ void add_weights(cli::Command& command, std::string& weights);
 // The argument for open_access(), which is required, and the options of connections.
 void add_dataset(cli::Command& command, std::vector<std::string>& places);
 
-// --split, --count and --seed of an evaluation.
-void add_request(cli::Command& command, EvaluationRequest& request);
+// The options that predict, eval, report and export share with the requests of serve.
+void add_predict_options(cli::Command& command, PredictOptions& options);
+void add_eval_options(cli::Command& command, EvaluateOptions& options);
+void add_report_options(cli::Command& command, std::string& page, ModelReportOptions& options);
+void add_export_options(cli::Command& command, std::string& file, ExportOptions& options);
+// Those of eval that report has too.
+void add_test_options(cli::Command& command, EvaluateOptions& options);
 
-// --labels, --columns, --values, --rest and --group for a folder of images, as keys of a recipe.
-void add_labels(cli::Command& command, std::vector<std::pair<std::string, std::string>>& keys);
+// A model, and what it computes on.
+struct ModelArguments {
+  std::string weights{};
+  std::string precision{};  // empty: as the weights were fitted
+  int threads = 0;
+  std::string device = "auto";
+
+  // --precision, --threads and --device.
+  void add_options(cli::Command& command);
+  Model open() const;
+};
 
 // --from, --model, --input, --pooling, --precision and --features. --from is required unless
 // `usual` describes its default.
@@ -82,9 +97,6 @@ void add_encoder(cli::Command& command, EncoderRequest& request, const std::stri
 // --pooling, for read_pretrained().
 void add_pooling(cli::Command& command, std::string& pooling,
                  const std::string& usual = "that of the weights");
-
-// --precision, for Network::pack().
-void add_precision(cli::Command& command, std::optional<Precision>& precision);
 
 // --views, as in Network::probabilities.
 void add_views(cli::Command& command, int& views);

@@ -30,10 +30,16 @@ cli::Option precision_option(cli::Command& command, std::function<void(Precision
 
 }  // namespace
 
-void add_precision(cli::Command& command, std::optional<Precision>& precision) {
-  precision_option(command, [&precision](Precision chosen) {
-    precision = chosen;
+void ModelArguments::add_options(cli::Command& command) {
+  precision_option(command, [this](Precision chosen) {
+    precision = name_of(chosen);
   }).default_text("as the weights were fitted, if the processor can; otherwise full");
+  add_compute(command, threads, device);
+}
+
+Model ModelArguments::open() const {
+  use_compute(threads, device);
+  return Model(weights, precision);
 }
 
 void add_pooling(cli::Command& command, std::string& pooling, const std::string& usual) {

@@ -1,15 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // `fragtrain sort` and `fragtrain paint`, which answer once or stay for more questions.
-#include <poll.h>
-#include <unistd.h>
-
 #include <cstdio>
 #include <memory>
 
 #include "libfrag/base/events.h"
 #include "libfrag/base/file.h"
-#include "libfrag/base/stop.h"
 #include "libfrag/base/text.h"
 #include "libfrag/image/encode.h"
 #include "trainer/auto/labelling/painter.h"
@@ -17,6 +13,7 @@
 #include "trainer/auto/labelling/sorting_records.h"
 #include "trainer/auto/prepare/preparing.h"
 #include "trainer/commands/commands.h"
+#include "trainer/commands/standard_input.h"
 
 namespace frag::trainer {
 namespace {
@@ -31,20 +28,6 @@ struct LabellingArguments {
   int threads = 0;
   std::string device = "auto";
 };
-
-// Absent at the end of standard input. A stop signal ends the wait.
-std::optional<std::string> next_input_line() {
-  constexpr int kMilliseconds = 200;
-  for (std::string line;;) {
-    throw_if_stopped();
-    pollfd input{STDIN_FILENO, POLLIN, 0};
-    if (::poll(&input, 1, kMilliseconds) <= 0) continue;
-    char letter = 0;
-    if (::read(STDIN_FILENO, &letter, 1) <= 0) return std::nullopt;
-    if (letter == '\n') return line;
-    line += letter;
-  }
-}
 
 // A wrong table or mask does not end it, because people repair those meanwhile.
 void serve_lines(const std::function<Json(const std::string&)>& answer) {

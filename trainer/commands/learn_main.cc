@@ -2,8 +2,6 @@
 //
 // fragtrain-learn: the subcommands of fragtrain that compute. fragtrain starts it, so users see
 // only one program.
-#include <c10/util/Exception.h>
-
 #include <cstdio>
 #include <optional>
 
@@ -15,12 +13,12 @@
 #include "libfrag/cli/connection_options.h"
 #include "libfrag/cli/program.h"
 #include "libfrag/export/threads.h"
+#include "trainer/api/checked_call.h"
 #include "trainer/commands/commands.h"
 #include "trainer/commands/learning_commands.h"
 #include "trainer/nn/compute.h"
 #include "trainer/nn/data_parallel/group.h"
 #include "trainer/nn/data_parallel/neighbours.h"
-#include "trainer/nn/devices.h"
 
 namespace frag::trainer {
 namespace {
@@ -54,21 +52,7 @@ void use_compute(int threads, const std::string& device) {
 }
 
 void set_action(cli::Command& command, std::function<void()> action) {
-  command.action([action = std::move(action)] {
-    try {
-      action();
-    } catch (const Error&) {
-      throw;
-    } catch (const std::exception& error) {
-      if (is_gpu_full(error))
-        throw Error(Errc::internal, "the memory of " + compute_device() +
-                                        " is full; use a smaller input or model, train with a "
-                                        "smaller batch, or give --device cpu");
-      const auto* of_torch = dynamic_cast<const c10::Error*>(&error);
-      if (of_torch == nullptr) throw;
-      throw Error(Errc::internal, std::string("LibTorch: ") + of_torch->what_without_backtrace());
-    }
-  });
+  command.action([action = std::move(action)] { with_errors_of_libfrag(action); });
 }
 
 cli::Command& add_learning_command(cli::Command& program, const std::string& name,
@@ -158,6 +142,7 @@ int main(int argc, char** argv) {
   frag::trainer::add_eval(program);
   frag::trainer::add_export(program);
   frag::trainer::add_predict(program);
+  frag::trainer::add_serve(program);
   frag::trainer::add_count(program);
   frag::trainer::add_sort(program);
   frag::trainer::add_paint(program);

@@ -25,6 +25,7 @@ inline constexpr LearningCommand kLearningCommands[] = {
     {"eval", "Evaluate a run or weights file on a split and compare it with a baseline"},
     {"export", "Export a network as TorchScript, ONNX or safetensors"},
     {"predict", "Classify images with a run or weights file"},
+    {"serve", "Keep a model open, and answer the requests of a program on standard input"},
     {"count", "Correct shares of area by points that you have named, with intervals"},
     {"sort", "Offer the images that are worth a label, and propose classes for the others"},
     {"paint", "Show at once which classes your strokes would give to an image"},

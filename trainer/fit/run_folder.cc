@@ -188,11 +188,10 @@ void save_module_beside(const fs::path& weights, const ModuleFile& module) {
   write_file_atomic(weights.parent_path() / kModule, module.bytes);
 }
 
-Classifier open_classifier(const fs::path& path, const std::function<void(ModelCard&)>& change) {
+Classifier open_classifier(const fs::path& path) {
   const std::optional<ModuleFile> module = load_module(path);
   rounds::ModelWeights weights = rounds::trained_network(rounds::read_weights(load_weights(path)));
   ModelCard card = model_card_from_json(weights.layout.card, path.string());
-  if (change) change(card);
   return classifier_of(std::move(card), std::move(weights), path.string(),
                        module ? &*module : nullptr);
 }

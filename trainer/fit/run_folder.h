@@ -84,9 +84,8 @@ bool is_part_of_run(const std::filesystem::path& place, const std::filesystem::p
 // The weights of a RUN or of a weights file; `path` as the user wrote it.
 rounds::WeightsFile load_weights(const std::filesystem::path& path);
 
-// The classifier in a RUN or a weights file, with its module. `change` may alter its card first.
-Classifier open_classifier(const std::filesystem::path& path,
-                           const std::function<void(ModelCard&)>& change = {});
+// The classifier in a RUN or a weights file, with its module.
+Classifier open_classifier(const std::filesystem::path& path);
 
 // The module.pt in a RUN or next to a weights file; nullopt if there is none.
 std::optional<ModuleFile> load_module(const std::filesystem::path& path);

@@ -86,7 +86,8 @@ SeenSources seen_by(const ModelCard& card) {
 ModelCard model_card_from_json(const Json& json, const std::string& what) {
   require(json.is_object(), what, "it has no model card; it may come from another program");
   require(!json.contains("pixels"), what,
-          "it is a classifier of pixels, which only predict, eval and report take");
+          "it is a classifier of pixels, whose filters are no part of a network, so no other "
+          "network can begin with it");
   ModelCard card;
   card.model = json_get<std::string>(json, "model", what);
   card.classes = json_get<std::vector<std::string>>(json, "classes", what);

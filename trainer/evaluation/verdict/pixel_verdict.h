@@ -102,6 +102,8 @@ std::vector<std::string> accuracy_sentences(const PixelVerdict& verdict);
 std::vector<std::vector<std::string>> class_rows(const PixelVerdict& verdict);
 // Ended lines of at most 80 columns.
 std::string format_verdict(const PixelVerdict& verdict);
+// The same with a sentence instead of the table.
+std::string format_summary(const PixelVerdict& verdict);
 
 // It names no image or group, so weights carry all of it.
 Json to_json(const PixelVerdict& verdict);

@@ -11,6 +11,10 @@
 namespace frag::trainer {
 namespace {
 
+std::string wrapped_line(const std::string& text) {
+  return cli::wrapped(text, kTerminalWidth, 2, 0) + "\n";
+}
+
 std::string in_points(double share) {
   return format_fixed(100 * share, share < 0.01 ? 2 : 1);
 }
@@ -92,12 +96,24 @@ std::vector<std::vector<std::string>> class_rows(const PixelVerdict& verdict) {
   return rows;
 }
 
+std::string format_summary(const PixelVerdict& verdict) {
+  std::string text = wrapped_line(std::string("Verdict: ") + grade_of(verdict).sentence);
+  for (const std::string& sentence : accuracy_sentences(verdict)) text += wrapped_line(sentence);
+  const auto iou_of = [](const PixelClassVerdict& one) { return one.iou ? one.iou->value : 2; };
+  const auto weakest = std::ranges::min_element(verdict.classes, {}, iou_of);
+  if (weakest != verdict.classes.end() && weakest->iou) {
+    text += wrapped_line("The lowest IoU (intersection over union) is " +
+                         format_fixed(iou_of(*weakest), 3) + ", for " + short_name(weakest->name) +
+                         ".");
+  }
+  for (const VerdictWarning& warning : verdict.warnings)
+    text += wrapped_line("Warning: " + warning.text);
+  return text;
+}
+
 std::string format_verdict(const PixelVerdict& verdict) {
-  const auto line = [](const std::string& text) {
-    return cli::wrapped(text, kTerminalWidth, 2, 0) + "\n";
-  };
-  std::string text = "Verdict\n" + line(grade_of(verdict).sentence);
-  for (const std::string& sentence : accuracy_sentences(verdict)) text += line(sentence);
+  std::string text = "Verdict\n" + wrapped_line(grade_of(verdict).sentence);
+  for (const std::string& sentence : accuracy_sentences(verdict)) text += wrapped_line(sentence);
   if (std::vector<std::vector<std::string>> rows = class_rows(verdict); !rows.empty()) {
     TextTable table(rows.front());
     for (std::size_t i = 1; i < rows.size(); ++i) {
@@ -107,7 +123,8 @@ std::string format_verdict(const PixelVerdict& verdict) {
     text += "\nIoU is the overlap of map and labels, divided by their union.\n" + table.text();
   }
   if (!verdict.warnings.empty()) text += "\n";
-  for (const VerdictWarning& warning : verdict.warnings) text += line("Warning: " + warning.text);
+  for (const VerdictWarning& warning : verdict.warnings)
+    text += wrapped_line("Warning: " + warning.text);
   return text;
 }
 

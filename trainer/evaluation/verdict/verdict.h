@@ -20,6 +20,8 @@ Verdict judge(const Trial& trial);
 
 // Ended lines of at most 80 columns.
 std::string format_verdict(const Verdict& verdict);
+// The same in about ten lines, with all warnings and caveats.
+std::string format_summary(const Verdict& verdict);
 Json to_json(const Verdict& verdict);
 
 // What weights carry: numbers, class names and the kinds of warnings, but no name of an image,

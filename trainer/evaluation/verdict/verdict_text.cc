@@ -67,19 +67,34 @@ std::string doubt_lines(const Verdict& verdict) {
          " more; --json lists all\n";
 }
 
+std::string warning_lines(const Verdict& verdict) {
+  std::string text;
+  for (const VerdictWarning& warning : verdict.warnings)
+    text += lines_of({"Warning: " + warning.text});
+  return text;
+}
+
 }  // namespace
 
+std::string format_summary(const Verdict& verdict) {
+  std::vector<std::string> sentences = short_accuracy_sentences(verdict);
+  if (verdict.more_images != MoreImages::not_measured) {
+    if (const auto outlook = outlook_sentences(verdict); !outlook.empty())
+      sentences.push_back(outlook.front());
+  }
+  if (const std::string doubt = doubt_sentence(verdict); !doubt.empty()) sentences.push_back(doubt);
+  return lines_of({std::string("Verdict: ") + grade_of(verdict).sentence}) + lines_of(sentences) +
+         warning_lines(verdict);
+}
+
 std::string format_verdict(const Verdict& verdict) {
-  std::vector<std::string> warnings;
-  for (const VerdictWarning& warning : verdict.warnings)
-    warnings.push_back("Warning: " + warning.text);
   const std::string area = verdict.roc_auc ? "The ROC AUC per " + verdict.unit + " is " +
                                                  format_fixed(*verdict.roc_auc, 3) +
                                                  ", as the mean over the classes.\n"
                                            : "";
   std::vector<std::string> parts{"Verdict\n" + lines_of(accuracy_sentences(verdict)),
                                  recall_lines(verdict) + area, lines_of(outlook_sentences(verdict)),
-                                 doubt_lines(verdict), lines_of(warnings)};
+                                 doubt_lines(verdict), warning_lines(verdict)};
   std::erase(parts, "");
   return join(parts, "\n");
 }

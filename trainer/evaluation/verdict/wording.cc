@@ -35,29 +35,39 @@ std::string class_list(const Verdict& verdict, const std::vector<std::uint32_t>&
   return join(names, ", ") + (rest > 0 ? " and " + format_count(rest) + " more" : "");
 }
 
-std::vector<std::string> estimate_sentences(const Verdict& verdict, const Estimate& accuracy) {
-  const std::string items = count_of(verdict.items, verdict.unit);
+struct EstimateWords {
+  std::string expect, guessing, measured;
+};
+
+// `of_range` stands before the interval.
+EstimateWords words_for(const Verdict& verdict, const Estimate& accuracy, const char* of_range) {
   const std::string groups =
       verdict.groups < verdict.items ? " in " + count_of(verdict.groups, "group") : "";
   const std::string value =
-      percent_text(accuracy.value) + " (" + percent_range(accuracy.interval) + ")";
+      percent_text(accuracy.value) + " (" + of_range + percent_range(accuracy.interval) + ")";
   const std::string units = verdict.unit + "s";
-  const std::string plain = percent_text(plain_accuracy(verdict).value_or(accuracy.value));
   return {
       verdict.on_seen_items
           ? "The balanced accuracy is " + value + ", but not on new " + units + "."
           : "Expect a balanced accuracy of " + value + " on new " + units + " like these.",
-      "The range is a 95 % interval over groups.",
       "Guessing scores " + percent_text(verdict.chance) + "." +
           (verdict.baseline
                ? " Brightness and colour alone score " + percent_text(verdict.baseline->value) + "."
                : ""),
-      "Balanced means that every class counts equally." +
-          (plain == percent_text(accuracy.value)
-               ? ""
-               : " Of the tested " + units + ", " + plain + " are right."),
       "This was measured on " + std::string(verdict.on_random_sample ? "a random sample of " : "") +
-          items + groups + (verdict.cross_validated ? ", each held out once." : ".")};
+          count_of(verdict.items, verdict.unit) + groups +
+          (verdict.cross_validated ? ", each held out once." : ".")};
+}
+
+std::vector<std::string> estimate_sentences(const Verdict& verdict, const Estimate& accuracy) {
+  const EstimateWords words = words_for(verdict, accuracy, "");
+  const std::string plain = percent_text(plain_accuracy(verdict).value_or(accuracy.value));
+  return {words.expect, "The range is a 95 % interval over groups.", words.guessing,
+          "Balanced means that every class counts equally." +
+              (plain == percent_text(accuracy.value)
+                   ? ""
+                   : " Of the tested " + verdict.unit + "s, " + plain + " are right."),
+          words.measured};
 }
 
 std::string found_groups_sentence(const Verdict& verdict) {
@@ -188,13 +198,10 @@ std::optional<double> plain_accuracy(const Verdict& verdict) {
   return static_cast<double>(items - wrong) / static_cast<double>(items);
 }
 
-std::vector<std::string> accuracy_sentences(const Verdict& verdict) {
-  std::vector<std::string> sentences = verdict.accuracy
-                                           ? estimate_sentences(verdict, *verdict.accuracy)
-                                           : no_estimate_sentences(verdict);
-  if (verdict.found_groups)
-    sentences.insert(sentences.begin() + (verdict.accuracy ? 2 : 1),
-                     found_groups_sentence(verdict));
+namespace {
+
+// What limits the estimate, and which answers to check.
+void add_caveats(const Verdict& verdict, std::vector<std::string>& sentences) {
   if (verdict.first_labels) sentences.push_back(first_labels_sentence(*verdict.first_labels));
   if (const auto scarce = scarce_classes(verdict); verdict.accuracy && !scarce.empty()) {
     sentences.push_back(
@@ -217,6 +224,35 @@ std::vector<std::string> accuracy_sentences(const Verdict& verdict) {
   }
   if (verdict.accuracy && verdict.answerable)
     sentences.push_back(answerable_sentence(*verdict.answerable, verdict.unit));
+}
+
+}  // namespace
+
+std::vector<std::string> short_accuracy_sentences(const Verdict& verdict) {
+  if (!verdict.accuracy) return accuracy_sentences(verdict);
+  const EstimateWords words = words_for(verdict, *verdict.accuracy, "95 % CI ");
+  std::vector<std::string> sentences{words.expect, words.guessing, words.measured};
+  if (verdict.found_groups) sentences.push_back(found_groups_sentence(verdict));
+  if (const std::vector<std::uint32_t> order = classes_by_recall(verdict); !order.empty()) {
+    const ClassVerdict& weakest = verdict.classes[order.front()];
+    const std::string lowest = percent_text(weakest.recall.value_or(0));
+    sentences.push_back(weakest.recall == verdict.classes[order.back()].recall
+                            ? "The sensitivity (recall) is " + lowest + " for every tested class."
+                            : "The lowest sensitivity (recall) is " + lowest + ", for " +
+                                  short_name(weakest.name) + ".");
+  }
+  add_caveats(verdict, sentences);
+  return sentences;
+}
+
+std::vector<std::string> accuracy_sentences(const Verdict& verdict) {
+  std::vector<std::string> sentences = verdict.accuracy
+                                           ? estimate_sentences(verdict, *verdict.accuracy)
+                                           : no_estimate_sentences(verdict);
+  if (verdict.found_groups)
+    sentences.insert(sentences.begin() + (verdict.accuracy ? 2 : 1),
+                     found_groups_sentence(verdict));
+  add_caveats(verdict, sentences);
   if (verdict.seconds_per_image) {
     sentences.push_back("An image takes an estimated " +
                         format_fixed(std::max(0.01, *verdict.seconds_per_image), 2) +

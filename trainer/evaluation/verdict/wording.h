@@ -35,6 +35,8 @@ struct Grade {
 Grade grade_of(const Verdict& verdict);
 // What to expect, or why that is unknown. The first sentence is the headline.
 std::vector<std::string> accuracy_sentences(const Verdict& verdict);
+// The same without what explains the terms, and with the range of the classes.
+std::vector<std::string> short_accuracy_sentences(const Verdict& verdict);
 // Whether more images will help, and of which classes; may be empty.
 std::vector<std::string> outlook_sentences(const Verdict& verdict);
 // How many labels look wrong; empty if they were not judged.

@@ -132,9 +132,9 @@ std::vector<PaletteEntry> PixelClassifier::palette() const {
   return entries;
 }
 
-std::string PixelClassifier::weights() const {
+std::string PixelClassifier::weights(const ModelCard& stored) const {
   rounds::ModelWeights all = encoder ? encoder->numbers() : rounds::ModelWeights();
-  all.layout.card = to_json(card);
+  all.layout.card = to_json(stored);
   Json plan{{"version", kPixelsVersion},
             {"deviation", filters.deviation},
             {"smoothing", smoothing},

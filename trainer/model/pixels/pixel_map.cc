@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cmath>
 #include <mutex>
+#include <numeric>
 #include <opencv2/imgproc.hpp>
 #include <utility>
 
@@ -16,6 +17,43 @@ namespace {
 
 int smoothing_radius(double sigma) {
   return static_cast<int>(std::ceil(3 * sigma));
+}
+
+// Each plane covers `known`, and is summed over `box` within it.
+std::vector<double> sums_of_planes(std::span<const float> planes, const Box& known,
+                                   const Box& box) {
+  const auto count = static_cast<std::size_t>(known.width * known.height);
+  std::vector<double> sums(planes.size() / count);
+  for (std::size_t i = 0; i < sums.size(); ++i) {
+    for (std::int64_t y = box.y - known.y; y < box.y - known.y + box.height; ++y) {
+      const float* row = &planes[i * count] + y * known.width + (box.x - known.x);
+      sums[i] += std::reduce(row, row + box.width, 0.0, [](double a, double b) { return a + b; });
+    }
+  }
+  return sums;
+}
+
+std::vector<double> mean_of_sums(const std::vector<std::vector<double>>& of_tiles,
+                                 const Box& image) {
+  std::vector<double> means(of_tiles.front().size());
+  for (const std::vector<double>& sums : of_tiles) {
+    for (std::size_t i = 0; i < means.size(); ++i)
+      means[i] += sums[i] / static_cast<double>(image.width * image.height);
+  }
+  return means;
+}
+
+// Copies the planes of `box` to their place in an image with all planes of a pixel side by side.
+void interleave_planes(std::span<const float> planes, const Box& box, std::int64_t width,
+                       std::span<float> image) {
+  const std::int64_t count = std::ssize(planes) / (box.width * box.height);
+  const float* from = planes.data();
+  for (std::int64_t plane = 0; plane < count; ++plane) {
+    for (std::int64_t y = box.y; y < box.y + box.height; ++y) {
+      float* row = image.data() + (y * width + box.x) * count + plane;
+      for (std::int64_t x = 0; x < box.width; ++x) row[x * count] = *from++;
+    }
+  }
 }
 
 }  // namespace
@@ -41,7 +79,7 @@ std::vector<float> pixel_features(const FilterBank& filters, std::span<const Pat
 }
 
 Image classes_in(const Box& box, std::span<const float> probabilities, const Box& known,
-                 double smoothing) {
+                 double smoothing, std::vector<float>* smoothed) {
   Image classes(box.width, box.height, 1);
   cv::Mat called = as_mat(classes), best;
   const auto count = static_cast<std::size_t>(known.width * known.height);
@@ -54,6 +92,8 @@ Image classes_in(const Box& box, std::span<const float> probabilities, const Box
     cv::GaussianBlur(all(cv::Rect(static_cast<int>(box.x - known.x),
                                   static_cast<int>(box.y - known.y), called.cols, called.rows)),
                      own, {size, size}, smoothing);
+    if (smoothed != nullptr)
+      smoothed->insert(smoothed->end(), own.ptr<float>(), own.ptr<float>() + own.total());
     if (c > 0) called.setTo(static_cast<double>(c), own > best);
     best = c > 0 ? cv::max(best, own) : own;
   }
@@ -61,19 +101,28 @@ Image classes_in(const Box& box, std::span<const float> probabilities, const Box
 }
 
 PixelMap map_pixels(PixelClassifier& classifier, const DecodedSource& pixels,
-                    const std::function<void(std::uint64_t)>& done) {
+                    const std::function<void(std::uint64_t)>& done, PixelsWanted wanted) {
   const Box image = extent_of(pixels);
   PixelMap map{LabelImage(image.width, image.height),
                std::vector<std::uint64_t>(classifier.head.classes())};
   std::vector<PatchMap> patches;
   if (classifier.patches) patches.emplace_back(*classifier.patches, image);
+  if (wanted.probabilities)
+    map.probabilities.resize(static_cast<std::size_t>(image.width * image.height) *
+                             map.pixels.size());
+  // By tile, so that the order of the threads changes no bit.
+  std::vector<std::vector<double>> probability_sums(map.labels.tiles());
+  std::vector<std::vector<double>> feature_sums(map.labels.tiles());
   std::mutex counting;
   const auto classify = [&](std::size_t tile, const Box& known) {
     const Box box = map.labels.box_of(tile);
-    const Image classes = classes_in(
-        box,
-        classifier.head.probabilities(pixel_features(classifier.filters, patches, pixels, known)),
-        known, classifier.smoothing);
+    const std::vector<float> features = pixel_features(classifier.filters, patches, pixels, known);
+    std::vector<float> smoothed;
+    const Image classes = classes_in(box, classifier.head.probabilities(features), known,
+                                     classifier.smoothing, &smoothed);
+    probability_sums[tile] = sums_of_planes(smoothed, box, box);
+    if (wanted.features) feature_sums[tile] = sums_of_planes(features, known, box);
+    if (wanted.probabilities) interleave_planes(smoothed, box, image.width, map.probabilities);
     map.labels.set(tile, classes);
     const std::lock_guard lock(counting);
     for (std::int64_t y = 0; y < box.height; ++y) {
@@ -91,6 +140,9 @@ PixelMap map_pixels(PixelClassifier& classifier, const DecodedSource& pixels,
     for (PatchMap& one : patches) one.prepare(classifier.encoder.value(), pixels, known);
     side_by_side(known.size(), [&](std::size_t i) { classify(first + i, known[i]); });
   }
+  map.mean_probabilities = mean_of_sums(probability_sums, image);
+  for (const double mean : mean_of_sums(feature_sums, image))
+    map.mean_features.push_back(static_cast<float>(mean));
   return map;
 }
 

@@ -21,18 +21,27 @@ std::vector<float> pixel_features(const FilterBank& filters, std::span<const Pat
                                   const DecodedSource& pixels, const Box& box);
 
 // The class numbers in `box`, as a grey image. `probabilities` is [classes, pixels of `known`],
-// which includes box_to_classify(). Any thread.
+// which includes box_to_classify(). `smoothed` gets those that decide: [classes, pixels of `box`].
+// Any thread.
 Image classes_in(const Box& box, std::span<const float> probabilities, const Box& known,
-                 double smoothing);
+                 double smoothing, std::vector<float>* smoothed = nullptr);
 
 struct PixelMap {
   LabelImage labels;
-  std::vector<std::uint64_t> pixels;  // per class
+  std::vector<std::uint64_t> pixels;         // per class
+  std::vector<double> mean_probabilities{};  // per class
+  // Only if they are wanted.
+  std::vector<float> probabilities{};  // [pixels row by row, classes]
+  std::vector<float> mean_features{};
+};
+
+struct PixelsWanted {
+  bool probabilities = false, features = false;
 };
 
 // On all threads, unless side_by_side() calls it. It holds one row of tiles at a time. `done` gets
 // the pixels of each tile, on any thread.
 PixelMap map_pixels(PixelClassifier& classifier, const DecodedSource& pixels,
-                    const std::function<void(std::uint64_t)>& done);
+                    const std::function<void(std::uint64_t)>& done, PixelsWanted wanted = {});
 
 }  // namespace frag::trainer

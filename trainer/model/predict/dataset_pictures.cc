@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "libfrag/base/option_names.h"
 #include "libfrag/base/text.h"
 #include "libfrag/dataset/features/feature_store.h"
 #include "libfrag/dataset/withdrawn.h"
@@ -129,8 +130,8 @@ class DatasetPictures : public PictureSource {
       remarks_.push_back(
           {"the source is cropped as in training (" + crop_text(recipe_.crop) + ")"});
     } else if (!keys.empty() && !rules_.for_views) {
-      remarks_.push_back({"the source is cut as in training (" + keys +
-                          "); --as-cut keeps the fragments of its dataset"});
+      remarks_.push_back({"the source is cut as in training (" + keys + "); " +
+                          spelled("--as-cut") + " keeps the fragments of its dataset"});
     }
     // The table does not tell a fragment without a class from one that is background.
     const bool unclear = catalog_.recipe().labels.within_sources() && own.leaves_out();

@@ -8,10 +8,12 @@
 #include <utility>
 
 #include "libfrag/base/file.h"
+#include "libfrag/base/option_names.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
 #include "libfrag/dataset/folder.h"
 #include "libfrag/dataset/layout.h"
+#include "libfrag/image/encode_tiff.h"
 #include "libfrag/image/formats/formats.h"
 #include "libfrag/ingest/cut/channel_files.h"
 #include "libfrag/ingest/cut/prepared_file.h"
@@ -33,14 +35,64 @@ struct NamedPath {
   std::string problem{};                  // why its field cannot be joined
 };
 
+// For images that are not cut yet.
+PictureRules rules_for_files(PictureRules rules) {
+  rules.as_cut = false;
+  rules.recipe.angles = rules.angles;
+  rules.recipe.make_angles();  // refuses wrong angles before the first image
+  return rules;
+}
+
+Picture picture_of_page(const ImageFile& file, const LabelledFile& entry, std::uint32_t page,
+                        const PictureRules& rules) {
+  Picture picture = cut_page(file, entry, page, rules.recipe, rules);
+  const PageInfo info = file.info(page, {0});
+  picture.page_width = info.width;
+  picture.page_height = info.height;
+  return picture;
+}
+
+class MemoryPictures : public PictureSource {
+ public:
+  MemoryPictures(std::span<const NamedPixels> images, const PictureRules& rules)
+      : images_(images), rules_(rules_for_files(rules)) {}
+
+  std::size_t size() const override { return images_.size(); }
+
+  void read(std::size_t i, const Visit& visit, const LeftOut& left_out) const override {
+    const NamedPixels& image = images_[i];
+    const std::int64_t channels = image.pixels.channels;
+    std::string tiff = encode_tiff(image.pixels);
+    if (rules_.recipe.picked.empty() && channels != 1 && channels != 3) {
+      return left_out(image.name, "it has " + std::to_string(channels) +
+                                      " channels, but the model takes grey or RGB images; leave "
+                                      "out the other channels, such as the opacity");
+    }
+    LabelledFile entry;
+    entry.name = image.name;
+    std::optional<Picture> picture;
+    try {
+      picture = picture_of_page(ImageFile::from_bytes(std::move(tiff), {}, rules_.decoder), entry,
+                                0, rules_);
+    } catch (const Error& error) {
+      if (error.code() != Errc::bad_input) throw;
+      return left_out(image.name, error.what());
+    }
+    picture->group = image.group;
+    visit(*picture);
+  }
+
+ private:
+  const std::span<const NamedPixels> images_;
+  const PictureRules rules_;
+};
+
 class FilePictures : public PictureSource {
  public:
   FilePictures(std::vector<NamedPath> files, Ignored ignored, PictureRules rules)
-      : files_(std::move(files)), ignored_(std::move(ignored)), rules_(std::move(rules)) {
-    rules_.as_cut = false;
-    rules_.recipe.angles = rules_.angles;
-    rules_.recipe.make_angles();  // refuses wrong angles before the first file
-  }
+      : files_(std::move(files)),
+        ignored_(std::move(ignored)),
+        rules_(rules_for_files(std::move(rules))) {}
 
   std::size_t size() const override { return files_.size(); }
   Ignored ignored() const override { return ignored_; }
@@ -77,7 +129,7 @@ class FilePictures : public PictureSource {
     for (const std::uint32_t page : pages) {
       std::optional<Picture> picture;
       attempt(file->pages() > 1 ? "page " + std::to_string(page) + ": " : "",
-              [&] { picture = cut_page(*file, entry, page, rules_.recipe, rules_); });
+              [&] { picture = picture_of_page(*file, entry, page, rules_); });
       if (!picture) continue;
       picture->slice = slices[page];
       visit(*picture);
@@ -89,9 +141,10 @@ class FilePictures : public PictureSource {
   void require_all_channels(const ImageFile& file) const {
     const std::vector<std::string>& marks = rules_.recipe.channel_files;
     if (marks.empty() || !file.info(0, {0}).names.empty()) return;
-    throw Error(Errc::bad_input,
-                "the network takes one file per channel, marked " + join(marks, ", ") +
-                    "; give a folder with all of them, or their marks with --channel-files");
+    throw Error(Errc::bad_input, "the network takes one file per channel, marked " +
+                                     join(marks, ", ") +
+                                     "; give a folder with all of them, or their marks with " +
+                                     spelled("--channel-files"));
   }
 
   std::vector<std::uint32_t> pages_of(const ImageFile& file) const {
@@ -106,7 +159,7 @@ class FilePictures : public PictureSource {
 
   const std::vector<NamedPath> files_;
   const Ignored ignored_;
-  PictureRules rules_;
+  const PictureRules rules_;
 };
 
 // An earlier prediction may have left them among the images.
@@ -186,7 +239,8 @@ std::unique_ptr<PictureSource> open_pictures(const std::string& place, const Pic
   if (fs::exists(fs::path(place) / kDatasetFile))
     return open_dataset_pictures(std::make_shared<DatasetFolder>(place), place, rules);
   if (!rules.split.empty())
-    throw Error(Errc::usage, place + " is not a dataset and has no splits; leave out --split");
+    throw Error(Errc::usage,
+                place + " is not a dataset and has no splits; leave out " + spelled("--split"));
   if (fs::is_directory(place)) return open_folder(place, rules);
   std::vector<NamedPath> files{with_other_channels(place, rules.recipe.channel_files)};
   // A pattern such as *.tif names each field once per channel.
@@ -194,6 +248,11 @@ std::unique_ptr<PictureSource> open_pictures(const std::string& place, const Pic
       !rules.fields->insert(files[0].path.string()).second)
     files.clear();
   return std::make_unique<FilePictures>(std::move(files), PictureSource::Ignored(), rules);
+}
+
+std::unique_ptr<PictureSource> pictures_in_memory(std::span<const NamedPixels> images,
+                                                  const PictureRules& rules) {
+  return std::make_unique<MemoryPictures>(images, rules);
 }
 
 }  // namespace frag::trainer

@@ -4,8 +4,10 @@
 #pragma once
 
 #include <memory>
+#include <span>
 #include <string>
 
+#include "frag/model.h"
 #include "trainer/model/predict/picture.h"
 
 namespace frag::trainer {
@@ -15,5 +17,9 @@ namespace frag::trainer {
 // Throws Errc::not_found if `place` does not exist or has no image; Errc::usage for angles or a
 // split that `place` does not have.
 std::unique_ptr<PictureSource> open_pictures(const std::string& place, const PictureRules& rules);
+
+// `images` must outlive the result, which throws Errc::bad_input for an invalid shape.
+std::unique_ptr<PictureSource> pictures_in_memory(std::span<const NamedPixels> images,
+                                                  const PictureRules& rules);
 
 }  // namespace frag::trainer

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "libfrag/base/error.h"
+#include "libfrag/base/option_names.h"
 #include "libfrag/base/text.h"
 #include "libfrag/dataset/features/feature_store.h"
 #include "libfrag/dataset/withdrawn.h"
@@ -55,7 +56,8 @@ class PageCutter {
     if (recipe.micrometres_per_pixel > 0 && size <= 0) {
       throw Error(Errc::bad_input,
                   "the file states no pixel size, which the network needs; give it in micrometres "
-                  "with --pixel-size");
+                  "with " +
+                      spelled("--pixel-size"));
     }
     const auto misfit = [&](double micrometres) -> std::string {
       for (const Difference& one :
@@ -68,7 +70,8 @@ class PageCutter {
       return remarked(cut(recipe), text, true);
     const std::string difference = misfit(size);
     if (difference.empty()) return cut(recipe);
-    if (size <= 0) return remarked(cut(recipe), difference + "; if it differs, give --pixel-size");
+    if (size <= 0)
+      return remarked(cut(recipe), difference + "; if it differs, give " + spelled("--pixel-size"));
     const std::string adapted = difference + ", so the image is scaled";
     if (scaled) return remarked(cut(recipe), adapted);
     std::string why = "as it is";
@@ -115,7 +118,7 @@ class PageCutter {
   std::optional<Picture> cut_scaled(Recipe recipe, double size, std::string& why) const {
     recipe.micrometres_per_pixel = rules_.trained.scaled(size);
     why = "as it is, because that is too far";
-    if (rules_.pixel_size <= 0) why += "; if the file is wrong, give --pixel-size";
+    if (rules_.pixel_size <= 0) why += "; if the file is wrong, give " + spelled("--pixel-size");
     if (size > kMostEnlargement * recipe.micrometres_per_pixel) return std::nullopt;
     try {
       return cut(recipe);

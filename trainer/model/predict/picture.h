@@ -47,6 +47,7 @@ struct Picture {
   std::string pixels_key{};                        // as pixels_key() gives it; empty if unknown
   std::string marks{};                             // marks_of() the same source
   bool is_cropped = false;                         // it is a box of its page
+  std::int64_t page_width = 0, page_height = 0;  // at full resolution; 0 for a source of a dataset
 };
 
 // The part of the image that is nearer to a tile's centre than to any other's. Without a neighbour

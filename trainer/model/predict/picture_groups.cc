@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "libfrag/base/error.h"
+#include "libfrag/base/option_names.h"
 
 namespace frag::trainer {
 namespace {
@@ -47,14 +48,19 @@ fs::path PictureGroups::folder_of(const std::string& name) const {
 }
 
 std::string PictureGroups::group_of(const Picture& picture) const {
+  if (places_.empty()) {
+    if (!picture.group.empty()) return picture.group;
+    throw Error(Errc::usage, "this needs the group of each image, but " + picture.name +
+                                 " has none; give the groups with the images");
+  }
   const fs::path folder = folder_of(picture.name);
   // It tells equal groups in several folders apart.
   fs::path prefix = places_.size() > 1 ? folder : "";
   if (picture.source && !overrules_) return prefix.string() + picture.group;
   if (!rule_.is_given()) {
     throw Error(Errc::usage,
-                "the model classifies groups of images; give each group a subfolder and add "
-                "--group '([^/]+)/', or another expression that finds it");
+                "the model classifies groups of images; give each group a subfolder and add " +
+                    spelled("--group") + " '([^/]+)/', or another expression that finds it");
   }
   fs::path above = folder.empty() ? of_files_ : whole_path(folder);
   fs::path name = folder.empty() ? whole_path(picture.name).lexically_relative(above)

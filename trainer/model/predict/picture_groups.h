@@ -14,8 +14,8 @@ namespace frag::trainer {
 
 class PictureGroups {
  public:
-  // `places` are those of open_pictures(). With `overrules`, the expression also replaces the
-  // groups of datasets.
+  // `places` are those of open_pictures(); without any, images bring their groups. With
+  // `overrules`, the expression also replaces the groups of datasets.
   PictureGroups(std::vector<std::string> places, const std::string& expression, bool overrules);
 
   // The expression sees the name below the image's folder. If it finds nothing there, it sees one

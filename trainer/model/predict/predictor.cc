@@ -46,6 +46,14 @@ std::optional<Verdict> verdict_in(const ModelCard& card) {
   return verdict_of_figures(card.verdict, card.classes, "the model card");
 }
 
+void add_features(std::span<const float> rows, std::size_t count, std::size_t scale,
+                  std::size_t scales, Viewed& viewed) {
+  const std::size_t width = rows.size() / count;
+  viewed.feature_sums.resize(scales * width);
+  for (std::size_t i = 0; i < rows.size(); ++i)
+    viewed.feature_sums[scale * width + i % width] += rows[i];
+}
+
 std::vector<float> mean_features(const Viewed& viewed, std::size_t scales) {
   std::vector<float> means(viewed.feature_sums.size());
   const std::size_t width = means.size() / scales;
@@ -143,6 +151,8 @@ void Predictor::answer(const Picture& scaled, std::size_t scale, Viewed& viewed,
       FragmentAnswers answers = classifier_.classify(set, symmetries_);
       rows = std::move(answers.probabilities);
       std::ranges::copy(answers.unfamiliar, std::back_inserter(viewed.unfamiliar));
+      if (keeps_features_)
+        add_features(classifier_.network.features(set), set.size(), 0, 1, viewed);
     } else if (scale == card_.views.encoded()) {
       viewed.scales[scale].append(
           apply_head(classifier_.heads[scale], classifier_.trained->view_features(set)));
@@ -150,10 +160,7 @@ void Predictor::answer(const Picture& scaled, std::size_t scale, Viewed& viewed,
       const std::string& key = scaled.pixels_key;
       const std::vector<float> features = keeper_.of_views(
           set, key.empty() ? key : series_of_views(key, scales_[scale]), scaled.marks, tiles);
-      const std::size_t width = features.size() / set.size();
-      viewed.feature_sums.resize(card_.views.encoded() * width);
-      for (std::size_t i = 0; i < features.size(); ++i)
-        viewed.feature_sums[scale * width + i % width] += features[i];
+      add_features(features, set.size(), scale, card_.views.encoded(), viewed);
       const ViewOutputs outputs = apply_head(classifier_.heads[scale], features);
       viewed.scales[scale].append(outputs);
       if (scale == shown_) rows = softmax(outputs.logits, card_.classes.size(), card_.temperature);
@@ -215,6 +222,16 @@ PicturePrediction Predictor::predict(const std::string& name, const Viewed& view
       static_cast<std::uint32_t>(std::ranges::max_element(mean) - mean.begin());
   mark_for_checking(prediction);
   return prediction;
+}
+
+std::vector<float> Predictor::features(const Viewed& viewed) const {
+  if (!scales_.empty()) return mean_features(viewed, card_.views.encoded());
+  const std::size_t fragments = viewed.probabilities.size() / card_.classes.size();
+  std::vector<float> means(viewed.feature_sums.size());
+  std::ranges::transform(viewed.feature_sums, means.begin(), [fragments](double sum) {
+    return static_cast<float>(sum / static_cast<double>(fragments));
+  });
+  return means;
 }
 
 // A verdict on fragments says nothing about their mean, and one on images nothing about fragments.

@@ -51,6 +51,12 @@ class Predictor {
   // Its `mean` is the probability of each class. Its fragments are the views of the shown scale.
   PicturePrediction predict(const std::string& name, const Viewed& viewed) const;
 
+  // From now on, fragments give their features too, for which they pass the network again. Views
+  // always do.
+  void keep_features(bool keeps) { keeps_features_ = keeps; }
+  // The mean over the fragments, or over the views of each scale of the encoder.
+  std::vector<float> features(const Viewed& viewed) const;
+
   // The same class for the image, with a result for every tile of the shown scale.
   struct Map {
     Picture picture;
@@ -79,6 +85,7 @@ class Predictor {
   const int symmetries_;
   const std::optional<Verdict> verdict_;  // of its training
   FeatureKeeper keeper_;
+  bool keeps_features_ = false;
 };
 
 }  // namespace frag::trainer

@@ -1,0 +1,17 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Makes a TIFF file of samples in memory, so that an array is read as any file is. Any thread.
+#pragma once
+
+#include <string>
+
+#include "frag/render.h"
+
+namespace frag {
+
+// Not compressed. One channel is grey, three are RGB, and any other number are the unnamed channels
+// of an OME-TIFF. Errc::bad_input unless there are 1 to 16 channels of 8 or 16 bits, at most
+// kMaxPixels pixels, and as many bytes as that shape has.
+std::string encode_tiff(const Pixels& pixels);
+
+}  // namespace frag

@@ -1,0 +1,265 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Trains, opens and uses a classifier of any kind: of fragments, of views of an image or a group of
+// images, or of pixels.
+//
+//   frag::Model model("model");
+//   for (const frag::Prediction& one : model.predict({"new-images"}).images)
+//     std::cout << one.name << ": " << model.classes()[one.label] << "\n";
+//
+// These declarations are in a second library, frag::model, which needs LibTorch. A Model belongs to
+// one thread at a time. All long calls tell events (events.h), end with Errc::interrupted after
+// request_stop() (stop.h), and throw only frag::Error. Options have the meaning and the limits of
+// the options of `fragtrain` with these names, which is also how messages name them.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <filesystem>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "frag/cut.h"
+#include "frag/render.h"
+
+namespace frag {
+
+// Chooses the device ("cpu", "cuda", "cuda:1", or "auto" for a GPU if one is usable) and the
+// threads (0: one per core) of the whole process. Call it before the first model is opened or
+// trained; without it, all cores of the processor compute. Errc::usage if that device cannot
+// compute.
+void compute_on(const std::string& device, int threads = 0);
+
+// ---- How good a model is ----
+
+struct Score {
+  double value = 0;
+  std::optional<std::array<double, 2>> interval{};  // 95 %, over groups
+};
+
+struct Verdict {
+  enum class Grade { unknown, chance, weak, doubtful, good };
+  struct Warning {
+    std::string kind;  // docs/reference/evaluation.md lists them
+    std::string text;
+  };
+
+  Grade grade = Grade::unknown;
+  std::string measure{};         // "balanced accuracy", or for pixels "mean IoU"
+  std::optional<Score> score{};  // absent if nothing could be held out
+  double chance = 0;             // the score of guessing
+  // The recall or the IoU of each class; absent for one that is untested.
+  std::vector<std::optional<Score>> classes{};
+  std::string unit{};  // of what was counted: "fragment", "image" or "group"
+  std::uint64_t items = 0, groups = 0;
+  std::vector<Warning> warnings{};
+  std::string summary{};  // about ten lines for people, and the warnings
+  std::string text{};     // all of it, with a table of the classes
+  std::string json{};     // all figures
+};
+
+const char* name_of(Verdict::Grade grade);
+
+// ---- Predictions ----
+
+// An image in memory. It gets the answer of a TIFF file with these samples: 1 channel is grey, 3
+// are RGB, and any other number up to 16 are dyes. Samples have 8 or 16 bits with any of them.
+struct NamedPixels {
+  std::string name;
+  Pixels pixels;
+  std::string group{};  // a classifier of groups needs it
+};
+
+struct PredictOptions {
+  double pixel_size = 0;  // of the images, in micrometres; 0: what each file states
+  std::string angles = "0";
+  int views = 1;
+  std::string channel_files{};  // empty: as in training
+  std::string group{};          // the same
+  std::string split{};          // of datasets; empty: all
+  bool as_cut = false;
+  std::filesystem::path invitation{};  // to a grid that classifies a dataset
+
+  // What each Prediction gets besides its class.
+  bool shares = false;           // a classifier of pixels always gives them
+  bool map = false;              // with the shares
+  bool probability_map = false;  // with the map
+  bool features = false;
+  std::size_t pictures = 0;  // for this many, from the first
+  bool json = false;         // for Predictions::json
+
+  // Files and folders to write; empty: none.
+  std::filesystem::path table{}, fragments_table{}, groups_table{}, points_table{};
+  std::filesystem::path map_folder{}, outline_folder{};
+  std::string map_form = "png";  // or "ome-tiff"
+  std::string outline_form{};    // "tiles" or "regions"; empty: the usual one
+  std::size_t points = 200;
+  std::uint64_t seed = 1;  // of the points
+  // Gets each line of the table as soon as it is known, beginning with the header.
+  std::function<void(const std::string& line)> on_line{};
+};
+
+// A larger image gets no map in memory, but a warning. A map of probabilities may have four times
+// as many numbers. The maps of `map_folder` have no such limit.
+inline constexpr std::int64_t kMostMapPixels = std::int64_t{1} << 26;
+
+// For an image or, with a classifier of groups, for all images of a group.
+struct Prediction {
+  std::string name{};
+  std::string group{};      // empty if it is unknown
+  std::uint32_t label = 0;  // the most probable class; with pixels, the one with the largest area
+  std::vector<double> probabilities{};  // per class; with pixels, their mean
+  // The out-of-distribution score. Above 1, the image is unlike the training images. Absent if the
+  // model does not describe those, as with pixels.
+  std::optional<double> unfamiliar{};
+  std::optional<bool> check{};    // whether a person should check the class; absent if unknown
+  std::vector<double> shares{};   // per class: its area fraction
+  std::vector<float> features{};  // what the last layer reads, as the mean over the image
+
+  // The maps lie on the image as it was given, whatever the model crops and scales. Of a dataset,
+  // they lie on its source. A pixel that no fragment covers has the class -1 and the probabilities
+  // NaN.
+  std::int64_t width = 0, height = 0;
+  std::vector<std::int32_t> map{};       // (height, width)
+  std::vector<float> probability_map{};  // (height, width, classes)
+  std::string picture{};                 // a small PNG file; tinted by class if there are shares
+};
+
+struct Predictions {
+  std::vector<Prediction> images{};      // in the order of the input; groups are sorted by name
+  std::vector<SkippedImage> left_out{};  // these could not be classified
+  std::vector<std::string> notes{}, warnings{};  // as they were told as events
+  bool unfamiliar_batch = false;  // so many are unfamiliar that the verdict does not hold
+  std::string summary{};          // one line for people
+  std::string json{};             // as `fragtrain predict --json` prints it
+};
+
+// ---- Tests on labelled images, reports and exports ----
+
+// Pairs such as {"labels", "labels.csv"}, as on a command line without the dashes.
+using RecipeKeys = std::vector<std::pair<std::string, std::string>>;
+
+struct EvaluateOptions {
+  RecipeKeys labels{};  // for a folder of images: labels, columns, values, rest and group
+  std::string split = "test";
+  std::optional<std::uint64_t> count{};  // of fragments; absent: up to 3,000
+  bool balanced = true;                  // else every fragment is equally likely
+  std::uint64_t seed = 1;
+  int views = 1;
+  bool as_cut = false;
+  double target_accuracy = 0.95;
+  std::filesystem::path predictions{};  // a CSV file to write; empty: none
+};
+
+struct ModelEvaluation {
+  Verdict verdict;
+  std::string text;  // the measures and the verdict, for people
+  std::string json;  // as `fragtrain eval --json` prints it
+};
+
+struct ModelReportOptions {
+  std::vector<std::string> places{};  // labelled images; none: it shows what the weights carry
+  EvaluateOptions test{};
+  std::string title{};              // empty: the name of the model's folder
+  std::filesystem::path figures{};  // a folder for SVG files; empty: none
+};
+
+struct ModelReport {
+  std::optional<Verdict> verdict;
+  std::uint64_t bytes = 0;
+  std::vector<std::pair<std::filesystem::path, std::string>> figures{};  // with their captions
+  std::string json{};  // as `fragtrain report --json` prints it
+};
+
+struct ExportOptions {
+  std::string form = "onnx";  // or "torchscript", "safetensors"
+  bool forget_sources = false;
+};
+
+// ---- The model ----
+
+class Model {
+ public:
+  // `path` is the folder of `fragtrain auto`, `fit` or `lead`, or a file of weights. `precision` is
+  // "full", "mixed", "int8" or "auto"; empty: as the weights were fitted. Errc::not_found;
+  // Errc::bad_input if it is no model.
+  explicit Model(const std::filesystem::path& path, const std::string& precision = "");
+  ~Model();
+  Model(Model&&) noexcept;
+  Model& operator=(Model&&) noexcept;
+
+  const std::vector<std::string>& classes() const;
+  // What gets a class: "image", "group" or "pixel".
+  std::string unit() const;
+  // The figures of its own test, without the names of images. Absent if the weights carry none.
+  std::optional<Verdict> verdict() const;
+
+  // `places` are image files, folders of images and datasets. An image that cannot be used is
+  // listed in `left_out`. Errc::usage for an option that the model's method rules out
+  // (docs/reference/model-card.md); an option without effect is a warning.
+  Predictions predict(const std::vector<std::string>& places, const PredictOptions& options = {});
+  // Errc::bad_input if the bytes of an image do not match its shape.
+  Predictions predict_pixels(std::span<const NamedPixels> images,
+                             const PredictOptions& options = {});
+
+  // `places` are a folder of labelled images, a dataset, WebDataset tars or mirrors.
+  ModelEvaluation evaluate(const std::vector<std::string>& places,
+                           const EvaluateOptions& options = {});
+  // Writes a page of HTML that needs no other file.
+  ModelReport report(const std::filesystem::path& page, const ModelReportOptions& options = {});
+  // Returns lines for people that describe the file and its input. A classifier of pixels can be
+  // exported only as "safetensors", because its filters are no part of a network.
+  std::string export_to(const std::filesystem::path& file, const ExportOptions& options = {}) const;
+
+ private:
+  struct Impl;
+  std::unique_ptr<Impl> impl_;
+};
+
+// ---- Training, as `fragtrain auto` does it ----
+
+struct TrainOptions {
+  std::vector<std::string> places;  // a folder or an archive of images, a dataset, or mirrors
+  std::filesystem::path output;     // the folder for the model, its dataset and its report
+  std::filesystem::path recipe{};   // a TOML file; `keys` override it
+  RecipeKeys keys{};                // such as labels, group, tile and seed
+  std::filesystem::path groups{};
+  std::filesystem::path history{};
+  bool independent = false;
+  std::string only_split{};
+  std::string per{};                // "image", "group", "pixel" or "fragment"; empty: by the labels
+  std::optional<double> minutes{};  // absent: ten, and no network is trained
+  bool natural_frequencies = false;
+  double target_accuracy = 0.95;
+  bool force = false;
+  std::filesystem::path invitation{};
+
+  bool from_scratch = false;
+  std::string from{};  // the encoder; empty: DINOv2-S, which is downloaded once
+  std::optional<std::string> model{};
+  std::optional<std::int64_t> input{};
+  std::string pooling{}, depths{};
+  std::string precision = "auto";
+  std::filesystem::path features{};
+
+  // The command that a user typed, if any. A refusal prints it with the options that would help.
+  std::string command{};
+};
+
+struct TrainedModel {
+  Model model;
+  Verdict verdict;
+  std::filesystem::path report;
+  std::vector<SkippedImage> skipped;  // it has learned without these
+  std::string json;                   // the content of auto.json
+};
+
+// After an error or a stop, the same call continues with the features and rounds that were kept.
+TrainedModel train(const TrainOptions& options);
+
+}  // namespace frag

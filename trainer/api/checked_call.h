@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// What every call of <frag/model.h> does first and last: it checks values that no parser of options
+// has seen, and lets only frag::Error escape.
+#pragma once
+
+#include <exception>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "libfrag/settings/train_spec.h"
+
+namespace frag::trainer {
+
+// These throw Errc::usage that names the option.
+void require_choice(const char* option, const std::string& value,
+                    const std::vector<std::string>& choices);
+void require_range(const char* option, double value, double low, double high);
+// Absent for an empty name.
+std::optional<Precision> precision_named(const std::string& name);
+
+// Call it in a handler. It throws the current exception as an Error, if that is one of LibTorch, of
+// the file system or of the standard library.
+[[noreturn]] void rethrow_as_error();
+
+template <class Work>
+auto with_errors_of_libfrag(const Work& work) {
+  try {
+    return work();
+  } catch (const std::exception&) {
+    rethrow_as_error();
+  }
+}
+
+}  // namespace frag::trainer

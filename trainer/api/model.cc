@@ -1,0 +1,184 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "frag/model.h"
+
+#include <set>
+
+#include "libfrag/base/events.h"
+#include "libfrag/base/file.h"
+#include "libfrag/base/option_names.h"
+#include "libfrag/base/text.h"
+#include "libfrag/export/threads.h"
+#include "trainer/api/checked_call.h"
+#include "trainer/api/method.h"
+#include "trainer/fit/run_folder.h"
+#include "trainer/nn/compute.h"
+
+namespace frag {
+namespace {
+
+namespace fs = std::filesystem;
+using trainer::with_errors_of_libfrag;
+
+trainer::EvaluationRequest request_of(const EvaluateOptions& options,
+                                      std::optional<Precision> precision) {
+  trainer::require_choice("--views", std::to_string(options.views), {"1", "2", "6", "8"});
+  trainer::require_range("--target-accuracy", options.target_accuracy, 0.5, 0.9999);
+  if (options.count == 0U) throw Error(Errc::usage, spelled("--count") + " must be above 0");
+  return {.split = options.split,
+          .count = options.count,
+          .seed = options.seed,
+          .balance = options.balanced ? Balance::by_class : Balance::none,
+          .views = options.views,
+          .as_cut = options.as_cut,
+          .precision = precision,
+          .target_accuracy = options.target_accuracy};
+}
+
+void warn_of_options_without_images(const EvaluateOptions& given) {
+  const EvaluateOptions usual;
+  const std::string label_option = given.labels.empty() ? "" : "--" + given.labels.front().first;
+  warn_of_unused({{label_option.c_str(), !given.labels.empty()},
+                  {"--split", given.split != usual.split},
+                  {"--count", given.count.has_value()},
+                  {"--balance", !given.balanced},
+                  {"--seed", given.seed != usual.seed},
+                  {"--views", given.views != usual.views},
+                  {"--as-cut", given.as_cut},
+                  {"--target-accuracy", given.target_accuracy != usual.target_accuracy}},
+                 "without images, the report shows the figures that the weights carry");
+}
+
+std::string name_of_folder(const fs::path& model) {
+  const fs::path path = model.lexically_normal();
+  return (path.has_filename() ? path : path.parent_path()).filename().string();
+}
+
+void write_figures(const std::vector<trainer::Figure>& figures, const fs::path& folder,
+                   ModelReport& report) {
+  std::set<std::string> written;
+  for (const trainer::Figure& figure : figures) {
+    write_file_atomic(folder / figure.name, figure.file());
+    written.insert(figure.name);
+    report.figures.emplace_back(folder / figure.name, figure.caption);
+  }
+  for (const auto& entry : fs::directory_iterator(folder)) {
+    const std::string name = entry.path().filename().string();
+    if ((name.starts_with("roc-") || name == "confusion.svg") && !written.contains(name))
+      tell_note(entry.path().string() + " is not of this report; give each report its own folder");
+  }
+}
+
+}  // namespace
+
+void compute_on(const std::string& device, int threads) {
+  with_errors_of_libfrag([&] {
+    trainer::require_range("--threads", threads, 0, 1024);
+    trainer::set_compute_threads(threads);
+    trainer::set_compute_device(device);
+  });
+}
+
+struct Model::Impl {
+  fs::path path;  // absolute, for the record of its run
+  std::optional<Precision> precision;
+  std::unique_ptr<trainer::Method> method;
+};
+
+Model::Model(const fs::path& path, const std::string& precision) {
+  with_errors_of_libfrag([&] {
+    const std::optional<Precision> wanted = trainer::precision_named(precision);
+    rounds::ModelWeights weights = rounds::read_weights(trainer::load_weights(path));
+    const auto open = weights.layout.card.contains("pixels") ? trainer::method_of_pixels
+                                                             : trainer::method_of_images;
+    impl_ = std::make_unique<Impl>(
+        Impl{fs::absolute(path), wanted, open(path.string(), std::move(weights), wanted)});
+  });
+}
+
+Model::~Model() = default;
+Model::Model(Model&&) noexcept = default;
+Model& Model::operator=(Model&&) noexcept = default;
+
+const std::vector<std::string>& Model::classes() const {
+  return impl_->method->card().classes;
+}
+
+std::string Model::unit() const {
+  return impl_->method->unit();
+}
+
+std::optional<Verdict> Model::verdict() const {
+  return with_errors_of_libfrag([&] { return impl_->method->verdict(); });
+}
+
+Predictions Model::predict(const std::vector<std::string>& places, const PredictOptions& options) {
+  return with_errors_of_libfrag([&] { return impl_->method->predict({places, {}}, options); });
+}
+
+Predictions Model::predict_pixels(std::span<const NamedPixels> images,
+                                  const PredictOptions& options) {
+  return with_errors_of_libfrag([&] { return impl_->method->predict({{}, images}, options); });
+}
+
+ModelEvaluation Model::evaluate(const std::vector<std::string>& places,
+                                const EvaluateOptions& options) {
+  return with_errors_of_libfrag([&] {
+    const ThreadLimit threads(0);
+    if (places.empty()) throw Error(Errc::usage, "name the labelled images to evaluate on");
+    const trainer::EvaluationRequest request = request_of(options, impl_->precision);
+    std::optional<AtomicFile> table;
+    if (!options.predictions.empty()) table.emplace(options.predictions);
+    trainer::Tested tested = impl_->method->evaluate(places, options, request);
+    if (table) {
+      table->write(tested.table);
+      table->commit();
+    }
+    tested.json["device"] = trainer::compute_device();
+    return ModelEvaluation{tested.verdict, tested.measures + "\n" + tested.verdict.text,
+                           json_text(tested.json, 2)};
+  });
+}
+
+ModelReport Model::report(const fs::path& page, const ModelReportOptions& options) {
+  return with_errors_of_libfrag([&] {
+    const ThreadLimit threads(0);
+    const trainer::ModelCard& card = impl_->method->card();
+    if (options.places.empty()) warn_of_options_without_images(options.test);
+    warn_of_unused({{"--predictions", !options.test.predictions.empty()}},
+                   "only an evaluation writes them");
+    AtomicFile file(page);
+    const trainer::ReportPage made =
+        impl_->method->report({options.title.empty() ? name_of_folder(impl_->path) : options.title,
+                               card, trainer::read_run_record(impl_->path)},
+                              options, request_of(options.test, impl_->precision));
+    file.write(made.html);
+    file.commit();
+    const Json json{{"report", page.string()},
+                    {"classes", card.classes},
+                    {"views", card.views.empty() ? Json() : to_json(card.views)},
+                    {"verdict", made.verdict ? parse_json(made.verdict->json, "verdict") : Json()},
+                    {"warnings", made.warnings}};
+    ModelReport report{made.verdict, made.html.size(), {}, json_text(json, 2)};
+    if (!made.figures.empty()) write_figures(made.figures, options.figures, report);
+    return report;
+  });
+}
+
+std::string Model::export_to(const fs::path& file, const ExportOptions& options) const {
+  return with_errors_of_libfrag([&] {
+    trainer::require_choice("--to", options.form, {trainer::kTorchScript, "onnx", "safetensors"});
+    const trainer::ExportedFile made = impl_->method->exported(options);
+    write_file_atomic(file, made.bytes);
+    const trainer::ModelCard& card = impl_->method->card();
+    const char* colours = card.channels == 1   ? "grey"
+                          : card.channels == 3 ? "colour"
+                                               : "multichannel";
+    return file.string() + ": " +
+           join({card.model, colours, made.input, join(card.classes, ", "),
+                 format_bytes(made.bytes.size())},
+                ", ") +
+           "\n" + made.advice;
+  });
+}
+
+}  // namespace frag

@@ -1,0 +1,257 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// A prediction by a classifier of fragments, of images or of groups.
+#include <algorithm>
+#include <filesystem>
+#include <future>
+#include <map>
+#include <utility>
+
+#include "libfrag/base/option_names.h"
+#include "libfrag/base/stop.h"
+#include "libfrag/base/text.h"
+#include "libfrag/dataset/layout.h"
+#include "trainer/api/maps_in_memory.h"
+#include "trainer/api/predictions.h"
+#include "trainer/grid/viewed_parts.h"
+#include "trainer/model/predict/picture_groups.h"
+#include "trainer/model/predict/prediction_table.h"
+
+namespace frag::trainer {
+namespace {
+
+class ImagePrediction final : public PredictRun {
+ public:
+  ImagePrediction(const ReadyClassifier& model, const PredictInput& input,
+                  const PredictOptions& options)
+      : PredictRun(model.classifier.card(), input, options, false),
+        model_(model),
+        predictor_(model.predictor),
+        called_(model.classifier.card().classes.size()) {
+    check_options();
+    predictor_.keep_features(options.features);
+    const ViewPlan& plan = card().views;
+    const bool is_stated = !options.group.empty();
+    if (plan.per_group)
+      group_rule_.emplace(input.places, is_stated ? options.group : plan.group, is_stated);
+  }
+
+ private:
+  struct Group {
+    Viewed viewed;
+    std::string picture;  // of its first image
+  };
+
+  void check_options() const;
+  void ask_grid();
+  std::string begin() override;
+  Predictor::Done counter(const Picture& picture, Progress& progress) const;
+  void take(std::span<const Picture> pictures, Progress& progress) override;
+  void classify(const Picture& picture, std::future<Viewed> coming, Progress& progress);
+  std::filesystem::path add_details(const Predictor::Map& map, Prediction& to);
+  void record(const std::string& name, const Viewed& viewed, Prediction made,
+              const std::filesystem::path& outlines = {});
+  void remark_on_model() const;
+  Json finish() override;
+
+  const ReadyClassifier& model_;
+  Predictor& predictor_;
+  std::optional<DatasetFolder> dataset_;  // these three only with an invitation
+  std::optional<GridData> on_grid_;
+  std::optional<GridViewings> viewings_;
+  std::optional<PictureGroups> group_rule_;  // if it classifies groups
+  std::map<std::string, Group> groups_;
+  std::optional<AtomicFile> fragments_;
+  std::vector<std::uint64_t> called_;  // images per class
+  std::uint64_t unfamiliar_ = 0;       // images unlike the training images
+};
+
+void ImagePrediction::check_options() const {
+  const PredictOptions& given = options();
+  const std::string& name = model_.name;
+  const ViewPlan& plan = card().views;
+  const auto refuse_if = [](bool is_wrong, const std::string& why) {
+    if (is_wrong) throw Error(Errc::usage, why);
+  };
+  refuse_if(!given.groups_table.empty() || !given.points_table.empty(),
+            spelled("--by-group") + " and " + spelled("--points") +
+                " are for classifiers of `fragtrain auto --per pixel`; " + name + " is none");
+  refuse_if(!plan.per_group && !given.group.empty(),
+            spelled("--group") + " is for classifiers of `fragtrain auto --per group`; " + name +
+                " classifies each image");
+  refuse_if(plan.per_group && (given.shares || wants_map()),
+            name + " classifies groups, which have no area; leave out " +
+                (given.shares ? spelled("--shares") : "the maps"));
+  refuse_if(!plan.empty() && (given.angles != "0" || given.views != 1),
+            name + " chooses its own views; leave out " + spelled("--angles") + " and " +
+                spelled("--views"));
+  refuse_if(card().pads && !given.map_folder.empty(),
+            name + " sees whole, padded images, of which there are no maps; leave out --map");
+  refuse_if(given.features && model_.classifier.network.feature_count() == 0,
+            name + " has no single last layer, so it has no features");
+  refuse_if(given.features && !given.invitation.empty(),
+            "a grid returns only classes; leave out the features or the invitation");
+}
+
+void ImagePrediction::ask_grid() {
+  const std::vector<std::string>& places = input().places;
+  if (places.size() != 1 || !exists(std::filesystem::path(places.front()) / kDatasetFile)) {
+    throw Error(
+        Errc::usage,
+        "--invitation needs one dataset; leave it out, or put the images into IMAGES/unknown/ and "
+        "make one: frag cut IMAGES new.frag --fit whole --split test");
+  }
+  const PredictOptions& given = options();
+  Grid grid(given.invitation);
+  const GridData& data =
+      on_grid_.emplace(places, dataset_.emplace(places.front()),
+                       given.split.empty() ? std::vector<std::string>() : std::vector{given.split});
+  viewings_.emplace(
+      grid, data, model_.classifier,
+      ViewingOptions{given.angles, given.pixel_size, given.as_cut, given.views, model_.precision});
+  grid.finish();
+}
+
+std::string ImagePrediction::begin() {
+  if (!options().fragments_table.empty())
+    fragments_.emplace(options().fragments_table).write(fragment_header(card()));
+  if (!options().invitation.empty()) ask_grid();
+  return picture_header(card(), options().shares || wants_map());
+}
+
+Predictor::Done ImagePrediction::counter(const Picture& picture, Progress& progress) const {
+  const bool knows_all = card().views.empty();
+  return
+      [&picture, &progress, knows_all, fragments = std::uint64_t{0}](std::uint64_t some) mutable {
+        throw_if_stopped();
+        fragments += some;
+        progress.say(picture.name + ": " + (knows_all ? format_count(fragments) + " of " : "") +
+                     count_of(knows_all ? picture.tiles.size() : fragments, "fragment"));
+      };
+}
+
+void ImagePrediction::take(std::span<const Picture> pictures, Progress& progress) {
+  std::vector<std::future<Viewed>> viewed;
+  if (!viewings_)
+    viewed = predictor_.view(pictures, [&](const Picture& one) { return counter(one, progress); });
+  for (const Picture& one : pictures.subspan(viewed.size())) {
+    viewed.push_back(std::async(std::launch::deferred, [&] {
+      std::optional<Viewed> known = viewings_->of(one);
+      return known ? std::move(*known) : predictor_.view(one, counter(one, progress));
+    }));
+  }
+  for (std::size_t i = 0; i < pictures.size(); ++i)
+    attempt(pictures[i], [&] { classify(pictures[i], std::move(viewed[i]), progress); });
+}
+
+void ImagePrediction::classify(const Picture& picture, std::future<Viewed> coming,
+                               Progress& progress) {
+  Prediction made{.group = group_rule_ ? group_rule_->group_of(picture) : picture.group};
+  const Viewed viewed = coming.get();
+  std::filesystem::path outlines;
+  if (fragments_ || files() != nullptr || options().shares || wants_map())
+    outlines = add_details(predictor_.map(picture, viewed, counter(picture, progress)), made);
+  for (const PictureRemark& remark : viewed.remarks) remarks().add(picture.name, remark);
+  if (!group_rule_) {
+    if (wants_picture() && made.picture.empty()) made.picture = small_picture(picture);
+    return record(picture.name, viewed, std::move(made), outlines);
+  }
+  Group& group = groups_[made.group];
+  group.viewed.append(viewed);
+  if (group.picture.empty() && groups_.size() <= options().pictures)
+    group.picture = small_picture(picture);
+}
+
+// What the fragments of an image give besides its class. Returns the file of its outlines, if any.
+std::filesystem::path ImagePrediction::add_details(const Predictor::Map& map, Prediction& to) {
+  const Picture& picture = map.picture;
+  const PicturePrediction& tiles = map.prediction;
+  if (fragments_) fragments_->write(fragment_lines(picture, tiles, card()));
+  std::filesystem::path outlines;
+  if (files() != nullptr)
+    outlines = files()->write(picture, tiles, card(), [&] { return predictor_.evidence(map); });
+  if (!outlines.empty() && !picture.slice) {
+    remarks().add(picture.name,
+                  {"a dataset does not tell the slice of a page, so its outlines lie on the first "
+                   "one; for --geojson, give the image files",
+                   true});
+  }
+  if (!options().shares && !wants_map()) return outlines;
+  to.shares = area_shares(picture, tiles, called_.size());
+  if (wants_picture()) to.picture = small_picture(picture, tiles);
+  if (!wants_map()) return outlines;
+  const bool with_probabilities = options().probability_map;
+  const std::string obstacle = obstacle_to_maps(picture, with_probabilities ? called_.size() : 0);
+  obstacle.empty() ? add_maps(to, picture, tiles, with_probabilities)
+                   : remarks().add(picture.name, {obstacle, true});
+  return outlines;
+}
+
+void ImagePrediction::record(const std::string& name, const Viewed& viewed, Prediction made,
+                             const std::filesystem::path& outlines) {
+  const PicturePrediction answer = predictor_.predict(name, viewed);
+  made.name = name;
+  made.label = answer.class_number;
+  made.probabilities = answer.mean;
+  made.unfamiliar = answer.unfamiliarity();
+  made.check = answer.check;
+  if (options().features) made.features = predictor_.features(viewed);
+  ++called_[answer.class_number];
+  if (answer.is_unfamiliar()) ++unfamiliar_;
+  const std::vector<double> shares = made.shares;
+  add(std::move(made), picture_line(answer, card(), shares), [&] {
+    Json row = to_json(answer, card());
+    for (std::size_t c = 0; c < shares.size(); ++c) row["shares"][card().classes[c]] = shares[c];
+    if (!outlines.empty()) row["geojson"] = outlines.string();
+    return row;
+  });
+}
+
+void ImagePrediction::remark_on_model() const {
+  if (!card().levels && card().decoder >= Decoder::v3)
+    tell_note(
+        "these weights do not describe their training images, so none is marked as unfamiliar");
+  const Json& verdict = card().verdict;
+  if (!verdict.is_object()) return;
+  if (verdict.value("no_better_than_chance", false))
+    tell_warning("in its test, this model was no better than chance; do not rely on it");
+  if ((options().shares || wants_map()) &&
+      std::ranges::count(verdict.value("warnings", Json::array()), "shares") > 0) {
+    tell_warning(
+        "in its test, this model's fragments did not measure the shares of area in the masks; "
+        "train with fragtrain auto --per pixel");
+  }
+}
+
+Json ImagePrediction::finish() {
+  for (auto& [name, group] : groups_)
+    record(name, group.viewed, {.group = name, .picture = std::move(group.picture)});
+  if (fragments_) fragments_->commit();
+  remark_on_model();
+  Predictions& all = result();
+  const std::string done = count_of(all.images.size(), group_rule_ ? "group" : "image");
+  all.unfamiliar_batch = is_foreign_batch(unfamiliar_, all.images.size());
+  if (all.unfamiliar_batch) {
+    tell_warning("the verdict does not hold for this batch: " + format_count(unfamiliar_) + " of " +
+                 done +
+                 " are unlike the training images, so trust none of its classes. Label some, and "
+                 "train again with them");
+  } else if (unfamiliar_ > 0) {
+    tell_warning(
+        count_of(unfamiliar_, "image") + (unfamiliar_ == 1 ? " is" : " are") +
+        " unlike the training images, so do not trust the class (\"unfamiliar\" is above 1)");
+  }
+  all.summary = done + ":";
+  for (std::size_t c = 0; c < called_.size(); ++c)
+    all.summary += (c > 0 ? ", " : " ") + card().classes[c] + " " + format_count(called_[c]);
+  return {{"unfamiliar_batch", all.unfamiliar_batch}};
+}
+
+}  // namespace
+
+Predictions predict_images(const ReadyClassifier& model, const PredictInput& input,
+                           const PredictOptions& options) {
+  return ImagePrediction(model, input, options).run();
+}
+
+}  // namespace frag::trainer

@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The PredictRun of each kind of model. `name` is the model's path as the user wrote it.
+#pragma once
+
+#include <string>
+
+#include "trainer/api/predict_run.h"
+#include "trainer/model/predict/predictor.h"
+
+namespace frag::trainer {
+
+// The classifier is packed in that precision, and `predictor` has the views of the options.
+struct ReadyClassifier {
+  const std::string& name;
+  const Classifier& classifier;
+  Predictor& predictor;
+  std::optional<Precision> precision;
+};
+
+Predictions predict_images(const ReadyClassifier& model, const PredictInput& input,
+                           const PredictOptions& options);
+Predictions predict_pixels(const std::string& name, PixelClassifier& classifier,
+                           const PredictInput& input, const PredictOptions& options);
+
+}  // namespace frag::trainer

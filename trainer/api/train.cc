@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// train() of <frag/model.h>.
+#include <variant>
+
+#include "frag/model.h"
+#include "trainer/api/checked_call.h"
+#include "trainer/api/public_verdict.h"
+#include "trainer/auto/automatic.h"
+#include "trainer/auto/model_folder.h"
+
+namespace frag::trainer {
+namespace {
+
+void check_training_options(const TrainOptions& options) {
+  if (options.places.empty() || options.output.empty())
+    throw Error(Errc::usage, "name the images to learn from, and a folder for the model");
+  if (!options.per.empty())
+    require_choice("--per", options.per, {"image", "group", "pixel", "fragment"});
+  if (!options.pooling.empty())
+    require_choice("--pooling", options.pooling,
+                   {std::begin(kPoolingNames), std::end(kPoolingNames)});
+  if (options.minutes) require_range("--minutes", *options.minutes, 0.01, 100000);
+  if (options.input) require_range("--input", static_cast<double>(*options.input), 1, 4096);
+  require_range("--target-accuracy", options.target_accuracy, 0.5, 0.9999);
+  if (options.from_scratch && !options.from.empty()) {
+    throw Error(Errc::usage,
+                "--from names an encoder, and --from-scratch uses none; give one of them");
+  }
+  if (options.from_scratch && !options.invitation.empty()) {
+    throw Error(Errc::usage,
+                "--invitation needs an encoder; leave out --from-scratch, or use fragtrain submit");
+  }
+}
+
+// The seed is a key of the recipe, but here it also applies to a dataset that is already cut.
+AutoRequest auto_request(const TrainOptions& options) {
+  check_training_options(options);
+  AutoRequest request{.data = {.places = options.places,
+                               .recipe = options.recipe,
+                               .groups = options.groups,
+                               .force = options.force,
+                               .independent = options.independent,
+                               .command = options.command,
+                               .per_pixel = options.per == "pixel"},
+                      .model = options.output,
+                      .per_group = options.per == "group",
+                      .split = options.only_split,
+                      .from_scratch = options.from_scratch,
+                      .target_accuracy = options.target_accuracy,
+                      .natural_frequencies = options.natural_frequencies,
+                      .trains = options.minutes || !options.invitation.empty(),
+                      .invitation = options.invitation,
+                      .history = options.history};
+  request.minutes = options.minutes.value_or(request.minutes);
+  request.encoder = {.from = options.from,
+                     .model = options.model,
+                     .input = options.input,
+                     .pooling = options.pooling,
+                     .precision = precision_named(options.precision).value_or(Precision::automatic),
+                     .features = options.features,
+                     .joins_mean = request.encoder.joins_mean,
+                     .depths = options.depths};
+  if (options.per.empty()) request.data.masks = MaskSearch::without_classes;
+  if (options.per == "pixel" || options.per == "fragment") request.data.masks = MaskSearch::always;
+  for (const KeyText& key : options.keys) {
+    if (key.first == "seed") {
+      request.data.seed = request.seed = make_recipe({}, {&key, 1}).seed;
+    } else {
+      request.data.keys.push_back(key);
+    }
+  }
+  return request;
+}
+
+}  // namespace
+}  // namespace frag::trainer
+
+frag::TrainedModel frag::train(const TrainOptions& options) {
+  return trainer::with_errors_of_libfrag([&] {
+    const trainer::MadeClassifier made = trainer::make_classifier(trainer::auto_request(options));
+    return TrainedModel{
+        Model(options.output),
+        std::visit([](const auto& own) { return trainer::public_verdict(own); }, made.verdict),
+        options.output / trainer::kModelReport, made.skipped, json_text(made.record, 2)};
+  });
+}
