@@ -30,7 +30,8 @@ OPTIONS = """\
 
 Every command of every program. `PROGRAM help COMMAND` shows the same with an example, and
 `PROGRAM help COMMAND --json` as JSON. All programs take `--help` and `--version`, and their own
-options also after the name of a command.
+options also after the name of a command. `frag` also runs the commands of [fragtrain](#fragtrain),
+as in `frag auto`, except for `report` and `doctor`, which are its own.
 """
 JOB_KEYS = """\
 # Keys of a job file
@@ -51,8 +52,11 @@ def commands_of(programs: Path, *words: str) -> Iterator[Command]:
     call = [str(programs / words[0]), "help", *words[1:], "--json"]
     command = json.loads(subprocess.run(call, check=True, stdout=subprocess.PIPE).stdout)
     yield command
+    # These are listed under fragtrain.
+    passed_on = command.get("passed_on", []) if words == ("frag",) else []
     for below in command["commands"]:
-        yield from commands_of(programs, *words, below)
+        if below not in passed_on:
+            yield from commands_of(programs, *words, below)
 
 
 def code(text: str) -> str:

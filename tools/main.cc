@@ -1,18 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// frag: makes datasets from folders of images, and checks, exports and shares them.
+// frag: makes datasets from folders of images, and checks, exports and shares them. It passes the
+// commands that train and classify on to fragtrain.
 #include <optional>
 
+#include "libfrag/base/programs.h"
 #include "libfrag/cli/program.h"
+#include "libfrag/cli/trainer_commands.h"
 #include "libfrag/export/threads.h"
 #include "tools/commands.h"
 
 int main(int argc, char** argv) {
   frag::cli::Command program(
       "frag",
-      "Make datasets of overlapping, rotated fragments (tiles, patches) from images; check, export "
-      "and share them.",
-      "frag cut images/ gels.frag && frag preview gels.frag -o gels.png");
+      "Make a classifier from images, and use it. Make datasets of overlapping, rotated fragments "
+      "(tiles, patches); check, export and share them.",
+      "frag auto images/ -o model && frag predict model new-images/\n"
+      "  frag cut images/ gels.frag && frag preview gels.frag -o gels.png");
   int threads = 0;
   std::optional<frag::ThreadLimit> limit;
   program.option("--threads", threads, "Number of threads; 0 uses all cores")
@@ -39,11 +43,16 @@ int main(int argc, char** argv) {
   frag::add_doctor(program);
   frag::add_cache(program);
   frag::add_workbench(program);
-  program.group_commands("to begin with", {"workbench", "synth"});
+  frag::cli::pass_on_trainer_commands(program, {"doctor", "report"},
+                                      [] { return frag::installed_program("fragtrain"); });
+  program.group_commands("to make and use a classifier",
+                         {"auto", "predict", "count", "eval", "export"});
+  program.group_commands("to work by mouse, or to try it on examples", {"workbench", "synth"});
   program.group_commands("to make a dataset", {"plan", "cut", "update", "split", "withdraw"});
   program.group_commands("to inspect a dataset",
                          {"info", "check", "preview", "report", "diff", "verify"});
   program.group_commands("to export and share", {"sample", "pack", "fetch", "mirror", "sign"});
+  frag::cli::group_training_commands(program);
   program.group_commands("to look after this machine", {"doctor", "cache"});
   return frag::cli::run_program(program, argc, argv);
 }

@@ -10,7 +10,9 @@
 
 #include "libfrag/base/error.h"
 #include "libfrag/base/file.h"
+#include "libfrag/base/shell_word.h"
 #include "libfrag/base/text.h"
+#include "libfrag/dataset/layout.h"
 #include "tools/commands.h"
 
 namespace frag {
@@ -26,6 +28,13 @@ void run(const ReportArguments& arguments) {
   const std::string extension = lower_extension(arguments.output);
   if (extension != ".html" && extension != ".htm")
     throw Error(Errc::usage, arguments.output + ": the name of the report must end in .html");
+  const std::filesystem::path place = arguments.dataset;
+  if (!exists(place / kDatasetFile) && exists(place / "weights.safetensors")) {
+    throw Error(Errc::not_found,
+                arguments.dataset +
+                    " is a model, not a dataset; for its report, run: fragtrain report " +
+                    shell_word(arguments.dataset) + " -o " + shell_word(arguments.output));
+  }
   const std::string html = write_report(DatasetFolder(arguments.dataset), arguments.report);
   write_file_atomic(arguments.output, html);
   std::cout << "wrote " << arguments.output << ", " << format_bytes(html.size()) << "\n";

@@ -14,6 +14,8 @@ constexpr EnvironmentVariables kVariables[] = {
     {"FRAG_PROGRESS_MS",
      "If standard error is no terminal: milliseconds between lines of progress, or 0 for none "
      "(default: 30000)"},
+    {"FRAG_TRAINER_PATH",
+     "Path of fragtrain for frag, the workbench and Python, if it is installed elsewhere"},
     {"FRAG_TOKEN", "Token for the aggregator, if --token is not given"},
     {"FRAG_MIRROR_TOKENS",
      "File with the addresses and tokens of private mirrors, as --mirror-tokens"},

@@ -10,6 +10,14 @@
 #include "libfrag/base/error.h"
 
 namespace frag {
+namespace {
+
+bool is_program(const std::filesystem::path& file) {
+  std::error_code unknown;
+  return std::filesystem::is_regular_file(file, unknown) && ::access(file.c_str(), X_OK) == 0;
+}
+
+}  // namespace
 
 std::filesystem::path own_folder() {
   std::error_code unknown;
@@ -17,6 +25,13 @@ std::filesystem::path own_folder() {
 }
 
 std::string installed_program(const std::string& name) {
+  if (const std::string named = environment("FRAG_TRAINER_PATH");
+      name == "fragtrain" && !named.empty()) {
+    if (is_program(named)) return std::filesystem::absolute(named);
+    throw Error(Errc::not_found,
+                "FRAG_TRAINER_PATH is " + named +
+                    ", which is no program; give the path of fragtrain, or unset it");
+  }
   const std::filesystem::path here = own_folder();
   std::vector<std::filesystem::path> folders{here};
   if (here.filename() == "libfrag") folders.push_back(here / "../../bin");  // from the helpers'
@@ -24,10 +39,7 @@ std::string installed_program(const std::string& name) {
   for (std::string folder; std::getline(listed, folder, ':');) folders.emplace_back(folder);
   for (const std::filesystem::path& folder : folders) {
     const std::filesystem::path file = (folder / name).lexically_normal();
-    std::error_code unknown;
-    if (folder.is_absolute() && std::filesystem::is_regular_file(file, unknown) &&
-        ::access(file.c_str(), X_OK) == 0)
-      return file;
+    if (folder.is_absolute() && is_program(file)) return file;
   }
   throw Error(Errc::not_found, name + " is not installed; " + how_to_install(name));
 }

@@ -12,7 +12,8 @@ namespace frag {
 // The folder of this program; empty without /proc.
 std::filesystem::path own_folder();
 
-// The path of a program: in this installation, otherwise on PATH. Throws Errc::not_found with
+// The path of a program: in this installation, otherwise on PATH; for fragtrain, $FRAG_TRAINER_PATH
+// comes first. Throws Errc::not_found with
 // how_to_install().
 std::string installed_program(const std::string& name);
 

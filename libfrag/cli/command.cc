@@ -210,6 +210,10 @@ void Command::prints_data(std::function<bool()> condition) {
   spec_->prints_data = std::move(condition);
 }
 
+void Command::pass_on(std::function<std::string()> find_program) {
+  spec_->other_program = std::move(find_program);
+}
+
 void Command::shows_details(std::function<bool()> condition) {
   spec_->shows_details = std::move(condition);
 }

@@ -84,8 +84,8 @@ class Command {
   // Adds an option that names a TOML file with values for other options (see parse()).
   Option settings_file(const std::string& names, const std::string& help);
 
-  // Lists these options first in the help, in this order: {"--output", "--labels"}. Errc::internal
-  // if one has not been added.
+  // Lists these options first in --help, and alone in -h, in this order: {"--output", "--labels"}.
+  // Errc::internal if one has not been added.
   void main_options(const std::vector<std::string>& names);
   // Lists these subcommands in the help under "Commands PURPOSE:", in this order. Errc::internal if
   // one has not been added.
@@ -102,6 +102,10 @@ class Command {
 
   // Says if events that are details are printed. By default, they are.
   void shows_details(std::function<bool()> condition);
+
+  // Leaves this subcommand, with its help and completion, to another program, which replaces this
+  // process. `find_program` returns the path of that, or throws.
+  void pass_on(std::function<std::string()> find_program);
 
   // Sets what runs before the action of this command or a subcommand, and the action.
   void before(std::function<void()> work);

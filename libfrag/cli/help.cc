@@ -93,7 +93,11 @@ void list_options(const CommandSpec& command, std::vector<Section>& sections) {
   const auto& first = command.main_options;
   for (const OptionSpec* option : first) list("Options", *option);
   const std::string others = first.empty() ? "Options" : "More options";
-  section_of(sections, others).rows.emplace_back("  -h, --help", "Print this help and exit");
+  section_of(sections, others)
+      .rows.emplace_back("  -h, --help",
+                         first.empty()
+                             ? "Print this help and exit"
+                             : "Print this help and exit; -h shows only the first options");
   if (command.title == command.program)
     section_of(sections, others).rows.emplace_back("      --version", "Print the version and exit");
   for (const auto& option : command.options) {
@@ -173,12 +177,20 @@ std::string wrapped(const std::string& text, std::size_t width, std::size_t inde
   return lines;
 }
 
-std::string help_text(const CommandSpec& command, std::size_t width) {
+std::string help_text(const CommandSpec& command, std::size_t width, bool is_short) {
   std::string text = wrapped(command.summary, width, 0, 0) + "\n\n" +
                      wrapped(usage_of(command), width, 8, 0) + "\n";
+  bool hides = false;
   for (const Section& section : sections_of(command)) {
-    if (!section.rows.empty()) text += section_text(section, width);
+    const bool is_main = section.heading == "Arguments" || section.heading == "Options";
+    if (is_short && !is_main && !command.main_options.empty()) {
+      hides = true;
+    } else if (!section.rows.empty()) {
+      text += section_text(section, width);
+    }
   }
+  if (hides)
+    text += "\n" + wrapped("'" + command.title + " --help' shows all options.", width, 0, 0) + "\n";
   if (!command.commands.empty())
     text += "\n" +
             wrapped("'" + help_command(command) + " COMMAND' shows the options of a command.",
@@ -197,6 +209,9 @@ Json help_json(const CommandSpec& command) {
                                {"group", option->group},
                                {"help", option->help + notes_on(*option)},
                                {"environment", option->environment}});
+  }
+  for (const auto& below : command.commands) {
+    if (below->other_program) json["passed_on"].push_back(below->name);
   }
   for (const FileKey& key : command.file_keys ? command.file_keys() : std::vector<FileKey>()) {
     json["keys"].push_back({{"table", key.table},

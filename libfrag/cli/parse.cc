@@ -56,7 +56,8 @@ class Parser {
  private:
   void fill(CommandSpec& command, CLI::App& app) {
     app.set_help_flag("");
-    app.add_flag_function("-h,--help", [&command](std::int64_t) { throw HelpWanted{&command}; });
+    app.add_flag_function("--help", [&command](std::int64_t) { throw HelpWanted{&command}; });
+    app.add_flag_function("-h", [&command](std::int64_t) { throw HelpWanted{&command, true}; });
     app.add_flag_function("--version", [](std::int64_t) { throw VersionWanted(); });
     // CLI11 handles options in the order in which they were added. Settings files come first, so
     // that their values are there when the other options are handled.

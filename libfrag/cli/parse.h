@@ -14,6 +14,7 @@ namespace frag::cli {
 // Thrown, although not errors, if the user asks for help or the version.
 struct HelpWanted {
   const CommandSpec* command;
+  bool is_short = false;  // by -h
 };
 struct VersionWanted {};
 

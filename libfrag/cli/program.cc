@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "libfrag/cli/program.h"
 
+#include <unistd.h>
+
 #include <algorithm>
 #include <filesystem>
 #include <iostream>
+#include <optional>
 
 #include "libfrag/base/environment.h"
 #include "libfrag/base/events.h"
@@ -75,11 +78,53 @@ void read_log_pause(PrintStyle& style) {
   style.log_pause = std::chrono::milliseconds(*pause);
 }
 
+// The place of the word that names the command; absent if there is none.
+std::optional<std::size_t> place_of_command(const CommandSpec& program,
+                                            const std::vector<std::string>& arguments) {
+  // The last word to complete may still become another command.
+  const bool completes = !arguments.empty() && arguments.front() == "--complete";
+  for (std::size_t i = 0; i + (completes ? 1 : 0) < arguments.size(); ++i) {
+    const std::string& word = arguments[i];
+    if (word == "help" || (completes && i == 0)) continue;
+    if (!word.starts_with("-")) return i;
+    const auto option = std::ranges::find_if(program.options, [&](const auto& one) {
+      return std::ranges::count(one->names, word.substr(0, word.find('='))) > 0;
+    });
+    if (option == program.options.end()) break;
+    if ((*option)->kind != OptionSpec::Kind::flag && word.find('=') == std::string::npos) ++i;
+  }
+  return std::nullopt;
+}
+
+// Replaces this process if the command belongs to another program. Options before the command move
+// behind it, because that program may know them only there.
+void pass_on_if_foreign(const CommandSpec& program, std::vector<std::string> words) {
+  const std::optional<std::size_t> place =
+      place_of_command(program, {words.begin() + 1, words.end()});
+  if (!place) return;
+  const auto name = words.begin() + 1 + static_cast<std::ptrdiff_t>(*place);
+  const auto command =
+      std::ranges::find(program.commands, *name, [](const auto& one) { return one->name; });
+  if (command == program.commands.end() || !(*command)->other_program) return;
+  const std::string other = (*command)->other_program();
+  if (words[1] != "help" && words[1] != "--complete")
+    std::rotate(words.begin() + 1, name, name + 1);
+  if (program.name == "frag") words.front() = program.name;  // as name_of_trainer() expects it
+  std::vector<char*> pointers;
+  pointers.reserve(words.size() + 1);
+  for (std::string& word : words) pointers.push_back(word.data());
+  pointers.push_back(nullptr);
+  throw_if_stopped();
+  ::execv(other.c_str(), pointers.data());
+  throw_errno("start", other);
+}
+
 std::string g_typed_command;
 
-int run(Command& command, const std::vector<std::string>& arguments, SafeOutput& output,
+int run(Command& command, const std::vector<std::string>& words, SafeOutput& output,
         PrintStyle& style) {
   CommandSpec& program = command.spec();
+  const std::vector<std::string> arguments(words.begin() + 1, words.end());
   g_typed_command = program.name;
   for (const std::string& word : arguments) {
     if (word != kEventsFlag) g_typed_command += " " + shell_word(word);
@@ -88,6 +133,7 @@ int run(Command& command, const std::vector<std::string>& arguments, SafeOutput&
   command.flag("-q,--quiet", quiet, "Print only errors, warnings and data such as JSON");
   command.flag(kEventsFlag, events,
                "Print notes, progress and errors as lines of JSON, on standard error");
+  pass_on_if_foreign(program, words);
   if (!arguments.empty() && arguments.front() == "--complete") {
     std::cout << completions(program, {arguments.begin() + 1, arguments.end()});
     return 0;
@@ -100,6 +146,8 @@ int run(Command& command, const std::vector<std::string>& arguments, SafeOutput&
   try {
     answer_words(program, arguments);
     const auto chosen = parse_command_line(program, arguments, {});
+    if (chosen.back()->other_program)
+      throw Error(Errc::usage, "write " + chosen.back()->name + " first, and its options after it");
     read_log_pause(style);
     style.shows_progress = !quiet;
     style.output_is_data = prints_data(*chosen.back());
@@ -110,7 +158,7 @@ int run(Command& command, const std::vector<std::string>& arguments, SafeOutput&
     }
     if (chosen.back()->action) chosen.back()->action();
   } catch (const HelpWanted& wanted) {
-    std::cout << help_text(*wanted.command, help_width());
+    std::cout << help_text(*wanted.command, help_width(), wanted.is_short);
   } catch (const VersionWanted&) {
     std::cout << program.name << " " FRAG_VERSION "\n";
   }
@@ -127,10 +175,11 @@ int run_program(Command& program, int argc, char** argv) {
   install_stop_handler();
   program.allow_options_after_command();
   SafeOutput output;
-  const std::vector<std::string> arguments(argv + (argc > 0 ? 1 : 0), argv + argc);
-  Printer printer({.program = program.spec().name, .as_json = asks_for_events(arguments)});
+  std::vector<std::string> words(argv, argv + argc);
+  if (words.empty()) words.push_back(program.spec().name);
+  Printer printer({.program = program.spec().name, .as_json = asks_for_events(words)});
   try {
-    const int status = run(program, arguments, output, printer.style());
+    const int status = run(program, words, output, printer.style());
     output.flush();
     return status;
   } catch (const Error& error) {

@@ -70,8 +70,9 @@ struct CommandSpec {
   std::vector<CommandGroup> command_groups;
   std::function<std::vector<FileKey>()> file_keys;  // may be empty
   std::function<void()> before, action;
-  std::function<bool()> prints_data;    // may be empty
-  std::function<bool()> shows_details;  // empty: it does
+  std::function<bool()> prints_data;           // may be empty
+  std::function<bool()> shows_details;         // empty: it does
+  std::function<std::string()> other_program;  // empty: this one runs the command
   bool options_after_command = false;
 
   bool needs_command() const { return !commands.empty() && !action; }

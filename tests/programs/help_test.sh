@@ -13,6 +13,9 @@ for program in "${programs[@]}"; do
   equal "$commands" "$("$program" help --json | jq -r '.commands[]' | sort)" "commands of $program"
   (($(wc -w <<<"$commands") <= 10)) || [[ $out != *$'\nCommands:'* ]] ||
     fail "a command of $program has no group; add it to group_commands()"
+  if [[ $program == frag ]]; then  # one_name_test.sh tests the commands that it passes on
+    commands=$(frag help --json | jq -r '(.commands - .passed_on)[]')
+  fi
   command=
   for command in $commands; do
     expect 0 "$program" "$command" --help

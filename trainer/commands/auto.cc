@@ -64,7 +64,7 @@ void run_auto(const AutoArguments& arguments, const std::string& program) {
 }  // namespace
 
 void add_auto(cli::Command& program) {
-  cli::Command& command = add_learning_command(
+  cli::Command& command = cli::add_trainer_command(
       program, "auto", "fragtrain auto images/ -o model && fragtrain predict model new-images/");
   const auto arguments = std::make_shared<AutoArguments>();
   TrainOptions& options = arguments->options;

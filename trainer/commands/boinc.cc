@@ -83,7 +83,7 @@ void run(const TaskSources& sources) {
 }  // namespace
 
 void add_boinc(cli::Command& program) {
-  cli::Command& command = add_learning_command(
+  cli::Command& command = cli::add_trainer_command(
       program, "boinc",
       "fragtrain boinc\n"
       "\n"

@@ -15,6 +15,7 @@
 
 #include "frag/model.h"
 #include "libfrag/cli/command.h"
+#include "libfrag/cli/trainer_commands.h"
 #include "libfrag/settings/train_spec.h"
 
 namespace frag::trainer {
@@ -48,10 +49,6 @@ void add_control(cli::Command& program);
 void add_status(cli::Command& program);
 void add_models(cli::Command& program);
 void add_doctor(cli::Command& program);
-
-// Adds a subcommand of learning_commands.h; its --help ends with `example`.
-cli::Command& add_learning_command(cli::Command& program, const std::string& name,
-                                   const std::string& example);
 
 // Sets what the subcommand does after its options are read. Exceptions of LibTorch become
 // Errc::internal.

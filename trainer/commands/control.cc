@@ -73,8 +73,8 @@ void add_remove(cli::Command& control) {
 }  // namespace
 
 void add_control(cli::Command& program) {
-  cli::Command& control = program.command(
-      "job", "List, pause, resume, stop or remove jobs",
+  cli::Command& control = cli::add_trainer_command(
+      program, "job",
       "fragtrain job pause --aggregator http://127.0.0.1:8090 --reason \"power cut at noon\"");
   for (const auto& [name, help] : kControlVerbs) {
     cli::Command& command = control.command(

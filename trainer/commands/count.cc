@@ -78,7 +78,7 @@ void run_count(const CountArguments& arguments) {
 }  // namespace
 
 void add_count(cli::Command& program) {
-  cli::Command& command = add_learning_command(
+  cli::Command& command = cli::add_trainer_command(
       program, "count",
       "fragtrain predict model images/ --points points.csv && fragtrain count points.csv");
   const auto arguments = std::make_shared<CountArguments>();

@@ -79,7 +79,7 @@ void run(const EmbedArguments& arguments) {
 }  // namespace
 
 void add_embed(cli::Command& program) {
-  cli::Command& command = add_learning_command(
+  cli::Command& command = cli::add_trainer_command(
       program, "embed", "fragtrain embed gels.frag --from facebook/dinov2-small --angles 0");
   const auto arguments = std::make_shared<EmbedArguments>();
   SelectionRequest& selection = arguments->selection;

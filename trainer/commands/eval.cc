@@ -90,7 +90,7 @@ void add_eval_options(cli::Command& command, EvaluateOptions& options) {
 
 void add_eval(cli::Command& program) {
   cli::Command& command =
-      add_learning_command(program, "eval", "fragtrain eval run gels.frag --split test");
+      cli::add_trainer_command(program, "eval", "fragtrain eval run gels.frag --split test");
   const auto arguments = std::make_shared<EvalArguments>();
   add_weights(command, arguments->model.weights);
   command

@@ -40,7 +40,7 @@ void add_export_options(cli::Command& command, std::string& file, ExportOptions&
 
 void add_export(cli::Command& program) {
   cli::Command& command =
-      add_learning_command(program, "export", "fragtrain export run --to onnx -o gels.onnx");
+      cli::add_trainer_command(program, "export", "fragtrain export run --to onnx -o gels.onnx");
   const auto arguments = std::make_shared<ExportArguments>();
   add_weights(command, arguments->model.weights);
   add_export_options(command, arguments->file, arguments->options);

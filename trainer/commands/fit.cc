@@ -136,7 +136,7 @@ void add_fit_settings(cli::Command& command, FitConfig& config) {
 }
 
 void add_fit(cli::Command& program) {
-  cli::Command& command = add_learning_command(
+  cli::Command& command = cli::add_trainer_command(
       program, "fit", "fragtrain fit gels.frag --model small --epochs 10 -o run");
   const auto config = std::make_shared<FitConfig>();
   const auto resume = std::make_shared<bool>(false);

@@ -122,7 +122,7 @@ void add_labelling_options(cli::Command& command, LabellingArguments& arguments,
 }  // namespace
 
 void add_sort(cli::Command& program) {
-  cli::Command& command = add_learning_command(
+  cli::Command& command = cli::add_trainer_command(
       program, "sort", "fragtrain sort images/ -o sorting --labels labels.csv");
   const auto arguments = std::make_shared<LabellingArguments>();
   add_labelling_options(command, *arguments, "from the labels as they are then");
@@ -138,7 +138,7 @@ void add_sort(cli::Command& program) {
 }
 
 void add_paint(cli::Command& program) {
-  cli::Command& command = add_learning_command(
+  cli::Command& command = cli::add_trainer_command(
       program, "paint",
       "fragtrain paint images/ -o painting --labels '../strokes/{stem}.png' --show a.tif");
   const auto arguments = std::make_shared<LabellingArguments>();

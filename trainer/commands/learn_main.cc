@@ -15,7 +15,6 @@
 #include "libfrag/export/threads.h"
 #include "trainer/api/checked_call.h"
 #include "trainer/commands/commands.h"
-#include "trainer/commands/learning_commands.h"
 #include "trainer/nn/compute.h"
 #include "trainer/nn/data_parallel/group.h"
 #include "trainer/nn/data_parallel/neighbours.h"
@@ -53,11 +52,6 @@ void use_compute(int threads, const std::string& device) {
 
 void set_action(cli::Command& command, std::function<void()> action) {
   command.action([action = std::move(action)] { with_errors_of_libfrag(action); });
-}
-
-cli::Command& add_learning_command(cli::Command& program, const std::string& name,
-                                   const std::string& example) {
-  return program.command(name, find_learning_command(name)->summary, example);
 }
 
 void add_weights(cli::Command& command, std::string& weights) {
@@ -132,7 +126,8 @@ void add_sources(cli::Command& command, TaskSources& sources) {
 int main(int argc, char** argv) {
   frag::trainer::g_arguments = argv;
   std::setvbuf(stdout, nullptr, _IOLBF, 0);  // a pipe must show each line at once
-  frag::cli::Command program("fragtrain", "The subcommands of fragtrain that compute.",
+  frag::cli::Command program(frag::cli::name_of_trainer(argc, argv),
+                             "The subcommands of fragtrain that compute.",
                              "fragtrain fit gels.frag --epochs 10 -o run");
   frag::trainer::add_auto(program);
   frag::trainer::add_fit(program);

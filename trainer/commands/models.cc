@@ -68,7 +68,7 @@ void run(const ModelsArguments& arguments) {
 
 void add_models(cli::Command& program) {
   cli::Command& command =
-      add_learning_command(program, "models", "fragtrain models --channels 3 --classes 4");
+      cli::add_trainer_command(program, "models", "fragtrain models --channels 3 --classes 4");
   const auto arguments = std::make_shared<ModelsArguments>();
   command.flag("--json", arguments->json, "Print JSON");
   command.option("--channels", arguments->channels, "Channels to count parameters for")
@@ -82,7 +82,7 @@ void add_models(cli::Command& program) {
 }
 
 void add_doctor(cli::Command& program) {
-  set_action(add_learning_command(program, "doctor", "fragtrain doctor"), [] {
+  set_action(cli::add_trainer_command(program, "doctor", "fragtrain doctor"), [] {
     use_compute(0, "auto");
     // frag doctor shows the first line.
     std::printf("%s; %s\n%s\n", describe_compute().c_str(), reason_for_device().c_str(),

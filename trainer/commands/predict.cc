@@ -113,7 +113,7 @@ void add_predict_options(cli::Command& command, PredictOptions& options) {
 }
 
 void add_predict(cli::Command& program) {
-  cli::Command& command = add_learning_command(
+  cli::Command& command = cli::add_trainer_command(
       program, "predict", "fragtrain predict run images/ -o classes.csv --map maps");
   const auto arguments = std::make_shared<PredictArguments>();
   add_weights(command, arguments->model.weights);

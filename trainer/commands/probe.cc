@@ -43,7 +43,7 @@ void run(const ProbeArguments& arguments) {
 }  // namespace
 
 void add_probe(cli::Command& program) {
-  cli::Command& command = add_learning_command(
+  cli::Command& command = cli::add_trainer_command(
       program, "probe", "fragtrain probe gels.frag --from resnet18/ -o gels.safetensors");
   const auto arguments = std::make_shared<ProbeArguments>();
   ProbeRequest& request = arguments->request;

@@ -44,7 +44,7 @@ void add_report_options(cli::Command& command, std::string& page, ModelReportOpt
 
 void add_report(cli::Command& program) {
   cli::Command& command =
-      add_learning_command(program, "report", "fragtrain report run gels.frag -o run.html");
+      cli::add_trainer_command(program, "report", "fragtrain report run gels.frag -o run.html");
   const auto arguments = std::make_shared<ReportArguments>();
   add_weights(command, arguments->model.weights);
   command.argument("dataset", arguments->options.places,

@@ -211,7 +211,7 @@ class ModelServer {
 }  // namespace
 
 void add_serve(cli::Command& program) {
-  cli::Command& command = add_learning_command(
+  cli::Command& command = cli::add_trainer_command(
       program, "serve",
       R"(echo '{"command": "predict", "places": ["images"]}' | fragtrain serve model)");
   const auto arguments = std::make_shared<ModelArguments>();

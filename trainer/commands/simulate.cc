@@ -242,9 +242,9 @@ void add_fleet(cli::Command& command, SimulateArguments& arguments) {
 
 void add_simulate(cli::Command& program) {
   cli::Command& command =
-      add_learning_command(program, "simulate",
-                           "fragtrain simulate job.toml --data gels.frag --workers 10 --speeds "
-                           "\"1*8, 0.2*2\" --quorum 0.6,0.8,1");
+      cli::add_trainer_command(program, "simulate",
+                               "fragtrain simulate job.toml --data gels.frag --workers 10 --speeds "
+                               "\"1*8, 0.2*2\" --quorum 0.6,0.8,1");
   const auto arguments = std::make_shared<SimulateArguments>();
   command.argument("job", arguments->job_file, "Job file (TOML), as for `fragtrain submit`")
       .required();

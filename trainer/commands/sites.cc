@@ -79,17 +79,17 @@ void add_site_labels(cli::Command& command, DataRequest& data) {
 
 void add_lead(cli::Command& program) {
   cli::Command& command =
-      add_learning_command(program, "lead",
-                           "fragtrain lead study.toml centre/lead.json -o model\n"
-                           "\n"
-                           "study.toml:\n"
-                           "  sites = [\"north\", \"south\", \"east\"]\n"
-                           "  classes = [\"oak\", \"pine\"]\n"
-                           "  secure = true\n"
-                           "  [recipe]\n"
-                           "  tile = 128\n"
-                           "\n"
-                           "If it is interrupted, the same command continues.");
+      cli::add_trainer_command(program, "lead",
+                               "fragtrain lead study.toml centre/lead.json -o model\n"
+                               "\n"
+                               "study.toml:\n"
+                               "  sites = [\"north\", \"south\", \"east\"]\n"
+                               "  classes = [\"oak\", \"pine\"]\n"
+                               "  secure = true\n"
+                               "  [recipe]\n"
+                               "  tile = 128\n"
+                               "\n"
+                               "If it is interrupted, the same command continues.");
   const auto arguments = std::make_shared<LeadArguments>();
   LeadRequest& request = arguments->request;
   command.argument("job", request.job, "Job file (TOML) with the sites, the classes and the recipe")
@@ -107,9 +107,9 @@ void add_lead(cli::Command& program) {
 }
 
 void add_site(cli::Command& program) {
-  cli::Command& command = add_learning_command(program, "site",
-                                               "fragtrain site north.json images/ --dry-run\n"
-                                               "  fragtrain site north.json images/");
+  cli::Command& command = cli::add_trainer_command(program, "site",
+                                                   "fragtrain site north.json images/ --dry-run\n"
+                                                   "  fragtrain site north.json images/");
   const auto arguments = std::make_shared<SiteArguments>();
   SiteRequest& request = arguments->request;
   command.argument("invitation", request.invitation, "File that the centre has sent to this site")

@@ -72,8 +72,8 @@ void run(StatusArguments arguments) {
 }  // namespace
 
 void add_status(cli::Command& program) {
-  cli::Command& command = program.command(
-      "status", "Show a job's rounds and workers, and fetch its newest weights",
+  cli::Command& command = cli::add_trainer_command(
+      program, "status",
       "fragtrain status --aggregator http://127.0.0.1:8090 --weights newest.safetensors\n"
       "  fragtrain status --aggregator http://127.0.0.1:8090 --watch\n"
       "  fragtrain status --invitation centre/lead.json");

@@ -124,7 +124,7 @@ void run(SubmitArguments arguments) {
 }  // namespace
 
 void add_submit(cli::Command& program) {
-  cli::Command& command = add_learning_command(program, "submit", kSubmitExample);
+  cli::Command& command = cli::add_trainer_command(program, "submit", kSubmitExample);
   const auto arguments = std::make_shared<SubmitArguments>();
   command.argument("job", arguments->job_file, "Job file (TOML); see the example below").required();
   command.spec().file_keys = job_keys;

@@ -178,7 +178,7 @@ void run(const SweepArguments& arguments) {
 }  // namespace
 
 void add_sweep(cli::Command& program) {
-  cli::Command& command = add_learning_command(program, "sweep", kSweepExample);
+  cli::Command& command = cli::add_trainer_command(program, "sweep", kSweepExample);
   const auto arguments = std::make_shared<SweepArguments>();
   command
       .argument("file", arguments->file,

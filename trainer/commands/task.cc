@@ -42,10 +42,10 @@ void run(TaskArguments arguments) {
 }  // namespace
 
 void add_task(cli::Command& program) {
-  cli::Command& command =
-      add_learning_command(program, "task",
-                           "fragtrain task task.json --weights start.safetensors --data gels.frag "
-                           "-o result.safetensors");
+  cli::Command& command = cli::add_trainer_command(
+      program, "task",
+      "fragtrain task task.json --weights start.safetensors --data gels.frag "
+      "-o result.safetensors");
   const auto arguments = std::make_shared<TaskArguments>();
   FileTask& task = arguments->task;
   command

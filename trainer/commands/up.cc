@@ -245,7 +245,7 @@ void run(const UpArguments& arguments) {
 }  // namespace
 
 void add_up(cli::Command& program) {
-  cli::Command& command = add_learning_command(
+  cli::Command& command = cli::add_trainer_command(
       program, "up", "fragtrain up job.toml --data gels.frag -o final.safetensors");
   const auto arguments = std::make_shared<UpArguments>();
   command.argument("job", arguments->job_file, "Job file (TOML); see fragtrain submit --help")

@@ -127,7 +127,7 @@ void run(WorkerArguments arguments) {
 }  // namespace
 
 void add_worker(cli::Command& program) {
-  cli::Command& command = add_learning_command(
+  cli::Command& command = cli::add_trainer_command(
       program, "worker",
       "fragtrain worker --aggregator http://lab-server:8090 --mirror http://nearby:8080\n"
       "  fragtrain worker --invitation desktops.json --hours 18:00-07:30,sat,sun");
