@@ -20,6 +20,7 @@ class GivenImages {
   explicit GivenImages(const std::filesystem::path& place);
 
   const std::filesystem::path& folder() const { return unpacked_ ? unpacked_->path() : place_; }
+  bool is_unpacked() const { return unpacked_.has_value(); }
   const std::vector<std::string>& notes() const { return notes_; }
 
  private:

@@ -15,6 +15,7 @@
 #include "libfrag/ingest/cut/group_notes.h"
 #include "libfrag/ingest/cut/splits.h"
 #include "libfrag/ingest/survey/folder_survey.h"
+#include "libfrag/ingest/survey/label_path.h"
 #include "libfrag/ingest/survey/source_groups.h"
 
 namespace frag {
@@ -72,6 +73,9 @@ SurveyedCut::SurveyedCut(const CutRequest& request)
     : recipe_(request.recipe, request.keys),
       images_(usable_place(request)),
       notes_(images_.notes()) {
+  std::vector<KeyText> keys = request.keys;
+  for (std::string& note : settle_label_path(keys, images_)) notes_.push_back(std::move(note));
+  recipe_ = AskedRecipe(request.recipe, std::move(keys));
   if (request.on_existing == OnExisting::add && !request.dataset.empty() &&
       std::filesystem::exists(request.dataset / kDatasetFile)) {
     is_new_ = false;

@@ -98,8 +98,7 @@ def check_table():
     kinds = {"down": "Zeiss", "across": "Leica"}
     lines = [f"{kind}/{i}.png,{kind},{kinds[kind]}" for kind in kinds for i in range(3)]
     Path("labels.csv").write_text("\n".join(["path,class,scanner", *lines]))
-    assert "../labels.csv" in refusal("new", "--labels", "labels.csv", status=4)
-    made = auto("new", "by-scanner", "--labels", "../labels.csv")
+    made = auto("new", "by-scanner", "--labels", "labels.csv")  # as a shell completes it
     assert "scanner" in [warning.get("column") for warning in made["verdict"]["warnings"]]
     assert "no class to 2 images" in Path("by-scanner/report.html").read_text()
 

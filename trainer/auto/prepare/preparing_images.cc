@@ -18,6 +18,7 @@
 #include "libfrag/ingest/cut/tell_skipped.h"
 #include "libfrag/ingest/survey/folder_survey.h"
 #include "libfrag/ingest/survey/given_images.h"
+#include "libfrag/ingest/survey/label_path.h"
 #include "libfrag/labels/label_history.h"
 #include "libfrag/labels/scan_notes.h"
 #include "libfrag/labels/tables/table_notes.h"
@@ -263,7 +264,9 @@ bool cut_for_model(const DataRequest& asked, const fs::path& model, PreparedData
   data.given = std::make_shared<const GivenImages>(asked.places.front());
   const fs::path& images = data.given->folder();
   tell_notes(data.given->notes());
-  const DataRequest request = with_proposals(asked, images, data);
+  DataRequest request = asked;
+  tell_notes(settle_label_path(request.keys, *data.given));
+  request = with_proposals(std::move(request), images, data);
   if (data.per_pixel) request.before_pixels();
   const Recipe provisional = with_auto_defaults(request, false).provisional();
   const Survey survey = survey_for_model(images, provisional);
