@@ -15,7 +15,6 @@
 #include "libfrag/base/child_process.h"
 #include "libfrag/base/error.h"
 #include "libfrag/base/stop.h"
-#include "server/workbench/commands.h"
 
 namespace frag::workbench {
 namespace {
@@ -91,7 +90,7 @@ class Assistant::Conversation {
 };
 
 Assistant::Assistant(std::filesystem::path folder, std::string name)
-    : folder_(std::move(folder)), name_(std::move(name)) {}
+    : folder_(std::move(folder)), name_(std::move(name)), said_(folder_ / (name_ + ".log")) {}
 
 Assistant::~Assistant() = default;
 
@@ -104,6 +103,7 @@ Json Assistant::ask(const AssistantPlan& plan, const std::string& line) {
   if (!conversation_ || inputs != inputs_) {
     conversation_.reset();
     plan.before_start();
+    said_.clear();
     plan.before_question();
     conversation_ =
         std::make_unique<Conversation>(guarded(plan.command, name_ + ".lock"), folder_, log);
@@ -117,14 +117,15 @@ Json Assistant::ask(const AssistantPlan& plan, const std::string& line) {
     conversation_->say(line);
     while (!(answer = conversation_->listen()) && !conversation_->status()) throw_if_stopped();
   }
-  Json json{{"state", "starting"}, {"output", end_of_log(log)}};
+  Json json{{"state", "starting"}};
+  json.update(said_.describe());
   if (answer) {
     json = parse_json(*answer, "the answer of fragtrain");
     if (json.contains("error")) throw Error(Errc::bad_input, json["error"].get<std::string>());
     json["state"] = "ready";
     plan.after_answer(json);
   } else if (const std::optional<int> status = conversation_->status()) {
-    json.update({{"state", "failed"}, {"problem", why_it_failed(*status, end_of_log(log))}});
+    json.update({{"state", "failed"}, {"problem", said_.why_it_failed(*status)}});
     conversation_.reset();
   }
   json["command"] = plan.command;

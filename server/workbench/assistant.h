@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "libfrag/base/json.h"
+#include "server/workbench/commands.h"
 
 namespace frag::workbench {
 
@@ -30,9 +31,9 @@ class Assistant {
   Assistant(const Assistant&) = delete;
   Assistant& operator=(const Assistant&) = delete;
 
-  // The `command` and a `state`. That is "starting" with its `output`, "failed" with a `problem`,
-  // or "ready" with the keys of its answer to that line. After a failure, the next call starts it
-  // again. Errc::bad_input if it refuses the question.
+  // The `command` and a `state`. That is "starting" with its `output` and `progress`, "failed" with
+  // a `problem`, or "ready" with the keys of its answer to that line. After a failure, the next
+  // call starts it again. Errc::bad_input if it refuses the question.
   Json ask(const AssistantPlan& plan, const std::string& line);
 
   // Frees the processor for other work. What it has computed is kept.
@@ -46,6 +47,7 @@ class Assistant {
   std::mutex mutex_;  // guards all below
   std::string inputs_;
   std::unique_ptr<Conversation> conversation_;
+  CommandLog said_;
   bool is_ready_ = false;
 };
 

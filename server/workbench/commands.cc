@@ -1,46 +1,64 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "server/workbench/commands.h"
 
-#include <algorithm>
 #include <utility>
 
 #include "libfrag/base/child_process.h"
-#include "libfrag/base/error.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/programs.h"
-#include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
+#include "libfrag/cli/printer.h"
 
 namespace frag::workbench {
 
-std::string end_of_log(const std::filesystem::path& log) {
-  constexpr std::uint64_t kShown = 16'384;
-  if (!std::filesystem::exists(log)) return "";
-  const FileReader file(log);
-  const std::uint64_t count = std::min(kShown, file.size());
-  std::string text(count, '\0');
-  try {
-    file.read_into(file.size() - count, text.data(), count);
-  } catch (const Error&) {
-    return "";  // the next task has just emptied it
-  }
-  return printable(count < file.size() ? text.substr(text.find('\n') + 1) : text);
+std::vector<std::string> guarded(std::vector<std::string> command, const std::string& lock) {
+  command.front() = installed_program(command.front());
+  command.insert(command.begin() + 1, "--events");
+  command.insert(command.begin(), {"flock", "--no-fork", lock});
+  return ending_with_this_thread(std::move(command));
 }
 
-std::string why_it_failed(int status, const std::string& output) {
-  constexpr std::string_view kPrefix = "\nfragtrain: ";
-  const std::string lines = "\n" + output;
-  const std::size_t message = lines.rfind(kPrefix);
-  if (status <= 128 && message != std::string::npos)
-    return std::string(trimmed(lines.substr(message + kPrefix.size())));
+void CommandLog::clear() {
+  std::filesystem::remove(file_);
+  *this = CommandLog(file_);
+}
+
+Json CommandLog::describe() {
+  read_new_lines();
+  return {{"output", output_}, {"progress", progress_}};
+}
+
+std::string CommandLog::why_it_failed(int status) {
+  read_new_lines();
+  if (status <= 128 && error_) return *error_;
   return "the command ended with status " + std::to_string(status) +
          (status > 128 ? ": it was killed, perhaps for lack of memory" : "");
 }
 
-std::vector<std::string> guarded(std::vector<std::string> command, const std::string& lock) {
-  command.front() = installed_program(command.front());
-  command.insert(command.begin(), {"flock", "--no-fork", lock, "env", "FRAG_PROGRESS_MS=300"});
-  return ending_with_this_thread(std::move(command));
+void CommandLog::read_new_lines() {
+  constexpr std::size_t kShown = 16'384;
+  if (!std::filesystem::exists(file_)) return;
+  const FileReader reader(file_);
+  if (reader.size() <= read_) return;
+  const std::string text = reader.read(read_, reader.size() - read_);
+  for (std::size_t from = 0, end = 0; (end = text.find('\n', from)) != std::string::npos;
+       from = end + 1) {
+    take(std::string_view(text).substr(from, end - from));
+    read_ += end + 1 - from;
+  }
+  if (output_.size() > kShown) output_.erase(0, output_.find('\n', output_.size() - kShown) + 1);
+}
+
+// What is no event stays as it is: the command's result, or the last words of a library.
+void CommandLog::take(std::string_view line) {
+  Json json = parse_if_json(line);
+  const std::optional<Event> event = cli::event_from_json(json);
+  if (event && event->kind == Event::Kind::progress) {
+    progress_ = json.value("ended", Json()) == true ? Json() : std::move(json);
+    return;
+  }
+  if (event && event->kind == Event::Kind::error) error_ = printable(event->text);
+  output_ += printable(event ? cli::line_of(*event, "fragtrain") : std::string(line)) + "\n";
 }
 
 }  // namespace frag::workbench

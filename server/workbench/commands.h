@@ -1,22 +1,47 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// How the workbench runs fragtrain, and reads what it has said.
+// How the workbench runs fragtrain, and reads its events.
 #pragma once
 
+#include <cstdint>
 #include <filesystem>
+#include <optional>
 #include <string>
+#include <string_view>
+#include <utility>
 #include <vector>
+
+#include "libfrag/base/json.h"
 
 namespace frag::workbench {
 
-// It ends with this thread, and first waits for the end of one with that `lock` that a killed
-// workbench has left.
+// It prints its events as JSON, ends with this thread, and first waits for the end of one with that
+// `lock` that a killed workbench has left.
 std::vector<std::string> guarded(std::vector<std::string> command, const std::string& lock);
 
-// The last 16 KiB; empty without the file.
-std::string end_of_log(const std::filesystem::path& log);
+// Follows the growing file into which such a command writes. One thread at a time.
+class CommandLog {
+ public:
+  explicit CommandLog(std::filesystem::path file) : file_(std::move(file)) {}
 
-// The program's last message, or how it ended.
-std::string why_it_failed(int status, const std::string& output);
+  // Removes the file, before the next command starts.
+  void clear();
+
+  // "output" has the last 16 KiB as people would see them. "progress" is the current event of that
+  // kind, or null.
+  Json describe();
+  // The command's error, or how it ended.
+  std::string why_it_failed(int status);
+
+ private:
+  void read_new_lines();
+  void take(std::string_view line);
+
+  std::filesystem::path file_;
+  std::uint64_t read_ = 0;  // bytes, up to the end of a line
+  std::string output_;
+  Json progress_;
+  std::optional<std::string> error_;
+};
 
 }  // namespace frag::workbench

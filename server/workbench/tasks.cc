@@ -7,7 +7,6 @@
 #include "libfrag/base/child_process.h"
 #include "libfrag/base/events.h"
 #include "libfrag/http/message.h"
-#include "server/workbench/commands.h"
 
 namespace frag::workbench {
 
@@ -43,7 +42,7 @@ void Tasks::launch(const Task& task, bool resumed) {
   const Json state = {{"kind", task.kind},  {"number", task.number},   {"state", "running"},
                       {"resumed", resumed}, {"command", plan.command}, {"problem", ""}};
   write_json(file_, state);
-  std::filesystem::remove(log_);
+  said_.clear();
   state_ = state;
   stopped_ = false;
   thread_ = std::jthread([this, plan = std::move(plan)](const std::stop_token& ending) {
@@ -67,7 +66,10 @@ void Tasks::run(const std::stop_token& ending, const TaskPlan& plan) {
   } else if (stopped_) {
     end("stopped", "");
   } else if (!ending.stop_requested()) {
-    end("failed", why_it_failed(status, end_of_log(log_)));
+    std::unique_lock lock(mutex_);
+    const std::string problem = said_.why_it_failed(status);
+    lock.unlock();
+    end("failed", problem);
   }
 }
 
@@ -85,7 +87,7 @@ void Tasks::end(const char* state, const std::string& problem) {
 Json Tasks::describe() const {
   const std::lock_guard lock(mutex_);
   Json state = state_;
-  if (state.is_object()) state["output"] = end_of_log(log_);
+  if (state.is_object()) state.update(said_.describe());
   return state;
 }
 

@@ -12,6 +12,7 @@
 #include <thread>
 #include <vector>
 
+#include "server/workbench/commands.h"
 #include "server/workbench/project.h"
 
 namespace frag::workbench {
@@ -37,7 +38,7 @@ class Tasks {
   void stop() { stopped_ = true; }
 
   // Null before the first task. Else "kind", "number", "state" (running, done, stopped or failed),
-  // "resumed", "command", "problem", and the end of its "output".
+  // "resumed", "command", "problem", and the keys of CommandLog::describe().
   Json describe() const;
 
  private:
@@ -49,7 +50,8 @@ class Tasks {
   const std::function<TaskPlan(const Task&)> plan_;
   const std::filesystem::path file_, log_;
   std::atomic<bool> stopped_ = false;
-  mutable std::mutex mutex_;  // guards state_ and thread_
+  mutable std::mutex mutex_;  // guards all below
+  mutable CommandLog said_{log_};
   Json state_;
   std::jthread thread_;  // last, so that it ends first
 };

@@ -15,8 +15,8 @@ export function assistant({ path, status, question, take }) {
   let is_asking = false,
     is_due = false;
 
-  function show_start({ output }) {
-    const { text, share } = progress_of(output) ?? { text: "Starting …" };
+  function show_start({ progress }) {
+    const { text, share } = progress_of(progress, "Starting");
     const bar = make("progress", share === undefined ? {} : { value: share });
     status.replaceChildren(make("label", {}, text, bar));
   }

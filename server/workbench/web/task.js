@@ -10,12 +10,12 @@ const BUSY_MS = 300,
   IDLE_MS = 2000;
 const NEEDS_TRUST = 412;
 
-// A line of libfrag/base/progress.cc.
-const PROGRESS = /^([\w ]+) ([\d,]+)\/([\d,]+) (\w+)(?:, ([^,]+ left))?/;
 const PHASES = {
   measure: "Measuring",
   cut: "Reading images",
   embed: "Computing features",
+  validate: "Testing on held-out images",
+  report: "Writing the report",
   download: "Downloading the encoder",
   predict: "Classifying",
   components: "Looking at the images",
@@ -40,20 +40,25 @@ function show_busy(text, share) {
   else $("busy-bar").value = share;
 }
 
-// The `text` and `share` of the last line of a command's output; null if that is no progress.
-export function progress_of(output) {
-  const match = PROGRESS.exec(output.trimEnd().split("\n").at(-1));
-  if (!match) return null;
-  const [, phase, done, all, unit, left] = match;
-  const count = (text) => Number(text.replaceAll(",", ""));
-  const name = PHASES[phase] ?? phase[0].toUpperCase() + phase.slice(1);
-  const text = `${name}: ${done} of ${all} ${unit}`;
-  return { text: left ? `${text}, ${left}` : text, share: count(done) / count(all) };
+function time_left(seconds) {
+  if (seconds === null) return "";
+  if (seconds < 100) return `, about ${5 * Math.max(1, Math.round(seconds / 5))} s left`;
+  return `, about ${Math.round(seconds / 60)} min left`;
+}
+
+// The `text` and `share` for an event of progress, which may be null. `name` stands for any phase.
+export function progress_of(event, name) {
+  if (!event) return { text: `${name} …` };
+  const { phase, done, total, unit, fraction, seconds_left } = event;
+  const doing = phase ? (PHASES[phase] ?? phase[0].toUpperCase() + phase.slice(1)) : name;
+  const count = (number) => number.toLocaleString("en");
+  const counts = total ? `: ${count(done)} of ${count(total)} ${unit}` : "";
+  return { text: doing + counts + time_left(seconds_left), share: fraction ?? undefined };
 }
 
 function show_progress() {
   if (!running()) return show_busy("");
-  const { text, share } = progress_of(task.output) ?? { text: `${NAMES[task.kind]} …` };
+  const { text, share } = progress_of(task.progress, NAMES[task.kind]);
   show_busy(text, share);
 }
 
@@ -94,10 +99,7 @@ function show_panel() {
     }
     if (!key) continue;
     panel.children[1].replaceChildren(...curves_of(task.curves));
-    panel.lastChild.lastChild.textContent = task.output
-      .split("\n")
-      .filter((line) => !PROGRESS.test(line))
-      .join("\n");
+    panel.lastChild.lastChild.textContent = task.output;
   }
   $("no-model").hidden = project.models.length > 0 || running() === "train";
 }
