@@ -89,7 +89,7 @@ bool write_page(TIFF* tiff, const Pixels& pixels, std::int64_t first, std::int64
 
 }  // namespace
 
-std::string encode_tiff(const Pixels& pixels) {
+std::string encode_tiff(const Pixels& pixels, double micrometres_per_pixel) {
   constexpr std::size_t kLargeFile = std::size_t{1} << 31, kRoomForTags = 1 << 16;
   require_shape(pixels);
   TiffSink sink;
@@ -103,8 +103,15 @@ std::string encode_tiff(const Pixels& pixels) {
   bool is_written = tiff != nullptr;
   if (is_written && samples < pixels.channels) {
     const std::vector<std::string> unnamed(static_cast<std::size_t>(pixels.channels));
-    const std::string ome = ome_of_stack({pixels.width, pixels.height, pixels.bits, 1, unnamed});
+    const std::string ome =
+        ome_of_stack({pixels.width, pixels.height, pixels.bits, 1, unnamed, micrometres_per_pixel});
     TIFFSetField(tiff.get(), TIFFTAG_IMAGEDESCRIPTION, ome.c_str());
+  } else if (is_written && micrometres_per_pixel > 0) {
+    // A plain resolution would be ignored above 10 micrometres.
+    TIFFSetField(tiff.get(), TIFFTAG_IMAGEDESCRIPTION, "ImageJ=1.11a\nunit=micron\n");
+    TIFFSetField(tiff.get(), TIFFTAG_RESOLUTIONUNIT, RESUNIT_NONE);
+    for (const std::uint32_t tag : {TIFFTAG_XRESOLUTION, TIFFTAG_YRESOLUTION})
+      TIFFSetField(tiff.get(), tag, 1 / micrometres_per_pixel);
   }
   for (std::int64_t first = 0; is_written && first < pixels.channels; first += samples)
     is_written = write_page(tiff.get(), pixels, first, samples);

@@ -11,7 +11,7 @@ namespace frag {
 
 // Not compressed. One channel is grey, three are RGB, and any other number are the unnamed channels
 // of an OME-TIFF. Errc::bad_input unless there are 1 to 16 channels of 8 or 16 bits, at most
-// kMaxPixels pixels, and as many bytes as that shape has.
-std::string encode_tiff(const Pixels& pixels);
+// kMaxPixels pixels, and as many bytes as that shape has. A pixel size of 0 is not stated.
+std::string encode_tiff(const Pixels& pixels, double micrometres_per_pixel = 0);
 
 }  // namespace frag

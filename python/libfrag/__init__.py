@@ -1,7 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Datasets of image fragments (tiles, patches) for training.
+"""Classifiers for micrographs, and datasets of image fragments (tiles, patches) for training.
 
     import libfrag
+
+    model = libfrag.auto("images", "model").load()
+    print(model.verdict, model.predict(array).probabilities)
 
     libfrag.cut("images", "gels.frag", tile=256, angles="0:345:15")
     train = libfrag.Dataset("gels.frag", "train", count=6000)
@@ -11,16 +14,20 @@
 from .automatic import Auto, Choice, auto
 from .dataset import Dataset
 from .errors import Error
+from .events import Event
 from .features import Features, embed
 from .job import Job, Round, submit
 from .loader import Loader
+from .model import Model
 from .operations import (
     Check, Cut, Leak, Plan, Prediction, Warned, check, cut, plan, predict, split, undo_split,
 )
+from .results import Result, Results, Score, Verdict
 from .worker import TaskLoader, Worker
 
 __all__ = [
-    "Auto", "Check", "Choice", "Cut", "Dataset", "Error", "Features", "Job", "Leak", "Loader",
-    "Plan", "Prediction", "Round", "TaskLoader", "Warned", "Worker", "auto", "check", "cut",
-    "embed", "plan", "predict", "split", "submit", "undo_split",
+    "Auto", "Check", "Choice", "Cut", "Dataset", "Error", "Event", "Features", "Job", "Leak",
+    "Loader", "Model", "Plan", "Prediction", "Result", "Results", "Round", "Score", "TaskLoader",
+    "Verdict", "Warned", "Worker", "auto", "check", "cut", "embed", "plan", "predict", "split",
+    "submit", "undo_split",
 ]

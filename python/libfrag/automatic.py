@@ -1,16 +1,24 @@
 # SPDX-License-Identifier: Apache-2.0
-"""From a folder of images to a classifier and a verdict, as `fragtrain auto` does."""
+"""From a folder of images, or from arrays, to a classifier and a verdict, as `fragtrain auto` does."""
 
 from __future__ import annotations
 
+import contextlib
+import html
+import os
 import pathlib
 import warnings
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
 from . import _fragtrain
+from ._images import is_array
+from ._training_arrays import LabelledArrays
 from .dataset import Path, _texts
+from .errors import Error
+from .events import Listener, Printer
+from .model import Model
 
 
 @dataclass(frozen=True)
@@ -26,7 +34,7 @@ class Choice:
 class Auto:
     """What auto() has made."""
 
-    model: pathlib.Path  # the folder, for predict()
+    model: pathlib.Path  # the folder
     weights: pathlib.Path
     dataset: str  # a folder, or where the given dataset is
     report: pathlib.Path
@@ -39,15 +47,30 @@ class Auto:
     warnings: list[str]
     notes: list[str]
 
+    def load(self, **options: Any) -> Model:  # noqa: ANN401
+        """The model, ready to predict. The options are those of Model."""
+        return Model(self.model, **options)
+
+    def _repr_html_(self) -> str:
+        return f"<pre>{html.escape(f'{self.verdict_text}report: {self.report}')}</pre>"
+
 
 def auto(
-    images: Path | Sequence[Path],
+    images: Path | Sequence[Any],
     model: Path,
     *,
     minutes: float | None = None,
     encoder: Path | None = None,
     seed: int | None = None,
     force: bool = False,
+    labels: object = None,
+    groups: object = None,
+    classes: Sequence[str] | Mapping[str, int] | None = None,
+    pixel_size: float | None = None,
+    channel_axis: int | None = None,
+    value_range: tuple[float, float] | None = None,
+    trainer: Path | None = None,
+    on_event: Listener | None = None,
     **options: object,
 ) -> Auto:
     """Makes a classifier in the folder `model`, with `fragtrain`, which must be installed.
@@ -55,15 +78,40 @@ def auto(
     Images that cannot be used are left out and listed in the result. Warnings are also said with
     warnings.warn().
 
-    images: a folder in which each subfolder is a class; or a dataset, as for Dataset.
+    images: a folder in which each subfolder is a class; a dataset, as for Dataset; or a list of
+        arrays, as for Model.predict(). The report names those by their number: 007.tif.
     minutes: the budget of time.
     encoder: as the option --from: OWNER/NAME on the Hugging Face hub, a run, or published weights.
     force: replace an earlier model.
-    options: the others of `fragtrain auto`, such as per="group", labels="labels.csv" or threads=4.
+    labels: with arrays, a name or a number for each; or a mask for each, with the number of a class
+        per pixel and -1 for no label. With a folder, as the option --labels.
+    groups: with arrays, the specimen or patient of each. With a folder, a table as for --groups.
+    classes: with arrays, the names for the numbers in `labels`: a list, or numbers by name.
+    pixel_size, channel_axis, value_range: of arrays, as for Model.predict().
+    trainer, on_event: as for Model. By default, events are printed.
+    options: the others of `fragtrain auto`, such as per="group", verbose=True or threads=4.
     """
-    given = {"output": model, "minutes": minutes, "from": encoder, "seed": seed, **options}
-    arguments = [*_texts(images), *_fragtrain.options(given), *(["--force"] if force else [])]
-    answer = _fragtrain.run("auto", arguments, answers=("partial",))
+    given: dict[str, object] = {"output": model, "minutes": minutes, "from": encoder, "seed": seed}
+    given |= options
+    if is_array(images):
+        raise Error("give the images as a list of arrays, such as list(array)", "usage")
+    listed: list[Any] = _texts(images) if isinstance(images, (str, os.PathLike)) else list(images)
+    of_arrays = classes, channel_axis, value_range, pixel_size
+    with contextlib.ExitStack() as stack:
+        if listed and all(map(is_array, listed)):
+            folder = pathlib.Path(model, "arrays")
+            arrays = LabelledArrays(listed, labels, groups, *of_arrays)
+            given = stack.enter_context(arrays.written(folder)) | given
+            listed = [folder / "images"]
+        elif any(one is not None for one in of_arrays):
+            problem = "classes, pixel_size, channel_axis and value_range are for arrays"
+            raise Error(f"{problem}; leave them out", "usage")
+        else:
+            given |= {"labels": labels, "groups": groups}
+        arguments = [*_texts(listed), *_fragtrain.options(given), *(["--force"] if force else [])]
+        details = bool(options.get("verbose"))
+        listener = on_event or stack.enter_context(Printer(details=details))
+        answer = _fragtrain.run("auto", arguments, listener, answers=("partial",), trainer=trainer)
     for warning in answer["warnings"]:
         warnings.warn(warning, stacklevel=2)
     return Auto(

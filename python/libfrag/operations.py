@@ -2,14 +2,16 @@
 """Functions that make, check and use datasets, as the programs `frag` and `fragtrain` do."""
 from __future__ import annotations
 
+import math
 import os
 import warnings
 from collections.abc import Iterable
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any
 
 from . import _fragtrain, _native
 from .dataset import Path
+from .model import Model
 
 
 def _keys(recipe: dict[str, Any]) -> list[tuple[str, str]]:
@@ -142,7 +144,8 @@ class Prediction:
     """The class of an image; None, with the reason, if it could not be classified.
 
     Above 1, `unfamiliar` says that the image is unlike the training images. `check` says whether
-    a person should check the class; None if the model cannot tell.
+    a person should check the class; None if the model cannot tell. A classifier of pixels gives
+    the area `fractions`, the class with the largest one, and its mean probabilities.
     """
 
     image: str
@@ -151,6 +154,7 @@ class Prediction:
     reason: str = ""
     unfamiliar: float | None = None
     check: bool | None = None
+    fractions: dict[str, float] = field(default_factory=dict)
 
 
 def predict(
@@ -162,29 +166,33 @@ def predict(
 ) -> list[Prediction]:
     """Classifies images with a run or weights file of `fragtrain`, which must be installed.
 
+    It loads the model for this one call; Model keeps it, and takes arrays too.
+
     Images are cut and scaled as in training. How they were adapted, how they still differ, and
     which files were ignored is said with warnings.warn().
 
     pixel_size: of the images, in micrometres. Default: what each file states.
     group: for a classifier of groups, the expression that finds them. Default: as in training.
     """
-    given = [images] if isinstance(images, (str, os.PathLike)) else images
-    arguments = [run, *given, *_fragtrain.options({"pixel_size": pixel_size, "group": group})]
-    answer = _fragtrain.run("predict", arguments, quiet=True, answers=("partial", "bad_input"))
-    for remark in answer.get("notes", []) + answer.get("warnings", []):
-        warnings.warn(remark.replace("--pixel-size", "pixel_size"), stacklevel=2)
+    given = [images] if isinstance(images, (str, os.PathLike)) else list(images)
+    with Model(run, on_event=lambda event: None) as model:
+        results = model.predict(given, pixel_size=pixel_size, group=group)
+    for remark in results.notes + results.warnings:
+        warnings.warn(remark, stacklevel=2)
+
+    def by_class(numbers: Any) -> dict[str, float]:
+        return {} if numbers is None else dict(zip(results.classes, numbers.tolist()))
+
     classified = [
         Prediction(
-            one["image"],
-            one["class"],
-            one["probabilities"],
-            unfamiliar=one.get("unfamiliar"),
-            check=one.get("check"),
+            one.name,
+            one.label,
+            by_class(one.probabilities),
+            unfamiliar=None if math.isnan(one.unfamiliar) else one.unfamiliar,
+            check=one.check,
+            fractions=by_class(one.fractions),
         )
-        for one in answer["images"]
+        for one in results
     ]
-    left_out = [
-        Prediction(one["image"], None, {}, one["reason"].replace("--pixel-size", "pixel_size"))
-        for one in answer["left_out"]
-    ]
+    left_out = [Prediction(name, None, {}, reason) for name, reason in results.left_out.items()]
     return classified + left_out

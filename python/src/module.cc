@@ -5,6 +5,7 @@
 #include "frag/error.h"
 #include "libfrag/base/programs.h"
 #include "libfrag/cli/printer.h"
+#include "libfrag/image/encode_tiff.h"
 #include "python/src/binding.h"
 
 namespace frag::python {
@@ -20,6 +21,11 @@ void translate(std::exception_ptr failure) {
   }
 }
 
+py::bytes tiff_of(std::string_view samples, std::int64_t width, std::int64_t height,
+                  std::int64_t channels, int bits, double pixel_size) {
+  return encode_tiff({width, height, channels, bits, {samples.begin(), samples.end()}}, pixel_size);
+}
+
 }  // namespace
 
 PYBIND11_MODULE(_native, module) {
@@ -33,6 +39,7 @@ PYBIND11_MODULE(_native, module) {
   add_job(module);
   add_worker(module);
   module.def("how_to_install", how_to_install);
+  module.def("encode_tiff", tiff_of);
 }
 
 }  // namespace frag::python

@@ -83,6 +83,7 @@ if(FRAG_TRAINER)
   frag_script_test("the reference has every option, job key and variable" RELEASE_ONLY
     SCRIPT ${CMAKE_SOURCE_DIR}/scripts/write_reference.py READS_SOURCES
     ARGS --check --programs ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
+  frag_script_test("frag runs the commands of fragtrain" RELEASE_ONLY SCRIPT frag/one_name_test.sh)
   frag_document_test(README.md RELEASE_ONLY README.md)
   frag_document_test(classifier.md FULL docs/tutorials/classifier.md)
   frag_document_test(department.md FULL docs/tutorials/department.md)

@@ -42,7 +42,7 @@ def run_commands(document, folder):
     files = [f"cat > {block.split()[1]} <<'END'\n{block}END" for block in named]
     script = "\n".join(["set -eu", *files, *blocks(document, "sh")])
     if ENVIRONMENT["HF_HUB_OFFLINE"] == "1":  # without an encoder, auto trains as long as it may
-        script = re.sub(r"(?m)^fragtrain auto (?!.*--minutes)", r"\g<0>--minutes 0.2 ", script)
+        script = re.sub(r"(?m)^frag(train)? auto (?!.*--minutes)", r"\g<0>--minutes 0.2 ", script)
         if "fragtrain lead" in script:  # sites need an encoder, so a small one stands in
             script = ENCODER + script.replace("secure = true", 'secure = true\nfrom = "encoder"')
         elif "-o model --invitation" in script:  # so does a grid

@@ -15,3 +15,6 @@ set_tests_properties("public: headers" PROPERTIES
   TIMEOUT 600 ENVIRONMENT "${FRAG_TEST_ENVIRONMENT}" LABELS public)
 frag_script_test("public: the installed package" RELEASE_ONLY SCRIPT package_test.sh)
 frag_script_test("public: the program of cpp.md" RELEASE_ONLY SCRIPT page_test.sh)
+if(FRAG_TRAINER)
+  frag_script_test("public: the program of cpp-model.md" RELEASE_ONLY SCRIPT model_page_test.sh)
+endif()

@@ -37,7 +37,8 @@ class FragtrainTest(unittest.TestCase):
         stack.enter_context(mock.patch.dict(os.environ, PATH=str(self.folder)))
         self.said = stack.enter_context(contextlib.redirect_stderr(io.StringIO()))
 
-    def stand_in(self, output, messages, status):
+    def stand_in(self, output, events, status):
+        messages = "".join(f"{json.dumps(one) if isinstance(one, dict) else one}\n" for one in events)
         program = self.folder / "fragtrain"
         program.write_text(
             f"#!{sys.executable}\nimport pathlib, sys\n"
@@ -47,33 +48,37 @@ class FragtrainTest(unittest.TestCase):
         program.chmod(0o755)
 
     def test_auto_lists_the_images_that_were_left_out(self):
-        self.stand_in(json.dumps(MADE), "fragtrain: 1 image was left out\n", 8)
+        events = [
+            {"event": "left_out", "text": "left out a/torn.png: \x1b[2J"},
+            {"event": "choice", "text": "tile 64 px", "detail": True},
+            {"event": "error", "text": "it lacks 1 image", "code": "partial"},
+        ]
+        self.stand_in(json.dumps(MADE), events, 8)
         with self.assertWarnsRegex(UserWarning, "colour"):
             made = libfrag.auto(
                 "in", pathlib.Path("m"), minutes=2, force=True, only_split="train", angles=[0, 90]
             )
         self.assertEqual(
             (self.folder / "words").read_text(),
-            "auto --json in --output=m --minutes=2 --only-split=train --angles=0,90 --force",
+            "auto --events --json in --output=m --minutes=2 --only-split=train --angles=0,90 --force",
         )
         self.assertEqual(made.skipped, {"a/torn.png": "damaged"})
         self.assertEqual(made.choices, [libfrag.Choice("tile", "64 px", "it fits")])
         self.assertEqual(made.verdict, MADE["verdict"])
-        self.assertIn("left out", self.said.getvalue())
+        self.assertEqual(self.said.getvalue(), "left out a/torn.png: \\x1b[2J\n")
 
-    def test_an_error_has_the_last_message_and_its_code(self):
-        self.stand_in("", "fragtrain: note: first\nfragtrain: one class;\n  add another\n", 3)
+    def test_an_error_has_its_message_and_its_code(self):
+        error = {"event": "error", "text": "one class;\n  add another", "code": "bad_input"}
+        self.stand_in("", [{"event": "note", "text": "first"}, error], 3)
         with self.assertRaises(libfrag.Error) as caught:
             libfrag.auto("in", "m")
         self.assertEqual(str(caught.exception), "one class;\n  add another")
         self.assertEqual(caught.exception.code, "bad_input")
 
-    def test_predict_answers_even_if_every_image_is_left_out(self):
-        answer = {"images": [], "left_out": [{"image": "torn.png", "reason": "damaged"}]}
-        self.stand_in(json.dumps(answer), "fragtrain: 1 image could not be classified\n", 3)
-        found = libfrag.predict("m", "torn.png")
-        self.assertEqual(found, [libfrag.Prediction("torn.png", None, {}, "damaged")])
-        self.assertEqual(self.said.getvalue(), "")
+    def test_a_trainer_that_ends_without_an_event_is_quoted(self):
+        self.stand_in("", ["fragtrain: serve is no command"], 2)
+        with self.assertRaisesRegex(libfrag.Error, "(?s)older than this package.*no command"):
+            libfrag.Model("m")
 
     def test_a_missing_program_is_named(self):
         with self.assertRaisesRegex(libfrag.Error, r"embed\(\) needs the program fragtrain"):

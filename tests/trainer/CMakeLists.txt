@@ -30,4 +30,5 @@ frag_test(trainer/auto NAME prepare ONLY prepare/ USES libfrag/api server/mirror
 # It starts a mirror, so it takes only these objects: the library would bring LibTorch.
 target_sources(prepare_test PRIVATE
   "$<FILTER:$<TARGET_OBJECTS:trainer_auto>,INCLUDE,[.]dir/.*prepare>")
+frag_test(trainer/api USES trainer/api)
 frag_test(trainer/federated USES trainer/federated)

@@ -13,6 +13,7 @@
 #include "libfrag/dataset/recipe/recipe_toml.h"
 #include "libfrag/secure_aggregation/refusal.h"
 #include "libfrag/weights/model_weights.h"
+#include "trainer/auto/prepare/choices.h"
 #include "trainer/auto/prepare/preparing.h"
 
 namespace frag::trainer {
@@ -93,8 +94,8 @@ SiteData::SiteData(const SiteChoices& choices, const SiteTask& task,
   for (std::size_t i = 0; i < sources.size(); ++i)
     images_.push_back({classes_.at(sources.class_number(i)).label, prepared_.groups[i]});
   if (!prepared_.learned_splits.empty()) {
-    told.add({"split", prepared_.learned_splits,
-              "the test folder takes no part, so fragtrain eval can test on it"});
+    tell_choice({"split", prepared_.learned_splits,
+                 "the test folder takes no part, so fragtrain eval can test on it"});
     for (std::size_t i = 0; i < sources.size(); ++i) {
       if (sources.split(i) == "test") images_[i].label = kWithheld;
     }

@@ -1,0 +1,77 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Arrays as images. Whatever could be meant in two ways is asked for, and not guessed."""
+
+from __future__ import annotations
+
+from typing import Any, TypeAlias
+
+import numpy as np
+import numpy.typing as npt
+
+from .errors import Error
+
+Samples: TypeAlias = "npt.NDArray[np.uint8] | npt.NDArray[np.uint16]"
+MOST_CHANNELS = 16
+_MOST_PIXELS = 1 << 29
+_LEVELS_IN_8_BITS = 257  # 65535 / 255
+
+
+def is_array(value: object) -> bool:
+    """True for the arrays of numpy, torch, xarray and others, and for the images of Pillow."""
+    if isinstance(value, str) or getattr(getattr(value, "dtype", None), "kind", "") in {"O", "U"}:
+        return False  # such as a column of paths
+    return hasattr(value, "__array__") or hasattr(value, "__array_interface__")
+
+
+def samples_of(
+    image: object, name: str, channel_axis: int | None, value_range: tuple[float, float] | None
+) -> Samples:
+    """Contiguous, with the shape (height, width, channels). `name` is for messages."""
+    if getattr(image, "mode", None) in {"P", "PA", "CMYK", "YCbCr", "LAB", "HSV"}:
+        raise _refusal(name, "is a Pillow image that is neither grey nor RGB; call convert('RGB')")
+    array = _channels_last(np.asarray(image), name, channel_axis)
+    if not 0 < array.shape[0] * array.shape[1] <= _MOST_PIXELS:
+        raise _refusal(name, f"has the shape {array.shape}; give 1 to {_MOST_PIXELS:,} pixels")
+    if value_range is not None:
+        return _scaled(array, name, *value_range)
+    if array.dtype.kind != "u" or array.itemsize > 2:
+        raise _refusal(
+            name,
+            f"has the type {array.dtype}, which does not tell which values are black and white; "
+            "give them, as in value_range=(0, 1), or convert it to uint8 or uint16",
+        )
+    return np.ascontiguousarray(array, np.uint8 if array.itemsize == 1 else np.uint16)
+
+
+def _refusal(name: str, problem: str) -> Error:
+    return Error(f"{name} {problem}", "usage")
+
+
+def _channels_last(array: npt.NDArray[Any], name: str, axis: int | None) -> npt.NDArray[Any]:
+    if array.ndim == 2:
+        return array[:, :, None]
+    shape = f"has the shape {array.shape}"
+    several = "for several images, give a list, such as list(array)"
+    if array.ndim != 3:
+        raise _refusal(name, f"{shape}, but an image has two or three axes; {several}")
+    if axis is None:
+        if array.shape[2] <= MOST_CHANNELS < min(array.shape[:2]):
+            return array
+        advice = f"give the axis of its channels, as in channel_axis=0, or {several}"
+        raise _refusal(name, f"{shape}, which can be read in several ways; {advice}")
+    if not -3 <= axis < 3 or not 0 < array.shape[axis] <= MOST_CHANNELS:
+        raise _refusal(name, f"{shape}, so channel_axis={axis} does not name 1 to 16 channels")
+    return np.moveaxis(array, axis, 2)
+
+
+def _scaled(array: npt.NDArray[Any], name: str, black: float, white: float) -> Samples:
+    if array.dtype.kind not in "buif" or not -np.inf < black < white < np.inf:
+        raise _refusal(name, "needs real numbers, and a value_range with black below white")
+    levels = np.rint((array.astype(np.float64) - black) * (65535 / (white - black)))
+    if not (levels.min() >= 0 and levels.max() <= 65535):  # also for NaN
+        problem = f"has values from {array.min()} to {array.max()}, which are not all within"
+        raise _refusal(name, f"{problem} value_range=({black}, {white}); clip them, or widen it")
+    deep = np.ascontiguousarray(levels, np.uint16)
+    if (deep % _LEVELS_IN_8_BITS).any():
+        return deep
+    return (deep // _LEVELS_IN_8_BITS).astype(np.uint8)  # as the file that it came from

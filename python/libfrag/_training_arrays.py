@@ -1,0 +1,147 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Writes arrays with their labels as a folder of images, from which `fragtrain auto` learns."""
+
+from __future__ import annotations
+
+import contextlib
+import csv
+import pathlib
+import shutil
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any
+
+import numpy as np
+
+from . import _native
+from ._images import Samples, is_array, samples_of
+from .errors import Error
+
+_MARK = ".written-by-libfrag"
+_MOST_MASK_VALUE = 65535
+_PIXELS_OF_SLIDE = 1 << 26
+_LEAST_SIZE, _MOST_SIZE = 1e-5, 1000  # of a pixel, in micrometres
+
+
+@dataclass(frozen=True)
+class LabelledArrays:
+    """The arguments of auto() with these names."""
+
+    images: Sequence[object]
+    labels: object
+    groups: object
+    classes: Sequence[str] | Mapping[str, int] | None
+    channel_axis: int | None
+    value_range: tuple[float, float] | None
+    pixel_size: float | None
+
+    @contextlib.contextmanager
+    def written(self, folder: pathlib.Path) -> Iterator[dict[str, object]]:
+        """Yields the options that read `folder`/images, and then removes the folder.
+
+        It stays if an array is so large that the model's dataset uses its file in place.
+        """
+        if folder.exists() and not (folder / _MARK).exists():
+            raise Error(f"{folder} is in the way of the arrays; choose another model", "usage")
+        shapes = [self._samples(i).shape[:2] for i in range(len(self.images))]
+        try:
+            yield self._write(folder, shapes)
+        finally:
+            if max(height * width for height, width in shapes) < _PIXELS_OF_SLIDE:
+                shutil.rmtree(folder, ignore_errors=True)
+
+    def _write(self, folder: pathlib.Path, shapes: Sequence[tuple[int, ...]]) -> dict[str, object]:
+        if self.pixel_size is not None and not _LEAST_SIZE <= self.pixel_size <= _MOST_SIZE:
+            raise Error(f"pixel_size is {self.pixel_size}; give 0.00001 to 1000 micrometres", "usage")
+        labels = self._one_per_image(self.labels, "labels")
+        groups = None if self.groups is None else self._one_per_image(self.groups, "groups")
+        digits = len(str(len(self.images) - 1))
+        names = [f"{i:0{digits}}.tif" for i in range(len(self.images))]
+        options: dict[str, object] = {}
+        tables: dict[str, list[Sequence[object]]] = {}
+        if has_masks := all(is_array(one) and np.ndim(one) > 0 for one in labels):
+            options = {"labels": "../masks/{name}", "per": "pixel"}
+            options["values"] = self._values_of_masks(labels, shapes)
+        else:
+            options["labels"] = "../labels.csv"
+            tables["labels.csv"] = [("path", "class"), *zip(names, self._names(labels), strict=True)]
+        if groups is not None:
+            options["groups"] = folder / "groups.csv"
+            texts = [_text(one, "groups") for one in groups]
+            tables["groups.csv"] = [("source", "group"), *zip(names, texts, strict=True)]
+
+        shutil.rmtree(folder, ignore_errors=True)
+        folder.mkdir(parents=True)
+        (folder / _MARK).touch()
+        for i, name in enumerate(names):
+            _write_image(folder / "images" / name, self._samples(i), self.pixel_size or 0)
+            if has_masks:
+                _write_image(folder / "masks" / name, _mask_samples(labels[i]), 0)
+        for name, rows in tables.items():
+            with (folder / name).open("w", encoding="utf-8", newline="") as file:
+                csv.writer(file).writerows(rows)
+        return options
+
+    def _samples(self, i: int) -> Samples:
+        return samples_of(self.images[i], f"image {i}", self.channel_axis, self.value_range)
+
+    def _one_per_image(self, values: object, what: str) -> list[Any]:
+        listed = list(values) if isinstance(values, Iterable) and not isinstance(values, str) else []
+        if len(listed) != len(self.images):
+            raise Error(f"{len(self.images)} arrays need a list of as many {what}", "usage")
+        return listed
+
+    def _numbers(self) -> dict[str, int]:
+        if isinstance(self.classes, Mapping):
+            return dict(self.classes)
+        return {name: number for number, name in enumerate(self.classes or ())}
+
+    def _names(self, labels: Sequence[Any]) -> list[str]:
+        texts = [_text(one, "labels") for one in labels]
+        if self.classes is None:
+            return texts
+        names = {str(number): name for name, number in self._numbers().items()}
+        if strange := set(texts) - set(names):
+            raise Error(f"classes has no name for the label {min(strange)}", "usage")
+        return [names[text] for text in texts]
+
+    def _values_of_masks(self, masks: Sequence[Any], shapes: Sequence[tuple[int, ...]]) -> str:
+        found: set[int] = set()
+        for i, (mask, shape) in enumerate(zip(map(np.asarray, masks), shapes, strict=True)):
+            if mask.shape != shape or mask.dtype.kind not in "bui":
+                problem = f"mask {i} has the shape {mask.shape} and the type {mask.dtype}"
+                raise Error(f"{problem}; give whole numbers in the shape {shape}", "usage")
+            found.update(map(int, np.unique(mask)))
+        numbers = self._numbers() or {str(value): value for value in sorted(found) if value >= 0}
+        if max(found | set(numbers.values())) >= _MOST_MASK_VALUE or min(numbers.values(), default=0) < 0:
+            raise Error("classes in masks are numbers from 0 to 65534; -1 is no label", "usage")
+        if strange := {value for value in found if value >= 0} - set(numbers.values()):
+            problem = f"classes has no name for the value {min(strange)} of the masks"
+            raise Error(f"{problem}; name it, or set those pixels to -1 for no label", "usage")
+        if any(set(name) & set(",=") for name in numbers):
+            raise Error("the name of a class in masks cannot contain , or =", "usage")
+        return ",".join(f"{name}={number}" for name, number in numbers.items())
+
+
+def _text(value: object, what: str) -> str:
+    """A tensor of torch would print its type."""
+    if is_array(value):
+        value = np.asarray(value).tolist()
+    if value is None or isinstance(value, list) or str(value).strip() in {"", "nan"}:
+        raise Error(f"{what} must be names or numbers, but one is {value!r}", "usage")
+    return str(value)
+
+
+def _mask_samples(mask: object) -> Samples:
+    """A pixel without a label gets a value that no class has."""
+    values = np.asarray(mask).astype(np.int64)[:, :, None]
+    if values.min() >= 0 and values.max() <= np.iinfo(np.uint8).max:
+        return np.ascontiguousarray(values, np.uint8)
+    return np.ascontiguousarray(np.where(values < 0, _MOST_MASK_VALUE, values), np.uint16)
+
+
+def _write_image(file: pathlib.Path, samples: Samples, pixel_size: float) -> None:
+    height, width, channels = samples.shape
+    file.parent.mkdir(exist_ok=True)
+    shape = width, height, channels, 8 * samples.itemsize
+    file.write_bytes(_native.encode_tiff(samples.tobytes(), *shape, pixel_size))

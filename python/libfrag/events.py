@@ -1,0 +1,78 @@
+# SPDX-License-Identifier: Apache-2.0
+"""What `fragtrain` tells while it works: notes, choices, warnings and progress."""
+
+from __future__ import annotations
+
+import sys
+import time
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass, field
+from typing import Any, Self
+
+_PREFIXES = {"status": "note: ", "note": "note: ", "warning": "warning: "}
+_SECONDS_BETWEEN_LINES = 30  # of progress in a log
+
+
+@dataclass(frozen=True)
+class Event:
+    """docs/reference/events.md lists the kinds, and the keys of `record`."""
+
+    kind: str  # such as "note", "warning", "choice" or "progress"
+    text: str  # for people
+    fraction: float | None = None  # of the progress, from 0 to 1
+    seconds_left: float | None = None
+    record: Mapping[str, Any] = field(default_factory=dict, repr=False)
+
+    @classmethod
+    def of(cls, record: Mapping[str, Any]) -> Event:
+        """From a line of `fragtrain --events`."""
+        fraction, left = record.get("fraction"), record.get("seconds_left")
+        return cls(record["event"], record["text"], fraction, left, record)
+
+
+Listener = Callable[[Event], None]
+
+
+def in_notebook() -> bool:
+    """Whether this process is the kernel of a Jupyter notebook."""
+    return "ipykernel" in sys.modules
+
+
+class Printer:
+    """Prints events on sys.stderr. Progress is one line that changes, except in a log."""
+
+    def __init__(self, *, patience: float = 0, details: bool = False) -> None:
+        """patience: the seconds before any progress is shown."""
+        self._details = details
+        self._began = self._printed = time.monotonic()
+        self._patience = patience
+        self._width = 0  # of the line of progress
+
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self._show("")
+
+    def __call__(self, event: Event) -> None:
+        if event.record.get("detail") and not self._details:
+            return
+        now = time.monotonic()
+        text = "".join(c if c.isprintable() or c in "\n\t" else ascii(c)[1:-1] for c in event.text)
+        if event.kind == "progress":
+            if event.record.get("ended") or now - self._began < self._patience:
+                return
+            if in_notebook() or (sys.stderr and sys.stderr.isatty()):
+                self._show(" ".join(text.split())[:79])
+                return
+            if now - self._printed < _SECONDS_BETWEEN_LINES:
+                return
+        self._show("")
+        self._printed = now
+        print(_PREFIXES.get(event.kind, "") + text, file=sys.stderr, flush=True)
+
+    def _show(self, line: str) -> None:
+        if line or self._width:
+            end = "" if line else "\r"
+            print("\r" + line.ljust(self._width), end=end, file=sys.stderr, flush=True)
+        self._width = len(line)

@@ -1,0 +1,267 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A trained classifier of any kind, which stays loaded between calls."""
+
+from __future__ import annotations
+
+import os
+import pathlib
+import warnings
+from collections.abc import Iterable, Mapping, Sequence
+from typing import Any, Self, overload
+
+import numpy as np
+import numpy.typing as npt
+
+from . import _fragtrain
+from ._images import Samples, is_array, samples_of
+from ._server import Server, wire_text
+from .dataset import Path
+from .errors import Error
+from .events import Event, Listener, Printer, in_notebook
+from .results import SHOWN_IMAGES, Result, Results, Verdict
+
+_SECONDS_BEFORE_PROGRESS = 2
+
+
+class Model:
+    """Classifies images, groups of images or pixels.
+
+        model = libfrag.Model.load("model")
+        result = model.predict(image)  # an array, a list of arrays, or paths
+        print(result.label, result.probabilities)
+
+    It computes in a process of the program `fragtrain`, so any version of torch may be imported
+    here. Ctrl-C stops a call, and the model stays usable. Errors are libfrag.Error. Threads take
+    turns. A copy that was pickled or forked starts a process of its own.
+    """
+
+    def __init__(
+        self,
+        path: Path,
+        *,
+        device: str = "auto",
+        threads: int | None = None,
+        precision: str | None = None,
+        trainer: Path | None = None,
+        on_event: Listener | None = None,
+    ) -> None:
+        """path: the folder of auto(), of `fragtrain fit` or of `lead`, or a file of weights.
+        device: "cpu", "cuda", "cuda:1", or "auto" for a GPU if one is usable.
+        threads: default: one per core.
+        precision: "full", "mixed", "int8" or "auto". Default: as the weights were fitted.
+        trainer: the path of `fragtrain`, if that is in another environment. Default:
+            $FRAG_TRAINER_PATH, or that of this environment.
+        on_event: gets each Event. By default, progress is printed, and notes and warnings go to
+            warnings.warn().
+        """
+        options = {"device": device, "threads": threads, "precision": precision}
+        self._server = Server(path, _fragtrain.options(options), trainer)
+        self._on_event = on_event
+        with _Hearing(on_event) as hear:
+            about = self._server.start(hear)
+        self.path: pathlib.Path = self._server.model
+        self.classes: list[str] = about["classes"]
+        self.unit: str = about["unit"]  # what gets a class: "image", "group" or "pixel"
+        self.device: str = about["device"]
+        # Of its own test; None if the weights carry none.
+        self.verdict = Verdict.of(about["verdict"], self.classes) if about["verdict"] else None
+        self._colours: list[list[int]] = about["colours"]
+
+    @classmethod
+    def load(cls, path: Path, **options: Any) -> Self:  # noqa: ANN401
+        """The same as Model(path, **options)."""
+        return cls(path, **options)
+
+    @overload
+    def predict(self, images: npt.NDArray[Any], **options: object) -> Result: ...
+    @overload
+    def predict(self, images: Path | list[Any], **options: object) -> Results: ...
+    def predict(  # type: ignore[misc]
+        self,
+        images: object,
+        *,
+        pixel_size: float | None = None,
+        channel_axis: int | None = None,
+        value_range: tuple[float, float] | None = None,
+        groups: Iterable[object] | None = None,
+        maps: bool | None = None,
+        probability_maps: bool = False,
+        features: bool = False,
+        map_folder: Path | None = None,
+        **options: object,
+    ) -> Result | Results:
+        """Returns a Result for one array, and Results for a list of arrays or for paths.
+
+        images: an array, a list of arrays, or paths of files, folders and datasets. An array has
+            the shape (height, width) or (height, width, channels), and gets the answer of a file
+            with these values. Three channels are red, green and blue, in this order. A file that
+            cannot be used is listed in `left_out`; an array that cannot be used is an error.
+        pixel_size: in micrometres; the images are scaled to that in training. Default: what each
+            file states.
+        channel_axis: of arrays, if it is not the last one.
+        value_range: the values of black and white in arrays that are neither uint8 nor uint16, such
+            as (0, 1). They become 0 and 65535.
+        groups: one for each array. A classifier of groups needs them, and sorts its results by them.
+        maps: also return the class of each pixel, and the area fractions. Default: only for arrays
+            with a classifier of pixels, which always returns the fractions.
+        probability_maps: the same, with the probabilities of each pixel.
+        features: also return what the last layer reads, as the mean over the image.
+        map_folder: write pictures of the maps there, also for slides.
+        options: the others of `fragtrain predict`, such as views=8, shares=True or geojson="folder".
+        """
+        is_single = is_array(images)
+        given: list[Any] = [images]
+        if not is_single and not _is_path(images):
+            given = list(images) if isinstance(images, Iterable) else given
+        paths = [one for one in given if _is_path(one)]
+        if not all(map(is_array, given)) and len(paths) < len(given):
+            raise Error("give an array, a list of arrays, or paths, but no other things", "usage")
+        if paths and not (channel_axis is None and value_range is None and groups is None):
+            problem = "channel_axis, value_range and groups are for arrays"
+            raise Error(f"{problem}; for files, group is an expression that finds theirs", "usage")
+        names = [] if paths else ["image"] if is_single else [f"image {i}" for i in range(len(given))]
+        arrays = [
+            samples_of(one, name, channel_axis, value_range)
+            for one, name in zip(given, names, strict=False)
+        ]
+        if is_single and groups is None and self.unit == "group":
+            groups = names
+        request = {
+            "arrays": _describe(arrays, names, groups),
+            "maps": bool(arrays and self.unit == "pixel" if maps is None else maps),
+            "probability_maps": bool(probability_maps),
+            "features": bool(features),
+            "pictures": SHOWN_IMAGES if in_notebook() else 0,
+        }
+        options = {"pixel_size": pixel_size, "map": map_folder, **options}
+        results = self._results(self._ask("predict", paths, options, request, arrays))
+        if arrays and results.left_out:
+            name, reason = next(iter(results.left_out.items()))
+            raise Error(f"{name}: {reason}", "bad_input")
+        return results[0] if is_single else results
+
+    def evaluate(self, images: Path | Sequence[Path], **options: object) -> Verdict:
+        """Measures the model on a folder of labelled images, a dataset, tars or mirrors.
+
+        options: those of `fragtrain eval`, such as labels="labels.csv" or split="val".
+        """
+        return Verdict.of(self._ask("eval", _listed(images), options)["verdict"], self.classes)
+
+    def report(
+        self, page: Path, images: Path | Sequence[Path] = (), **options: object
+    ) -> pathlib.Path:
+        """Writes a page of HTML on a test with these images, or else on the model's own test.
+
+        options: those of `fragtrain report`, such as title="Gels" or figures="folder".
+        """
+        self._ask("report", _listed(images), {"output": page, **options})
+        return pathlib.Path(page)
+
+    def export(self, file: Path, to: str = "onnx", *, forget_sources: bool = False) -> str:
+        """Writes "onnx", "torchscript" or "safetensors", and returns lines on the file's input."""
+        options = {"output": file, "to": to, "forget_sources": forget_sources}
+        return str(self._ask("export", [], options)["text"])
+
+    def close(self) -> None:
+        """Frees the model's memory. The next call loads it again."""
+        self._server.close()
+
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.close()
+
+    def __repr__(self) -> str:
+        return f"<libfrag.Model {str(self.path)!r}: one of {self.classes} per {self.unit}>"
+
+    def _ask(
+        self,
+        command: str,
+        places: Sequence[Path],
+        options: Mapping[str, object],
+        more: Mapping[str, object] | None = None,
+        arrays: Sequence[Samples] = (),
+    ) -> dict[str, Any]:
+        request = {
+            "command": command,
+            "places": list(map(wire_text, places)),
+            "options": list(map(wire_text, _fragtrain.options(options))),
+            **(more or {}),
+        }
+        with _Hearing(self._on_event, of_arrays=bool(arrays)) as hear:
+            return self._server.ask(request, arrays, hear)
+
+    def _results(self, answer: Mapping[str, Any]) -> Results:
+        return Results(
+            classes=self.classes,
+            all=[self._result(one) for one in answer["images"]],
+            left_out={one["image"]: one["reason"] for one in answer["left_out"]},
+            notes=answer["notes"],
+            warnings=answer["warnings"],
+            unfamiliar_batch=answer["unfamiliar_batch"],
+        )
+
+    def _result(self, one: Mapping[str, Any]) -> Result:
+        features, labels, planes, picture = one["parts"]
+        size = one["height"], one["width"]
+        return Result(
+            name=one["name"],
+            group=one["group"],
+            classes=self.classes,
+            label=self.classes[one["label"]],
+            probabilities=np.array(one["probabilities"]),
+            unfamiliar=np.nan if one["unfamiliar"] is None else one["unfamiliar"],
+            check=one["check"],
+            fractions=np.array(one["shares"]) if one["shares"] else None,
+            features=np.frombuffer(features, np.float32) if features else None,
+            map=np.frombuffer(labels, np.int32).reshape(size) if labels else None,
+            probability_map=np.frombuffer(planes, np.float32).reshape(*size, -1) if planes else None,
+            picture=bytes(picture),
+            colours=self._colours,
+        )
+
+
+class _Hearing:
+    """The listener of one call. It warns after the call, because a warning may be an exception."""
+
+    def __init__(self, own: Listener | None, *, of_arrays: bool = False) -> None:
+        self._own, self._printer = own, Printer(patience=_SECONDS_BEFORE_PROGRESS)
+        self._warned = {"note", "warning"} if of_arrays else {"note", "warning", "left_out"}
+        self._remarks: list[str] = []
+
+    def __enter__(self) -> Listener:
+        return self._own or self._hear
+
+    def __exit__(self, failure: object, *_: object) -> None:
+        self._printer.__exit__()
+        for remark in self._remarks if failure is None else ():
+            warnings.warn(remark, stacklevel=4)
+
+    def _hear(self, event: Event) -> None:
+        if event.kind in {"status", "progress", "choice"}:
+            self._printer(event)
+        elif event.kind in self._warned and not event.record.get("detail"):
+            self._remarks.append(event.text)
+
+
+def _is_path(value: object) -> bool:
+    return isinstance(value, (str, os.PathLike))
+
+
+def _listed(places: Path | Sequence[Path]) -> list[Path]:
+    return [places] if isinstance(places, (str, os.PathLike)) else list(places)
+
+
+def _describe(
+    arrays: Sequence[Samples], names: Sequence[str], groups: Iterable[object] | None
+) -> list[dict[str, object]]:
+    listed = [groups] if isinstance(groups, str) else groups
+    texts = [""] * len(arrays) if listed is None else list(map(str, listed))
+    if len(texts) != len(arrays):
+        raise Error(f"there are {len(arrays)} images, but {len(texts)} groups", "usage")
+    return [
+        dict(zip(("height", "width", "channels"), array.shape, strict=True))
+        | {"name": name, "group": group, "bits": 8 * array.itemsize, "bytes": array.nbytes}
+        for array, name, group in zip(arrays, names, texts, strict=True)
+    ]

@@ -1,0 +1,217 @@
+# SPDX-License-Identifier: Apache-2.0
+"""libfrag.Model and libfrag.auto() with arrays, on the real fragtrain and small stored models."""
+
+import contextlib
+import io
+import json
+import os
+import pickle
+import shutil
+import signal
+import sys
+import tempfile
+import unittest
+import warnings
+from pathlib import Path
+from unittest import mock
+
+import numpy as np
+import tifffile
+from html_page import parse
+from PIL import Image
+
+import libfrag
+from programs import BIN, program
+
+STORED = Path(os.environ["FRAG_SOURCE_DIR"], "tests/compatibility/0.4.0/stored.tar.xz")
+TISSUE = np.asarray(Image.open(Path(os.environ["FRAG_SKIMAGE_DATA"], "ihc.png")))[:, :, :3]
+QUIET = {"threads": 1, "on_event": lambda _event: None}
+
+
+def stripes(upright, seed, channels=5):
+    """Only the fourth channel shows the class."""
+    random = np.random.default_rng(seed)
+    pixels = random.integers(0, 20000, (32, 40, channels)).astype(np.uint16)
+    y, x = np.mgrid[:32, :40]
+    pixels[:, :, min(3, channels - 1)] += np.uint16(20000 * (1 + np.sin(x if upright else y)))
+    return pixels
+
+
+class WithModels(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.enterClassContext(contextlib.chdir(cls.enterClassContext(tempfile.TemporaryDirectory())))
+        path = BIN + os.pathsep + os.environ["PATH"]
+        cls.enterClassContext(mock.patch.dict(os.environ, PATH=path))
+        shutil.unpack_archive(STORED)
+        cls.views = cls.enterClassContext(libfrag.Model.load("models/depths", **QUIET))
+        cls.pixels = cls.enterClassContext(libfrag.Model.load("models/patches", **QUIET))
+
+    def refusal(self, call, *arguments, **options):
+        with self.assertRaises(libfrag.Error) as caught:
+            call(*arguments, **options)
+        return str(caught.exception)
+
+    def test_an_array_gets_the_answer_of_its_file(self):
+        rgb = TISSUE[:70, :90]
+        deep = rgb.astype(np.uint16) * 251 + 3
+        cases = {
+            "grey.png": rgb[:, :, 1],
+            "rgb.png": rgb,
+            "turned.png": TISSUE[90:10:-1, 200:0:-2].transpose(1, 0, 2),
+            "deep.png": deep[:, :, 0],
+            "deep-rgb.tif": deep,
+            "big-endian.tif": deep[:, :, 2].astype(">u2"),
+        }
+        for name, array in cases.items():
+            if name.endswith(".tif"):
+                tifffile.imwrite(name, array)
+            else:
+                Image.fromarray(np.ascontiguousarray(array)).save(name)
+        for model in self.views, self.pixels:
+            of_files = model.predict(list(cases), maps=True, features=True)
+            of_arrays = model.predict(list(cases.values()), maps=True, features=True)
+            np.testing.assert_array_equal(of_arrays.probabilities, of_files.probabilities)
+            np.testing.assert_array_equal(of_arrays.features, of_files.features)
+            self.assertEqual(len(np.unique(of_files.features, axis=0)), len(cases))
+            for one, other, array in zip(of_arrays.maps, of_files.maps, cases.values(), strict=True):
+                np.testing.assert_array_equal(one, other)
+                self.assertEqual(one.shape, array.shape[:2])
+        said = json.loads(program("fragtrain", "predict", "models/depths", "rgb.png", "--json"))
+        expected = list(said["images"][0]["probabilities"].values())
+        np.testing.assert_allclose(self.views.predict(rgb).probabilities, expected, atol=1e-5)
+
+    def test_what_is_ambiguous_is_asked_for(self):
+        rgb, predict = TISSUE[:70, :90], self.views.predict
+        planes, floats = rgb.transpose(2, 0, 1), (rgb / 255).astype(np.float32)
+        self.assertIn("channel_axis=0", self.refusal(predict, planes))
+        self.assertIn("channel_axis", self.refusal(predict, rgb[:3, :3]))
+        self.assertIn("list(array)", self.refusal(predict, np.stack([rgb, rgb])))
+        self.assertIn("list(array)", self.refusal(predict, TISSUE[:40, :40, 0][None].repeat(20, 0)))
+        for other in floats, rgb.astype(np.int64), rgb > 100:
+            self.assertIn("value_range", self.refusal(predict, other))
+        for outside in floats * 2, floats * np.nan:
+            self.assertIn("not all within", self.refusal(predict, outside, value_range=(0, 1)))
+        self.assertIn("4 channels", self.refusal(predict, np.dstack([rgb, rgb[:, :, :1]])))
+        self.assertIn("paths", self.refusal(predict, [rgb, "images/new"]))
+        self.assertIn("Pillow", self.refusal(predict, Image.fromarray(rgb).convert("P")))
+        expected = predict(rgb).probabilities
+        for answer in predict(planes, channel_axis=0), predict(floats, value_range=(0, 1)):
+            np.testing.assert_array_equal(answer.probabilities, expected)
+        self.assertEqual(len(predict([])), 0)
+
+    def test_a_classifier_of_pixels_gives_maps_and_fractions(self):
+        one = self.pixels.predict(np.asarray(Image.open("images/new-steel/0.png")))
+        counts = np.bincount(one.map.ravel(), minlength=len(one.classes))
+        np.testing.assert_allclose(one.fractions, counts / one.map.size)
+        self.assertTrue(np.isnan(one.unfamiliar))
+        with warnings.catch_warnings(action="ignore"):
+            (first, _) = libfrag.predict("models/patches", "images/new-steel")
+            Path("torn.png").write_bytes(b"")
+            (torn,) = libfrag.predict("models/patches", "torn.png")
+        self.assertEqual((torn.image, torn.label), ("torn.png", None))
+        self.assertEqual((first.label, list(first.fractions.values())), (one.label, [*one.fractions]))
+
+    def test_it_evaluates_reports_and_exports(self):
+        for model, images in (self.views, "images/new"), (self.pixels, "images/steel"):
+            verdict = model.evaluate(images)
+            key = "mean_iou" if model is self.pixels else "balanced_accuracy"
+            self.assertEqual(verdict.score.value, verdict.figures[key])
+            self.assertEqual(list(verdict.classes), list(model.verdict.classes))
+            self.assertIn("Ours", model.report("page.html", images, title="Ours").read_text())
+            self.assertIn("a.st", model.export("a.st", "safetensors", forget_sources=True))
+        self.assertIn("filters", self.refusal(self.pixels.export, "a.onnx"))
+
+    def test_messages_name_keywords_and_become_warnings(self):
+        with libfrag.Model("models/depths", threads=1) as model:
+            with self.assertWarnsRegex(UserWarning, "^as_cut has no effect"):
+                model.predict(TISSUE[:32, :40], as_cut=True)
+            self.assertIn("leave out angles and views", self.refusal(model.predict, "images", views=8))
+            folder = Path(os.fsdecode(b"caf\xe9"))
+            shutil.copytree("images/new/fine", folder)
+            (folder / "torn.png").write_bytes(b"\x89PNG")
+            with contextlib.chdir(folder), self.assertWarnsRegex(UserWarning, "left out torn.png"):
+                results = model.predict(".")
+        self.assertEqual((len(results), list(results.left_out)), (4, ["torn.png"]))
+
+    def test_it_survives_ctrl_c_a_crash_and_pickling(self):
+        def interrupt(event):
+            if event.kind == "progress" and waiting:
+                os.kill(waiting.pop(), signal.SIGINT)
+
+        image, waiting = TISSUE[:32, :40], []
+        shutil.copytree("models/depths", "own")
+        with libfrag.Model("own", threads=1, on_event=interrupt) as model:
+            expected = model.predict(image).probabilities
+            waiting.append(os.getpid())
+            with self.assertRaises(KeyboardInterrupt):
+                model.predict([TISSUE] * 50)
+            np.testing.assert_array_equal(model.predict(image).probabilities, expected)
+            process = model._server._command.process
+            process.kill()
+            process.wait()
+            np.testing.assert_array_equal(model.predict(image).probabilities, expected)
+        shutil.copy("models/rounded/weights.safetensors", "own")
+        self.assertIn("has changed", self.refusal(model.predict, image))
+        with libfrag.Model("models/depths", threads=1) as model, warnings.catch_warnings(action="ignore"):
+            with pickle.loads(pickle.dumps(model)) as copy:
+                np.testing.assert_array_equal(copy.predict(image).probabilities, expected)
+
+    def test_the_trainer_may_be_elsewhere(self):
+        with mock.patch.dict(os.environ, PATH="/nowhere"):
+            self.assertIn("needs the program fragtrain", self.refusal(libfrag.Model, "models/depths"))
+            elsewhere = {"trainer": Path(BIN, "fragtrain")}
+            self.assertIn("does not exist", self.refusal(libfrag.Model, "typo", **elsewhere))
+
+    def test_a_notebook_gets_pictures_in_which_names_stay_text(self):
+        shutil.copy("images/new-steel/0.png", "<b>.png")
+        with mock.patch.dict(sys.modules, ipykernel=mock.Mock()):
+            results = self.pixels.predict(["<b>.png"])
+        Path("cell.html").write_text(results._repr_html_())
+        self.assertIn("<b>.png", "".join(parse(Path("cell.html")).text))
+        self.assertEqual(Image.open(io.BytesIO(results[0].picture)).size, (80, 64))
+
+    def test_auto_learns_from_arrays_with_five_channels(self):
+        arrays = [stripes(i % 2, i) for i in range(12)]
+        events = []
+        made = libfrag.auto(
+            arrays,
+            "dyes",
+            labels=np.arange(12) % 2,
+            classes=["across", "down"],
+            groups=[f"mouse {i // 2}" for i in range(12)],
+            pixel_size=0.5,
+            encoder="encoder",
+            channels=[0, 3, 4],
+            threads=1,
+            on_event=events.append,
+        )
+        self.assertEqual((made.classes, made.verdict["groups"]), (["across", "down"], 6))
+        self.assertEqual(events[-1].fraction, 1)
+        self.assertFalse(Path("dyes/arrays").exists())
+        new = stripes(upright=True, seed=99)
+        tifffile.imwrite("new.ome.tif", new.transpose(2, 0, 1), metadata={"axes": "CYX"})
+        with made.load(**QUIET) as model:
+            one = model.predict(new, pixel_size=0.5)
+            of_file = model.predict("new.ome.tif", pixel_size=0.5)
+            np.testing.assert_array_equal(one.probabilities, of_file.probabilities[0])
+            scaled = model.predict([new.repeat(2, 0).repeat(2, 1)], pixel_size=0.25, maps=True)
+        np.testing.assert_allclose(scaled.probabilities[0], one.probabilities, atol=1e-3)
+        self.assertEqual(scaled.maps[0].shape, (64, 80))
+        self.assertIn("12 arrays", self.refusal(libfrag.auto, arrays, "other", labels=[0, 1]))
+
+    def test_auto_learns_pixels_from_masks(self):
+        images = [np.hstack([stripes(j, i + 9 * j, 1) for j in (0, 1)])[:, :, 0] for i in range(2)]
+        mask = np.repeat([[0, 1]], 40, 1).repeat(32, 0)
+        mask[:, 36:44] = -1
+        options = {"labels": [mask, mask], "from_scratch": True, "independent": True, **QUIET}
+        said = self.refusal(libfrag.auto, images, "phases", classes=["across"], **options)
+        self.assertIn("no name for the value 1", said)
+        made = libfrag.auto(images, "phases", classes=["across", "down"], **options)
+        with made.load(**QUIET) as model:
+            found = np.array(model.classes)[model.predict(images[0]).map]
+        self.assertGreater((found[:, :30] == "across").mean() + (found[:, 50:] == "down").mean(), 1.8)
+
+
+if __name__ == "__main__":
+    unittest.main()
