@@ -13,7 +13,7 @@ from .errors import Error
 Samples: TypeAlias = "npt.NDArray[np.uint8] | npt.NDArray[np.uint16]"
 MOST_CHANNELS = 16
 _MOST_PIXELS = 1 << 29
-_LEVELS_IN_8_BITS = 257  # 65535 / 255
+_OTHER_MODES = ("P", "PA", "LA", "RGBA", "RGBX", "CMYK", "YCbCr", "LAB", "HSV")  # of Pillow
 
 
 def is_array(value: object) -> bool:
@@ -27,7 +27,7 @@ def samples_of(
     image: object, name: str, channel_axis: int | None, value_range: tuple[float, float] | None
 ) -> Samples:
     """Contiguous, with the shape (height, width, channels). `name` is for messages."""
-    if getattr(image, "mode", None) in {"P", "PA", "CMYK", "YCbCr", "LAB", "HSV"}:
+    if getattr(image, "mode", None) in _OTHER_MODES:
         raise _refusal(name, "is a Pillow image that is neither grey nor RGB; call convert('RGB')")
     array = _channels_last(np.asarray(image), name, channel_axis)
     if not 0 < array.shape[0] * array.shape[1] <= _MOST_PIXELS:
@@ -71,7 +71,4 @@ def _scaled(array: npt.NDArray[Any], name: str, black: float, white: float) -> S
     if not (levels.min() >= 0 and levels.max() <= 65535):  # also for NaN
         problem = f"has values from {array.min()} to {array.max()}, which are not all within"
         raise _refusal(name, f"{problem} value_range=({black}, {white}); clip them, or widen it")
-    deep = np.ascontiguousarray(levels, np.uint16)
-    if (deep % _LEVELS_IN_8_BITS).any():
-        return deep
-    return (deep // _LEVELS_IN_8_BITS).astype(np.uint8)  # as the file that it came from
+    return np.ascontiguousarray(levels, np.uint16)

@@ -9,7 +9,7 @@ import os
 import pathlib
 import threading
 import weakref
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from typing import Any
 
 from . import _fragtrain
@@ -52,6 +52,7 @@ class Server:
     def _forget_process(self) -> None:
         self._owner = os.getpid()
         self._lock = threading.RLock()
+        self._is_asking = False
         self._command: _fragtrain.Command | None = None
         self._finalizer: weakref.finalize | None = None
 
@@ -67,7 +68,7 @@ class Server:
             about = _next_answer(command, listener)
             _require_protocol(about)
         except BaseException:
-            self.close()
+            self._end()
             raise
         self._version = version
         return about
@@ -76,23 +77,38 @@ class Server:
         self, request: dict[str, Any], arrays: Iterable[Samples], listener: Listener
     ) -> dict[str, Any]:
         """Each of the answer's `images` has its `parts`: features, maps and picture."""
-        if self._owner != os.getpid():
-            self._forget_process()
-        with self._lock:
+        with self._turn():
             if self._command is None or self._command.process.poll() is not None:
-                self.close()
+                self._end()
                 self.start(listener)
             assert self._command is not None
             try:
                 answer = _exchange(self._command, request, arrays, listener)
             except BaseException:  # also Ctrl-C: the rest of this answer must not pass for the next
-                self.close()
+                self._end()
                 raise
         if "error" in answer:
             raise Error(answer["error"], answer["code"])
         return answer
 
     def close(self) -> None:
+        with self._turn():
+            self._end()
+
+    @contextlib.contextmanager
+    def _turn(self) -> Iterator[None]:
+        if self._owner != os.getpid():
+            self._forget_process()
+        with self._lock:
+            if self._is_asking:  # the two calls would get each other's answers
+                raise Error("this model is within a call; on_event cannot use it", "usage")
+            self._is_asking = True
+            try:
+                yield
+            finally:
+                self._is_asking = False
+
+    def _end(self) -> None:
         finalizer, self._finalizer, self._command = self._finalizer, None, None
         if finalizer:
             finalizer()

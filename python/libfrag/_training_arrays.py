@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import contextlib
 import csv
+import json
 import pathlib
 import shutil
 from collections.abc import Iterable, Iterator, Mapping, Sequence
@@ -36,51 +37,54 @@ class LabelledArrays:
     pixel_size: float | None
 
     @contextlib.contextmanager
-    def written(self, folder: pathlib.Path) -> Iterator[dict[str, object]]:
+    def written(self, folder: pathlib.Path, *, force: bool) -> Iterator[dict[str, object]]:
         """Yields the options that read `folder`/images, and then removes the folder.
 
         It stays if an array is so large that the model's dataset uses its file in place.
         """
         if folder.exists() and not (folder / _MARK).exists():
             raise Error(f"{folder} is in the way of the arrays; choose another model", "usage")
-        shapes = [self._samples(i).shape[:2] for i in range(len(self.images))]
+        if folder.exists() and (folder.parent / "weights.safetensors").exists() and not force:
+            raise Error(f"{folder.parent} holds a classifier; force=True replaces it", "usage")
+        if self.pixel_size is not None and not _LEAST_SIZE <= self.pixel_size <= _MOST_SIZE:
+            raise Error(f"pixel_size is {self.pixel_size}; give 1e-5 to 1000 micrometres", "usage")
+        labels = self._one_per_image(self.labels, "labels")
+        shapes = [self._samples(i).shape[:2] for i in range(len(labels))]
+        names = [f"{i:0{len(str(len(labels) - 1))}}.tif" for i in range(len(labels))]
+        has_masks = all(is_array(one) and np.ndim(one) > 0 for one in labels)
+        options: dict[str, object] = {}
+        tables: dict[str, list[Sequence[str]]] = {}
+        if has_masks:
+            numbers = self._numbers_in_masks(labels, shapes)
+            rule = {"from": "mask", "mask": "../masks/{name}", "values": numbers}
+            options["per"] = "pixel"
+        else:
+            numbers, texts = self._names(labels)
+            rule = {"from": "csv", "file": "../labels.csv"}
+            tables["labels.csv"] = [("path", "class"), *zip(names, texts, strict=True)]
+        # Else the classes would be sorted by name, and lose the user's numbers.
+        order = {"classes": sorted(numbers, key=numbers.__getitem__)} if numbers else {}
+        options["labels"] = json.dumps({**rule, **order})
+        if self.groups is not None:
+            groups = [_text(one, "groups") for one in self._one_per_image(self.groups, "groups")]
+            tables["groups.csv"] = [("source", "group"), *zip(names, groups, strict=True)]
+            options["groups"] = folder / "groups.csv"
+
+        shutil.rmtree(folder, ignore_errors=True)
         try:
-            yield self._write(folder, shapes)
+            folder.mkdir(parents=True)
+            (folder / _MARK).touch()
+            for i, name in enumerate(names):
+                _write_image(folder / "images" / name, self._samples(i), self.pixel_size or 0)
+                if has_masks:
+                    _write_image(folder / "masks" / name, _mask_samples(labels[i]), 0)
+            for name, rows in tables.items():
+                with (folder / name).open("w", encoding="utf-8", newline="") as file:
+                    csv.writer(file).writerows(rows)
+            yield options
         finally:
             if max(height * width for height, width in shapes) < _PIXELS_OF_SLIDE:
                 shutil.rmtree(folder, ignore_errors=True)
-
-    def _write(self, folder: pathlib.Path, shapes: Sequence[tuple[int, ...]]) -> dict[str, object]:
-        if self.pixel_size is not None and not _LEAST_SIZE <= self.pixel_size <= _MOST_SIZE:
-            raise Error(f"pixel_size is {self.pixel_size}; give 0.00001 to 1000 micrometres", "usage")
-        labels = self._one_per_image(self.labels, "labels")
-        groups = None if self.groups is None else self._one_per_image(self.groups, "groups")
-        digits = len(str(len(self.images) - 1))
-        names = [f"{i:0{digits}}.tif" for i in range(len(self.images))]
-        options: dict[str, object] = {}
-        tables: dict[str, list[Sequence[object]]] = {}
-        if has_masks := all(is_array(one) and np.ndim(one) > 0 for one in labels):
-            options = {"labels": "../masks/{name}", "per": "pixel"}
-            options["values"] = self._values_of_masks(labels, shapes)
-        else:
-            options["labels"] = "../labels.csv"
-            tables["labels.csv"] = [("path", "class"), *zip(names, self._names(labels), strict=True)]
-        if groups is not None:
-            options["groups"] = folder / "groups.csv"
-            texts = [_text(one, "groups") for one in groups]
-            tables["groups.csv"] = [("source", "group"), *zip(names, texts, strict=True)]
-
-        shutil.rmtree(folder, ignore_errors=True)
-        folder.mkdir(parents=True)
-        (folder / _MARK).touch()
-        for i, name in enumerate(names):
-            _write_image(folder / "images" / name, self._samples(i), self.pixel_size or 0)
-            if has_masks:
-                _write_image(folder / "masks" / name, _mask_samples(labels[i]), 0)
-        for name, rows in tables.items():
-            with (folder / name).open("w", encoding="utf-8", newline="") as file:
-                csv.writer(file).writerows(rows)
-        return options
 
     def _samples(self, i: int) -> Samples:
         return samples_of(self.images[i], f"image {i}", self.channel_axis, self.value_range)
@@ -93,19 +97,24 @@ class LabelledArrays:
 
     def _numbers(self) -> dict[str, int]:
         if isinstance(self.classes, Mapping):
-            return dict(self.classes)
-        return {name: number for number, name in enumerate(self.classes or ())}
+            return {str(name): int(number) for name, number in self.classes.items()}
+        listed = () if self.classes is None else self.classes
+        return {str(name): number for number, name in enumerate(listed)}
 
-    def _names(self, labels: Sequence[Any]) -> list[str]:
+    def _names(self, labels: Sequence[Any]) -> tuple[dict[str, int], list[str]]:
+        """The numbers of the classes, if the labels are numbers, and the class of each image."""
         texts = [_text(one, "labels") for one in labels]
-        if self.classes is None:
-            return texts
-        names = {str(number): name for name, number in self._numbers().items()}
+        numbers = self._numbers()
+        if not numbers:
+            return {text: int(text) for text in texts} if all(map(str.isdecimal, texts)) else {}, texts
+        names = {name: name for name in numbers} | {str(n): name for name, n in numbers.items()}
         if strange := set(texts) - set(names):
             raise Error(f"classes has no name for the label {min(strange)}", "usage")
-        return [names[text] for text in texts]
+        return numbers, [names[text] for text in texts]
 
-    def _values_of_masks(self, masks: Sequence[Any], shapes: Sequence[tuple[int, ...]]) -> str:
+    def _numbers_in_masks(
+        self, masks: Sequence[Any], shapes: Sequence[tuple[int, ...]]
+    ) -> dict[str, int]:
         found: set[int] = set()
         for i, (mask, shape) in enumerate(zip(map(np.asarray, masks), shapes, strict=True)):
             if mask.shape != shape or mask.dtype.kind not in "bui":
@@ -113,14 +122,12 @@ class LabelledArrays:
                 raise Error(f"{problem}; give whole numbers in the shape {shape}", "usage")
             found.update(map(int, np.unique(mask)))
         numbers = self._numbers() or {str(value): value for value in sorted(found) if value >= 0}
-        if max(found | set(numbers.values())) >= _MOST_MASK_VALUE or min(numbers.values(), default=0) < 0:
+        if not all(0 <= number < _MOST_MASK_VALUE for number in numbers.values()):
             raise Error("classes in masks are numbers from 0 to 65534; -1 is no label", "usage")
         if strange := {value for value in found if value >= 0} - set(numbers.values()):
             problem = f"classes has no name for the value {min(strange)} of the masks"
             raise Error(f"{problem}; name it, or set those pixels to -1 for no label", "usage")
-        if any(set(name) & set(",=") for name in numbers):
-            raise Error("the name of a class in masks cannot contain , or =", "usage")
-        return ",".join(f"{name}={number}" for name, number in numbers.items())
+        return numbers
 
 
 def _text(value: object, what: str) -> str:

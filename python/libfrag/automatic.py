@@ -86,7 +86,8 @@ def auto(
     labels: with arrays, a name or a number for each; or a mask for each, with the number of a class
         per pixel and -1 for no label. With a folder, as the option --labels.
     groups: with arrays, the specimen or patient of each. With a folder, a table as for --groups.
-    classes: with arrays, the names for the numbers in `labels`: a list, or numbers by name.
+    classes: with arrays, the names for the numbers in `labels`: a list, or numbers by name. The
+        model's classes have the order of these numbers.
     pixel_size, channel_axis, value_range: of arrays, as for Model.predict().
     trainer, on_event: as for Model. By default, events are printed.
     options: the others of `fragtrain auto`, such as per="group", verbose=True or threads=4.
@@ -101,7 +102,7 @@ def auto(
         if listed and all(map(is_array, listed)):
             folder = pathlib.Path(model, "arrays")
             arrays = LabelledArrays(listed, labels, groups, *of_arrays)
-            given = stack.enter_context(arrays.written(folder)) | given
+            given = stack.enter_context(arrays.written(folder, force=force)) | given
             listed = [folder / "images"]
         elif any(one is not None for one in of_arrays):
             problem = "classes, pixel_size, channel_axis and value_range are for arrays"

@@ -113,6 +113,8 @@ class Model:
         given: list[Any] = [images]
         if not is_single and not _is_path(images):
             given = list(images) if isinstance(images, Iterable) else given
+        if not given:
+            raise Error("there are no images to classify; the list is empty", "usage")
         paths = [one for one in given if _is_path(one)]
         if not all(map(is_array, given)) and len(paths) < len(given):
             raise Error("give an array, a list of arrays, or paths, but no other things", "usage")
@@ -193,10 +195,13 @@ class Model:
             return self._server.ask(request, arrays, hear)
 
     def _results(self, answer: Mapping[str, Any]) -> Results:
+        reasons: dict[str, list[str]] = {}  # each page of a file may have its own
+        for one in answer["left_out"]:
+            reasons.setdefault(one["image"], []).append(one["reason"])
         return Results(
             classes=self.classes,
             all=[self._result(one) for one in answer["images"]],
-            left_out={one["image"]: one["reason"] for one in answer["left_out"]},
+            left_out={name: "; ".join(texts) for name, texts in reasons.items()},
             notes=answer["notes"],
             warnings=answer["warnings"],
             unfamiliar_batch=answer["unfamiliar_batch"],

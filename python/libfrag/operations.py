@@ -11,6 +11,7 @@ from typing import Any
 
 from . import _fragtrain, _native
 from .dataset import Path
+from .events import Event
 from .model import Model
 
 
@@ -175,7 +176,13 @@ def predict(
     group: for a classifier of groups, the expression that finds them. Default: as in training.
     """
     given = [images] if isinstance(images, (str, os.PathLike)) else list(images)
-    with Model(run, on_event=lambda event: None) as model:
+    left_out = []
+
+    def take(event: Event) -> None:
+        if event.kind == "left_out":
+            left_out.append(Prediction(event.record["image"], None, {}, event.record["reason"]))
+
+    with Model(run, on_event=take) as model:
         results = model.predict(given, pixel_size=pixel_size, group=group)
     for remark in results.notes + results.warnings:
         warnings.warn(remark, stacklevel=2)
@@ -194,5 +201,4 @@ def predict(
         )
         for one in results
     ]
-    left_out = [Prediction(name, None, {}, reason) for name, reason in results.left_out.items()]
     return classified + left_out

@@ -98,7 +98,7 @@ class WithModels(unittest.TestCase):
         expected = predict(rgb).probabilities
         for answer in predict(planes, channel_axis=0), predict(floats, value_range=(0, 1)):
             np.testing.assert_array_equal(answer.probabilities, expected)
-        self.assertEqual(len(predict([])), 0)
+        self.assertIn("empty", self.refusal(predict, []))
 
     def test_a_classifier_of_pixels_gives_maps_and_fractions(self):
         one = self.pixels.predict(np.asarray(Image.open("images/new-steel/0.png")))
@@ -107,9 +107,9 @@ class WithModels(unittest.TestCase):
         self.assertTrue(np.isnan(one.unfamiliar))
         with warnings.catch_warnings(action="ignore"):
             (first, _) = libfrag.predict("models/patches", "images/new-steel")
-            Path("torn.png").write_bytes(b"")
-            (torn,) = libfrag.predict("models/patches", "torn.png")
-        self.assertEqual((torn.image, torn.label), ("torn.png", None))
+            tifffile.imwrite("pages.tif", np.zeros((2, 40, 40), np.float32), photometric="minisblack")
+            refused = libfrag.predict("models/patches", "pages.tif")
+        self.assertEqual([(page.image, page.label) for page in refused], [("pages.tif", None)] * 2)
         self.assertEqual((first.label, list(first.fractions.values())), (one.label, [*one.fractions]))
 
     def test_it_evaluates_reports_and_exports(self):
@@ -137,6 +137,7 @@ class WithModels(unittest.TestCase):
     def test_it_survives_ctrl_c_a_crash_and_pickling(self):
         def interrupt(event):
             if event.kind == "progress" and waiting:
+                self.assertIn("within a call", self.refusal(model.predict, image))
                 os.kill(waiting.pop(), signal.SIGINT)
 
         image, waiting = TISSUE[:32, :40], []
@@ -178,7 +179,7 @@ class WithModels(unittest.TestCase):
             arrays,
             "dyes",
             labels=np.arange(12) % 2,
-            classes=["across", "down"],
+            classes=["level", "down"],
             groups=[f"mouse {i // 2}" for i in range(12)],
             pixel_size=0.5,
             encoder="encoder",
@@ -186,7 +187,7 @@ class WithModels(unittest.TestCase):
             threads=1,
             on_event=events.append,
         )
-        self.assertEqual((made.classes, made.verdict["groups"]), (["across", "down"], 6))
+        self.assertEqual((made.classes, made.verdict["groups"]), (["level", "down"], 6))
         self.assertEqual(events[-1].fraction, 1)
         self.assertFalse(Path("dyes/arrays").exists())
         new = stripes(upright=True, seed=99)
@@ -207,10 +208,10 @@ class WithModels(unittest.TestCase):
         options = {"labels": [mask, mask], "from_scratch": True, "independent": True, **QUIET}
         said = self.refusal(libfrag.auto, images, "phases", classes=["across"], **options)
         self.assertIn("no name for the value 1", said)
-        made = libfrag.auto(images, "phases", classes=["across", "down"], **options)
+        made = libfrag.auto(images, "phases", classes=["level", "down, or up"], **options)
         with made.load(**QUIET) as model:
-            found = np.array(model.classes)[model.predict(images[0]).map]
-        self.assertGreater((found[:, :30] == "across").mean() + (found[:, 50:] == "down").mean(), 1.8)
+            found = model.predict(images[0]).map
+        self.assertGreater((found == mask)[mask >= 0].mean(), 0.9)
 
 
 if __name__ == "__main__":

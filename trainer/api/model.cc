@@ -34,7 +34,7 @@ trainer::EvaluationRequest request_of(const EvaluateOptions& options,
           .target_accuracy = options.target_accuracy};
 }
 
-void warn_of_options_without_images(const EvaluateOptions& given) {
+void warn_of_options_without_images(const EvaluateOptions& given, bool has_precision) {
   const EvaluateOptions usual;
   const std::string label_option = given.labels.empty() ? "" : "--" + given.labels.front().first;
   warn_of_unused({{label_option.c_str(), !given.labels.empty()},
@@ -44,6 +44,7 @@ void warn_of_options_without_images(const EvaluateOptions& given) {
                   {"--seed", given.seed != usual.seed},
                   {"--views", given.views != usual.views},
                   {"--as-cut", given.as_cut},
+                  {"--precision", has_precision},
                   {"--target-accuracy", given.target_accuracy != usual.target_accuracy}},
                  "without images, the report shows the figures that the weights carry");
 }
@@ -143,7 +144,8 @@ ModelReport Model::report(const fs::path& page, const ModelReportOptions& option
   return with_errors_of_libfrag([&] {
     const ThreadLimit threads(0);
     const trainer::ModelCard& card = impl_->method->card();
-    if (options.places.empty()) warn_of_options_without_images(options.test);
+    if (options.places.empty())
+      warn_of_options_without_images(options.test, impl_->precision.has_value());
     warn_of_unused({{"--predictions", !options.test.predictions.empty()}},
                    "only an evaluation writes them");
     AtomicFile file(page);

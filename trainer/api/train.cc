@@ -4,6 +4,9 @@
 #include <variant>
 
 #include "frag/model.h"
+#include "libfrag/base/shell_word.h"
+#include "libfrag/cli/value.h"
+#include "libfrag/ingest/survey/folder_survey.h"
 #include "trainer/api/checked_call.h"
 #include "trainer/api/public_verdict.h"
 #include "trainer/auto/automatic.h"
@@ -33,25 +36,44 @@ void check_training_options(const TrainOptions& options) {
   }
 }
 
+// For a caller without a command line. A training that was stopped is recognised by it.
+std::string command_like(const TrainOptions& options) {
+  std::string command = "fragtrain auto";
+  for (const std::string& place : options.places) command += " " + shell_word(place);
+  const std::string minutes = options.minutes ? cli::number_text(*options.minutes) : "";
+  for (const auto& [option, value] : {std::pair<const char*, std::string>{"-o", options.output},
+                                      {"--per", options.per},
+                                      {"--groups", options.groups},
+                                      {"--only-split", options.only_split},
+                                      {"--from", options.from},
+                                      {"--minutes", minutes},
+                                      {"--invitation", options.invitation}}) {
+    if (!value.empty()) command += std::string(" ") + option + " " + shell_word(value);
+  }
+  return command + options_text(options.recipe, options.keys);
+}
+
 // The seed is a key of the recipe, but here it also applies to a dataset that is already cut.
 AutoRequest auto_request(const TrainOptions& options) {
   check_training_options(options);
-  AutoRequest request{.data = {.places = options.places,
-                               .recipe = options.recipe,
-                               .groups = options.groups,
-                               .force = options.force,
-                               .independent = options.independent,
-                               .command = options.command,
-                               .per_pixel = options.per == "pixel"},
-                      .model = options.output,
-                      .per_group = options.per == "group",
-                      .split = options.only_split,
-                      .from_scratch = options.from_scratch,
-                      .target_accuracy = options.target_accuracy,
-                      .natural_frequencies = options.natural_frequencies,
-                      .trains = options.minutes || !options.invitation.empty(),
-                      .invitation = options.invitation,
-                      .history = options.history};
+  AutoRequest request{
+      .data = {.places = options.places,
+               .recipe = options.recipe,
+               .groups = options.groups,
+               .force = options.force,
+               .independent = options.independent,
+               .command = options.command.empty() ? command_like(options) : options.command,
+               .per_pixel = options.per == "pixel"},
+      .model = options.output,
+      .per_group = options.per == "group",
+      .split = options.only_split,
+      .from_scratch = options.from_scratch,
+      .target_accuracy = options.target_accuracy,
+      .natural_frequencies = options.natural_frequencies,
+      .trains = options.minutes || !options.invitation.empty(),
+      .invitation = options.invitation,
+      .history = options.history,
+      .per_image = options.per == "image"};
   request.minutes = options.minutes.value_or(request.minutes);
   request.encoder = {.from = options.from,
                      .model = options.model,

@@ -275,6 +275,8 @@ class AutoRun {
                   "--frequencies");
     }
     if (within) {
+      warn_of_unused({{"--per image", request_.per_image}},
+                     "masks and outlines give classes to fragments");
       tell_choice({"unit", "one class per fragment",
                    "for maps and shares of area that are right to the pixel, use --per pixel"});
       return Unit::fragment;

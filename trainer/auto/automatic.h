@@ -29,6 +29,7 @@ struct AutoRequest {
   bool trains = false;                            // a network too, if images and time allow it
   std::filesystem::path invitation = {};          // to the grid that computes; empty: none
   std::filesystem::path history = {};             // of the labels; empty: it is unknown
+  bool per_image = false;                         // the user has asked for that
 };
 
 struct MadeClassifier {

@@ -8,6 +8,7 @@
 #include "libfrag/base/digest.h"
 #include "libfrag/base/error.h"
 #include "libfrag/base/file.h"
+#include "libfrag/base/text.h"
 #include "libfrag/fetch/copies/known_copies.h"
 #include "trainer/fit/run_folder.h"
 
@@ -26,14 +27,17 @@ bool is_from_auto(const fs::path& model) {
   return fs::is_regular_file(recipe) && read_file(recipe).starts_with(kRecipeTitle);
 }
 
-// `frag auto` is the same command as `fragtrain auto`.
+// `frag auto` is the same command as `fragtrain auto`, also with --verbose.
 std::string digest_of_command(const std::string& command) {
-  return sha256_hex(command.starts_with("frag ") ? "fragtrain" + command.substr(4) : command);
+  std::vector<std::string> words = split_text(command, ' ');
+  if (words.front() == "frag") words.front() = "fragtrain";
+  std::erase(words, "--verbose");
+  return sha256_hex(join(words, " "));
 }
 
 bool continues(const fs::path& model, const std::string& command) {
   const fs::path file = model / kModelTraining / kTrainingCommand;
-  return !command.empty() && fs::exists(file) && read_file(file) == digest_of_command(command);
+  return fs::exists(file) && read_file(file) == digest_of_command(command);
 }
 
 }  // namespace

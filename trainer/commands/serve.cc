@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // `fragtrain serve`, which keeps a model open for the Python package (docs/reference/events.md).
+#include <cstdlib>
 #include <filesystem>
 #include <memory>
 #include <span>
 #include <string_view>
 
+#include "libfrag/base/environment.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/json.h"
 #include "libfrag/base/option_names.h"
@@ -89,6 +91,27 @@ std::vector<NamedPixels> read_arrays(const Json& request) {
   return images;
 }
 
+// The options of connections set variables, which must not outlast their request.
+class KeptEnvironment {
+ public:
+  KeptEnvironment() {
+    for (const char* name :
+         {"SSL_CERT_FILE", "FRAG_CERT", "FRAG_KEY", "FRAG_MIRROR_TOKENS", "FRAG_LIMIT_RATE"})
+      values_.emplace_back(name, environment(name));
+  }
+  ~KeptEnvironment() {
+    for (const auto& [name, value] : values_) {
+      if (environment(name) != value)
+        value.empty() ? ::unsetenv(name) : ::setenv(name, value.c_str(), 1);
+    }
+  }
+  KeptEnvironment(const KeptEnvironment&) = delete;
+  KeptEnvironment& operator=(const KeptEnvironment&) = delete;
+
+ private:
+  std::vector<std::pair<const char*, std::string>> values_;
+};
+
 class ModelServer {
  public:
   explicit ModelServer(const ModelArguments& arguments) : model_(arguments.open()) {}
@@ -131,6 +154,7 @@ class ModelServer {
   }
 
   void answer(const Json& request, std::span<const NamedPixels> images) {
+    const KeptEnvironment kept;
     const auto name = json_get<std::string>(request, "command", kRequest);
     const std::string folder = text_of_request(request.value("folder", Json(".")));
     std::error_code failure;

@@ -41,7 +41,7 @@ struct Kind {
   bool has_verdict = true, has_features = true;
 };
 
-constexpr Kind kKinds[] = {
+const std::vector<Kind> kKinds = {
     {"0.1.0/run", "image", "0.1.0/gels.frag", false, false},  // a TorchScript module
     {"0.2.0/probe.safetensors", "image", "0.2.0/masks.frag", false},
     {"0.3.0/models/scratch", "image", "0.3.0/images/new", false},

@@ -2,6 +2,7 @@
 #include "trainer/auto/prepare/preparing_images.h"
 
 #include <algorithm>
+#include <array>
 #include <map>
 #include <set>
 #include <string_view>
@@ -122,8 +123,13 @@ SettledRecipe recipe_for_pixels(const DataRequest& request, const AskedRecipe& c
                                                          {"min_foreground", "0"}});
   if (recipe.labels.within_sources()) recipe.labels.min_share = 1;
   const AskedRecipe own(request.recipe, request.keys);
-  if (stated != recipe && (own.states("tile") || own.states("angles") || stated.leaves_out()))
-    tell_note("pixels need no tile, angles, min_detail or min_foreground; they are not used");
+  const bool states_tiles =
+      std::ranges::any_of(std::array{"tile", "overlap", "angles", "fit", "anchor"},
+                          [&](const char* key) { return own.states(key); });
+  if (stated != recipe && (states_tiles || stated.leaves_out()))
+    tell_note(
+        "pixels need no tile, overlap, angles, fit, anchor, min_detail or min_foreground; they are "
+        "not used");
   return {recipe, "each pixel has its own class"};
 }
 

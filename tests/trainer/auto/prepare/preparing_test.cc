@@ -210,8 +210,11 @@ TEST_CASE("an update repeats what the cut has said about a file") {
   dark.row16(5)[5] = 200;
   test::write_png(dir / "images/class0/dark.png", dark);
   const DataRequest request{.places = {dir / "images"}, .surveys_pixels = false};
-  for (int run = 0; run < 3; ++run)
-    CHECK_THAT(join(prepare_data(request, dir / "model").notes, " "), Contains("dark.png"));
+  for (int run = 0; run < 3; ++run) {
+    const Transcript told;
+    prepare_data(request, dir / "model");
+    CHECK_THAT(join(told.texts(Event::Kind::note), " "), Contains("dark.png"));
+  }
 }
 
 TEST_CASE("an update keeps the splits that it has drawn, and another recipe cuts again") {
