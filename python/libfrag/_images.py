@@ -40,7 +40,9 @@ def samples_of(
             f"has the type {array.dtype}, which does not tell which values are black and white; "
             "give them, as in value_range=(0, 1), or convert it to uint8 or uint16",
         )
-    return np.ascontiguousarray(array, np.uint8 if array.itemsize == 1 else np.uint16)
+    if array.itemsize == 1:
+        return np.ascontiguousarray(array, np.uint8)
+    return np.ascontiguousarray(array, np.uint16)
 
 
 def _refusal(name: str, problem: str) -> Error:

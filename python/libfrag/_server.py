@@ -9,7 +9,7 @@ import os
 import pathlib
 import threading
 import weakref
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import Any
 
 from . import _fragtrain
@@ -54,7 +54,7 @@ class Server:
         self._lock = threading.RLock()
         self._is_asking = False
         self._command: _fragtrain.Command | None = None
-        self._finalizer: weakref.finalize | None = None
+        self._finalizer: Callable[[], object] | None = None
 
     def start(self, listener: Listener) -> dict[str, Any]:
         """Returns the description of the model."""
@@ -129,7 +129,9 @@ def _end_if_own(command: _fragtrain.Command, owner: int) -> None:
 
 def _require_protocol(about: dict[str, Any]) -> None:
     if about["protocol"] != _PROTOCOL:
-        raise Error("fragtrain is of another release than this package; install equal ones", "usage")
+        raise Error(
+            "fragtrain is of another release than this package; install equal ones", "usage"
+        )
 
 
 def _next_answer(command: _fragtrain.Command, listener: Listener) -> dict[str, Any]:

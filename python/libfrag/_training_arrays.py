@@ -90,7 +90,9 @@ class LabelledArrays:
         return samples_of(self.images[i], f"image {i}", self.channel_axis, self.value_range)
 
     def _one_per_image(self, values: object, what: str) -> list[Any]:
-        listed = list(values) if isinstance(values, Iterable) and not isinstance(values, str) else []
+        listed = (
+            list(values) if isinstance(values, Iterable) and not isinstance(values, str) else []
+        )
         if len(listed) != len(self.images):
             raise Error(f"{len(self.images)} arrays need a list of as many {what}", "usage")
         return listed
@@ -106,7 +108,9 @@ class LabelledArrays:
         texts = [_text(one, "labels") for one in labels]
         numbers = self._numbers()
         if not numbers:
-            return {text: int(text) for text in texts} if all(map(str.isdecimal, texts)) else {}, texts
+            return {text: int(text) for text in texts} if all(
+                map(str.isdecimal, texts)
+            ) else {}, texts
         names = {name: name for name in numbers} | {str(n): name for name, n in numbers.items()}
         if strange := set(texts) - set(names):
             raise Error(f"classes has no name for the label {min(strange)}", "usage")

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""From a folder of images, or from arrays, to a classifier and a verdict, as `fragtrain auto` does."""
+"""From a folder or arrays to a classifier and a verdict, as `fragtrain auto` does."""
 
 from __future__ import annotations
 
@@ -47,7 +47,7 @@ class Auto:
     warnings: list[str]
     notes: list[str]
 
-    def load(self, **options: Any) -> Model:  # noqa: ANN401
+    def load(self, **options: Any) -> Model:
         """The model, ready to predict. The options are those of Model."""
         return Model(self.model, **options)
 

@@ -7,7 +7,7 @@ import sys
 import time
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
-from typing import Any, Self
+from typing import Any
 
 _PREFIXES = {"status": "note: ", "note": "note: ", "warning": "warning: "}
 _SECONDS_BETWEEN_LINES = 30  # of progress in a log
@@ -48,7 +48,7 @@ class Printer:
         self._patience = patience
         self._width = 0  # of the line of progress
 
-    def __enter__(self) -> Self:
+    def __enter__(self) -> Printer:
         return self
 
     def __exit__(self, *_: object) -> None:

@@ -7,7 +7,7 @@ import os
 import pathlib
 import warnings
 from collections.abc import Iterable, Mapping, Sequence
-from typing import Any, Self, overload
+from typing import Any, overload
 
 import numpy as np
 import numpy.typing as npt
@@ -68,7 +68,7 @@ class Model:
         self._colours: list[list[int]] = about["colours"]
 
     @classmethod
-    def load(cls, path: Path, **options: Any) -> Self:  # noqa: ANN401
+    def load(cls, path: Path, **options: Any) -> Model:
         """The same as Model(path, **options)."""
         return cls(path, **options)
 
@@ -101,13 +101,13 @@ class Model:
         channel_axis: of arrays, if it is not the last one.
         value_range: the values of black and white in arrays that are neither uint8 nor uint16, such
             as (0, 1). They become 0 and 65535.
-        groups: one for each array. A classifier of groups needs them, and sorts its results by them.
+        groups: one for each array. A classifier of groups needs them, and sorts its results so.
         maps: also return the class of each pixel, and the area fractions. Default: only for arrays
             with a classifier of pixels, which always returns the fractions.
         probability_maps: the same, with the probabilities of each pixel.
         features: also return what the last layer reads, as the mean over the image.
         map_folder: write pictures of the maps there, also for slides.
-        options: the others of `fragtrain predict`, such as views=8, shares=True or geojson="folder".
+        options: the others of `fragtrain predict`, such as views=8 or geojson="folder".
         """
         is_single = is_array(images)
         given: list[Any] = [images]
@@ -121,7 +121,9 @@ class Model:
         if paths and not (channel_axis is None and value_range is None and groups is None):
             problem = "channel_axis, value_range and groups are for arrays"
             raise Error(f"{problem}; for files, group is an expression that finds theirs", "usage")
-        names = [] if paths else ["image"] if is_single else [f"image {i}" for i in range(len(given))]
+        names = (
+            [] if paths else ["image"] if is_single else [f"image {i}" for i in range(len(given))]
+        )
         arrays = [
             samples_of(one, name, channel_axis, value_range)
             for one, name in zip(given, names, strict=False)
@@ -168,7 +170,7 @@ class Model:
         """Frees the model's memory. The next call loads it again."""
         self._server.close()
 
-    def __enter__(self) -> Self:
+    def __enter__(self) -> Model:
         return self
 
     def __exit__(self, *_: object) -> None:
@@ -221,7 +223,9 @@ class Model:
             fractions=np.array(one["shares"]) if one["shares"] else None,
             features=np.frombuffer(features, np.float32) if features else None,
             map=np.frombuffer(labels, np.int32).reshape(size) if labels else None,
-            probability_map=np.frombuffer(planes, np.float32).reshape(*size, -1) if planes else None,
+            probability_map=np.frombuffer(planes, np.float32).reshape(*size, -1)
+            if planes
+            else None,
             picture=bytes(picture),
             colours=self._colours,
         )

@@ -38,7 +38,9 @@ class FragtrainTest(unittest.TestCase):
         self.said = stack.enter_context(contextlib.redirect_stderr(io.StringIO()))
 
     def stand_in(self, output, events, status):
-        messages = "".join(f"{json.dumps(one) if isinstance(one, dict) else one}\n" for one in events)
+        messages = "".join(
+            f"{json.dumps(one) if isinstance(one, dict) else one}\n" for one in events
+        )
         program = self.folder / "fragtrain"
         program.write_text(
             f"#!{sys.executable}\nimport pathlib, sys\n"
@@ -60,7 +62,8 @@ class FragtrainTest(unittest.TestCase):
             )
         self.assertEqual(
             (self.folder / "words").read_text(),
-            "auto --events --json in --output=m --minutes=2 --only-split=train --angles=0,90 --force",
+            "auto --events --json in --output=m --minutes=2 --only-split=train "
+            "--angles=0,90 --force",
         )
         self.assertEqual(made.skipped, {"a/torn.png": "damaged"})
         self.assertEqual(made.choices, [libfrag.Choice("tile", "64 px", "it fits")])

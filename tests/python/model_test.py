@@ -40,7 +40,9 @@ def stripes(upright, seed, channels=5):
 class WithModels(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
-        cls.enterClassContext(contextlib.chdir(cls.enterClassContext(tempfile.TemporaryDirectory())))
+        cls.enterClassContext(
+            contextlib.chdir(cls.enterClassContext(tempfile.TemporaryDirectory()))
+        )
         path = BIN + os.pathsep + os.environ["PATH"]
         cls.enterClassContext(mock.patch.dict(os.environ, PATH=path))
         shutil.unpack_archive(STORED)
@@ -74,7 +76,9 @@ class WithModels(unittest.TestCase):
             np.testing.assert_array_equal(of_arrays.probabilities, of_files.probabilities)
             np.testing.assert_array_equal(of_arrays.features, of_files.features)
             self.assertEqual(len(np.unique(of_files.features, axis=0)), len(cases))
-            for one, other, array in zip(of_arrays.maps, of_files.maps, cases.values(), strict=True):
+            for one, other, array in zip(
+                of_arrays.maps, of_files.maps, cases.values(), strict=True
+            ):
                 np.testing.assert_array_equal(one, other)
                 self.assertEqual(one.shape, array.shape[:2])
         said = json.loads(program("fragtrain", "predict", "models/depths", "rgb.png", "--json"))
@@ -107,10 +111,14 @@ class WithModels(unittest.TestCase):
         self.assertTrue(np.isnan(one.unfamiliar))
         with warnings.catch_warnings(action="ignore"):
             (first, _) = libfrag.predict("models/patches", "images/new-steel")
-            tifffile.imwrite("pages.tif", np.zeros((2, 40, 40), np.float32), photometric="minisblack")
+            tifffile.imwrite(
+                "pages.tif", np.zeros((2, 40, 40), np.float32), photometric="minisblack"
+            )
             refused = libfrag.predict("models/patches", "pages.tif")
         self.assertEqual([(page.image, page.label) for page in refused], [("pages.tif", None)] * 2)
-        self.assertEqual((first.label, list(first.fractions.values())), (one.label, [*one.fractions]))
+        self.assertEqual(
+            (first.label, list(first.fractions.values())), (one.label, [*one.fractions])
+        )
 
     def test_it_evaluates_reports_and_exports(self):
         for model, images in (self.views, "images/new"), (self.pixels, "images/steel"):
@@ -126,7 +134,9 @@ class WithModels(unittest.TestCase):
         with libfrag.Model("models/depths", threads=1) as model:
             with self.assertWarnsRegex(UserWarning, "^as_cut has no effect"):
                 model.predict(TISSUE[:32, :40], as_cut=True)
-            self.assertIn("leave out angles and views", self.refusal(model.predict, "images", views=8))
+            self.assertIn(
+                "leave out angles and views", self.refusal(model.predict, "images", views=8)
+            )
             folder = Path(os.fsdecode(b"caf\xe9"))
             shutil.copytree("images/new/fine", folder)
             (folder / "torn.png").write_bytes(b"\x89PNG")
@@ -154,13 +164,18 @@ class WithModels(unittest.TestCase):
             np.testing.assert_array_equal(model.predict(image).probabilities, expected)
         shutil.copy("models/rounded/weights.safetensors", "own")
         self.assertIn("has changed", self.refusal(model.predict, image))
-        with libfrag.Model("models/depths", threads=1) as model, warnings.catch_warnings(action="ignore"):
+        with (
+            libfrag.Model("models/depths", threads=1) as model,
+            warnings.catch_warnings(action="ignore"),
+        ):
             with pickle.loads(pickle.dumps(model)) as copy:
                 np.testing.assert_array_equal(copy.predict(image).probabilities, expected)
 
     def test_the_trainer_may_be_elsewhere(self):
         with mock.patch.dict(os.environ, PATH="/nowhere"):
-            self.assertIn("needs the program fragtrain", self.refusal(libfrag.Model, "models/depths"))
+            self.assertIn(
+                "needs the program fragtrain", self.refusal(libfrag.Model, "models/depths")
+            )
             elsewhere = {"trainer": Path(BIN, "fragtrain")}
             self.assertIn("does not exist", self.refusal(libfrag.Model, "typo", **elsewhere))
 
