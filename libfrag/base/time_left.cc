@@ -32,15 +32,21 @@ void TimeLeft::advance(Phase phase, double share) {
 }
 
 void TimeLeft::end(Phase phase, double now) {
-  const auto ended = running_.extract(phase);
-  if (ended.empty() || ended.mapped().planned <= 0) return;
-  planned_ += ended.mapped().planned;
-  taken_ += now - ended.mapped().began;
+  const auto found = running_.find(phase);
+  if (found == running_.end()) return;
+  const Running ended = found->second;
+  if (ended.planned > 0) {
+    planned_ += ended.planned;
+    taken_ += now - ended.began;
+  } else {
+    unplanned_ += (now - ended.began) / pace(now);
+  }
+  running_.erase(found);
 }
 
 // The seconds here for one on the reference machine.
 double TimeLeft::pace(double now) const {
-  constexpr double kTrustInPlan = 5;  // seconds; it keeps a short phase from setting the pace
+  constexpr double kTrustInPlan = 1;  // seconds; it keeps a short phase from setting the pace
   double planned = planned_ + kTrustInPlan, taken = taken_ + kTrustInPlan;
   for (const auto& [phase, one] : running_) {
     if (one.planned <= 0 || one.share <= 0) continue;
@@ -62,15 +68,16 @@ std::optional<double> TimeLeft::seconds(double now) const {
   return left;
 }
 
-// What is missing is spread evenly over the time that is left, so a new estimate changes only the
-// speed of a bar.
 std::optional<double> TimeLeft::fraction(double now) {
-  constexpr double kMost = 0.99, kLeastLeft = 1;
+  constexpr double kMost = 0.99;
   const std::optional<double> left = seconds(now);
   if (!left) return std::nullopt;
-  const double passed = now - std::exchange(judged_, now);
-  fraction_ += (1 - fraction_) * passed / (passed + std::max(*left, kLeastLeft));
-  return std::min(fraction_, kMost);
+  const double factor = pace(now);
+  double done = planned_ + unplanned_;
+  for (const auto& [phase, one] : running_)
+    done += one.planned > 0 ? one.planned * one.share : (now - one.began) / factor;
+  if (done > 0) fraction_ = std::clamp(done / (done + *left / factor), fraction_, kMost);
+  return fraction_;
 }
 
 }  // namespace frag

@@ -33,7 +33,7 @@ class TimeLeft {
 
   // Absent until a phase is expected.
   std::optional<double> seconds(double now) const;
-  // Of the run. It never falls, and stays below 1.
+  // Of the work, so that a wrong pace does not change it. It never falls, and stays below 1.
   std::optional<double> fraction(double now);
 
  private:
@@ -45,8 +45,9 @@ class TimeLeft {
 
   std::vector<std::pair<std::string, double>> expected_;
   std::map<Phase, Running> running_;
-  double planned_ = 0, taken_ = 0;    // by the planned phases that have ended
-  double fraction_ = 0, judged_ = 0;  // and when that was estimated
+  double planned_ = 0, taken_ = 0;  // by the planned phases that have ended
+  double unplanned_ = 0;            // what the others have taken, in seconds of the plan
+  double fraction_ = 0;
 };
 
 }  // namespace frag

@@ -19,7 +19,7 @@ void write_to_errors(std::string_view text) {
   while (!text.empty()) {
     const ssize_t written = ::write(STDERR_FILENO, text.data(), text.size());
     if (written < 0 && errno == EINTR) continue;
-    if (written <= 0) return;  // nobody is left to tell
+    if (written <= 0) return;  // the reader has gone
     text.remove_prefix(static_cast<std::size_t>(written));
   }
 }

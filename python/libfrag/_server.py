@@ -76,7 +76,7 @@ class Server:
     def ask(
         self, request: dict[str, Any], arrays: Iterable[Samples], listener: Listener
     ) -> dict[str, Any]:
-        """Each of the answer's `images` has its `parts`: features, maps and picture."""
+        """Each of the answer's `images` has its `parts`: features, maps and thumbnail."""
         with self._turn():
             if self._command is None or self._command.process.poll() is not None:
                 self._end()

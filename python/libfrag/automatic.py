@@ -9,7 +9,7 @@ import os
 import pathlib
 import warnings
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any
 
 from . import _fragtrain
@@ -39,10 +39,10 @@ class Auto:
     dataset: str  # a folder, or where the given dataset is
     report: pathlib.Path
     classes: list[str]
-    choices: list[Choice]
-    views: Any  # as in the JSON of `fragtrain auto`
-    verdict: dict[str, Any]  # the same
-    verdict_text: str
+    choices: list[Choice] = field(repr=False)
+    views: Any = field(repr=False)  # as in the JSON of `fragtrain auto`
+    verdict: dict[str, Any] = field(repr=False)  # the same; load().verdict is typed
+    verdict_text: str = field(repr=False)
     skipped: dict[str, str]  # images that cannot be used, and why
     warnings: list[str]
     notes: list[str]

@@ -41,11 +41,11 @@ def in_notebook() -> bool:
 class Printer:
     """Prints events on sys.stderr. Progress is one line that changes, except in a log."""
 
-    def __init__(self, *, patience: float = 0, details: bool = False) -> None:
-        """patience: the seconds before any progress is shown."""
+    def __init__(self, *, delay: float = 0, details: bool = False) -> None:
+        """delay: the seconds before any progress is shown."""
         self._details = details
         self._began = self._printed = time.monotonic()
-        self._patience = patience
+        self._delay = delay
         self._width = 0  # of the line of progress
 
     def __enter__(self) -> Printer:
@@ -60,7 +60,7 @@ class Printer:
         now = time.monotonic()
         text = "".join(c if c.isprintable() or c in "\n\t" else ascii(c)[1:-1] for c in event.text)
         if event.kind == "progress":
-            if event.record.get("ended") or now - self._began < self._patience:
+            if event.record.get("ended") or now - self._began < self._delay:
                 return
             if in_notebook() or (sys.stderr and sys.stderr.isatty()):
                 self._show(" ".join(text.split())[:79])

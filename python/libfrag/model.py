@@ -21,6 +21,8 @@ from .events import Event, Listener, Printer, in_notebook
 from .results import SHOWN_IMAGES, Result, Results, Verdict
 
 _SECONDS_BEFORE_PROGRESS = 2
+_FLAGS = ("as_cut", "forget_sources", "shares")  # the only options that are True or False
+_FORMS = {".onnx": "onnx", ".pt": "torchscript", ".safetensors": "safetensors"}
 
 
 class Model:
@@ -99,14 +101,14 @@ class Model:
         pixel_size: in micrometres; the images are scaled to that in training. Default: what each
             file states.
         channel_axis: of arrays, if it is not the last one.
-        value_range: the values of black and white in arrays that are neither uint8 nor uint16, such
-            as (0, 1). They become 0 and 65535.
+        value_range: the values of black and white in arrays, such as (0, 1); they become 0 and
+            65535. It is needed unless the type is uint8 or uint16.
         groups: one for each array. A classifier of groups needs them, and sorts its results so.
         maps: also return the class of each pixel, and the area fractions. Default: only for arrays
             with a classifier of pixels, which always returns the fractions.
         probability_maps: the same, with the probabilities of each pixel.
         features: also return what the last layer reads, as the mean over the image.
-        map_folder: write pictures of the maps there, also for slides.
+        map_folder: write the maps as images there, also for slides.
         options: the others of `fragtrain predict`, such as views=8 or geojson="folder".
         """
         is_single = is_array(images)
@@ -135,8 +137,10 @@ class Model:
             "maps": bool(arrays and self.unit == "pixel" if maps is None else maps),
             "probability_maps": bool(probability_maps),
             "features": bool(features),
-            "pictures": SHOWN_IMAGES if in_notebook() else 0,
+            "thumbnails": SHOWN_IMAGES if in_notebook() else 0,
         }
+        if "map" in options:
+            raise Error('give maps=True for arrays, or map_folder="maps" for files', "usage")
         options = {"pixel_size": pixel_size, "map": map_folder, **options}
         results = self._results(self._ask("predict", paths, options, request, arrays))
         if arrays and results.left_out:
@@ -161,8 +165,15 @@ class Model:
         self._ask("report", _listed(images), {"output": page, **options})
         return pathlib.Path(page)
 
-    def export(self, file: Path, to: str = "onnx", *, forget_sources: bool = False) -> str:
-        """Writes "onnx", "torchscript" or "safetensors", and returns lines on the file's input."""
+    def export(self, file: Path, to: str | None = None, *, forget_sources: bool = False) -> str:
+        """Writes "onnx", "torchscript" or "safetensors", and returns lines on the file's input.
+
+        to: the form. Default: by the ending .onnx, .pt or .safetensors.
+        """
+        to = to or _FORMS.get(pathlib.Path(file).suffix.lower())
+        if to is None:
+            endings = ", ".join(_FORMS)
+            raise Error(f'let the name end in one of {endings}, or add to="onnx"', "usage")
         options = {"output": file, "to": to, "forget_sources": forget_sources}
         return str(self._ask("export", [], options)["text"])
 
@@ -187,6 +198,9 @@ class Model:
         more: Mapping[str, object] | None = None,
         arrays: Sequence[Samples] = (),
     ) -> dict[str, Any]:
+        for key, value in options.items():
+            if isinstance(value, bool) and key not in _FLAGS:  # else it would name a file "true"
+                raise Error(f"{key} takes a path or another value, not {value}", "usage")
         request = {
             "command": command,
             "places": list(map(wire_text, places)),
@@ -210,7 +224,7 @@ class Model:
         )
 
     def _result(self, one: Mapping[str, Any]) -> Result:
-        features, labels, planes, picture = one["parts"]
+        features, labels, planes, thumbnail = one["parts"]
         size = one["height"], one["width"]
         return Result(
             name=one["name"],
@@ -226,7 +240,7 @@ class Model:
             probability_map=np.frombuffer(planes, np.float32).reshape(*size, -1)
             if planes
             else None,
-            picture=bytes(picture),
+            thumbnail=bytes(thumbnail),
             colours=self._colours,
         )
 
@@ -235,7 +249,7 @@ class _Hearing:
     """The listener of one call. It warns after the call, because a warning may be an exception."""
 
     def __init__(self, own: Listener | None, *, of_arrays: bool = False) -> None:
-        self._own, self._printer = own, Printer(patience=_SECONDS_BEFORE_PROGRESS)
+        self._own, self._printer = own, Printer(delay=_SECONDS_BEFORE_PROGRESS)
         self._warned = {"note", "warning"} if of_arrays else {"note", "warning", "left_out"}
         self._remarks: list[str] = []
 
@@ -259,7 +273,10 @@ def _is_path(value: object) -> bool:
 
 
 def _listed(places: Path | Sequence[Path]) -> list[Path]:
-    return [places] if isinstance(places, (str, os.PathLike)) else list(places)
+    listed = [places] if isinstance(places, (str, os.PathLike)) else list(places)
+    if not all(map(_is_path, listed)):
+        raise Error("this takes the path of labelled images; for arrays, use predict()", "usage")
+    return listed
 
 
 def _describe(

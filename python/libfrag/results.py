@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""What a Model returns: predictions as arrays, and verdicts. A notebook shows them as pictures."""
+"""What a Model returns: predictions as arrays, and verdicts. A notebook shows them as figures."""
 
 from __future__ import annotations
 
@@ -88,8 +88,8 @@ class Result:
     features: npt.NDArray[np.float32] | None  # (features,)
     map: npt.NDArray[np.int32] | None  # (height, width), with numbers of classes
     probability_map: npt.NDArray[np.float32] | None  # (height, width, classes)
-    picture: bytes  # a small PNG file, or empty
-    colours: list[list[int]]  # red, green and blue of each class in that picture
+    thumbnail: bytes  # a small PNG file, or empty
+    colours: list[list[int]]  # red, green and blue of each class in that thumbnail
 
     def __repr__(self) -> str:
         of_area = "" if self.fractions is None else f", fractions {self.fractions.round(3)}"
@@ -97,22 +97,21 @@ class Result:
         return f"<libfrag.Result {self.name!r}: {self.label!r}, {numbers}>"
 
     def _repr_html_(self) -> str:
-        shares = self.probabilities if self.fractions is None else self.fractions
-        rows = [
-            f'<span style="color:rgb{tuple(self.colours[c])}">&#9632;</span> '
-            f"{html.escape(self.classes[c])} {100 * shares[c]:.1f}&nbsp;%"
-            for c in np.argsort(-shares, kind="stable")[:5]
-        ]
-        rows.insert(0, "probability:" if self.fractions is None else "area fraction:")
+        columns = [self.probabilities] + ([] if self.fractions is None else [self.fractions])
+        rows = ["probability:" if self.fractions is None else "probability, area:"]
+        for c in np.argsort(-self.probabilities, kind="stable")[:5]:
+            numbers = ", ".join(f"{100 * column[c]:.1f}&nbsp;%" for column in columns)
+            swatch = f'<span style="color:rgb{tuple(self.colours[c])}">&#9632;</span>'
+            rows.append(f"{swatch} {html.escape(self.classes[c])} {numbers}")
         if self.unfamiliar > 1:
             rows.append("<b>It is unlike the training images.</b>")
         elif self.check:
             rows.append("<b>Check this answer.</b>")
-        source = base64.b64encode(self.picture).decode()
+        source = base64.b64encode(self.thumbnail).decode()
         image = f'<img alt="" style="width:192px" src="data:image/png;base64,{source}">'
         return (
             '<figure style="display:inline-block;vertical-align:top;width:192px;margin:6px;'
-            f'overflow-wrap:anywhere">{image if self.picture else ""}<figcaption>'
+            f'overflow-wrap:anywhere">{image if self.thumbnail else ""}<figcaption>'
             f"{html.escape(self.name)}: <b>{html.escape(self.label)}</b><br>{'<br>'.join(rows)}"
             "</figcaption></figure>"
         )
@@ -127,7 +126,7 @@ class Results(Sequence[Result]):
     left_out: dict[str, str]  # files that could not be classified, and why
     notes: list[str]
     warnings: list[str]
-    unfamiliar_batch: bool  # so many images are unfamiliar that the verdict does not hold
+    unfamiliar_batch: bool  # too many images are unfamiliar for the verdict to hold
 
     def __len__(self) -> int:
         return len(self.all)

@@ -15,8 +15,9 @@ tar xf "$FRAG_SOURCE_DIR/tests/compatibility/0.4.0/stored.tar.xz" --wildcards '*
 blocks cpp | sed 's/\.output = arguments\[2\]/&, .from = "encoder"/' >main.cc
 blocks cmake >CMakeLists.txt
 blocks sh >commands.sh
-bash -eu commands.sh >commands.out 2>commands.err || fail "the commands fail: $(cat commands.{out,err})"
+bash -eu commands.sh >commands.out 2>commands.err ||
+  fail "the commands fail: $(cat commands.{out,err})"
 equal "$(tail -n 1 commands.out)" "$(blocks output)" "the last line"
 grep -q '^Verdict: ' commands.out || fail "it prints no verdict"
-diff <(frag predict model new | awk -F, 'NR > 1 { print $1 ": " $2 }') <(grep '\.png: ' commands.out) ||
-  fail "frag predict gives other classes"
+diff <(frag predict model new | awk -F, 'NR > 1 { print $1 ": " $2 }') \
+  <(grep '\.png: ' commands.out) || fail "frag predict gives other classes"

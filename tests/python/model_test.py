@@ -99,6 +99,8 @@ class WithModels(unittest.TestCase):
         self.assertIn("4 channels", self.refusal(predict, np.dstack([rgb, rgb[:, :, :1]])))
         self.assertIn("paths", self.refusal(predict, [rgb, "images/new"]))
         self.assertIn("Pillow", self.refusal(predict, Image.fromarray(rgb).convert("P")))
+        self.assertIn("maps=True", self.refusal(predict, rgb, map=True))
+        self.assertIn("takes a path", self.refusal(predict, rgb, geojson=True))
         expected = predict(rgb).probabilities
         for answer in predict(planes, channel_axis=0), predict(floats, value_range=(0, 1)):
             np.testing.assert_array_equal(answer.probabilities, expected)
@@ -129,6 +131,14 @@ class WithModels(unittest.TestCase):
             self.assertIn("Ours", model.report("page.html", images, title="Ours").read_text())
             self.assertIn("a.st", model.export("a.st", "safetensors", forget_sources=True))
         self.assertIn("filters", self.refusal(self.pixels.export, "a.onnx"))
+        self.assertIn(".safetensors", self.refusal(self.views.export, "model"))
+        self.pixels.export("a.safetensors")
+        self.assertIn("predict()", self.refusal(self.views.evaluate, [TISSUE]))
+        with (
+            libfrag.Model("a.safetensors", threads=1) as model,
+            warnings.catch_warnings(action="error"),
+        ):
+            model.evaluate("images/steel")
 
     def test_messages_name_keywords_and_become_warnings(self):
         with libfrag.Model("models/depths", threads=1) as model:
@@ -179,13 +189,13 @@ class WithModels(unittest.TestCase):
             elsewhere = {"trainer": Path(BIN, "fragtrain")}
             self.assertIn("does not exist", self.refusal(libfrag.Model, "typo", **elsewhere))
 
-    def test_a_notebook_gets_pictures_in_which_names_stay_text(self):
+    def test_a_notebook_gets_thumbnails_in_which_names_stay_text(self):
         shutil.copy("images/new-steel/0.png", "<b>.png")
         with mock.patch.dict(sys.modules, ipykernel=mock.Mock()):
             results = self.pixels.predict(["<b>.png"])
         Path("cell.html").write_text(results._repr_html_())
         self.assertIn("<b>.png", "".join(parse(Path("cell.html")).text))
-        self.assertEqual(Image.open(io.BytesIO(results[0].picture)).size, (80, 64))
+        self.assertEqual(Image.open(io.BytesIO(results[0].thumbnail)).size, (80, 64))
 
     def test_auto_learns_from_arrays_with_five_channels(self):
         arrays = [stripes(i % 2, i) for i in range(12)]

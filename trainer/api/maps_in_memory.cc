@@ -16,8 +16,8 @@
 namespace frag::trainer {
 namespace {
 
-// For each column or row of a map, that of the picture under its centre. They ascend, and may lie
-// outside the picture.
+// For each column or row of a map, that of the prepared image under its centre. They ascend, and
+// may lie outside it.
 using Axis = std::vector<std::int64_t>;
 
 Axis axis_of(std::int64_t count, double origin, double step) {
@@ -32,7 +32,7 @@ struct MapGrid {
   Axis columns, rows;
 
   // Calls visit(place in the map, x, y) for all pixels of the map that lie on this box of the
-  // picture.
+  // image.
   template <class Visit>
   void for_each_in(const Box& box, const Visit& visit) const {
     const auto index = [](const Axis& axis, std::int64_t place) {
@@ -133,13 +133,13 @@ void add_maps(Prediction& to, const Picture& picture, const PixelMap& pixels,
       });
 }
 
-std::string small_picture(const Picture& picture) {
+std::string thumbnail_of(const Picture& picture) {
   return encode_png(overview_for_page(picture));
 }
 
-std::string small_picture(const Picture& picture, const PicturePrediction& tiles) {
+std::string thumbnail_of(const Picture& picture, const PicturePrediction& tiles) {
   constexpr std::uint8_t kNoClass = 255;
-  if (tiles.mean.size() >= kNoClass) return small_picture(picture);
+  if (tiles.mean.size() >= kNoClass) return thumbnail_of(picture);
   const Image seen = overview_for_page(picture);
   const auto axis = [](std::int64_t count, std::int64_t edge) {
     return axis_of(count, 0, static_cast<double>(count) / static_cast<double>(edge));
@@ -156,7 +156,7 @@ std::string small_picture(const Picture& picture, const PicturePrediction& tiles
                                  tiles.mean.size()));
 }
 
-std::string small_picture(const Picture& picture, const PixelMap& pixels) {
+std::string thumbnail_of(const Picture& picture, const PixelMap& pixels) {
   const Image seen = overview_for_page(picture);
   return encode_png(
       with_classes(seen, pixels.labels.resized(seen.width(), seen.height()), pixels.pixels.size()));

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The maps and the small picture of a Prediction, from the classes of fragments or of pixels. Any
+// The maps and the thumbnail of a Prediction, from the classes of fragments or of pixels. Any
 // thread.
 #pragma once
 
@@ -25,8 +25,8 @@ void add_maps(Prediction& to, const Picture& picture, const PixelMap& pixels,
               bool with_probabilities);
 
 // PNG files. The image is shown as the model has cropped it.
-std::string small_picture(const Picture& picture);
-std::string small_picture(const Picture& picture, const PicturePrediction& tiles);
-std::string small_picture(const Picture& picture, const PixelMap& pixels);
+std::string thumbnail_of(const Picture& picture);
+std::string thumbnail_of(const Picture& picture, const PicturePrediction& tiles);
+std::string thumbnail_of(const Picture& picture, const PixelMap& pixels);
 
 }  // namespace frag::trainer

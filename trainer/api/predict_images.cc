@@ -39,7 +39,7 @@ class ImagePrediction final : public PredictRun {
  private:
   struct Group {
     Viewed viewed;
-    std::string picture;  // of its first image
+    std::string thumbnail;  // of its first image
   };
 
   void check_options() const;
@@ -153,13 +153,13 @@ void ImagePrediction::classify(const Picture& picture, std::future<Viewed> comin
     outlines = add_details(predictor_.map(picture, viewed, counter(picture, progress)), made);
   for (const PictureRemark& remark : viewed.remarks) remarks().add(picture.name, remark);
   if (!group_rule_) {
-    if (wants_picture() && made.picture.empty()) made.picture = small_picture(picture);
+    if (wants_thumbnail() && made.thumbnail.empty()) made.thumbnail = thumbnail_of(picture);
     return record(picture.name, viewed, std::move(made), outlines);
   }
   Group& group = groups_[made.group];
   group.viewed.append(viewed);
-  if (group.picture.empty() && groups_.size() <= options().pictures)
-    group.picture = small_picture(picture);
+  if (group.thumbnail.empty() && groups_.size() <= options().thumbnails)
+    group.thumbnail = thumbnail_of(picture);
 }
 
 // What the fragments of an image give besides its class. Returns the file of its outlines, if any.
@@ -178,7 +178,7 @@ std::filesystem::path ImagePrediction::add_details(const Predictor::Map& map, Pr
   }
   if (!options().shares && !wants_map()) return outlines;
   to.shares = area_shares(picture, tiles, called_.size());
-  if (wants_picture()) to.picture = small_picture(picture, tiles);
+  if (wants_thumbnail()) to.thumbnail = thumbnail_of(picture, tiles);
   if (!wants_map()) return outlines;
   const bool with_probabilities = options().probability_map;
   const std::string obstacle = obstacle_to_maps(picture, with_probabilities ? called_.size() : 0);
@@ -225,7 +225,7 @@ void ImagePrediction::remark_on_model() const {
 
 Json ImagePrediction::finish() {
   for (auto& [name, group] : groups_)
-    record(name, group.viewed, {.group = name, .picture = std::move(group.picture)});
+    record(name, group.viewed, {.group = name, .thumbnail = std::move(group.thumbnail)});
   if (fragments_) fragments_->commit();
   remark_on_model();
   Predictions& all = result();

@@ -135,7 +135,7 @@ class PixelPrediction final : public PredictRun {
                     .label = static_cast<std::uint32_t>(largest - map.pixels.begin()),
                     .probabilities = map.mean_probabilities,
                     .features = map.mean_features};
-    if (wants_picture()) made.picture = small_picture(picture, map);
+    if (wants_thumbnail()) made.thumbnail = thumbnail_of(picture, map);
     if (!wants_map()) return made;
     const std::string why_not = obstacle(picture);
     why_not.empty() ? add_maps(made, picture, map, options().probability_map)
@@ -177,9 +177,13 @@ class PixelPrediction final : public PredictRun {
       tell_remark({"in its test, this model was no better than a constant guess", true});
     if (points_) return;
     if (verdict.complete == 0) {
-      tell_remark({"this model's shares are untested; test and correct them with --points", true});
+      tell_remark(
+          {"this model's shares are untested; test and correct them with " + spelled("--points"),
+           true});
     } else if (std::ranges::count(verdict.warnings, "shares", &VerdictWarning::kind) > 0) {
-      tell_remark({"in its test, some shares were far off; correct them with --points", true});
+      tell_remark({"in its test, some of this model's shares were far off; correct them with " +
+                       spelled("--points"),
+                   true});
     }
   }
 

@@ -50,7 +50,7 @@ class PredictRun {
   Predictions& result() { return result_; }
 
   bool wants_map() const { return options_.map || options_.probability_map; }
-  bool wants_picture() const { return result_.images.size() < options_.pictures; }
+  bool wants_thumbnail() const { return result_.images.size() < options_.thumbnails; }
 
   // If `work` finds the image damaged, that is left out.
   void attempt(const Picture& picture, const std::function<void()>& work);

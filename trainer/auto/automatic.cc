@@ -55,7 +55,7 @@ void tell_time(const AutoRequest& request, const Workload& work, const Recipe& r
     const ViewBudget budget = plan_views(work, usual_encoder_costs(), seconds);
     needed = budget.seconds;
     expect_preparation(work);
-    expect_views(work, usual_encoder_costs(), budget, false);
+    expect_views(work, usual_encoder_costs(), budget, work.images.size());
   }
   if (const auto choice = explain_overtime(work, needed, seconds, is_known)) tell_choice(*choice);
 }

@@ -12,10 +12,10 @@ namespace frag::trainer {
 
 // Cutting, and finding the groups.
 void expect_preparation(const Workload& work);
-// The features of all views and their heads. A grid tells its own progress for the features.
+// The features of all views and their heads. `viewed` counts the images or fragments whose features
+// this machine computes.
 void expect_views(const Workload& work, const EncoderCosts& encoder, const ViewBudget& budget,
-                  bool on_grid);
-void expect_heads(const Workload& work, const EncoderCosts& encoder, std::size_t scales);
+                  std::size_t viewed);
 
 // A network that trains after the heads have been written.
 void expect_training(double seconds);

@@ -112,8 +112,11 @@ class EncoderLearner {
       : network_(network_for(*encoder, task)), task_(task) {
     if (chooses_depths()) network_.set_depths(network_.usual_depths());
     task.unit == Unit::fragment ? plan_for_fragments() : plan_for_images();
-    if (task.encoder.precision == Precision::automatic && int8_is_faster(network_.card()))
+    expect_phases();
+    if (task.encoder.precision == Precision::automatic && int8_is_faster(network_.card())) {
       tell_choice(try_eight_bits(network_, task.dataset, items_, budget_.whole()));
+      expect_phases();  // the trial was no part of them
+    }
     home_ = home_under_layers(*encoder, network_);
     encoder.reset();  // frees a copy of the weights
   }
@@ -161,6 +164,12 @@ class EncoderLearner {
 
   EncoderCosts encoder_costs() const { return costs_of(network_); }
 
+  void expect_phases() const {
+    const std::size_t viewed =
+        task_.unit == Unit::fragment ? items_.all.size() : task_.work.images.size();
+    expect_views(task_.work, encoder_costs(), budget_, task_.grid != nullptr ? 0 : viewed);
+  }
+
   void plan_for_images() {
     items_ = task_.unit == Unit::group ? group_items(task_.from) : image_items(task_.from);
     Workload work = task_.work;
@@ -179,7 +188,6 @@ class EncoderLearner {
                        " of memory; --depths usual takes them"});
       plan();
     }
-    expect_views(work, encoder_costs(), budget_, task_.grid != nullptr);
     tell_choice(explain_budget(budget_, task_.seconds));
     if (budget_.shrinks_input) tell_choice(explain_shrinking(budget_, network_.card().input));
   }
@@ -191,8 +199,6 @@ class EncoderLearner {
     budget_ = {.scales = {{.tile = 0, .input = costs.input}}, .roles = {ScaleRole::given}};
     const double expected =
         to_prepare + static_cast<double>(items_.all.size()) * seconds_of(budget_.whole(), costs);
-    expect_phase("embed", task_.grid != nullptr ? 0 : expected - to_prepare);
-    expect_heads(task_.work, costs, 1);
     tell_choice({"embed", count_of(items_.all.size(), "fragment"),
                  "spread over classes and images; about " + format_seconds(std::round(expected)) +
                      " on two cores"});

@@ -56,9 +56,9 @@ void set_action(cli::Command& command, std::function<void()> action) {
 
 void add_weights(cli::Command& command, std::string& weights) {
   command
-      .argument(
-          "weights", weights,
-          "Run folder (weights of the last epoch), or a weights file such as RUN/best.safetensors")
+      .argument("weights", weights,
+                "The model: the folder of auto or of a run (its last epoch), or a weights file "
+                "such as RUN/best.safetensors")
       .required();
 }
 

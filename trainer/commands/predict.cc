@@ -125,8 +125,8 @@ void add_predict(cli::Command& program) {
   command.flag("--json", arguments->options.json, "Print JSON");
   command.prints_data([arguments] { return arguments->options.table.empty(); });
   command.shows_details([] { return false; });
-  command.main_options(
-      {"--output", "--map", "--geojson", "--shares", "--fragments", "--points", "--device"});
+  command.main_options({"--output", "--map", "--geojson", "--shares", "--fragments", "--points",
+                        "--pixel-size", "--device"});
   set_action(command, [arguments] { run(*arguments); });
 }
 

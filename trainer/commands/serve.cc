@@ -169,7 +169,7 @@ class ModelServer {
           .map = json_get_or(request, "maps", false, kRequest),
           .probability_map = json_get_or(request, "probability_maps", false, kRequest),
           .features = json_get_or(request, "features", false, kRequest),
-          .pictures = json_get_or(request, "pictures", std::size_t{0}, kRequest)};
+          .thumbnails = json_get_or(request, "thumbnails", std::size_t{0}, kRequest)};
       add_predict_options(command, options);
       command.parse(words);
       send_predictions(images.empty() ? model_.predict(places, options)
@@ -204,7 +204,7 @@ class ModelServer {
       Json sizes = Json::array();
       for (const std::string_view part :
            {view_of_numbers(one.features), view_of_numbers(one.map),
-            view_of_numbers(one.probability_map), std::string_view(one.picture)}) {
+            view_of_numbers(one.probability_map), std::string_view(one.thumbnail)}) {
         sizes.push_back(parts.emplace_back(part).size());
       }
       images.push_back({{"name", one.name},

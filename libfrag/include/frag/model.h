@@ -31,7 +31,7 @@ namespace frag {
 
 // Chooses the device ("cpu", "cuda", "cuda:1", or "auto" for a GPU if one is usable) and the
 // threads (0: one per core) of the whole process. Call it before the first model is opened or
-// trained; without it, all cores of the processor compute. Errc::usage if that device cannot
+// trained. By default, all cores of the processor compute. Errc::usage if that device cannot
 // compute.
 void compute_on(const std::string& device, int threads = 0);
 
@@ -67,8 +67,9 @@ const char* name_of(Verdict::Grade grade);
 
 // ---- Predictions ----
 
-// An image in memory. It gets the answer of a TIFF file with these samples: 1 channel is grey, 3
-// are RGB, and any other number up to 16 are dyes. Samples have 8 or 16 bits with any of them.
+// An image in memory, as (height, width, channels); render.h has the layout. It gets the answer of
+// a plain TIFF file with these samples: 1 channel is grey, 3 are RGB, and any other number up to 16
+// are dyes. Samples have 8 or 16 bits with any of them.
 struct NamedPixels {
   std::string name;
   Pixels pixels;
@@ -90,8 +91,8 @@ struct PredictOptions {
   bool map = false;              // with the shares
   bool probability_map = false;  // with the map
   bool features = false;
-  std::size_t pictures = 0;  // for this many, from the first
-  bool json = false;         // for Predictions::json
+  std::size_t thumbnails = 0;  // for this many, from the first
+  bool json = false;           // for Predictions::json
 
   // Files and folders to write; empty: none.
   std::filesystem::path table{}, fragments_table{}, groups_table{}, points_table{};
@@ -127,16 +128,16 @@ struct Prediction {
   std::int64_t width = 0, height = 0;
   std::vector<std::int32_t> map{};       // (height, width)
   std::vector<float> probability_map{};  // (height, width, classes)
-  std::string picture{};                 // a small PNG file; tinted by class if there are shares
+  std::string thumbnail{};               // a small PNG file; tinted by class if there are shares
 };
 
 struct Predictions {
   std::vector<Prediction> images{};      // in the order of the input; groups are sorted by name
   std::vector<SkippedImage> left_out{};  // these could not be classified
   std::vector<std::string> notes{}, warnings{};  // as they were told as events
-  bool unfamiliar_batch = false;  // so many are unfamiliar that the verdict does not hold
-  std::string summary{};          // one line for people
-  std::string json{};             // as `fragtrain predict --json` prints it
+  bool unfamiliar_batch = false;                 // too many are unfamiliar for the verdict to hold
+  std::string summary{};                         // one line for people
+  std::string json{};                            // as `fragtrain predict --json` prints it
 };
 
 // ---- Tests on labelled images, reports and exports ----

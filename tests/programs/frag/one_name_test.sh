@@ -6,7 +6,8 @@ source "$(dirname "$0")/../lib.sh"
 tar xf "$FRAG_SOURCE_DIR/tests/compatibility/0.4.0/stored.tar.xz"
 
 expect 0 frag --help
-[[ $(grep -m1 -A1 '^Commands' <<<"$out") == *"  auto "* ]] || fail "the help does not begin with auto"
+[[ $(grep -m1 -A1 '^Commands' <<<"$out") == *"  auto "* ]] ||
+  fail "the help does not begin with auto"
 equal "$(fragtrain help --json | jq -c '.commands - ["doctor", "report"] | sort')" \
   "$(frag help --json | jq -c '.passed_on | sort')" "the commands that frag passes on"
 expect 0 frag auto -h
@@ -23,7 +24,8 @@ expect 0 env PATH=/nowhere FRAG_TRAINER_PATH="$FRAG_BIN_DIR/fragtrain" alone/fra
 # The table is named as a shell completes it.
 (echo path,class; cd images/gels && printf '%s\n' */*.png | sed 's|\(.*\)/.*|&,\1|') >labels.csv
 expect 0 frag --threads 1 auto images/gels -o model --from encoder --labels labels.csv
-[[ $out == *"labels   2 classes"*"Verdict: "*"95 % CI"*"next     frag predict model"* ]] || fail "$out"
+[[ $out == *"labels   2 classes"*"Verdict: "*"95 % CI"*"next     frag predict model"* ]] ||
+  fail "$out"
 [[ $out != *"ridge"* ]] || fail "a choice of the method is shown: $out"
 expect 0 fragtrain auto images/gels -o model --from encoder --labels ../../labels.csv --force \
   --verbose --threads 1
@@ -39,8 +41,8 @@ expect 0 frag plan images/steel/images --labels 'images/steel/masks/{stem}.png' 
 
 : >images/new/torn.png
 expect 8 frag predict model images/new --events
-equal "$(jq -rs 'map(select(.event == "left_out" or .event == "error") | .image // .code) | join(" ")' \
-  stderr)" "torn.png partial" "the events"
+told='map(select(.event == "left_out" or .event == "error") | .image // .code) | join(" ")'
+equal "$(jq -rs "$told" stderr)" "torn.png partial" "the events"
 equal "$(wc -l <stdout)" 9 "lines of the table"
 expect 2 frag cut --events --no-such-option
 equal "$(jq -r .code stderr)" usage "the event of a wrong option"

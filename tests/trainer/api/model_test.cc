@@ -104,7 +104,7 @@ TEST_CASE("every kind of model predicts, evaluates, reports and exports") {
   const Image image = real_part(91, 70);
   test::write_png(dir / "p1-0.png", image);
   const PredictOptions all{
-      .probability_map = !of_groups, .features = kind.has_features, .pictures = 1};
+      .probability_map = !of_groups, .features = kind.has_features, .thumbnails = 1};
   const Prediction of_file = model.predict({dir / "p1-0.png"}, all).images.at(0);
   const std::array images{in_memory(image)};
   const Prediction of_array = model.predict_pixels(images, all).images.at(0);
@@ -113,7 +113,7 @@ TEST_CASE("every kind of model predicts, evaluates, reports and exports") {
   CHECK(of_array.features == of_file.features);
   CHECK(of_array.map == of_file.map);
   CHECK(of_array.features.empty() == !kind.has_features);
-  CHECK(decode_image(of_array.picture).width() == 91);
+  CHECK(decode_image(of_array.thumbnail).width() == 91);
   CHECK(model.predict_pixels(images).images.at(0).probabilities == of_file.probabilities);
   if (!of_groups) check_maps(of_array, 91, 70);
 

@@ -123,9 +123,12 @@ SettledRecipe recipe_for_pixels(const DataRequest& request, const AskedRecipe& c
                                                          {"min_foreground", "0"}});
   if (recipe.labels.within_sources()) recipe.labels.min_share = 1;
   const AskedRecipe own(request.recipe, request.keys);
+  // The recipe file of an evaluation has the overlap, fit and anchor of its model.
   const bool states_tiles =
-      std::ranges::any_of(std::array{"tile", "overlap", "angles", "fit", "anchor"},
-                          [&](const char* key) { return own.states(key); });
+      own.states("tile") || own.states("angles") ||
+      std::ranges::any_of(std::array{"overlap", "stride", "fit", "anchor"}, [&](const char* key) {
+        return std::ranges::count(request.keys, key, &KeyText::first) > 0;
+      });
   if (stated != recipe && (states_tiles || stated.leaves_out()))
     tell_note(
         "pixels need no tile, overlap, angles, fit, anchor, min_detail or min_foreground; they are "

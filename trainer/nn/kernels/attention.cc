@@ -8,9 +8,9 @@
 
 #include "trainer/nn/kernels/kernels.h"
 #include "trainer/nn/kernels/onednn.h"
-#include "trainer/nn/kernels/trial.h"
 #include "trainer/nn/kernels/simd/token_loops.h"
 #include "trainer/nn/kernels/threads.h"
+#include "trainer/nn/kernels/trial.h"
 
 namespace frag::kernels {
 namespace {
