@@ -23,7 +23,7 @@ import numpy as np
 import tifffile
 from PIL import Image
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "aggregator"))
+sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "server/aggregator"))
 from boinc_project import Client, Scheduler, make_project
 from fragagg_process import Fragagg, call, request
 

@@ -22,7 +22,7 @@ import tempfile
 import time
 from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "aggregator"))
+sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "server/aggregator"))
 from boinc_project import Client, Scheduler, make_project
 from fragagg_process import Fragagg, call, request
 from programs import BIN, fragd, program, server

@@ -18,7 +18,7 @@ import threading
 import time
 from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "aggregator"))
+sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "server/aggregator"))
 from boinc_project import database, make_project
 from fragagg_process import Fragagg, call, job, request, weights_file
 from programs import BIN, program

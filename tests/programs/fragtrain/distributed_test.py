@@ -16,7 +16,7 @@ import numpy
 import torch
 from torch import nn
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "aggregator"))
+sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "server/aggregator"))
 from fragagg_process import Fragagg, call, request
 from ports import free_port
 from programs import BIN, fragd, program
