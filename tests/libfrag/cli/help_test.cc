@@ -86,7 +86,7 @@ Options:
   -f, --force  F
 
 More options:
-  -h, --help     Print this help and exit
+  -h, --help     Print this help and exit; -h shows only the first options
       --version  Print the version and exit
       --json     J
 
