@@ -31,6 +31,7 @@ class PredictRun {
  public:
   PredictRun(const PredictRun&) = delete;
   PredictRun& operator=(const PredictRun&) = delete;
+  virtual ~PredictRun() = default;
 
   Predictions run();
 
@@ -38,7 +39,6 @@ class PredictRun {
   // All three must outlive it. Errc::usage for an invalid option.
   PredictRun(const ModelCard& card, const PredictInput& input, const PredictOptions& options,
              bool of_pixels);
-  ~PredictRun() = default;
 
   const ModelCard& card() const { return card_; }
   const PredictInput& input() const { return input_; }

@@ -253,7 +253,7 @@ class EncoderLearner {
   }
 
   void explain(const HeadChoice& choice, const LearningSet& set) {
-    for (Choice& saving : explain_savings(choice, budget_)) tell_choice(std::move(saving));
+    for (const Choice& saving : explain_savings(choice, budget_)) tell_choice(saving);
     if (ModelCard card = network_.card(); !card.depths.empty()) {
       card.depths = depths_of(choice.compared.chosen);
       tell_choice(explain_depths(choice.compared, set, card));

@@ -9,6 +9,7 @@
 #include <string>
 
 #include "libfrag/dataset/folder.h"
+#include "trainer/auto/budget.h"
 #include "trainer/auto/learned.h"
 #include "trainer/encoders/embedding/encoder.h"
 #include "trainer/grid/grid.h"
