@@ -1,19 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "trainer/nn/kernels/simd/filter_order.h"
 
+#include <cstring>
+
 namespace frag::vectors {
 namespace {
 
 constexpr std::size_t kLanes = 4;
-using Four = float __attribute__((vector_size(kLanes * sizeof(float)), aligned(4), may_alias));
+// Rows begin at any address, and clang ignores a lower alignment in an alias. So they are copied.
+using Four = float __attribute__((vector_size(kLanes * sizeof(float))));
 
 // Writes the transpose of 4 x 4 numbers; rows are `from_step` and `to_step` apart.
 void transpose_four(const float* from, std::size_t from_step, float* to, std::size_t to_step) {
   const auto row = [&](std::size_t i) {
-    return *reinterpret_cast<const Four*>(from + i * from_step);
+    Four four{};
+    std::memcpy(&four, from + i * from_step, sizeof four);
+    return four;
   };
   const auto put = [&](std::size_t i, Four four) {
-    *reinterpret_cast<Four*>(to + i * to_step) = four;
+    std::memcpy(to + i * to_step, &four, sizeof four);
   };
   const Four a = row(0), b = row(1), c = row(2), d = row(3);
   const Four ab0 = __builtin_shufflevector(a, b, 0, 4, 1, 5),
