@@ -143,7 +143,9 @@ class ServerStep {
 
   void make(const Chunk& chunk, Workspace& space, std::vector<char>& slot) const {
     const TensorInfo& tensor = tensor_of(chunk);
-    if (tensor.kind == TensorKind::counter) {
+    if (tensor.kind == TensorKind::fixed) {
+      base_.read_into(tensor, chunk.first, chunk.count, slot.data());
+    } else if (tensor.kind == TensorKind::counter) {
       make_blocks<std::int64_t>(chunk, space, slot, &Rule::counter);
     } else if (tensor.kind == TensorKind::buffer) {
       make_blocks<float>(chunk, space, slot, &Rule::buffer);

@@ -82,6 +82,10 @@ std::string layout_mismatch(const TensorLayout& result, const TensorLayout& base
         return tensor_named(wanted.name) + " is there although the sparse tensors replace it";
       continue;
     }
+    if (wanted.kind == TensorKind::fixed) {
+      if (found != given.end()) return tensor_named(wanted.name) + " is there although it is fixed";
+      continue;
+    }
     if (found == given.end()) return tensor_named(wanted.name) + " is missing";
     if (std::string why = tensor_mismatch(*found->second, wanted); !why.empty()) return why;
     given.erase(found);

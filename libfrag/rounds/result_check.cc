@@ -74,7 +74,7 @@ class NumbersCheck {
   std::string run(const TensorLayout& base) {
     for (const TensorInfo& tensor : base.tensors) {
       const auto found = stored_.find(tensor.name);
-      if (found == stored_.end()) continue;  // it is in the sparse tensors
+      if (found == stored_.end()) continue;  // it is fixed, or in the sparse tensors
       if (std::string fault = floats(*found->second); !fault.empty()) return fault;
     }
     if (const auto found = stored_.find(kSparseSteps); found != stored_.end())

@@ -60,6 +60,10 @@ ResultReader::ResultReader(const std::filesystem::path& path, const TensorLayout
       scale_at += sizeof(float);
       continue;
     }
+    if (tensor.kind == TensorKind::fixed) {
+      places_.push_back({Place::Form::plain, file_.size()});  // nothing can be read there
+      continue;
+    }
     const TensorInfo& stored = *by_name.at(tensor.name);
     places_.push_back(
         {stored.dtype == DType::f16 ? Place::Form::halves : Place::Form::plain, stored.offset});

@@ -20,8 +20,8 @@
 //             "sparse.scales"   F32, kind parameter, [tensors that are replaced]
 //           An entry's change is its sign times the scale of its tensor.
 //
-// Buffers are always F32 and counters I64. Weights themselves have only F32 and I64 tensors, and no
-// names that begin with "sparse.".
+// Buffers are always F32 and counters I64, and fixed tensors are left out. Weights themselves have
+// only F32 and I64 tensors, and no names that begin with "sparse.".
 //
 // Immutable after construction: any number of threads may read.
 #pragma once
@@ -53,7 +53,7 @@ class ResultReader {
   ResultReader(const std::filesystem::path& path, const TensorLayout& base);
 
   // Reads elements [first, first + out.size()) of tensor number `tensor` of the base, which must
-  // hold floats. Errc::io, or Errc::bad_input if the indices are not in order.
+  // hold floats and not be fixed. Errc::io, or Errc::bad_input if the indices are not in order.
   void read(std::size_t tensor, std::uint64_t first, std::span<float> out) const;
   // The same for a counter.
   void read(std::size_t tensor, std::uint64_t first, std::span<std::int64_t> out) const;

@@ -22,6 +22,7 @@ class ResultTensors {
   }
   // Rounds parameters if the width is half.
   void add(TensorInfo tensor, const TensorNumbers& numbers, Width width) {
+    if (tensor.kind == TensorKind::fixed) return;
     if (width == Width::full || tensor.kind != TensorKind::parameter)
       return add(tensor, bytes_of(numbers));
     tensor.dtype = DType::f16;

@@ -82,7 +82,9 @@ std::string size_text(double size) {
 
 ChangeMeter::ChangeMeter(const std::filesystem::path& weights) : weights_(weights) {
   for (const TensorInfo& tensor : weights_.layout().tensors) {
-    const double norm = distance_of(tensor, reader_of(weights_, tensor), kZeros);
+    const double norm = tensor.kind == TensorKind::fixed
+                            ? 0
+                            : distance_of(tensor, reader_of(weights_, tensor), kZeros);
     scales_.push_back({.name = tensor.name,
                        .norm = norm,
                        .unit = std::max(norm, std::sqrt(static_cast<double>(tensor.elements()))),
@@ -96,6 +98,10 @@ TensorChanges ChangeMeter::measure(const std::filesystem::path& result, double f
   TensorChanges changes;
   for (std::size_t i = 0; i < scales_.size(); ++i) {
     const TensorInfo& tensor = weights_.layout().tensors[i];
+    if (tensor.kind == TensorKind::fixed) {
+      changes.sizes.push_back(0);
+      continue;
+    }
     const bool is_change = tensor.kind == TensorKind::parameter, has_sign = !is_variance(tensor);
     bool is_invalid = false;
     const auto read = [&](std::uint64_t first, auto block) {

@@ -13,7 +13,7 @@ namespace {
 
 using Type = TrainValue::Type;
 
-constexpr std::int64_t kMostCount = 1'000'000;
+constexpr std::int64_t kMostCount = 1'000'000, kLargestRank = 256;
 
 template <class Member>
 auto written(Member TrainSpec::*member) {
@@ -149,7 +149,7 @@ std::vector<TrainKey> table() {
        .value = number(&S::learning_rate, 0, 1e6),
        .help = "Learning rate",
        .usual = "the model's, lower for adam, adamw and adagrad; a tenth with learned weights, for "
-                "vit a hundredth",
+                "vit without adapters a hundredth",
        .alias = "lr"},
       {.name = "momentum",
        .value = number(&S::momentum, 0, 1),
@@ -223,7 +223,8 @@ std::vector<TrainKey> table() {
        .help = "Random changes to each fragment: none, or a comma-separated list of mirror, "
                "alternate (mirror every second time), turns (quarter turns and mirroring), rotate "
                "(any angle), shift (by up to 2 px), light, blur, "
-               "noise, colour (of the stain) and erase (a rectangle); light:0.3 sets a strength",
+               "noise, colour (each channel's density), stain (mixes them, as laboratories differ) "
+               "and erase (a rectangle); light:0.3 sets a strength",
        .value_name = "LIST"},
       {.name = "pad",
        .value = truth(&S::pad),
@@ -235,6 +236,12 @@ std::vector<TrainKey> table() {
        .help =
            "Keep the weights of the first N stages, or of the backbone: all layers but the last",
        .value_name = "N|backbone"},
+      {.name = "adapters",
+       .value = integer(&S::adapters, 0, kLargestRank),
+       .help =
+           "Rank of low-rank adapters (LoRA) for a transformer's blocks that are not frozen. Only "
+           "they and the last layer learn and travel in each round; 0: all weights do",
+       .jobs_only = true},
       {.name = "keep_statistics",
        .value = truth(&S::keep_statistics),
        .help = "Keep the running statistics of batch norms",

@@ -94,6 +94,7 @@ struct TrainSpec {
   double logit_adjustment = 0;
   bool onward = false;
   bool pad = false;
+  std::int64_t adapters = 0;  // their rank
 
   bool operator==(const TrainSpec&) const = default;
 

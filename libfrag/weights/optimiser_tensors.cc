@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "libfrag/weights/adapters.h"
+
 namespace frag::rounds {
 
 bool is_of_optimiser(std::string_view name) {
@@ -27,7 +29,7 @@ ModelWeights trained_network(ModelWeights version) {
     network.layout.tensors.push_back(tensor);
     network.numbers.push_back(std::move(version.of(wanted)));
   }
-  return network;
+  return with_merged_adapters(std::move(network));
 }
 
 }  // namespace frag::rounds

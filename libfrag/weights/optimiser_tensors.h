@@ -21,8 +21,8 @@ bool is_of_optimiser(std::string_view name);  // by either prefix
 // Whether a version holds moving averages of its parameters.
 bool has_averages(const TensorLayout& version);
 
-// The network that a version stands for: without the optimizer's memory, and with the moving
-// averages as its parameters if it has any.
+// The network that a version stands for: without the optimizer's memory, with the moving
+// averages as its parameters if it has any, and with its adapters merged (adapters.h).
 ModelWeights trained_network(ModelWeights version);
 
 }  // namespace frag::rounds

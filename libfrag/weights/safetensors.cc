@@ -38,9 +38,10 @@ TensorKind default_kind(DType dtype) {
   return kDTypeKinds[static_cast<std::size_t>(dtype)];
 }
 
-// Buffers are floats, like parameters. Every other kind has its own type.
+// Buffers and fixed tensors are floats, like parameters. Every other kind has its own type.
 bool goes_with(TensorKind kind, DType dtype) {
-  return kind == TensorKind::buffer ? dtype == DType::f32 : kind == default_kind(dtype);
+  return kind == TensorKind::buffer || kind == TensorKind::fixed ? dtype == DType::f32
+                                                                 : kind == default_kind(dtype);
 }
 
 std::uint64_t unsigned_of(const Json& value, const std::string& what) {
@@ -119,8 +120,8 @@ void order_and_check(TensorLayout& layout, std::uint64_t data_start) {
 }
 
 void set_kind(TensorInfo& tensor, const Json& value) {
-  for (const TensorKind kind :
-       {TensorKind::parameter, TensorKind::buffer, TensorKind::counter, TensorKind::index}) {
+  for (const TensorKind kind : {TensorKind::parameter, TensorKind::buffer, TensorKind::counter,
+                                TensorKind::index, TensorKind::fixed}) {
     if (value == name_of(kind)) {
       tensor.kind = kind;
       if (!goes_with(kind, tensor.dtype)) {
@@ -183,6 +184,8 @@ const char* name_of(TensorKind kind) {
       return "counter";
     case TensorKind::index:
       return "index";
+    case TensorKind::fixed:
+      return "fixed";
   }
   return "?";
 }
@@ -236,7 +239,8 @@ TensorLayout parse_layout(std::string_view head, std::uint64_t file_bytes) {
 
 std::string make_header(std::vector<TensorInfo>& tensors, const Json& card, const Json& report) {
   std::stable_sort(tensors.begin(), tensors.end(), [](const TensorInfo& a, const TensorInfo& b) {
-    return width_of(a.dtype) > width_of(b.dtype);
+    return std::pair(width_of(a.dtype), a.kind != TensorKind::fixed) >
+           std::pair(width_of(b.dtype), b.kind != TensorKind::fixed);
   });
   Json::object_t entries;
   Json kinds = Json::object();

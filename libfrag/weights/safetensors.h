@@ -4,10 +4,10 @@
 // bytes of the tensors.
 //
 // The layout is that of Python's `safetensors`. Our additions are in "__metadata__": "frag" holds a
-// JSON text {"kinds": {NAME: "parameter"|"buffer"|"counter"}, "card": {...}, "report": {...}}. A
-// tensor without a kind is a parameter if it holds floats and a counter if it holds integers; no
-// other combination is allowed. Files come from untrusted senders, so reading is strict: no gaps or
-// overlaps, sizes must match shapes, and names must be unique.
+// JSON text {"kinds": {NAME: "parameter"|"buffer"|"counter"|"fixed"}, "card": {...}, "report":
+// {...}}. A tensor without a kind is a parameter if it holds floats and a counter if it holds
+// integers; only buffers and fixed tensors hold floats too. Files come from untrusted senders, so
+// reading is strict: no gaps or overlaps, sizes must match shapes, and names must be unique.
 //
 // All functions are pure and may be called from any thread. Numbers are little-endian, and so must
 // the host be.
@@ -29,6 +29,7 @@ enum class TensorKind {
   buffer,     // statistics: sent as an absolute value; plain mean
   counter,    // integers: sent as an absolute value; maximum
   index,      // in a sparse result: the positions of the changes
+  fixed,      // floats that a job never changes; results leave them out
 };
 
 // Weights have f32 and i64; only results also have the others (result_reader.h).
@@ -74,7 +75,8 @@ TensorLayout parse_layout(std::string_view head, std::uint64_t file_bytes);
 
 // Makes the header for these tensors and sets each tensor's offset and bytes. Sorts `tensors` (i64
 // first, otherwise in the given order), because the format has no gaps and each tensor must be
-// aligned to its element size. Write the numbers in the new order.
+// aligned to its element size. Fixed tensors come last, so that all that changes is one range of
+// bytes. Write the numbers in the new order.
 std::string make_header(std::vector<TensorInfo>& tensors, const Json& card,
                         const Json& report = nullptr);
 

@@ -70,7 +70,7 @@ AutoRequest auto_request(const TrainOptions& options) {
       .from_scratch = options.from_scratch,
       .target_accuracy = options.target_accuracy,
       .natural_frequencies = options.natural_frequencies,
-      .trains = options.minutes || !options.invitation.empty(),
+      .has_time = options.minutes || !options.invitation.empty(),
       .invitation = options.invitation,
       .history = options.history,
       .per_image = options.per == "image"};

@@ -40,7 +40,9 @@ namespace {
 
 constexpr std::size_t kFoldsFromScratch = 3;  // each trains a network
 constexpr std::uint64_t kMostFragmentItems = 3000;
-// If a network may train, the views get half of the time, but no less than this.
+// Unless the user has given time, tuning gets this share of that of the views which it replaces.
+constexpr double kShareOfSpared = 0.75;
+// If the encoder may be tuned, the views get half of the time, but no less than this.
 constexpr double kSecondsOfViewsAlone = 1800;
 
 // Cutting and grouping many images takes minutes, so this comes before them. Unless the usual
@@ -126,16 +128,17 @@ class AutoRun {
     if (!data_.label_files.empty())
       of_shares_ = test_fragment_shares(learned.classifier, {data_, from_.sources});
     tell_choice({"device", compute_device(), reason_for_device()});
-    const bool trains = has_time_to_train(learned);
+    const double seconds = seconds_to_train(learned);
+    const bool trains = seconds > 0;
     if (!trains) expect_phase("training", 0);
     if (trains) begin_training(request_.model, request_.data.command);
     MadeClassifier made = write_model(learned, all_rows(learned.items.all.size()));
     if (trains) {
-      tell_status(request_.model.string() +
-                  " can be used now. A network trains to improve it; if you stop that, the same "
-                  "command continues");
-      const double seconds = seconds_ - learned.planned_seconds;
-      expect_phase("training", grid_ ? 0 : seconds);
+      tell_status(
+          request_.model.string() +
+          " can be used now. The encoder is tuned to improve it; if you stop that, the same "
+          "command continues");
+
       made = write_model(learned, stage_->run(learned, seconds, key_));
     }
     if (grid_) grid_->finish();
@@ -340,31 +343,51 @@ class AutoRun {
             request_.encoder.input.has_value()};
   }
 
-  void consider_training(Unit unit, bool upright) {
-    if (!request_.trains) return;
-    if (unit != Unit::image)
-      return tell_choice({"training", "none", "a network is trained only for one class per image"});
+  // Unless the user has given time, few images need no excuse.
+  void consider_training(const Encoder& encoder, const Workload& work, Unit unit,
+                         AskedViews asked) {
+    const auto decline = [&](const std::string& why) {
+      stage_.reset();
+      if (request_.has_time) tell_choice({"training", "none", why});
+    };
+    if (unit != Unit::image) return decline("the encoder is tuned only for one class per image");
     Items items = image_items(from_);
     items.folds = folds_of_heads(items, request_.seed);
     std::optional<HeldBack> held =
         can_be_measured(items) ? hold_back(items, request_.seed) : std::nullopt;
     if (!held) {
-      return tell_choice({"training", "none",
-                          "to judge a network besides the heads, it takes about 1,000 groups"});
+      return decline("to judge a tuned encoder, a third of the images at most must give " +
+                     count_of(kLeastHeldBackImages, "image") + " of " +
+                     count_of(kLeastHeldBackGroups, "group"));
     }
     stage_.emplace(NetworkTask{*data_.folder, std::move(items), std::move(*held),
-                               request_.model / kModelTraining, request_.seed, upright,
-                               request_.natural_frequencies, grid_.get()});
+                               request_.model / kModelTraining, request_.seed, asked,
+                               request_.natural_frequencies, grid_.get()},
+                   encoder);
+    if (!stage_->has_enough_images())
+      return decline("tuning the encoder gains only from about 500 images or fragments on");
+    key_ = key_of(encoder, asked);
+    const double needed = stage_->seconds_before(work) + stage_->least_seconds();
+    if (needed > seconds_ && !stage_->has_begun(key_)) tell_lack_of_time(needed);
   }
 
-  bool has_time_to_train(const Learned& learned) {
-    if (!stage_) return false;
-    const double needed = learned.planned_seconds + stage_->least_seconds();
-    if (needed <= seconds_ || stage_->has_begun(key_)) return true;
+  void tell_lack_of_time(double needed) {
+    stage_.reset();
     tell_choice({"training", "none",
-                 "there is no time for a network besides the heads; give at least --minutes " +
+                 "there is no time to tune the encoder; give at least --minutes " +
                      format_fixed(std::ceil(request_.minutes * needed / seconds_), 0)});
-    return false;
+  }
+
+  // 0: the encoder is not tuned.
+  double seconds_to_train(const Learned& learned) {
+    if (!stage_ || !learned.wants_tuning) return 0;
+    const double least = stage_->least_seconds(), left = seconds_ - learned.planned_seconds;
+    if (learned.spared_seconds)
+      return std::max(least, request_.has_time ? left : kShareOfSpared * *learned.spared_seconds);
+    if ((request_.has_time && left >= least) || stage_->has_begun(key_))
+      return std::max(least, left);
+    tell_lack_of_time(std::max(seconds_, learned.planned_seconds + least));
+    return 0;
   }
 
   // All that decides the first stage, but for the number of workers.
@@ -374,7 +397,8 @@ class AutoRun {
                            request_.seed, request_.minutes, request_.natural_frequencies,
                            asked.tile, asked.upright, encoder.pretrained().digest, encoder.model(),
                            encoder.shape().edge, asked.input, wanted.pooling, wanted.depths,
-                           name_of(wanted.precision), grid_ != nullptr, data_.unknown_specimens}
+                           name_of(wanted.precision), grid_ != nullptr, data_.unknown_specimens,
+                           request_.has_time}
                           .dump());
   }
 
@@ -394,9 +418,8 @@ class AutoRun {
       tell_choice({"expect", "classes as frequent as here", "as --frequencies says"});
     const AskedViews asked = asked_views(unit);
     count_workers();
-    consider_training(unit, asked.upright);
+    consider_training(*encoder, work, unit, asked);
     if (stage_) {
-      key_ = key_of(*encoder, asked);
       if (auto kept = kept_first_stage(request_.model, key_, stage_->items()))
         return std::move(*kept);
     }
@@ -407,17 +430,18 @@ class AutoRun {
     } else if (grid_) {
       std::vector<CopiedSource> sources;
       for (const std::uint32_t source : from_.sources) sources.push_back({source});
-      on_grid = &copy.emplace(*data_.folder, sources, CopiedFragments::as_cut);
+      on_grid = &copy.emplace(*data_.folder, sources, std::nullopt);
     }
     const double seconds =
         stage_ ? std::max(std::min(seconds_, kSecondsOfViewsAlone), seconds_ / 2) : seconds_;
-    if (stage_ && !grid_) expect_training(seconds_ / 2);
+    if (stage_ && !grid_ && request_.has_time) expect_training(seconds_ / 2);
     const std::size_t earlier_choices = choices_in(told_).size();
     Learned learned = learn_with_encoder(
         std::move(encoder),
         {*data_.folder, from_, work, unit, seconds, request_.seed, request_.encoder, asked,
-         data_.image_groups, request_.natural_frequencies, grid_.get(), on_grid});
-    if (stage_) {
+         data_.image_groups, request_.natural_frequencies, grid_.get(), on_grid,
+         stage_ ? std::optional(stage_->offer(request_.has_time)) : std::nullopt});
+    if (learned.wants_tuning) {
       const std::vector<Choice> all = choices_in(told_);
       keep_first_stage(request_.model, key_, learned, std::span(all).subspan(earlier_choices));
     }
@@ -522,7 +546,7 @@ class AutoRun {
   SeenCounts seen_;
   std::optional<VerdictWarning> of_shares_;
   double seconds_ = 60 * request_.minutes;  // of two cores, with those of the grid's workers
-  std::optional<NetworkStage> stage_;       // if a network may train
+  std::optional<NetworkStage> stage_;       // if the encoder may be tuned
   std::string key_;                         // of the first stage, then
 };
 

@@ -26,10 +26,10 @@ struct AutoRequest {
   bool from_scratch = false;  // without an encoder
   double target_accuracy = kUsualTargetAccuracy;  // as in Trial
   bool natural_frequencies = false;               // it expects classes as frequent as in training
-  bool trains = false;                            // a network too, if images and time allow it
-  std::filesystem::path invitation = {};          // to the grid that computes; empty: none
-  std::filesystem::path history = {};             // of the labels; empty: it is unknown
-  bool per_image = false;                         // the user has asked for that
+  bool has_time = false;  // the user has given `minutes` or a grid, so tuning may take all of it
+  std::filesystem::path invitation = {};  // to the grid that computes; empty: none
+  std::filesystem::path history = {};     // of the labels; empty: it is unknown
+  bool per_image = false;                 // the user has asked for that
 };
 
 struct MadeClassifier {

@@ -79,7 +79,7 @@ std::vector<Wish> wishes_for(const Workload& work, const EncoderCosts& encoder, 
   return wishes;
 }
 
-// The inputs for the whole image, ascending. The smaller ones still have all of its pixels.
+// The inputs for the whole image, ascending. The smaller ones still have nearly all of its pixels.
 std::vector<std::int64_t> inputs_for(const Workload& work, const EncoderCosts& encoder,
                                      AskedViews asked) {
   std::vector<std::int64_t> inputs{encoder.input};
@@ -87,7 +87,7 @@ std::vector<std::int64_t> inputs_for(const Workload& work, const EncoderCosts& e
   const ImageSize size = median_size(work.images);
   for (const std::int64_t quarters : {3, 2}) {
     const std::int64_t input = encoder.input_near(encoder.input * quarters / 4);
-    if (input < inputs.front() && input >= std::max(size.width, size.height))
+    if (input < inputs.front() && 8 * input >= 7 * std::max(size.width, size.height))
       inputs.insert(inputs.begin(), input);
   }
   return inputs;

@@ -39,6 +39,8 @@ std::string reason_of(Spared spared, std::size_t part) {
       return "cheaper views tell all classes apart; to search for small regions, give --tile";
     case Spared::no_gain_on_part:
       return "no gain in a trial on " + format_count(part) + " of the items";
+    case Spared::for_tuning:
+      return "its time goes to tuning the encoder";
   }
   return {};
 }
@@ -102,7 +104,21 @@ std::vector<Choice> explain_savings(const HeadChoice& choice, const ViewBudget& 
   } else if (tried_rotated) {
     all.push_back({"examples", "none rotated", "they do not lower the held-out loss"});
   }
+  if (const auto& shortcut = choice.compared.chosen.shortcut) {
+    all.push_back({"shortcut",
+                   "further views only if the whole image gives no class " +
+                       format_fixed(100 * shortcut->probability, 0) + " %",
+                   "that saves time in predictions, and the held-out answers are as good"});
+  }
   return all;
+}
+
+Choice explain_tuning(bool tunes, std::optional<double> error) {
+  if (!error) return {"training", "none", "no image can be held out to judge that"};
+  const std::string trial = "the first view of the frozen encoder is wrong for " +
+                            format_fixed(100 * *error, 0) + " % of the images in a trial";
+  if (tunes) return {"method", "tune the encoder", trial};
+  return {"training", "none", trial + ", which leaves little to gain"};
 }
 
 Choice explain_scales(const Comparison& choice, const std::vector<ViewScale>& scales) {

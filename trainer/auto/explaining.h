@@ -23,6 +23,8 @@ Choice explain_shrinking(const ViewBudget& budget, std::int64_t usual);
 
 // `budget` has the scales of the LearningSet. These lines say which were computed, and why.
 std::vector<Choice> explain_savings(const HeadChoice& choice, const ViewBudget& budget);
+// `error` as error_of_first_view() gives it.
+Choice explain_tuning(bool tunes, std::optional<double> error);
 Choice explain_scales(const Comparison& choice, const std::vector<ViewScale>& scales);
 Choice explain_heads(const Comparison& choice, const std::vector<ViewScale>& scales);
 // `card` has the chosen depths.

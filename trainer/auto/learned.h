@@ -21,6 +21,8 @@ struct Learned {
   std::optional<double> seconds_per_image{};  // as in Verdict
   double planned_seconds = 0;                 // of two cores, for all that it has computed
   std::vector<float> without_similar{};       // as in Trial
+  bool wants_tuning = false;                  // by the TuningOffer that it had
+  std::optional<double> spared_seconds{};     // of the views that it left out for that
 };
 
 }  // namespace frag::trainer

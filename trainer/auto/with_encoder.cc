@@ -81,7 +81,8 @@ std::string group_expression(const Recipe& recipe) {
   return recipe.group.empty() && in_labels ? recipe.labels.expression : recipe.group;
 }
 
-// On the chosen scales and depths, because predictions compute no others.
+// On the chosen scales and depths, because predictions compute no others; with a shortcut,
+// on the first scale.
 std::optional<Familiarity> familiarity_of(const LearningSet& set, const Candidate& chosen,
                                           Unit unit) {
   // The images of a group may be copies, and a direction for each group would reveal them.
@@ -90,7 +91,8 @@ std::optional<Familiarity> familiarity_of(const LearningSet& set, const Candidat
   const FeatureRange range = set.features_of(chosen.depths());
   std::vector<std::vector<float>> joined(set.folds.size());
   for (std::size_t i = 0; i < joined.size(); ++i) {
-    for (const Member& member : chosen.members)
+    for (const Member& member :
+         std::span(chosen.members).first(chosen.shortcut ? 1 : chosen.members.size()))
       std::ranges::copy(range.of(set.scales[member.scale].mean(i)), std::back_inserter(joined[i]));
   }
   return fit_familiarity({.classes = set.labels.classes,
@@ -132,6 +134,7 @@ class EncoderLearner {
     LearningSet set = learning_set();
     set.embed = std::bind_front(&ItemEmbedder::embed, &embedder);
 
+    const bool wants_tuning = consider_tuning(set);
     HeadChoice choice = choose_heads(set, all_rows(items_.all.size()));
     const Candidate& chosen = choice.compared.chosen;
     explain(choice, set);
@@ -141,6 +144,7 @@ class EncoderLearner {
     std::vector<float> by_image = measure_by_image(set);
     keeper.finish();
     const double planned = planned_seconds(set);
+    const auto spared = set.first_alone ? std::optional(budget_.seconds - planned) : std::nullopt;
 
     // Until here, a fold could ask for more features of all depths.
     if (!network_.card().depths.empty()) network_.set_depths(depths_of(chosen));
@@ -157,10 +161,23 @@ class EncoderLearner {
             std::move(by_image),
             seconds,
             planned,
-            std::move(without_similar)};
+            std::move(without_similar),
+            wants_tuning,
+            spared};
   }
 
  private:
+  bool consider_tuning(LearningSet& set) const {
+    if (!task_.tuning) return false;
+    const std::optional<double> error = error_of_first_view(set, task_.tuning->rows);
+    const bool tunes = error && *error >= task_.tuning->least_error;
+    tell_choice(explain_tuning(tunes, error));
+    set.first_alone = tunes && *error >= task_.tuning->error_to_spare;
+    // A tuned network sees every image, and is joined with the answers of all scales.
+    if (tunes) set.may_cut_short = false;
+    return tunes;
+  }
+
   bool chooses_depths() const {
     return task_.encoder.depths.empty() && task_.encoder.pooling.empty();
   }
@@ -236,7 +253,8 @@ class EncoderLearner {
                     .groups = {},
                     .folds = items_.folds,
                     .attended = attended_,
-                    .chooses_depths = task_.encoder.depths.empty()};
+                    .chooses_depths = task_.encoder.depths.empty(),
+                    .may_cut_short = task_.unit == Unit::image};
     for (std::size_t scale = 0; scale < budget_.scales.size(); ++scale) {
       set.scales.emplace_back(static_cast<std::size_t>(network_.feature_count()),
                               scale == attended_ ? Bags::Keeping::views : Bags::Keeping::means);
@@ -313,6 +331,7 @@ class EncoderLearner {
       plan.scales.back().attention = std::ssize(choice.heads[i].attention.score);
       plan.scales.back().logistic = member.kind == HeadKind::logistic;
     }
+    plan.shortcut = choice.compared.chosen.shortcut;
     return plan;
   }
 

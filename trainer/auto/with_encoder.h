@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 
@@ -15,6 +16,13 @@
 #include "trainer/grid/grid.h"
 
 namespace frag::trainer {
+
+// The encoder can be tuned afterwards, if the first view makes enough mistakes.
+struct TuningOffer {
+  ItemRows rows;              // whose labels may decide that
+  double least_error = 0;     // from which on it is tuned
+  double error_to_spare = 1;  // from which on the time of further views goes to that
+};
 
 struct EncoderTask {
   const DatasetFolder& dataset;
@@ -30,6 +38,7 @@ struct EncoderTask {
   // Both or none: the grid that computes the features, and what it has of the dataset.
   Grid* grid = nullptr;
   const GridData* on_grid = nullptr;
+  std::optional<TuningOffer> tuning{};
 };
 
 // Those in which learn_with_encoder() measures.

@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "libfrag/base/file.h"
+#include "libfrag/weights/adapters.h"
 #include "libfrag/weights/optimiser_tensors.h"
 #include "trainer/commands/aggregator_access.h"
 #include "trainer/commands/commands.h"
@@ -25,10 +26,11 @@ struct StatusArguments {
   bool watch = false;
 };
 
-// Other programs would not know that the moving averages are the result.
+// Other programs would not know that the moving averages are the result, or how to apply adapters.
 std::string for_use(std::string version) {
   rounds::WeightsFile file = rounds::parse_weights(std::move(version));
-  if (!rounds::has_averages(file.layout)) return std::move(file.file);
+  if (!rounds::has_averages(file.layout) && rounds::adapters_in(file.layout).empty())
+    return std::move(file.file);
   return rounds::write_weights(rounds::trained_network(rounds::read_weights(file)));
 }
 

@@ -26,7 +26,8 @@ enum class Purpose : std::uint64_t {
   colour,
   erase,
   shift,
-  angle
+  angle,
+  stain
 };
 
 SplitMix64 stream_for(std::uint64_t seed, Purpose purpose) {
@@ -38,12 +39,13 @@ struct Strength {
   double Augmentation::*value;
   double usual, most;
 };
-constexpr std::array<Strength, 6> kStrengths{{{"light", &Augmentation::light, 0.2, 1},
+constexpr std::array<Strength, 7> kStrengths{{{"light", &Augmentation::light, 0.2, 1},
                                               {"blur", &Augmentation::blur, 1, 100},
                                               {"noise", &Augmentation::noise, 0.05, 1},
                                               {"colour", &Augmentation::colour, 0.2, 1},
                                               {"erase", &Augmentation::erase, 0.25, 1},
-                                              {"shift", &Augmentation::shift, 2, 100}}};
+                                              {"shift", &Augmentation::shift, 2, 100},
+                                              {"stain", &Augmentation::stain, 0.15, 1}}};
 
 struct Switch {
   const char* word;
@@ -59,7 +61,8 @@ constexpr std::array<Switch, 4> kSwitches{{{"mirror", &Augmentation::mirror},
       Errc::usage,
       "--augment " + std::string(text) + ": " + why +
           "; use none, or a comma-separated list of mirror, alternate, turns, rotate, shift, "
-          "light, blur, noise, colour and erase, optionally with a strength, as in light:0.3");
+          "light, blur, noise, colour, stain and erase, optionally with a strength, as in "
+          "light:0.3");
 }
 
 double strength_of(const Strength& strength, const std::string& number, std::string_view text) {
@@ -198,6 +201,37 @@ void change_colour(Image& pixels, double strength, SplitMix64 stream) {
   }
 }
 
+void change_stain(Image& pixels, double strength, SplitMix64 stream) {
+  // Deviations, as multiples of the strength.
+  constexpr double kOfAll = 4.0 / 3, kOfMixing = 1.0 / 3, kOfOffset = 4.0 / 15;
+  if (pixels.channels() != 3) return;
+  const auto normal = [&](double deviation) {
+    return strength * deviation * normal_quantiles()[stream.below(normal_quantiles().size())];
+  };
+  // Densities add up where levels multiply, so each pair of channels has a table of factors.
+  const double of_all = std::exp(normal(kOfAll));
+  std::array<std::array<std::array<float, 256>, 3>, 3> factors;
+  for (std::size_t to = 0; to < 3; ++to) {
+    const double own = 1 + normal(1), white = 256 * std::exp(normal(kOfOffset));
+    for (std::size_t from = 0; from < 3; ++from) {
+      const double exponent = of_all * (normal(kOfMixing) + (from == to ? own : 0));
+      for (std::size_t level = 0; level < 256; ++level) {
+        const double share = std::pow(static_cast<double>(level + 1) / 256, exponent);
+        factors[to][from][level] = static_cast<float>(from == to ? white * share : share);
+      }
+    }
+  }
+  for (std::int64_t y = 0; y < pixels.height(); ++y) {
+    std::uint8_t* pixel = pixels.row(y);
+    for (std::int64_t x = 0; x < pixels.width(); ++x, pixel += 3) {
+      const std::uint8_t red = pixel[0], green = pixel[1], blue = pixel[2];
+      for (std::size_t to = 0; to < 3; ++to)
+        pixel[to] = rounded<std::uint8_t>(
+            factors[to][0][red] * factors[to][1][green] * factors[to][2][blue] - 1);
+    }
+  }
+}
+
 void erase_rectangle(Image& pixels, double probability, double grey, SplitMix64 stream) {
   if (stream.uniform() >= probability) return;
   const double area = 0.02 + 0.31 * stream.uniform();
@@ -243,6 +277,8 @@ void change_together(Image& pixels, const Augmentation& augmentation, std::uint6
   const LevelRange range = range_of(pixels);
   if (augmentation.colour > 0)
     change_colour(pixels, augmentation.colour, stream_for(seed, Purpose::colour));
+  if (augmentation.stain > 0)
+    change_stain(pixels, augmentation.stain, stream_for(seed, Purpose::stain));
   if (augmentation.blur > 0) {
     pixels = gaussian_blur(pixels, augmentation.blur * stream_for(seed, Purpose::blur).uniform());
   }

@@ -30,6 +30,10 @@ struct Augmentation {
   // Each channel's optical density is multiplied by a factor of its own in 1 +- colour, like a
   // stain that is stronger or weaker. Only for colour images.
   double colour = 0;
+  // The optical densities are mixed by a random matrix, as the stains and scanners of laboratories
+  // differ (Tellez et al. 2019). This is the deviation of each channel's factor. Only for colour
+  // images.
+  double stain = 0;
   // The probability of a grey rectangle over 2 to 33 % of the fragment (Zhong et al., "Random
   // erasing data augmentation", 2020).
   double erase = 0;
@@ -39,14 +43,14 @@ struct Augmentation {
   bool alternate = false;
 
   bool changes_pixels() const {
-    return light > 0 || blur > 0 || noise > 0 || colour > 0 || erase > 0 || shift > 0;
+    return light > 0 || blur > 0 || noise > 0 || colour > 0 || stain > 0 || erase > 0 || shift > 0;
   }
   bool operator==(const Augmentation&) const = default;
 };
 
 // Parses comma-separated words, with an optional strength after a colon: "turns",
 // "mirror,light:0.3,noise", "none". Default strengths: light 0.2, blur 1, noise 0.05, colour 0.2,
-// erase 0.25, shift 2. Throws Errc::usage that lists the words.
+// stain 0.15, erase 0.25, shift 2. Throws Errc::usage that lists the words.
 Augmentation parse_augmentation(std::string_view text);
 
 // The inverse of parse_augmentation, with every strength stated; "none" if nothing is on.
@@ -67,8 +71,8 @@ std::uint8_t alternating_symmetry(std::uint64_t seed, std::uint64_t fragment, st
 // Moved to the right and down. The gap is filled with the mirror image of what borders on it.
 Image shifted(const Image& pixels, std::int64_t right, std::int64_t down);
 
-// Shifts, then applies colour, blur, light and noise, as a stain and then a camera would; erases
-// last.
+// Shifts, then applies colour, stain, blur, light and noise, as a stain and then a camera would;
+// erases last.
 void change_pixels(Image& pixels, const Augmentation& augmentation, std::uint64_t seed);
 
 }  // namespace frag::trainer

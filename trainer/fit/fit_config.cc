@@ -87,7 +87,9 @@ Json with_defaults_of_model(Json given, const ModelInfo& model, bool learned) {
   for (const auto& [key, value] : model.settings.items()) fill(given, key.c_str(), value);
   const TrainSpec chosen{.optimizer = optimiser_in(given)};
   const UsualRates usual = usual_rates(chosen.optimizer, model);
-  const double share = model.name == kTransformer ? kLearnedShare * kLearnedShare : kLearnedShare;
+  // Adapters begin at zero, and must move further than the weights of a transformer may.
+  const bool is_delicate = model.name == kTransformer && given.value("adapters", Json(0)) == 0;
+  const double share = is_delicate ? kLearnedShare * kLearnedShare : kLearnedShare;
   fill(given, "batch", model.batch);
   fill(given, "learning_rate", usual.learning_rate * (learned ? share : 1));
   fill(given, "momentum", chosen.has_momentum() ? usual.momentum : 0.0);

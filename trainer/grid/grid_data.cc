@@ -11,7 +11,7 @@
 namespace frag::trainer {
 
 GridData::GridData(const DatasetFolder& dataset, const std::vector<CopiedSource>& sources,
-                   CopiedFragments fragments, const std::filesystem::path& folder)
+                   const CopiedFragments& fragments, const std::filesystem::path& folder)
     : original_(dataset) {
   make_copy(dataset, sources, fragments, folder);
 }
@@ -34,11 +34,11 @@ GridData::GridData(const std::vector<std::string>& places, const SourceStore& st
     if (splits.empty() || std::ranges::count(splits, store.catalog().sources().split(i)) > 0)
       sources.push_back({i});
   }
-  make_copy(*dataset, sources, CopiedFragments::as_cut, {});
+  make_copy(*dataset, sources, std::nullopt, {});
 }
 
 void GridData::make_copy(const DatasetFolder& dataset, const std::vector<CopiedSource>& sources,
-                         CopiedFragments fragments, std::filesystem::path folder) {
+                         const CopiedFragments& fragments, std::filesystem::path folder) {
   path_ = dataset.path();
   const bool lasts = !folder.empty();
   if (lasts) announce({folder});

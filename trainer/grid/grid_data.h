@@ -20,7 +20,7 @@ class GridData {
   // Copies these sources into `folder`, or else into one that lasts as long as this object. The
   // dataset must outlive it. Errors as write_nameless_copy().
   GridData(const DatasetFolder& dataset, const std::vector<CopiedSource>& sources,
-           CopiedFragments fragments, const std::filesystem::path& folder = {});
+           const CopiedFragments& fragments, const std::filesystem::path& folder = {});
   // The dataset that `places` gave, or these splits of it. Errc::usage for tars.
   GridData(const std::vector<std::string>& places, const SourceStore& store,
            const std::vector<std::string>& splits);
@@ -41,7 +41,7 @@ class GridData {
 
  private:
   void make_copy(const DatasetFolder& dataset, const std::vector<CopiedSource>& sources,
-                 CopiedFragments fragments, std::filesystem::path folder);
+                 const CopiedFragments& fragments, std::filesystem::path folder);
 
   const SourceStore& original_;
   std::filesystem::path path_;

@@ -43,10 +43,12 @@ bool fits(const Viewed& viewed, const Picture& picture, const Classifier& classi
   const auto is_whole = [classes](const ViewOutputs& scale) {
     return !scale.attention.empty() && scale.logits.size() == scale.attention.size() * classes;
   };
+  const bool is_cut_short = !card.views.empty() && is_whole(viewed.scales.front()) &&
+                            takes_shortcut(viewed.scales.front(), card.views.shortcut);
   const bool has_its_views =
       card.views.empty() ? views == picture.tiles.size() &&
                                (viewed.unfamiliar.empty() || viewed.unfamiliar.size() == views)
-                         : std::ranges::all_of(viewed.scales, is_whole) &&
+                         : (is_cut_short || std::ranges::all_of(viewed.scales, is_whole)) &&
                                views == viewed.scales[card.views.shown()].attention.size();
   return has_its_views && viewed.probabilities.size() == views * classes &&
          viewed.feature_sums.size() == card.views.encoded() * width &&

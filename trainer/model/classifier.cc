@@ -35,7 +35,7 @@ void for_each_tensor(Owner& classifier, std::int64_t rank, const Visit& visit) {
   if (auto& familiarity = classifier.familiarity) {
     const std::int64_t width =
         classifier.network.feature_count() *
-        std::max<std::int64_t>(1, static_cast<std::int64_t>(card.views.encoded()));
+        std::max<std::int64_t>(1, static_cast<std::int64_t>(card.views.always_encoded()));
     visit({.name = kFamiliarMean, .shape = {width}}, familiarity->mean);
     visit({.name = kFamiliarScale, .shape = {width}}, familiarity->scale);
     visit({.name = kFamiliarDirections, .shape = {rank, width}}, familiarity->directions);

@@ -23,8 +23,8 @@ struct Classifier {
   // With views, its own last layer is that of the first scale.
   Network network;
   std::vector<ViewHead> heads = {};  // in the order of the card's scales
-  // Of a fragment's features, or of the encoder's mean features of each scale, joined. If it is
-  // absent, the card's textures tell what is unfamiliar.
+  // Of a fragment's features, or of the encoder's mean features of each scale that it always sees,
+  // joined. If it is absent, the card's textures tell what is unfamiliar.
   std::optional<Familiarity> familiarity = {};
   std::optional<Network> trained = {};  // of the last scale, if that has a network of its own
 

@@ -45,6 +45,11 @@ Tiling view_grid(std::int64_t width, std::int64_t height, std::int64_t tile) {
   return {width, height, upright, spec};
 }
 
+Tiling view_grid(std::int64_t width, std::int64_t height, const ViewScale& scale) {
+  if (!scale.central || scale.tile == 0) return view_grid(width, height, scale.tile);
+  return {width, height, std::array{Angle()}, central_tiles(std::min({scale.tile, width, height}))};
+}
+
 std::vector<std::uint64_t> kept_tiles(const Catalog& catalog, std::uint32_t source,
                                       std::size_t angle) {
   const Tiling& tiling = catalog.tiling(source);
@@ -93,7 +98,8 @@ std::vector<std::uint64_t> some_tiles(std::span<const std::uint64_t> tiles, std:
 
 std::vector<std::uint64_t> views_among(std::span<const std::uint64_t> tiles,
                                        const ViewScale& scale) {
-  if (scale.tile > 0 || scale.network.is_null()) return some_tiles(tiles, scale.most);
+  const bool repeats = scale.tile == 0 || (scale.central && std::ssize(tiles) < scale.most);
+  if (!repeats || scale.network.is_null()) return some_tiles(tiles, scale.most);
   std::vector<std::uint64_t> turns(static_cast<std::size_t>(scale.most));
   std::iota(turns.begin(), turns.end(), 0);
   return turns;

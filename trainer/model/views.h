@@ -17,6 +17,12 @@ namespace frag::trainer {
 // The upright grid for tiles of that edge; 0: the whole image. Tiles overlap as little as they can,
 // and shrink to the shorter edge of a smaller image.
 Tiling view_grid(std::int64_t width, std::int64_t height, std::int64_t tile);
+// The same for that scale, whose tiles may be central.
+Tiling view_grid(std::int64_t width, std::int64_t height, const ViewScale& scale);
+// Side by side, as many as fit.
+inline TilingSpec central_tiles(std::int64_t tile) {
+  return {.fit = Fit::largest, .tile = tile, .stride = tile, .anchor = Anchor::center};
+}
 
 // The numbers of a source's fragments that have a class, at the angle with that index.
 std::vector<std::uint64_t> kept_tiles(const Catalog& catalog, std::uint32_t source,
@@ -30,7 +36,8 @@ std::vector<std::uint64_t> tiles_within(const Tiling& grid, const Tiling& fragme
 // At most `most` of the tiles, from all parts of the list, in their order.
 std::vector<std::uint64_t> some_tiles(std::span<const std::uint64_t> tiles, std::int64_t most);
 
-// The same for the views of that scale. A network of its own sees a whole image in `most` turns.
+// The same for the views of that scale. A network of its own sees a whole image, or fewer central
+// tiles, in `most` turns.
 std::vector<std::uint64_t> views_among(std::span<const std::uint64_t> tiles,
                                        const ViewScale& scale);
 

@@ -15,6 +15,7 @@
 #include "trainer/data/texture.h"
 #include "trainer/evaluation/metrics/probabilities.h"
 #include "trainer/nn/compute_impl.h"
+#include "trainer/nn/models/adapters.h"
 #include "trainer/nn/models/initial.h"
 #include "trainer/nn/models/layers.h"
 #include "trainer/nn/models/script.h"
@@ -137,8 +138,11 @@ FragmentSet moved_diagonally(const FragmentSet& set, std::int64_t pixels) {
 // Every tensor of the model with its name, parameters first; they share the model's storage.
 std::vector<NamedTensor> tensors_of(const models::Model& model) {
   std::vector<NamedTensor> all;
+  const std::set<std::string> fixed = models::fixed_parameters(model);
   for (const auto& item : model.named_parameters()) {
-    all.push_back(named_tensor(item.key(), item.value(), TensorKind::parameter));
+    all.push_back(
+        named_tensor(item.key(), item.value(),
+                     fixed.contains(item.key()) ? TensorKind::fixed : TensorKind::parameter));
   }
   for (const auto& item : model.named_buffers()) {
     const bool counter = !item.value().is_floating_point();
@@ -219,6 +223,26 @@ ModelCard make_card(const std::string& model, const Catalog& catalog, const Frag
   return card;
 }
 
+std::int64_t input_near(const ModelCard& card, std::int64_t wanted) {
+  constexpr std::int64_t kUsualStride = 32;
+  const models::Kind& kind = kind_of(card, "model card");
+  if (kind.fixed_input || wanted == card.input) return card.input;
+  const bool has_patches = card.model == kTransformer;
+  const std::int64_t step = has_patches ? card.transformer.patch : kUsualStride;
+  return std::max((wanted + step / 2) / step * step, has_patches ? step : kind.smallest_input);
+}
+
+std::int64_t operations_of(const ModelCard& card, std::int64_t edge) {
+  models::Shape shape = model_shape(card);
+  shape.input = edge;
+  return measure(kind_of(card, "model card"), shape, card.depths).operations;
+}
+
+std::int64_t stages_of(const ModelCard& card) {
+  const models::ShapeOnly no_numbers;
+  return std::ssize(kind_of(card, "model card").build(model_shape(card))->stages());
+}
+
 std::set<std::string> head_tensors(const ModelCard& card) {
   if (card.model == kTorchScript) return {};
   const models::ShapeOnly no_numbers;
@@ -277,6 +301,10 @@ Network::Network(ModelCard card, const rounds::ModelWeights& weights, const std:
                  const ModuleFile* module) {
   const models::Undrawn undrawn;
   impl_ = std::make_unique<Impl>(std::move(card), what, module);
+  const std::string lacking =
+      models::add_adapters(*impl_->model, rounds::adapters_in(weights.layout));
+  if (!lacking.empty())
+    throw Error(Errc::bad_input, what + ": the model takes no adapter at " + in_quotes(lacking));
   load(weights, what);
 }
 
@@ -318,6 +346,26 @@ void Network::fit_to(const FragmentSet& sample) {
     while (next < sample.size() && indices.size() < kBatch) indices.push_back(next++);
     return indices.empty() ? at::Tensor() : impl_->tensor_of(sample, indices);
   });
+}
+
+void Network::add_adapters(const TrainSpec& spec, std::uint64_t seed) {
+  if (card().model != kTransformer)
+    throw Error(Errc::usage,
+                "adapters are for transformers, not for " + card().model + "; leave them out");
+  const rounds::Adapters wanted =
+      spec.freeze == kBackbone ? rounds::Adapters()
+                               : models::adapters_for(*impl_->model, spec.freeze, spec.adapters);
+  if (wanted.empty())
+    throw Error(Errc::usage,
+                "freeze leaves no block for adapters; freeze fewer stages, or leave adapters out");
+  impl_->unpack();
+  at::manual_seed(seed);
+  if (!models::add_adapters(*impl_->model, wanted).empty())
+    throw Error(Errc::internal, "the network has adapters already");
+}
+
+rounds::Adapters Network::adapters() const {
+  return models::adapters_of(*impl_->model);
 }
 
 void Network::load(const rounds::ModelWeights& weights, const std::string& what) {
@@ -363,21 +411,6 @@ std::int64_t Network::feature_count() const {
 std::vector<float> Network::features(const FragmentSet& set) {
   return impl_->rows_of(set, 0, static_cast<std::size_t>(feature_count()), &models::Model::features,
                         Network::Impl::Filling::whole_batches);
-}
-
-std::int64_t Network::input_near(std::int64_t wanted) const {
-  constexpr std::int64_t kUsualStride = 32;
-  const models::Kind& kind = kind_of(card(), "model card");
-  if (kind.fixed_input || wanted == card().input) return card().input;
-  const bool has_patches = card().model == kTransformer;
-  const std::int64_t step = has_patches ? card().transformer.patch : kUsualStride;
-  return std::max((wanted + step / 2) / step * step, has_patches ? step : kind.smallest_input);
-}
-
-std::int64_t Network::operations(std::int64_t edge) const {
-  models::Shape shape = model_shape(card());
-  shape.input = edge;
-  return measure(kind_of(card(), "model card"), shape, card().depths).operations;
 }
 
 std::vector<float> Network::logits_of(std::span<const float> features) const {

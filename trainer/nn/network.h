@@ -15,6 +15,7 @@
 #include <string>
 #include <vector>
 
+#include "libfrag/weights/adapters.h"
 #include "libfrag/weights/model_weights.h"
 #include "trainer/data/batch.h"
 #include "trainer/data/fragment_set.h"
@@ -64,6 +65,12 @@ std::int64_t parameter_count(const std::string& model, std::int64_t channels, st
 // uses.
 ModelCard make_card(const std::string& model, const Catalog& catalog, const FragmentSet& sample);
 ModelCard make_card(const ModuleFile& module, const Catalog& catalog, const FragmentSet& sample);
+
+// As the functions of a Network with that card.
+std::int64_t input_near(const ModelCard& card, std::int64_t wanted);
+std::int64_t operations_of(const ModelCard& card, std::int64_t edge);
+// The number of its stages, as `freeze` counts them.
+std::int64_t stages_of(const ModelCard& card);
 
 // The names of the tensors that depend on the number of classes. A TorchScript module has none.
 std::set<std::string> head_tensors(const ModelCard& card);
@@ -117,6 +124,12 @@ class Network {
   // Completes random weights: fits the layers that follow from the data, if the model has any.
   // `sample` is not empty, and holds training fragments only.
   void fit_to(const FragmentSet& sample);
+  // Gives the blocks that `spec` does not freeze adapters of its rank, which change nothing yet.
+  // All other weights but the last layer are then fixed. Errc::usage if that leaves none, or unless
+  // it is a transformer.
+  void add_adapters(const TrainSpec& spec, std::uint64_t seed);
+  // Those, or the ones in the weights that it was created from.
+  rounds::Adapters adapters() const;
   // Replaces the weights; errors as above.
   void load(const rounds::ModelWeights& weights, const std::string& what);
 
@@ -166,9 +179,9 @@ class Network {
   static constexpr std::int64_t kEnoughSideBySide = 8;
   void side_by_side(std::size_t count, const std::function<void(std::size_t)>& work);
   // The edge nearest to `wanted` that the layers before the head can take.
-  std::int64_t input_near(std::int64_t wanted) const;
+  std::int64_t input_near(std::int64_t wanted) const { return trainer::input_near(card(), wanted); }
   // Their multiply-adds for one input of such an edge.
-  std::int64_t operations(std::int64_t edge) const;
+  std::int64_t operations(std::int64_t edge) const { return operations_of(card(), edge); }
   // What the last layer makes of the rows of features().
   std::vector<float> logits_of(std::span<const float> features) const;
   // Replaces that layer: `weight` is [classes, feature_count()] row by row, `bias` [classes].

@@ -32,6 +32,9 @@ constexpr Work kGuo{"Guo et al. 2017",
 constexpr Work kHoerl{"Hoerl and Kennard 1970",
                       "Hoerl AE, Kennard RW (1970). Ridge regression: biased estimation for "
                       "nonorthogonal problems. Technometrics 12, 55-67."};
+constexpr Work kHu{"Hu et al. 2022",
+                   "Hu EJ, Shen Y, Wallis P, et al. (2022). LoRA: low-rank adaptation of large "
+                   "language models. International Conference on Learning Representations."};
 constexpr Work kIlse{"Ilse et al. 2018",
                      "Ilse M, Tomczak JM, Welling M (2018). Attention-based deep multiple instance "
                      "learning. International Conference on Machine Learning, 2127-2136."};
@@ -187,10 +190,19 @@ class Methods {
     if (plan.encoded() == plan.scales.size()) return;
     const ViewScale& own = plan.scales.back();
     const std::string trained = chosen("training");
+    const std::string how = trained.empty() ? "" : " (" + trained + ")";
+    if (!own.shown) {
+      sentences_.push_back(
+          "These logits were joined with those of a small convolutional network on " +
+          describe(own) + ", which was trained from random weights" + how +
+          ". Its weight was chosen on held-out groups that were not part of the test.");
+      return;
+    }
     sentences_.push_back(
-        "These logits were joined with those of a small convolutional network on " + describe(own) +
-        ", which was trained from random weights" + (trained.empty() ? "" : " (" + trained + ")") +
-        ". Its weight was chosen on held-out groups that were not part of the test.");
+        "These logits were joined with those of a copy of the encoder on " + describe(own) +
+        ", which was fine-tuned" +
+        (card_.model == kTransformer ? " with low-rank adapters" + cite(kHu) : "") + how +
+        ". It did not learn from the test's groups, and its weight was cross-validated over them.");
   }
 
   void describe_training() {

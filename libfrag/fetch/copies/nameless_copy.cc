@@ -16,7 +16,7 @@ namespace {
 namespace fs = std::filesystem;
 
 // Expressions and tables of labels may name people.
-Tables nameless_tables(const DatasetFolder& dataset, CopiedFragments fragments) {
+Tables nameless_tables(const DatasetFolder& dataset, const CopiedFragments& fragments) {
   const Catalog& catalog = dataset.catalog();
   Tables tables{.parent = {},
                 .decoder = catalog.decoder(),
@@ -30,11 +30,16 @@ Tables nameless_tables(const DatasetFolder& dataset, CopiedFragments fragments) 
                 .anonymous = true,
                 .packing = {}};
   Recipe& recipe = tables.recipe;
-  if (fragments == CopiedFragments::as_cut) {
+  if (!fragments) {
     if (catalog.recipe().labels.within_sources()) recipe.labels = catalog.recipe().labels;
     return tables;
   }
-  recipe.fit = Fit::whole;
+  recipe.fit = fragments->fit;
+  if (recipe.fit != Fit::whole) {
+    recipe.tile = fragments->tile;
+    recipe.stride = fragments->stride;
+    recipe.anchor = fragments->anchor;
+  }
   recipe.angles = "0";
   recipe.min_detail = recipe.min_foreground = 0;
   tables.angles = recipe.make_angles();
@@ -88,7 +93,7 @@ void require_whole_files(const Catalog& original, const std::vector<CopiedSource
 }  // namespace
 
 void write_nameless_copy(const DatasetFolder& dataset, const std::vector<CopiedSource>& sources,
-                         CopiedFragments fragments, const fs::path& folder) {
+                         const CopiedFragments& fragments, const fs::path& folder) {
   const Catalog& catalog = dataset.catalog();
   Tables tables = nameless_tables(dataset, fragments);
   remove_tree(folder);
@@ -107,8 +112,8 @@ void write_nameless_copy(const DatasetFolder& dataset, const std::vector<CopiedS
     const auto known = groups.try_emplace(group.empty() ? row.group : group, groups.size()).first;
     row.group = "group" + std::to_string(known->second);
     if (!split.empty()) row.split = split;
-    if (fragments == CopiedFragments::whole) {
-      row.fragments = 1;
+    if (fragments) {
+      row.fragments = Tiling(row.width, row.height, tables.angles, *fragments).tiles();
       row.kept.clear();
     }
     copy_labels(row, *catalog.labels(), *tables.labels);

@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <filesystem>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -19,14 +20,12 @@ struct CopiedSource {
   std::string group = {};  // the same
 };
 
-enum class CopiedFragments {
-  as_cut,
-  whole,  // one per source, which must have one class
-};
+// Upright fragments instead of those that were cut, for sources that have one class each.
+using CopiedFragments = std::optional<TilingSpec>;
 
 // Replaces `folder`. The sources keep the order of the list, and equal arguments give an equal id.
 // Errors as DatasetFolder::read_source(); Errc::io; Errc::interrupted.
 void write_nameless_copy(const DatasetFolder& dataset, const std::vector<CopiedSource>& sources,
-                         CopiedFragments fragments, const std::filesystem::path& folder);
+                         const CopiedFragments& fragments, const std::filesystem::path& folder);
 
 }  // namespace frag

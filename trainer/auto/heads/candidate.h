@@ -34,6 +34,8 @@ struct LearningSet {
   // The number of features from each depth of the encoder. Empty: they are one.
   std::vector<std::size_t> depth_widths = {};
   bool chooses_depths = true;  // otherwise all are taken
+  bool may_cut_short = false;  // a candidate may have a shortcut
+  bool first_alone = false;    // the time of all other scales goes to tuning
   // Computes what the bags of those scales lack of those items. Empty: they lack nothing.
   std::function<void(const ScaleList&, const ItemRows&, std::vector<Bags>&)> embed = {};
 
@@ -63,6 +65,7 @@ struct Member {
 struct Candidate {
   std::vector<Member> members;
   std::optional<double> loss = {};  // held-out cross entropy; absent if no item can be held out
+  std::optional<Shortcut> shortcut = {};
 
   // From the first depth that a member reads to the last.
   DepthRange depths() const;

@@ -23,6 +23,7 @@ constexpr std::uint32_t kAttentionFolds = 4;   // it takes much longer than ridg
 constexpr std::size_t kItemsForAttention = 5;  // per class
 constexpr std::size_t kEnoughTestedGroups = 300, kMostTestedItems = 2000;  // of many items
 constexpr std::uint32_t kDepthFolds = 5;
+constexpr std::array kShortcutProbabilities{0.9, 0.95, 0.99};
 
 // About `most`, at equal distances within each class, and at least one of each.
 ItemRows some_of_each_class(const Labels& labels, const ItemRows& rows, std::size_t most) {
@@ -205,6 +206,41 @@ Candidate Chooser::joined(const Heads& heads) const {
   return all;
 }
 
+// At the lowest probability at which the held-out answers lose no more than a scale that is
+// dropped. What the user has asked for, and attention, are never skipped.
+std::optional<Shortcut> Chooser::shortcut_for(const Candidate& candidate,
+                                              const Heads& heads) const {
+  const Member& first = candidate.members.front();
+  const auto is_needed = [&](const Member& member) {
+    return member.kind == HeadKind::attention || set_.roles[member.scale] == ScaleRole::given;
+  };
+  const auto is_whole =
+      set_.roles[first.scale] == ScaleRole::given || set_.roles[first.scale] == ScaleRole::smaller;
+  if (!set_.may_cut_short || heads.size() < 2 || !is_whole || first.kind == HeadKind::attention ||
+      std::any_of(candidate.members.begin() + 1, candidate.members.end(), is_needed))
+    return std::nullopt;
+  const Tried& alone =
+      **std::ranges::min_element(heads, {}, [](const Tried* head) { return head->member.scale; });
+  const float in_mean = first.factor / alone.member.factor;
+  const std::vector<float> sums = summed_logits(heads);
+  const std::size_t classes = set_.labels.classes;
+  for (const double probability : kShortcutProbabilities) {
+    std::vector<float> logits;
+    for (auto row = alone.logits.begin(); row != alone.logits.end();
+         row += std::ptrdiff_t(classes)) {
+      const ViewOutputs own{{row, row + std::ptrdiff_t(classes)}, {0}};
+      const bool is_sure = takes_shortcut(own, Shortcut{1, probability});
+      for (const float logit : own.logits)
+        logits.push_back(
+            is_sure ? logit : sums[logits.size()] * in_mean / static_cast<float>(heads.size()));
+    }
+    if (held_out_.loss(logits) * static_cast<double>(groups_) <=
+        summed_loss(candidate) + kGainToDrop)
+      return Shortcut{1 / static_cast<double>(in_mean), probability};
+  }
+  return std::nullopt;
+}
+
 std::vector<Member> Chooser::members_for(const ScaleList& scales) const {
   std::vector<Member> members;
   for (const std::size_t scale : scales) {
@@ -279,6 +315,7 @@ Comparison Chooser::choose(const ScaleList& scales) {
     result.chosen = std::move(other);
     best = taken;
   }
+  result.chosen.shortcut = shortcut_for(result.chosen, best);
   const std::vector<float> logits = summed_logits(best);
   result.mistakes = held_out_.mistakes(logits);
   result.hardest_pair = held_out_.hardest_pair(logits, held_out_.scaling(logits).factor);

@@ -37,6 +37,7 @@ class Chooser {
   const ItemRows& rows() const { return rows_; }
   // 0 if no item can be held out; the choice is then the usual one, and has no loss.
   std::size_t tested_groups() const { return groups_; }
+  std::size_t tested_items() const { return tested_.size(); }
 
   // The scales must have the bags of all rows. It leaves the last depth and the usual scales only
   // for a clear gain, because a choice from few items is noisy. No head is tried twice.
@@ -64,6 +65,7 @@ class Chooser {
   DepthRange choose_depths(const std::vector<Member>& members);
   static std::vector<float> summed_logits(const Heads& heads);
   Candidate joined(const Heads& heads) const;
+  std::optional<Shortcut> shortcut_for(const Candidate& candidate, const Heads& heads) const;
 
   std::vector<Member> members_for(const ScaleList& scales) const;
   bool is_usual(const Member& member) const;

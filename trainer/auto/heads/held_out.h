@@ -27,6 +27,9 @@ class HeldOut {
   };
   Scaling scaling(std::span<const float> scores) const;
 
+  // That of these logits, as they are.
+  double loss(std::span<const float> logits) const { return at(logits, 1).loss; }
+
   // The number of rows whose class does not have the highest score.
   std::size_t mistakes(std::span<const float> scores) const;
   // The largest cross entropy of the decision between two classes, which count equally. A guess has

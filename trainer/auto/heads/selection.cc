@@ -48,10 +48,10 @@ class ViewLadder {
 
   HeadChoice climb() {
     ScaleList scales = set_.scales_with(ScaleRole::given);
-    scales.front() = least_input(scales.front());
+    scales.front() = set_.first_alone ? 0 : least_input(scales.front());
     HeadChoice choice{compare(all_, scales)};
     choice.first_scale = scales.front();
-    choice.part = part_ ? part_->rows().size() : 0;
+    choice.part = part_ && !set_.first_alone ? part_->rows().size() : 0;
     for (const ScaleRole role :
          {ScaleRole::rotated, ScaleRole::usual, ScaleRole::extra, ScaleRole::search}) {
       for (const std::size_t scale : set_.scales_with(role)) {
@@ -86,6 +86,7 @@ class ViewLadder {
   // `best` is the choice among `scales`.
   std::optional<Spared> reason_to_spare(std::size_t scale, const ScaleList& scales,
                                         const Comparison& best) {
+    if (set_.first_alone) return Spared::for_tuning;
     const ScaleRole role = set_.roles[scale];
     if (!best.chosen.loss && role == ScaleRole::usual) return std::nullopt;
     if (!best.chosen.loss) return Spared::untested;
@@ -127,11 +128,21 @@ void predict_rows(const LearningSet& set, const Candidate& candidate,
     for (std::size_t i = 0; i < heads.size(); ++i)
       scales.push_back(outputs_of(heads[i], set.scales[candidate.members[i].scale],
                                   set.features_of(candidate.depths()), row));
-    std::ranges::copy(softmax(pooled_logits(scales), classes), &all[row * classes]);
+    std::ranges::copy(softmax(pooled_logits(scales, candidate.shortcut), classes),
+                      &all[row * classes]);
   }
 }
 
 }  // namespace
+
+std::optional<double> error_of_first_view(LearningSet& set, const ItemRows& rows) {
+  Chooser trial(set,
+                judges_on_part(set.folds.size(), set.labels.classes) ? part_of(set, rows) : rows);
+  if (trial.tested_groups() == 0) return std::nullopt;
+  set.require({0}, trial.rows());
+  return static_cast<double>(trial.choose({0}).mistakes) /
+         static_cast<double>(trial.tested_items());
+}
 
 HeadChoice choose_heads(LearningSet& set, const ItemRows& rows) {
   HeadChoice choice = ViewLadder(set, rows).climb();

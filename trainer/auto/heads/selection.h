@@ -26,10 +26,11 @@ constexpr bool judges_on_part(std::size_t items, std::size_t classes) {
 
 // Why a scale was not computed for all items.
 enum class Spared {
-  untested,        // no item can be held out
-  no_mistakes,     // cheaper views make none
-  class_is_seen,   // no two classes are near chance, so no small region decides alone
-  no_gain_on_part  // it was tried on a part of the items
+  untested,         // no item can be held out
+  no_mistakes,      // cheaper views make none
+  class_is_seen,    // no two classes are near chance, so no small region decides alone
+  no_gain_on_part,  // it was tried on a part of the items
+  for_tuning        // LearningSet::first_alone
 };
 
 struct HeadChoice {
@@ -40,6 +41,10 @@ struct HeadChoice {
   // Of the chosen members, fitted to all rows. Each takes the features of their depths().
   std::vector<ViewHead> heads = {};
 };
+
+// The share of held-out mistakes with the cheapest scale alone, in a trial among `rows`. Absent if
+// no item can be held out.
+std::optional<double> error_of_first_view(LearningSet& set, const ItemRows& rows);
 
 // It reads only the labels of `rows`, and what was computed before does not change its result.
 HeadChoice choose_heads(LearningSet& set, const ItemRows& rows);

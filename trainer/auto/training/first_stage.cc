@@ -35,7 +35,9 @@ void keep_first_stage(const std::filesystem::path& model, const std::string& key
                      {"heads", digest_of_heads(learned.classifier)},
                      {"seconds_per_image", learned.seconds_per_image.value_or(0)},
                      {"planned_seconds", learned.planned_seconds},
+
                      {"choices", Json::array()}}};
+  if (learned.spared_seconds) kept.head["spared_seconds"] = *learned.spared_seconds;
   for (const auto& [topic, chosen, reason] : made)
     kept.head["choices"].push_back(Json::array({topic, chosen, reason}));
   for (const auto& [name, list] : kLearnedLists) kept.set(name, learned.*list);
@@ -57,6 +59,9 @@ std::optional<Learned> kept_first_stage(const std::filesystem::path& model, cons
     for (const auto& [name, list] : kLearnedLists) learned.*list = kept.get<float>(name);
     learned.seconds_per_image = json_get<double>(kept.head, "seconds_per_image", file);
     learned.planned_seconds = json_get<double>(kept.head, "planned_seconds", file);
+    if (kept.head.contains("spared_seconds"))
+      learned.spared_seconds = json_get<double>(kept.head, "spared_seconds", file);
+    learned.wants_tuning = true;
     for (const auto& [topic, chosen, reason] :
          json_get<std::vector<std::array<std::string, 3>>>(kept.head, "choices", file))
       tell_choice({topic, chosen, reason});

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What `fragtrain auto` has learned before it trains, so that a command which continues the
-// training need not choose and measure its heads again.
+// What `fragtrain auto` has learned before it tunes the encoder, so that a command which continues
+// the training need not choose and measure its heads again.
 #pragma once
 
 #include <filesystem>

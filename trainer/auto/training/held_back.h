@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The groups that a network does not train on. Pure function.
+// The groups that the encoder is not tuned on. Pure function.
 #pragma once
 
 #include <cstdint>
 #include <optional>
+#include <vector>
 
 #include "trainer/auto/items.h"
 #include "trainer/model/heads/bags.h"
@@ -12,16 +13,16 @@
 namespace frag::trainer {
 
 // With fewer, neither the choice nor the verdict would be sure enough.
-inline constexpr std::size_t kLeastHeldBackGroups = 100;
+inline constexpr std::size_t kLeastHeldBackImages = 50, kLeastHeldBackGroups = 5;
 
-// Both lie in the first fold, so the heads that answer for one have seen neither.
 struct HeldBack {
-  ItemRows choice;   // decide whether the network stays, and how much it counts
-  ItemRows verdict;  // measure the result
+  ItemRows rows;  // ascending
+  // Per row, one of kLeastHeldBackGroups parts, of whole groups and with about the classes' shares.
+  std::vector<std::uint32_t> parts;
 };
 
-// Each part has about the classes' shares, and at most a thousand groups. Absent if one would have
-// fewer than kLeastHeldBackGroups.
+// The first folds, until they have a sixth of the items and the least images; of many, about 2,000
+// items. Absent if that leaves too few, or would take more than a third.
 std::optional<HeldBack> hold_back(const Items& items, std::uint64_t seed);
 
 }  // namespace frag::trainer

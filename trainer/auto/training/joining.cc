@@ -4,8 +4,10 @@
 #include <algorithm>
 #include <cmath>
 #include <map>
+#include <set>
 
 #include "trainer/auto/heads/held_out.h"
+#include "trainer/evaluation/verdict/trial.h"
 #include "trainer/nn/network.h"
 
 namespace frag::trainer {
@@ -17,28 +19,14 @@ std::vector<float> joint_logits(const Joining& joining, const TwoAnswers& answer
   std::vector<float> logits(answers.of_heads.size());
   for (std::size_t i = 0; i < logits.size(); ++i) {
     logits[i] = joining.heads * std::log(std::max(kLeastProbability, answers.of_heads[i])) +
-                joining.network * answers.of_network[i] + joining.shifts[i % joining.shifts.size()];
+                joining.network * answers.of_network[i];
   }
   return logits;
-}
-
-// The network alone, with honest probabilities. If classes count equally, it must forget their
-// frequencies (logit adjustment after training, Menon et al. 2021).
-Joining network_alone(const TwoAnswers& answers, const Labels& labels, const ItemRows& rows) {
-  const HeldOut natural({labels.classes, labels.of_items, true}, rows);
-  Joining alone{0, natural.scaling(answers.of_network).factor, std::vector<float>(labels.classes)};
-  if (labels.natural) return alone;
-  std::vector<float> counts(labels.classes);
-  for (const std::uint32_t label : labels.of_items) ++counts[label];
-  for (std::size_t c = 0; c < counts.size(); ++c)
-    alone.shifts[c] = counts[c] > 0 ? -std::log(counts[c]) : -std::log(std::ranges::max(counts));
-  return alone;
 }
 
 Joining blend(Joining alone, float share, float factor) {
   alone.heads = factor * (1 - share);
   alone.network *= factor * share;
-  for (float& shift : alone.shifts) shift *= factor * share;
   return alone;
 }
 
@@ -62,7 +50,6 @@ Outcomes outcomes_of(const std::vector<float>& logits, const Labels& labels, con
 
 bool is_clear_gain(const Outcomes& before, const Outcomes& after,
                    std::span<const std::uint32_t> groups) {
-  constexpr double kStandardErrors = 2;
   std::map<std::uint32_t, double> gains;
   for (std::size_t i = 0; i < groups.size(); ++i)
     gains[groups[i]] += before.losses[i] - after.losses[i];
@@ -70,22 +57,22 @@ bool is_clear_gain(const Outcomes& before, const Outcomes& after,
   double mean = 0, squares = 0;
   for (const auto& [group, gain] : gains) mean += gain / count;
   for (const auto& [group, gain] : gains) squares += (gain - mean) * (gain - mean);
-  return mean > kStandardErrors * std::sqrt(squares / (count * std::max(1.0, count - 1)));
+  return mean > std::sqrt(squares / (count * std::max(1.0, count - 1)));
 }
 
 }  // namespace
 
 std::vector<float> Joining::probabilities(const TwoAnswers& answers) const {
-  return softmax(joint_logits(*this, answers), shifts.size());
+  return softmax(joint_logits(*this, answers), classes);
 }
 
 Joining fit_joining(const TwoAnswers& answers, const Labels& labels, const ItemRows& rows,
                     std::span<const std::uint32_t> groups) {
   constexpr int kSteps = 10;
   const HeldOut held_out(labels, rows);
-  const Joining alone = network_alone(answers, labels, rows);
+  const Joining alone{0, held_out.scaling(answers.of_network).factor, labels.classes};
   std::vector<std::pair<double, Joining>> tried;
-  // The heads keep a share, because maps of an image show their answers.
+  // The heads keep a share, because they see the whole image, and learn from all groups.
   for (int step = 0; step < kSteps; ++step) {
     const float share = static_cast<float>(step) / kSteps;
     const auto [factor, loss] = held_out.scaling(joint_logits(blend(alone, share, 1), answers));
@@ -97,8 +84,28 @@ Joining fit_joining(const TwoAnswers& answers, const Labels& labels, const ItemR
   const Outcomes after = outcomes_of(joint_logits(best, answers), labels, rows);
   best.accuracy = after.accuracy;
   best.accuracy_of_heads = before.accuracy;
-  best.is_better = after.accuracy >= before.accuracy && is_clear_gain(before, after, groups);
+  best.is_better = is_clear_gain(before, after, groups);
   return best;
+}
+
+std::vector<float> cross_fit_joining(const TwoAnswers& answers, const Labels& labels,
+                                     const ItemRows& rows, const std::vector<std::uint32_t>& groups,
+                                     std::span<const std::uint32_t> parts) {
+  const std::size_t classes = labels.classes;
+  std::vector<float> all = answers.of_heads;
+  for (const std::uint32_t part : std::set(parts.begin(), parts.end())) {
+    const ItemRows others =
+        rows_where(all_rows(rows.size()), [&](std::uint32_t i) { return parts[i] != part; });
+    const Joining joining = fit_joining(
+        {rows_at(answers.of_heads, classes, others), rows_at(answers.of_network, classes, others)},
+        labels, rows_at(rows, 1, others), rows_at(groups, 1, others));
+    if (!joining.is_better) continue;
+    const std::vector<float> joint = joining.probabilities(answers);
+    for (std::size_t i = 0; i < all.size(); ++i) {
+      if (parts[i / classes] == part) all[i] = joint[i];
+    }
+  }
+  return all;
 }
 
 }  // namespace frag::trainer

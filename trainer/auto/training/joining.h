@@ -13,18 +13,17 @@ namespace frag::trainer {
 // For the same items, [items, classes] each; neither has seen these items.
 struct TwoAnswers {
   std::vector<float> of_heads;    // probabilities
-  std::vector<float> of_network;  // logits; it has learned the classes as frequent as they are
+  std::vector<float> of_network;  // logits; it has learned the classes as frequent as they count
 };
 
-// The joint logits are heads * (logits of the heads) + network * (logits of the network) + shifts.
+// The joint logits are heads * (logits of the heads) + network * (logits of the network).
 struct Joining {
   float heads = 1, network = 0;
-  std::vector<float> shifts;  // per class
+  std::size_t classes = 2;
 
   // Of the items that it was fitted to, which count as Labels::weights() says.
   double accuracy = 0, accuracy_of_heads = 0;
-  bool is_better =
-      false;  // its loss is lower by two standard errors over groups, at no loss of accuracy
+  bool is_better = false;  // its loss is lower by a standard error over groups
 
   std::vector<float> probabilities(const TwoAnswers& answers) const;
 };
@@ -32,5 +31,11 @@ struct Joining {
 // `answers` and `groups` are those of `rows`.
 Joining fit_joining(const TwoAnswers& answers, const Labels& labels, const ItemRows& rows,
                     std::span<const std::uint32_t> groups);
+
+// The probabilities of those rows. Each of their `parts` gets them from a joining that was fitted
+// to the others, or from the heads if that is not better.
+std::vector<float> cross_fit_joining(const TwoAnswers& answers, const Labels& labels,
+                                     const ItemRows& rows, const std::vector<std::uint32_t>& groups,
+                                     std::span<const std::uint32_t> parts);
 
 }  // namespace frag::trainer

@@ -2,22 +2,23 @@
 #include "trainer/auto/training/network_stage.h"
 
 #include <algorithm>
+#include <cmath>
 
 #include "libfrag/base/digest.h"
+#include "libfrag/base/events.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/folder_change.h"
 #include "libfrag/base/progress.h"
-#include "libfrag/base/scattered.h"
 #include "libfrag/base/stop.h"
 #include "libfrag/base/text.h"
 #include "libfrag/fetch/copies/known_copies.h"
-#include "libfrag/image/ground.h"
 #include "libfrag/weights/optimiser_tensors.h"
 #include "trainer/auto/budget.h"
 #include "trainer/auto/item_features.h"
 #include "trainer/auto/model_folder.h"
 #include "trainer/auto/prepare/choices.h"
 #include "trainer/auto/training/joining.h"
+#include "trainer/auto/usual_encoder.h"
 #include "trainer/evaluation/verdict/trial.h"
 #include "trainer/grid/simulation/kept_simulation.h"
 #include "trainer/model/views.h"
@@ -26,43 +27,41 @@ namespace frag::trainer {
 namespace {
 
 namespace fs = std::filesystem;
-using FragmentKind = TrainedFragments::Kind;
 
-TrainedFragments fragments_to_train(const NetworkTask& task) {
-  constexpr std::uint64_t kLookedAt = 40;
-  constexpr std::int64_t kLargestObject = 512, kSmallestTile = 32;
-  const Catalog& catalog = task.dataset.catalog();
-  std::vector<std::int64_t> edges;
-  std::size_t objects = 0;
-  for (const std::uint64_t row : scattered(task.items.all.size(), kLookedAt)) {
-    const std::uint32_t source = task.items.all[row].sources.front();
-    edges.push_back(std::max(catalog.sources().width(source), catalog.sources().height(source)));
-    if (edges.back() <= kLargestObject && has_plain_ground(task.dataset.picture_of(source)))
-      ++objects;
-  }
-  std::ranges::sort(edges);
-  const std::int64_t edge = edges[edges.size() / 2];
-  if (2 * objects > edges.size()) return {FragmentKind::objects, edge, task.upright};
-  if (catalog.recipe().fit != Fit::whole && catalog.recipe().tile >= kSmallestTile)
-    return {FragmentKind::tiles, catalog.recipe().tile, task.upright};
-  return {FragmentKind::images, edge, task.upright};
+std::uint64_t fragments_of(const rounds::JobSpec& job) {
+  return static_cast<std::uint64_t>(job.rounds * job.nodes) * job.sample.count.value_or(0);
 }
 
-std::string describe_job(const JobFile& file, const TrainedFragments& fragments) {
+std::string describe_job(const JobFile& file, const TunedFragments& fragments) {
   const rounds::JobSpec& job = file.job;
-  const auto all =
-      static_cast<std::uint64_t>(job.rounds * job.nodes) * job.sample.count.value_or(0);
-  const std::string shown =
-      fragments.kind == FragmentKind::tiles
-          ? "fragments of " + std::to_string(fragments.edge) + " px"
-          : std::string("whole ") +
-                (fragments.kind == FragmentKind::objects ? "objects" : "images");
-  const char* turned =
-      fragments.kind == FragmentKind::images ? " in quarter turns" : " at random angles";
-  return in_quotes(job.model) + " at " + std::to_string(file.input.value_or(0)) + " px, " +
+  const std::string adapters = "adapters of rank " + std::to_string(job.local.adapters) + " in ";
+  return (job.local.adapters > 0 ? adapters : "") + "the encoder at " +
+         std::to_string(file.input.value_or(0)) + " px, " +
          count_of(static_cast<std::uint64_t>(job.rounds), "round") + " of " +
-         count_of(static_cast<std::uint64_t>(job.nodes), "node") + ", " + format_count(all) + " " +
-         shown + (fragments.upright ? "" : turned);
+         count_of(static_cast<std::uint64_t>(job.nodes), "node") + ", " +
+         format_count(fragments_of(job)) + " " + fragments.describe();
+}
+
+// The keys of a job file.
+Json weights_of(const Encoder& encoder) {
+  const std::string& from = encoder.request().from;
+  Json keys{{"model", encoder.model()},
+            {"from", fs::exists(from) ? fs::absolute(from).string() : from}};
+  if (const auto& shape = encoder.pretrained().transformer)
+    keys["pooling"] = kPoolingNames[static_cast<std::size_t>(shape->pooling)];
+  return keys;
+}
+
+ModelCard layers_of(const Encoder& encoder, const Catalog& catalog) {
+  const Pretrained& pretrained = encoder.pretrained();
+  return {.model = encoder.model(),
+          .classes = catalog.classes(),
+          .channels = encoder.shape().channels,
+          .input = encoder.shape().edge,
+          .bits = encoder.shape().bits,
+          .mean = {},
+          .deviation = {},
+          .transformer = pretrained.transformer.value_or(TransformerShape())};
 }
 
 std::string train_here(const PreparedJob& job, const fs::path& copy, const fs::path& progress) {
@@ -88,6 +87,8 @@ Network bare_network(const std::string& version) {
            .bits = card.bits,
            .mean = card.mean,
            .deviation = card.deviation,
+           .norm_epsilon = card.norm_epsilon,
+           .transformer = card.transformer,
            .pads = card.pads},
           weights,
           what};
@@ -115,7 +116,7 @@ void add_scale(Classifier& classifier, Network network, const ViewScale& scale,
   for (ViewHead& head : classifier.heads) multiply(head.classes, joining.heads * after / before);
   LinearHead own = last_layer_of(network);
   multiply(own, joining.network * after);
-  for (std::size_t c = 0; c < own.bias.size(); ++c) own.bias[c] += joining.shifts[c] * after;
+
   classifier.heads.push_back({std::move(own)});
   const LinearHead& first = classifier.heads.front().classes;
   classifier.network.set_head(first.weight, first.bias);
@@ -130,21 +131,56 @@ Choice explain_joining(const Joining& joining, std::size_t images, bool is_natur
   const std::string figures = (is_natural ? "an accuracy of " : "a balanced accuracy of ") +
                               percent(joining.accuracy) + " with it and " +
                               percent(joining.accuracy_of_heads) + " without, on " +
-                              count_of(images, "held-out image") + " that the verdict leaves out";
+                              count_of(images, "held-out image") + " that it has not learned from";
   if (joining.is_better) return {"network", "joined with the heads", figures};
   return {"network", "dropped", "it is not clearly better: " + figures};
 }
 
 }  // namespace
 
-NetworkStage::NetworkStage(NetworkTask task)
+NetworkStage::NetworkStage(NetworkTask task, const Encoder& encoder)
     : task_(std::move(task)),
-      budget_{
-          .fragments = fragments_to_train(task_),
-          .shape = natural_shape(task_.dataset.catalog(), 0),
-          .classes = task_.dataset.catalog().classes().size(),
-          .images = task_.items.all.size() - task_.held.choice.size() - task_.held.verdict.size(),
-          .seed = task_.seed} {}
+      budget_{.fragments = fragments_to_tune(task_.dataset, task_.items, task_.asked),
+              .encoder = layers_of(encoder, task_.dataset.catalog()),
+              .weights = weights_of(encoder),
+              .images = task_.items.all.size() - task_.held.rows.size(),
+              .held_back = task_.held.rows.size(),
+              .natural_frequencies = task_.natural_frequencies,
+              .may_mix = encoder.request().precision != Precision::full,
+              .seed = task_.seed} {}
+
+double NetworkStage::seconds_before(const Workload& work) const {
+  const ModelCard& card = budget_.encoder;
+  const EncoderCosts costs{
+      .input = card.input,
+      .input_near = [&](std::int64_t wanted) { return input_near(card, wanted); },
+      .operations = [&](std::int64_t edge) { return operations_of(card, edge); }};
+  return plan_views(work, costs, 0, task_.asked).seconds;
+}
+
+ItemRows NetworkStage::training_rows() const {
+  return rows_where(all_rows(task_.items.all.size()), [&](std::uint32_t row) {
+    return !std::ranges::binary_search(task_.held.rows, row);
+  });
+}
+
+// A network that sees a dozen tiles cannot replace the scales of a large image.
+TuningOffer NetworkStage::offer(bool has_time) const {
+  constexpr double kErrorOfHardTask = 0.1, kErrorWorthTime = 0.02;
+  const bool replaces_views = budget_.fragments.kind != TunedFragments::Kind::tiles;
+  return {.rows = training_rows(),
+          .least_error = has_time ? kErrorWorthTime : kErrorOfHardTask,
+          .error_to_spare = replaces_views ? kErrorOfHardTask : 2};
+}
+
+void NetworkStage::choose_colours(const Learned& learned) {
+  if (budget_.encoder.channels != 3 || budget_.encoder.bits != 8) return;
+  const bool tell = colours_tell_classes(task_.items, learned.moments, training_rows());
+  budget_.fragments.varies_stain = !tell;
+  tell_choice({"colours", tell ? "kept" : "varied in training",
+               tell ? "brightness and colour alone tell much about the classes"
+                    : "they hardly tell the classes apart, and differ between laboratories"});
+}
 
 const GridData& NetworkStage::data() {
   if (data_) return *data_;
@@ -152,11 +188,8 @@ const GridData& NetworkStage::data() {
   sources.reserve(task_.items.all.size());
   for (const Item& item : task_.items.all)
     sources.push_back({item.sources.front(), "train", std::to_string(item.group)});
-  for (const std::uint32_t row : task_.held.choice) sources[row].split = "val";
-  for (const std::uint32_t row : task_.held.verdict) sources[row].split = "test";
-  const bool are_tiles = budget_.fragments.kind == FragmentKind::tiles;
-  return data_.emplace(task_.dataset, sources,
-                       are_tiles ? CopiedFragments::as_cut : CopiedFragments::whole,
+  for (const std::uint32_t row : task_.held.rows) sources[row].split = "test";
+  return data_.emplace(task_.dataset, sources, budget_.fragments.of_copy(),
                        task_.folder / kFolderOfCopy);
 }
 
@@ -181,77 +214,95 @@ fs::path NetworkStage::job_file(double seconds, const std::string& key) {
   return file;
 }
 
+// Only the rounds are shared among the workers, each of which counts as one core.
+void NetworkStage::tell_times(const rounds::JobSpec& job, std::int64_t input) const {
+  const double here = training_seconds(budget_, input, fragments_of(job));
+  const double unshared = training_seconds(budget_, input, 0);
+  const auto about = [](double seconds) {
+    return "about " +
+           format_seconds(seconds < 60 ? std::ceil(seconds) : 60 * std::round(seconds / 60));
+  };
+  expect_phase("training", task_.grid == nullptr ? here - unshared : 0);
+  std::string text = "tuning takes " + about(here) + " on two cores";
+  if (task_.grid != nullptr) {
+    const std::int64_t workers = task_.grid->workers();
+    const auto busy = static_cast<double>(std::min(workers, job.nodes));
+    text += ", and " + about(unshared + (here - unshared) * 2 / busy) + " with the " +
+            count_of(static_cast<std::uint64_t>(workers), "worker") + " present, at one core each";
+  }
+  tell_status(text);
+}
+
 Network NetworkStage::train(const fs::path& file) {
   const fs::path copy = data().copy()->path();
   const JobFile job = read_job_file(file, copy);
   tell_choice({"training", describe_job(job, budget_.fragments), "as " + file.string() + " says"});
+  tell_times(job.job, job.input.value_or(budget_.encoder.input));
   const PreparedJob prepared = prepare_job(job, {copy});
   return bare_network(task_.grid != nullptr
                           ? task_.grid->train(data(), prepared.job, prepared.weights)
                           : train_here(prepared, copy, task_.folder / kTrainingProgress));
 }
 
-std::vector<float> NetworkStage::logits_of(Network& network, const ViewScale& scale,
-                                           const ItemRows& rows) const {
+// Of the images that are held back.
+std::vector<float> NetworkStage::logits_of(Network& network, const ViewScale& scale) const {
   const Catalog& catalog = task_.dataset.catalog();
+  const ItemRows& rows = task_.held.rows;
+  const std::size_t classes = catalog.classes().size();
   const ViewHead head{last_layer_of(network)};
-  std::vector<float> logits(rows.size() * budget_.classes);
+  std::vector<float> logits(rows.size() * classes);
   Progress progress("judge", rows.size(), "images");
   network.side_by_side(rows.size(), [&](std::size_t i) {
     throw_if_stopped();
     const std::uint32_t source = task_.items.all[rows[i]].sources.front();
     const auto pixels = read_source(task_.dataset, source);
     const Tiling grid =
-        view_grid(catalog.sources().width(source), catalog.sources().height(source), scale.tile);
+        view_grid(catalog.sources().width(source), catalog.sources().height(source), scale);
     FragmentSet views(network.input());
     for (const std::uint64_t tile : tiles_to_view(catalog, source, grid, scale))
       views.add(render_view(*pixels, grid, tile, scale), 0, source);
     std::ranges::copy(pooled_logits(std::array{apply_head(head, network.view_features(views))}),
-                      &logits[i * budget_.classes]);
+                      &logits[i * classes]);
     progress.add(1);
   });
   return logits;
 }
 
 ItemRows NetworkStage::run(Learned& learned, double seconds, const std::string& key) {
+  choose_colours(learned);
   Network network = train(job_file(seconds, key));
+  network.set_precision(learned.classifier.card().precision);
   network.pack();
   ViewScale scale = budget_.fragments.scale(network.card().input);
   scale.network = to_json(network.card());
-  const std::size_t classes = budget_.classes;
-  const auto answers_of = [&](const ItemRows& rows) {
-    return TwoAnswers{rows_at(learned.probabilities, classes, rows),
-                      logits_of(network, scale, rows)};
-  };
 
-  const auto& [choice, verdict] = task_.held;
+  const auto& [rows, parts] = task_.held;
+  const std::size_t classes = network.card().classes.size();
+  const TwoAnswers answers{rows_at(learned.probabilities, classes, rows),
+                           logits_of(network, scale)};
   Labels labels{classes, {}, task_.natural_frequencies};
   for (const Item& item : task_.items.all) labels.of_items.push_back(item.label);
   std::vector<std::uint32_t> groups;
-  groups.reserve(choice.size());
-  for (const std::uint32_t row : choice) groups.push_back(task_.items.all[row].group);
-  const Joining joining = fit_joining(answers_of(choice), labels, choice, groups);
-  tell_choice(explain_joining(joining, choice.size(), labels.natural));
-  if (!joining.is_better) {
-    return rows_where(all_rows(task_.items.all.size()), [&](std::uint32_t row) {
-      return !std::ranges::binary_search(task_.held.choice, row);
-    });
-  }
+  groups.reserve(rows.size());
+  for (const std::uint32_t row : rows) groups.push_back(task_.items.all[row].group);
+  const Joining joining = fit_joining(answers, labels, rows, groups);
+  tell_choice(explain_joining(joining, rows.size(), labels.natural));
+  if (!joining.is_better) return training_rows();
 
-  tell_choice({"test", count_of(verdict.size(), "image") + ", instead of all folds",
-               "the network has learned from the others, so their labels are not checked either"});
-  const std::vector<float> joint = joining.probabilities(answers_of(verdict));
-  for (std::size_t i = 0; i < verdict.size(); ++i)
-    std::copy_n(&joint[i * classes], classes, &learned.probabilities[verdict[i] * classes]);
+  tell_choice(
+      {"test", count_of(rows.size(), "image") + ", instead of all folds",
+       "the encoder was tuned on the others, so their labels are not checked either. The model has "
+       "the tuned network that was tested; its heads and its weight were fitted again with these "
+       "images"});
+  const std::vector<float> joint = cross_fit_joining(answers, labels, rows, groups, parts);
+  for (std::size_t i = 0; i < rows.size(); ++i)
+    std::copy_n(&joint[i * classes], classes, &learned.probabilities[rows[i] * classes]);
   learned.with_half.clear();
   learned.by_image.clear();
   learned.seconds_per_image =
-      learned.seconds_per_image.value_or(0) +
-      seconds_of(scale, {.input_near = {}, .operations = [&](std::int64_t edge) {
-                           return network.operations(edge);
-                         }});
+      learned.seconds_per_image.value_or(0) + seconds_of(scale, costs_of(network));
   add_scale(learned.classifier, std::move(network), scale, joining);
-  return verdict;
+  return rows;
 }
 
 }  // namespace frag::trainer

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The second stage of `fragtrain auto`: a network learns from rotated fragments in rounds, here or
-// on a grid, and joins the heads if held-out groups say that this is better.
+// The second stage of `fragtrain auto`: the encoder is tuned on rotated fragments in rounds, here
+// or on a grid, and joins the heads if held-out groups say that this is better.
 #pragma once
 
 #include <filesystem>
@@ -10,6 +10,7 @@
 #include "trainer/auto/learned.h"
 #include "trainer/auto/training/held_back.h"
 #include "trainer/auto/training/training_plan.h"
+#include "trainer/auto/with_encoder.h"
 #include "trainer/grid/grid.h"
 
 namespace frag::trainer {
@@ -20,20 +21,26 @@ struct NetworkTask {
   HeldBack held;
   std::filesystem::path folder;  // for the job file, its dataset and its progress
   std::uint64_t seed = 1;
-  bool upright = false;
+  AskedViews asked;
   bool natural_frequencies = false;
   Grid* grid = nullptr;  // null: it trains here
 };
 
 class NetworkStage {
  public:
-  explicit NetworkStage(NetworkTask task);
+  NetworkStage(NetworkTask task, const Encoder& encoder);
+
+  bool has_enough_images() const { return has_enough_to_tune(budget_); }
+  // In seconds of two cores.
+  double least_seconds() const { return least_training_seconds(budget_); }
+  // What the first stage takes with the cheapest view alone.
+  double seconds_before(const Workload& work) const;
+  // `has_time`: the user has given some, so a small gain is worth it too.
+  TuningOffer offer(bool has_time) const;
 
   // The job's dataset, which has the images of all items. The first call writes it.
   const GridData& data();
   const Items& items() const { return task_.items; }
-  // In seconds of two cores.
-  double least_seconds() const { return least_training_seconds(budget_); }
   bool has_begun(const std::string& key);
 
   // Trains for about that time, or resumes the training whose `key` was the same. If the network
@@ -42,11 +49,13 @@ class NetworkStage {
   ItemRows run(Learned& learned, double seconds, const std::string& key);
 
  private:
+  ItemRows training_rows() const;
+  void choose_colours(const Learned& learned);
   std::string job_name(const std::string& key);
   std::filesystem::path job_file(double seconds, const std::string& key);
+  void tell_times(const rounds::JobSpec& job, std::int64_t input) const;
   Network train(const std::filesystem::path& file);
-  std::vector<float> logits_of(Network& network, const ViewScale& scale,
-                               const ItemRows& rows) const;
+  std::vector<float> logits_of(Network& network, const ViewScale& scale) const;
 
   const NetworkTask task_;
   TrainingBudget budget_;

@@ -2,96 +2,147 @@
 #include "trainer/auto/training/training_plan.h"
 
 #include <algorithm>
-#include <array>
 #include <cmath>
 
-#include "libfrag/base/text.h"
-#include "trainer/auto/scratch_plan.h"
+#include "trainer/nn/network.h"
 
 namespace frag::trainer {
 namespace {
 
-// Passes over the images: the least that add to the heads, those before a larger input pays, and
-// those after which little is gained.
-constexpr double kLeastPasses = 8, kPassesBeforeInput = 30, kMostPasses = 200;
-constexpr std::array<std::int64_t, 4> kTrainedInputs{32, 48, 64, 96};
-// Of all nodes together. Smaller ones are for trainings that would have fewer steps.
-constexpr double kLargestBatch = 256, kSmallestBatch = 64, kEnoughSteps = 1000;
-constexpr std::int64_t kStepsOfRound = 8, kMostNodes = 16;
+// docs/explanation/results.md has the runs from which these follow.
+constexpr double kLeastToTune = 400;  // fragments that do not overlap
+constexpr double kLeastTunedFragments = 2000;
+// Passes over those fragments: before a larger input pays, and after which little is gained.
+constexpr double kPassesBeforeInput = 12, kMostPasses = 25;
+constexpr double kMostFragmentsOfImage = 12;  // more of one image teach little
+constexpr std::int64_t kAdapterRank = 8;
+// For batches of kSmallestBatch on one node.
+constexpr double kRateOfAdapters = 5e-4, kRateOfWeights = 2e-4, kRateOfHead = 1e-3,
+                 kMostFaster = 2.5;
+// Of all nodes together. A larger one is for trainings that still have enough steps.
+constexpr double kSmallestBatch = 16, kLargestBatch = 64, kEnoughSteps = 1000;
+constexpr std::int64_t kSmallestBatchOfNode = 8, kMostNodes = 16;
+// A round takes about a second besides its steps. Nodes drift apart within it; one alone cannot.
+constexpr std::int64_t kStepsOfRound = 16, kStepsOfRoundAlone = 32;
+constexpr double kQuorum = 0.75;
 
-double seconds_of_pass(const TrainingBudget& budget, std::int64_t input) {
-  InputShape shape = budget.shape;
-  shape.edge = input;
-  const auto batch = static_cast<std::int64_t>(kLargestBatch);
-  return static_cast<double>(budget.images) / kLargestBatch *
-         seconds_of_step(shape, budget.classes, batch);
+bool has_adapters(const TrainingBudget& budget) {
+  return budget.encoder.model == kTransformer;
 }
 
-std::int64_t input_for(const TrainingBudget& budget, double seconds) {
-  std::int64_t input = kTrainedInputs.front();
-  for (const std::int64_t larger : kTrainedInputs) {
-    if (larger <= budget.fragments.edge &&
-        kPassesBeforeInput * seconds_of_pass(budget, larger) <= seconds)
-      input = larger;
+double fragments_of_pass(const TrainingBudget& budget) {
+  return static_cast<double>(budget.images) *
+         std::min(budget.fragments.per_image, kMostFragmentsOfImage);
+}
+
+// Ascending. DINOv2-S has 98, 126, 154 and 224 px. Fragments are enlarged at most twice, except to
+// the first.
+std::vector<std::int64_t> inputs_to_tune(const TrainingBudget& budget) {
+  std::vector<std::int64_t> inputs;
+  for (const std::int64_t sixteenths : {7, 9, 11, 16}) {
+    const std::int64_t input = input_near(budget.encoder, budget.encoder.input * sixteenths / 16);
+    if (inputs.empty() || input <= 2 * budget.fragments.edge) inputs.push_back(input);
   }
-  return input;
+  return inputs;
 }
 
-const char* augmentation_of(const TrainedFragments& fragments) {
-  if (fragments.upright) return "mirror,shift";
-  return fragments.kind == TrainedFragments::Kind::images ? "turns,shift" : "rotate,mirror";
+double seconds_of_view(const TrainingBudget& budget, std::int64_t input) {
+  return seconds_of({.input = input}, {.input_near = {}, .operations = [&](std::int64_t edge) {
+                                         return operations_of(budget.encoder, edge);
+                                       }});
+}
+
+// Adapters need no gradients of the weights.
+double seconds_of_fragment(const TrainingBudget& budget, std::int64_t input) {
+  constexpr double kViewsWithAdapters = 2.4, kViewsWithout = 3.5;
+  return (has_adapters(budget) ? kViewsWithAdapters : kViewsWithout) *
+         seconds_of_view(budget, input);
+}
+
+std::string toml_lines(const Json& keys) {
+  std::string text;
+  for (const auto& [key, value] : keys.items()) text += key + " = " + value.dump() + "\n";
+  return text;
+}
+
+// Adam's steps have one length whatever their noise, so the mean over nodes shortens them by the
+// root of their number. A larger batch allows longer steps in the same way (Malladi et al. 2022).
+Json local_settings(const TrainingBudget& budget, std::int64_t nodes, std::int64_t batch) {
+  const double faster =
+      std::min(kMostFaster,
+               static_cast<double>(nodes) * std::sqrt(static_cast<double>(batch) / kSmallestBatch));
+  const double rate = has_adapters(budget) ? kRateOfAdapters : kRateOfWeights;
+  Json local{{"batch", batch},
+             {"optimizer", "adamw"},
+             {"learning_rate", std::round(1e5 * rate * faster) / 1e5},
+             {"head_rate", kRateOfHead / rate},
+             {"weight_decay", 0.05},
+             {"schedule", "linear"},
+             {"warmup", 0.1},
+             {"clip", 1},
+             {"label_smoothing", 0.05},
+             {"logit_adjustment", 0},
+             {"freeze", (stages_of(budget.encoder) + 2) / 4},
+             {"augment", budget.fragments.augmentation()},
+             {"pad", budget.fragments.kind == TunedFragments::Kind::objects},
+             {"precision", budget.may_mix ? "auto" : "full"}};
+  if (has_adapters(budget)) local["adapters"] = kAdapterRank;
+  return local;
 }
 
 }  // namespace
 
-ViewScale TrainedFragments::scale(std::int64_t input) const {
-  constexpr std::int64_t kTurns = 4, kTiles = 12;
-  if (kind == Kind::tiles) return {edge, input, kTiles, 0, !upright};
-  return {0, input, upright ? 1 : kTurns, 0, !upright};
+bool has_enough_to_tune(const TrainingBudget& budget) {
+  return fragments_of_pass(budget) >= kLeastToTune;
+}
+
+double training_seconds(const TrainingBudget& budget, std::int64_t input, std::uint64_t fragments) {
+  constexpr double kViewsToBegin = 1000;  // from which the last layer is fitted
+  const double views = std::min(kViewsToBegin, fragments_of_pass(budget)) +
+                       static_cast<double>(budget.held_back) *
+                           static_cast<double>(budget.fragments.scale(input).most);
+  return views * seconds_of_view(budget, input) +
+         static_cast<double>(fragments) * seconds_of_fragment(budget, input);
 }
 
 double least_training_seconds(const TrainingBudget& budget) {
-  return kLeastPasses * seconds_of_pass(budget, kTrainedInputs.front());
+  return training_seconds(budget, inputs_to_tune(budget).front(),
+                          std::max<std::uint64_t>(kLeastTunedFragments, budget.images));
 }
 
 std::string plan_training(const TrainingBudget& budget, double seconds, const std::string& name) {
-  const std::int64_t input = input_for(budget, seconds),
-                     nodes = std::min(budget.workers, kMostNodes);
-  const double share_of_workers = static_cast<double>(nodes) / static_cast<double>(budget.workers);
-  const double passes = std::clamp(share_of_workers * seconds / seconds_of_pass(budget, input),
-                                   kLeastPasses, kMostPasses);
-  const double fragments = passes * static_cast<double>(budget.images);
-  const double of_all = std::clamp(fragments / kEnoughSteps, kSmallestBatch, kLargestBatch);
-  const auto batch =
-      static_cast<std::int64_t>(std::max(kSmallestBatch, of_all / static_cast<double>(nodes)));
-  const auto rounds = static_cast<std::int64_t>(
-      std::ceil(fragments / static_cast<double>(nodes * batch * kStepsOfRound)));
-  // The method's rate of 0.24 is for batches of 1,000 and more.
-  const double rate =
-      std::clamp(0.24 * std::sqrt(static_cast<double>(nodes * batch) / 1000), 0.12, 0.24);
-
-  std::string text =
-      "# fragtrain auto trains this job. To repeat it on one machine:\n"
-      "#   fragtrain simulate job.toml --data copy.frag --weights trained.safetensors\n";
-  const auto add = [&text](const char* key, const Json& value) {
-    text += std::string(key) + " = " + value.dump() + "\n";
+  const std::int64_t nodes = std::min(budget.workers, kMostNodes);
+  seconds *= static_cast<double>(nodes) / static_cast<double>(budget.workers);
+  const auto fitting = [&](std::int64_t input) {
+    return (seconds - training_seconds(budget, input, 0)) / seconds_of_fragment(budget, input);
   };
-  add("name", name);
-  add("model", kScratchModel);
-  add("input", input);
-  add("nodes", nodes);
-  add("rounds", rounds);
-  text += "\n[local]\n";
-  add("batch", batch);
-  text += "learning_rate = " + format_fixed(rate, 2) + "\n";
-  add("augment", augmentation_of(budget.fragments));
-  add("pad", budget.fragments.kind == TrainedFragments::Kind::objects);
-  text += "\n[sample]\n";
-  add("count", batch * kStepsOfRound);
-  add("balance", "none");
-  add("repeats", true);
-  add("seed", budget.seed & INT64_MAX);
-  return text;
+  const std::vector<std::int64_t> inputs = inputs_to_tune(budget);
+  std::int64_t input = inputs.front();
+  for (const std::int64_t larger : inputs) {
+    if (fitting(larger) >= kPassesBeforeInput * fragments_of_pass(budget)) input = larger;
+  }
+  const double fragments = std::max(
+      kLeastTunedFragments, std::min(fitting(input), kMostPasses * fragments_of_pass(budget)));
+  const double of_all = std::clamp(fragments / kEnoughSteps, kSmallestBatch, kLargestBatch);
+  const std::int64_t batch =
+      std::max(kSmallestBatchOfNode, static_cast<std::int64_t>(of_all) / nodes / 4 * 4);
+  const std::int64_t count = batch * (nodes == 1 ? kStepsOfRoundAlone : kStepsOfRound);
+
+  Json job{{"name", name}};
+  job.update(budget.weights);
+  job.update({{"input", input},
+              {"nodes", nodes},
+              {"rounds", std::max<std::int64_t>(
+                             1, std::llround(fragments / static_cast<double>(nodes * count)))},
+              {"quorum", kQuorum}});
+  const Json sample{{"count", count},
+                    {"balance", budget.natural_frequencies ? "none" : "class"},
+                    {"repeats", true},
+                    {"seed", budget.seed & INT64_MAX}};
+  return "# fragtrain auto trains this job. To repeat it on one machine:\n"
+         "#   fragtrain simulate job.toml --data copy.frag --weights tuned.safetensors\n" +
+         toml_lines(job) + "\n[local]\n" + toml_lines(local_settings(budget, nodes, batch)) +
+         "\n[sample]\n" + toml_lines(sample) + "\n[rule]\nname = \"mean\"\n";
 }
 
 }  // namespace frag::trainer

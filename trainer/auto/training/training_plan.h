@@ -1,44 +1,37 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The job with which `fragtrain auto` trains a network besides its heads. Pure: no clock is read.
+// The job with which `fragtrain auto` tunes its encoder. Pure: no clock is read.
 #pragma once
 
-#include <optional>
 #include <string>
 
-#include "libfrag/dataset/fragment_shape.h"
-#include "trainer/data/settings/view_plan.h"
+#include "trainer/auto/training/tuned_fragments.h"
+#include "trainer/data/settings/model_card.h"
 
 namespace frag::trainer {
 
-// What the network learns from.
-struct TrainedFragments {
-  enum class Kind {
-    objects,  // whole images on a plain ground, which fills their corners at any angle
-    tiles,    // those of the dataset, at any angle
-    images,   // whole, in quarter turns
-  };
-  Kind kind = Kind::images;
-  std::int64_t edge = 0;  // the usual longer one, in pixels
-  bool upright = false;   // they are only mirrored
-
-  // The views of a new image, for a network with that input.
-  ViewScale scale(std::int64_t input) const;
-};
-
 struct TrainingBudget {
-  TrainedFragments fragments;
-  InputShape shape;  // apart from its edge
-  std::size_t classes = 2;
-  std::uint64_t images = 0;  // that train
+  TunedFragments fragments;
+  ModelCard encoder;            // what decides its layers
+  Json weights = {};            // the keys of a job file that name them
+  std::uint64_t images = 0;     // that train
+  std::uint64_t held_back = 0;  // images
+  bool natural_frequencies = false;
+  bool may_mix = false;  // bfloat16, on processors that have it
   std::int64_t workers = 1;
   std::uint64_t seed = 1;
 };
 
-// The least that is worth beginning, in seconds of two cores.
-double least_training_seconds(const TrainingBudget& budget);
+// Whether tuning can learn more than a head from that many images or fragments.
+bool has_enough_to_tune(const TrainingBudget& budget);
 
-// The content of a job file without mirrors; `seconds` are at least those.
+// These times are in seconds of two cores, with the test of the tuned network.
+// The least that is worth beginning.
+double least_training_seconds(const TrainingBudget& budget);
+// What that many fragments take.
+double training_seconds(const TrainingBudget& budget, std::int64_t input, std::uint64_t fragments);
+
+// The content of a job file without mirrors; `seconds` are at least the least.
 std::string plan_training(const TrainingBudget& budget, double seconds, const std::string& name);
 
 }  // namespace frag::trainer

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -28,8 +29,19 @@ struct ViewScale {
   // The card of a network that was trained for this scale alone; null: the classifier's encoder
   // sees it. Only the last of several scales may have one.
   Json network = {};
+  // Its tiles lie side by side in the middle of the image, and are seen again in further turns.
+  bool central = false;
+  bool shown = false;  // by maps, though it has a network
 
   bool operator==(const ViewScale&) const = default;
+};
+
+// If the first scale alone is sure of an image, its answer is final and no other scale is computed.
+struct Shortcut {
+  double factor = 1;       // makes its logits those of the image
+  double probability = 1;  // that a class needs, by those logits
+
+  bool operator==(const Shortcut&) const = default;
 };
 
 struct ViewPlan {
@@ -39,13 +51,16 @@ struct ViewPlan {
   // The class belongs to all images of a group together. `group` is the recipe's key, if known.
   bool per_group = false;
   std::string group = {};
+  std::optional<Shortcut> shortcut = {};  // only without attention, groups and a network of its own
 
   bool empty() const { return scales.empty(); }
   // The number of scales that the encoder sees.
   std::size_t encoded() const {
     return scales.size() - (empty() || scales.back().network.is_null() ? 0 : 1);
   }
-  // The scale that maps show: the one with attention, or else the last of those.
+  // The number of those that it sees of every image.
+  std::size_t always_encoded() const { return shortcut ? 1 : encoded(); }
+  // The scale that maps show: one that says so, the one with attention, or else the encoder's last.
   std::size_t shown() const;
   bool operator==(const ViewPlan&) const = default;
 };

@@ -138,6 +138,18 @@ std::string AggregatorLink::weights(std::int64_t version) {
   return download("/v1/weights/" + number, url_ + ": weights version " + number);
 }
 
+std::string AggregatorLink::beginning_of_weights(std::int64_t version, std::uint64_t bytes) {
+  constexpr int kPartialContent = 206;
+  if (bytes > http::Client::kMostAnswer) return {};
+  try {
+    http::Answer answer = client_.get(at("/v1/weights/" + std::to_string(version)),
+                                      {"Range: bytes=0-" + std::to_string(bytes - 1)});
+    return answer.status == kPartialContent ? std::move(answer.body) : std::string();
+  } catch (const http::TooMuch&) {
+    return {};  // a proxy has ignored the range
+  }
+}
+
 std::string AggregatorLink::download(const std::string& path, const std::string& what) {
   if (std::exchange(arriving_path_, path) != path) arriving_ = {};
   const http::Answer answer = client_.get_rest(at(path), arriving_, kMostWeightBytes);

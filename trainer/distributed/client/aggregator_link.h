@@ -80,6 +80,8 @@ class AggregatorLink {
   // kept. After Errc::unavailable the next call for the same version resumes the transfer; so does
   // send_result for the same task.
   std::string weights(std::int64_t version);
+  // The first bytes of that file, unchecked; empty if the aggregator does not send just these.
+  std::string beginning_of_weights(std::int64_t version, std::uint64_t bytes);
   ResultAnswer send_result(const std::string& task, const std::string& file);
   // `path` as path_of(). False if the lease is lost.
   bool heartbeat(const std::string& path);

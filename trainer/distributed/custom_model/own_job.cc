@@ -128,8 +128,10 @@ OwnJob prepare_own_job(const Json& keys, const OwnInput& input, rounds::ModelWei
   check_first_weights(weights);
   const JobSettings settings = own_settings(keys);
   const JobData data(settings);
-  if (data.job.local.pad)
-    throw Error(Errc::usage, std::string(kSubmit) + ": pad is only for the models of fragtrain");
+  if (data.job.local.pad || data.job.local.adapters > 0) {
+    throw Error(Errc::usage, std::string(kSubmit) + (data.job.local.pad ? ": pad" : ": adapters") +
+                                 " is only for the models of fragtrain");
+  }
   const Catalog& catalog = data.access->catalog();
   const InputShape shape = own_shape(settings, input, catalog);
   const ModelCard card = own_card(data, shape, input);

@@ -18,11 +18,10 @@ namespace {
 
 void check_lease_for_own_training(const rounds::Lease& lease) {
   check_rule_for_own_training(lease.rule, lease.local);
-  if (lease.local.freeze != 0) {
-    throw Error(
-        Errc::refused,
-        "job " + std::to_string(lease.job) +
-            " freezes layers, which your own training would change; submit it without freeze");
+  if (lease.local.freeze != 0 || lease.local.adapters > 0) {
+    throw Error(Errc::refused, "job " + std::to_string(lease.job) +
+                                   " freezes layers, which your own training would change; submit "
+                                   "it without freeze and adapters");
   }
   if (!sends_optimiser(lease.local)) return;
   throw Error(Errc::refused, "job " + std::to_string(lease.job) +

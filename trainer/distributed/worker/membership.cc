@@ -24,6 +24,9 @@ Membership::Membership(const std::string& url, const std::string& join_token,
 }
 
 const rounds::ModelWeights& Membership::weights(std::int64_t version, const std::string& digest) {
+  if (const std::uint64_t bytes = weights_.changing_bytes();
+      bytes > 0 && !digest.empty() && digest != weights_.digest())
+    weights_.renew(persist([&] { return link_.beginning_of_weights(version, bytes); }), digest);
   const auto& weights = weights_.get(
       version, [&] { return fetch_weights(version); }, digest);
   check_digest("what " + link_.url() + " sent", version, digest, weights_.digest());

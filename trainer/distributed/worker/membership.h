@@ -45,8 +45,9 @@ class Membership {
   bool serve(const std::function<Offered<Lease>(double)>& ask,
              const std::function<void(const Lease&)>& work, std::optional<double> minutes);
 
-  // The weights of a version, valid until the next call. Throws GivenUp if the aggregator no longer
-  // keeps them; errors as check_digest() for the lease's `digest`.
+  // The weights of a version, valid until the next call. Fixed tensors are fetched once. Throws
+  // GivenUp if the aggregator no longer keeps them; errors as check_digest() for the lease's
+  // `digest`.
   const rounds::ModelWeights& weights(std::int64_t version, const std::string& digest);
   // Of the file that those came from.
   const std::string& weights_digest() const { return weights_.digest(); }

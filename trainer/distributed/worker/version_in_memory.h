@@ -30,6 +30,12 @@ class VersionInMemory {
     return weights_;
   }
 
+  // The number of bytes before the fixed tensors, with which its file ends; 0 if it has none.
+  std::uint64_t changing_bytes() const;
+  // Becomes the version whose file has `beginning` in place of those bytes, if that file has this
+  // digest. Returns whether it has.
+  bool renew(std::string beginning, const std::string& digest);
+
   // XXH3-128 of their file.
   const std::string& digest() const { return digest_; }
 

@@ -38,6 +38,7 @@ class Encoder {
   Encoder(const EncoderRequest& request, const Catalog& catalog);
   Encoder(EncoderRequest request, Pretrained pretrained, const Catalog& catalog);
 
+  const EncoderRequest& request() const { return request_; }
   const Pretrained& pretrained() const { return pretrained_; }
   const std::string& model() const { return model_; }
   InputShape shape() const { return shape_; }

@@ -163,6 +163,8 @@ void refuse_beyond_sums(const TomlValue& file) {
     refuse_entry(*state, "an optimizer's memory is too small for sums; use state = \"worker\"");
   if (const TomlEntry* pad = entry_in("local", "pad"); pad && pad->value.scalar == true)
     refuse_entry(*pad, "sites do not pad their images; remove pad");
+  if (const TomlEntry* rank = entry_in("local", "adapters"); rank && rank->value.scalar != 0)
+    refuse_entry(*rank, "sites send every number; remove adapters");
   if (const TomlEntry* sample = file.find("sample")) {
     for (const TomlEntry& entry : sample->value.table) {
       if (!is_among(kSiteSampleKeys, entry.key))

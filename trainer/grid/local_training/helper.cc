@@ -10,7 +10,8 @@ namespace {
 
 void help_with(Group& group, const std::string& lease) {
   const TaskPlan plan = plan_task(rounds::lease_from_json(parse_json(lease, "lease")));
-  Network network(rounds::parse_weights(group.share("")), "the weights of rank 0");
+  Network network(rounds::read_weights(rounds::parse_weights(group.share(""))),
+                  "the weights of rank 0");
   const std::uint64_t fragments = std::stoull(group.share(""));
   SharedFeed feed(group, nullptr);
   try {

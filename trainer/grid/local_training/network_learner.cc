@@ -26,7 +26,8 @@ Network& NetworkLearner::network_for(const TaskInput& input, const rounds::Model
   card.seen = {};  // a result does not carry them, and they take long to write
   const std::string what = "weights version " + std::to_string(input.plan.lease.weights);
   // A module may remember more than its tensors.
-  if (network_ && input.module == nullptr && to_json(network_->card()) == to_json(card)) {
+  if (network_ && input.module == nullptr && to_json(network_->card()) == to_json(card) &&
+      network_->adapters() == rounds::adapters_in(weights.layout)) {
     network_->load(weights, what);
   } else {
     network_.emplace(std::move(card), weights, what, input.module);

@@ -16,7 +16,7 @@ void check_final_weights(const std::filesystem::path& path,
 
 void write_final_weights(const std::filesystem::path& path, const std::string& version,
                          const rounds::JobSpec& job, const std::optional<ModuleFile>& module) {
-  if (sends_optimiser(job.local)) {
+  if (sends_optimiser(job.local) || job.local.adapters > 0) {
     const auto network =
         rounds::trained_network(rounds::read_weights(rounds::parse_weights(version)));
     write_file_atomic(path, rounds::write_weights(network));

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "libfrag/base/file.h"
+#include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
 #include "trainer/fit/fit_config.h"
 #include "trainer/nn/network.h"
@@ -69,10 +70,11 @@ JobFile job_file_of(const TomlValue& toml, const std::string& name, const std::s
         json["local"], model_info(json["model"].get<std::string>()), pretrained.has_value());
   }
   JobFile file{table.settings(), std::move(module), std::move(pretrained)};
-  if (file.job.local.freeze != 0 && !file.pretrained && !file.module) {
-    throw Error(
-        Errc::bad_input,
-        name + ": key \"freeze\" would keep random weights; give learned ones with \"from\"");
+  const TrainSpec& local = file.job.local;
+  if ((local.freeze != 0 || local.adapters > 0) && !file.pretrained && !file.module) {
+    throw Error(Errc::bad_input, name + ": key " +
+                                     in_quotes(local.freeze != 0 ? "freeze" : "adapters") +
+                                     " would keep random weights; give learned ones with \"from\"");
   }
   return file;
 }

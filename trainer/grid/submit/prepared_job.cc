@@ -49,6 +49,7 @@ std::string first_weights(Network& network, const rounds::JobSpec& job) {
   rounds::Lease lease;
   lease.local = job.local;
   lease.rule = job.rule;
+  if (job.local.adapters > 0) network.add_adapters(job.local, job.sample.seed);
   const Training training(network, plan_task(lease).training);
   if (!sends_optimiser(job.local)) return network.weights();
   return rounds::write_weights(with_optimiser(network.numbers(), training, job.local.state));

@@ -63,6 +63,18 @@ PooledScale add_scale(onnx::Graph& graph, const Classifier& classifier, std::siz
   return add_pooling(graph, rows, classifier.heads[scale]);
 }
 
+// A steep sigmoid makes the choice, because some hosts lack comparisons.
+std::string add_shortcut(onnx::Graph& graph, const Shortcut& shortcut, const std::string& first,
+                         const std::string& of_all) {
+  constexpr double kSteepness = 1e7;
+  const std::string alone = graph.add("Mul", {first, graph.constant(shortcut.factor)});
+  const std::string largest = graph.add("ReduceMax", {graph.add("Softmax", {alone})});
+  const std::string excess = graph.add("Sub", {largest, graph.constant(shortcut.probability)});
+  const std::string taken =
+      graph.add("Sigmoid", {graph.add("Mul", {excess, graph.constant(kSteepness)})});
+  return graph.add("Add", {of_all, graph.add("Mul", {graph.add("Sub", {alone, of_all}), taken})});
+}
+
 }  // namespace
 
 std::string Network::add_logits(onnx::Graph& graph, const std::string& pixels) const {
@@ -85,6 +97,8 @@ std::string to_onnx(const Classifier& classifier) {
   const std::vector<std::int64_t> sizes = {card.channels, card.input, card.input};
   std::string logits = pools ? graph.add("Mean", of_scales)
                              : classifier.network.add_logits(graph, graph.input("pixels", sizes));
+  if (card.views.shortcut)
+    logits = add_shortcut(graph, *card.views.shortcut, of_scales.front(), logits);
   if (card.temperature != 1) logits = graph.add("Div", {logits, graph.constant(card.temperature)});
   const onnx::Size rows = pools ? onnx::Size(std::int64_t{1}) : onnx::Size("fragments");
   graph.output("logits", logits, static_cast<std::int64_t>(card.classes.size()), rows);

@@ -50,8 +50,13 @@ std::string script_of_scales(const ViewPlan& plan) {
     code += "  " + logits[i] + ", " + shares[i] + " = self.pool(self." + name_of_scale("scale", i) +
             ".forward(views[" + std::to_string(i) + "]), self." + name_of_scale("score", i) + ")\n";
   }
-  return code + "  mean = torch.mean(torch.stack([" + join(logits, ", ") + "]), [0])\n" +
-         "  return torch.div(mean, self.temperature), [" + join(shares, ", ") + "]\n";
+  code += "  mean = torch.mean(torch.stack([" + join(logits, ", ") + "]), [0])\n";
+  if (plan.shortcut) {
+    code += "  alone = torch.mul(" + logits.front() + ", " + Json(plan.shortcut->factor).dump() +
+            ")\n" + "  if float(torch.max(torch.softmax(alone, 1))) >= " +
+            Json(plan.shortcut->probability).dump() + ":\n    mean = alone\n";
+  }
+  return code + "  return torch.div(mean, self.temperature), [" + join(shares, ", ") + "]\n";
 }
 
 // A file holds a tensor once, however many modules refer to it.

@@ -55,7 +55,22 @@ std::vector<float> view_shares(const ViewOutputs& outputs) {
   return shares;
 }
 
-std::vector<float> pooled_logits(std::span<const ViewOutputs> scales) {
+bool takes_shortcut(const ViewOutputs& first, const std::optional<Shortcut>& shortcut) {
+  if (!shortcut) return false;
+  const std::vector<float> logits = pooled_logits({&first, 1});
+  const float largest = std::ranges::max(logits);
+  double sum = 0;
+  for (const float logit : logits) sum += std::exp(shortcut->factor * (logit - largest));
+  return sum * shortcut->probability <= 1;
+}
+
+std::vector<float> pooled_logits(std::span<const ViewOutputs> scales,
+                                 const std::optional<Shortcut>& shortcut) {
+  if (takes_shortcut(scales.front(), shortcut)) {
+    std::vector<float> alone = pooled_logits(scales.first(1));
+    for (float& logit : alone) logit *= static_cast<float>(shortcut->factor);
+    return alone;
+  }
   std::vector<float> pooled(scales.front().logits.size() / scales.front().attention.size());
   for (const ViewOutputs& scale : scales) {
     const std::vector<float> shares = view_shares(scale);

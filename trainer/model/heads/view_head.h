@@ -7,8 +7,11 @@
 #pragma once
 
 #include <cstddef>
+#include <optional>
 #include <span>
 #include <vector>
+
+#include "trainer/data/settings/view_plan.h"
 
 namespace frag::trainer {
 
@@ -48,7 +51,12 @@ ViewOutputs apply_head(const ViewHead& head, std::span<const float> features);
 // The share of each view in its scale's logits; they sum to 1.
 std::vector<float> view_shares(const ViewOutputs& outputs);
 
-// The logits of an image or group, from the outputs of each scale. Every scale has a view.
-std::vector<float> pooled_logits(std::span<const ViewOutputs> scales);
+// Whether the outputs of the first scale are the image's answer.
+bool takes_shortcut(const ViewOutputs& first, const std::optional<Shortcut>& shortcut);
+
+// The logits of an image or group, from the outputs of each scale. Every scale has a view, unless
+// the first one takes the shortcut.
+std::vector<float> pooled_logits(std::span<const ViewOutputs> scales,
+                                 const std::optional<Shortcut>& shortcut = {});
 
 }  // namespace frag::trainer

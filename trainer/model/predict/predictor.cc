@@ -54,14 +54,31 @@ void add_features(std::span<const float> rows, std::size_t count, std::size_t sc
     viewed.feature_sums[scale * width + i % width] += rows[i];
 }
 
-std::vector<float> mean_features(const Viewed& viewed, std::size_t scales) {
-  std::vector<float> means(viewed.feature_sums.size());
-  const std::size_t width = means.size() / scales;
+// Of the first scales.
+std::vector<float> mean_features(const Viewed& viewed, std::size_t scales, const Network& encoder) {
+  const auto width = static_cast<std::size_t>(encoder.feature_count());
+  std::vector<float> means(scales * width);
   for (std::size_t i = 0; i < means.size(); ++i) {
     const auto views = static_cast<double>(viewed.scales[i / width].attention.size());
     means[i] = static_cast<float>(viewed.feature_sums[i] / views);
   }
   return means;
+}
+
+// The map of a padded image, in finer cells that cover the image alone.
+ActivationMaps without_padding(const ActivationMaps& maps, const Tiling& image) {
+  constexpr std::int64_t kFiner = 4;
+  const std::int64_t edge = kFiner * maps.edge, square = std::max(image.width(), image.height());
+  const auto cell_at = [&](std::int64_t finer, std::int64_t length) {
+    return ((square - length) * edge + (2 * finer + 1) * length) / (2 * kFiner * square);
+  };
+  ActivationMaps cropped{.edge = edge, .values = {}};
+  for (std::int64_t i = 0; i < edge * edge; ++i) {
+    const std::int64_t cell =
+        cell_at(i / edge, image.height()) * maps.edge + cell_at(i % edge, image.width());
+    cropped.values.push_back(maps.values[static_cast<std::size_t>(cell)]);
+  }
+  return cropped;
 }
 
 }  // namespace
@@ -111,7 +128,7 @@ Picture Predictor::at_scale(const Picture& picture, std::size_t scale) const {
   Picture scaled = picture;
   if (scales_.empty()) return scaled;
   scaled.angles = {Angle()};
-  scaled.tiling = view_grid(picture.tiling.width(), picture.tiling.height(), scales_[scale].tile);
+  scaled.tiling = view_grid(picture.tiling.width(), picture.tiling.height(), scales_[scale]);
   const bool upright =
       picture.angles[picture.tiling.locate(picture.tiles.front()).angle] == Angle();
   scaled.tiles = tiles_within(scaled.tiling, picture.tiling,
@@ -130,6 +147,15 @@ FragmentSet Predictor::render(const Picture& scaled, std::span<const std::uint64
             0, 0);
   }
   return set;
+}
+
+// Returns their probabilities if that scale is shown.
+std::vector<float> Predictor::answer_views(std::span<const float> features, std::size_t scale,
+                                           Viewed& viewed) const {
+  const ViewOutputs outputs = apply_head(classifier_.heads[scale], features);
+  viewed.scales[scale].append(outputs);
+  if (scale != shown_) return {};
+  return softmax(outputs.logits, card_.classes.size(), card_.temperature);
 }
 
 // With `levels`, the views are also described. All but the network's work is done meanwhile.
@@ -154,16 +180,13 @@ void Predictor::answer(const Picture& scaled, std::size_t scale, Viewed& viewed,
       if (keeps_features_)
         add_features(classifier_.network.features(set), set.size(), 0, 1, viewed);
     } else if (scale == card_.views.encoded()) {
-      viewed.scales[scale].append(
-          apply_head(classifier_.heads[scale], classifier_.trained->view_features(set)));
+      rows = answer_views(classifier_.trained->view_features(set), scale, viewed);
     } else {
       const std::string& key = scaled.pixels_key;
       const std::vector<float> features = keeper_.of_views(
           set, key.empty() ? key : series_of_views(key, scales_[scale]), scaled.marks, tiles);
       add_features(features, set.size(), scale, card_.views.encoded(), viewed);
-      const ViewOutputs outputs = apply_head(classifier_.heads[scale], features);
-      viewed.scales[scale].append(outputs);
-      if (scale == shown_) rows = softmax(outputs.logits, card_.classes.size(), card_.temperature);
+      rows = answer_views(features, scale, viewed);
     }
     std::ranges::copy(rows, std::back_inserter(viewed.probabilities));
     done(set.size());
@@ -178,6 +201,9 @@ Viewed Predictor::view(const Picture& picture, const Done& done) {
     Picture scaled = at_scale(picture, i);
     if (!scales_.empty()) scaled.tiles = views_among(scaled.tiles, scales_[i]);
     answer(scaled, i, viewed, i == 0 ? &levels : nullptr, done);
+    if (!scales_.empty() && !keeps_features_ &&
+        takes_shortcut(viewed.scales.front(), card_.views.shortcut))
+      break;
   }
   compare_pixels(card_, picture, levels, viewed.remarks);
   if (!scales_.empty()) compare_size(card_.views, picture.tiling, viewed.remarks);
@@ -206,14 +232,16 @@ PicturePrediction Predictor::predict(const std::string& name, const Viewed& view
   prediction.name = name;
   prediction.unfamiliar = viewed.unfamiliar;
   if (classifier_.familiarity && !scales_.empty())
-    prediction.unfamiliar = {
-        classifier_.familiarity->distance(mean_features(viewed, card_.views.encoded()))};
+    prediction.unfamiliar = {classifier_.familiarity->distance(
+        mean_features(viewed, card_.views.always_encoded(), classifier_.network))};
   prediction.remarks = viewed.remarks;
-  take_fragments(viewed.probabilities, classes, prediction);
   std::vector<double>& mean = prediction.mean;
+  const std::optional<Shortcut>& shortcut = card_.views.shortcut;
   const std::vector<float> joined =
       scales_.empty() ? viewed.probabilities
-                      : softmax(pooled_logits(viewed.scales), classes, card_.temperature);
+                      : softmax(pooled_logits(viewed.scales, shortcut), classes, card_.temperature);
+  const bool is_cut_short = !scales_.empty() && takes_shortcut(viewed.scales.front(), shortcut);
+  take_fragments(is_cut_short ? joined : viewed.probabilities, classes, prediction);
   mean.resize(classes);
   for (std::size_t i = 0; i < joined.size(); ++i) mean[i % classes] += joined[i];
   const std::size_t rows = joined.size() / classes;
@@ -225,7 +253,7 @@ PicturePrediction Predictor::predict(const std::string& name, const Viewed& view
 }
 
 std::vector<float> Predictor::features(const Viewed& viewed) const {
-  if (!scales_.empty()) return mean_features(viewed, card_.views.encoded());
+  if (!scales_.empty()) return mean_features(viewed, card_.views.encoded(), classifier_.network);
   const std::size_t fragments = viewed.probabilities.size() / card_.classes.size();
   std::vector<float> means(viewed.feature_sums.size());
   std::ranges::transform(viewed.feature_sums, means.begin(), [fragments](double sum) {
@@ -257,12 +285,12 @@ Predictor::Map Predictor::map(const Picture& picture, const Viewed& viewed, cons
   if (scales_.empty()) return map;
   map.prediction.unfamiliar.clear();  // it is known for the image, not for each tile
   Viewed all = viewed;
-  if (map.picture.tiles.size() > map.prediction.fragments()) {
+  if (map.picture.tiles.size() != viewed.scales[shown_].attention.size()) {
     all.scales[shown_] = {};
     all.probabilities.clear();
     answer(map.picture, shown_, all, nullptr, done);
-    take_fragments(all.probabilities, card_.classes.size(), map.prediction);
   }
+  take_fragments(all.probabilities, card_.classes.size(), map.prediction);
   if (scales_[shown_].attention > 0) map.attention = view_shares(all.scales[shown_]);
   return map;
 }
@@ -273,8 +301,12 @@ ActivationMaps Predictor::evidence(const Map& map) {
   const std::uint32_t chosen = map.prediction.class_number;
   if (card_.pads) return {};  // its maps would cover the padding too
   ActivationMaps maps{.edge = 1, .values = {}};
-  // The network's own last layer is the head of the first scale only.
-  if (!scales_.empty() && scales_[shown_].tile > 0) {
+  const bool is_tuned = !scales_.empty() && scales_[shown_].shown;
+  Network& network = is_tuned ? *classifier_.trained : classifier_.network;
+  // The encoder's own last layer is the head of the first scale only. Only the first tile is not
+  // turned.
+  if (!scales_.empty() && scales_[shown_].tile > 0 &&
+      (!is_tuned || picture.tiles != std::vector<std::uint64_t>{0})) {
     const Probabilities rows(map.prediction.probabilities, card_.classes.size());
     const float chance = 1 / static_cast<float>(rows.classes());
     for (std::size_t i = 0; i < rows.size(); ++i)
@@ -288,12 +320,11 @@ ActivationMaps Predictor::evidence(const Map& map) {
       {picture.tiles.begin(), end},
       [&](std::span<const std::uint64_t> tiles) { return render(picture, tiles, shown_); },
       [&](std::span<const std::uint64_t> tiles, const FragmentSet& set) {
-        const ActivationMaps some =
-            classifier_.network.activation(set, std::vector(tiles.size(), chosen));
+        const ActivationMaps some = network.activation(set, std::vector(tiles.size(), chosen));
         maps.edge = some.edge;
         std::ranges::copy(some.values, std::back_inserter(maps.values));
       });
-  return maps;
+  return network.card().pads ? without_padding(maps, picture.tiling) : maps;
 }
 
 }  // namespace frag::trainer

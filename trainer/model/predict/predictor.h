@@ -24,7 +24,8 @@ PictureRules rules_of(const ModelCard& card);
 
 // What the classifier made of the views of one or several images.
 struct Viewed {
-  std::vector<ViewOutputs> scales;   // if their logits are pooled
+  std::vector<ViewOutputs>
+      scales;  // if their logits are pooled; a shortcut leaves later ones empty
   std::vector<float> probabilities;  // [views of the shown scale, classes]
   std::vector<double> unfamiliar;    // per view of the first scale, if each has its own
   std::vector<float> moments;        // of the first of these views, as in FragmentSet
@@ -48,11 +49,12 @@ class Predictor {
   std::vector<std::future<Viewed>> view(std::span<const Picture> pictures,
                                         const std::function<Done(const Picture&)>& done_of);
 
-  // Its `mean` is the probability of each class. Its fragments are the views of the shown scale.
+  // Its `mean` is the probability of each class. Its fragments are the views of the shown scale,
+  // or after a shortcut the whole image.
   PicturePrediction predict(const std::string& name, const Viewed& viewed) const;
 
   // From now on, fragments give their features too, for which they pass the network again. Views
-  // always do.
+  // are then computed at every scale.
   void keep_features(bool keeps) { keeps_features_ = keeps; }
   // The mean over the fragments, or over the views of each scale of the encoder.
   std::vector<float> features(const Viewed& viewed) const;
@@ -76,6 +78,8 @@ class Predictor {
                      std::size_t scale) const;
   void answer(const Picture& scaled, std::size_t scale, Viewed& viewed, LevelCounter* levels,
               const Done& done);
+  std::vector<float> answer_views(std::span<const float> features, std::size_t scale,
+                                  Viewed& viewed) const;
   void mark_for_checking(PicturePrediction& prediction) const;
 
   Classifier& classifier_;

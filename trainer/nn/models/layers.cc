@@ -6,8 +6,10 @@
 #include <torch/nn/functional/normalization.h>
 
 #include <algorithm>
+#include <cmath>
 #include <utility>
 
+#include "libfrag/weights/adapters.h"
 #include "trainer/nn/kernels/learning.h"
 #include "trainer/nn/models/joint_batch.h"
 #include "trainer/nn/models/script_body.h"
@@ -85,7 +87,10 @@ class Linear : public Weighted {
   Linear(std::int64_t in, std::int64_t out) { make({out, in}, true); }
 
   at::Tensor forward(const at::Tensor& x) override {
-    if (!x.is_meta()) return at::linear(in_32_bits(x), weight, bias);
+    if (!x.is_meta()) {
+      const at::Tensor y = at::linear(in_32_bits(x), weight, bias);
+      return down.defined() ? y + at::linear(at::linear(in_32_bits(x), down), up) : y;
+    }
     TORCH_CHECK(x.size(-1) == weight.size(1), "a linear layer of ", weight.size(1),
                 " numbers was given ", x.size(-1));
     note(x.numel() / x.size(0) / x.size(-1));
@@ -95,7 +100,8 @@ class Linear : public Weighted {
   }
 
   std::string script(ScriptBody& body, const std::string& x) const override {
-    return body.add("linear", {x, body.tensor("weight", weight), body.tensor("bias", bias)});
+    return body.add("linear",
+                    {x, body.tensor("weight", whole_weight()), body.tensor("bias", bias)});
   }
 };
 
@@ -308,6 +314,15 @@ at::TensorOptions weight_options() {
 void Weighted::make(at::IntArrayRef shape, bool with_bias) {
   weight = register_parameter("weight", at::empty(shape, weight_options()));
   if (with_bias) bias = register_parameter("bias", at::empty(shape[0], weight_options()));
+}
+
+// As in the authors' code. The draw is on the processor, so that it does not depend on the device.
+void Weighted::adapt(std::int64_t rank) {
+  const double bound = 1 / std::sqrt(static_cast<double>(fan_in()));
+  down =
+      register_parameter(rounds::kAdapterDown,
+                         at::empty({rank, fan_in()}).uniform_(-bound, bound).to(weight.device()));
+  up = register_parameter(rounds::kAdapterUp, at::zeros({weight.size(0), rank}, weight.device()));
 }
 
 std::shared_ptr<Weighted> conv(std::int64_t in, std::int64_t out, const ConvOptions& options) {

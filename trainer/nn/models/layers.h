@@ -45,6 +45,13 @@ class Weighted : public Layer {
  public:
   at::Tensor weight;
   at::Tensor bias;  // undefined if unused
+  // The adapter of a linear layer (libfrag/weights/adapters.h); undefined without one.
+  at::Tensor down, up;
+
+  // Gives a linear layer an adapter that changes nothing yet. Uses LibTorch's random generator.
+  void adapt(std::int64_t rank);
+  // With its adapter, if it has one.
+  at::Tensor whole_weight() const { return down.defined() ? weight.addmm(up, down) : weight; }
 
   // Inputs per output, and outputs per input (as PyTorch counts them: ignoring groups).
   std::int64_t fan_in() const { return weight.numel() / weight.size(0); }

@@ -113,7 +113,8 @@ class SwiGlu : public Layer {
 
 // A linear layer of tokens is a convolution of one row of places.
 kernels::Convolution along_tokens(const Weighted& linear) {
-  return {.weight = linear.weight.view({linear.weight.size(0), -1, 1, 1}), .bias = linear.bias};
+  return {.weight = linear.whole_weight().view({linear.weight.size(0), -1, 1, 1}),
+          .bias = linear.bias};
 }
 
 }  // namespace

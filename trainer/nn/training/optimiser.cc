@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "trainer/nn/training/optimiser.h"
+#include "trainer/nn/models/adapters.h"
 #include "trainer/nn/training/muon.h"
 
 #include <ATen/Functions.h>
@@ -49,7 +50,9 @@ Optimiser::Optimiser(const models::Model& model, const TrainSettings& settings,
   const bool plain = kind_ == OptimiserKind::sgd || kind_ == OptimiserKind::nesterov;
   const bool muon = kind_ == OptimiserKind::muon;
   const std::set<std::string> head = models::head_parameters(model);
+  const std::set<std::string> fixed = models::fixed_parameters(model);
   for (const auto& item : model.named_parameters()) {
+    if (fixed.contains(item.key())) continue;
     const auto rate = rates.find(item.key());
     Slot slot{.name = item.key(),
               .parameter = item.value(),

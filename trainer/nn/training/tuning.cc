@@ -5,11 +5,14 @@
 
 #include "libfrag/base/error.h"
 #include "libfrag/base/text.h"
+#include "trainer/nn/models/adapters.h"
 
 namespace frag::trainer {
 
 Tuning::Tuning(const models::Model& model, const ModelCard& card, const TrainSettings& settings)
-    : keep_statistics_(settings.keep_statistics) {
+    : frozen_(models::fixed_parameters(model)), keep_statistics_(settings.keep_statistics) {
+  if (frozen_.empty() != (settings.adapters == 0))
+    throw Error(Errc::bad_input, "either the weights or the settings have adapters, but not both");
   if (settings.freeze == 0 && settings.layer_decay == 1 && settings.head_rate == 1) return;
   const std::vector<models::Stage> stages = model.stages();
   if (stages.empty()) {
