@@ -40,10 +40,12 @@ target_link_libraries(vips_decode PRIVATE frag_options PkgConfig::VIPS)
 add_executable(aggregate_benchmark aggregate_benchmark.cc)
 target_link_libraries(aggregate_benchmark PRIVATE frag_options libfrag_rounds)
 
-# Compared with PyTorch's step by training_benchmark.py.
+# Compared with PyTorch's step by training_benchmark.py and tuning_benchmark.py.
 if(FRAG_TRAINER)
   add_executable(training_benchmark training_benchmark.cc)
   target_link_libraries(training_benchmark PRIVATE frag_options frag_blas trainer_grid)
+  add_executable(tuning_benchmark tuning_benchmark.cc)
+  target_link_libraries(tuning_benchmark PRIVATE frag_options frag_blas trainer_grid)
   add_executable(task_benchmark task_benchmark.cc)
   target_link_libraries(task_benchmark PRIVATE frag_options frag_blas trainer_grid)
 endif()
@@ -55,5 +57,5 @@ target_link_libraries(upload_sink PRIVATE frag_options)
 add_dependencies(benchmarks
   audit_benchmark export_benchmark vips_decode aggregate_benchmark upload_sink)
 if(FRAG_TRAINER)
-  add_dependencies(benchmarks task_benchmark training_benchmark)
+  add_dependencies(benchmarks task_benchmark training_benchmark tuning_benchmark)
 endif()

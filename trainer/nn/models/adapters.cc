@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "trainer/nn/models/adapters.h"
 
+#include <algorithm>
 #include <map>
 
 #include "trainer/nn/models/layers.h"
 #include "trainer/nn/models/model.h"
+#include "trainer/nn/models/transformer_block.h"
 
 namespace frag::models {
 namespace {
@@ -48,6 +50,18 @@ rounds::Adapters adapters_of(const Model& model) {
     if (layer->down.defined()) adapters[name] = layer->down.size(0);
   }
   return adapters;
+}
+
+void pack_for_tuning(Model& model, std::optional<at::ScalarType> type) {
+  bool learns = false;  // this block or one before it
+  for (const auto& module : model.modules(false)) {
+    auto* const block = dynamic_cast<TransformerBlock*>(module.get());
+    if (block == nullptr) continue;
+    const auto needs_gradient = [](const at::Tensor& one) { return one.requires_grad(); };
+    const bool own = std::ranges::any_of(block->parameters(), needs_gradient);
+    block->pack_for_tuning(own || !learns ? type : std::nullopt);
+    learns = learns || own;
+  }
 }
 
 std::set<std::string> fixed_parameters(const Model& model) {

@@ -3,6 +3,7 @@
 // The low-rank adapters of a whole network (libfrag/weights/adapters.h).
 #pragma once
 
+#include <optional>
 #include <set>
 #include <string>
 
@@ -19,6 +20,10 @@ rounds::Adapters adapters_for(const Model& model, std::int64_t first_stage, std:
 std::string add_adapters(Model& model, const rounds::Adapters& adapters);
 
 rounds::Adapters adapters_of(const Model& model);
+
+// Makes the steps of a training with adapters on the processor faster, with products of that type.
+// Nullopt undoes that, and must precede any other use of the model.
+void pack_for_tuning(Model& model, std::optional<at::ScalarType> type);
 
 // With adapters, all parameters but those and the head; otherwise none.
 std::set<std::string> fixed_parameters(const Model& model);

@@ -3,10 +3,14 @@
 
 #include <ATen/Functions.h>
 #include <c10/core/GradMode.h>
+#include <c10/core/impl/LocalDispatchKeySet.h>
 
+#include <algorithm>
+#include <array>
 #include <cmath>
 #include <utility>
 
+#include "trainer/nn/kernels/adapted.h"
 #include "trainer/nn/kernels/tokens.h"
 #include "trainer/nn/models/script_body.h"
 
@@ -112,9 +116,9 @@ class SwiGlu : public Layer {
 };
 
 // A linear layer of tokens is a convolution of one row of places.
-kernels::Convolution along_tokens(const Weighted& linear) {
-  return {.weight = linear.whole_weight().view({linear.weight.size(0), -1, 1, 1}),
-          .bias = linear.bias};
+kernels::Convolution along_tokens(const Weighted& linear, bool with_adapter = true) {
+  const at::Tensor weight = with_adapter ? linear.whole_weight() : linear.weight;
+  return {.weight = weight.view({linear.weight.size(0), -1, 1, 1}), .bias = linear.bias};
 }
 
 }  // namespace
@@ -156,11 +160,16 @@ class TransformerBlock::Scale : public Layer {
   }
 
   // The end of a branch: its last layer, these factors and the sum.
-  kernels::Convolution after(const Weighted& last) const {
-    kernels::Convolution end = along_tokens(last);
+  kernels::Convolution after(const Weighted& last, bool with_adapter = true) const {
+    kernels::Convolution end = along_tokens(last, with_adapter);
     if (gamma_.defined()) end.scale(gamma_);
     end.adds = true;
     return end;
+  }
+
+  // The same for the second factor of that layer's adapter.
+  at::Tensor after_adapter(const Weighted& last) const {
+    return gamma_.defined() ? last.up * gamma_.unsqueeze(1) : last.up;
   }
 
  private:
@@ -169,6 +178,10 @@ class TransformerBlock::Scale : public Layer {
 
 struct TransformerBlock::Packed {
   kernels::PackedLinear qkv, proj, fc1, fc2;
+};
+
+struct TransformerBlock::Adapted {
+  kernels::AdaptedLinear qkv, proj, fc1, fc2;
 };
 
 TransformerBlock::TransformerBlock(const trainer::TransformerShape& shape) : shape_(shape) {
@@ -185,6 +198,40 @@ TransformerBlock::TransformerBlock(const trainer::TransformerShape& shape) : sha
                                       shape.swiglu ? std::make_shared<SwiGlu>(hidden) : gelu(),
                                       Named("fc2", linear(hidden, width))));
   scale2_ = register_module("ls2", std::make_shared<Scale>(shape));
+}
+
+at::Tensor TransformerBlock::forward(const at::Tensor& x) {
+  if (adapted_) return tune(x);
+  if (!is_frozen_) return finish(x, normalised(x));
+  const c10::NoGradGuard no_grad;
+  const c10::impl::ExcludeDispatchKeyGuard own_types(c10::DispatchKey::AutocastCPU);
+  return finish(x, normalised(x));
+}
+
+at::Tensor TransformerBlock::tune(const at::Tensor& x) {
+  const Weighted &qkv = attention_->first, &proj = attention_->second, &fc1 = mlp_->first,
+                 &fc2 = mlp_->second;
+  const at::Tensor mixed =
+      attention_->between->forward(adapted_->qkv(normalised(x), qkv.down, qkv.up));
+  const at::Tensor y = adapted_->proj(mixed, proj.down, scale1_->after_adapter(proj), x);
+  const at::Tensor hidden =
+      mlp_->between->forward(adapted_->fc1(norm2_->forward(y), fc1.down, fc1.up));
+  return adapted_->fc2(hidden, fc2.down, scale2_->after_adapter(fc2), y);
+}
+
+void TransformerBlock::pack_for_tuning(std::optional<at::ScalarType> type) {
+  const c10::NoGradGuard no_grad;
+  const std::array layers{&attention_->first, &attention_->second, &mlp_->first, &mlp_->second};
+  const auto adapters =
+      std::ranges::count_if(layers, [](const Weighted* one) { return one->down.defined(); });
+  adapted_.reset();
+  is_frozen_ = type && adapters == 0;
+  pack_layers(*this, is_frozen_ ? type : std::nullopt);
+  if (!type || adapters < std::ssize(layers)) return;
+  adapted_.reset(new Adapted{.qkv = {along_tokens(attention_->first, false), *type},
+                             .proj = {scale1_->after(attention_->second, false), *type},
+                             .fc1 = {along_tokens(mlp_->first, false), *type},
+                             .fc2 = {scale2_->after(mlp_->second, false), *type}});
 }
 
 at::Tensor TransformerBlock::finish(const at::Tensor& x, const at::Tensor& normal) {

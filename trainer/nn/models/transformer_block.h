@@ -20,10 +20,14 @@ class TransformerBlock : public Layer {
  public:
   explicit TransformerBlock(const trainer::TransformerShape& shape);
 
-  at::Tensor forward(const at::Tensor& x) override { return finish(x, normalised(x)); }
+  at::Tensor forward(const at::Tensor& x) override;
   std::string script(ScriptBody& body, const std::string& x) const override;
   // Also takes at::kChar: its linear layers then multiply in 8 bits.
   void pack(std::optional<at::ScalarType> type) override;
+
+  // While its own weights are fixed and it trains on the processor: packs them for products of that
+  // type. Without adapters, it then passes no gradient on. Nullopt undoes that.
+  void pack_for_tuning(std::optional<at::ScalarType> type);
 
   // forward() in two steps: what the attention reads, and the rest.
   at::Tensor normalised(const at::Tensor& x) { return norm1_->forward(x); }
@@ -33,12 +37,17 @@ class TransformerBlock : public Layer {
   class Branch;
   class Scale;
   struct Packed;
+  struct Adapted;
+
+  at::Tensor tune(const at::Tensor& x);
 
   const trainer::TransformerShape shape_;
   LayerPtr norm1_, norm2_;
   std::shared_ptr<Branch> attention_, mlp_;
   std::shared_ptr<Scale> scale1_, scale2_;
   std::shared_ptr<Packed> packed_;
+  std::shared_ptr<Adapted> adapted_;
+  bool is_frozen_ = false;
 };
 
 // Learned positions, [1, grid * grid, width], for a grid of `to` * `to` patches.

@@ -11,6 +11,7 @@
 #include <chrono>
 #include <cmath>
 #include <optional>
+#include <utility>
 
 #include "libfrag/base/random.h"
 #include "libfrag/base/stop.h"
@@ -18,6 +19,7 @@
 #include "trainer/data/settings/class_weights.h"
 #include "trainer/data/settings/schedule.h"
 #include "trainer/nn/compute_impl.h"
+#include "trainer/nn/models/adapters.h"
 #include "trainer/nn/models/layers.h"
 #include "trainer/nn/network_impl.h"
 #include "trainer/nn/training/joint_training.h"
@@ -74,6 +76,7 @@ struct Training::Impl {
   at::Tensor shifts;                       // of the logits in the loss; undefined: none
   std::vector<at::Tensor> centres;         // per parameter, for the proximal term; otherwise empty
   std::optional<JointTraining> joint;      // with the other ranks of this process's group
+  bool has_packed = false;
 
   Impl(Network::Impl& network_in, const TrainSettings& settings_in)
       : network(network_in),
@@ -86,6 +89,17 @@ struct Training::Impl {
     for (const at::Tensor& parameter : network.model->parameters()) {
       centres.push_back(parameter.detach().clone());
     }
+  }
+
+  ~Impl() {
+    if (has_packed) models::pack_for_tuning(*network.model, std::nullopt);
+  }
+
+  void pack_fixed_weights() {
+    if (settings.adapters == 0 || !network.device.is_cpu() || std::exchange(has_packed, true))
+      return;
+    models::pack_for_tuning(*network.model,
+                            precision == Precision::mixed ? at::kBFloat16 : at::kFloat);
   }
 
   void join(Group& group) {
@@ -136,6 +150,7 @@ struct Training::Impl {
   Step step(const Mixture& input, const at::Tensor& targets, double learning_rate,
             std::int64_t fragments) {
     network.unpack();
+    pack_fixed_weights();
     optimiser.clear_gradients();
     const at::Tensor logits = forward(input.pixels);
     at::Tensor loss = loss_of(logits, targets);
