@@ -2,10 +2,11 @@
 //
 // Makes a random classifier with three scales for views_test.py.
 //
-//   views_probe MODEL FOLDER
+//   views_probe MODEL FOLDER [VIEWS]
 //
 // Writes weights.safetensors to FOLDER, and said.json with `pixels` and `shares` of each scale's
-// views, and their `logits` after the temperature.
+// views, and their `logits` after the temperature. With VIEWS, the JSON of the card's key, it
+// writes only the weights; a "network" in it stands for a random one of MODEL.
 #include <algorithm>
 #include <filesystem>
 #include <string>
@@ -89,13 +90,32 @@ Network at_input(const Network& network, std::int64_t input) {
   return {card, weights, "weights"};
 }
 
+Classifier with_views(const std::string& model, const Json& views, SplitMix64& random) {
+  ModelCard card = card_of(model);
+  card.views = {};
+  Network own(card, 2);
+  card.views = view_plan_from_json(views, "views");
+  Json& network = card.views.scales.back().network;
+  if (!network.is_null()) network = to_json(own.card());
+  Classifier classifier{Network(card, 1)};
+  for (std::size_t i = 0; i < card.views.scales.size(); ++i)
+    classifier.heads.push_back(random_head(own.feature_count(), 0, random));
+  if (!network.is_null()) classifier.trained = std::move(own);
+  return classifier;
+}
+
 }  // namespace
 
 int main(int count, char** words) {
-  if (count != 3) return 2;
+  if (count != 3 && count != 4) return 2;
   const std::filesystem::path folder = words[2];
   set_compute_threads(1);
   SplitMix64 random(1);
+  if (count == 4) {
+    write_file_atomic(folder / "weights.safetensors",
+                      with_views(words[1], parse_json(words[3], "views"), random).weights());
+    return 0;
+  }
   Classifier classifier{Network(card_of(words[1]), 1)};
   std::vector<ViewOutputs> outputs;
   Json said;

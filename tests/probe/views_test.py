@@ -79,12 +79,13 @@ def check_torchscript(folder, views, said):
         assert message in problem, problem
 
 
-def check_documented(folder):
+def check_documented(folder, all_counts=([1, 4, 9], [1, 1, 1], [1, 6, 9])):
+    """Returns the views, the logits and the answer of `predict` for the last image."""
     page = Path(os.environ["FRAG_SOURCE_DIR"]) / "docs/how-to/keeping.md"
     code = re.findall("```python\n(.*?)```", page.read_text(encoding="utf-8"), re.DOTALL)[-1]
     code = re.sub(r"model\.onnx|image\.png", lambda name: str(folder / name[0]), code)
     random = np.random.default_rng(1)
-    for size, counts in (((100, 130), [1, 4, 9]), ((20, 20), [1, 1, 1]), ((201, 333), [1, 6, 9])):
+    for size, counts in zip(((100, 130), (20, 20), (201, 333)), all_counts, strict=True):
         cv2.imwrite(str(folder / "image.png"), random.integers(0, 256, (*size, 3), np.uint8))
         names: dict = {}
         exec(code, names)
@@ -93,6 +94,47 @@ def check_documented(folder):
         answer = json.loads(program("fragtrain", "predict", weights, image, "--json"))
         odds = np.exp(names["logits"])
         assert_close(odds / odds.sum(), list(answer["images"][0]["probabilities"].values()))
+    return list(names["inputs"].values()), names["logits"], answer["images"][0]
+
+
+def make_with_views(folder, last, **keys):
+    scales = [
+        {"tile": 0, "input": 32, "most": 1, "attention": 0, "turned": False} | one
+        for one in ({}, last)
+    ]
+    views = {"scales": scales, "least_edge": 20, "most_edge": 400, **keys}
+    subprocess.run([sys.argv[1], "vit", folder, json.dumps(views)], check=True)
+    for form in "onnx", "torchscript":
+        words = "--to", form, "-o", folder / f"model.{form}"
+        program("fragtrain", "export", folder / "weights.safetensors", *words)
+
+
+def predicted_with_maps(folder):
+    words = folder / "weights.safetensors", folder / "image.png", "--map", folder / "maps"
+    return json.loads(program("fragtrain", "predict", *words, "--json"))["images"][0]
+
+
+def check_shortcut(folder):
+    """One of four classes always has a quarter, and none has everything."""
+    found = []
+    for probability, fragments in (0.25, 1), (1, 6):
+        shortcut = {"factor": 0.5, "probability": probability}
+        make_with_views(folder, {"tile": 64, "most": 6, "turned": True}, shortcut=shortcut)
+        views, logits, answer = check_documented(folder, ([1, 4], [1, 1], [1, 6]))
+        assert answer["fragments"] == fragments
+        module = torch.jit.load(str(folder / "model.torchscript"))
+        assert_close(module([torch.from_numpy(pixels.copy()) for pixels in views]), logits[0])
+        assert predicted_with_maps(folder)["probabilities"] == answer["probabilities"]
+        assert list(folder.glob("maps/*.map.png"))
+        found.append(logits)
+    assert not np.allclose(*found, atol=0.01)
+
+
+def check_central_views(folder):
+    tuned = {"tile": 70, "most": 4, "turned": True, "central": True, "shown": True, "network": {}}
+    make_with_views(folder, tuned)
+    answer = check_documented(folder, ([1, 4], [1, 4], [1, 4]))[2]
+    assert predicted_with_maps(folder)["probabilities"] == answer["probabilities"]
 
 
 def main():
@@ -110,6 +152,9 @@ def main():
             check_documented(folder)
             weights = (folder / "weights.safetensors").read_bytes()
             assert export(folder, "safetensors").read_bytes() == weights
+    for check in check_shortcut, check_central_views:
+        with tempfile.TemporaryDirectory() as name:
+            check(Path(name))
 
 
 main()

@@ -434,13 +434,13 @@ class AutoRun {
     }
     const double seconds =
         stage_ ? std::max(std::min(seconds_, kSecondsOfViewsAlone), seconds_ / 2) : seconds_;
-    if (stage_ && !grid_ && request_.has_time) expect_training(seconds_ / 2);
+
     const std::size_t earlier_choices = choices_in(told_).size();
     Learned learned = learn_with_encoder(
         std::move(encoder),
         {*data_.folder, from_, work, unit, seconds, request_.seed, request_.encoder, asked,
          data_.image_groups, request_.natural_frequencies, grid_.get(), on_grid,
-         stage_ ? std::optional(stage_->offer(request_.has_time)) : std::nullopt});
+         stage_ ? std::optional(stage_->offer(request_.has_time, seconds_)) : std::nullopt});
     if (learned.wants_tuning) {
       const std::vector<Choice> all = choices_in(told_);
       keep_first_stage(request_.model, key_, learned, std::span(all).subspan(earlier_choices));

@@ -176,13 +176,15 @@ ViewBudget plan_views(const Workload& work, const EncoderCosts& encoder, double 
   }
 
   // Outer folds may prefer different inputs, so there must be time for each. Attention to the
-  // images of a group is tried at one input only.
+  // images of a group is tried at one input only. The smallest decides on tuning, and then replaces
+  // the others.
   for (inputs.pop_back(); !inputs.empty() && !work.groups; inputs.pop_back()) {
     const ViewScale smaller{.input = inputs.back()};
-    if (budget.seconds + of_views(smaller) > seconds) break;
+    const bool has_time = budget.seconds + of_views(smaller) <= seconds;
+    if (!has_time && !(work.may_tune && inputs.size() == 1)) continue;
     budget.scales.insert(budget.scales.begin(), smaller);
     budget.roles.insert(budget.roles.begin(), ScaleRole::smaller);
-    budget.seconds += of_views(smaller);
+    if (has_time) budget.seconds += of_views(smaller);
   }
   return budget;
 }

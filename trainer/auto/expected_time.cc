@@ -33,9 +33,4 @@ void expect_views(const Workload& work, const EncoderCosts& encoder, const ViewB
   expect_phase("report", kSecondsToWrite + kSecondsOfItem * images);
 }
 
-void expect_training(double seconds) {
-  for (const char* before : {"embed", "validate", "report"}) expect_phase(before, 0);
-  expect_phase("training", seconds);
-}
-
 }  // namespace frag::trainer

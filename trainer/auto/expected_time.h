@@ -17,7 +17,4 @@ void expect_preparation(const Workload& work);
 void expect_views(const Workload& work, const EncoderCosts& encoder, const ViewBudget& budget,
                   std::size_t viewed);
 
-// The tuning after the heads have been written.
-void expect_training(double seconds);
-
 }  // namespace frag::trainer

@@ -115,10 +115,10 @@ class EncoderLearner {
       : network_(network_for(*encoder, task)), task_(task) {
     if (chooses_depths()) network_.set_depths(network_.usual_depths());
     task.unit == Unit::fragment ? plan_for_fragments() : plan_for_images();
-    expect_phases();
+    expect_phases(budget_);
     if (task.encoder.precision == Precision::automatic && int8_is_faster(network_.card())) {
       tell_choice(try_eight_bits(network_, task.dataset, items_, budget_.whole()));
-      expect_phases();  // the trial was no part of them
+      expect_phases(budget_);  // the trial was no part of them
     }
     home_ = home_under_layers(*encoder, network_);
     encoder.reset();  // frees a copy of the weights
@@ -175,6 +175,9 @@ class EncoderLearner {
     set.first_alone = tunes && *error >= task_.tuning->error_to_spare;
     // A tuned network sees every image, and is joined with the answers of all scales.
     if (tunes) set.may_cut_short = false;
+    if (set.first_alone)
+      expect_phases({.scales = {budget_.scales.front()}, .roles = {ScaleRole::given}});
+    if (tunes) expect_phase("training", task_.tuning->seconds);
     return tunes;
   }
 
@@ -184,16 +187,17 @@ class EncoderLearner {
 
   EncoderCosts encoder_costs() const { return costs_of(network_); }
 
-  void expect_phases() const {
+  void expect_phases(const ViewBudget& budget) const {
     const std::size_t viewed =
         task_.unit == Unit::fragment ? items_.all.size() : task_.work.images.size();
-    expect_views(task_.work, encoder_costs(), budget_, task_.grid != nullptr ? 0 : viewed);
+    expect_views(task_.work, encoder_costs(), budget, task_.grid != nullptr ? 0 : viewed);
   }
 
   void plan_for_images() {
     items_ = task_.unit == Unit::group ? group_items(task_.from) : image_items(task_.from);
     Workload work = task_.work;
     if (task_.unit == Unit::group) work.groups = items_.all.size();
+    work.may_tune = task_.tuning && task_.tuning->error_to_spare < 1;
     work.measures_twice = items_by_image(items_, task_.image_groups).has_value();
     const auto plan = [&] {
       budget_ = plan_views(work, encoder_costs(), task_.seconds, task_.asked);

@@ -22,6 +22,7 @@ struct TuningOffer {
   ItemRows rows;              // whose labels may decide that
   double least_error = 0;     // from which on it is tuned
   double error_to_spare = 1;  // from which on the time of further views goes to that
+  double seconds = 0;         // that it is expected to take on this machine
 };
 
 struct EncoderTask {

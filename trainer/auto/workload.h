@@ -19,6 +19,7 @@ struct Workload {
   std::size_t classes = 2;
   bool searches_groups = true;
   bool measures_twice = false;             // by the groups that were found, and by image
+  bool may_tune = false;                   // the cheapest view decides on that
   bool measures_similar = false;           // also with similar images held out together
   std::optional<std::size_t> groups = {};  // their number, if they have the classes
 };

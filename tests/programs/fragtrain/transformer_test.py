@@ -4,6 +4,7 @@
 Needs the folder $FRAG_OTHERS that tests/install-others makes.
 """
 
+import csv
 import json
 import os
 import re
@@ -21,7 +22,9 @@ import numpy as np  # noqa: E402
 import onnxruntime  # noqa: E402
 import torch  # noqa: E402
 from PIL import Image  # noqa: E402
+from ports import free_port  # noqa: E402
 from safetensors_file import read_safetensors  # noqa: E402
+from services import Service  # noqa: E402
 from timm.layers import SwiGLUPacked, resample_abs_pos_embed  # noqa: E402
 from timm.models.vision_transformer import VisionTransformer  # noqa: E402
 
@@ -256,6 +259,66 @@ def check_learning(lab):
     assert len(list(lab.folder.glob("maps/*.evidence.png"))) == 1
 
 
+ADAPTED_JOB = """mirrors = ["{mirror}"]
+from = "{hub}"
+nodes = 2
+rounds = 3
+{keys}
+sample = {{ count = 16 }}
+[local]
+batch = 8
+optimizer = "adamw"
+freeze = 2
+adapters = 2
+{local}
+"""
+# Each of these reads or writes a job's tensors in its own way.
+WAYS_OF_JOBS = (
+    ("", ""),
+    ("", "ema = 0.9\nstate = 'mean'"),
+    ("compression = { wire = 'fp16' }\nrule = { name = 'median' }", ""),
+    ("compression = { wire = 'dgc' }", ""),
+    ("rule = { name = 'aeasgd' }", ""),
+    ("evaluation = { sample = { count = 8 } }", ""),
+)
+
+
+def check_adapters(lab):
+    """Every job gives an ordinary network, in which only the adapted layers have changed."""
+    model = random_model(init_values=0.5)
+    hub = lab.publish(model.state_dict(), config=timm_config())
+    file = lab.folder / "adapted.safetensors"
+
+    def check_weights():
+        tensors = read_safetensors(file)[0]
+        assert set(tensors) == {*model.state_dict(), "head.weight", "head.bias"}
+        for name, tensor in model.state_dict().items():
+            if name in ("cls_token", "pos_embed"):
+                continue
+            change = tensors[name] - tensor
+            adapted = name.startswith("blocks.1.") and tensor.dim() == 2
+            assert torch.linalg.matrix_rank(change, atol=1e-6) == 2 if adapted else not change.any()
+        file.unlink()
+
+    with fragd(lab.folder / "gels.frag") as (_, mirror):
+        for keys, local in reversed(WAYS_OF_JOBS):
+            job = ADAPTED_JOB.format(mirror=mirror, hub=hub, keys=keys, local=local)
+            (lab.folder / "job.toml").write_text(job)
+            lab.run("fragtrain", "simulate", "job.toml", "--weights", file, "--threads", 1)
+            check_weights()
+        os.chdir(lab.folder)
+        port = free_port()
+        grid = f"--aggregator http://127.0.0.1:{port}"
+        with Service("aggregator", f"fragagg --state adapted --port {port}").says("listening"):
+            with Service("worker", f"fragtrain worker {grid} --threads 1 --keep kept"):
+                lab.run(*f"fragtrain submit job.toml {grid} --wait -o {file}".split())
+    whole = file.stat().st_size
+    check_weights()
+    rows = list(csv.DictReader(next(lab.folder.glob("adapted/**/rounds.csv")).open()))
+    assert max(int(row["received_bytes"]) for row in rows) < whole / 2
+    assert sum(int(row["sent_bytes"]) for row in rows) < 2 * whole, "the encoder travels once"
+
+
 @torch.no_grad()
 def main():
     torch.manual_seed(1)
@@ -270,6 +333,7 @@ def main():
         check_grey(lab)
         check_other_transformers(lab)
         check_learning(lab)
+        check_adapters(lab)
 
 
 main()

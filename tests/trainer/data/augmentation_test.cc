@@ -121,6 +121,27 @@ TEST_CASE("colour changes each channel by a factor of its density, and never whi
   CHECK(changed(grey_square(127), {.colour = 0.2}, 1).packed() == grey_square(127).packed());
 }
 
+TEST_CASE("stain varies the densities as much as its strength says, and mixes the channels") {
+  const auto density = [](std::uint8_t level) { return -std::log((level + 1) / 256.0); };
+  Image image(2, 1, 3);
+  std::fill_n(image.row(0), 6, std::uint8_t{127});
+  image.row(0)[4] = 40;
+  constexpr int kDraws = 1000;
+  double sum = 0, squares = 0, mixed = 0;
+  for (std::uint64_t seed = 0; seed < kDraws; ++seed) {
+    const Image stained = changed(image, {.stain = 0.15}, seed);
+    const double factor = density(stained.row(0)[0]) / density(127);
+    sum += factor / kDraws;
+    squares += factor * factor / kDraws;
+    mixed += stained.row(0)[0] != stained.row(0)[3] ? 1 : 0;
+  }
+  CHECK(sum == Approx(1.02).margin(0.03));
+  // The root of the squares of 0.2 (all), 0.15 (own), three times 0.05, and 0.04 / ln 2.
+  CHECK(std::sqrt(squares - sum * sum) == Approx(0.275).margin(0.03));
+  CHECK(mixed > 0.8 * kDraws);
+  CHECK(changed(grey_square(127), {.stain = 0.15}, 1).packed() == grey_square(127).packed());
+}
+
 TEST_CASE("an erased rectangle covers 2 to 33 % of some fragments") {
   int erased = 0;
   for (std::uint64_t seed = 0; seed < 200; ++seed) {

@@ -165,12 +165,13 @@ ItemRows NetworkStage::training_rows() const {
 }
 
 // A network that sees a dozen tiles cannot replace the scales of a large image.
-TuningOffer NetworkStage::offer(bool has_time) const {
-  constexpr double kErrorOfHardTask = 0.1, kErrorWorthTime = 0.02;
+TuningOffer NetworkStage::offer(bool has_time, double seconds) const {
+  constexpr double kErrorOfHardTask = 0.1, kErrorWorthTime = 0.02, kUsualShare = 0.7;
   const bool replaces_views = budget_.fragments.kind != TunedFragments::Kind::tiles;
   return {.rows = training_rows(),
           .least_error = has_time ? kErrorWorthTime : kErrorOfHardTask,
-          .error_to_spare = replaces_views ? kErrorOfHardTask : 2};
+          .error_to_spare = replaces_views ? kErrorOfHardTask : 2,
+          .seconds = task_.grid == nullptr ? kUsualShare * seconds : 0};
 }
 
 void NetworkStage::choose_colours(const Learned& learned) {

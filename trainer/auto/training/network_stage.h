@@ -35,8 +35,9 @@ class NetworkStage {
   double least_seconds() const { return least_training_seconds(budget_); }
   // What the first stage takes with the cheapest view alone.
   double seconds_before(const Workload& work) const;
-  // `has_time`: the user has given some, so a small gain is worth it too.
-  TuningOffer offer(bool has_time) const;
+  // `has_time`: the user has given those `seconds` of the whole run, so a small gain is worth it
+  // too.
+  TuningOffer offer(bool has_time, double seconds) const;
 
   // The job's dataset, which has the images of all items. The first call writes it.
   const GridData& data();

@@ -18,7 +18,7 @@ constexpr double kMostFragmentsOfImage = 12;  // more of one image teach little
 constexpr std::int64_t kAdapterRank = 8;
 // For batches of kSmallestBatch on one node.
 constexpr double kRateOfAdapters = 5e-4, kRateOfWeights = 2e-4, kRateOfHead = 1e-3,
-                 kMostFaster = 2.5;
+                 kMostFaster = 1.5;
 // Of all nodes together. A larger one is for trainings that still have enough steps.
 constexpr double kSmallestBatch = 16, kLargestBatch = 64, kEnoughSteps = 1000;
 constexpr std::int64_t kSmallestBatchOfNode = 8, kMostNodes = 16;

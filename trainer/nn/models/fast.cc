@@ -5,7 +5,9 @@
 #include <ATen/Functions.h>
 
 #include <algorithm>
+#include <array>
 
+#include "trainer/nn/kernels/learning.h"
 #include "trainer/nn/models/initial.h"
 #include "trainer/nn/models/model.h"
 #include "trainer/nn/models/whitening.h"
@@ -22,17 +24,51 @@ void begin_as_identity(Weighted& layer) {
   layer.weight.narrow(0, 0, passed).zero_().select(3, 1).select(2, 1).diagonal().fill_(1);
 }
 
+// In 32 bits, inference takes the kernels of training, which need a quarter of the products.
+class FastBlock : public Chain {
+ public:
+  FastBlock(const std::array<LayerPtr, 2>& convolutions, const std::array<LayerPtr, 2>& norms)
+      : Chain({{"conv1", convolutions[0]},
+               max_pool(2, 2),
+               {"norm1", norms[0]},
+               gelu(),
+               {"conv2", convolutions[1]},
+               {"norm2", norms[1]},
+               gelu()}),
+        convolutions_(convolutions),
+        norms_(norms) {}
+
+  // The norms have no negative factors, so the first may precede the pool.
+  void pack(std::optional<at::ScalarType> type) override {
+    Chain::pack(type);
+    folded_.clear();
+    for (std::size_t i = 0; i < norms_.size() && type == at::kFloat; ++i)
+      norms_[i]->join(folded_.emplace_back(convolutions_[i]->as_convolution().value()));
+  }
+
+  at::Tensor forward(const at::Tensor& x) override {
+    if (folded_.empty() || !is_packed()) return Chain::forward(x);
+    at::Tensor y = x;
+    for (const kernels::Convolution& step : folded_) {
+      y = kernels::convolved(y, step.weight, step.bias, &step == folded_.data());
+      if (!y.defined()) return Chain::forward(x);
+      kernels::gelu_to(y, y);
+    }
+    return y;
+  }
+
+ private:
+  const std::array<LayerPtr, 2> convolutions_, norms_;
+  std::vector<kernels::Convolution> folded_;
+};
+
 LayerPtr fast_block(std::int64_t in, std::int64_t out) {
   const ConvOptions same{.padding = 1, .bias = false};
   // The weights move far in each step, so the statistics must follow quickly.
   const NormOptions quick{.momentum = 0.4, .scales = false, .by_size = true};
-  return chain({{"conv1", conv(in, out, same)},
-                max_pool(2, 2),
-                {"norm1", batch_norm(out, quick)},
-                gelu(),
-                {"conv2", conv(out, out, same)},
-                {"norm2", batch_norm(out, quick)},
-                gelu()});
+  return std::make_shared<FastBlock>(
+      std::array<LayerPtr, 2>{conv(in, out, same), conv(out, out, same)},
+      std::array{batch_norm(out, quick), batch_norm(out, quick)});
 }
 
 class Fast : public Chain {

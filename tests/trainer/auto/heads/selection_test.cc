@@ -287,3 +287,37 @@ TEST_CASE("rounding errors count against the differences between items") {
   CHECK(rounding_error(exact, rounded, 2) == Approx(0.5));
   CHECK(rounding_error(exact, rounded, 1) > 1e9);
 }
+
+TEST_CASE("further views are skipped for sure images, in held-out answers too") {
+  LearningSet set = noisy_set({60, 60, 60}, {{.strength = 3}, {.strength = 2}});
+  const std::vector<float> of_all = outer_folds(set).probabilities;
+  set.may_cut_short = true;
+  const HeadChoice choice = choice_for(set);
+  const Candidate& chosen = choice.compared.chosen;
+  REQUIRE(chosen.shortcut);
+  const auto is_sure = [&](std::uint32_t row) {
+    return takes_shortcut(outputs_of(choice.heads[0], set.scales[0], set.features_of({}), row),
+                          chosen.shortcut);
+  };
+  const std::size_t sure = rows_where(all_of(set), is_sure).size();
+  CHECK((sure > 40 && sure < 170));
+  const std::vector<float> by_rule = outer_folds(set).probabilities;
+  CHECK(by_rule != of_all);
+  CHECK(measured(set, by_rule).accuracy >= measured(set, of_all).accuracy - 0.02);
+
+  set.roles[1] = ScaleRole::given;
+  CHECK_FALSE(choice_for(set).compared.chosen.shortcut);
+}
+
+TEST_CASE("the first view decides on tuning from the given rows, and then stays alone") {
+  LearningSet set = on_demand(noisy_set({300, 300}, {{.strength = 1}, {.strength = 3}}));
+  const ItemRows rows =
+      rows_where(all_of(set), [&](std::uint32_t row) { return set.folds[row] > 0; });
+  CHECK(error_of_first_view(set, rows).value() == Approx(0.3).margin(0.12));
+  for (const std::uint32_t row : all_of(set))
+    CHECK((set.folds[row] > 0 || !set.scales[0].has(row)));
+  set.first_alone = true;
+  CHECK(choose_heads(set, all_of(set)).compared.chosen.scales() == ScaleList{0});
+  measure_choice(set, [] {});
+  for (const std::uint32_t row : all_of(set)) CHECK_FALSE(set.scales[1].has(row));
+}

@@ -2,44 +2,47 @@
 #include "trainer/auto/training/held_back.h"
 
 #include <catch2/catch.hpp>
-#include <set>
+#include <map>
 
 namespace frag::trainer {
 namespace {
 
-// Groups of two images in five folds; every seventh group is of the rare class.
-Items paired_items(std::uint32_t groups) {
+// Every seventh group is of the rare class.
+Items grouped_items(std::uint32_t groups, std::uint32_t size, std::uint32_t folds = 5) {
   Items items;
-  for (std::uint32_t i = 0; i < 2 * groups; ++i) {
+  for (std::uint32_t i = 0; i < size * groups; ++i) {
     const std::uint32_t group = i % groups;
     items.all.push_back({.sources = {i}, .label = group % 7 == 0 ? 1U : 0U, .group = group});
-    items.folds.push_back(group % 5);
+    items.folds.push_back(group % folds);
   }
   return items;
 }
 
 }  // namespace
 
-TEST_CASE("the choice and the verdict get different whole groups of the first fold") {
-  const std::uint32_t groups = GENERATE(1000, 12000);
-  const Items items = paired_items(groups);
+TEST_CASE("whole groups of the first folds are held back, in parts of whole groups") {
+  const auto [groups, size, folds, held_groups] =
+      GENERATE(table<std::uint32_t, std::uint32_t, std::uint32_t, std::size_t>(
+          {{350, 2, 5, 70}, {14000, 2, 5, 1000}, {35, 100, 5, 7}, {280, 1, 10, 56}}));
+  const Items items = grouped_items(groups, size, folds);
   const HeldBack held = hold_back(items, 1).value();
-  std::set<std::uint32_t> all;
-  for (const ItemRows& rows : {held.choice, held.verdict}) {
-    double rare = 0;
-    for (const std::uint32_t row : rows) {
-      CHECK(items.folds[row] == 0);
-      all.insert(items.all[row].group);
-      rare += items.all[row].label;
-    }
-    CHECK(rows.size() == 2 * std::min(1000U, groups / 10));
-    CHECK(rare / static_cast<double>(rows.size()) == Approx(1.0 / 7).margin(0.01));
+  std::map<std::uint32_t, std::uint32_t> parts;  // by group
+  double rare = 0;
+  for (std::size_t i = 0; i < held.rows.size(); ++i) {
+    const Item& item = items.all[held.rows[i]];
+    CHECK(items.folds[held.rows[i]] < folds / 5);
+    CHECK(parts.try_emplace(item.group, held.parts[i]).first->second == held.parts[i]);
+    rare += item.label;
   }
-  CHECK(2 * all.size() == held.choice.size() + held.verdict.size());
+  CHECK(parts.size() == held_groups);
+  CHECK(held.rows.size() == held_groups * size);
+  CHECK(std::ranges::max(held.parts) + 1 == kLeastHeldBackGroups);
+  CHECK(rare / static_cast<double>(held.rows.size()) == Approx(1.0 / 7).margin(0.01));
 }
 
-TEST_CASE("too few groups are not divided further") {
-  CHECK_FALSE(hold_back(paired_items(990), 1));
+TEST_CASE("too few images or groups are not divided further") {
+  CHECK_FALSE(hold_back(grouped_items(140, 1, 10), 1));
+  CHECK_FALSE(hold_back(grouped_items(10, 500), 1));
 }
 
 }  // namespace frag::trainer

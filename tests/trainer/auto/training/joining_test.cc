@@ -6,11 +6,21 @@
 #include "libfrag/base/random.h"
 #include "trainer/nn/network.h"
 
+#include <algorithm>
+
 namespace frag::trainer {
 namespace {
 
 // Two judges of three classes, with independent noise. A skill of 0 is guessing.
-Joining join_judges(double skill_of_network, std::uint64_t seed) {
+struct Judges {
+  TwoAnswers answers;
+  Labels labels;
+  std::vector<std::uint32_t> groups;
+
+  Joining join() const { return fit_joining(answers, labels, all_rows(groups.size()), groups); }
+};
+
+Judges judges(double skill_of_network, std::uint64_t seed) {
   constexpr std::uint32_t kItems = 600, kClasses = 3;
   SplitMix64 random(seed);
   Labels labels{kClasses, {}, false};
@@ -28,20 +38,35 @@ Joining join_judges(double skill_of_network, std::uint64_t seed) {
     }
   }
   answers.of_heads = softmax(answers.of_heads, kClasses);
-  return fit_joining(answers, labels, all_rows(kItems), groups);
+  return {answers, labels, groups};
 }
 
 }  // namespace
 
 TEST_CASE("a network that knows something else joins the heads") {
-  const Joining joining = join_judges(1.5, 1);
+  const Joining joining = judges(1.5, 1).join();
   CHECK(joining.is_better);
   CHECK(joining.accuracy > joining.accuracy_of_heads + 0.05);
   CHECK(joining.network / joining.heads == Approx(1).margin(0.5));
 }
 
 TEST_CASE("a network that guesses is dropped") {
-  for (std::uint64_t seed = 1; seed <= 20; ++seed) CHECK_FALSE(join_judges(0, seed).is_better);
+  for (std::uint64_t seed = 1; seed <= 20; ++seed) CHECK_FALSE(judges(0, seed).join().is_better);
+}
+
+TEST_CASE("the answers for the verdict do not depend on their own labels") {
+  Judges all = judges(1.5, 1);
+  std::vector<std::uint32_t> parts;
+  parts.reserve(all.groups.size());
+  for (const std::uint32_t group : all.groups) parts.push_back(group / 120);
+  const auto answers = [&] {
+    return cross_fit_joining(all.answers, all.labels, all_rows(parts.size()), all.groups, parts);
+  };
+  const std::vector<float> before = answers();
+  std::reverse(all.labels.of_items.begin(), all.labels.of_items.begin() + 120);
+  const std::vector<float> after = answers();
+  CHECK(before != all.answers.of_heads);
+  CHECK(std::ranges::mismatch(before, after).in1 - before.begin() == 360);
 }
 
 }  // namespace frag::trainer
