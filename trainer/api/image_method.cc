@@ -92,7 +92,7 @@ class ImageMethod final : public Method {
 
   // Packing takes longer than a small image, so it serves all calls.
   Predictions predict(const PredictInput& input, const PredictOptions& options) override {
-    if (!predictor_) classifier_.network.pack(precision_);
+    if (!predictor_) classifier_.pack(precision_);
     if (!predictor_ || views_ != options.views) {
       views_ = options.views;
       predictor_.emplace(classifier_, views_);

@@ -347,10 +347,11 @@ class AutoRun {
   void consider_training(const Encoder& encoder, const Workload& work, Unit unit,
                          AskedViews asked) {
     const auto decline = [&](const std::string& why) {
-      stage_.reset();
-      if (request_.has_time) tell_choice({"training", "none", why});
+      request_.has_time ? tell_no_tuning(why) : stage_.reset();
     };
     if (unit != Unit::image) return decline("the encoder is tuned only for one class per image");
+    if (!grid_ && !catalog_.in_place().empty())
+      return decline("tuning would copy the slides, which stay in their place");
     Items items = image_items(from_);
     items.folds = folds_of_heads(items, request_.seed);
     std::optional<HeldBack> held =
@@ -358,24 +359,35 @@ class AutoRun {
     if (!held) {
       return decline("to judge a tuned encoder, a third of the images at most must give " +
                      count_of(kLeastHeldBackImages, "image") + " of " +
-                     count_of(kLeastHeldBackGroups, "group"));
+                     count_of(kLeastHeldBackGroups, "group") +
+                     ", with three groups each of two classes");
     }
+    std::vector<std::uint32_t> tested;
+    for (const std::uint32_t row : held->rows) tested.push_back(items.all[row].sources.front());
+    if (!FairTest(history_, catalog_).stays_fair(from_.sources, tested))
+      return decline("too little of the random sample would be left to test a tuned encoder");
     stage_.emplace(NetworkTask{*data_.folder, std::move(items), std::move(*held),
                                request_.model / kModelTraining, request_.seed, asked,
                                request_.natural_frequencies, grid_.get()},
                    encoder);
     if (!stage_->has_enough_images())
       return decline("tuning the encoder gains only from about 500 images or fragments on");
+    if (!request_.has_time && !stage_->replaces_views())
+      return tell_no_tuning(
+          "large images need their views first; to tune the encoder after them, give --minutes");
     key_ = key_of(encoder, asked);
     const double needed = stage_->seconds_before(work) + stage_->least_seconds();
     if (needed > seconds_ && !stage_->has_begun(key_)) tell_lack_of_time(needed);
   }
 
-  void tell_lack_of_time(double needed) {
+  void tell_no_tuning(const std::string& why) {
     stage_.reset();
-    tell_choice({"training", "none",
-                 "there is no time to tune the encoder; give at least --minutes " +
-                     format_fixed(std::ceil(request_.minutes * needed / seconds_), 0)});
+    tell_choice({"training", "none", why});
+  }
+
+  void tell_lack_of_time(double needed) {
+    tell_no_tuning("there is no time to tune the encoder; give at least --minutes " +
+                   format_fixed(std::ceil(request_.minutes * needed / seconds_), 0));
   }
 
   // 0: the encoder is not tuned.

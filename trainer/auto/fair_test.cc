@@ -60,6 +60,18 @@ std::string FairTest::note_on_strangers() const {
          " that the dataset lacks, for example " + strangers.front();
 }
 
+bool FairTest::stays_fair(std::span<const std::uint32_t> sources,
+                          std::span<const std::uint32_t> some) const {
+  const auto has_sample = [&](std::span<const std::uint32_t> among) {
+    const auto is_random = [&](std::uint32_t source) {
+      return past_of(source).how == kRandomSample;
+    };
+    return std::cmp_greater_equal(std::ranges::count_if(among, is_random), kLeastSample);
+  };
+  const auto is_chosen = [&](std::uint32_t source) { return past_of(source).is_chosen(); };
+  return std::ranges::none_of(sources, is_chosen) || !has_sample(sources) || has_sample(some);
+}
+
 FairVerdict FairTest::judge_sample(const Trial& all, ItemRows rows) const {
   const auto past = [&](std::uint32_t row) -> const PastLabel& {
     return past_of(all.sources[row]);
@@ -92,7 +104,8 @@ FairVerdict FairTest::judge_sample(const Trial& all, ItemRows rows) const {
   return judged;
 }
 
-void FairTest::add_first_labels(FairVerdict& judged) const {
+// `share` is that of all items which could be judged.
+void FairTest::add_first_labels(FairVerdict& judged, double share) const {
   const Trial& trial = judged.trial;
   Verdict& verdict = judged.verdict;
   const std::vector<std::uint32_t> predicted =
@@ -110,7 +123,7 @@ void FairTest::add_first_labels(FairVerdict& judged) const {
     if (!label.class_name.empty() || label.first.empty()) continue;
     if (verdict.on_random_sample && label.how != kRandomSample) continue;
     ++first.left_out;
-    ++tally[label.first].second;
+    tally[label.first].second += share;
   }
   if (first.changed + first.left_out == 0) return;
   first.accuracy = balanced_accuracy_of(tally, verdict);
@@ -126,9 +139,10 @@ void FairTest::add_first_labels(FairVerdict& judged) const {
 }
 
 FairVerdict FairTest::judge(const Trial& all, ItemRows rows) const {
+  const double share = static_cast<double>(rows.size()) / static_cast<double>(all.truth.size());
   FairVerdict judged = judge_sample(all, std::move(rows));
   if (history_.empty()) return judged;
-  add_first_labels(judged);
+  add_first_labels(judged, share);
   LabelOrigins origins = judged.verdict.label_origins.value_or(LabelOrigins());
   origins.all = all.sources.size();
   for (const std::uint32_t source : all.sources)

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -29,6 +30,11 @@ class FairTest {
   // Empty unless the history gives a class to images that the catalogue lacks.
   std::string note_on_strangers() const;
 
+  // Whether a verdict on `some` of these sources has enough of the random sample, if one on all
+  // has.
+  bool stays_fair(std::span<const std::uint32_t> sources,
+                  std::span<const std::uint32_t> some) const;
+
   // Judges those rows of `all`. If some images were chosen, it judges only the random sample, or
   // else warns. A class that the sample lacks is tested on all its labels but accepted proposals.
   FairVerdict judge(const Trial& all, ItemRows rows) const;
@@ -36,7 +42,7 @@ class FairTest {
  private:
   const PastLabel& past_of(std::uint32_t source) const;
   FairVerdict judge_sample(const Trial& all, ItemRows rows) const;
-  void add_first_labels(FairVerdict& judged) const;
+  void add_first_labels(FairVerdict& judged, double share) const;
 
   const LabelHistory history_;
   const Catalog& catalog_;

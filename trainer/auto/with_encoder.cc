@@ -144,7 +144,7 @@ class EncoderLearner {
     std::vector<float> by_image = measure_by_image(set);
     keeper.finish();
     const double planned = planned_seconds(set);
-    const auto spared = set.first_alone ? std::optional(budget_.seconds - planned) : std::nullopt;
+    const auto spared = set.spares_views ? std::optional(budget_.seconds - planned) : std::nullopt;
 
     // Until here, a fold could ask for more features of all depths.
     if (!network_.card().depths.empty()) network_.set_depths(depths_of(chosen));
@@ -172,10 +172,10 @@ class EncoderLearner {
     const std::optional<double> error = error_of_first_view(set, task_.tuning->rows);
     const bool tunes = error && *error >= task_.tuning->least_error;
     tell_choice(explain_tuning(tunes, error));
-    set.first_alone = tunes && *error >= task_.tuning->error_to_spare;
+    set.spares_views = tunes && *error >= task_.tuning->error_to_spare;
     // A tuned network sees every image, and is joined with the answers of all scales.
     if (tunes) set.may_cut_short = false;
-    if (set.first_alone)
+    if (set.spares_views)
       expect_phases({.scales = {budget_.scales.front()}, .roles = {ScaleRole::given}});
     if (tunes) expect_phase("training", task_.tuning->seconds);
     return tunes;

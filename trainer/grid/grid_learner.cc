@@ -21,7 +21,7 @@ Classifier& GridLearner::classifier_for(const PartInput& input,
   classifier_.reset();
   Classifier made = classifier_of(model_card_from_json(input.weights.layout.card, what),
                                   input.weights, what, input.module);
-  made.network.pack(precision);
+  made.pack(precision);
   made_from_ = {input.digest, precision};
   return classifier_.emplace(std::move(made));
 }

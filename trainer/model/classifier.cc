@@ -61,6 +61,14 @@ Network trained_network_in(const rounds::ModelWeights& stored, const ModelCard& 
 
 }  // namespace
 
+// A network that was trained from random weights has no 8 bits, and keeps its own precision.
+Precision Classifier::pack(std::optional<Precision> precision) {
+  const Precision chosen = network.pack(precision);
+  if (trained)
+    trained->pack(trained->card().model == card().model ? std::optional(chosen) : std::nullopt);
+  return chosen;
+}
+
 FragmentAnswers Classifier::classify(const FragmentSet& set, int symmetries) {
   if (!familiarity) return {network.probabilities(set, symmetries), {}};
   const std::vector<float> features = network.features(set);

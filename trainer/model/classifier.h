@@ -30,6 +30,9 @@ struct Classifier {
 
   const ModelCard& card() const { return network.card(); }
 
+  // As Network::pack(), for both networks.
+  Precision pack(std::optional<Precision> precision);
+
   // Whose features the head of that scale takes.
   const Network& network_of(std::size_t scale) const {
     return scale < card().views.encoded() ? network : *trained;

@@ -187,11 +187,16 @@ class Methods {
         std::string("Each ") + (card_.views.per_group ? "group of images" : "image") +
         " was classified by " + join({heads.begin(), heads.end()}, " and by ") +
         (views.size() > 1 ? ", with one head per scale and the mean of their logits." : "."));
+    if (plan.shortcut) {
+      sentences_.push_back("If the whole image alone gave a class a probability of at least " +
+                           percent_text(plan.shortcut->probability) +
+                           ", that answer was taken instead.");
+    }
     if (plan.encoded() == plan.scales.size()) return;
     const ViewScale& own = plan.scales.back();
     const std::string trained = chosen("training");
     const std::string how = trained.empty() ? "" : " (" + trained + ")";
-    if (!own.shown) {
+    if (own.network.value("model", "") != card_.model) {
       sentences_.push_back(
           "These logits were joined with those of a small convolutional network on " +
           describe(own) + ", which was trained from random weights" + how +

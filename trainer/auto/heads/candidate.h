@@ -35,7 +35,7 @@ struct LearningSet {
   std::vector<std::size_t> depth_widths = {};
   bool chooses_depths = true;  // otherwise all are taken
   bool may_cut_short = false;  // a candidate may have a shortcut
-  bool first_alone = false;    // the time of all other scales goes to tuning
+  bool spares_views = false;   // for tuning: all but the cheapest scale and a search
   // Computes what the bags of those scales lack of those items. Empty: they lack nothing.
   std::function<void(const ScaleList&, const ItemRows&, std::vector<Bags>&)> embed = {};
 

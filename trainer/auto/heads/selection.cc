@@ -48,10 +48,10 @@ class ViewLadder {
 
   HeadChoice climb() {
     ScaleList scales = set_.scales_with(ScaleRole::given);
-    scales.front() = set_.first_alone ? 0 : least_input(scales.front());
+    scales.front() = set_.spares_views ? 0 : least_input(scales.front());
     HeadChoice choice{compare(all_, scales)};
     choice.first_scale = scales.front();
-    choice.part = part_ && !set_.first_alone ? part_->rows().size() : 0;
+    choice.part = part_ && !set_.spares_views ? part_->rows().size() : 0;
     for (const ScaleRole role :
          {ScaleRole::rotated, ScaleRole::usual, ScaleRole::extra, ScaleRole::search}) {
       for (const std::size_t scale : set_.scales_with(role)) {
@@ -86,8 +86,8 @@ class ViewLadder {
   // `best` is the choice among `scales`.
   std::optional<Spared> reason_to_spare(std::size_t scale, const ScaleList& scales,
                                         const Comparison& best) {
-    if (set_.first_alone) return Spared::for_tuning;
     const ScaleRole role = set_.roles[scale];
+    if (set_.spares_views && role != ScaleRole::search) return Spared::for_tuning;
     if (!best.chosen.loss && role == ScaleRole::usual) return std::nullopt;
     if (!best.chosen.loss) return Spared::untested;
     const bool is_usual = role == ScaleRole::usual || role == ScaleRole::rotated;

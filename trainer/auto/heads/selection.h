@@ -30,7 +30,7 @@ enum class Spared {
   no_mistakes,      // cheaper views make none
   class_is_seen,    // no two classes are near chance, so no small region decides alone
   no_gain_on_part,  // it was tried on a part of the items
-  for_tuning        // LearningSet::first_alone
+  for_tuning        // LearningSet::spares_views
 };
 
 struct HeadChoice {

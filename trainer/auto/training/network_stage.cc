@@ -145,6 +145,7 @@ NetworkStage::NetworkStage(NetworkTask task, const Encoder& encoder)
               .weights = weights_of(encoder),
               .images = task_.items.all.size() - task_.held.rows.size(),
               .held_back = task_.held.rows.size(),
+              .has_input = task_.asked.input,
               .natural_frequencies = task_.natural_frequencies,
               .may_mix = encoder.request().precision != Precision::full,
               .seed = task_.seed} {}
@@ -164,13 +165,12 @@ ItemRows NetworkStage::training_rows() const {
   });
 }
 
-// A network that sees a dozen tiles cannot replace the scales of a large image.
 TuningOffer NetworkStage::offer(bool has_time, double seconds) const {
   constexpr double kErrorOfHardTask = 0.1, kErrorWorthTime = 0.02, kUsualShare = 0.7;
-  const bool replaces_views = budget_.fragments.kind != TunedFragments::Kind::tiles;
+
   return {.rows = training_rows(),
           .least_error = has_time ? kErrorWorthTime : kErrorOfHardTask,
-          .error_to_spare = replaces_views ? kErrorOfHardTask : 2,
+          .error_to_spare = replaces_views() ? kErrorOfHardTask : 2,
           .seconds = task_.grid == nullptr ? kUsualShare * seconds : 0};
 }
 
@@ -276,6 +276,9 @@ ItemRows NetworkStage::run(Learned& learned, double seconds, const std::string& 
   network.pack();
   ViewScale scale = budget_.fragments.scale(network.card().input);
   scale.network = to_json(network.card());
+  // Attention finds small regions better than the tuned network's evidence does.
+  const ViewPlan& frozen = learned.classifier.card().views;
+  scale.shown = frozen.scales[frozen.shown()].attention == 0;
 
   const auto& [rows, parts] = task_.held;
   const std::size_t classes = network.card().classes.size();
@@ -300,6 +303,11 @@ ItemRows NetworkStage::run(Learned& learned, double seconds, const std::string& 
     std::copy_n(&joint[i * classes], classes, &learned.probabilities[rows[i] * classes]);
   learned.with_half.clear();
   learned.by_image.clear();
+  // A tuned network recognises specimens at least as well as the heads do, so their caution stays.
+  if (!learned.without_similar.empty())
+    tell_note(
+        "the figure with similar images held out is that of the frozen encoder; tuning is not "
+        "repeated for it");
   learned.seconds_per_image =
       learned.seconds_per_image.value_or(0) + seconds_of(scale, costs_of(network));
   add_scale(learned.classifier, std::move(network), scale, joining);

@@ -30,6 +30,7 @@ class NetworkStage {
  public:
   NetworkStage(NetworkTask task, const Encoder& encoder);
 
+  bool replaces_views() const { return budget_.fragments.replace_views(); }
   bool has_enough_images() const { return has_enough_to_tune(budget_); }
   // In seconds of two cores.
   double least_seconds() const { return least_training_seconds(budget_); }

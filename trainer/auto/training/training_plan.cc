@@ -38,6 +38,7 @@ double fragments_of_pass(const TrainingBudget& budget) {
 // Ascending. DINOv2-S has 98, 126, 154 and 224 px. Fragments are enlarged at most twice, except to
 // the first.
 std::vector<std::int64_t> inputs_to_tune(const TrainingBudget& budget) {
+  if (budget.has_input) return {budget.encoder.input};
   std::vector<std::int64_t> inputs;
   for (const std::int64_t sixteenths : {7, 9, 11, 16}) {
     const std::int64_t input = input_near(budget.encoder, budget.encoder.input * sixteenths / 16);
@@ -54,7 +55,7 @@ double seconds_of_view(const TrainingBudget& budget, std::int64_t input) {
 
 // Adapters need no gradients of the weights.
 double seconds_of_fragment(const TrainingBudget& budget, std::int64_t input) {
-  constexpr double kViewsWithAdapters = 2.4, kViewsWithout = 3.5;
+  constexpr double kViewsWithAdapters = 3.2, kViewsWithout = 4.2;
   return (has_adapters(budget) ? kViewsWithAdapters : kViewsWithout) *
          seconds_of_view(budget, input);
 }

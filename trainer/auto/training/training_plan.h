@@ -16,6 +16,7 @@ struct TrainingBudget {
   Json weights = {};            // the keys of a job file that name them
   std::uint64_t images = 0;     // that train
   std::uint64_t held_back = 0;  // images
+  bool has_input = false;       // the user has stated that of the encoder
   bool natural_frequencies = false;
   bool may_mix = false;  // bfloat16, on processors that have it
   std::int64_t workers = 1;

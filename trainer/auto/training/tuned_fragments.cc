@@ -37,6 +37,10 @@ bool are_objects(const DatasetFolder& dataset, const Items& items) {
 
 }  // namespace
 
+bool TunedFragments::replace_views() const {
+  return kind != Kind::tiles && edge <= kLargestSmallImage;
+}
+
 CopiedFragments TunedFragments::of_copy() const {
   if (kind == Kind::tiles) return std::nullopt;
   return kind == Kind::central ? central_tiles(edge) : TilingSpec{.fit = Fit::whole};
@@ -51,8 +55,7 @@ ViewScale TunedFragments::scale(std::int64_t input) const {
   ViewScale views{.input = input,
                   .most = upright ? 1 : kTurnsOfView,
                   .turned = !upright,
-                  .central = kind == Kind::central,
-                  .shown = true};
+                  .central = kind == Kind::central};
   if (kind == Kind::tiles || kind == Kind::central) views.tile = edge;
   if (kind == Kind::tiles) views.most = kTilesOfView;
   return views;
@@ -90,7 +93,7 @@ TunedFragments fragments_to_tune(const DatasetFolder& dataset, const Items& item
     return tiles_of(Kind::tiles, tile);
   if (are_objects(dataset, items)) return {Kind::objects, width, 1, asked.upright};
   const auto central = static_cast<std::int64_t>(static_cast<double>(height) / std::numbers::sqrt2);
-  if (has_tiles && !asked.upright && central >= kSmallestTunedTile &&
+  if (has_tiles && width <= kLargestSmallImage && !asked.upright && central >= kSmallestTunedTile &&
       central <= std::ranges::min(shorter))
     return tiles_of(Kind::central, central);
   return {Kind::images, width, 1, asked.upright};

@@ -28,6 +28,8 @@ struct TunedFragments {
   bool upright = false;   // they are only mirrored
   bool varies_stain = false;
 
+  // Whether they show nearly all that further views of the encoder would.
+  bool replace_views() const;
   CopiedFragments of_copy() const;
   // As the key "augment" takes it.
   std::string augmentation() const;

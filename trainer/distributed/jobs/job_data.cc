@@ -43,7 +43,8 @@ std::vector<std::string> JobData::warnings() const {
   return all;
 }
 
-FragmentSet JobData::statistics_sample(InputShape shape, const SeenSources& earlier) const {
+FragmentSet JobData::statistics_sample(InputShape shape, const SeenSources& earlier,
+                                       bool fits_head) const {
   const SampleSpec& wanted = job.sample;
   SampleSpec sample{.split = wanted.split,
                     .count = {},
@@ -52,7 +53,13 @@ FragmentSet JobData::statistics_sample(InputShape shape, const SeenSources& earl
                     .holdout_round = wanted.holdout_round,
                     .fold = wanted.fold};
   if (wanted.balance == Balance::none) sample.balance = Balance::none;
-  sample.count = std::min(kJobStatisticsCount, sampler->draw(sample).size());
+  SampleSpec limiting = sample;
+  // Otherwise one rare class would leave a last layer next to nothing to learn from.
+  if (fits_head && wanted.repeats == Repeats::allow) {
+    sample.repeats = Repeats::allow;
+    limiting.balance = Balance::none;
+  }
+  sample.count = std::min(kJobStatisticsCount, sampler->draw(limiting).size());
   warn_about_pool(access->catalog(), sample, earlier);
   return read_fragments(*access, sample, shape, "pixel statistics");
 }

@@ -23,7 +23,8 @@ struct JobData {
   std::vector<std::string> warnings() const;
 
   // The training fragments that give mean and deviation. `earlier` as in warn_about_pool().
-  FragmentSet statistics_sample(InputShape shape, const SeenSources& earlier = {}) const;
+  FragmentSet statistics_sample(InputShape shape, const SeenSources& earlier = {},
+                                bool fits_head = false) const;
 
   // Reserves every source that the job does not train on: any of them may be measured later.
   TrainingRecord record() const;

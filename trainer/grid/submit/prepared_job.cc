@@ -28,7 +28,8 @@ Network first_network(const JobFile& file, const JobData& data) {
   const InputShape shape = shape_to_train(catalog, file.input.value_or(usual), file.job.local);
   if (const std::string note = bits_note(catalog, shape); !note.empty()) tell_note(note);
   const FragmentSet fragments =
-      data.statistics_sample(shape, file.pretrained ? file.pretrained->seen() : SeenSources());
+      data.statistics_sample(shape, file.pretrained ? file.pretrained->seen() : SeenSources(),
+                             file.pretrained.has_value());
   ModelCard card = file.module ? make_card(*file.module, catalog, fragments)
                                : make_card(file.job.model, catalog, fragments);
   if (const std::string note = magnification_note(card); !note.empty()) tell_note(note);

@@ -51,7 +51,7 @@ class Measurer {
 
   Measurement run() && {
     const Transcript held(Transcript::Mode::holds_back);
-    const Precision precision = classifier_.network.pack(request_.precision);
+    const Precision precision = classifier_.pack(request_.precision);
     card_.views.empty() ? try_fragments() : try_images(precision);
     describe_sources(trial_, catalog_);
     if (!card_.seen.published.empty()) {

@@ -119,9 +119,7 @@ Predictor::Predictor(Classifier& classifier, int symmetries, const std::optional
       shown_(card_.views.shown()),
       symmetries_(symmetries),
       verdict_(verdict_in(card_)),
-      keeper_(classifier.network, home) {
-  if (classifier.trained) classifier.trained->pack();
-}
+      keeper_(classifier.network, home) {}
 
 // With all tiles of the scale that the recipe does not leave out.
 Picture Predictor::at_scale(const Picture& picture, std::size_t scale) const {

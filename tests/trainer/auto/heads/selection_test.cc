@@ -316,7 +316,7 @@ TEST_CASE("the first view decides on tuning from the given rows, and then stays 
   CHECK(error_of_first_view(set, rows).value() == Approx(0.3).margin(0.12));
   for (const std::uint32_t row : all_of(set))
     CHECK((set.folds[row] > 0 || !set.scales[0].has(row)));
-  set.first_alone = true;
+  set.spares_views = true;
   CHECK(choose_heads(set, all_of(set)).compared.chosen.scales() == ScaleList{0});
   measure_choice(set, [] {});
   for (const std::uint32_t row : all_of(set)) CHECK_FALSE(set.scales[1].has(row));

@@ -23,7 +23,7 @@ Items grouped_items(std::uint32_t groups, std::uint32_t size, std::uint32_t fold
 TEST_CASE("whole groups of the first folds are held back, in parts of whole groups") {
   const auto [groups, size, folds, held_groups] =
       GENERATE(table<std::uint32_t, std::uint32_t, std::uint32_t, std::size_t>(
-          {{350, 2, 5, 70}, {14000, 2, 5, 1000}, {35, 100, 5, 7}, {280, 1, 10, 56}}));
+          {{350, 2, 5, 70}, {14000, 2, 5, 1000}, {140, 100, 5, 28}, {280, 1, 10, 56}}));
   const Items items = grouped_items(groups, size, folds);
   const HeldBack held = hold_back(items, 1).value();
   std::map<std::uint32_t, std::uint32_t> parts;  // by group
@@ -38,6 +38,17 @@ TEST_CASE("whole groups of the first folds are held back, in parts of whole grou
   CHECK(held.rows.size() == held_groups * size);
   CHECK(std::ranges::max(held.parts) + 1 == kLeastHeldBackGroups);
   CHECK(rare / static_cast<double>(held.rows.size()) == Approx(1.0 / 7).margin(0.01));
+}
+
+TEST_CASE("a rare class is tested if it has enough groups, and always trains") {
+  const auto [rare, expected] =
+      GENERATE(table<std::uint32_t, std::size_t>({{1, 0}, {2, 1}, {6, 3}, {10, 3}}));
+  Items items = grouped_items(70, 20);
+  for (Item& item : items.all) item.label = item.group < rare ? 2 : item.group % 2;
+  const HeldBack held = hold_back(items, 1).value();
+  CHECK(rows_where(held.rows, [&](std::uint32_t row) {
+          return items.all[row].label == 2;
+        }).size() == 20 * expected);
 }
 
 TEST_CASE("too few images or groups are not divided further") {
