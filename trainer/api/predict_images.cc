@@ -85,7 +85,7 @@ void ImagePrediction::check_options() const {
   refuse_if(!plan.empty() && (given.angles != "0" || given.views != 1),
             name + " chooses its own views; leave out " + spelled("--angles") + " and " +
                 spelled("--views"));
-  refuse_if(card().pads && !given.map_folder.empty(),
+  refuse_if(card().pads && (plan.empty() || !plan.scales.back().shown) && !given.map_folder.empty(),
             name + " sees whole, padded images, of which there are no maps; leave out --map");
   refuse_if(given.features && model_.classifier.network.feature_count() == 0,
             name + " has no single last layer, so it has no features");

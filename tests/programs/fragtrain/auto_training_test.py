@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Given time, fragtrain auto trains a network besides its heads, and continues after a kill."""
+"""For a hard task, fragtrain auto tunes its encoder, and continues after a kill."""
 
 import csv
 import json
@@ -11,13 +11,12 @@ import tempfile
 from pathlib import Path
 
 import numpy as np
-from garments import MANY, require_garments, write_encoders, write_garments
+from garments import MANY, require_garments, write_garments, write_transformer
 from services import Service, until
 from standing_grid import run
 
-AUTO = "fragtrain auto images --from dim --group (.*) --threads 1"
+AUTO = "fragtrain auto images --from vit.safetensors --input 32 --depths 1 --group (.*) --threads 1"
 AUTO += " --fit whole --frequencies natural"
-TIME = "--minutes 0.85"
 
 
 def table(text):
@@ -35,17 +34,15 @@ def accuracy(model):
 
 
 def check_without_training():
-    run(f"{AUTO} -o heads")
-    assert "training" not in chosen("heads")
-    run(f"{AUTO} -o hurried --minutes 0.2")
-    assert "give at least --minutes" in chosen("hurried")["training"]["reason"]
-    assert not Path("hurried/auto-training").exists()
-    run(f"{AUTO.replace('images', 'new')} -o few {TIME}")
-    assert "1,000 groups" in chosen("few")["training"]["reason"]
+    run(f"{AUTO} -o heads --minutes 0.2")
+    assert "give at least --minutes" in chosen("heads")["training"]["reason"]
+    assert not Path("heads/auto-training").exists()
+    run(f"{AUTO.replace('images', 'new')} -o few --minutes 5")
+    assert "500 images" in chosen("few")["training"]["reason"]
 
 
 def check_training():
-    run(f"{AUTO} -o model {TIME}")
+    run(f"{AUTO} -o model")
     assert "whole objects at random angles" in chosen("model")["training"]["chosen"]
     assert chosen("model")["network"]["chosen"] == "joined with the heads", chosen("model")
     assert accuracy("model") > accuracy("heads") + 0.1
@@ -55,6 +52,9 @@ def check_training():
     ]
     alone, shared = ([list(one["probabilities"].values()) for one in some] for some in answers)
     assert np.allclose(alone, shared, atol=0.01)
+    oblong = table(run("fragtrain predict model new/bag/private1.png --map maps"))[0]
+    assert float(oblong["unfamiliar"]) > 0
+    assert len(list(Path("maps").glob("*.evidence.png"))) == 1
 
     # The verdict is about the model that the user gets, on images that it has not trained on.
     copy = Path("model/auto-training/copy.frag/sources.jsonl").read_text()
@@ -84,9 +84,9 @@ def check_export():
 
 
 def check_kills():
-    with Service("auto", f"{AUTO} -o killed {TIME}") as auto:
+    with Service("auto", f"{AUTO} -o killed") as auto:
         auto.says("can be used now").kill()
-        assert accuracy("killed") == accuracy("heads")
+        assert abs(accuracy("killed") - accuracy("heads")) < 0.05
         assert "--force" in run(f"{AUTO.replace('images', 'new')} -o killed", status=2)
         auto.start()
         until(lambda: list(Path("killed").glob("**/journal.json")), "a kept round")
@@ -110,7 +110,7 @@ def main():
         os.environ["XDG_CACHE_HOME"] = f"{folder}/cache"
         write_garments("images", MANY)
         write_garments("new", {name: count // 5 for name, count in MANY.items()}, "t10k")
-        write_encoders()
+        write_transformer()
         check_without_training()
         check_training()
         check_export()

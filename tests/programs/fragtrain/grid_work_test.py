@@ -14,7 +14,7 @@ import subprocess
 import tempfile
 from pathlib import Path
 
-from garments import MANY, require_garments, write_encoders, write_garments
+from garments import MANY, require_garments, write_encoder, write_garments, write_transformer
 from services import Service, until
 from standing_grid import StandingGrid, jobs, run
 
@@ -22,8 +22,8 @@ from programs import BIN
 
 ANNA = "--invitation anna.json"
 EMBED = "fragtrain embed large.frag --from encoder --input 96 --threads 1"
-AUTO = "fragtrain auto images --from dim --group (.*) --threads 1"
-AUTO += " --fit whole --minutes 0.85 -o model"
+AUTO = "fragtrain auto images --from vit.safetensors --input 32 --depths 1 --group (.*) --threads 1"
+AUTO += " --fit whole --minutes 0.8 -o model"
 SWEEP = """dataset = "large.frag"
 model = "small"
 input = 16
@@ -184,7 +184,8 @@ def main():
         os.chdir(folder)
         os.environ["XDG_CACHE_HOME"] = f"{folder}/cache"
         write_garments("images", MANY)
-        write_encoders()
+        write_encoder()
+        write_transformer()
         run("frag synth large --size 160x128 --per-class 6")
         run("frag cut large large.frag --tile 32 --angles 0,30 --split 50/25/25")
         run("fragtrain auto large -o heads --from encoder --input 32 --threads 1")

@@ -12,7 +12,7 @@ from pathlib import Path
 
 import numpy as np
 import tifffile
-from garments import write_encoders
+from garments import write_encoder
 from PIL import Image, ImageDraw
 
 from programs import program
@@ -151,7 +151,7 @@ def check_strokes():
     asked = program("fragtrain", "auto", "drawn", "-o", "sparse", status=3)
     assert "--values class1=1,class4=4,class8=8" in asked, asked
     Path("drawn/labels").rename("drawn/strokes")
-    write_encoders()
+    write_encoder()
     record = auto("drawn/images", "sparse", "--from", "encoder", "--independent")
     assert record["verdict"]["share_error"] is None and "untested" in record["verdict_text"]
     assert "with filters and patches" in str(record["choices"])

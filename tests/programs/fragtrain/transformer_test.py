@@ -264,7 +264,7 @@ from = "{hub}"
 nodes = 2
 rounds = 3
 {keys}
-sample = {{ count = 16 }}
+sample = {{ count = 16, holdout = 0.25 }}
 [local]
 batch = 8
 optimizer = "adamw"
@@ -279,7 +279,7 @@ WAYS_OF_JOBS = (
     ("compression = { wire = 'fp16' }\nrule = { name = 'median' }", ""),
     ("compression = { wire = 'dgc' }", ""),
     ("rule = { name = 'aeasgd' }", ""),
-    ("evaluation = { sample = { count = 8 } }", ""),
+    ("evaluation = { every = 1 }", ""),
 )
 
 
@@ -310,7 +310,7 @@ def check_adapters(lab):
         port = free_port()
         grid = f"--aggregator http://127.0.0.1:{port}"
         with Service("aggregator", f"fragagg --state adapted --port {port}").says("listening"):
-            with Service("worker", f"fragtrain worker {grid} --threads 1 --keep kept"):
+            with Service("worker", f"fragtrain worker {grid} --threads 1").says("waiting"):
                 lab.run(*f"fragtrain submit job.toml {grid} --wait -o {file}".split())
     whole = file.stat().st_size
     check_weights()

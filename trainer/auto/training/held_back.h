@@ -22,7 +22,8 @@ struct HeldBack {
 };
 
 // The first folds, until they have a sixth of the items and the least images; of many, about 2,000
-// items. Absent if that leaves too few, or would take more than a third.
+// items. Every class keeps half of its groups, and gives enough for an estimate if it can. Absent
+// if that is too little for a verdict, or more than a third of the items.
 std::optional<HeldBack> hold_back(const Items& items, std::uint64_t seed);
 
 }  // namespace frag::trainer

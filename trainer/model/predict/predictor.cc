@@ -297,9 +297,10 @@ ActivationMaps Predictor::evidence(const Map& map) {
   if (!map.attention.empty()) return {.edge = 1, .values = map.attention};
   const Picture& picture = map.picture;
   const std::uint32_t chosen = map.prediction.class_number;
-  if (card_.pads) return {};  // its maps would cover the padding too
+
   ActivationMaps maps{.edge = 1, .values = {}};
   const bool is_tuned = !scales_.empty() && scales_[shown_].shown;
+  if (card_.pads && !is_tuned) return {};  // its maps would cover the padding too
   Network& network = is_tuned ? *classifier_.trained : classifier_.network;
   // The encoder's own last layer is the head of the first scale only. Only the first tile is not
   // turned.

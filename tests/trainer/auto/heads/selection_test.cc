@@ -289,7 +289,7 @@ TEST_CASE("rounding errors count against the differences between items") {
 }
 
 TEST_CASE("further views are skipped for sure images, in held-out answers too") {
-  LearningSet set = noisy_set({60, 60, 60}, {{.strength = 3}, {.strength = 2}});
+  LearningSet set = noisy_set({60, 60, 60}, {{.strength = 2.2F}, {.strength = 2}});
   const std::vector<float> of_all = outer_folds(set).probabilities;
   set.may_cut_short = true;
   const HeadChoice choice = choice_for(set);
@@ -300,7 +300,8 @@ TEST_CASE("further views are skipped for sure images, in held-out answers too") 
                           chosen.shortcut);
   };
   const std::size_t sure = rows_where(all_of(set), is_sure).size();
-  CHECK((sure > 40 && sure < 170));
+  CHECK(sure > 20);
+  CHECK(sure < 170);
   const std::vector<float> by_rule = outer_folds(set).probabilities;
   CHECK(by_rule != of_all);
   CHECK(measured(set, by_rule).accuracy >= measured(set, of_all).accuracy - 0.02);

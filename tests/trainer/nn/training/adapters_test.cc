@@ -137,9 +137,9 @@ TEST_CASE("adapters that fit nothing are refused") {
   rounds::ModelWeights weights = adapted_weights(set, false);
   Network plain(rounds::trained_network(weights), "weights");
   CHECK_THROWS_WITH(Training(plain, settings), Contains("have adapters"));
-  CHECK_THROWS_WITH(
-      plain.add_adapters({.freeze = GENERATE(kBackbone, std::int64_t{4}), .adapters = 2}, 1),
-      Contains("no block"));
+  for (const std::int64_t freeze : {kBackbone, std::int64_t{4}})
+    CHECK_THROWS_WITH(plain.add_adapters({.freeze = freeze, .adapters = 2}, 1),
+                      Contains("no block"));
   for (rounds::TensorInfo& tensor : weights.layout.tensors) {
     if (tensor.name == "blocks.1.mlp.fc1.adapter_up") std::swap(tensor.shape[0], tensor.shape[1]);
   }
