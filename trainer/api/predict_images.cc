@@ -147,10 +147,12 @@ void ImagePrediction::take(std::span<const Picture> pictures, Progress& progress
 void ImagePrediction::classify(const Picture& picture, std::future<Viewed> coming,
                                Progress& progress) {
   Prediction made{.group = group_rule_ ? group_rule_->group_of(picture) : picture.group};
-  const Viewed viewed = coming.get();
+  Viewed viewed = coming.get();
   std::filesystem::path outlines;
-  if (fragments_ || files() != nullptr || options().shares || wants_map())
+  if (fragments_ || files() != nullptr || options().shares || wants_map()) {
+    predictor_.complete(picture, viewed, counter(picture, progress));
     outlines = add_details(predictor_.map(picture, viewed, counter(picture, progress)), made);
+  }
   for (const PictureRemark& remark : viewed.remarks) remarks().add(picture.name, remark);
   if (!group_rule_) {
     if (wants_thumbnail() && made.thumbnail.empty()) made.thumbnail = thumbnail_of(picture);

@@ -195,17 +195,24 @@ Viewed Predictor::view(const Picture& picture, const Done& done) {
   Viewed viewed;
   viewed.scales.resize(scales_.size());
   LevelCounter levels;
-  for (std::size_t i = 0; i < std::max<std::size_t>(1, scales_.size()); ++i) {
-    Picture scaled = at_scale(picture, i);
-    if (!scales_.empty()) scaled.tiles = views_among(scaled.tiles, scales_[i]);
-    answer(scaled, i, viewed, i == 0 ? &levels : nullptr, done);
-    if (!scales_.empty() && !keeps_features_ &&
-        takes_shortcut(viewed.scales.front(), card_.views.shortcut))
-      break;
-  }
+  Picture first = at_scale(picture, 0);
+  if (!scales_.empty()) first.tiles = views_among(first.tiles, scales_.front());
+  answer(first, 0, viewed, &levels, done);
+  if (!scales_.empty() &&
+      (keeps_features_ || !takes_shortcut(viewed.scales.front(), card_.views.shortcut)))
+    complete(picture, viewed, done);
   compare_pixels(card_, picture, levels, viewed.remarks);
   if (!scales_.empty()) compare_size(card_.views, picture.tiling, viewed.remarks);
   return viewed;
+}
+
+void Predictor::complete(const Picture& picture, Viewed& viewed, const Done& done) {
+  for (std::size_t i = 1; i < scales_.size(); ++i) {
+    if (!viewed.scales[i].attention.empty()) continue;
+    Picture scaled = at_scale(picture, i);
+    scaled.tiles = views_among(scaled.tiles, scales_[i]);
+    answer(scaled, i, viewed, nullptr, done);
+  }
 }
 
 std::vector<std::future<Viewed>> Predictor::view(
@@ -238,8 +245,7 @@ PicturePrediction Predictor::predict(const std::string& name, const Viewed& view
   const std::vector<float> joined =
       scales_.empty() ? viewed.probabilities
                       : softmax(pooled_logits(viewed.scales, shortcut), classes, card_.temperature);
-  const bool is_cut_short = !scales_.empty() && takes_shortcut(viewed.scales.front(), shortcut);
-  take_fragments(is_cut_short ? joined : viewed.probabilities, classes, prediction);
+  take_fragments(viewed.probabilities.empty() ? joined : viewed.probabilities, classes, prediction);
   mean.resize(classes);
   for (std::size_t i = 0; i < joined.size(); ++i) mean[i % classes] += joined[i];
   const std::size_t rows = joined.size() / classes;

@@ -45,12 +45,14 @@ class Predictor {
                      const std::optional<FeatureHome>& home = {});
 
   Viewed view(const Picture& picture, const Done& done);
-  // The same for several, side by side if it has views. Each result holds its own error.
+  // Adds the scales that a shortcut has left out. The class stays.
+  void complete(const Picture& picture, Viewed& viewed, const Done& done);
+  // As view() for several, side by side if it has views. Each result holds its own error.
   std::vector<std::future<Viewed>> view(std::span<const Picture> pictures,
                                         const std::function<Done(const Picture&)>& done_of);
 
   // Its `mean` is the probability of each class. Its fragments are the views of the shown scale,
-  // or after a shortcut the whole image.
+  // or the whole image if a shortcut has left them out.
   PicturePrediction predict(const std::string& name, const Viewed& viewed) const;
 
   // From now on, fragments give their features too, for which they pass the network again. Views
