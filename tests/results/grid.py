@@ -1,19 +1,15 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Measures `embed` and `auto` on a grid with real workers, for docs/explanation/results.md.
+"""Measures `embed` on a grid with real workers, for docs/explanation/results.md.
 
 Needs DINOv2-S, nginx, Pillow, and two idle cores. FRAG_BIN_DIR names the programs.
 """
 
 import argparse
-import csv
-import json
 import os
-import resource
 import signal
 import sys
 import time
 from pathlib import Path
-from statistics import mean
 
 sys.path.append(str(Path(__file__).resolve().parents[1] / "programs"))
 
@@ -49,7 +45,7 @@ def pinned_worker(grid: StandingGrid, core: int) -> Service:
     return worker
 
 
-def features(sets: Sets, _: float) -> None:
+def features(sets: Sets) -> None:
     cut_pollen(sets)
     seconds = {"here": embedded("--features here")}
     with StandingGrid() as grid:
@@ -66,41 +62,16 @@ def features(sets: Sets, _: float) -> None:
     print("four workers equal one process:", rows_in("four") == rows_in("here"))
 
 
-def plankton(sets: Sets, minutes: float) -> None:
-    """Every tenth image of each class is held out."""
-    classes = sets.by_class("plankton").items()
-    train = {name: [f for i, f in enumerate(files) if i % 10 != 9] for name, files in classes}
-    link(train, Path("train"))
-    link({name: files[9::10] for name, files in classes}, Path("test"))
-    auto = f"fragtrain auto train -o model --minutes {minutes} --frequencies natural"
-    with StandingGrid() as grid:
-        grid.open()
-        for core in 0, 1:
-            pinned_worker(grid, core)
-        with Service("auto", f"{auto} --invitation anna.json --features features") as command:
-            while command.runs() and b"can be used now" not in command.log.read_bytes():
-                time.sleep(1)
-            Path("frozen.safetensors").write_bytes(Path("model/weights.safetensors").read_bytes())
-            assert command.process.wait() == 0
-    used = resource.getrusage(resource.RUSAGE_CHILDREN)
-    print(f"{(used.ru_utime + used.ru_stime) / 3600:.2f} hours of processor time")
-    print(*json.loads(Path("model/auto.json").read_text())["choices"], sep="\n")
-    for model in "frozen.safetensors", "model":
-        rows = list(csv.DictReader(run(f"fragtrain predict {model} test").splitlines()))
-        print(model, f"{mean(row['image'].startswith(row['class'] + '/') for row in rows):.3f}")
-
-
 def main() -> None:
-    parts = {"features": features, "plankton": plankton}
+    parts = {"features": features}
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("part", choices=parts)
-    parser.add_argument("--minutes", type=float, default=100, help="of the part plankton")
     parser.add_argument("--work", type=Path, required=True, help="a new folder for each part")
     options = parser.parse_args()
     options.work.mkdir(exist_ok=True)
     data = Path(os.environ.get("FRAG_TEST_DATA", "../shared/data")).resolve()
     os.chdir(options.work)
-    parts[options.part](Sets(data, Path.cwd()), options.minutes)
+    parts[options.part](Sets(data, Path.cwd()))
 
 
 if __name__ == "__main__":

@@ -11,7 +11,7 @@ namespace {
 
 // docs/explanation/results.md has the runs from which these follow.
 constexpr double kLeastToTune = 400;  // fragments that do not overlap
-constexpr double kLeastTunedFragments = 2000;
+constexpr std::uint64_t kLeastTunedFragments = 2000;
 // Passes over those fragments: before a larger input pays, and after which little is gained.
 constexpr double kPassesBeforeInput = 12, kMostPasses = 25;
 constexpr double kMostFragmentsOfImage = 12;  // more of one image teach little
@@ -108,7 +108,7 @@ double training_seconds(const TrainingBudget& budget, std::int64_t input, std::u
 
 double least_training_seconds(const TrainingBudget& budget) {
   return training_seconds(budget, inputs_to_tune(budget).front(),
-                          std::max<std::uint64_t>(kLeastTunedFragments, budget.images));
+                          std::max(kLeastTunedFragments, budget.images));
 }
 
 std::string plan_training(const TrainingBudget& budget, double seconds, const std::string& name) {
@@ -122,8 +122,9 @@ std::string plan_training(const TrainingBudget& budget, double seconds, const st
   for (const std::int64_t larger : inputs) {
     if (fitting(larger) >= kPassesBeforeInput * fragments_of_pass(budget)) input = larger;
   }
-  const double fragments = std::max(
-      kLeastTunedFragments, std::min(fitting(input), kMostPasses * fragments_of_pass(budget)));
+  const double fragments =
+      std::max(double{kLeastTunedFragments},
+               std::min(fitting(input), kMostPasses * fragments_of_pass(budget)));
   const double of_all = std::clamp(fragments / kEnoughSteps, kSmallestBatch, kLargestBatch);
   const std::int64_t batch =
       std::max(kSmallestBatchOfNode, static_cast<std::int64_t>(of_all) / nodes / 4 * 4);
