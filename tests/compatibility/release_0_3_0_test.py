@@ -61,6 +61,14 @@ def models():
     return answers
 
 
+def with_all_views(model):
+    """A copy without the shortcut, which 0.3.0 lacked. Unknown keys of a card are ignored."""
+    copy = Path("all-views.safetensors")
+    program("fragtrain", "export", model, "--to", "safetensors", "--forget-sources", "-o", copy)
+    copy.write_bytes(copy.read_bytes().replace(b"shortcut", b"left_out", 1))
+    return copy
+
+
 def features():
     """Those of fragments and of views are found again, so no file is written."""
 
@@ -76,7 +84,7 @@ def features():
     return {
         "digest": embedded["digest"],
         "probe": predicted("probe.safetensors"),
-        "auto": predicted("again"),
+        "auto": predicted(with_all_views("again")),
     }
 
 
