@@ -138,7 +138,6 @@ class AutoRun {
           request_.model.string() +
           " can be used now. The encoder is tuned to improve it; if you stop that, the same "
           "command continues");
-
       made = write_model(learned, stage_->run(learned, seconds, key_));
     }
     if (grid_) grid_->finish();
@@ -343,7 +342,7 @@ class AutoRun {
             request_.encoder.input.has_value()};
   }
 
-  // Unless the user has given time, few images need no excuse.
+  // If the images do not allow tuning, only a user who has given time is told why.
   void consider_training(const Encoder& encoder, const Workload& work, Unit unit,
                          AskedViews asked) {
     const auto decline = [&](const std::string& why) {
@@ -357,10 +356,11 @@ class AutoRun {
     std::optional<HeldBack> held =
         can_be_measured(items) ? hold_back(items, request_.seed) : std::nullopt;
     if (!held) {
-      return decline("to judge a tuned encoder, a third of the images at most must give " +
-                     count_of(kLeastHeldBackImages, "image") + " of " +
-                     count_of(kLeastHeldBackGroups, "group") +
-                     ", with three groups each of two classes");
+      return decline(
+          "there are too few images or groups to set aside a test for a tuned encoder; it needs at "
+          "least " +
+          count_of(kLeastHeldBackImages, "image") + " of " +
+          count_of(kLeastHeldBackGroups, "group") + ", and twice as many images to learn from");
     }
     std::vector<std::uint32_t> tested;
     for (const std::uint32_t row : held->rows) tested.push_back(items.all[row].sources.front());
@@ -371,7 +371,7 @@ class AutoRun {
                                request_.natural_frequencies, grid_.get()},
                    encoder);
     if (!stage_->has_enough_images())
-      return decline("tuning the encoder gains only from about 500 images or fragments on");
+      return decline("the encoder is tuned only with about 500 images or fragments, or more");
     if (!request_.has_time && !stage_->replaces_views())
       return tell_no_tuning(
           "large images need their views first; to tune the encoder after them, give --minutes");
@@ -446,7 +446,6 @@ class AutoRun {
     }
     const double seconds =
         stage_ ? std::max(std::min(seconds_, kSecondsOfViewsAlone), seconds_ / 2) : seconds_;
-
     const std::size_t earlier_choices = choices_in(told_).size();
     Learned learned = learn_with_encoder(
         std::move(encoder),

@@ -9,7 +9,8 @@
 namespace frag::trainer {
 namespace {
 
-// docs/explanation/results.md has the runs from which these follow.
+// The rate of adapters follows from the runs in docs/explanation/results.md. The others are
+// estimates.
 constexpr double kLeastToTune = 400;  // fragments that do not overlap
 constexpr std::uint64_t kLeastTunedFragments = 2000;
 // Passes over those fragments: before a larger input pays, and after which little is gained.
