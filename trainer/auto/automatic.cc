@@ -40,8 +40,6 @@ namespace {
 
 constexpr std::size_t kFoldsFromScratch = 3;  // each trains a network
 constexpr std::uint64_t kMostFragmentItems = 3000;
-// Unless the user has given time, tuning gets this share of that of the views which it replaces.
-constexpr double kShareOfSpared = 0.75;
 // If the encoder may be tuned, the views get half of the time, but no less than this.
 constexpr double kSecondsOfViewsAlone = 1800;
 
@@ -372,9 +370,6 @@ class AutoRun {
                    encoder);
     if (!stage_->has_enough_images())
       return decline("the encoder is tuned only with about 500 images or fragments, or more");
-    if (!request_.has_time && !stage_->replaces_views())
-      return tell_no_tuning(
-          "large images need their views first; to tune the encoder after them, give --minutes");
     key_ = key_of(encoder, asked);
     const double needed = stage_->seconds_before(work) + stage_->least_seconds();
     if (needed > seconds_ && !stage_->has_begun(key_)) tell_lack_of_time(needed);

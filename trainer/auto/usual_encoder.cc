@@ -42,12 +42,17 @@ EncoderCosts usual_encoder_costs() {
           .has_depths = true};
 }
 
+EncoderCosts costs_of(const ModelCard& card) {
+  return {.input = card.input,
+          .input_near = [&card](std::int64_t wanted) { return input_near(card, wanted); },
+          .operations = [&card](std::int64_t edge) { return operations_of(card, edge); },
+          .has_depths = !card.depths.empty()};
+}
+
 EncoderCosts costs_of(const Network& network) {
-  return {.input = network.card().input,
-          .input_near = [&network](std::int64_t wanted) { return network.input_near(wanted); },
-          .operations = [&network](std::int64_t edge) { return network.operations(edge); },
-          .feature_count = network.feature_count(),
-          .has_depths = !network.card().depths.empty()};
+  EncoderCosts costs = costs_of(network.card());
+  costs.feature_count = network.feature_count();
+  return costs;
 }
 
 FeatureHome home_under_layers(const Encoder& encoder, const Network& network) {

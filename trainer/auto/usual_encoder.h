@@ -18,7 +18,8 @@ Pretrained read_usual_encoder(EncoderRequest& request);
 // Those of DINOv2-S with its usual depths, without reading it.
 EncoderCosts usual_encoder_costs();
 
-// `network` must outlive them.
+// `card` or `network` must outlive them. Only a network knows its number of features.
+EncoderCosts costs_of(const ModelCard& card);
 EncoderCosts costs_of(const Network& network);
 
 // The features are kept under the network's layers, where `eval` of a classifier looks too.

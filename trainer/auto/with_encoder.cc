@@ -34,6 +34,9 @@ constexpr std::size_t kClassesForAttention = 20;  // its time grows with their n
 // The limit of textures is for the median of several fragments. One view exceeds it by chance.
 constexpr double kLimitOfOneView = 1.5;
 constexpr double kHardlyFewerGroups = 0.95;
+// Shares of mistakes of the first view, from which on tuning is worth the time of further views,
+// and time that the user has given.
+constexpr double kErrorOfHardTask = 0.1, kErrorWorthTime = 0.02;
 constexpr std::uint64_t kMostBytesOfDepths = std::uint64_t{2} << 30;  // of all bags
 
 std::size_t count_groups(const LearningSet& set) {
@@ -169,10 +172,18 @@ class EncoderLearner {
  private:
   bool consider_tuning(LearningSet& set) const {
     if (!task_.tuning) return false;
+    if (!may_spare_views_ && !task_.tuning->has_time) {
+      tell_choice({"training", "none",
+                   "for these images, the views come first; to tune the encoder after them, give "
+                   "--minutes"});
+      return false;
+    }
     const std::optional<double> error = error_of_first_view(set, task_.tuning->rows);
-    const bool tunes = error && *error >= task_.tuning->least_error;
+    const bool tunes =
+        error && *error >= (task_.tuning->has_time ? kErrorWorthTime : kErrorOfHardTask);
+
     tell_choice(explain_tuning(tunes, error));
-    set.spares_views = tunes && *error >= task_.tuning->error_to_spare;
+    set.spares_views = tunes && may_spare_views_ && *error >= kErrorOfHardTask;
     // A tuned network sees every image, and is joined with the answers of all scales.
     if (tunes) set.may_cut_short = false;
     if (set.spares_views)
@@ -193,13 +204,22 @@ class EncoderLearner {
     expect_views(task_.work, encoder_costs(), budget, task_.grid != nullptr ? 0 : viewed);
   }
 
+  bool views_pay_for_tuning(const Workload& work) const {
+    if (!task_.tuning || !task_.tuning->least_spared_seconds) return false;
+    const auto planned = [&](double seconds) {
+      return plan_views(work, encoder_costs(), seconds, task_.asked).seconds;
+    };
+    return planned(task_.seconds) - planned(0) >= *task_.tuning->least_spared_seconds;
+  }
+
   void plan_for_images() {
     items_ = task_.unit == Unit::group ? group_items(task_.from) : image_items(task_.from);
     Workload work = task_.work;
     if (task_.unit == Unit::group) work.groups = items_.all.size();
-    work.may_tune = task_.tuning && task_.tuning->error_to_spare < 1;
     work.measures_twice = items_by_image(items_, task_.image_groups).has_value();
     const auto plan = [&] {
+      work.may_tune = may_spare_views_ = views_pay_for_tuning(work);
+
       budget_ = plan_views(work, encoder_costs(), task_.seconds, task_.asked);
       attended_ = scale_to_attend(budget_.scales, items_, work);
     };
@@ -359,6 +379,7 @@ class EncoderLearner {
   Items items_;
   ViewBudget budget_;
   std::optional<std::size_t> attended_;  // as in LearningSet
+  bool may_spare_views_ = false;
 };
 
 }  // namespace

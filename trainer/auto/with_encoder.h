@@ -19,10 +19,11 @@ namespace frag::trainer {
 
 // The encoder can be tuned afterwards, if the first view makes enough mistakes.
 struct TuningOffer {
-  ItemRows rows;              // whose labels may decide that
-  double least_error = 0;     // from which on it is tuned
-  double error_to_spare = 1;  // from which on the time of further views goes to that
-  double seconds = 0;         // that it is expected to take on this machine
+  ItemRows rows;          // whose labels may decide that
+  bool has_time = false;  // the user has given time, so it may also follow all views
+  // It takes the place of further views only if those need this long. Absent: never.
+  std::optional<double> least_spared_seconds;
+  double seconds = 0;  // that it is expected to take on this machine
 };
 
 struct EncoderTask {

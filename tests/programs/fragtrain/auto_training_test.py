@@ -17,6 +17,7 @@ from standing_grid import run
 
 AUTO = "fragtrain auto images --from vit.safetensors --input 32 --depths 1 --group (.*) --threads 1"
 AUTO += " --fit whole --frequencies natural"
+TUNE = f"{AUTO} --minutes 1.3"
 
 
 def table(text):
@@ -41,8 +42,20 @@ def check_without_training():
     assert "500 images" in chosen("few")["training"]["reason"]
 
 
+def check_default_time():
+    """Tuning takes the place of further views only if their time is enough for it."""
+    run(f"{AUTO} -o views")
+    assert "the views come first" in chosen("views")["training"]["reason"]
+    assert not Path("views/auto-training").exists()
+    write_garments("more", dict.fromkeys(MANY, 1000))
+    with Service("more", f"{AUTO.replace('images', 'more')} -o tuned") as auto:
+        auto.says("can be used now").kill()
+    assert chosen("tuned")["method"]["chosen"] == "tune the encoder"
+    assert chosen("tuned")["views"]["reason"] == "no others were computed"
+
+
 def check_training():
-    run(f"{AUTO} -o model")
+    run(f"{TUNE} -o model")
     assert "whole objects at random angles" in chosen("model")["training"]["chosen"]
     assert chosen("model")["network"]["chosen"] == "joined with the heads", chosen("model")
     assert accuracy("model") > accuracy("heads") + 0.1
@@ -84,7 +97,7 @@ def check_export():
 
 
 def check_kills():
-    with Service("auto", f"{AUTO} -o killed") as auto:
+    with Service("auto", f"{TUNE} -o killed") as auto:
         auto.says("can be used now").kill()
         assert abs(accuracy("killed") - accuracy("heads")) < 0.05
         assert "--force" in run(f"{AUTO.replace('images', 'new')} -o killed", status=2)
@@ -112,6 +125,7 @@ def main():
         write_garments("new", {name: count // 5 for name, count in MANY.items()}, "t10k")
         write_transformer()
         check_without_training()
+        check_default_time()
         check_training()
         check_export()
         check_kills()

@@ -151,12 +151,7 @@ NetworkStage::NetworkStage(NetworkTask task, const Encoder& encoder)
               .seed = task_.seed} {}
 
 double NetworkStage::seconds_before(const Workload& work) const {
-  const ModelCard& card = budget_.encoder;
-  const EncoderCosts costs{
-      .input = card.input,
-      .input_near = [&](std::int64_t wanted) { return input_near(card, wanted); },
-      .operations = [&](std::int64_t edge) { return operations_of(card, edge); }};
-  return plan_views(work, costs, 0, task_.asked).seconds;
+  return plan_views(work, costs_of(budget_.encoder), 0, task_.asked).seconds;
 }
 
 ItemRows NetworkStage::training_rows() const {
@@ -166,11 +161,12 @@ ItemRows NetworkStage::training_rows() const {
 }
 
 TuningOffer NetworkStage::offer(bool has_time, double seconds) const {
-  constexpr double kErrorOfHardTask = 0.1, kErrorWorthTime = 0.02, kUsualShare = 0.7;
-
+  constexpr double kUsualShare = 0.7;
+  const double spared = seconds_worth_views(budget_) / kShareOfSpared;
   return {.rows = training_rows(),
-          .least_error = has_time ? kErrorWorthTime : kErrorOfHardTask,
-          .error_to_spare = replaces_views() ? kErrorOfHardTask : 2,
+          .has_time = has_time,
+          .least_spared_seconds =
+              budget_.fragments.replace_views() ? std::optional(spared) : std::nullopt,
           .seconds = task_.grid == nullptr ? kUsualShare * seconds : 0};
 }
 

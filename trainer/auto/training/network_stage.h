@@ -15,6 +15,9 @@
 
 namespace frag::trainer {
 
+// Unless the user has given time, tuning gets this share of that of the views which it replaces.
+constexpr double kShareOfSpared = 0.75;
+
 struct NetworkTask {
   const DatasetFolder& dataset;
   Items items;  // images, in the folds of the first stage
@@ -30,7 +33,6 @@ class NetworkStage {
  public:
   NetworkStage(NetworkTask task, const Encoder& encoder);
 
-  bool replaces_views() const { return budget_.fragments.replace_views(); }
   bool has_enough_images() const { return has_enough_to_tune(budget_); }
   // In seconds of two cores.
   double least_seconds() const { return least_training_seconds(budget_); }

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "trainer/auto/usual_encoder.h"
 #include "trainer/nn/network.h"
 
 namespace frag::trainer {
@@ -12,7 +13,7 @@ namespace {
 // The rate of adapters follows from the runs in docs/explanation/results.md. The others are
 // estimates.
 constexpr double kLeastToTune = 400;  // fragments that do not overlap
-constexpr std::uint64_t kLeastTunedFragments = 2000;
+constexpr std::uint64_t kLeastTunedFragments = 2000, kFragmentsWorthViews = 4000;
 // Passes over those fragments: before a larger input pays, and after which little is gained.
 constexpr double kPassesBeforeInput = 12, kMostPasses = 25;
 constexpr double kMostFragmentsOfImage = 12;  // more of one image teach little
@@ -49,9 +50,7 @@ std::vector<std::int64_t> inputs_to_tune(const TrainingBudget& budget) {
 }
 
 double seconds_of_view(const TrainingBudget& budget, std::int64_t input) {
-  return seconds_of({.input = input}, {.input_near = {}, .operations = [&](std::int64_t edge) {
-                                         return operations_of(budget.encoder, edge);
-                                       }});
+  return seconds_of({.input = input}, costs_of(budget.encoder));
 }
 
 // Adapters need no gradients of the weights.
@@ -110,6 +109,11 @@ double training_seconds(const TrainingBudget& budget, std::int64_t input, std::u
 double least_training_seconds(const TrainingBudget& budget) {
   return training_seconds(budget, inputs_to_tune(budget).front(),
                           std::max(kLeastTunedFragments, budget.images));
+}
+
+double seconds_worth_views(const TrainingBudget& budget) {
+  return training_seconds(budget, inputs_to_tune(budget).front(),
+                          std::max(kFragmentsWorthViews, budget.images));
 }
 
 std::string plan_training(const TrainingBudget& budget, double seconds, const std::string& name) {

@@ -29,6 +29,8 @@ bool has_enough_to_tune(const TrainingBudget& budget);
 // These times are in seconds of two cores, with the test of the tuned network.
 // The least that is worth beginning.
 double least_training_seconds(const TrainingBudget& budget);
+// The least that is likely to gain more than further views of the frozen encoder do.
+double seconds_worth_views(const TrainingBudget& budget);
 // What that many fragments take.
 double training_seconds(const TrainingBudget& budget, std::int64_t input, std::uint64_t fragments);
 
