@@ -16,6 +16,7 @@ import shutil
 import signal
 import sys
 import time
+import tomllib
 import zlib
 from collections import Counter, defaultdict
 from pathlib import Path
@@ -139,27 +140,38 @@ def four_workers(_: Sets, options: argparse.Namespace) -> None:
     taken = sum(int(row["taken"]) for row in rounds)
     moved = sum(int(row["sent_bytes"]) + int(row["received_bytes"]) for row in rounds)
     print(f"{taken} results in {len(rounds)} rounds; {moved / taken / 1e6:.1f} MB each, in all")
+    print(*(f"{key}: {sum(int(row[key]) for row in rounds)}" for key in ("late", "reissued")))
     tell_model()
     tell_tests(tests)
 
 
+def seconds_of_first(fragments: int) -> float:
+    """Waits for the rounds that train that many. Their time includes the encoder's download."""
+    table = Path(f"grid/jobs/{tuning_job(closed=0)['job']}/rounds.csv")
+    job = tomllib.loads(Path("model/auto-training/job.toml").read_text())
+    count, rest = divmod(fragments, job["nodes"] * job["sample"]["count"])
+    assert rest == 0 and count <= job["rounds"], job
+    while not table.exists() or len(rounds := rows_of(table)) < count:
+        time.sleep(2)
+    last = rounds[count - 1]
+    return float(last["opened"]) + float(last["seconds"]) - float(rounds[0]["opened"])
+
+
 def two_workers(_: Sets, options: argparse.Namespace) -> None:
-    """The time of the rounds, for one worker and for two. Each has a core."""
+    """The time of the first 2,048 fragments, for one worker and for two. Each has a core."""
     lay_out_mitoses(options.raw)
-    rates = []
+    seconds = []
     for count in 1, 2:
+        for folder in "grid", "model":
+            shutil.rmtree(folder, ignore_errors=True)
         with StandingGrid() as grid:
-            shutil.rmtree("grid", ignore_errors=True)
             grid.open()
             for core in range(count):
                 pinned_worker(grid, core)
-            run(f"{auto_line(options)} --invitation anna.json --force")
-            job = tuning_job(closed=1)["job"]
-        seconds = sum(float(row["seconds"]) for row in rows_of(f"grid/jobs/{job}/rounds.csv"))
-        tell_model()
-        print(f"{count} workers: {seconds:.0f} s")
-        rates.append(1 / seconds)
-    print(f"ratio: {rates[1] / rates[0]:.2f}")
+            with Service("auto", f"{auto_line(options)} --invitation anna.json"):
+                seconds.append(seconds_of_first(2048))
+        print(f"{count} workers: {seconds[-1]:.0f} s", flush=True)
+    print(f"ratio: {seconds[0] / seconds[1]:.2f}")
 
 
 def against_frozen(rows: list[Row], options: argparse.Namespace) -> None:

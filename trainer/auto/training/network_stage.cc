@@ -162,7 +162,7 @@ ItemRows NetworkStage::training_rows() const {
 
 TuningOffer NetworkStage::offer(bool has_time, double seconds) const {
   constexpr double kUsualShare = 0.7;
-  const double spared = seconds_worth_views(budget_) / kShareOfSpared;
+  const double spared = seconds_worth_views(budget_) / (has_time ? 1 : kShareOfSpared);
   return {.rows = training_rows(),
           .has_time = has_time,
           .least_spared_seconds =
