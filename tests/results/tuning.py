@@ -87,7 +87,9 @@ def tell_model() -> None:
 
 def shares_of_score(model: str, folder: str, balanced: bool = True) -> dict[str, float]:
     """What each image adds to the accuracy."""
-    rows = list(csv.DictReader(run(f"fragtrain predict {model} {folder}").splitlines()))
+    table = Path(f"{model}-{folder}.csv")
+    table.write_text(run(f"fragtrain predict {model} {folder}"))
+    rows = rows_of(table)
     truth = {row["image"]: row["image"].split("/")[0] for row in rows}
     counts = Counter(truth.values())
     return {

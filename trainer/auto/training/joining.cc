@@ -3,6 +3,8 @@
 
 #include <algorithm>
 #include <cmath>
+#include <functional>
+#include <limits>
 #include <map>
 #include <set>
 
@@ -19,15 +21,30 @@ std::vector<float> joint_logits(const Joining& joining, const TwoAnswers& answer
   std::vector<float> logits(answers.of_heads.size());
   for (std::size_t i = 0; i < logits.size(); ++i) {
     logits[i] = joining.heads * std::log(std::max(kLeastProbability, answers.of_heads[i])) +
-                joining.network * answers.of_network[i];
+                joining.network * answers.of_network[i] +
+                joining.rarity * answers.rarities[i % joining.classes];
   }
   return logits;
 }
 
-Joining blend(Joining alone, float share, float factor) {
-  alone.heads = factor * (1 - share);
-  alone.network *= factor * share;
-  return alone;
+Joining blend(const Joining& alone, float share) {
+  return {1 - share, share * alone.network, share * alone.rarity, alone.classes};
+}
+
+// The best of those that `vary` makes from 0, 0.1 and so on up to 0.9, each with its best factor.
+Joining best_joining(const HeldOut& held_out, const TwoAnswers& answers,
+                     const std::function<Joining(float)>& vary) {
+  constexpr int kSteps = 10;
+  Joining best;
+  double least_loss = std::numeric_limits<double>::infinity();
+  for (int step = 0; step < kSteps; ++step) {
+    const Joining one = vary(static_cast<float>(step) / kSteps);
+    const auto [factor, loss] = held_out.scaling(joint_logits(one, answers));
+    if (step > 0 && !(loss < least_loss)) continue;
+    least_loss = loss;
+    best = {factor * one.heads, factor * one.network, factor * one.rarity, one.classes};
+  }
+  return best;
 }
 
 struct Outcomes {
@@ -62,25 +79,30 @@ bool is_clear_gain(const Outcomes& before, const Outcomes& after,
 
 }  // namespace
 
+std::vector<float> rarities_in(const Labels& labels, const ItemRows& rows) {
+  std::vector<float> rarities(labels.classes);
+  for (const std::uint32_t row : rows) ++rarities[labels.of_items[row]];
+  const float most = std::ranges::max(rarities);
+  for (float& count : rarities) count = count > 0 ? std::log(most / count) : 0;
+  return rarities;
+}
+
 std::vector<float> Joining::probabilities(const TwoAnswers& answers) const {
   return softmax(joint_logits(*this, answers), classes);
 }
 
 Joining fit_joining(const TwoAnswers& answers, const Labels& labels, const ItemRows& rows,
                     std::span<const std::uint32_t> groups) {
-  constexpr int kSteps = 10;
   const HeldOut held_out(labels, rows);
-  const Joining alone{0, held_out.scaling(answers.of_network).factor, labels.classes};
-  std::vector<std::pair<double, Joining>> tried;
+  const float factor = held_out.scaling(answers.of_network).factor;
+  const Joining alone = best_joining(held_out, answers, [&](float rarity) {
+    return Joining{0, factor, rarity, labels.classes};
+  });
   // The heads keep a share, because they see the whole image, and learn from all groups.
-  for (int step = 0; step < kSteps; ++step) {
-    const float share = static_cast<float>(step) / kSteps;
-    const auto [factor, loss] = held_out.scaling(joint_logits(blend(alone, share, 1), answers));
-    tried.emplace_back(loss, blend(alone, share, factor));
-  }
-  Joining best =
-      std::ranges::min_element(tried, {}, [](const auto& one) { return one.first; })->second;
-  const Outcomes before = outcomes_of(joint_logits(tried.front().second, answers), labels, rows);
+  Joining best = best_joining(held_out, answers, [&](float share) { return blend(alone, share); });
+  Joining heads = blend(alone, 0);
+  heads.heads = held_out.scaling(joint_logits(heads, answers)).factor;
+  const Outcomes before = outcomes_of(joint_logits(heads, answers), labels, rows);
   const Outcomes after = outcomes_of(joint_logits(best, answers), labels, rows);
   best.accuracy = after.accuracy;
   best.accuracy_of_heads = before.accuracy;
@@ -96,9 +118,10 @@ std::vector<float> cross_fit_joining(const TwoAnswers& answers, const Labels& la
   for (const std::uint32_t part : std::set(parts.begin(), parts.end())) {
     const ItemRows others =
         rows_where(all_rows(rows.size()), [&](std::uint32_t i) { return parts[i] != part; });
-    const Joining joining = fit_joining(
-        {rows_at(answers.of_heads, classes, others), rows_at(answers.of_network, classes, others)},
-        labels, rows_at(rows, 1, others), rows_at(groups, 1, others));
+    const Joining joining =
+        fit_joining({rows_at(answers.of_heads, classes, others),
+                     rows_at(answers.of_network, classes, others), answers.rarities},
+                    labels, rows_at(rows, 1, others), rows_at(groups, 1, others));
     if (!joining.is_better) continue;
     const std::vector<float> joint = joining.probabilities(answers);
     for (std::size_t i = 0; i < all.size(); ++i) {

@@ -14,11 +14,17 @@ namespace frag::trainer {
 struct TwoAnswers {
   std::vector<float> of_heads;    // probabilities
   std::vector<float> of_network;  // logits; it has learned the classes as frequent as they count
+  std::vector<float> rarities;    // per class, as rarities_in() gives them for its training
 };
 
-// The joint logits are heads * (logits of the heads) + network * (logits of the network).
+// Per class, the logarithm of how many times rarer it is in those rows than the most frequent one.
+std::vector<float> rarities_in(const Labels& labels, const ItemRows& rows);
+
+// The joint logits are heads * (logits of the heads) + network * (logits of the network) + rarity *
+// (that of the class). The last term is a logit adjustment (Menon et al. 2021): a network that has
+// seen the few images of a rare class many times recognises fewer new ones.
 struct Joining {
-  float heads = 1, network = 0;
+  float heads = 1, network = 0, rarity = 0;
   std::size_t classes = 2;
 
   // Of the items that it was fitted to, which count as Labels::weights() says.

@@ -111,11 +111,13 @@ void multiply(LinearHead& head, float factor) {
 
 // An image's logits are the mean over its scales, so the factors become part of the heads.
 void add_scale(Classifier& classifier, Network network, const ViewScale& scale,
-               const Joining& joining) {
+               const Joining& joining, const std::vector<float>& rarities) {
   const auto before = static_cast<float>(classifier.heads.size()), after = before + 1;
   for (ViewHead& head : classifier.heads) multiply(head.classes, joining.heads * after / before);
   LinearHead own = last_layer_of(network);
   multiply(own, joining.network * after);
+  for (std::size_t c = 0; c < rarities.size(); ++c)
+    own.bias[c] += joining.rarity * rarities[c] * after;
 
   classifier.heads.push_back({std::move(own)});
   const LinearHead& first = classifier.heads.front().classes;
@@ -278,10 +280,10 @@ ItemRows NetworkStage::run(Learned& learned, double seconds, const std::string& 
 
   const auto& [rows, parts] = task_.held;
   const std::size_t classes = network.card().classes.size();
-  const TwoAnswers answers{rows_at(learned.probabilities, classes, rows),
-                           logits_of(network, scale)};
   Labels labels{classes, {}, task_.natural_frequencies};
   for (const Item& item : task_.items.all) labels.of_items.push_back(item.label);
+  const TwoAnswers answers{rows_at(learned.probabilities, classes, rows), logits_of(network, scale),
+                           rarities_in(labels, training_rows())};
   std::vector<std::uint32_t> groups;
   groups.reserve(rows.size());
   for (const std::uint32_t row : rows) groups.push_back(task_.items.all[row].group);
@@ -306,7 +308,7 @@ ItemRows NetworkStage::run(Learned& learned, double seconds, const std::string& 
         "repeated for it");
   learned.seconds_per_image =
       learned.seconds_per_image.value_or(0) + seconds_of(scale, costs_of(network));
-  add_scale(learned.classifier, std::move(network), scale, joining);
+  add_scale(learned.classifier, std::move(network), scale, joining, answers.rarities);
   return rows;
 }
 

@@ -7,6 +7,7 @@
 #include "trainer/nn/network.h"
 
 #include <algorithm>
+#include <cmath>
 
 namespace frag::trainer {
 namespace {
@@ -38,6 +39,7 @@ Judges judges(double skill_of_network, std::uint64_t seed) {
     }
   }
   answers.of_heads = softmax(answers.of_heads, kClasses);
+  answers.rarities = {0, 0, 2};
   return {answers, labels, groups};
 }
 
@@ -48,6 +50,22 @@ TEST_CASE("a network that knows something else joins the heads") {
   CHECK(joining.is_better);
   CHECK(joining.accuracy > joining.accuracy_of_heads + 0.05);
   CHECK(joining.network / joining.heads == Approx(1).margin(0.5));
+}
+
+TEST_CASE("a network that neglects a rare class is corrected") {
+  Judges all = judges(1.5, 1);
+  const Joining fair = all.join();
+  CHECK(fair.rarity < 0.11);
+  for (std::size_t i = 2; i < all.answers.of_network.size(); i += 3) all.answers.of_network[i] -= 1;
+  const Joining corrected = all.join();
+  CHECK(2 * corrected.rarity / corrected.network == Approx(1).margin(0.35));
+  CHECK(corrected.accuracy == Approx(fair.accuracy).margin(0.02));
+}
+
+TEST_CASE("the rarity of a class is counted in the rows that have trained") {
+  const Labels labels{4, {0, 0, 0, 0, 1, 1, 2, 3}, false};
+  CHECK_THAT(rarities_in(labels, all_rows(7)),
+             Catch::Approx(std::vector{0.0F, std::log(2.0F), std::log(4.0F), 0.0F}));
 }
 
 TEST_CASE("a network that guesses is nearly always dropped") {
