@@ -166,7 +166,8 @@ const Chooser::Tried& Chooser::attention() {
   return *attention_;
 }
 
-// By ridge regression on the usual scales together.
+// By ridge regression on the usual scales together. With a shortcut, the first of them often
+// answers alone, so its own loss counts as much.
 DepthRange Chooser::choose_depths(const std::vector<Member>& members) {
   const auto loss_of = [&](DepthRange depths) {
     Heads heads;
@@ -174,7 +175,8 @@ DepthRange Chooser::choose_depths(const std::vector<Member>& members) {
       member.depths = depths;
       if (is_usual(member)) heads.push_back(&quick_ridge(member));
     }
-    return summed_loss(joined(heads));
+    const double together = summed_loss(joined(heads));
+    return set_.may_cut_short ? (together + summed_loss(joined({heads.front()}))) / 2 : together;
   };
   const std::vector<DepthRange> ranges = depths_to_try(set_);
   DepthRange best = ranges.front();
