@@ -40,8 +40,6 @@ namespace {
 
 constexpr std::size_t kFoldsFromScratch = 3;  // each trains a network
 constexpr std::uint64_t kMostFragmentItems = 3000;
-// If the encoder may be tuned, the views get half of the time, but no less than this.
-constexpr double kSecondsOfViewsAlone = 1800;
 
 // Cutting and grouping many images takes minutes, so this comes before them. Unless the usual
 // encoder sees all of them, only that time is known.
@@ -130,7 +128,7 @@ class AutoRun {
     const bool trains = seconds > 0;
     if (!trains) expect_phase("training", 0);
     if (trains) begin_training(request_.model, request_.data.command);
-    MadeClassifier made = write_model(learned, all_rows(learned.items.all.size()));
+    MadeClassifier made = write_model(learned, all_rows(learned.items.all.size()), trains);
     if (trains) {
       tell_status(
           request_.model.string() +
@@ -212,7 +210,8 @@ class AutoRun {
   }
 
   // The verdict rests on those rows.
-  MadeClassifier write_model(const Learned& learned, const ItemRows& rows) {
+  MadeClassifier write_model(const Learned& learned, const ItemRows& rows,
+                             bool awaits_tuning = false) {
     const Progress writing("report", 0, "");
     const Trial all = trial_of(learned);
     FairVerdict judged = FairTest(history_, catalog_).judge(all, rows);
@@ -225,6 +224,11 @@ class AutoRun {
     const Json record =
         record_of(learned.classifier.card(), to_json(verdict), format_verdict(verdict));
     Report facts = report_of(learned.classifier.card());
+    if (awaits_tuning) {
+      facts.warnings.emplace_back(
+          "Note: the tuning of the encoder has not finished, so this report is about the frozen "
+          "encoder. If it was stopped, the same command continues it.");
+    }
     facts.verdict = &verdict;
     facts.trial = &trial;
     facts.image_of = [&](std::size_t item) { return shown(learned.items, judged.rows[item]); };
@@ -341,10 +345,10 @@ class AutoRun {
   }
 
   // If the images do not allow tuning, only a user who has given time is told why.
-  void consider_training(const Encoder& encoder, const Workload& work, Unit unit,
-                         AskedViews asked) {
+  void consider_training(const Encoder& encoder, Unit unit, AskedViews asked) {
     const auto decline = [&](const std::string& why) {
-      request_.has_time ? tell_no_tuning(why) : stage_.reset();
+      stage_.reset();
+      if (request_.has_time) tell_choice({"training", "none", why});
     };
     if (unit != Unit::image) return decline("the encoder is tuned only for one class per image");
     if (!grid_ && !catalog_.in_place().empty())
@@ -371,30 +375,15 @@ class AutoRun {
     if (!stage_->has_enough_images())
       return decline("the encoder is tuned only with about 500 images or fragments, or more");
     key_ = key_of(encoder, asked);
-    const double needed = stage_->seconds_before(work) + stage_->least_seconds();
-    if (needed > seconds_ && !stage_->has_begun(key_)) tell_lack_of_time(needed);
-  }
-
-  void tell_no_tuning(const std::string& why) {
-    stage_.reset();
-    tell_choice({"training", "none", why});
-  }
-
-  void tell_lack_of_time(double needed) {
-    tell_no_tuning("there is no time to tune the encoder; give at least --minutes " +
-                   format_fixed(std::ceil(request_.minutes * needed / seconds_), 0));
   }
 
   // 0: the encoder is not tuned.
-  double seconds_to_train(const Learned& learned) {
+  double seconds_to_train(const Learned& learned) const {
     if (!stage_ || !learned.wants_tuning) return 0;
-    const double least = stage_->least_seconds(), left = seconds_ - learned.planned_seconds;
-    if (learned.spared_seconds)
-      return std::max(least, request_.has_time ? left : kShareOfSpared * *learned.spared_seconds);
-    if ((request_.has_time && left >= least) || stage_->has_begun(key_))
-      return std::max(least, left);
-    tell_lack_of_time(std::max(seconds_, learned.planned_seconds + least));
-    return 0;
+    const double seconds = learned.spared_seconds && !request_.has_time
+                               ? kShareOfSpared * *learned.spared_seconds
+                               : seconds_ - learned.planned_seconds;
+    return std::max(stage_->least_seconds(), seconds);
   }
 
   // All that decides the first stage, but for the number of workers.
@@ -425,10 +414,16 @@ class AutoRun {
       tell_choice({"expect", "classes as frequent as here", "as --frequencies says"});
     const AskedViews asked = asked_views(unit);
     count_workers();
-    consider_training(*encoder, work, unit, asked);
+    consider_training(*encoder, unit, asked);
+    std::optional<TuningOffer> offer;
     if (stage_) {
-      if (auto kept = kept_first_stage(request_.model, key_, stage_->items()))
+      offer = stage_->offer(request_.has_time, request_.minutes, seconds_);
+      if (auto kept = kept_first_stage(request_.model, key_, stage_->items())) {
+        for (const char* done : {"embed", "validate"}) expect_phase(done, 0);
+        expect_phase("training", offer->seconds);
         return std::move(*kept);
+      }
+      if (stage_->has_begun(key_)) offer->least = 0;  // however many workers there are now
     }
     std::optional<GridData> copy;
     const GridData* on_grid = nullptr;
@@ -439,14 +434,11 @@ class AutoRun {
       for (const std::uint32_t source : from_.sources) sources.push_back({source});
       on_grid = &copy.emplace(*data_.folder, sources, std::nullopt);
     }
-    const double seconds =
-        stage_ ? std::max(std::min(seconds_, kSecondsOfViewsAlone), seconds_ / 2) : seconds_;
     const std::size_t earlier_choices = choices_in(told_).size();
     Learned learned = learn_with_encoder(
         std::move(encoder),
-        {*data_.folder, from_, work, unit, seconds, request_.seed, request_.encoder, asked,
-         data_.image_groups, request_.natural_frequencies, grid_.get(), on_grid,
-         stage_ ? std::optional(stage_->offer(request_.has_time, seconds_)) : std::nullopt});
+        {*data_.folder, from_, work, unit, seconds_, request_.seed, request_.encoder, asked,
+         data_.image_groups, request_.natural_frequencies, grid_.get(), on_grid, offer});
     if (learned.wants_tuning) {
       const std::vector<Choice> all = choices_in(told_);
       keep_first_stage(request_.model, key_, learned, std::span(all).subspan(earlier_choices));

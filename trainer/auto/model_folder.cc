@@ -28,11 +28,11 @@ bool is_from_auto(const fs::path& model) {
   return fs::is_regular_file(recipe) && read_file(recipe).starts_with(kRecipeTitle);
 }
 
-// `frag auto` is the same command as `fragtrain auto`, also with --verbose.
+// `frag auto` is the same command as `fragtrain auto`, also with --verbose or --force.
 std::string digest_of_command(const std::string& command) {
   std::vector<std::string> words = split_text(command, ' ');
   if (words.front() == "frag") words.front() = "fragtrain";
-  std::erase(words, "--verbose");
+  for (const char* option : {"--verbose", "--force"}) std::erase(words, option);
   return sha256_hex(join(words, " "));
 }
 

@@ -18,6 +18,7 @@
 #include "trainer/auto/heads/similar_folds.h"
 #include "trainer/auto/item_features.h"
 #include "trainer/auto/prepare/choices.h"
+#include "trainer/auto/training/time_share.h"
 #include "trainer/auto/usual_encoder.h"
 #include "trainer/data/input_match.h"
 #include "trainer/data/texture.h"
@@ -170,26 +171,50 @@ class EncoderLearner {
   }
 
  private:
+  TimeShare time_share(bool has_time) const {
+    std::optional<double> spared = task_.tuning->worth_views;
+    if (spared && !has_time) *spared /= kShareOfSpared;
+    return {[this](double seconds) {
+              return plan_views(work_, encoder_costs(), seconds, task_.asked).seconds;
+            },
+            task_.tuning->least, spared};
+  }
+
+  // Only the views of a hard task make way for tuning.
+  bool spares_views(bool is_hard) const {
+    return is_hard && task_.tuning &&
+           time_share(task_.tuning->has_time).pays_to_spare(task_.seconds);
+  }
+
+  bool has_time_to_tune(bool is_hard) const {
+    return spares_views(is_hard) || (task_.tuning && task_.tuning->has_time &&
+                                     time_share(true).fits_after_views(task_.seconds));
+  }
+
   bool consider_tuning(LearningSet& set) const {
     if (!task_.tuning) return false;
-    if (!may_spare_views_ && !task_.tuning->has_time) {
-      tell_choice({"training", "none",
-                   "for these images, the views come first; to tune the encoder after them, give "
-                   "--minutes"});
+    const TuningOffer& offer = *task_.tuning;
+    const std::optional<double> error = error_of_first_view(set, offer.rows);
+    if (!error || *error < (offer.has_time ? kErrorWorthTime : kErrorOfHardTask)) {
+      tell_choice(explain_tuning(false, error));
       return false;
     }
-    const std::optional<double> error = error_of_first_view(set, task_.tuning->rows);
-    const bool tunes =
-        error && *error >= (task_.tuning->has_time ? kErrorWorthTime : kErrorOfHardTask);
-
-    tell_choice(explain_tuning(tunes, error));
-    set.spares_views = tunes && may_spare_views_ && *error >= kErrorOfHardTask;
+    const bool is_hard = *error >= kErrorOfHardTask;
+    if (!has_time_to_tune(is_hard)) {
+      const double minutes = time_share(true).least_minutes(task_.seconds / offer.minutes, is_hard);
+      tell_choice({"training", "none",
+                   "the views come first; to tune the encoder, give at least --minutes " +
+                       format_fixed(minutes, 0)});
+      return false;
+    }
+    tell_choice(explain_tuning(true, error));
+    set.spares_views = spares_views(is_hard);
     // A tuned network sees every image, and is joined with the answers of all scales.
-    if (tunes) set.may_cut_short = false;
+    set.may_cut_short = false;
     if (set.spares_views)
       expect_phases({.scales = {budget_.scales.front()}, .roles = {ScaleRole::given}});
-    if (tunes) expect_phase("training", task_.tuning->seconds);
-    return tunes;
+    expect_phase("training", offer.seconds);
+    return true;
   }
 
   bool chooses_depths() const {
@@ -204,24 +229,16 @@ class EncoderLearner {
     expect_views(task_.work, encoder_costs(), budget, task_.grid != nullptr ? 0 : viewed);
   }
 
-  bool views_pay_for_tuning(const Workload& work) const {
-    if (!task_.tuning || !task_.tuning->least_spared_seconds) return false;
-    const auto planned = [&](double seconds) {
-      return plan_views(work, encoder_costs(), seconds, task_.asked).seconds;
-    };
-    return planned(task_.seconds) - planned(0) >= *task_.tuning->least_spared_seconds;
-  }
-
   void plan_for_images() {
     items_ = task_.unit == Unit::group ? group_items(task_.from) : image_items(task_.from);
-    Workload work = task_.work;
-    if (task_.unit == Unit::group) work.groups = items_.all.size();
-    work.measures_twice = items_by_image(items_, task_.image_groups).has_value();
+    if (task_.unit == Unit::group) work_.groups = items_.all.size();
+    work_.measures_twice = items_by_image(items_, task_.image_groups).has_value();
+    double seconds = 0;
     const auto plan = [&] {
-      work.may_tune = may_spare_views_ = views_pay_for_tuning(work);
-
-      budget_ = plan_views(work, encoder_costs(), task_.seconds, task_.asked);
-      attended_ = scale_to_attend(budget_.scales, items_, work);
+      work_.may_tune = spares_views(true);
+      seconds = has_time_to_tune(true) ? TimeShare::of_views(task_.seconds) : task_.seconds;
+      budget_ = plan_views(work_, encoder_costs(), seconds, task_.asked);
+      attended_ = scale_to_attend(budget_.scales, items_, work_);
     };
     plan();
     if (const std::uint64_t bytes = bytes_of_bags();
@@ -232,7 +249,7 @@ class EncoderLearner {
                        " of memory; --depths usual takes them"});
       plan();
     }
-    tell_choice(explain_budget(budget_, task_.seconds));
+    tell_choice(explain_budget(budget_, seconds));
     if (budget_.shrinks_input) tell_choice(explain_shrinking(budget_, network_.card().input));
   }
 
@@ -376,10 +393,10 @@ class EncoderLearner {
   Network network_;
   FeatureHome home_;
   const EncoderTask& task_;
+  Workload work_ = task_.work;  // with what the plan of views adds
   Items items_;
   ViewBudget budget_;
   std::optional<std::size_t> attended_;  // as in LearningSet
-  bool may_spare_views_ = false;
 };
 
 }  // namespace

@@ -17,12 +17,17 @@
 
 namespace frag::trainer {
 
+// Unless the user has given time, tuning gets this share of that of the views which it replaces.
+constexpr double kShareOfSpared = 0.75;
+
 // The encoder can be tuned afterwards, if the first view makes enough mistakes.
 struct TuningOffer {
   ItemRows rows;          // whose labels may decide that
   bool has_time = false;  // the user has given time, so it may also follow all views
-  // It takes the place of further views only if those need this long. Absent: never.
-  std::optional<double> least_spared_seconds;
+  double minutes = 0;     // of the whole run, as the user states them
+  // As in TimeShare; `worth_views` is its `least_spared` if the user has given time.
+  double least = 0;
+  std::optional<double> worth_views;
   double seconds = 0;  // that it is expected to take on this machine
 };
 

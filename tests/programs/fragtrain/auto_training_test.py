@@ -36,7 +36,8 @@ def accuracy(model):
 
 def check_without_training():
     run(f"{AUTO} -o heads --minutes 0.2")
-    assert "give at least --minutes" in chosen("heads")["training"]["reason"]
+    assert chosen("heads")["training"]["reason"].endswith("give at least --minutes 2")
+    assert "method" not in chosen("heads")
     assert not Path("heads/auto-training").exists()
     run(f"{AUTO.replace('images', 'new')} -o few --minutes 5")
     assert "500 images" in chosen("few")["training"]["reason"]
@@ -97,9 +98,11 @@ def check_export():
 
 
 def check_kills():
-    with Service("auto", f"{TUNE} -o killed") as auto:
+    with Service("auto", f"{TUNE} -o killed --force") as auto:
         auto.says("can be used now").kill()
-        assert abs(accuracy("killed") - accuracy("heads")) < 0.05
+        auto.command.remove("--force")
+        assert "has not finished" in Path("killed/report.html").read_text()
+        assert abs(accuracy("killed") - accuracy("views")) < 0.05
         assert "--force" in run(f"{AUTO.replace('images', 'new')} -o killed", status=2)
         auto.start()
         until(lambda: list(Path("killed").glob("**/journal.json")), "a kept round")
@@ -107,6 +110,7 @@ def check_kills():
         auto.start()
         assert auto.process.wait() == 0
     assert Path("killed/held-out.csv").read_text() == Path("model/held-out.csv").read_text()
+    assert "has not finished" not in Path("killed/report.html").read_text()
     assert run("fragtrain predict killed new") == run("fragtrain predict model new")
 
 

@@ -23,7 +23,7 @@ from programs import BIN
 ANNA = "--invitation anna.json"
 EMBED = "fragtrain embed large.frag --from encoder --input 96 --threads 1"
 AUTO = "fragtrain auto images --from vit.safetensors --input 32 --depths 1 --group (.*) --threads 1"
-AUTO += " --fit whole --minutes 0.8 -o model"
+AUTO += " --fit whole --minutes 1.3 -o model"
 SWEEP = """dataset = "large.frag"
 model = "small"
 input = 16

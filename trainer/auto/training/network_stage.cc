@@ -35,11 +35,11 @@ std::uint64_t fragments_of(const rounds::JobSpec& job) {
 std::string describe_job(const JobFile& file, const TunedFragments& fragments) {
   const rounds::JobSpec& job = file.job;
   const std::string adapters = "adapters of rank " + std::to_string(job.local.adapters) + " in ";
+  const std::string nodes = job.nodes > 1 ? " of " + std::to_string(job.nodes) + " nodes" : "";
   return (job.local.adapters > 0 ? adapters : "") + "the encoder at " +
          std::to_string(file.input.value_or(0)) + " px, " +
-         count_of(static_cast<std::uint64_t>(job.rounds), "round") + " of " +
-         count_of(static_cast<std::uint64_t>(job.nodes), "node") + ", " +
-         format_count(fragments_of(job)) + " " + fragments.describe();
+         count_of(static_cast<std::uint64_t>(job.rounds), "round") + nodes + ", " +
+         format_count(fragments_of(job)) + " draws of " + fragments.describe();
 }
 
 // The keys of a job file.
@@ -152,23 +152,20 @@ NetworkStage::NetworkStage(NetworkTask task, const Encoder& encoder)
               .may_mix = encoder.request().precision != Precision::full,
               .seed = task_.seed} {}
 
-double NetworkStage::seconds_before(const Workload& work) const {
-  return plan_views(work, costs_of(budget_.encoder), 0, task_.asked).seconds;
-}
-
 ItemRows NetworkStage::training_rows() const {
   return rows_where(all_rows(task_.items.all.size()), [&](std::uint32_t row) {
     return !std::ranges::binary_search(task_.held.rows, row);
   });
 }
 
-TuningOffer NetworkStage::offer(bool has_time, double seconds) const {
+TuningOffer NetworkStage::offer(bool has_time, double minutes, double seconds) const {
   constexpr double kUsualShare = 0.7;
-  const double spared = seconds_worth_views(budget_) / (has_time ? 1 : kShareOfSpared);
+  const double worth = seconds_worth_views(budget_);
   return {.rows = training_rows(),
           .has_time = has_time,
-          .least_spared_seconds =
-              budget_.fragments.replace_views() ? std::optional(spared) : std::nullopt,
+          .minutes = minutes,
+          .least = least_seconds(),
+          .worth_views = budget_.fragments.replace_views() ? std::optional(worth) : std::nullopt,
           .seconds = task_.grid == nullptr ? kUsualShare * seconds : 0};
 }
 
@@ -176,7 +173,7 @@ void NetworkStage::choose_colours(const Learned& learned) {
   if (budget_.encoder.channels != 3 || budget_.encoder.bits != 8) return;
   const bool tell = colours_tell_classes(task_.items, learned.moments, training_rows());
   budget_.fragments.varies_stain = !tell;
-  tell_choice({"colours", tell ? "kept" : "varied in training",
+  tell_choice({"colours", tell ? "not varied in training" : "varied in training",
                tell ? "brightness and colour alone tell much about the classes"
                     : "they hardly tell the classes apart, and differ between laboratories"});
 }

@@ -15,9 +15,6 @@
 
 namespace frag::trainer {
 
-// Unless the user has given time, tuning gets this share of that of the views which it replaces.
-constexpr double kShareOfSpared = 0.75;
-
 struct NetworkTask {
   const DatasetFolder& dataset;
   Items items;  // images, in the folds of the first stage
@@ -36,11 +33,9 @@ class NetworkStage {
   bool has_enough_images() const { return has_enough_to_tune(budget_); }
   // In seconds of two cores.
   double least_seconds() const { return least_training_seconds(budget_); }
-  // What the first stage takes with the cheapest view alone.
-  double seconds_before(const Workload& work) const;
-  // `has_time`: the user has given those `seconds` of the whole run, so a small gain is worth it
-  // too.
-  TuningOffer offer(bool has_time, double seconds) const;
+  // For a run of those `minutes`, which are that many `seconds`. `has_time`: the user has given
+  // them.
+  TuningOffer offer(bool has_time, double minutes, double seconds) const;
 
   // The job's dataset, which has the images of all items. The first call writes it.
   const GridData& data();
