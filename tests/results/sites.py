@@ -3,6 +3,7 @@
 """Measures jobs of sites, for docs/explanation/results.md. Needs DINOv2-S, nginx and Pillow."""
 
 import argparse
+import contextlib
 import json
 import os
 import shutil
@@ -14,7 +15,15 @@ from statistics import mean, median
 sys.path.append(str(Path(__file__).resolve().parents[1] / "programs"))
 
 from auto_images import Sets
-from site_jobs import link_images, run_study, tensors_of, write_study
+from site_jobs import (
+    centre,
+    link_images,
+    run_study,
+    start_lead,
+    start_site,
+    tensors_of,
+    write_study,
+)
 
 from programs import program
 
@@ -131,8 +140,33 @@ def speed(sets, work):
     print(f"ratio {seconds['secure'] / seconds['plain']:.2f}")
 
 
+def cifar_100(sets, work):
+    """50 sites have 5 images of each class. They take turns, so that they fit into memory."""
+    images, count = sets.data.resolve() / "cifar-100-png", 50
+    classes = {one.name: sorted(one.iterdir())[: 5 * count] for one in images.glob("train/*")}
+    parts = divided(classes, count, "even")
+    folders = {f"s{i}": link_images(work / f"s{i}", part) for i, part in enumerate(parts)}
+    keys = 'from = "facebook/dinov2-base"\ninput = 112\ndepths = "none"\nalone = false\n'
+    text = f'{keys}[recipe]\nfit = "whole"\n'
+    study = write_study(work / "study.toml", list(folders), sorted(classes), text)
+    state, options = work / "centre", ["--independent", "--floor", 1]
+    with centre(state, list(folders)), contextlib.ExitStack() as stack:
+        lead = start_lead(stack, state, study, work / "model")
+        for title in "features", "test":
+            for name, folder in folders.items():
+                with contextlib.ExitStack() as turn:
+                    site = start_site(turn, state, name, folder, *options)
+                    site.wait_until_it_says(f"{title}: sent")
+                print(f"{name} has sent its part of {title}", flush=True)
+        made = json.loads(lead.output())
+    sent = max(site["bytes"] for site in made["status"]["sites"])
+    print(f"verdict {made['verdict']['balanced_accuracy']:.4f}; {sent:,} B per site", flush=True)
+    program("frag", "cut", images / "test", work / "test.frag", "--fit", "whole", "--split", "test")
+    print(f"on all test images: {accuracy_on(work / 'test.frag', made['model']):.4f}")
+
+
 def main():
-    parts = {part.__name__: part for part in (exchange, rounds, speed)}
+    parts = {part.__name__: part for part in (exchange, rounds, speed, cifar_100)}
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("parts", nargs="+", choices=parts)
     parser.add_argument("--work", type=Path, required=True, help="a folder for images and models")

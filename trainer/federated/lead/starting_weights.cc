@@ -144,7 +144,8 @@ std::string encoder_of(const Study& study) {
   Pretrained pretrained = read_encoder_of(study);
   forget_images(pretrained);
   const std::string model = model_of(pretrained, {});
-  const std::int64_t input = input_of(pretrained, model), tile = study.task.recipe.tile;
+  const std::int64_t input = study.input.value_or(input_of(pretrained, model));
+  const std::int64_t tile = study.task.recipe.tile;
   Network network = network_from(pretrained, card_of_task(study.task, model, input), std::nullopt);
   if (network.feature_count() == 0)
     throw Error(Errc::usage, model + " does not have one last linear layer; name another encoder");

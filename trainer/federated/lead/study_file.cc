@@ -22,7 +22,8 @@ using KeyNames = std::vector<std::string>;
 
 const KeyNames kStudyKeys{"name",   "classes",    "sites", "secure", "quorum",
                           "wait_s", "deadline_s", "alone", "recipe"};
-const KeyNames kExchangeKeys{"from", "pooling", "depths", "views", "tiles", "penalty", "folds"};
+const KeyNames kExchangeKeys{"from",  "pooling", "input",   "depths",
+                             "views", "tiles",   "penalty", "folds"};
 // Those of an ordinary job file.
 const KeyNames kRoundsKeys{"rounds", "model", "from",   "pooling",    "input",
                            "local",  "rule",  "sample", "compression"};
@@ -123,6 +124,7 @@ std::string depths_in(const Fields& fields) {
 void read_exchange_keys(const Fields& fields, Study& study) {
   if (fields.has("from")) study.from = fields.filled_text("from");
   if (fields.has("pooling")) study.pooling = fields.text("pooling");
+  if (fields.has("input")) study.input = fields.integer("input", 1, 4096);
   if (fields.has("depths")) study.depths = depths_in(fields);
   if (fields.has("views")) study.views = fields.word<StudyViews>("views", kViewNames);
   if (fields.has("folds"))

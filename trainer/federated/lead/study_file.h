@@ -19,13 +19,13 @@ struct Study {
   std::string name;
   sums::Terms terms;
   SiteTask task;  // the first weights complete it
+  std::optional<std::int64_t> input = {};
   // For one exchange.
   std::string from = {}, pooling = {};  // of the encoder; empty: the usual one
   std::string depths = {};              // as named_depths() takes them; empty: as many as fit
   StudyViews views = StudyViews::automatic;
   std::int64_t tiles = 6;  // per image
   // For rounds.
-  std::optional<std::int64_t> input = {};
   std::optional<Pretrained> pretrained = {};
 };
 

@@ -56,6 +56,7 @@ TEST_CASE("what cannot work with sums is refused by name") {
            {"secure = true\nquorum = 2", "at least 3"},
            {"depths = [1.5]", "a list such as [6, 12]"},
            {"model = 'fast'", "is for rounds"},
+           {"input = 0", "input"},
            {"secur = true", "did you mean secure"}}) {
     CHECK_THROWS_WITH(study_with(keys), Catch::Contains(problem));
   }
@@ -88,6 +89,14 @@ TEST_CASE("one exchange takes as many depths as fit, which earlier sites must re
     CHECK(task["version"] == (depths == "none" ? 1 : 3));
     CHECK(to_json(site_task_from_json(task)) == task);
   }
+  Study larger = study_with(from + "input = 64");
+  const ViewPlan plan =
+      model_card_from_json(rounds::parse_weights(starting_weights(larger)).layout.card, "it").views;
+  REQUIRE(plan.scales.size() == 2);
+  CHECK(std::pair(plan.scales[0].input, plan.scales[1].input) ==
+        std::pair<std::int64_t, std::int64_t>(64, 48));
+  Study unfit = study_with(from + "input = 60");
+  CHECK_THROWS_WITH(starting_weights(unfit), Catch::Contains("multiple"));
   Study resumed = study_with(from);
   complete_task(resumed.task, weights);
   CHECK(to_json(resumed.task)["version"] == 1);
