@@ -23,6 +23,7 @@ constexpr double kRateOfAdapters = 5e-4, kRateOfWeights = 2e-4, kRateOfHead = 1e
                  kMostFaster = 1.5;
 // Of all nodes together. A larger one is for trainings that still have enough steps.
 constexpr double kSmallestBatch = 16, kLargestBatch = 64, kEnoughSteps = 1000;
+// A processor is a fifth slower on a batch of 8, so only more than two nodes get one.
 constexpr std::int64_t kSmallestBatchOfNode = 8, kMostNodes = 16;
 // A round takes about a second besides its steps. Nodes drift apart within it; one alone cannot.
 constexpr std::int64_t kStepsOfRound = 16, kStepsOfRoundAlone = 32;
@@ -130,7 +131,8 @@ std::string plan_training(const TrainingBudget& budget, double seconds, const st
   const double fragments =
       std::max(double{kLeastTunedFragments},
                std::min(fitting(input), kMostPasses * fragments_of_pass(budget)));
-  const double of_all = std::clamp(fragments / kEnoughSteps, kSmallestBatch, kLargestBatch);
+  const double least = nodes == 1 ? kSmallestBatch : 2 * kSmallestBatch;
+  const double of_all = std::clamp(fragments / kEnoughSteps, least, kLargestBatch);
   const std::int64_t batch =
       std::max(kSmallestBatchOfNode, static_cast<std::int64_t>(of_all) / nodes / 4 * 4);
   const std::int64_t count = batch * (nodes == 1 ? kStepsOfRoundAlone : kStepsOfRound);
