@@ -178,15 +178,15 @@ def two_workers(_: Sets, options: argparse.Namespace) -> None:
 
 
 def against_frozen(rows: list[Row], options: argparse.Namespace) -> None:
-    """A quarter of the groups is the test. --frozen names programs that do not tune by default."""
+    """A quarter of the groups is the test. The frozen encoder has the default time."""
     is_test = [zlib.crc32(group.encode()) % 4 == 0 for *_, group in rows]
     lay_out("train", [row for row, tested in zip(rows, is_test, strict=True) if not tested])
     lay_out("test", [row for row, tested in zip(rows, is_test, strict=True) if tested])
     run(auto_line(options))
     print(f"{processor_minutes():.1f} minutes of processor time")
     tell_model()
-    line = f"auto train --labels ../train.csv -o frozen --features features {options.auto}"
-    run(f"{options.frozen / 'fragtrain'} {line}")
+    line = "fragtrain auto train --labels ../train.csv -o frozen --features features --frozen"
+    run(f"{line} {options.auto}")
     tuned, frozen = (
         shares_of_score(model, "test", balanced="natural" not in options.auto)
         for model in ("model", "frozen")
@@ -218,7 +218,6 @@ def main() -> None:
     parser.add_argument("part", choices=parts)
     parser.add_argument("--work", type=Path, required=True, help="a new folder for each run")
     parser.add_argument("--raw", type=lambda name: Path(name).resolve())
-    parser.add_argument("--frozen", type=lambda name: Path(name).resolve(), help="bin/ of 0.4.0")
     parser.add_argument("--minutes", type=float, help="default: that of auto")
     parser.add_argument("--auto", default="", help="further options of auto")
     options = parser.parse_args()

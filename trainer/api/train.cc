@@ -30,6 +30,11 @@ void check_training_options(const TrainOptions& options) {
     throw Error(Errc::usage,
                 "--from names an encoder, and --from-scratch uses none; give one of them");
   }
+  if (options.from_scratch && options.frozen) {
+    throw Error(
+        Errc::usage,
+        "--frozen keeps an encoder as it is, and --from-scratch uses none; give one of them");
+  }
   if (options.from_scratch && !options.invitation.empty()) {
     throw Error(Errc::usage,
                 "--invitation needs an encoder; leave out --from-scratch, or use fragtrain submit");
@@ -50,6 +55,7 @@ std::string command_like(const TrainOptions& options) {
                                       {"--invitation", options.invitation}}) {
     if (!value.empty()) command += std::string(" ") + option + " " + shell_word(value);
   }
+  if (options.frozen) command += " --frozen";
   return command + options_text(options.recipe, options.keys);
 }
 
@@ -68,6 +74,7 @@ AutoRequest auto_request(const TrainOptions& options) {
       .per_group = options.per == "group",
       .split = options.only_split,
       .from_scratch = options.from_scratch,
+      .frozen = options.frozen,
       .target_accuracy = options.target_accuracy,
       .natural_frequencies = options.natural_frequencies,
       .has_time = options.minutes || !options.invitation.empty(),

@@ -350,6 +350,7 @@ class AutoRun {
       stage_.reset();
       if (request_.has_time) tell_choice({"training", "none", why});
     };
+    if (request_.frozen) return tell_choice({"training", "none", "as --frozen says"});
     if (unit != Unit::image) return decline("the encoder is tuned only for one class per image");
     if (!grid_ && !catalog_.in_place().empty())
       return decline("tuning would copy the slides, which stay in their place");

@@ -24,6 +24,7 @@ struct AutoRequest {
   bool per_group = false;     // a class belongs to all images of a group together
   std::string split = {};     // to learn from; empty: all
   bool from_scratch = false;  // without an encoder
+  bool frozen = false;        // the encoder is never tuned
   double target_accuracy = kUsualTargetAccuracy;  // as in Trial
   bool natural_frequencies = false;               // it expects classes as frequent as in training
   bool has_time = false;  // the user has given `minutes` or a grid, so tuning may take all of it

@@ -237,14 +237,15 @@ struct TrainOptions {
   bool independent = false;
   std::string only_split{};
   std::string per{};                // "image", "group", "pixel" or "fragment"; empty: by the labels
-  std::optional<double> minutes{};  // absent: ten, and no network is trained
+  std::optional<double> minutes{};  // absent: ten, of which only a part may go to tuning
   bool natural_frequencies = false;
   double target_accuracy = 0.95;
   bool force = false;
   std::filesystem::path invitation{};
 
   bool from_scratch = false;
-  std::string from{};  // the encoder; empty: DINOv2-S, which is downloaded once
+  bool frozen = false;  // the encoder is never tuned
+  std::string from{};   // the encoder; empty: DINOv2-S, which is downloaded once
   std::optional<std::string> model{};
   std::optional<std::int64_t> input{};
   std::string pooling{}, depths{};

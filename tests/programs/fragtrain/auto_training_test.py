@@ -53,6 +53,9 @@ def check_default_time():
         auto.says("can be used now").kill()
     assert chosen("tuned")["method"]["chosen"] == "tune the encoder"
     assert chosen("tuned")["views"]["reason"] == "no others were computed"
+    run(f"{TUNE} -o frozen --frozen")
+    assert chosen("frozen")["training"]["reason"] == "as --frozen says"
+    assert not Path("frozen/auto-training").exists()
 
 
 def check_training():
