@@ -47,10 +47,9 @@ def study_of(folder, parts, text, *options):
     return made
 
 
-def accuracy_on(dataset, model):
-    return json.loads(program("fragtrain", "eval", model, dataset, "--json"))["verdict"][
-        "balanced_accuracy"
-    ]
+def accuracy_on(dataset, model, *options):
+    measured = json.loads(program("fragtrain", "eval", model, dataset, "--json", *options))
+    return measured["verdict"]["balanced_accuracy"]
 
 
 def choice_of(made):
@@ -141,9 +140,9 @@ def speed(sets, work):
 
 
 def cifar_100(sets, work):
-    """50 sites have 5 images of each class. They take turns, so that they fit into memory."""
+    """50 sites have 3 images of each class. They take turns, so that they fit into memory."""
     images, count = sets.data.resolve() / "cifar-100-png", 50
-    classes = {one.name: sorted(one.iterdir())[: 5 * count] for one in images.glob("train/*")}
+    classes = {one.name: sorted(one.iterdir())[: 3 * count] for one in images.glob("train/*")}
     parts = divided(classes, count, "even")
     folders = {f"s{i}": link_images(work / f"s{i}", part) for i, part in enumerate(parts)}
     keys = 'from = "facebook/dinov2-base"\ninput = 112\ndepths = "none"\nalone = false\n'
@@ -162,7 +161,8 @@ def cifar_100(sets, work):
     sent = max(site["bytes"] for site in made["status"]["sites"])
     print(f"verdict {made['verdict']['balanced_accuracy']:.4f}; {sent:,} B per site", flush=True)
     program("frag", "cut", images / "test", work / "test.frag", "--fit", "whole", "--split", "test")
-    print(f"on all test images: {accuracy_on(work / 'test.frag', made['model']):.4f}")
+    accuracy = accuracy_on(work / "test.frag", made["model"], "--precision", "int8")
+    print(f"on all test images: {accuracy:.4f}")
 
 
 def main():
