@@ -56,6 +56,7 @@ void Coordinator::start(std::int64_t job) {
 // Call when a job begins to hand out tasks.
 void Coordinator::run() {
   progress_ = clock_();
+  blocked_.reset();
   ++openings_;
 }
 
@@ -63,6 +64,7 @@ void Coordinator::remove(std::int64_t job) {
   Change removed = change();
   jobs_.remove(removed, job);
   commit(removed);
+  failures_.forget(job);
   ++openings_;  // its evaluators have nothing left to do
 }
 
@@ -168,12 +170,21 @@ void Coordinator::count_bytes(std::uint64_t received, std::uint64_t sent) {
 JobStatus Coordinator::status(std::int64_t job, std::int64_t most_rounds) const {
   JobStatus status = report().status(job, most_rounds, traffic_, clock_());
   if (job == state_.current) status.stranded = stranded();
+  for (WorkerStatus& worker : status.workers) {
+    const Failure* failure =
+        failures_.of(state_.job(job), *membership_.named(worker.name), clock_());
+    if (failure != nullptr) worker.failure = failure->why;
+  }
   if (state_.job(job).state != JobState::queued) return status;
-  if (queue_as_of_ != changes_) queue_ = queue_order(state_);
-  queue_as_of_ = changes_;
-  status.ahead = std::ranges::find(queue_, job) - queue_.begin();
+  status.ahead = std::ranges::find(queue(), job) - queue().begin();
   if (state_.unfinished_job() != nullptr) ++status.ahead;
   return status;
+}
+
+const std::vector<std::int64_t>& Coordinator::queue() const {
+  if (queue_as_of_ != changes_) queue_ = queue_order(state_);
+  queue_as_of_ = changes_;
+  return queue_;
 }
 
 std::int64_t Coordinator::newest_job() const {
@@ -256,7 +267,7 @@ OfferKind Coordinator::present(std::int64_t worker, Millis wait, bool evaluates)
 
 Offer<Lease> Coordinator::next_task(std::int64_t worker, Millis wait, const Abilities& can) {
   advance();
-  membership_.set_able(worker, std::ranges::count(can, kReadsHosted) > 0);
+  membership_.set_abilities(worker, can);
   const JobRecord* job = job_of_worker(worker, can);
   hear(worker, wait);
   if (job == nullptr) return {};
@@ -269,7 +280,8 @@ Offer<Lease> Coordinator::next_task(std::int64_t worker, Millis wait, const Abil
     return {OfferKind::task, parts_.lease_of(*task)};
   }
   const bool waits = job->state == JobState::paused || membership_.is_resting(worker) ||
-                     parts_.has_done_enough(worker) || parts_.awaits_turn();
+                     parts_.has_done_enough(worker) || parts_.awaits_turn() ||
+                     failures_.is_barred(job->id, name_of_worker(worker));
   return waits ? Offer<Lease>{} : grant(*job, worker);
 }
 
@@ -298,7 +310,8 @@ TaskRecord Coordinator::task_of(const std::string& id) {
   throw Error(Errc::not_found, "there is no task " + id);
 }
 
-double Coordinator::heartbeat(std::int64_t worker, const std::string& id) {
+double Coordinator::heartbeat(std::int64_t worker, const std::string& id,
+                              const std::string& trouble) {
   advance();
   hear(worker, 0);
   TaskRecord task = task_of(id);
@@ -322,14 +335,24 @@ double Coordinator::heartbeat(std::int64_t worker, const std::string& id) {
   }
   if (!held(task)) throw Error(Errc::refused, "the lease of task " + id + " is no longer held");
   leases_.renew(task, clock_());
+  if (trouble.empty()) {
+    failures_.clear(task.job, name_of_worker(worker), FailureKind::retrying);
+  } else {
+    note_failure(task.job, name_of_worker(worker), {FailureKind::retrying, trouble});
+  }
   return state_.jobs.at(task.job).spec.lease_s;
 }
 
-void Coordinator::give_up(std::int64_t worker, const std::string& id) {
+void Coordinator::give_up(std::int64_t worker, const std::string& id, const std::string& failure,
+                          FailureKind kind) {
   advance();
   hear(worker, 0);
   const TaskRecord* task = leases_.held_by(worker);
   if (task == nullptr || task->id != id) return;
+  if (!failure.empty()) {
+    note_failure(task->job, name_of_worker(worker),
+                 {.kind = kind, .why = failure, .took = clock_() - task->issued});
+  }
   Change given_up = change();
   given_up.batch.tasks.push_back(*task);
   given_up.batch.tasks.back().state = TaskState::dead;
@@ -422,6 +445,9 @@ Verdict Coordinator::accept(std::int64_t worker, const std::string& id,
   if (again) return Verdict::again;
   screening_.add(accepted.batch.tasks.front());
   progress_ = accepted.now;
+  blocked_.reset();
+  failures_.clear(task.job, name_of_worker(worker));
+  roster_.note_speed(name_of_worker(worker), state_.member(task.job, worker).speed, accepted.now);
   for (const TaskRecord& done : accepted.batch.tasks) leases_.end(done.id);
   if (state_.jobs.at(task.job).spec.asynchronous()) ++openings_;
   return Verdict::accepted;

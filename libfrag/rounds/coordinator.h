@@ -4,10 +4,10 @@
 //
 // The coordinator combines the classes in coordination/, each of which guarantees the invariants in
 // its header: Jobs, Rounds, Places and Acceptance decide over the records, Parts, Leases and
-// Membership over workers, Measurements over evaluators; Retention decides which files are deleted,
-// and JobReport makes statuses. The coordinator owns the records and writes them to the store.
-// Every change is one Batch, which is stored before it is applied in memory, so a call that throws
-// Errc::io has changed nothing and can be repeated.
+// Membership over workers, Failures over those that fail, Measurements over evaluators; Retention
+// decides which files are deleted, and JobReport and Roster make statuses. The coordinator owns the
+// records and writes them to the store. Every change is one Batch, which is stored before it is
+// applied in memory, so a call that throws Errc::io has changed nothing and can be repeated.
 //
 //   job     awaiting_weights --open()--> open <--> paused, either --> finished
 //           in the queue: awaiting_weights --open()--> queued --start()--> open
@@ -34,6 +34,7 @@
 
 #include "libfrag/rounds/coordination/acceptance.h"
 #include "libfrag/rounds/coordination/change.h"
+#include "libfrag/rounds/coordination/failures.h"
 #include "libfrag/rounds/coordination/job_report.h"
 #include "libfrag/rounds/coordination/jobs.h"
 #include "libfrag/rounds/coordination/leases.h"
@@ -42,6 +43,7 @@
 #include "libfrag/rounds/coordination/parts.h"
 #include "libfrag/rounds/coordination/places.h"
 #include "libfrag/rounds/coordination/retention.h"
+#include "libfrag/rounds/coordination/roster.h"
 #include "libfrag/rounds/coordination/rounds.h"
 #include "libfrag/rounds/coordination/screening.h"
 #include "libfrag/rounds/coordination/speeds.h"
@@ -141,10 +143,24 @@ class Coordinator {
   bool has_delivered(std::int64_t worker) const { return parts_.has_delivered(worker); }
   // Renews a lease and returns its length in seconds. Also revives a dead lease if its part is
   // still free. Refused if the lease is lost.
-  double heartbeat(std::int64_t worker, const std::string& task);
+  // `trouble` says why the worker cannot begin or continue so far.
+  double heartbeat(std::int64_t worker, const std::string& task, const std::string& trouble = {});
   // Frees the task's part at once, for a worker that cannot finish it. Does nothing if the worker
-  // no longer holds the task.
-  void give_up(std::int64_t worker, const std::string& task);
+  // no longer holds the task. Without a `failure`, the worker has only left.
+  void give_up(std::int64_t worker, const std::string& task, const std::string& failure = {},
+               FailureKind kind = FailureKind::of_job);
+  // The worker of that name gets no further task of the job, until the aggregator restarts.
+  void bar(std::int64_t job, const std::string& name, const std::string& why);
+  // Why the job that runs should be stopped; empty if it should not. That is so if no worker could
+  // do it for its deadline_s and lease_s, or its first weights have not come. A job that trains
+  // keeps its turn unless a queued one might run instead. Call it about once a second.
+  std::string reason_to_make_way();
+
+  void describe(std::int64_t worker, const Machine& machine);
+  void note_absence(const std::string& name, const Machine& machine, Absence absence);
+  std::vector<GridWorker> grid_workers() const;
+  // Empty if the worker's record has been removed.
+  std::string name_of_worker(std::int64_t worker) const;
   // The job of a task, and the name of its worker. Refused unless the worker holds the task.
   std::pair<std::int64_t, std::string> holder_of(std::int64_t worker,
                                                  const std::string& task) const;
@@ -221,7 +237,9 @@ class Coordinator {
   // The number of workers that are here, and have said that they read hosted datasets.
   std::int64_t able_workers() const { return membership_.able(clock_()); }
   // JobStatus::stranded of the job that runs.
-  std::string stranded() const { return report().stranded(progress_, clock_()); }
+  std::string stranded() const;
+  // The queued jobs, in the order in which they would start.
+  const std::vector<std::int64_t>& queue() const;
   // nullopt for an unknown version.
   std::optional<WeightsRecord> weights(std::int64_t version) const;
   Millis now() const { return clock_(); }
@@ -249,6 +267,8 @@ class Coordinator {
   // refusal and throws it.
   TaskRecord judge(std::int64_t worker, const std::string& id);
   void rest_sender(const TaskRecord& refused);
+  void note_failure(std::int64_t job, const std::string& name, Failure failure);
+  std::optional<Obstacle> obstacle() const;
   [[noreturn]] void refuse_another(const TaskRecord& task);
   Offer<Lease> grant(const JobRecord& job, std::int64_t worker);
   const WeightsRecord& weights_of(std::int64_t version) const;
@@ -262,6 +282,8 @@ class Coordinator {
   Leases leases_{state_};
   Membership membership_{state_};
   Measurements measurements_{state_};
+  Failures failures_{state_, leases_, membership_};
+  Roster roster_{state_, membership_};
   UsualNorm usual_norm_{state_, store_};
   Screening screening_{state_, store_};
   Traffic traffic_;  // since the last round was closed
@@ -275,7 +297,8 @@ class Coordinator {
   const Rounds rounds_{state_};
   const Retention retention_{state_};
 
-  Millis progress_ = 0;  // when a job last began or resumed, or got a result
+  Millis progress_ = 0;            // when a job last began or resumed, or got a result
+  std::optional<Millis> blocked_;  // since when reason_to_make_way() has seen an obstacle
   // queue_order() as of that number of changes; a list asks for the status of every queued job.
   mutable std::vector<std::int64_t> queue_;
   mutable std::optional<std::uint64_t> queue_as_of_;

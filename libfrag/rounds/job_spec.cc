@@ -130,16 +130,13 @@ void check_dgc(const JobSpec& job, bool elastic) {
   }
 }
 
-// With some rules and compressions a worker keeps the changes that were not accepted. A result
-// above the norm limit would then be sent, and refused, again and again.
-void check_norm_limit(const JobSpec& job, bool elastic) {
-  if (job.norm_limit <= 0 && job.norm_factor <= 0) return;
+// What a worker has kept back adds to its change, so no fixed length suits every round.
+void check_norm_limit(const JobSpec& job) {
+  if (job.norm_limit <= 0 || !job.keeps_changes_back()) return;
   const bool dgc = job.compression.wire == Wire::dgc;
-  if (!dgc && !elastic) return;
-  refuse((job.norm_limit > 0 ? "\"norm_limit\"" : "\"norm_factor\"") +
-         std::string(" does not work with ") +
+  refuse("\"norm_limit\" does not work with " +
          (dgc ? std::string("\"wire\": \"dgc\"") : "rule \"" + job.rule.name + "\"") +
-         ", because a worker keeps a refused change and sends it again: leave it out, or use "
+         ", because a worker's changes include what it has kept back: leave it out, or use "
          "another " +
          (dgc ? "wire" : "rule"));
 }
@@ -156,11 +153,6 @@ void check_ema(const JobSpec& job) {
         "key \"average\" has no effect, because the moving average of ema is the job's result: "
         "leave out one of the two");
   }
-}
-
-bool may_limit_norms(const JobSpec& job) {
-  return !job.compute && job.compression.wire != Wire::dgc &&
-         !local_pull(job.rule, job.local).elastic;
 }
 
 void check_computation(const JobSpec& job) {
@@ -206,7 +198,7 @@ void check_job(const JobSpec& job) {
   }
   if (job.compression.wire == Wire::dgc) check_dgc(job, elastic);
   if (job.local.ema > 0) check_ema(job);
-  check_norm_limit(job, elastic);
+  check_norm_limit(job);
 }
 
 }  // namespace
@@ -231,6 +223,10 @@ Computation computation_from_json(const Json& json, const std::string& what) {
   if (!parts.is_array() || parts.empty()) fields.fail("parts", "must be a list that is not empty");
   return {fields.filled_text("kind"), fields.at("common"), parts.get<std::vector<Json>>(),
           static_cast<std::uint64_t>(fields.integer("result_bytes", 1, kLargestResult))};
+}
+
+bool JobSpec::keeps_changes_back() const {
+  return compression.wire == Wire::dgc || local_pull(rule, local).elastic;
 }
 
 bool JobSpec::asynchronous() const {
@@ -332,7 +328,7 @@ Json to_json(const JobSpec& job) {
 JobSpec job_spec_from_json(const Json& json) {
   JobSpec job = stored_job_spec_from_json(json);
   check_job(job);
-  if (!json.contains("norm_factor") && may_limit_norms(job)) job.norm_factor = kUsualNormFactor;
+  if (!json.contains("norm_factor") && !job.compute) job.norm_factor = kUsualNormFactor;
   return job;
 }
 

@@ -126,6 +126,8 @@ struct JobSpec {
   std::int64_t needed() const;
   // Whether the rule applies results as they arrive, whichever version they started from.
   bool asynchronous() const;
+  // Whether workers send only a part of what they have learned: with dgc, and with elastic rules.
+  bool keeps_changes_back() const;
 };
 
 inline constexpr double kUsualNormFactor = 100;
@@ -133,7 +135,7 @@ inline constexpr double kUsualNormFactor = 100;
 Json to_json(const JobSpec& job);
 // Errc::bad_input names the key that is missing, unknown, of the wrong type or out of range, or the
 // keys that contradict each other. "quorum" may also be a whole number of nodes above 1. A job
-// without "norm_factor" gets kUsualNormFactor if its rule and wire permit it.
+// without "norm_factor" gets kUsualNormFactor, unless it computes.
 JobSpec job_spec_from_json(const Json& json);
 // Reads a job that was accepted before. Does not check whether its keys contradict each other,
 // because an earlier version may have been less strict.

@@ -80,8 +80,9 @@ RoundTotals round_totals_from_json(const Json& json) {
 }
 
 Json to_json(const WorkerStatus& worker) {
-  return Json{{"name", worker.name}, {"state", worker.state}, {"taken", worker.taken},
-              {"late", worker.late}, {"speed", worker.speed}, {"heard", worker.heard}};
+  return Json{{"name", worker.name},      {"state", worker.state}, {"taken", worker.taken},
+              {"late", worker.late},      {"speed", worker.speed}, {"heard", worker.heard},
+              {"failure", worker.failure}};
 }
 
 WorkerStatus worker_status_from_json(const Json& json) {
@@ -93,6 +94,7 @@ WorkerStatus worker_status_from_json(const Json& json) {
   worker.late = fields.count("late");
   if (fields.has("speed")) worker.speed = fields.number("speed", 0, 1e12);
   if (fields.has("heard")) worker.heard = fields.number("heard", 0, 1e12);
+  if (fields.has("failure")) worker.failure = fields.text("failure");
   return worker;
 }
 
@@ -275,6 +277,16 @@ std::string shown_state(const JobStatus& status) {
   return status.stopped && status.state == "finished" ? "stopped" : status.state;
 }
 
+Json to_json(const GridWorker& worker) {
+  return Json{{"name", worker.name},
+              {"state", worker.state},
+              {"reason", worker.reason},
+              {"system", worker.machine.system},
+              {"device", worker.machine.device},
+              {"speed", worker.speed},
+              {"heard", worker.heard}};
+}
+
 Json to_json(const JobStatus& status) {
   return Json{{"job", status.job},
               {"name", status.name},
@@ -284,6 +296,7 @@ Json to_json(const JobStatus& status) {
               {"trouble", status.trouble},
               {"stranded", status.stranded},
               {"owner", status.owner},
+              {"identity", status.identity},
               {"ahead", status.ahead},
               {"rule", status.rule},
               {"nodes", status.nodes},
@@ -307,6 +320,7 @@ JobStatus job_status_from_json(const Json& json) {
   if (fields.has("reason")) status.reason = fields.text("reason");
   if (fields.has("trouble")) status.trouble = fields.text("trouble");
   if (fields.has("stranded")) status.stranded = fields.text("stranded");
+  if (fields.has("identity")) status.identity = fields.text("identity");
   if (fields.has("owner")) status.owner = fields.text("owner");
   if (fields.has("ahead")) status.ahead = fields.count("ahead");
   if (fields.has("rule")) status.rule = fields.text("rule");

@@ -17,6 +17,7 @@
 //                                         | 200 {"state": "wait"}: ask again
 //                                         | 200 {"state": "finished"}: the job has ended
 //   POST /v1/tasks/{id}/heartbeat        -> 200 {"lease_s": S} | 409 the lease is lost
+//   DELETE /v1/tasks/{id}?failure=TEXT   -> 200: the part is free again
 //   PUT  /v1/tasks/{id}/result           safetensors -> 200 {"state": "accepted"} | 422 refused
 //                                         | 409 too late, or another worker's task
 //   POST /v1/evaluations                 {"wait_s": 20} -> as for tasks, with an EvaluationLease
@@ -172,7 +173,29 @@ struct WorkerStatus {
   std::int64_t late = 0;
   double speed = 0;  // fragments per second of its newest result, over the whole lease; 0 before
   double heard = 0;  // seconds since the worker was last heard from
+  std::string failure = {};  // why it cannot do this job's tasks; empty if it can
 };
+
+// What a worker says about its machine; either may be empty.
+struct Machine {
+  std::string system;  // "Debian GNU/Linux 12 (bookworm), x86_64"
+  std::string device;  // "cpu, 8 threads, LibTorch 1.13.1"
+};
+
+// A worker as the whole grid sees it, whatever job runs.
+struct GridWorker {
+  std::string name;
+  std::string state;  // "working" | "waiting" | "resting" | "failing" | "gone"
+  Machine machine = {};
+  std::string reason = {};  // why it rests or fails
+  double speed = 0;         // as in WorkerStatus, of its newest result in any job
+  double heard = 0;         // the same
+};
+
+Json to_json(const GridWorker& worker);
+
+// Begins the reason of a job that was stopped because all of its workers fail.
+inline constexpr char kNobodyCan[] = "because no worker can do it: ";
 
 // An event in a job, shown to users.
 struct EventStatus {
@@ -206,6 +229,7 @@ struct JobStatus {
   std::string owner = {};                 // empty if its submitter has no name
   std::int64_t ahead = 0;     // if it is queued: the jobs before it, with the one that runs
   std::string stranded = {};  // why an open job makes no progress; empty if it does
+  std::string identity = {};  // as in JobRecord
 };
 
 // The job's state for people: "stopped" for a job that was stopped.

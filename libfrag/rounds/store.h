@@ -54,6 +54,9 @@ struct JobRecord {
   std::uint64_t first_bytes = 0;
   // Only this record and that of its newest version remain, so that no number is used again.
   bool removed = false;
+  // Tells it from a job that has its number after a restore. Empty in jobs up to 0.4.0.
+  std::string identity = {};
+  bool invited = false;  // `owner` is the name of a token, not just a claim; not set up to 0.4.0
 
   bool operator==(const JobRecord&) const = default;
 };

@@ -102,7 +102,9 @@ std::string JobReport::stranded(Millis progress, Millis now) const {
   if (idle > job->spec.lease_s && !job->spec.suits({}) &&
       std::ranges::none_of(state_.workers, takes_part))
     return "no worker that is connected can take its tasks; start fragtrain worker of this release";
-  if (idle <= job->spec.deadline_s || job->spec.compute) return {};
+  // The deadline of a computation is short, because it only lets others take over.
+  constexpr double kLongestPart = 600;
+  if (idle <= job->spec.deadline_s || (job->spec.compute && idle <= kLongestPart)) return {};
   return "no result has counted for longer than deadline_s; see in a worker's output whether it "
          "reaches the dataset, and how long a task takes";
 }
@@ -123,6 +125,7 @@ JobStatus JobReport::status(std::int64_t id, std::int64_t most_rounds, const Tra
   status.weights = job.weights;
   add_rounds(status, most_rounds, traffic, now);
   status.owner = job.owner;
+  status.identity = job.identity;
   if (had_its_turn(job)) add_workers(status, job, now);
   for (const auto& [version, record] : state_.measurements) {
     if (record.job == id) status.measurements.push_back(record.measurement);

@@ -76,6 +76,8 @@ std::int64_t Jobs::submit(Change& change, const JobSpec& spec, const Submitter& 
   }
   job.owner = by.name;
   job.by_queue = by.queues;
+  job.invited = by.invited;
+  job.identity = by.identity;
   job.id = state_.jobs.empty() ? 1 : state_.jobs.rbegin()->first + 1;
   job.spec = spec;
   job.spec.rule = complete(spec.rule);

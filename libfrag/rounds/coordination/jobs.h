@@ -33,6 +33,8 @@ enum class StopCause {
 struct Submitter {
   std::string name = {};  // empty if there is none
   bool queues = false;    // the job waits for its turn; otherwise it is refused while another runs
+  bool invited = false;   // as in JobRecord
+  std::string identity = {};  // the same
 };
 
 class Jobs {

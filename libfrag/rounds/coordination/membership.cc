@@ -17,6 +17,8 @@ constexpr std::size_t kTokenBytes = 32;
 constexpr Millis kSearchPause = 5'000;
 constexpr double kHereSeconds = 30;  // for a worker that has no job yet
 
+}  // namespace
+
 void check_worker_name(const std::string& name) {
   const bool printable = std::none_of(name.begin(), name.end(), [](char c) {
     return static_cast<unsigned char>(c) < 0x20 || c == 0x7f;
@@ -27,15 +29,13 @@ void check_worker_name(const std::string& name) {
   }
 }
 
-}  // namespace
-
 void Membership::restart(Millis now) {
   for (const auto& [id, worker] : state_.workers) hear(id, 0, now);
 }
 
 void Membership::forget(std::int64_t worker) {
   heard_.erase(worker);
-  able_.erase(worker);
+  abilities_.erase(worker);
   resting_.erase(worker);
 }
 
@@ -126,16 +126,15 @@ bool Membership::is_here(std::int64_t worker, Millis now) const {
   return heard != heard_.end() && heard->second.until > now;
 }
 
-void Membership::set_able(std::int64_t worker, bool is_able) {
-  if (is_able) {
-    able_.insert(worker);
-  } else {
-    able_.erase(worker);
-  }
+const Abilities* Membership::abilities_of(std::int64_t worker) const {
+  const auto found = abilities_.find(worker);
+  return found == abilities_.end() ? nullptr : &found->second;
 }
 
 std::int64_t Membership::able(Millis now) const {
-  return std::ranges::count_if(able_, here(now));
+  return std::ranges::count_if(abilities_, [&](const auto& entry) {
+    return is_here(entry.first, now) && std::ranges::count(entry.second, kReadsHosted) > 0;
+  });
 }
 
 IsHere Membership::here(Millis now) const {

@@ -34,6 +34,12 @@ struct Joined {
 using WorkerIds = std::set<std::int64_t>;
 using IsHere = std::function<bool(std::int64_t worker)>;
 
+// The most that is kept of what a worker gives as a reason.
+inline constexpr std::size_t kBytesOfReason = 400;
+
+// Errc::bad_input if the name is empty, too long or not printable.
+void check_worker_name(const std::string& name);
+
 class Membership {
  public:
   static constexpr std::size_t kUsualWorkers = 1'000, kMostWorkers = 10'000;
@@ -44,8 +50,8 @@ class Membership {
   // Treats every known worker as heard from now, because none could reach the aggregator before.
   void restart(Millis now);
 
-  // Adds a worker, or gives the worker of this name a new token and no job. Errc::bad_input if the
-  // name is empty, too long or not printable; Errc::refused if there are too many workers.
+  // Adds a worker, or gives the worker of this name a new token and no job. Errors as
+  // check_worker_name(); Errc::refused if there are too many workers.
   Joined join(Change& change, const std::string& name, const std::string& joined_by) const;
   // Adds the records that make the worker a member of the job.
   void enter(Change& change, std::int64_t worker, std::int64_t job) const;
@@ -65,8 +71,10 @@ class Membership {
   bool is_here(std::int64_t worker, Millis now) const;
   // is_here() at that time; valid as long as this object.
   IsHere here(Millis now) const;
-  // For Coordinator::able_workers().
-  void set_able(std::int64_t worker, bool is_able);
+  // Those with which it last asked for a task; nullptr if it has not since the start.
+  const Abilities* abilities_of(std::int64_t worker) const;
+  void set_abilities(std::int64_t worker, const Abilities& can) { abilities_[worker] = can; }
+  // As Coordinator::able_workers().
   std::int64_t able(Millis now) const;
   // Call when the worker's record has been removed.
   void forget(std::int64_t worker);
@@ -91,7 +99,7 @@ class Membership {
 
   const State& state_;
   std::map<std::int64_t, Heard> heard_;
-  WorkerIds able_;
+  std::map<std::int64_t, Abilities> abilities_;
   std::map<std::int64_t, Millis> resting_;  // until when
   // After a search that found none gone, so that a crowd that joins does not search each time.
   mutable Millis next_search_ = 0;

@@ -14,7 +14,7 @@ constexpr std::int64_t kRoundsCompared = 5;
 }  // namespace
 
 double UsualNorm::limit(const JobRecord& job) {
-  if (job.spec.norm_factor <= 0) return 0;
+  if (job.spec.norm_factor <= 0 || job.spec.keeps_changes_back()) return 0;
   const std::int64_t newest = Rounds(state_).last_closed(job.id);
   if (newest == 0) return 0;
   if (known_ != std::pair(job.id, newest)) {

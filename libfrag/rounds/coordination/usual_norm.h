@@ -4,7 +4,9 @@
 //
 // Invariants: there is no limit before round 1 is closed. From then on it is norm_factor times the
 // larger of two medians: over the results of the first 5 and of the newest 5 closed rounds. The
-// first ones keep it from shrinking with the changes of a network that has learned its data.
+// first ones keep it from shrinking with the changes of a network that has learned its data. Jobs
+// whose workers keep changes back have no limit, because their first changes say little about later
+// ones.
 //
 // Reads the store once per closed round. One thread at a time.
 #pragma once

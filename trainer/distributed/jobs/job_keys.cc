@@ -42,9 +42,7 @@ constexpr JobKey kJobKeys[] = {
     {"", "lease_s", "Seconds without a heartbeat until a worker counts as lost"},
     {"", "work", "equal: all workers draw as much; speed: slower ones draw less (not with steps)"},
     {"", "norm_factor",
-     "Refuse results that change a tensor this many times more than others do; 0: off. Not with "
-     "dgc or elastic rules",
-     "100"},
+     "Refuse results that change a tensor this many times more than others do; 0: off", "100"},
     {"", "norm_limit", "Refuse changes with a larger L2 norm; 0: off"},
     {"", "keep", "Closed rounds whose results the aggregator keeps; 0: all"},
     {"", "keep_weights", "Newest versions to keep, besides the best and the first; 0: all"},

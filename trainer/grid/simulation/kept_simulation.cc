@@ -22,6 +22,7 @@ std::string name_of_simulation(const PreparedJob& job, const FleetSettings& flee
   constexpr std::size_t kDigits = 12;
   Json spec = to_json(job.job);
   spec.erase("mirrors");
+  if (job.job.keeps_changes_back()) spec["norm_factor"] = 0.0;  // its only value up to 0.4.0
   const Json all{spec,           job.start,    fleet.workers,   fleet.speeds,    fleet.rate,
                  fleet.failures, fleet.away_s, fleet.latency_s, fleet.bandwidth, fleet.seed};
   return "job-" + sha256_hex(all.dump()).substr(0, kDigits);

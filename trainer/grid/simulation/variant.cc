@@ -22,13 +22,7 @@ void set_rule(rounds::JobSpec& job, const std::string& rule) {
     job.local.step_every *= static_cast<double>(job.rounds) / static_cast<double>(rounds);
   if (job.evaluation)
     job.evaluation->every = std::max<std::int64_t>(1, job.evaluation->every * job.rounds / rounds);
-  // Not every rule permits the usual limit of norms.
-  Json json = rounds::to_json(job);
-  if (job.norm_limit == 0 && job.norm_factor == rounds::kUsualNormFactor) {
-    json.erase("norm_limit");
-    json.erase("norm_factor");
-  }
-  job = rounds::job_spec_from_json(json);
+  job = rounds::job_spec_from_json(rounds::to_json(job));
 }
 
 }  // namespace

@@ -36,12 +36,6 @@ TEST_CASE("a variant keeps the settings that it does not name") {
   CHECK(variant.job.rule == bench.job.job.rule);
 }
 
-TEST_CASE("a variant whose rule forbids the limit of norms has none") {
-  const VariantBench bench;
-  const rounds::JobSpec spec = with(bench.job, {.quorum = {}, .rule = "aeasgd", .passes = {}}).job;
-  CHECK(spec.norm_factor == 0);
-}
-
 TEST_CASE("an unknown rule is refused by name") {
   const VariantBench bench;
   CHECK_THROWS_WITH(with(bench.job, {.quorum = {}, .rule = "fast", .passes = {}}),
