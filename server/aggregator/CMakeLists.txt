@@ -9,7 +9,7 @@ frag_library(server/aggregator
   WITHOUT ${commands})
 frag_embed(server_aggregator aggregator_page_files
   web/index.html web/style.css web/page.js web/job.js web/charts.js web/sites.js
-  web/attention.js)
+  web/attention.js web/grid.js)
 
 frag_program(fragagg server/aggregator ONLY ${commands} USES server/aggregator)
 

@@ -142,6 +142,15 @@ std::optional<Token> Authorizer::shown(const Request& request) {
   return open() ? std::nullopt : find(request.bearer_token());
 }
 
+std::optional<Token> Authorizer::behind(const Request& request) {
+  if (open()) return std::nullopt;
+  const std::string bearer = request.bearer_token();
+  if (auto token = find(bearer)) return token;
+  const std::vector<std::string> parts = session_parts(bearer);
+  const auto joined = parts.empty() ? std::nullopt : named(parts[1]);
+  return joined && http::equal_secrets(parts[2], tag_of(parts[0], *joined)) ? joined : std::nullopt;
+}
+
 std::string Authorizer::shown_digest(const Request& request) {
   const auto token = shown(request);
   return token ? token->sha256 : "";
@@ -163,20 +172,14 @@ std::string Authorizer::worker_token(const Request& request, Roles roles) {
   const std::string bearer = request.bearer_token();
   const std::vector<std::string> parts = session_parts(bearer);
   if (open()) return parts.empty() ? bearer : parts[0];
-  const auto shown = parts.empty() ? std::nullopt : named(parts[1]);
-  if (!shown || !http::equal_secrets(parts[2], tag_of(parts[0], *shown))) throw no_session();
-  require_role(*shown, roles);
+  const auto joined = parts.empty() ? std::nullopt : behind(request);
+  if (!joined) throw no_session();
+  require_role(*joined, roles);
   return parts[0];
 }
 
 std::string Authorizer::client_of(const Request& request) {
-  const std::string bearer = request.bearer_token();
-  if (bearer.empty() || open()) return request.remote;
-  const std::vector<std::string> parts = session_parts(bearer);
-  const auto shown = parts.empty() ? find(bearer) : named(parts[1]);
-  const bool holds =
-      shown && (parts.empty() || http::equal_secrets(parts[2], tag_of(parts[0], *shown)));
-  return holds ? sha256_hex(bearer) : request.remote;
+  return behind(request) ? sha256_hex(request.bearer_token()) : request.remote;
 }
 
 }  // namespace frag::aggregator

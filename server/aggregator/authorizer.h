@@ -51,6 +51,8 @@ class Authorizer {
 
   // The request's token; nullopt if it has no valid token or no token is required.
   std::optional<Token> shown(const http::Request& request);
+  // The same, or else the token that the worker of the request's session has joined with.
+  std::optional<Token> behind(const http::Request& request);
   // Digest of the request's token; empty if it has no valid token or no token is required.
   std::string shown_digest(const http::Request& request);
   // True if `digest` belongs to a valid token.

@@ -74,8 +74,8 @@ void invite_to_grid(const InviteArguments& arguments) {
                 "there is a token " + arguments.name +
                     " with other roles or without an invitation; --renew replaces it");
   }
-  if (is_known && arguments.renew) revoke_token(token_file, arguments.name);
-  if (!is_known || arguments.renew) invitation.token = add_token(token_file, arguments.name, roles);
+  if (!is_known || arguments.renew)
+    invitation.token = (is_known ? renew_token : add_token)(token_file, arguments.name, roles);
   make_folders(file.parent_path());
   write_file_atomic(file, json_text(to_json(invitation), 2) + "\n");
   std::fprintf(stderr, "fragagg: %s has the role %s, and tokens for %s\n", arguments.name.c_str(),

@@ -8,6 +8,7 @@
 
 #include "libfrag/base/error.h"
 #include "libfrag/base/events.h"
+#include "server/aggregator/rights.h"
 #include "server/aggregator/state_directory.h"
 #include "server/aggregator/token_file.h"
 
@@ -85,13 +86,19 @@ void add_list(cli::Command& program, const Shared& arguments) {
     } else {
       print_table(tokens);
     }
+    for (const Token& token : tokens) {
+      if (controls_unqueued_jobs(token) && (token.roles & kOperate) == 0)
+        tell_note(token.name +
+                  " is from an earlier release, and may also stop other owners' jobs outside the "
+                  "queue; replace it to end that");
+    }
   });
 }
 
 void add_revoke(cli::Command& program, const Shared& arguments) {
-  cli::Command& command =
-      program.command("revoke", "Revoke a token and end the sessions of its workers",
-                      "fragagg token revoke bench-3 --state rounds");
+  cli::Command& command = program.command(
+      "revoke", "Revoke a token; this ends the sessions of its workers, and its jobs",
+      "fragagg token revoke bench-3 --state rounds");
   add_state(command, arguments);
   command.argument("name", arguments->name, "Name of the token").required();
   command.action([arguments] { revoke_token(file_of(*arguments), arguments->name); });

@@ -67,8 +67,10 @@ http::Response Service::offer(http::Request& request, Roles roles, const Ask& as
   const auto until =
       Steady::now() + std::chrono::duration_cast<Steady::duration>(duration<double>(seconds));
   const auto wait = static_cast<rounds::Millis>(seconds * 1000);
+  const rounds::Machine machine = machine_in(asked);
   WaitingRoom::Seat seat;
   std::unique_lock lock(mutex_);
+  coordinator_.describe(worker, machine);
   for (bool in_time = true;; in_time = Steady::now() < until) {
     const std::uint64_t changes = coordinator_.changes(), openings = coordinator_.openings();
     const bool has_space = disk_.trouble().empty();
@@ -120,6 +122,9 @@ void Service::add_routes() {
   router_.add("DELETE", "/v1/jobs/{job}", to(&Service::remove_job));
   router_.add("GET", "/v1/jobs/{job}/results", to(&Service::list_computed));
   router_.add("GET", "/v1/jobs/{job}/results/{part}", to(&Service::get_computed));
+  router_.add("POST", "/v1/jobs/{job}/bar", to(&Service::bar_worker));
+  router_.add("GET", "/v1/grid", to(&Service::grid_status));
+  router_.add("POST", "/v1/absences", to(&Service::note_absence));
   router_.add("GET", "/v1/owner", to(&Service::owner_status));
   router_.add("PUT", "/v1/data/{id}/{name...}", to(&Service::put_data));
   router_.add("GET", "/v1/data/{id}/{name...}", to(&Service::get_data));
@@ -167,14 +172,21 @@ std::shared_ptr<const FileReader> Service::open_weights(std::int64_t version) {
 }
 
 Response Service::get_weights(Request& request) {
-  if (!authorizer_.may_read(request)) require_worker(request);
+  const bool is_session = !authorizer_.may_read(request);
+  if (is_session) require_worker(request);
   const std::int64_t version = number_in_path(request, "version");
   const auto weights = coordinate([&](rounds::Coordinator& c) { return c.weights(version); });
   if (!weights && version < coordinate([](rounds::Coordinator& c) { return c.next_version(); }))
     throw HttpError(410, "the job of weights " + std::to_string(version) + " was removed");
   if (!weights) throw HttpError(404, "there are no weights of version " + std::to_string(version));
   if (weights->pruned) refuse_pruned(version);
-  require_no_other_owner(request, weights->job);
+  try {
+    coordinate([&](rounds::Coordinator&) { require_job(request, weights->job, Right::weights); });
+  } catch (const HttpError& error) {
+    // A worker whose job has just ended gives up its lease after 410, but would end after 403.
+    if (is_session && error.status() == 403) throw HttpError(410, error.what());
+    throw;
+  }
   const auto seat = room_.take(Errand::download, request.remote, coordinator_.now());
   const auto file = open_weights(version);
   const auto read = [this, file, seat](auto offset, auto count) {
@@ -210,16 +222,23 @@ Response Service::next_task(Request& request) {
 }
 
 Response Service::heartbeat(Request& request) {
-  const std::int64_t worker = require_worker(request);
+  const std::int64_t worker = require_worker(request, kWorker);
   const std::string& task = request.captures.at("task");
+  const auto trouble =
+      json_get_or<std::string>(read_optional_json(request), "trouble", "", "the request's body");
   const double lease =
-      coordinate([&](rounds::Coordinator& c) { return c.heartbeat(worker, task); });
+      coordinate([&](rounds::Coordinator& c) { return c.heartbeat(worker, task, trouble); });
   return Response::json({{"lease_s", lease}});
 }
 
 Response Service::give_up(Request& request) {
-  const std::int64_t worker = require_worker(request);
-  coordinate([&](rounds::Coordinator& c) { c.give_up(worker, request.captures.at("task")); });
+  const std::int64_t worker = require_worker(request, kWorker);
+  const std::string failure = request.param("failure").value_or("");
+  const auto kind = request.param("cause") == "machine" ? rounds::FailureKind::of_machine
+                                                        : rounds::FailureKind::of_job;
+  coordinate([&](rounds::Coordinator& c) {
+    c.give_up(worker, request.captures.at("task"), failure, kind);
+  });
   return Response::json({{"state", "given_up"}});
 }
 
@@ -302,7 +321,7 @@ class Service::TaskLock {
 };
 
 Response Service::put_result(Request& request) {
-  const std::int64_t worker = require_worker(request);
+  const std::int64_t worker = require_worker(request, kWorker);
   const std::string& task = request.captures.at("task");
   const auto admission = coordinate([&](rounds::Coordinator& c) { return c.admit(worker, task); });
   const auto layout = layout_of(admission.base);
@@ -340,7 +359,7 @@ Response Service::put_result(Request& request) {
 }
 
 Response Service::result_offset(Request& request) {
-  const std::int64_t worker = require_worker(request);
+  const std::int64_t worker = require_worker(request, kWorker);
   return with_offset(200, slots_.kept_bytes(upload_name(worker, request.captures.at("task"))));
 }
 

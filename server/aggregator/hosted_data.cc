@@ -73,6 +73,12 @@ std::map<std::string, std::uint64_t> HostedData::bytes_of(const std::string& own
   return bytes;
 }
 
+std::map<std::string, std::uint64_t> HostedData::bytes_by_owner() const {
+  std::map<std::string, std::uint64_t> bytes;
+  for (const fs::path& owner : entries_in(root_)) bytes[owner.filename()] = bytes_below(owner);
+  return bytes;
+}
+
 // What a crash leaves is incomplete, so no job can begin with it.
 void HostedData::remove(const CopyName& copy) const {
   const fs::path place = folder(copy);

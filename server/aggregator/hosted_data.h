@@ -33,6 +33,7 @@ class HostedData {
   bool is_complete(const CopyName& copy) const;
   // By id.
   std::map<std::string, std::uint64_t> bytes_of(const std::string& owner) const;
+  std::map<std::string, std::uint64_t> bytes_by_owner() const;
 
   // Errors as file(), and Errc::io.
   void remove(const CopyName& copy) const;

@@ -1,13 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // The endpoints for those who submit jobs, and the start of queued ones.
+#include <algorithm>
 #include <cstdio>
 #include <filesystem>
 #include <string>
 #include <system_error>
 
+#include "libfrag/base/digest.h"
 #include "libfrag/base/error.h"
 #include "libfrag/base/file.h"
+#include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
 #include "libfrag/weights/weights_reader.h"
 #include "server/aggregator/requests.h"
@@ -26,7 +29,7 @@ using http::Response;
 constexpr std::int64_t kRoundsTold = 500;
 // A job lists mirrors, class weights and nodes.
 constexpr std::uint64_t kJobLimit = std::uint64_t{1} << 20;
-constexpr std::size_t kOwnerBytes = 64;
+constexpr std::size_t kOwnerBytes = 64, kIdentityBytes = 16;
 
 // Why these weights cannot be trained; empty if they can.
 std::string fault_of(const std::filesystem::path& path) {
@@ -44,15 +47,35 @@ std::string who_is(const std::optional<Token>& token, const Request& request) {
   return token->name.empty() ? "the operator" : token->name;
 }
 
-// Without tokens, everyone is the operator.
-void require_owner(const std::optional<Token>& token, const rounds::JobRecord& job) {
-  if (!token || (token->roles & kOperate) != 0 || token->name == job.owner) return;
-  throw HttpError(403, "job " + std::to_string(job.id) + " belongs to " +
-                           (job.owner.empty() ? "the operator" : job.owner) +
-                           "; only its owner or a token with the role operate may do this");
+[[noreturn]] void refuse_lost_job() {
+  throw HttpError(404,
+                  "this job is gone: the aggregator was restored from an older backup, or has "
+                  "another state now; submit the job again");
+}
+
+// The size of a file that the client is about to send; 0 if it does not say.
+std::uint64_t announced_bytes(const std::optional<std::string>& text) {
+  constexpr std::int64_t kLargest = std::int64_t{1} << 40;
+  return static_cast<std::uint64_t>(
+      std::clamp<std::int64_t>(parse_integer(text.value_or("")).value_or(0), 0, kLargest));
 }
 
 }  // namespace
+
+void Service::require_job(const Request& request, std::int64_t job, Right right) {
+  const std::optional<std::string> identity = request.param("identity");
+  if (identity && job > coordinator_.numbers().submitted) refuse_lost_job();
+  const rounds::JobRecord& record = coordinator_.job(job);
+  if (identity && *identity != record.identity) refuse_lost_job();
+  require_right(right, authorizer_.behind(request), record);
+}
+
+std::int64_t Service::job_for(const Request& request, Right right) {
+  authorizer_.require(request, roles_for(right));
+  const std::int64_t job = number_in_path(request, "job");
+  coordinate([&](rounds::Coordinator&) { require_job(request, job, right); });
+  return job;
+}
 
 Response Service::submit(Request& request) {
   authorizer_.require(request, kSubmit);
@@ -62,25 +85,30 @@ Response Service::submit(Request& request) {
   const auto token = authorizer_.shown(request);
   const rounds::Submitter by{
       .name = token ? token->name : one_line(request.param("owner").value_or(""), kOwnerBytes),
-      .queues = queues == "1"};
+      .queues = queues == "1",
+      .invited = token && !token->name.empty(),
+      .identity = random_hex(kIdentityBytes)};
   const std::int64_t job = coordinate([&](rounds::Coordinator& c) {
-    require_room(spec, by.name, token && !token->name.empty());
+    require_room(spec, by, announced_bytes(request.param("bytes")));
     return c.submit(spec, by);
   });
-  return Response::json({{"job", job}, {"state", "awaiting_weights"}}, 201);
+  return Response::json({{"job", job}, {"state", "awaiting_weights"}, {"identity", by.identity}},
+                        201);
 }
 
 Response Service::put_weights(Request& request) {
-  authorizer_.require(request, kSubmit);
-  const std::int64_t job = number_in_path(request, "job");
+  const std::int64_t job = job_for(request, Right::begin);
   // Refuses before the body is read.
-  const rounds::JobRecord record = coordinate([&](rounds::Coordinator& c) { return c.job(job); });
-  if (record.by_queue) require_owner(authorizer_.shown(request), record);
+  const rounds::JobRecord record = coordinate([&](rounds::Coordinator& c) {
+    require_room_for_weights(job, announced_bytes(request.header("content-length")));
+    return c.job(job);
+  });
   Upload upload(request, slots_, "weights of job " + std::to_string(job), options_.weights_limit);
   if (!upload.whole()) return with_offset(202, upload.bytes());
   if (const std::string fault = fault_of(upload.path()); !fault.empty())
     throw HttpError(422, fault);
   coordinate([&](rounds::Coordinator& c) {
+    require_room_for_weights(job, upload.bytes());
     // Under the mutex, because the file is named after the version that open() assigns next.
     if (c.awaits(job, upload.digest()))
       upload.move_to(record.by_queue ? directory_.queued(job)
@@ -114,29 +142,25 @@ void Service::start_queued(std::int64_t job) {
 Response Service::job_status(Request& request) {
   authorizer_.require(request, kAnyRole);
   const bool newest = !request.captures.contains("job");
-  const std::int64_t asked = newest ? 0 : number_in_path(request, "job");
+  const std::int64_t asked = newest ? 0 : job_for(request, Right::watch);
   return WatchHandlers::answer(request, coordinate([&](rounds::Coordinator& c) {
                                  return status_of(newest ? c.newest_job() : asked, kRoundsTold);
                                }));
 }
 
 Response Service::control_job(Request& request, const std::string& verb) {
-  authorizer_.require(request, kSubmit | kOperate);
-  const std::int64_t job = number_in_path(request, "job");
+  const std::int64_t job = job_for(request, Right::control);
   const Json json = read_optional_json(request);
   auto why = json_get_or<std::string>(json, "reason", "no reason given", "the request's body");
   const auto token = authorizer_.shown(request);
   const std::string who = who_is(token, request);
   const rounds::JobRecord record = coordinate([&](rounds::Coordinator& c) { return c.job(job); });
-  if (record.by_queue) {
-    require_owner(token, record);
+  if (record.by_queue || (token && token->name != record.owner))
     why = "by " + who + (why.empty() ? "" : ": " + why);
-  }
   if (verb == "stop") stop_job(job, why);
   const Json answer = coordinate([&](rounds::Coordinator& c) {
     if (verb == "pause") c.pause(job, why);
     if (verb == "resume") c.resume(job);
-    if (verb == "stop") std::filesystem::remove(directory_.queued(job));
     return Json{{"job", job}, {"state", c.state_of(job)}, {"stopped", c.was_stopped(job)}};
   });
   std::fprintf(stderr, "fragagg: job %s: %s, by %s\n", std::to_string(job).c_str(), verb.c_str(),
@@ -157,13 +181,9 @@ Response Service::stop_for_withdrawal(Request& request) {
 }
 
 Response Service::remove_job(Request& request) {
-  authorizer_.require(request, kSubmit | kOperate);
-  const std::int64_t job = number_in_path(request, "job");
+  const std::int64_t job = job_for(request, Right::remove);
   const auto token = authorizer_.shown(request);
-  coordinate([&](rounds::Coordinator& c) {
-    require_owner(token, c.job(job));
-    forget_job(job);
-  });
+  coordinate([&](rounds::Coordinator&) { forget_job(job); });
   std::fprintf(stderr, "fragagg: job %s: remove, by %s\n", std::to_string(job).c_str(),
                who_is(token, request).c_str());
   return Response::json({{"job", job}, {"state", "removed"}});

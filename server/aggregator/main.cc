@@ -67,6 +67,7 @@ ServiceOptions service_options(const Options& options) {
   service.quota = options.quota;
   service.trusted = {options.listen.trust_proxy.begin(), options.listen.trust_proxy.end()};
   service.hosts = options.listen.allow_host;
+  service.invites = !options.address.empty();
   return service;
 }
 

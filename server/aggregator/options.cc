@@ -52,7 +52,8 @@ void add_options(cli::Command& program, Options& options) {
       .range(0, std::uint64_t{1} << 40);
   program
       .option("--quota", options.quota,
-              "Disk space of each owner for images and computed results; 0: they may keep none")
+              "Disk space of each owner for images, weights and results; 0: they may keep no "
+              "images, and 10GiB of weights")
       .bytes(cli::KiloIs::thousand)
       .value_name("SIZE")
       .default_text("10GiB");

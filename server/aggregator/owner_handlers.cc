@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "libfrag/base/file.h"
-#include "libfrag/base/text.h"
+#include "libfrag/base/unicode.h"
 #include "libfrag/http/ranges.h"
 #include "server/aggregator/requests.h"
 #include "server/aggregator/service.h"
@@ -18,10 +18,6 @@ using http::Response;
 
 // Lets a command that was stopped after the upload continue the next morning.
 constexpr std::chrono::hours kLifeOfUnusedCopy{24};
-
-std::uint64_t bytes_to_compute(const rounds::JobSpec& spec) {
-  return spec.compute ? spec.compute->result_bytes * spec.compute->parts.size() : 0;
-}
 
 bool reads_copy(const rounds::JobRecord& job, const CopyName& copy) {
   return job.spec.hosted && job.owner == copy.owner && job.spec.dataset == copy.id;
@@ -52,49 +48,16 @@ std::vector<std::int64_t> Service::jobs_on(const CopyName& copy) const {
   return jobs;
 }
 
-std::uint64_t Service::bytes_of_owner(const std::string& owner, bool with_copies) const {
-  std::uint64_t used = 0;
-  for (const auto& [id, bytes] : hosted_.bytes_of(with_copies ? owner : "")) used += bytes;
-  for (const std::int64_t number : coordinator_.numbers().kept) {
-    const rounds::JobRecord& job = coordinator_.job(number);
-    if (job.owner == owner) used += bytes_to_compute(job.spec);
-  }
-  return used;
-}
-
-void Service::require_quota(std::uint64_t used, std::uint64_t more) const {
-  if (more == 0 || used + more <= options_.quota) return;
-  throw HttpError(413, "this needs " + format_bytes(more) + ", but " + format_bytes(used) +
-                           " of your quota of " + format_bytes(options_.quota) +
-                           " are in use; remove old jobs with fragtrain job remove, or ask the "
-                           "operator for a larger --quota");
-}
-
-void Service::require_room(const rounds::JobSpec& spec, const std::string& owner, bool is_invited) {
-  if (spec.hosted && !(is_invited && hosted_.is_complete({owner, spec.dataset})))
-    throw HttpError(409, "you have no complete copy of this dataset here; send it first");
-  require_quota(bytes_of_owner(owner, is_invited), bytes_to_compute(spec));
-}
-
-// The weights of such a job are a user's own classifier, or have learned from private images.
-void Service::require_no_other_owner(const Request& request, std::int64_t number) {
-  const auto token = authorizer_.shown(request);
-  if (!token || (token->roles & (kWorker | kEvaluate | kOperate)) != 0) return;
-  coordinate([&](rounds::Coordinator& c) {
-    const rounds::JobRecord& job = c.job(number);
-    if ((job.spec.hosted || job.spec.compute) && token->name != job.owner)
-      throw HttpError(403, "only the owner of this job and its workers may read its weights");
-  });
-}
-
 Response Service::owner_status(Request& request) {
   const std::string owner = invited_owner(request);
   return Response::json(coordinate([&](rounds::Coordinator& c) {
-    return Json{{"owner", owner},
-                {"quota", options_.quota},
-                {"used", bytes_of_owner(owner)},
-                {"copies", hosted_.bytes_of(owner)},
-                {"workers", c.able_workers()}};
+    return Json{
+        {"owner", owner},
+        {"quota", options_.quota},
+        {"used", bytes_of_owner(owner)},
+        {"copies", hosted_.bytes_of(owner)},
+        {"workers", c.able_workers()},
+        {"resting", std::ranges::count(c.grid_workers(), "resting", &rounds::GridWorker::state)}};
   }));
 }
 
@@ -108,11 +71,11 @@ Response Service::put_data(Request& request) {
     return bytes_of_owner(copy.owner);
   };
   const std::uint64_t before = coordinate([&](rounds::Coordinator&) { return used(); });
-  require_quota(before, 1);
+  require_quota(options_.quota, before, 1);
   Upload upload(request, slots_, copy.owner + "/" + copy.id + "/" + name, options_.quota - before);
   if (!upload.whole()) return with_offset(202, upload.bytes());
   coordinate([&](rounds::Coordinator&) {
-    require_quota(used(), upload.bytes());
+    require_quota(options_.quota, used(), upload.bytes());
     make_folders(place.parent_path());
     upload.move_to(place);
   });
@@ -127,7 +90,7 @@ Response Service::get_data(Request& request) {
   if ((token.roles & (kWorker | kEvaluate)) != 0) {
     coordinate([&](rounds::Coordinator& c) {
       const rounds::JobRecord* job = c.running_job();
-      if (job != nullptr && job->spec.hosted && job->spec.dataset == copy.id)
+      if (job != nullptr && is_running(*job) && job->spec.hosted && job->spec.dataset == copy.id)
         copy.owner = job->owner;
     });
   }
@@ -159,22 +122,36 @@ void Service::expire_copies() {
 }
 
 std::vector<rounds::TaskRecord> Service::computed_for(const Request& request) {
-  authorizer_.require(request, kSubmit);
-  const std::int64_t number = number_in_path(request, "job");
-  const auto token = authorizer_.shown(request);
+  const std::int64_t number = job_for(request, Right::results);
   return coordinate([&](rounds::Coordinator& c) {
     const rounds::JobRecord& job = c.job(number);
     if (!job.spec.compute) throw HttpError(404, "a job that trains has weights instead of results");
-    if (token && token->name != job.owner)
-      throw HttpError(403, "only the owner of a job may read its results");
     return c.computed(number);
   });
 }
 
 Response Service::list_computed(Request& request) {
-  Json parts = Json::array();
-  for (const rounds::TaskRecord& task : computed_for(request)) parts.push_back(task.part);
-  return Response::json({{"parts", parts}});
+  const std::vector<rounds::TaskRecord> done = computed_for(request);
+  Json parts = Json::array(), workers = Json::array();
+  coordinate([&](rounds::Coordinator& c) {
+    for (const rounds::TaskRecord& task : done) {
+      parts.push_back(task.part);
+      workers.push_back(c.name_of_worker(task.worker));
+    }
+  });
+  return Response::json({{"parts", parts}, {"workers", workers}});
+}
+
+Response Service::bar_worker(Request& request) {
+  const std::int64_t job = job_for(request, Right::results);
+  const Json json = read_json(request);
+  const auto name = json_get<std::string>(json, "worker", "the request's body");
+  const auto why = json_get<std::string>(json, "reason", "the request's body");
+  coordinate([&](rounds::Coordinator& c) { c.bar(job, name, why); });
+  std::fprintf(stderr, "fragagg: job %s: its owner bars the worker %s: %s\n",
+               std::to_string(job).c_str(), printable(name).c_str(),
+               one_line(why, rounds::kBytesOfReason).c_str());
+  return Response::json({{"job", job}, {"state", "barred"}});
 }
 
 Response Service::get_computed(Request& request) {

@@ -34,4 +34,9 @@ http::Response with_offset(int status, std::uint64_t offset) {
   return response;
 }
 
+rounds::Machine machine_in(const Json& body) {
+  return {json_get_or<std::string>(body, "system", "", "the request's body"),
+          json_get_or<std::string>(body, "device", "", "the request's body")};
+}
+
 }  // namespace frag::aggregator

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Start, stop and background thread of the service. The endpoints are in handlers.cc and
-// job_handlers.cc.
+// the other files of handlers.
 #include "server/aggregator/service.h"
 
 #include <algorithm>
@@ -24,7 +24,7 @@ namespace {
 
 using std::chrono::milliseconds;
 
-constexpr milliseconds kRetry{2000};
+constexpr milliseconds kRetry{2000}, kReviewEvery{1000};
 constexpr int kRestartSeconds = 5;  // the usual time of a restart
 
 // Starts at the system time and then follows a steady clock, so that setting the system clock
@@ -105,6 +105,7 @@ Vitals Service::vitals() {
   const std::lock_guard lock(mutex_);
   now.trouble = trouble();
   now.stranded = coordinator_.stranded();
+  for (const rounds::GridWorker& worker : coordinator_.grid_workers()) ++now.workers[worker.state];
   return now;
 }
 
@@ -185,6 +186,8 @@ void Service::run_background() {
     milliseconds pause = std::chrono::hours(1);
     try {
       coordinator_.advance();
+      review_jobs();
+      if (coordinator_.openings() != openings) openings_.notify_all();
       if (const auto closing = coordinator_.closing()) {
         average(*closing, lock);
         continue;
@@ -195,6 +198,7 @@ void Service::run_background() {
         continue;
       }
       expire_copies();
+      if (coordinator_.running_job() != nullptr) pause = kReviewEvery;
       if (const auto due = coordinator_.next_due()) {
         pause =
             milliseconds(std::clamp<rounds::Millis>(*due - coordinator_.now(), 0, pause.count()));
@@ -230,15 +234,46 @@ void Service::stop_job(std::int64_t job, const std::string& why) {
   if (!settled) throw http::try_later("the weights of the last round are being computed");
   if (stopping_) throw http::try_later("the aggregator is shutting down; its state is kept");
   const std::uint64_t changes = coordinator_.changes(), openings = coordinator_.openings();
+  stop_now(job, why);
+  wake(changes, openings);
+}
+
+void Service::stop_now(std::int64_t job, const std::string& why) {
   const std::vector<rounds::TaskRecord> queued = coordinator_.queued();
   coordinator_.stop(job, why);
+  std::filesystem::remove(directory_.queued(job));
   for (const rounds::TaskRecord& task : queued) {
     if (store_.find_task(task.id)->state == rounds::TaskState::late) {
       std::error_code ignored;  // a file that cannot be removed only takes space
       std::filesystem::remove(directory_.result(task.id, task.digest), ignored);
     }
   }
-  wake(changes, openings);
+}
+
+// Stops the jobs of revoked owners, and one that blocks others or exceeds its owner's quota. With
+// many files or workers it runs less often, so that it takes a fiftieth of the time at most.
+void Service::review_jobs() {
+  constexpr int kRestFactor = 50;
+  const auto began = std::chrono::steady_clock::now();
+  if (began < next_review_) return;
+  const auto stop_if = [this](std::int64_t job, const std::string& why) {
+    if (why.empty() || coordinator_.closes_last(job)) return;
+    stop_now(job, why);
+    log("job " + std::to_string(job) + ": stop, " + why);
+  };
+  for (const std::int64_t number : coordinator_.numbers().kept) {
+    const rounds::JobRecord& job = coordinator_.job(number);
+    if (job.state != rounds::JobState::finished && is_of_invited_owner(job) &&
+        !authorizer_.open() && !authorizer_.knows(job.owner, kSubmit))
+      stop_if(number, "because the token of its owner was revoked");
+  }
+  if (const rounds::JobRecord* job = coordinator_.running_job()) {
+    const std::string why = coordinator_.reason_to_make_way();
+    stop_if(job->id, why.empty() ? beyond_quota(*job) : why);
+  }
+  const auto ended = std::chrono::steady_clock::now();
+  next_review_ =
+      ended + std::max<std::chrono::nanoseconds>(kReviewEvery / 2, kRestFactor * (ended - began));
 }
 
 void Service::average(const rounds::Closing& closing, std::unique_lock<std::mutex>& lock) {

@@ -33,6 +33,7 @@
 #include "server/aggregator/hosted_data.h"
 #include "server/aggregator/job_files.h"
 #include "server/aggregator/rate_limit.h"
+#include "server/aggregator/rights.h"
 #include "server/aggregator/sites/site_service.h"
 #include "server/aggregator/sqlite_store.h"
 #include "server/aggregator/state_directory.h"
@@ -51,13 +52,14 @@ struct ServiceOptions {
   std::string join_token;  // a token with all roles; empty: none
   // Maximum size of a job's first weights, in bytes.
   std::uint64_t weights_limit = std::uint64_t{4} << 30;
-  std::uint64_t quota = kUsualQuota;  // bytes of copies and computed results, per owner
+  std::uint64_t quota = kUsualQuota;  // bytes of all that an owner keeps here
   UploadLimits uploads;
   std::uint64_t min_free = 0;  // bytes of disk to keep free; 0: the default of DiskReserve
   DiskReserve::FreeBytes free_bytes = free_bytes_of;
   double rate = 0;                 // requests per second per client; 0: no limit
   std::set<std::string> trusted;   // proxies whose X-Forwarded-For is trusted
   std::vector<std::string> hosts;  // names to answer to without tokens, besides local ones
+  bool invites = false;            // workers join with invitations, not with an address
 };
 
 class Service {
@@ -113,19 +115,37 @@ class Service {
   http::Response remove_data(http::Request& request);
   http::Response list_computed(http::Request& request);
   http::Response get_computed(http::Request& request);
+  http::Response bar_worker(http::Request& request);
+
+  http::Response grid_status(http::Request& request);
+  http::Response note_absence(http::Request& request);
+
+  // The number of the request's job. Every route about a job passes here: HttpError 401 or 403
+  // without that right, and 404 if the request names the identity of another job.
+  std::int64_t job_for(const http::Request& request, Right right);
+  // The same for a job that the path does not name. Needs the mutex.
+  void require_job(const http::Request& request, std::int64_t job, Right right);
 
   // The name in the request's invitation. HttpError 401 or 403 unless it is that of an owner.
   std::string invited_owner(const http::Request& request);
-  // The results of the request's job, if it comes from that job's owner.
+  // The results of the request's job.
   std::vector<rounds::TaskRecord> computed_for(const http::Request& request);
   // These need the mutex. An owner without an invitation only claims a name, and has no copies.
   std::vector<std::int64_t> jobs_on(const CopyName& copy) const;
-  std::uint64_t bytes_of_owner(const std::string& owner, bool with_copies = true) const;
-  void require_no_other_owner(const http::Request& request, std::int64_t number);
-  void require_quota(std::uint64_t used, std::uint64_t more) const;
-  void require_room(const rounds::JobSpec& spec, const std::string& owner, bool is_invited);
   void forget_job(std::int64_t job);
   void expire_copies();
+
+  // The quota, in quota.cc. These need the mutex; those that require throw HttpError 413.
+  std::map<std::string, std::uint64_t> bytes_of_owners() const;
+  std::uint64_t bytes_of_owner(const std::string& owner) const;
+  std::uint64_t quota_of(const rounds::JobSpec& spec) const;
+  static void require_quota(std::uint64_t quota, std::uint64_t used, std::uint64_t more);
+  // For a new job whose first weights have that many bytes. A copy that only it would read goes.
+  void require_room(const rounds::JobSpec& spec, const rounds::Submitter& by, std::uint64_t bytes);
+  // For a job that awaits them. If they do not fit, it is removed.
+  void require_room_for_weights(std::int64_t job, std::uint64_t bytes);
+  // Why the job must end; empty if its owner is within the quota.
+  std::string beyond_quota(const rounds::JobRecord& job) const;
 
   void admit(http::Request& request);
   std::int64_t require_worker(const http::Request& request, Roles roles = kAnyRole);
@@ -168,6 +188,9 @@ class Service {
   void average(const rounds::Closing& closing, std::unique_lock<std::mutex>& lock);
   std::string trouble_text(const std::exception& error) const;
   void stop_job(std::int64_t job, const std::string& why);
+  // These need the mutex.
+  void stop_now(std::int64_t job, const std::string& why);
+  void review_jobs();
   rounds::StepFiles step_files(const rounds::Closing& closing) const;
 
   // Constant after construction.
@@ -193,7 +216,7 @@ class Service {
   std::set<std::string> settling_;      // tasks with a TaskLock
   std::atomic<bool> stopping_ = false;  // also read without the mutex
   bool averaging_ = false;
-  std::chrono::steady_clock::time_point next_expiry_{};
+  std::chrono::steady_clock::time_point next_expiry_{}, next_review_{};
   std::string trouble_;  // why the last computation of weights failed; empty if it succeeded
 
   std::mutex layout_mutex_;  // guards the most recently used layout and meters

@@ -78,6 +78,8 @@ constexpr AddedColumn kAddedColumns[] = {
     {"jobs", "first_digest", "TEXT NOT NULL DEFAULT ''"},
     {"jobs", "first_bytes", "INTEGER NOT NULL DEFAULT 0"},
     {"jobs", "removed", "INTEGER NOT NULL DEFAULT 0"},
+    {"jobs", "identity", "TEXT NOT NULL DEFAULT ''"},
+    {"jobs", "invited", "INTEGER NOT NULL DEFAULT 0"},
     {"tasks", "sizes", "BLOB NOT NULL DEFAULT x''"},
 };
 
@@ -123,6 +125,8 @@ JobRecord read_job(Statement& row) {
   job.first_digest = row.text();
   job.first_bytes = size_of(row);
   job.removed = row.integer() != 0;
+  job.identity = row.text();
+  job.invited = row.integer() != 0;
   return job;
 }
 
@@ -244,9 +248,9 @@ void prepare_tables(Database& database) {
 }
 
 void put(Database& database, const JobRecord& job) {
-  Statement row(
-      database,
-      "INSERT OR REPLACE INTO jobs VALUES(?1,?2,?3,?4,?5,?6,?7,?8,?9,?10,?11,?12,?13,?14,?15)");
+  Statement row(database,
+                "INSERT OR REPLACE INTO jobs "
+                "VALUES(?1,?2,?3,?4,?5,?6,?7,?8,?9,?10,?11,?12,?13,?14,?15,?16,?17)");
   row.bind(job.id)
       .bind(word(kJobStates, job.state))
       .bind(job.weights)
@@ -255,7 +259,7 @@ void put(Database& database, const JobRecord& job) {
   row.bind(job.reason).bind(to_json(job.spec).dump()).bind(std::int64_t{job.stopped});
   row.bind(std::int64_t{job.screened}).bind(job.owner).bind(std::int64_t{job.by_queue});
   row.bind(job.turn).bind(job.first_digest).bind(static_cast<std::int64_t>(job.first_bytes));
-  row.bind(std::int64_t{job.removed}).run();
+  row.bind(std::int64_t{job.removed}).bind(job.identity).bind(std::int64_t{job.invited}).run();
   if (!job.removed) return;
   for (const std::string table : {"rounds", "tasks", "members", "measurements"})
     Statement(database, ("DELETE FROM " + table + " WHERE job = ?1").c_str()).bind(job.id).run();

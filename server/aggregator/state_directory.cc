@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "server/aggregator/state_directory.h"
 
+#include <sys/stat.h>
+#include <charconv>
 #include <cstdio>
 #include <optional>
 #include <utility>
@@ -92,6 +94,25 @@ std::filesystem::path StateDirectory::queued(std::int64_t job) const {
 std::filesystem::path StateDirectory::result(const std::string& task,
                                              const std::string& digest) const {
   return results() / (task + "-" + digest + ".safetensors");
+}
+
+StateDirectory::Stored StateDirectory::stored() const {
+  const auto add = [this](const char* folder, std::map<std::int64_t, std::uint64_t>& bytes) {
+    for (const auto& entry : std::filesystem::directory_iterator(root_ / folder)) {
+      const std::string name = entry.path().filename().string();
+      std::int64_t number = 0;
+      struct stat file {};
+      if (std::from_chars(name.data(), name.data() + name.size(), number).ec == std::errc() &&
+          ::stat(entry.path().c_str(), &file) == 0 && file.st_nlink > 0)
+        bytes[number] += static_cast<std::uint64_t>(file.st_size) / file.st_nlink;
+    }
+  };
+  Stored found;
+  add("weights", found.of_versions);
+  add("memory", found.of_versions);
+  add("results", found.results_of_jobs);
+  add("queue", found.in_queue);
+  return found;
 }
 
 std::filesystem::path StateDirectory::incoming() {

@@ -21,6 +21,7 @@
 #include <atomic>
 #include <cstdint>
 #include <filesystem>
+#include <map>
 #include <string>
 
 #include "libfrag/base/file_lock.h"
@@ -49,6 +50,12 @@ class StateDirectory {
   std::filesystem::path data() const { return root_ / "data"; }
   std::filesystem::path jobs() const { return root_ / "jobs"; }
   std::filesystem::path sites() const { return root_ / "sites"; }
+  // The bytes in weights/ and memory/ by version, and in results/ and queue/ by job. Names that
+  // share a file share its bytes.
+  struct Stored {
+    std::map<std::int64_t, std::uint64_t> of_versions, results_of_jobs, in_queue;
+  };
+  Stored stored() const;
   // A new path at each call. Thread-safe.
   std::filesystem::path incoming();
 

@@ -75,7 +75,7 @@ std::string utc_now() {
 
 Token token_from_json(const Json& json, const std::string& what) {
   const Fields fields(json, what);
-  fields.refuse_others({"name", "roles", "sha256", "added"});
+  fields.refuse_others({"name", "roles", "sha256", "added", "own_jobs_only"});
   Token token;
   token.name = fields.text("name");
   if (!is_token_name(token.name)) fields.fail("name", "is not a valid token name");
@@ -86,6 +86,7 @@ Token token_from_json(const Json& json, const std::string& what) {
   }
   token.sha256 = fields.digest("sha256");
   token.added = fields.text("added");
+  token.own_jobs_only = fields.has("own_jobs_only") && fields.truth("own_jobs_only");
   return token;
 }
 
@@ -113,6 +114,29 @@ auto token_named(std::vector<Token>& tokens, const std::string& name) {
                       [&](const Token& one) { return one.name == name; });
 }
 
+std::string put_token(const std::filesystem::path& file, const std::string& name, Roles roles,
+                      bool replaces) {
+  if (!is_token_name(name)) {
+    throw Error(Errc::usage, "\"" + name + "\" is not a valid token name; use 1 to " +
+                                 std::to_string(kMostNameLetters) + " letters, digits, - and _");
+  }
+  std::error_code error;
+  std::filesystem::create_directories(file.parent_path(), error);
+  if (error)
+    throw Error(Errc::io,
+                "create directory " + file.parent_path().string() + ": " + error.message());
+  const FileLock lock = lock_tokens(file);
+  std::vector<Token> tokens = read_tokens(file).value_or(std::vector<Token>());
+  if (replaces) std::erase_if(tokens, [&](const Token& one) { return one.name == name; });
+  if (token_named(tokens, name) != tokens.end())
+    throw Error(Errc::refused,
+                "a token named " + name + " exists; revoke it first, or choose another name");
+  const std::string token = random_hex(kTokenBytes);
+  tokens.push_back({name, roles, sha256_hex(token), utc_now(), (roles & kSubmit) != 0});
+  write_tokens(file, tokens);
+  return token;
+}
+
 }  // namespace
 
 Roles roles_from_text(const std::string& text) {
@@ -130,6 +154,7 @@ Json to_json(const std::vector<Token>& tokens) {
                     {"roles", words_of(token.roles)},
                     {"sha256", token.sha256},
                     {"added", token.added}});
+    if (token.own_jobs_only) list.back()["own_jobs_only"] = true;
   }
   return {{"tokens", std::move(list)}};
 }
@@ -160,24 +185,11 @@ std::optional<std::vector<Token>> read_tokens(const std::filesystem::path& file)
 }
 
 std::string add_token(const std::filesystem::path& file, const std::string& name, Roles roles) {
-  if (!is_token_name(name)) {
-    throw Error(Errc::usage, "\"" + name + "\" is not a valid token name; use 1 to " +
-                                 std::to_string(kMostNameLetters) + " letters, digits, - and _");
-  }
-  std::error_code error;
-  std::filesystem::create_directories(file.parent_path(), error);
-  if (error)
-    throw Error(Errc::io,
-                "create directory " + file.parent_path().string() + ": " + error.message());
-  const FileLock lock = lock_tokens(file);
-  std::vector<Token> tokens = read_tokens(file).value_or(std::vector<Token>());
-  if (token_named(tokens, name) != tokens.end())
-    throw Error(Errc::refused,
-                "a token named " + name + " exists; revoke it first, or choose another name");
-  const std::string token = random_hex(kTokenBytes);
-  tokens.push_back({name, roles, sha256_hex(token), utc_now()});
-  write_tokens(file, tokens);
-  return token;
+  return put_token(file, name, roles, false);
+}
+
+std::string renew_token(const std::filesystem::path& file, const std::string& name, Roles roles) {
+  return put_token(file, name, roles, true);
 }
 
 void start_token_file(const std::filesystem::path& file) {

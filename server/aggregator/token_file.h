@@ -39,6 +39,9 @@ struct Token {
   Roles roles = kWorker;
   std::string sha256;
   std::string added;  // UTC, in ISO 8601
+  // Up to 0.4.0, the role submit controlled all jobs outside the queue. Its tokens lack this key,
+  // and keep that right.
+  bool own_jobs_only = false;
 
   bool operator==(const Token&) const = default;
 };
@@ -54,6 +57,8 @@ std::optional<std::vector<Token>> read_tokens(const std::filesystem::path& file)
 // Errc::usage unless the name has 1 to 64 characters from a-z, A-Z, 0-9, "-" and "_"; Errc::refused
 // if the name exists.
 std::string add_token(const std::filesystem::path& file, const std::string& name, Roles roles);
+// The same, but it replaces a token of that name in one step, so that its owner's jobs continue.
+std::string renew_token(const std::filesystem::path& file, const std::string& name, Roles roles);
 // Creates the file without tokens if it is missing, so that every request needs one.
 void start_token_file(const std::filesystem::path& file);
 // Errc::not_found if no token has this name.

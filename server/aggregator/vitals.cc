@@ -20,6 +20,8 @@ Json warnings_of(const Vitals& vitals) {
                               " since the start); raise --threads or --connections-per-address";
   }
   if (!vitals.stranded.empty()) warnings["job"] = "the job is stranded: " + vitals.stranded;
+  if (vitals.workers.at("failing") > 0)
+    warnings["workers"] = "some workers fail; fragtrain status --grid says why";
   if (vitals.sites.is_stuck)
     warnings["sites"] = "the newest sum of the sites has failed; fragtrain status says why";
   return warnings;
@@ -47,6 +49,10 @@ void append_vitals(http::MetricsText& out, const Vitals& vitals) {
   out.add("fragagg_waiting", "Polls, downloads and joins in progress.", vitals.room.seated);
   out.add("fragagg_come_back_total", "Those that were told when to come back, with status 429.",
           vitals.room.sent_away);
+  std::vector<http::MetricsText::Sample> workers;
+  workers.reserve(vitals.workers.size());
+  for (const auto& [state, count] : vitals.workers) workers.push_back({{{"state", state}}, count});
+  out.add("fragagg_grid_workers", "Workers of the last day, by state, whatever job runs.", workers);
   const SumCounts& sites = vitals.sites;
   if (sites.job == 0) return;
   const auto sums = [&](const char* state, std::int64_t count) {

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <string>
 
 #include "libfrag/http/server/metrics.h"
@@ -24,6 +25,9 @@ struct Vitals {
   SumCounts sites = {};
   std::string trouble = {};   // as in JobStatus; also before the first job
   std::string stranded = {};  // as in JobStatus
+  // By the state of a GridWorker.
+  std::map<std::string, std::int64_t> workers = {
+      {"working", 0}, {"waiting", 0}, {"resting", 0}, {"failing", 0}, {"gone", 0}};
 };
 
 // 503 in trouble. Otherwise 200, with warnings that have no names, since the request needs no

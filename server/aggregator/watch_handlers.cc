@@ -62,6 +62,7 @@ Json WatchHandlers::entry(std::int64_t job) {
              {"reason", status.reason},   {"rounds", status.rounds},  {"closed", closed},
              {"weights", status.weights}, {"stopped", status.stopped}};
   if (!status.owner.empty()) entry["owner"] = status.owner;
+  if (!status.identity.empty()) entry["identity"] = status.identity;
   if (status.state == "queued") entry["ahead"] = status.ahead;
   if (status.state == "finished") {
     const std::lock_guard lock(mutex_);

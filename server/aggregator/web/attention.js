@@ -5,6 +5,7 @@ import { $, make, number } from "./asking.js";
 import { closed_of, seconds_text } from "./job.js";
 
 const RECENT = 10;  // rounds
+const NAMED = 3;  // workers that fail
 const SLOW = 3;  // times the usual length of a round
 const FALL = 0.1;  // of the accuracy, from its best
 
@@ -13,11 +14,20 @@ const sum = (rounds, key) => rounds.reduce((all, round) => all + round[key], 0);
 function about_workers({ workers, stranded }) {
   const lost = workers.filter(({ state }) => state === "gone").map(({ name }) => name);
   if (workers.every(({ state }) => ["gone", "left"].includes(state))) {
-    return `No worker is connected. Start one: fragtrain worker --aggregator ${location.origin}`;
+    return "No worker is connected. The end of this page says how to start one.";
   }
   if (stranded) return `The job is stranded: ${stranded}.`;
   const more = lost.length > 5 ? ` and ${number(lost.length - 5)} more` : "";
   return lost.length > 0 && `Lost: ${lost.slice(0, 5).join(", ")}${more}. Others do their work.`;
+}
+
+function about_failures({ workers }) {
+  const failing = workers.filter(({ failure }) => failure);
+  const more = failing.length - NAMED;
+  return [
+    ...failing.slice(0, NAMED).map(({ name, failure }) => `The worker ${name} fails: ${failure}`),
+    more > 0 && `Further workers that fail: ${number(more)}.`,
+  ];
 }
 
 function about_open_round(status, recent, later) {
@@ -51,6 +61,7 @@ export function show_attention(status, later) {
   const recent = closed_of(status).slice(-RECENT);
   const texts = [
     ...(is_running ? [about_workers(status), about_open_round(status, recent, later)] : []),
+    ...(is_running ? about_failures(status) : []),
     ...about_results(status), about_accuracy(status),
   ].filter((text) => text);
   const is_calm = !texts.length && !status.trouble && !status.stopped;

@@ -150,8 +150,7 @@ function show_workers(all) {
     worker.speed > 0 ? worker.speed.toFixed(1) : "",
     make("td", { class: "heard" }, heard_text(worker.heard)),
   ]);
-  const caption = workers.length ? states_text(workers)
-    : `No workers yet. Start some: fragtrain worker --aggregator ${location.origin}`;
+  const caption = workers.length ? states_text(workers) : "No workers yet.";
   fill_table($("workers"), caption,
     ["Worker", "State", "Taken", "Late", "Fragments/s", "Last contact"],
     [false, false, true, true, true, false], rows);

@@ -5,6 +5,7 @@
 import { $, get, get_json, make, pause, say_problem, token } from "./asking.js";
 import { show_attention } from "./attention.js";
 import { draw_charts, forget_charts } from "./charts.js";
+import { show_grid } from "./grid.js";
 import { show_job, show_time, state_of } from "./job.js";
 import { show_sites } from "./sites.js";
 
@@ -21,14 +22,6 @@ function name_of(one) {
   const progress = one.state === "queued" ? `${one.ahead} ahead`
     : `${one.closed} of ${one.rounds} rounds`;
   return `${one.job}: ${name} (${state_of(one)}, ${progress})`;
-}
-
-// What to type if there is no job yet.
-function show_commands() {
-  const access = `--aggregator ${location.origin}${token ? " --token TOKEN" : ""}`;
-  $("commands").textContent =
-    `fragtrain submit job.toml ${access}\nfragtrain worker ${access} --name NAME`;
-  $("empty").hidden = !$("sites").hidden;
 }
 
 async function list_jobs() {
@@ -90,13 +83,15 @@ async function update() {
       if (performance.now() - view.listed > LIST_MS || view.status === null) {
         view.newest = await list_jobs();
         show_sites(await get_json("/v1/sites"));
+        show_grid(await get_json("/v1/grid"));
         await show_health();
       }
       const job = view.chosen ?? view.newest;
+      $("to-grid").hidden = job === null;
       if (job === null) {
         $("load").textContent = "";
         $("main").hidden = true;
-        show_commands();
+        $("empty").hidden = !$("sites").hidden;
       } else {
         $("empty").hidden = true;
         if (view.status?.job !== job) view.tag = null;

@@ -269,6 +269,9 @@ def check_real(address, work):
             tab.value(f"document.getElementById('token').value = '{token}'")
             tab.value("document.querySelector('#ask button').click()")
         wait_text(tab, "commands", f"fragtrain submit job.toml --aggregator {url[:-1]}")
+        absence = {"name": "<i>laptop</i>", "reason": "it runs on battery", "system": "Plan 9"}
+        call(port, "POST", "/v1/absences", absence, token="secret")
+        wait_text(tab, "desktops", "<i>laptop</i>restingit runs on batteryPlan 9")
         for number in (1, 2):
             call(port, "POST", "/v1/jobs", job(nodes=1, rounds=1, quorum=1.0), token="secret")
             call(port, "PUT", f"/v1/jobs/{number}/weights", weights, token="secret")

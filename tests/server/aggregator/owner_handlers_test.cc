@@ -98,6 +98,8 @@ TEST_CASE("copies and the room for results count against each owner's quota") {
   job.norm_factor = 0;
   job.compute = {"features", Json::object(), {Json(0)}, 5000};
   CHECK(grid.submit(grid.anna, job) == 413);
+  CHECK(grid.get(grid.anna) == 404);  // only the refused job would have read the copy
+  grid.send_copy();
   job.compute->result_bytes = 3000;
   testing::open_job(grid.aggregator, job, grid.anna);
   const std::string results = grid.aggregator.url("/v1/jobs/1/results");

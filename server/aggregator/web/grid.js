@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Shows the grid as a whole: its workers, its queue, the use of quotas, and how to join.
+import { $, make, number, token } from "./asking.js";
+import { bytes_text, fill_table, heard_text, state_of } from "./job.js";
+
+const SHOWN_WORKERS = 500;
+const ORDER = ["failing", "working", "waiting", "resting", "gone"];
+
+function show_workers(all) {
+  const count = (state) => all.filter((one) => one.state === state).length;
+  const caption = ORDER.filter(count).map((state) => `${number(count(state))} ${state}`).join(", ");
+  const workers = [...all].sort((a, b) => ORDER.indexOf(a.state) - ORDER.indexOf(b.state));
+  const rows = workers.slice(0, SHOWN_WORKERS).map((one) => [
+    one.name, make("td", { class: one.state }, one.state), one.reason, one.system, one.device,
+    one.speed > 0 ? one.speed.toFixed(1) : "", make("td", { class: "heard" }, heard_text(one.heard)),
+  ]);
+  const more = all.length > SHOWN_WORKERS ? `; the first ${SHOWN_WORKERS} are shown` : "";
+  fill_table($("desktops"), caption ? caption + more : "No worker has been here in the last day.",
+    ["Worker", "State", "Reason", "System", "Device", "Fragments/s", "Last contact"],
+    [false, false, false, false, false, true, false], rows);
+}
+
+function show_queue(queue) {
+  const rows = queue.map((one) => [String(one.job), one.name, one.owner, state_of(one)]);
+  fill_table($("queue"), queue.length ? "Jobs, in the order of their turns" : "No job runs or waits.",
+    ["Job", "Name", "Owner", "State"], [], rows);
+}
+
+function show_quotas(owners) {
+  const rows = owners.map(({ owner, used, quota }) => [
+    owner, make("td", {}, make("meter", {
+      value: used, max: quota, high: 0.8 * quota, optimum: 0, "aria-label": `Quota of ${owner}`,
+    })),
+    bytes_text(used), bytes_text(quota),
+  ]);
+  $("quotas").parentElement.hidden = !owners.length;
+  fill_table($("quotas"), "Disk space of owners", ["Owner", "Share", "Used", "Quota"],
+    [false, false, true, true], rows);
+}
+
+function commands_of({ invites }) {
+  if (!invites) {
+    const access = `--aggregator ${location.origin}${token ? " --token TOKEN" : ""}`;
+    return [`fragtrain worker ${access} --stay`, `fragtrain submit job.toml ${access}`];
+  }
+  return [
+    "# On this server, with the folder that fragagg has as --state:",
+    "fragagg invite desktops --state FOLDER",
+    "fragagg invite NAME --state FOLDER --role submit",
+    "# On each desktop, with the first of those files:",
+    "fragtrain worker --invitation desktops.json",
+    "# For each owner, with their own file:",
+    "fragtrain auto images -o model --invitation NAME.json",
+  ];
+}
+
+// What was shown last. Unchanged tables stay, so that their text can be selected.
+let shown = "";
+
+export function show_grid(grid) {
+  const is_centre = !$("sites").hidden && !grid.workers.length && !grid.queue.length;
+  $("grid").hidden = is_centre;
+  const now = JSON.stringify(grid, (key, value) => (key === "heard" ? heard_text(value) : value));
+  if (now === shown) return;
+  if (!shown) $("join").open = grid.workers.every(({ state }) => state === "gone");
+  shown = now;
+  show_workers(grid.workers);
+  show_queue(grid.queue);
+  show_quotas(grid.owners);
+  $("commands").textContent = commands_of(grid).join("\n");
+}
