@@ -17,6 +17,8 @@ constexpr EnvironmentVariables kVariables[] = {
     {"FRAG_TRAINER_PATH",
      "Path of fragtrain for frag, the workbench and Python, if it is installed elsewhere"},
     {"FRAG_TOKEN", "Token for the aggregator, if --token is not given"},
+    {"FRAG_WORKER_PAUSE",
+     "Set by a worker that starts afresh: seconds to wait after its next failure"},
     {"FRAG_MIRROR_TOKENS",
      "File with the addresses and tokens of private mirrors, as --mirror-tokens"},
     {"FRAG_CERT FRAG_KEY", "Certificate and private key of a client, as --cert and --key"},

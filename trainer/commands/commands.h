@@ -117,6 +117,8 @@ void add_fit_settings(cli::Command& command, FitConfig& config);
 
 // The command line that started this program, quoted for a shell.
 std::string command_as_typed();
+// Replaces this process by a new one with the same arguments. Throws Errc::io.
+[[noreturn]] void start_afresh();
 
 // The same command line with --resume and without --force.
 std::string command_to_resume();

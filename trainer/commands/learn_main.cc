@@ -2,12 +2,15 @@
 //
 // fragtrain-learn: the subcommands of fragtrain that compute. fragtrain starts it, so users see
 // only one program.
+#include <unistd.h>
+
 #include <cstdio>
 #include <optional>
 
 #include "libfrag/base/environment.h"
 #include "libfrag/base/error.h"
 #include "libfrag/base/processors.h"
+#include "libfrag/base/programs.h"
 #include "libfrag/base/shell_word.h"
 #include "libfrag/base/text.h"
 #include "libfrag/cli/connection_options.h"
@@ -30,6 +33,12 @@ std::string command_as_typed() {
   std::vector<std::string> words;
   for (char** word = g_arguments; *word != nullptr; ++word) words.push_back(shell_word(*word));
   return join(words, " ");
+}
+
+void start_afresh() {
+  std::fflush(nullptr);
+  ::execv((own_folder() / "fragtrain-learn").c_str(), g_arguments);
+  throw_errno("start afresh", own_folder() / "fragtrain-learn");
 }
 
 std::string command_to_resume() {

@@ -24,6 +24,7 @@ struct StatusArguments {
   std::optional<std::int64_t> job;  // absent: the one that started last
   bool json = false;
   bool watch = false;
+  bool grid = false;
 };
 
 // Other programs would not know that the moving averages are the result, or how to apply adapters.
@@ -35,11 +36,29 @@ std::string for_use(std::string version) {
 }
 
 void show_sites(const StatusArguments& arguments, const http::Invitation& invitation) {
-  if (arguments.job || arguments.watch || !arguments.weights.empty())
-    throw Error(Errc::usage,
-                "this invitation is for a job of sites; leave out --job, --watch and --weights");
+  if (arguments.job || arguments.watch || arguments.grid || !arguments.weights.empty())
+    throw Error(
+        Errc::usage,
+        "this invitation is for a job of sites; leave out --job, --watch, --grid and --weights");
   const Json status = SitesLink(invitation).status();
   std::fputs((arguments.json ? json_text(status, 2) + "\n" : format_sites(status)).c_str(), stdout);
+}
+
+// Scripts learn from the error that there is no job, and people also see who waits for one.
+rounds::JobStatus status_or_grid(AggregatorLink& link, const StatusArguments& arguments) {
+  try {
+    return link.status(arguments.job);
+  } catch (const Error& error) {
+    const std::string_view why = error.what();
+    if (error.code() != Errc::not_found || arguments.job || arguments.json ||
+        why.find("is not an aggregator") != std::string_view::npos)
+      throw;
+    try {
+      std::fputs(format_grid(link.grid()).c_str(), stdout);
+    } catch (const Error&) {  // an older aggregator; the first error is the better one
+    }
+    throw;
+  }
 }
 
 void run(StatusArguments arguments) {
@@ -50,10 +69,15 @@ void run(StatusArguments arguments) {
   }
   access.open();
   AggregatorLink link(access.url, access.token);
+  if (arguments.grid) {
+    const Json grid = link.grid();
+    std::fputs((arguments.json ? json_text(grid, 2) + "\n" : format_grid(grid)).c_str(), stdout);
+    return;
+  }
   if (arguments.watch) {
     return watch_job(link, arguments.job, arguments.json ? WatchStyle::json : style_of_output());
   }
-  const rounds::JobStatus status = link.status(arguments.job);
+  const rounds::JobStatus status = status_or_grid(link, arguments);
   if (!arguments.weights.empty()) {
     if (status.weights < 0)
       throw Error(Errc::not_found, "job " + std::to_string(status.job) + " has no weights yet");
@@ -78,18 +102,26 @@ void add_status(cli::Command& program) {
       program, "status",
       "fragtrain status --aggregator http://127.0.0.1:8090 --weights newest.safetensors\n"
       "  fragtrain status --aggregator http://127.0.0.1:8090 --watch\n"
+      "  fragtrain status --invitation operator.json --grid\n"
       "  fragtrain status --invitation centre/lead.json");
   const auto arguments = std::make_shared<StatusArguments>();
   add_aggregator(command, arguments->aggregator, "any role");
-  add_job(command, arguments->job);
+  const cli::Option job = add_job(command, arguments->job);
   const cli::Option weights =
       command.option("--weights", arguments->weights, "Write the job's newest weights to this file")
           .value_name("FILE");
+  const cli::Option watch = command
+                                .flag("--watch", arguments->watch,
+                                      "Follow the job until it ends; on a terminal the status is "
+                                      "updated in place, otherwise "
+                                      "each change adds a line")
+                                .excludes(weights);
   command
-      .flag("--watch", arguments->watch,
-            "Follow the job until it ends; on a terminal the status is updated in place, otherwise "
-            "each change adds a line")
-      .excludes(weights);
+      .flag("--grid", arguments->grid,
+            "Show the workers, the queue and the quotas instead of a job")
+      .excludes(job)
+      .excludes(weights)
+      .excludes(watch);
   command.flag("--json", arguments->json, "Print JSON; with --watch, one line per change");
   command.action([arguments] { run(*arguments); });
 }

@@ -1,11 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
+#include <algorithm>
+#include <csignal>
 #include <cstdio>
+#include <cstdlib>
 #include <memory>
 
 #include "libfrag/base/environment.h"
+#include "libfrag/base/processors.h"
+#include "libfrag/base/text.h"
 #include "libfrag/fetch/private_folder.h"
 #include "trainer/commands/aggregator_access.h"
 #include "trainer/commands/commands.h"
+#include "trainer/distributed/service/courtesy.h"
 #include "trainer/distributed/service/standing.h"
 #include "trainer/distributed/worker/lease_checks.h"
 #include "trainer/distributed/worker/worker.h"
@@ -33,6 +39,33 @@ struct WorkerArguments {
   bool stays() const { return stay || (!aggregator.invitation.empty() && !once && !distributed); }
 };
 
+// A worker that has started afresh opens its GPU only when it joins.
+void open_device(WorkerArguments& arguments) {
+  if (!arguments.worker.device.empty()) return;
+  use_compute(arguments.threads, arguments.device);
+  tell_device();
+  const bool is_gpu = compute_device() != "cpu";
+  arguments.worker.device = describe_compute() + (is_gpu ? " (" + reason_for_device() + ")" : "");
+  Standing& standing = arguments.standing;
+  if (is_gpu && standing.yielding_threads > 0) standing.yielding_threads = 1;
+}
+
+// Only a new process gives all of a GPU's memory back, or can use it after a fatal error.
+void refresh_worker(bool is_damaged, std::chrono::seconds pause) {
+  if (!is_damaged && compute_device() == "cpu") return;
+  ::setenv("FRAG_WORKER_PAUSE", std::to_string(pause.count()).c_str(), 1);
+  start_afresh();
+}
+
+// When its user logs out, the worker gives its task back and deletes its images. Not under nohup.
+void stop_at_logout() {
+  struct sigaction of_stop {
+  }, of_logout{};
+  ::sigaction(SIGTERM, nullptr, &of_stop);
+  ::sigaction(SIGHUP, nullptr, &of_logout);
+  if (of_logout.sa_handler != SIG_IGN) ::sigaction(SIGHUP, &of_stop, nullptr);
+}
+
 void serve_job(WorkerArguments& arguments, Learner& learner) {
   WorkerOptions& worker = arguments.worker;
   worker.aggregator = arguments.aggregator.url;
@@ -47,8 +80,15 @@ void serve_jobs(WorkerArguments arguments, const std::vector<ModuleFile>& module
   standing.say = [&](const std::string& line) {
     std::printf("%s: %s\n", worker.name.c_str(), line.c_str());
   };
+  standing.excuse = [&](const std::string& why, bool is_failure) {
+    worker.aggregator = arguments.aggregator.url;
+    worker.token = arguments.aggregator.token;
+    tell_absence(worker, why, is_failure);
+  };
+  standing.refresh = refresh_worker;
   stand_by(standing, [&](const std::function<void()>& check) {
     arguments.aggregator.open();
+    open_device(arguments);
     worker.check = check;
     GridLearner learner(modules);  // its network is freed between jobs
     serve_job(arguments, learner);
@@ -64,8 +104,12 @@ void read_leave(WorkerArguments& arguments) {
                 "--hours, --memory and --on-battery are for a worker that stays; add --stay");
   if (arguments.stays() && arguments.worker.wait)
     throw Error(Errc::usage, "--wait is for a worker that does not stay; add --once");
-  if (arguments.priority.empty() ? arguments.stays() : arguments.priority == "idle")
-    yield_to_others();
+  if (const auto pause = parse_integer(environment("FRAG_WORKER_PAUSE"));
+      pause && arguments.stays())
+    standing.resumes = std::chrono::seconds(std::clamp<std::int64_t>(*pause, 1, 60));
+  if (arguments.priority.empty() ? !arguments.stays() : arguments.priority != "idle") return;
+  yield_to_others();
+  standing.yielding_threads = arguments.threads > 0 ? arguments.threads : usable_processors();
 }
 
 void add_standing(cli::Command& command, WorkerArguments& arguments,
@@ -110,8 +154,8 @@ void run(WorkerArguments arguments) {
   arguments.aggregator.open();
   read_leave(arguments);
   const std::unique_ptr<Group> group = join_group(arguments.distributed, command_as_typed());
-  use_compute(arguments.threads, arguments.device);
-  tell_device();
+  if (!arguments.standing.resumes) open_device(arguments);
+  stop_at_logout();
   if (group && group->rank() > 0) return help_worker(*group);
   WorkerOptions& worker = arguments.worker;
   worker.mirrors = arguments.sources.mirrors;
@@ -121,6 +165,11 @@ void run(WorkerArguments arguments) {
   worker = with_defaults(worker);
   const std::vector<ModuleFile> modules = read_modules(arguments.sources.modules);
   if (arguments.stays()) return serve_jobs(arguments, modules);
+  std::optional<Courtesy> courtesy;
+  if (arguments.standing.yielding_threads > 0 && !group) {
+    courtesy.emplace(arguments.standing.yielding_threads);
+    worker.check = [&courtesy] { courtesy->step_aside(std::chrono::seconds::max()); };
+  }
   GridLearner learner(modules);
   serve_job(arguments, learner);
   if (group) dismiss_helpers(*group);

@@ -13,6 +13,7 @@
 #include "libfrag/base/digest.h"
 #include "libfrag/base/stop.h"
 #include "libfrag/base/text.h"
+#include "libfrag/base/unicode.h"
 #include "libfrag/http/client/url.h"
 
 namespace frag::trainer {
@@ -20,6 +21,9 @@ namespace {
 
 // Maximum size of weights in bytes, which an aggregator accepts from submitters too.
 constexpr std::uint64_t kMostWeightBytes = std::uint64_t{4} << 30;
+
+// Bytes. An aggregator keeps no more of a worker's reason.
+constexpr std::size_t kMostOfReason = 400;
 
 // Empty if the system does not know it.
 std::string user_name() {
@@ -116,6 +120,27 @@ http::Answer AggregatorLink::ask(const std::function<http::Answer()>& send) cons
   return answer;
 }
 
+std::string AggregatorLink::naming(std::int64_t job) const {
+  const auto known = identities_.find(job);
+  return known == identities_.end() ? "" : "?identity=" + http::percent_encode(known->second);
+}
+
+std::string AggregatorLink::path_of_job(std::int64_t job, const std::string& rest) const {
+  return "/v1/jobs/" + std::to_string(job) + rest + naming(job);
+}
+
+Json AggregatorLink::with_machine(Json body) const {
+  if (!machine_.system.empty()) body["system"] = machine_.system;
+  if (!machine_.device.empty()) body["device"] = machine_.device;
+  return body;
+}
+
+void AggregatorLink::note_absence(const std::string& name, const std::string& why,
+                                  bool is_failure) {
+  const Json body{{"name", name}, {"reason", one_line(why, kMostOfReason)}, {"failed", is_failure}};
+  client_.post_json(at("/v1/absences"), with_machine(body)).expect_ok(url_ + ": absence");
+}
+
 std::string AggregatorLink::join(const std::string& name) {
   const std::string what = url_ + ": joining";
   const http::Answer answer = ask([&] {
@@ -128,14 +153,15 @@ std::string AggregatorLink::join(const std::string& name) {
 
 Offered<rounds::Lease> AggregatorLink::ask_for_task(double wait_s, const rounds::Abilities& can) {
   const std::string what = url_ + ": asking for a task";
-  Json asked{{"wait_s", wait_s}};
+  Json asked = with_machine({{"wait_s", wait_s}});
   if (!can.empty()) asked["can"] = can;
   return offer_in(client_.post_json(at("/v1/tasks"), asked), rounds::lease_from_json, what);
 }
 
 std::string AggregatorLink::weights(std::int64_t version) {
   const std::string number = std::to_string(version);
-  return download("/v1/weights/" + number, url_ + ": weights version " + number);
+  return download("/v1/weights/" + number + naming(followed_),
+                  url_ + ": weights version " + number);
 }
 
 std::string AggregatorLink::beginning_of_weights(std::int64_t version, std::uint64_t bytes) {
@@ -207,15 +233,19 @@ ResultAnswer AggregatorLink::send_result(const std::string& task, const std::str
   return {};
 }
 
-bool AggregatorLink::heartbeat(const std::string& path) {
-  const http::Answer answer = client_.post_json(at(path + "/heartbeat"), Json::object());
+bool AggregatorLink::heartbeat(const std::string& path, const std::string& trouble) {
+  Json body = Json::object();
+  if (!trouble.empty()) body["trouble"] = one_line(trouble, kMostOfReason);
+  const http::Answer answer = client_.post_json(at(path + "/heartbeat"), body);
   if (answer.status == 409) return false;
   answer.expect_ok(url_ + ": heartbeat");
   return true;
 }
 
-void AggregatorLink::give_up(const std::string& path) {
-  client_.remove(at(path)).expect_ok(url_ + ": giving up a lease");
+void AggregatorLink::give_up(const std::string& path, const LeaseFailure& failure) {
+  const std::string query = http::make_query({{"failure", one_line(failure.why, kMostOfReason)},
+                                              {"cause", failure.is_of_machine ? "machine" : ""}});
+  client_.remove(at(path + query)).expect_ok(url_ + ": giving up a lease");
 }
 
 void AggregatorLink::report_withdrawal(const std::string& path, const std::string& why) {
@@ -225,7 +255,7 @@ void AggregatorLink::report_withdrawal(const std::string& path, const std::strin
 
 Offered<rounds::EvaluationLease> AggregatorLink::ask_for_evaluation(double wait_s) {
   const std::string what = url_ + ": asking for a version to measure";
-  return offer_in(client_.post_json(at("/v1/evaluations"), {{"wait_s", wait_s}}),
+  return offer_in(client_.post_json(at("/v1/evaluations"), with_machine({{"wait_s", wait_s}})),
                   rounds::evaluation_lease_from_json, what);
 }
 
@@ -238,26 +268,32 @@ bool AggregatorLink::send_measurement(const rounds::Measurement& measurement) {
   return true;
 }
 
-std::int64_t AggregatorLink::submit(const rounds::JobSpec& job, Turn turn) {
-  const std::string query =
-      turn == Turn::in_queue ? http::make_query({{"queue", "1"}, {"owner", user_name()}}) : "";
+std::int64_t AggregatorLink::submit(const rounds::JobSpec& job, Turn turn, std::uint64_t bytes) {
+  const bool queues = turn == Turn::in_queue;
+  const std::string query = http::make_query({{"queue", queues ? "1" : ""},
+                                              {"owner", queues ? user_name() : ""},
+                                              {"bytes", bytes > 0 ? std::to_string(bytes) : ""}});
   const std::string what = url_ + ": submitting the job";
   const http::Answer answer =
       ask([&] { return client_.post_json(at("/v1/jobs" + query), rounds::to_json(job)); });
-  return json_get<std::int64_t>(answer.expect_ok(what).json(what), "job", what);
+  if (answer.status == 413)
+    throw http::AnswerError(Errc::refused, what + ": " + reason_of(answer), answer.status,
+                            std::nullopt);
+  const Json made = answer.expect_ok(what).json(what);
+  followed_ = json_get<std::int64_t>(made, "job", what);
+  identities_[followed_] = json_get_or<std::string>(made, "identity", "", what);
+  return followed_;
 }
 
 void AggregatorLink::send_first_weights(std::int64_t job, const std::string& file) {
-  client_
-      .put(at("/v1/jobs/" + std::to_string(job) + "/weights"), file,
-           {"Content-Type: application/octet-stream"})
+  client_.put(at(path_of_job(job, "/weights")), file, {"Content-Type: application/octet-stream"})
       .expect_ok(url_ + ": sending the first weights");
 }
 
 std::string AggregatorLink::control(std::int64_t job, const std::string& what,
                                     const std::string& reason) {
   const std::string doing = url_ + ": job " + std::to_string(job) + ": " + what;
-  const std::string path = "/v1/jobs/" + std::to_string(job) + "/" + what;
+  const std::string path = path_of_job(job, "/" + what);
   const http::Answer answer = ask([&] {
     return client_.post_json(at(path), {{"reason", reason}});
   });
@@ -268,7 +304,8 @@ std::string AggregatorLink::control(std::int64_t job, const std::string& what,
 
 rounds::JobStatus AggregatorLink::status(std::optional<std::int64_t> job) {
   const std::string what = url_ + ": status";
-  const std::string path = job ? "/v1/jobs/" + std::to_string(*job) : "/v1/status";
+  const std::string path = job ? path_of_job(*job) : "/v1/status";
+  if (job) followed_ = *job;
   const auto now = std::chrono::steady_clock::now();
   const bool known = known_ && known_->path == path && !known_->tag.empty();
   std::vector<std::string> headers;
@@ -278,6 +315,7 @@ rounds::JobStatus AggregatorLink::status(std::optional<std::int64_t> job) {
     return aged(known_->status, std::chrono::duration<double>(now - known_->when).count());
   }
   rounds::JobStatus status = rounds::job_status_from_json(answer.expect_ok(what).json(what));
+  identities_[status.job] = status.identity;
   const auto tag = answer.headers.find("etag");
   known_ = KnownStatus{.path = path,
                        .tag = tag == answer.headers.end() ? "" : tag->second,
@@ -286,16 +324,26 @@ rounds::JobStatus AggregatorLink::status(std::optional<std::int64_t> job) {
   return status;
 }
 
-std::vector<std::int64_t> AggregatorLink::computed_parts(std::int64_t job) {
+std::vector<DonePart> AggregatorLink::computed_parts(std::int64_t job) {
   const std::string number = std::to_string(job), what = url_ + ": results of job " + number;
-  const http::Answer answer =
-      ask([&] { return client_.get(at("/v1/jobs/" + number + "/results")); });
-  return json_get<std::vector<std::int64_t>>(answer.expect_ok(what).json(what), "parts", what);
+  const http::Answer answer = ask([&] { return client_.get(at(path_of_job(job, "/results"))); });
+  const Json json = answer.expect_ok(what).json(what);
+  const auto workers = json_get_or<std::vector<std::string>>(json, "workers", {}, what);
+  std::vector<DonePart> done;
+  for (const std::int64_t part : json_get<std::vector<std::int64_t>>(json, "parts", what))
+    done.push_back({part, done.size() < workers.size() ? workers[done.size()] : ""});
+  return done;
+}
+
+void AggregatorLink::bar(std::int64_t job, const std::string& worker, const std::string& why) {
+  ask([&] {
+    return client_.post_json(at(path_of_job(job, "/bar")), {{"worker", worker}, {"reason", why}});
+  }).expect_ok(url_ + ": barring a worker");
 }
 
 std::string AggregatorLink::computed(std::int64_t job, std::int64_t part) {
   const std::string number = std::to_string(job);
-  return download("/v1/jobs/" + number + "/results/" + std::to_string(part),
+  return download(path_of_job(job, "/results/" + std::to_string(part)),
                   url_ + ": a result of job " + number);
 }
 
@@ -331,8 +379,16 @@ void AggregatorLink::send_data(const std::string& id, const std::string& name,
 void AggregatorLink::remove(std::int64_t job) {
   const std::string number = std::to_string(job);
   ask([&] {
-    return client_.remove(at("/v1/jobs/" + number));
+    return client_.remove(at(path_of_job(job)));
   }).expect_ok(url_ + ": removing job " + number);
+}
+
+Json AggregatorLink::grid() {
+  const std::string what = url_ + ": the grid";
+  const http::Answer answer = client_.get(at("/v1/grid"));
+  if (answer.status != 404) return ask([&] { return answer; }).expect_ok(what).json(what);
+  jobs();  // it may be no aggregator at all
+  throw Error(Errc::refused, url_ + " does not list its workers; its operator must update fragagg");
 }
 
 Json AggregatorLink::jobs() {

@@ -11,8 +11,10 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "libfrag/base/file.h"
 #include "libfrag/http/client/client.h"
@@ -49,6 +51,18 @@ struct JobBrief {
   std::int64_t closed = 0;  // rounds
 };
 
+// A part of a Computation that has a result.
+struct DonePart {
+  std::int64_t part = 0;
+  std::string worker;  // its name; empty if the aggregator does not say
+};
+
+// Why a worker gives up a lease; empty if it only leaves.
+struct LeaseFailure {
+  std::string why;
+  bool is_of_machine = false;  // it would fail in any job
+};
+
 // The lease's path in the protocol: "/v1/tasks/1-4-2-1".
 std::string path_of(const rounds::Lease& lease);
 std::string path_of(const rounds::EvaluationLease& lease);
@@ -58,6 +72,8 @@ inline std::string hosted_at(const std::string& aggregator) {
   return aggregator + "/v1/data";
 }
 
+// A job's number can be given again after the aggregator is restored from a backup. So once a link
+// has seen a job, its requests name that job's identity, and throw Errc::not_found if it is gone.
 class AggregatorLink {
  public:
   // Errc::usage if `url` is not http:// or https://. `token` may be empty.
@@ -71,6 +87,11 @@ class AggregatorLink {
   // From now on, sends the token of a worker that joined before.
   void act_as(const std::string& token) { client_.set_bearer_token(token); }
 
+  // What requests for work and note_absence() say about this machine.
+  void describe(rounds::Machine machine) { machine_ = std::move(machine); }
+  // Says why the worker of that name asks for no work; it need not have joined.
+  void note_absence(const std::string& name, const std::string& why, bool is_failure);
+
   // Joins under `name` and uses the token it receives from then on; returns that token for other
   // links.
   std::string join(const std::string& name);
@@ -83,10 +104,10 @@ class AggregatorLink {
   // The first bytes of that file, unchecked; empty if the aggregator does not send just these.
   std::string beginning_of_weights(std::int64_t version, std::uint64_t bytes);
   ResultAnswer send_result(const std::string& task, const std::string& file);
-  // `path` as path_of(). False if the lease is lost.
-  bool heartbeat(const std::string& path);
+  // `path` as path_of(). False if the lease is lost. `trouble` says why its task is stuck.
+  bool heartbeat(const std::string& path, const std::string& trouble = {});
   // Frees the lease at once, so that another worker can take it.
-  void give_up(const std::string& path);
+  void give_up(const std::string& path, const LeaseFailure& failure = {});
   // Stops the job of this lease, because its dataset must no longer be used.
   void report_withdrawal(const std::string& path, const std::string& why);
 
@@ -96,8 +117,9 @@ class AggregatorLink {
   bool send_measurement(const rounds::Measurement& measurement);
 
   // Returns the new job's number. In the queue it belongs to the token's name or, without tokens,
-  // to this user's.
-  std::int64_t submit(const rounds::JobSpec& job, Turn turn = Turn::at_once);
+  // to this user's. With the `bytes` of its first weights, a quota refuses it before they are sent.
+  std::int64_t submit(const rounds::JobSpec& job, Turn turn = Turn::at_once,
+                      std::uint64_t bytes = 0);
   void send_first_weights(std::int64_t job, const std::string& file);
   // `what` is "pause", "resume" or "stop". Returns the job's new state, whose status shows
   // `reason`. Throws Errc::refused if the job's state does not allow it.
@@ -106,8 +128,10 @@ class AggregatorLink {
   // are not sent again.
   rounds::JobStatus status(std::optional<std::int64_t> job = std::nullopt);
   // For the owner of a job with a Computation: the parts that have a result, and one of them.
-  std::vector<std::int64_t> computed_parts(std::int64_t job);
+  std::vector<DonePart> computed_parts(std::int64_t job);
   std::string computed(std::int64_t job, std::int64_t part);
+  // The worker of that name gets no further part of the job.
+  void bar(std::int64_t job, const std::string& worker, const std::string& why);
 
   // What an invited owner keeps there, as GET /v1/owner has it.
   Json owner();
@@ -117,6 +141,8 @@ class AggregatorLink {
 
   // Forgets a finished job and deletes its files.
   void remove(std::int64_t job);
+  // The workers, the queue and the quotas, as GET /v1/grid has them.
+  Json grid();
   // The list of jobs, as GET /v1/jobs has it.
   Json jobs();
   // The job's entry in the list of jobs. Throws Errc::not_found if there is no such job.
@@ -130,10 +156,18 @@ class AggregatorLink {
   http::Answer put_result(const std::string& path, const std::string& file);
   std::uint64_t kept_of(const std::string& path);
   std::string at(const std::string& path) const { return url_ + path; }
+  // The query that names the job's identity, if it is known.
+  std::string naming(std::int64_t job) const;
+  std::string path_of_job(std::int64_t job, const std::string& rest = {}) const;
+  Json with_machine(Json body) const;
 
   std::string url_;
   bool has_token_;  // the user gave one
   http::Client client_;
+  rounds::Machine machine_;
+  std::map<std::int64_t, std::string> identities_;  // by job
+  std::int64_t followed_ =
+      0;  // the job last submitted or asked for by number, whose weights are meant
   // Left by an interrupted transfer, for the next attempt.
   std::string arriving_path_;
   http::PartialBody arriving_;

@@ -43,6 +43,9 @@ class Heartbeat {
   // Throws GivenUp with the reason if wanted() is false.
   void expect_wanted() const;
 
+  // The next beats say why the task is stuck; empty: it continues. Thread-safe.
+  void tell_trouble(const std::string& trouble) const;
+
   // Calls `read(cancelled)`, like SampleReader::read, and retries while mirrors do not answer.
   // Throws GivenUp once the lease is no longer wanted.
   template <class Read>
@@ -50,9 +53,12 @@ class Heartbeat {
     return RetryPolicy("the job's mirrors").persist([&] {
       expect_wanted();
       try {
-        return read([this] { return !wanted(); });
-      } catch (const Error&) {
+        auto answer = read([this] { return !wanted(); });
+        tell_trouble("");
+        return answer;
+      } catch (const Error& error) {
         expect_wanted();  // GivenUp is then the better reason
+        if (error.code() == Errc::unavailable) tell_trouble(error.what());
         throw;
       }
     });
@@ -61,7 +67,7 @@ class Heartbeat {
  private:
   void run();
   // False if further beats are useless.
-  bool beat(AggregatorLink& link);
+  bool beat(AggregatorLink& link, const std::string& trouble);
   // Asks whether the lost lease's result is still needed; true if it is not.
   bool look_at_job();
 
@@ -69,7 +75,8 @@ class Heartbeat {
 
   std::string why_;  // written before over_ is set
   std::atomic<bool> over_{false};
-  std::mutex mutex_;  // guards stop_
+  mutable std::mutex mutex_;  // guards trouble_ and stop_
+  mutable std::string trouble_;
   std::condition_variable wake_;
   bool stop_ = false;
   std::thread thread_;  // last: it uses all of the above

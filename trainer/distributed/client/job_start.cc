@@ -4,7 +4,18 @@
 #include "trainer/distributed/client/retry_policy.h"
 
 namespace frag::trainer {
+
 namespace {
+
+bool awaits_weights(AggregatorLink& link, std::int64_t job) {
+  try {
+    return link.status(job).state == "awaiting_weights";
+  } catch (const Error& error) {
+    return error.code() != Errc::not_found;
+  }
+}
+
+}  // namespace
 
 // A job without weights blocks later jobs, so the error says how to end it.
 void send_first_weights(AggregatorLink& link, std::int64_t job, const std::string& file) {
@@ -14,6 +25,8 @@ void send_first_weights(AggregatorLink& link, std::int64_t job, const std::strin
       return true;
     });
   } catch (const Error& error) {
+    const auto* answer = dynamic_cast<const http::AnswerError*>(&error);
+    if (answer != nullptr && !awaits_weights(link, job)) throw;
     const std::string number = std::to_string(job);
     throw Error(error.code(),
                 std::string(error.what()) + "; job " + number +
@@ -22,11 +35,9 @@ void send_first_weights(AggregatorLink& link, std::int64_t job, const std::strin
   }
 }
 
-}  // namespace
-
 std::int64_t start_job(AggregatorLink& link, const rounds::JobSpec& job, const std::string& weights,
                        Turn turn) {
-  const std::int64_t number = link.submit(job, turn);
+  const std::int64_t number = link.submit(job, turn, weights.size());
   send_first_weights(link, number, weights);
   return number;
 }

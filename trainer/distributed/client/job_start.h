@@ -13,5 +13,7 @@ namespace frag::trainer {
 // `weights` is a safetensors file. Returns the job's number. Errors as AggregatorLink.
 std::int64_t start_job(AggregatorLink& link, const rounds::JobSpec& job, const std::string& weights,
                        Turn turn = Turn::at_once);
+// Its second step, after AggregatorLink::submit().
+void send_first_weights(AggregatorLink& link, std::int64_t job, const std::string& file);
 
 }  // namespace frag::trainer

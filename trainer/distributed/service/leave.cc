@@ -75,13 +75,27 @@ bool Hours::include_now() const {
   return include(local.tm_wday, local.tm_hour * 60 + local.tm_min);
 }
 
+// A USB port that feeds a device also calls itself discharging.
 bool runs_on_battery(const std::filesystem::path& supplies) {
   std::error_code none;
-  const std::filesystem::directory_iterator all(supplies, none);
-  return std::any_of(begin(all), end(all), [](const std::filesystem::path& supply) {
-    return first_word_of(supply / "status") == "Discharging" &&
-           first_word_of(supply / "scope") != "Device";
-  });
+  bool is_drained = false;
+  for (const std::filesystem::path& supply : std::filesystem::directory_iterator(supplies, none)) {
+    if (first_word_of(supply / "scope") == "Device") continue;
+    const std::string type = first_word_of(supply / "type");
+    if (type == "Mains" || type.starts_with("USB") || type == "Wireless") {
+      if (parse_integer(first_word_of(supply / "online")).value_or(0) > 0) return false;
+    } else if (first_word_of(supply / "status") == "Discharging") {
+      is_drained = true;
+    }
+  }
+  return is_drained;
+}
+
+std::chrono::seconds time_asleep() {
+  timespec awake{}, all{};
+  ::clock_gettime(CLOCK_MONOTONIC, &awake);
+  ::clock_gettime(CLOCK_BOOTTIME, &all);
+  return std::chrono::seconds(all.tv_sec - awake.tv_sec);
 }
 
 std::uint64_t own_memory() {

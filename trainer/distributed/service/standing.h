@@ -4,9 +4,11 @@
 // while the owner of its machine allows it.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <filesystem>
 #include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -20,7 +22,14 @@ struct Standing {
   std::uint64_t memory = 0;  // most bytes; 0: any
   // Files with tokens. If one changes, the worker joins again.
   std::vector<std::filesystem::path> credentials = {};
+  int yielding_threads = 0;  // with idle priority, those that it computes with; else 0
   std::function<void(const std::string&)> say = {};  // takes each line
+  // Tells the aggregator why the worker asks for no work. It is repeated every minute.
+  std::function<void(const std::string& why, bool is_failure)> excuse = [](const auto&, bool) {};
+  // Called whenever the worker has served, and before it rests. It may replace the process, which
+  // then begins with this `pause` after its next failure. `is_damaged`: LibTorch has failed.
+  std::function<void(bool is_damaged, std::chrono::seconds pause)> refresh = [](bool, auto) {};
+  std::optional<std::chrono::seconds> resumes = {};  // that pause, in such a new process
 };
 
 // Joins, and returns when the job has ended. Calls `check` at least between steps and polls, and

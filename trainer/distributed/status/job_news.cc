@@ -13,7 +13,16 @@ namespace frag::trainer {
 std::vector<std::string> JobNews::lines(const rounds::JobStatus& status) {
   static constexpr std::array<std::string_view, 4> kProblems{"refused", "extended", "below quorum",
                                                              "paused"};
+  constexpr std::chrono::minutes kRemindEvery{10};
+  constexpr std::size_t kMostFailuresTold = 100;
+  const auto now = std::chrono::steady_clock::now();
   std::vector<std::string> news;
+  if (now - reminded_ >= kRemindEvery) {
+    reminded_ = now;
+    ahead_ = 0;
+    trouble_ = stranded_ = "";
+    if (status.state == "paused") news.push_back("still paused: " + status.reason);
+  }
   if (std::exchange(ahead_, status.ahead) != status.ahead && status.ahead > 0)
     news.push_back("queued with " + std::to_string(status.ahead) + " ahead");
   for (const rounds::RoundStatus& round : status.history) {
@@ -28,10 +37,16 @@ std::vector<std::string> JobNews::lines(const rounds::JobStatus& status) {
       news.push_back("round " + std::to_string(event.round) + ": " + event.kind + ": " +
                      event.text);
   }
+  for (const rounds::WorkerStatus& worker : status.workers) {
+    if (!worker.failure.empty() && failures_.size() < kMostFailuresTold &&
+        failures_.insert(worker.failure).second)
+      news.push_back(format_failure(worker));
+  }
   if (std::exchange(trouble_, status.trouble) != status.trouble && !status.trouble.empty())
     news.push_back("cannot continue: " + status.trouble);
   if (std::exchange(stranded_, status.stranded) != status.stranded && !status.stranded.empty())
     news.push_back("stranded: " + status.stranded);
+  if (!news.empty()) reminded_ = now;
   return news;
 }
 

@@ -3,7 +3,9 @@
 // What has happened in a job since the last look, for people that wait for its end.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -17,6 +19,7 @@ class JobNews {
   explicit JobNews(Rounds rounds = Rounds::said) : rounds_(rounds) {}
 
   // A line for each round that has closed, and for each problem that keeps rounds from closing.
+  // After ten minutes without one, it repeats why the job waits.
   std::vector<std::string> lines(const rounds::JobStatus& status);
 
  private:
@@ -26,6 +29,8 @@ class JobNews {
   std::int64_t event_ = 0;
   std::int64_t ahead_ = 0;
   std::string trouble_, stranded_;
+  std::set<std::string> failures_;
+  std::chrono::steady_clock::time_point reminded_ = std::chrono::steady_clock::now();
 };
 
 }  // namespace frag::trainer

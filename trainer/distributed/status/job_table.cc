@@ -94,10 +94,27 @@ std::string format_headline(const JobStatus& status) {
   return text;
 }
 
+std::string format_failure(const WorkerStatus& worker) {
+  return printable("the worker " + worker.name + " fails: " + worker.failure);
+}
+
+std::vector<std::string> failure_lines(const JobStatus& status) {
+  constexpr std::size_t kMostNamed = 3;
+  std::vector<std::string> lines;
+  std::uint64_t failing = 0;
+  for (const WorkerStatus& worker : status.workers) {
+    if (!worker.failure.empty() && ++failing <= kMostNamed) lines.push_back(format_failure(worker));
+  }
+  if (failing > kMostNamed)
+    lines.push_back("and " + std::to_string(failing - kMostNamed) + " more; --json has them all");
+  return lines;
+}
+
 std::string format_job(const JobStatus& status) {
   std::string text = format_headline(status) + "\n";
   if (!status.trouble.empty()) text += "cannot continue: " + status.trouble + "\n";
   if (!status.stranded.empty()) text += "stranded: " + status.stranded + "\n";
+  for (const std::string& line : failure_lines(status)) text += line + "\n";
   if (!status.history.empty()) text += "\n" + format_rounds(status);
   if (status.earlier.closed > 0) {
     text += "and " + count_of(static_cast<std::uint64_t>(status.earlier.closed), "round") +
@@ -123,6 +140,37 @@ std::string format_jobs(const Json& list) {
                number("closed") + " of " + number("rounds")});
   }
   return table.text();
+}
+
+std::string format_grid(const Json& grid) {
+  const std::string what = "the grid";
+  const auto list = [&](const char* key) { return json_get<std::vector<Json>>(grid, key, what); };
+  const auto text = [&](const Json& row, const char* key) {
+    return printable(json_get<std::string>(row, key, what));
+  };
+  TextTable workers({"worker", "state", "fragments/s", "device", "system"});
+  std::string reasons;
+  for (const Json& one : list("workers")) {
+    const auto speed = json_get<double>(one, "speed", what);
+    workers.add({text(one, "name"), text(one, "state"), speed > 0 ? format_fixed(speed, 1) : "",
+                 text(one, "device"), text(one, "system")});
+    if (!text(one, "reason").empty())
+      reasons +=
+          text(one, "name") + " is " + text(one, "state") + ": " + text(one, "reason") + "\n";
+  }
+  TextTable queue({"job", "name", "owner", "state"});
+  for (const Json& one : list("queue")) {
+    queue.add({std::to_string(json_get<std::int64_t>(one, "job", what)), text(one, "name"),
+               text(one, "owner"), text(one, "state")});
+  }
+  TextTable owners({"owner", "uses", "of a quota of"});
+  for (const Json& one : list("owners")) {
+    owners.add({text(one, "owner"), format_bytes(json_get<std::uint64_t>(one, "used", what)),
+                format_bytes(json_get<std::uint64_t>(one, "quota", what))});
+  }
+  return (list("workers").empty() ? "No worker has been here in the last day.\n" : workers.text()) +
+         reasons + "\n" + (list("queue").empty() ? "No job runs or waits.\n" : queue.text()) +
+         (list("owners").empty() ? "" : "\n" + owners.text());
 }
 
 std::string format_round_line(const rounds::RoundStatus& round) {

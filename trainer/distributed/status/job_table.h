@@ -4,6 +4,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "libfrag/rounds/messages.h"
 
@@ -22,6 +23,11 @@ std::string format_measurements(const rounds::JobStatus& status);
 // `job 2 "gels": paused (the disk is full), 1 of 6 rounds closed, quorum 3, weights version 1`.
 std::string format_headline(const rounds::JobStatus& status);
 
+// "the worker desk-3 fails: the disk is full".
+std::string format_failure(const rounds::WorkerStatus& worker);
+// That for a few of the workers that fail, and the number of the others.
+std::vector<std::string> failure_lines(const rounds::JobStatus& status);
+
 // The headline and the tables.
 std::string format_job(const rounds::JobStatus& status);
 
@@ -31,5 +37,7 @@ std::string format_round_line(const rounds::RoundStatus& round);
 
 // The answer to GET /v1/jobs as a table.
 std::string format_jobs(const Json& list);
+// The same for GET /v1/grid; its lines may be wider.
+std::string format_grid(const Json& grid);
 
 }  // namespace frag::trainer

@@ -106,6 +106,7 @@ std::vector<std::string> head_lines(const JobStatus& status, std::size_t width) 
   std::vector<std::string> lines{format_headline(status)};
   if (!status.trouble.empty()) lines.push_back("cannot continue: " + status.trouble);
   if (!status.stranded.empty()) lines.push_back("stranded: " + status.stranded);
+  std::ranges::move(failure_lines(status), std::back_inserter(lines));
   lines.push_back(bar(totals.closed, status.rounds) + std::to_string(totals.closed) + " of " +
                   count_of(static_cast<std::uint64_t>(status.rounds), "round") +
                   time_left(status, closed, status.rounds - totals.closed));

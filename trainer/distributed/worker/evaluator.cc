@@ -18,7 +18,7 @@ class Evaluator {
         check_(options.check),
         wait_(options.wait),
         reader_({.mirrors = options.mirrors, .data = options.data, .who = options.name}),
-        membership_(options.aggregator, options.token, options.name, options.say) {}
+        membership_(options) {}
 
   void run();
 

@@ -17,20 +17,19 @@
 #include "trainer/distributed/client/given_up.h"
 #include "trainer/distributed/client/retry_policy.h"
 #include "trainer/distributed/worker/version_in_memory.h"
+#include "trainer/distributed/worker/worker.h"
 
 namespace frag::trainer {
 
 class Membership {
  public:
-  // Joins. Throws Errc::unavailable if the aggregator does not answer for ten minutes. `join_token`
-  // may be empty. `say_line` takes each line; without one, they go to standard output.
-  Membership(const std::string& url, const std::string& join_token, const std::string& name,
-             std::function<void(const std::string&)> say_line);
+  // Joins. Throws Errc::unavailable if the aggregator does not answer for ten minutes.
+  explicit Membership(WorkerOptions options);
 
   // A link that uses the worker's own token; the tokens are for further links.
   AggregatorLink& link() { return link_; }
   const std::string& token() const { return token_; }
-  const std::string& join_token() const { return join_token_; }
+  const std::string& join_token() const { return options_.token; }
 
   // RetryPolicy::persist for requests to the aggregator.
   template <class Ask>
@@ -39,8 +38,8 @@ class Membership {
   }
 
   // Asks for leases with `ask(wait_s)` and passes each to `work(lease)`, until the job has ended.
-  // If `work` fails, gives up the lease first, so that another worker gets it at once. Returns
-  // false if no first lease has come within `minutes`.
+  // If `work` fails, gives up the lease with the reason, so that another worker gets it at once.
+  // Returns false if no first lease has come within `minutes`.
   template <class Lease>
   bool serve(const std::function<Offered<Lease>(double)>& ask,
              const std::function<void(const Lease&)>& work, std::optional<double> minutes);
@@ -59,16 +58,14 @@ class Membership {
   // Calls `work`. If that fails, gives up the lease with this path.
   void do_or_give_up(const std::function<void()>& work, const std::string& path);
   // Tells a failure.
-  void give_up_lease(const std::string& path);
+  void give_up_lease(const std::string& path, const LeaseFailure& failure = {});
   std::string fetch_weights(std::int64_t version);
 
   // Shorter than the aggregator's own limit, so that the worker notices a stop soon.
   static constexpr double kPollSeconds = 4;
   static constexpr std::chrono::milliseconds kShortestPoll{200};
 
-  const std::string name_;
-  const std::string join_token_;
-  const std::function<void(const std::string&)> say_;
+  const WorkerOptions options_;
   AggregatorLink link_;
   RetryPolicy retry_;
   std::string token_;

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "trainer/distributed/worker/worker.h"
 
+#include <sys/utsname.h>
 #include <unistd.h>
 
 #include <array>
 #include <atomic>
 #include <chrono>
+#include <fstream>
 
 #include "libfrag/base/stop.h"
 #include "libfrag/base/text.h"
@@ -59,8 +61,8 @@ ReadFragments patient(ReadFragments read, const Heartbeat& heartbeat) {
       rest.cancelled = [&] { return unwanted() || (request.cancelled && request.cancelled()); };
       rest.expect_wanted();
       read(rest, [&](Fragment fragment) {
+        if (next++ == rest.skip) heartbeat.tell_trouble("");
         visit(std::move(fragment));
-        ++next;
       });
       return true;
     });
@@ -84,7 +86,7 @@ class Worker {
         memory_(options.keep),
         throttle_(options.throttle),
         reader_({.mirrors = options.mirrors, .data = options.data, .who = options.name}),
-        membership_(options.aggregator, options.token, options.name, options.say) {}
+        membership_(options) {}
 
   void run();
 
@@ -92,7 +94,7 @@ class Worker {
   void do_or_stop(rounds::Lease lease);
   void do_lease(const rounds::Lease& lease);
   void do_part(const rounds::Lease& lease);
-  void send(const rounds::Lease& lease, const std::string& file, const std::string& summary);
+  Reception send(const rounds::Lease& lease, const std::string& file, const std::string& summary);
   HeartbeatOptions beating(const TaskPlan& plan);
   TaskResult train(const TaskInput& input, const AfterStep& after_step);
 
@@ -159,7 +161,9 @@ void Worker::do_lease(const rounds::Lease& lease) {
                         .module = module,
                         .start_digest = membership_.weights_digest()};
   const TaskResult result = train(input, after_step);
-  send(lease, result.file, format_task(result));
+  // What it has kept back includes the refused change, and would spoil every later result.
+  if (send(lease, result.file, format_task(result)) == Reception::refused && plan.owes)
+    memory_.forget_others(TaskMemory::kNoJob);
 }
 
 // A part that fails here would stop the job at every worker, so its owner gets the reason instead.
@@ -243,7 +247,8 @@ HeartbeatOptions Worker::beating(const TaskPlan& plan) {
           .why_over = why_over};
 }
 
-void Worker::send(const rounds::Lease& lease, const std::string& file, const std::string& summary) {
+Reception Worker::send(const rounds::Lease& lease, const std::string& file,
+                       const std::string& summary) {
   const ResultAnswer answer =
       membership_.persist([&] { return membership_.link().send_result(lease.task, file); });
   std::string line = "round " + std::to_string(lease.round) + ", part " +
@@ -262,6 +267,21 @@ void Worker::send(const rounds::Lease& lease, const std::string& file, const std
       break;
   }
   membership_.say(line);
+  return answer.verdict;
+}
+
+// "Debian GNU/Linux 12 (bookworm), x86_64"
+std::string name_of_system() {
+  constexpr std::string_view kKey = "PRETTY_NAME=";
+  utsname kernel{};
+  ::uname(&kernel);
+  std::string name = kernel.sysname;
+  std::ifstream release("/etc/os-release");
+  for (std::string line; std::getline(release, line);) {
+    if (line.starts_with(kKey)) name = line.substr(kKey.size());
+  }
+  std::erase(name, '"');
+  return name + ", " + kernel.machine;
 }
 
 // HOST-PID, which is unique among the workers of one machine; further ones in a process count on.
@@ -283,6 +303,24 @@ WorkerOptions with_defaults(WorkerOptions options) {
     options.keep = usual_memory_folder(options.aggregator, options.name);
   }
   return options;
+}
+
+rounds::Machine machine_of(const WorkerOptions& options) {
+  return options.data.empty() ? rounds::Machine{name_of_system(), options.device}
+                              : rounds::Machine();
+}
+
+std::string reason_to_tell(const WorkerOptions& options, const std::string& reason) {
+  return options.data.empty() ? reason : "it has an error, which only its own output shows";
+}
+
+void tell_absence(const WorkerOptions& options, const std::string& why, bool is_failure) {
+  try {
+    AggregatorLink link(options.aggregator, options.token);
+    link.describe(machine_of(options));
+    link.note_absence(options.name, is_failure ? reason_to_tell(options, why) : why, is_failure);
+  } catch (const Error&) {  // the aggregator then lists the worker as gone
+  }
 }
 
 void run_worker(const WorkerOptions& options, Learner& learner) {

@@ -27,10 +27,19 @@ struct WorkerOptions {
   // worker, which gives up its lease.
   std::function<void()> check = [] {};
   std::optional<double> wait = {};  // minutes after which it ends if no first task has come
+  std::string device = {};          // what it computes on, for the operator
 };
 
 // Without a name, a worker gets one and keeps its state in memory; otherwise in a folder.
 WorkerOptions with_defaults(WorkerOptions options);
+
+// What the worker tells its aggregator. One with images of its own tells nothing about its machine,
+// and no reasons, because they might name those images.
+rounds::Machine machine_of(const WorkerOptions& options);
+std::string reason_to_tell(const WorkerOptions& options, const std::string& reason);
+
+// Tells the aggregator why the worker asks for no work. It tries once, and ignores any failure.
+void tell_absence(const WorkerOptions& options, const std::string& why, bool is_failure);
 
 // Returns once the job has ended. Throws Errc::unavailable if the aggregator or all mirrors do not
 // answer for ten minutes; Errc::refused if a token is not accepted;

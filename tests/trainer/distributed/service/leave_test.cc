@@ -34,6 +34,19 @@ TEST_CASE("a machine runs on battery if its own is drained, not that of a mouse"
   CHECK_FALSE(runs_on_battery(supplies / ""));
   supply("BAT0", "status", "Discharging\n");
   CHECK(runs_on_battery(supplies / ""));
+  supply("AC", "type", "Mains\n");
+  supply("AC", "online", "0\n");
+  CHECK(runs_on_battery(supplies / ""));
+  supply("AC", "online", "1\n");
+  CHECK_FALSE(runs_on_battery(supplies / ""));
+}
+
+TEST_CASE("a USB port that feeds a device is no battery") {
+  const test::TempDir supplies;
+  std::filesystem::create_directories(supplies / "port");
+  test::write_text(supplies / "port" / "type", "USB\n");
+  test::write_text(supplies / "port" / "status", "Discharging\n");
+  CHECK_FALSE(runs_on_battery(supplies / ""));
 }
 
 }  // namespace frag::trainer
