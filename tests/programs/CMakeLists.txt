@@ -198,6 +198,8 @@ if(FRAG_TRAINER)
     SCRIPT fragtrain/worker_test.py)
   frag_script_test("a department's grid stays up through kills, new tokens and a backup" FULL
     SCRIPT fragtrain/department_test.py)
+  frag_script_test("desktops that rest, fail or compute wrong numbers are named" FULL
+    SCRIPT fragtrain/bad_desktops_test.py)
   frag_script_test("fragtrain auto tunes its encoder when that pays" FULL
     SCRIPT fragtrain/auto_training_test.py)
   frag_script_test("fragtrain learns, maps and counts pixels" FULL SCRIPT fragtrain/pixels_test.py)

@@ -26,7 +26,7 @@ struct EmbedArguments {
 };
 
 Embedded embed_or_advise(const EmbedArguments& arguments, Access& access, Grid* grid) {
-  const auto on_grid = [&](const Network& network, FeatureKeeper& keeper,
+  const auto on_grid = [&](Network& network, FeatureKeeper& keeper,
                            const std::vector<FragmentId>& missing) {
     const std::string& split = arguments.selection.split;
     const GridData data(arguments.places, access.store(),
@@ -35,7 +35,14 @@ Embedded embed_or_advise(const EmbedArguments& arguments, Access& access, Grid* 
     grid->finish();
   };
   try {
-    return embed(arguments.encoder, arguments.selection, access,
+    EncoderRequest encoder = arguments.encoder;
+    if (grid != nullptr) encoder.precision = precision_on_grid(encoder.precision);
+    if (encoder.precision != arguments.encoder.precision &&
+        precision_for(Precision::automatic, "") != Precision::full)
+      tell_note(
+          "a grid computes in 32 bits; give --precision full to the commands that use these "
+          "features");
+    return embed(encoder, arguments.selection, access,
                  grid != nullptr ? on_grid : EmbedElsewhere());
   } catch (const Error& error) {
     const std::string resumes = "the same command resumes with what is kept";

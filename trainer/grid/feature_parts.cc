@@ -9,8 +9,10 @@
 #include <numeric>
 
 #include "libfrag/base/digest.h"
+#include "libfrag/dataset/renderer.h"
 #include "libfrag/dataset/withdrawn.h"
 #include "libfrag/image/render.h"
+#include "trainer/grid/feature_check.h"
 #include "trainer/grid/part_sizes.h"
 #include "trainer/model/views.h"
 
@@ -119,16 +121,23 @@ void add_views_of(const PartInput& input, Network& network, std::vector<float>& 
 
 }  // namespace
 
-GridFeatures::GridFeatures(Grid& grid, const GridData& data, const Network& network,
+GridFeatures::GridFeatures(Grid& grid, const GridData& data, Network& network,
                            FeatureKeeper& keeper)
-    : grid_(grid), data_(data), network_(network), keeper_(keeper), place_of_(data.catalog()) {
+    : grid_(grid),
+      data_(data),
+      network_(network),
+      keeper_(keeper),
+      place_of_(data.catalog()),
+      taker_{.take = std::bind_front(&GridFeatures::keep, this),
+             .check = std::bind_front(&GridFeatures::check, this),
+             .precision = name_of(network.card().precision)} {
   work_.weights = without_seen_images(network.weights());
   work_.model = network.card().model;
   work_.name =
       "features " + sha256_hex(data.catalog().id() + xxh3_128_hex(work_.weights)).substr(0, 12);
   work_.compute.kind = kFeatureParts;
   work_.seconds_of_part = kSecondsOfPart;
-  grid_.rejoin(work_.name, std::bind_front(&GridFeatures::keep, this));
+  grid_.rejoin(work_.name, taker_);
 }
 
 void GridFeatures::compute(const std::vector<WantedViews>& views) {
@@ -186,10 +195,25 @@ void GridFeatures::compute(std::size_t count, const std::function<Json(std::size
     submit(std::exchange(entries, {}));
     rows = bytes = 0;
   }
-  if (rows >= (has_begun_ ? kFewestRowsOfJob : 1)) submit(entries);
+  if (rows >= (has_begun_ ? kFewestRowsOfJob : 1)) submit(std::move(entries));
 }
 
-void GridFeatures::submit(const std::vector<Entry>& entries) {
+bool GridFeatures::is_kept(const Entry& entry) {
+  return std::ranges::all_of(places_of(entry.json), std::bind_front(&FeatureKeeper::has, &keeper_));
+}
+
+// The parts of a faulty worker go to the others. What is missing after that is left to the caller.
+void GridFeatures::submit(std::vector<Entry> entries) {
+  constexpr int kMostAttempts = 3;
+  has_begun_ = true;
+  for (int attempt = 0; attempt < kMostAttempts && !entries.empty(); ++attempt) {
+    divide(entries);
+    if (!grid_.compute(data_, work_, taker_)) return;
+    std::erase_if(entries, std::bind_front(&GridFeatures::is_kept, this));
+  }
+}
+
+void GridFeatures::divide(const std::vector<Entry>& entries) {
   constexpr std::uint64_t kBytesOfHead = 4096;
   const std::size_t row_bytes = static_cast<std::size_t>(network_.feature_count()) * sizeof(float);
   std::vector<double> seconds(entries.size());
@@ -197,8 +221,9 @@ void GridFeatures::submit(const std::vector<Entry>& entries) {
   rounds::Computation& compute = work_.compute;
   compute.parts.clear();
   compute.result_bytes = 0;
-  std::size_t next = 0;
-  for (const std::size_t end : ends_of_parts(seconds, grid_.workers())) {
+  std::size_t next = 0, all_rows = 0;
+  for (const Entry& entry : entries) all_rows += entry.rows;
+  for (const std::size_t end : ends_of_parts(seconds, grid_.workers(), all_rows / kRowsPerCheck)) {
     Json& part = compute.parts.emplace_back(Json::array());
     std::uint64_t rows = 0;
     for (; next < end; ++next) {
@@ -209,19 +234,52 @@ void GridFeatures::submit(const std::vector<Entry>& entries) {
         std::max(compute.result_bytes, kBytesOfHead + part.dump().size() + rows * row_bytes);
   }
   work_.seconds_of_part = std::max(kSecondsOfPart, std::ranges::max(seconds));
-  has_begun_ = true;
-  grid_.compute(data_, work_, std::bind_front(&GridFeatures::keep, this));
 }
 
-void GridFeatures::keep(const ComputedPart& part) {
+std::vector<FeaturePlace> GridFeatures::places_in(const ComputedPart& part,
+                                                  std::span<const float> rows) {
   std::vector<FeaturePlace> places;
   for (const Json& entry : json_get<std::vector<Json>>(part.head, "entries", "its result"))
     std::ranges::move(places_of(entry), std::back_inserter(places));
+  if (places.empty() ||
+      rows.size() != places.size() * static_cast<std::size_t>(network_.feature_count()))
+    throw Error(Errc::bad_input, "its result lacks features");
+  return places;
+}
+
+std::vector<float> GridFeatures::own_row(const Json& entry, std::size_t row) {
+  const Catalog& catalog = data_.catalog();
+  if (!is_of_fragments(entry)) {
+    WantedViews views = views_in(entry, catalog);
+    views.tiles = {views.tiles[row]};
+    return features_of_views(network_, data_.store(), views);
+  }
+  const FragmentId id = fragments_in(entry, catalog)[row];
+  FragmentSet set(network_.input());
+  set.add(FragmentRenderer(data_.store()).render(id), 0, catalog.source_of(id), id);
+  return network_.view_features(set);
+}
+
+// The digest of the numbers chooses the row, so that no fault can stay clear of it.
+std::string GridFeatures::check(const ComputedPart& part) {
   const std::vector<float> rows = part.get<float>("features");
-  if (rows.size() != places.size() * static_cast<std::size_t>(network_.feature_count()) ||
-      !std::ranges::all_of(rows, [](float one) { return std::isfinite(one); }))
-    throw Error(Errc::bad_input, "its result lacks features, or has some that are not finite");
-  keeper_.keep(places, rows);
+  const std::size_t count = places_in(part, rows).size();
+  if (!std::ranges::all_of(rows, [](float one) { return std::isfinite(one); }))
+    return "some of its features are not finite";
+  const std::size_t chosen = sha256_word(xxh3_128_hex(rounds::bytes_of(rows))) % count;
+  std::size_t row = chosen;
+  for (const Json& entry : part.head.at("entries")) {
+    const std::size_t of_entry = places_of(entry).size();
+    if (row < of_entry)
+      return fault_of_features(rows, chosen, own_row(entry, row), network_.card().precision);
+    row -= of_entry;
+  }
+  throw Error(Errc::internal, "a part has fewer entries than rows");
+}
+
+void GridFeatures::keep(const ComputedPart& part) {
+  const std::vector<float> rows = part.get<float>("features");
+  keeper_.keep(places_in(part, rows), rows);
 }
 
 ComputedPart compute_features(Network& network, const PartInput& input) {

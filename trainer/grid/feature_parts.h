@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Features as parts of a job, for its owner and its workers. They end up among the kept features,
-// where the owner's command finds them as if it had computed them before.
+// where the owner's command finds them as if it had computed them before. The owner computes one
+// row of each part again, and takes nothing from a worker whose row differs.
 #pragma once
 
 #include <string>
@@ -26,7 +27,7 @@ struct WantedViews {
 class GridFeatures {
  public:
   // All must outlive it; `network` is that of `keeper`.
-  GridFeatures(Grid& grid, const GridData& data, const Network& network, FeatureKeeper& keeper);
+  GridFeatures(Grid& grid, const GridData& data, Network& network, FeatureKeeper& keeper);
 
   void compute(const std::vector<WantedViews>& views);
   void compute(const std::vector<FragmentId>& fragments);
@@ -40,16 +41,22 @@ class GridFeatures {
 
   std::vector<FeaturePlace> places_of(const Json& entry);
   void compute(std::size_t count, const std::function<Json(std::size_t)>& entry_at);
-  void submit(const std::vector<Entry>& entries);
+  bool is_kept(const Entry& entry);
+  void submit(std::vector<Entry> entries);
+  void divide(const std::vector<Entry>& entries);
+  std::vector<FeaturePlace> places_in(const ComputedPart& part, std::span<const float> rows);
+  std::vector<float> own_row(const Json& entry, std::size_t row);
+  std::string check(const ComputedPart& part);
   void keep(const ComputedPart& part);
 
   Grid& grid_;
   const GridData& data_;
-  const Network& network_;
+  Network& network_;
   FeatureKeeper& keeper_;
   FragmentPlaces place_of_;
   std::map<std::int64_t, double> seconds_;  // of a view, by its input
   GridWork work_;
+  const PartTaker taker_;
   bool has_begun_ = false;
 };
 

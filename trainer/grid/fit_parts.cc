@@ -153,14 +153,14 @@ void train_on_grid(Grid& grid, const GridData& data, Access& access,
     finished(*run->second, record);
     open.erase(run);
   };
-  grid.rejoin(work_of_runs(data, access, {runs.front()}).name, take);
+  grid.rejoin(work_of_runs(data, access, {runs.front()}).name, {take});
   std::map<std::string, std::vector<const SweepRun*>> by_start;
   for (const SweepRun* run : runs) {
     if (open.contains(run->name)) by_start[start_of(run->config)].push_back(run);
   }
   for (const auto& [start, some] : by_start) {
     grid.workers();
-    grid.compute(data, work_of_runs(data, access, some), take);
+    grid.compute(data, work_of_runs(data, access, some), {take});
   }
 }
 

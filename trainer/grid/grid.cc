@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "trainer/grid/grid.h"
 
-#include <set>
-
 #include "libfrag/base/events.h"
 #include "libfrag/base/progress.h"
 #include "libfrag/base/shell_word.h"
@@ -97,16 +95,23 @@ Grid::~Grid() {
 
 // Workers that are started together arrive one by one, so the first is not taken for all.
 std::int64_t Grid::workers() {
+  if (computes_here_) return 1;
   constexpr std::chrono::minutes kRemindEvery{10};
   constexpr std::chrono::seconds kGatherFor{3};
-  const auto count = [this] {
-    return json_get<std::int64_t>(persist([&] { return link_.owner(); }), "workers", address());
+  std::uint64_t resting = 0;
+  const auto count = [&] {
+    const Json owner = persist([&] { return link_.owner(); });
+    resting = json_get_or<std::uint64_t>(owner, "resting", 0, address());
+    return json_get<std::int64_t>(owner, "workers", address());
   };
   std::int64_t present = count(), before = present;
   for (std::chrono::steady_clock::time_point next_note{}; present == 0 || present > before;) {
     if (const auto now = std::chrono::steady_clock::now(); present == 0 && now >= next_note) {
       next_note = now + kRemindEvery;
       tell_status("no worker that can take this work is connected to " + address() +
+                  (resting > 0 ? " (" + std::to_string(resting) +
+                                     " resting; fragtrain status --grid says why)"
+                               : "") +
                   ", so it waits. Start one with fragtrain worker --invitation FILE, or leave out "
                   "--invitation to compute here");
     }
@@ -178,7 +183,9 @@ std::int64_t Grid::submit(const GridData& data, rounds::JobSpec job, const std::
   running_ = persist([&] {
     if (job.hosted) host(data);
     const std::optional<Json> before = job_named(job.name);
-    const std::int64_t number = start_job(link_, job, weights, Turn::in_queue);
+    const std::int64_t number = link_.submit(job, Turn::in_queue, weights.size());
+    for (const auto& [worker, why] : findings_.wrong) link_.bar(number, worker, why);
+    send_first_weights(link_, number, weights);
     // Only now, or the copy would go with it.
     if (before && before->at("job") != computed_.value_or(0)) remove(before->at("job"));
     return number;
@@ -187,25 +194,29 @@ std::int64_t Grid::submit(const GridData& data, rounds::JobSpec job, const std::
   return *running_;
 }
 
-void Grid::hand_over(std::int64_t job, std::int64_t part, const Take& take) {
-  std::string file = persist([&] { return link_.computed(job, part); }), failure;
-  try {
-    const ComputedPart result = read_part(std::move(file));
-    failure = result.failure();
-    if (failure.empty()) return take(result);
-  } catch (const Error& error) {
-    if (error.code() != Errc::bad_input) throw;
-    failure = error.what();
+void Grid::collect(std::int64_t job, Deliveries& deliveries) {
+  for (const DonePart& done : persist([&] { return link_.computed_parts(job); })) {
+    const auto fetch = [&] { return persist([&] { return link_.computed(job, done.part); }); };
+    if (!deliveries.add(done, fetch)) continue;
+    persist([&] {
+      link_.bar(job, done.worker, findings_.wrong.at(done.worker));
+      return true;
+    });
   }
-  tell_status(
-      "part " + std::to_string(part) + " of job " + std::to_string(job) +
-      " has failed on the grid, and is computed here: " + one_line(failure, kLongestReason));
 }
 
-// Without `take`, it is a job that trains.
-rounds::JobStatus Grid::follow(std::int64_t job, const Take& take) {
+bool Grid::is_beyond_workers(const rounds::JobStatus& status) {
+  if (!status.stopped || !status.reason.starts_with(rounds::kNobodyCan)) return false;
+  tell_status("job " + std::to_string(status.job) + " was stopped " +
+              one_line(status.reason, kLongestReason) + "; this machine computes the rest");
+  computes_here_ = true;
+  return true;
+}
+
+// Without `deliveries`, it is a job that trains.
+rounds::JobStatus Grid::follow(std::int64_t job, Deliveries* deliveries) {
+  const bool computes = deliveries != nullptr;
   std::optional<Progress> progress;
-  std::set<std::int64_t> fetched;
   std::int64_t shown = 0;
   bool had_worker = true;
   for (JobNews news(JobNews::Rounds::unsaid);;) {
@@ -216,18 +227,14 @@ rounds::JobStatus Grid::follow(std::int64_t job, const Take& take) {
       tell_status(name + " waits, because no worker is connected to " + address());
 
     const rounds::RoundTotals totals = totals_of(status);
-    const std::int64_t done = take ? totals.taken : totals.closed;
+    const std::int64_t done = computes ? totals.taken : totals.closed;
     if (!progress) {
       shown = done;  // by an earlier command, which must not count for the rate
-      progress.emplace(name,
-                       static_cast<std::uint64_t>((take ? status.nodes : status.rounds) - done),
-                       take ? "parts" : "rounds");
+      progress.emplace(computes ? name : "training",
+                       static_cast<std::uint64_t>((computes ? status.nodes : status.rounds) - done),
+                       computes ? "parts" : "rounds");
     }
-    if (take && done > std::ssize(fetched)) {
-      for (const std::int64_t part : persist([&] { return link_.computed_parts(job); })) {
-        if (fetched.insert(part).second) hand_over(job, part, take);
-      }
-    }
+    if (computes && done > static_cast<std::int64_t>(deliveries->size())) collect(job, *deliveries);
     progress->add(static_cast<std::uint64_t>(std::max<std::int64_t>(0, done - shown)));
     shown = std::max(shown, done);
     if (status.state == "finished") return status;
@@ -235,18 +242,21 @@ rounds::JobStatus Grid::follow(std::int64_t job, const Take& take) {
   }
 }
 
-bool Grid::rejoin(const std::string& name, const Take& take) {
+bool Grid::rejoin(const std::string& name, const PartTaker& taker) {
   const std::optional<Json> job = persist([&] { return job_named(name); });
   if (!job || job->at("state") == "awaiting_weights" || job->at("job") == computed_.value_or(0))
     return false;
   running_ = job->at("job").get<std::int64_t>();
-  const rounds::JobStatus status = follow(*running_, take);
+  Deliveries deliveries(*running_, taker, findings_);
+  const rounds::JobStatus status = follow(*running_, &deliveries);
+  deliveries.finish();
   if (const auto last = std::exchange(computed_, std::exchange(running_, {}))) remove(*last);
-  if (job->at("stopped") != true) require_not_stopped(status);
+  if (job->at("stopped") != true && !is_beyond_workers(status)) require_not_stopped(status);
   return !status.stopped;
 }
 
-void Grid::compute(const GridData& data, const GridWork& work, const Take& take) {
+bool Grid::compute(const GridData& data, const GridWork& work, const PartTaker& taker) {
+  if (computes_here_) return false;
   constexpr double kPatience = 3, kShortestDeadline = 15;
   rounds::JobSpec job;
   job.name = work.name;
@@ -258,10 +268,15 @@ void Grid::compute(const GridData& data, const GridWork& work, const Take& take)
   job.rule = rounds::complete({});
   job.compute = work.compute;
   job.continued = true;
-  const rounds::JobStatus status =
-      follow(submit(data, job, work.weights.empty() ? stand_in_for_weights() : work.weights), take);
+  const std::int64_t number =
+      submit(data, job, work.weights.empty() ? stand_in_for_weights() : work.weights);
+  Deliveries deliveries(number, taker, findings_);
+  const rounds::JobStatus status = follow(number, &deliveries);
+  const std::size_t dropped = deliveries.finish();
   computed_ = std::exchange(running_, {});
+  if (is_beyond_workers(status)) return false;
   require_not_stopped(status);
+  return dropped > 0;
 }
 
 std::string Grid::train(const GridData& data, const rounds::JobSpec& job,
@@ -273,7 +288,7 @@ std::string Grid::train(const GridData& data, const rounds::JobSpec& job,
   } else {
     submit(data, job, weights);
   }
-  const rounds::JobStatus status = follow(running_.value(), {});
+  const rounds::JobStatus status = follow(running_.value(), nullptr);
   trained_ = std::exchange(running_, {});
   require_not_stopped(status);
   return persist([&] { return link_.weights(status.weights); });

@@ -13,8 +13,10 @@
 #include <string>
 
 #include "libfrag/http/invitation.h"
+#include "libfrag/settings/train_spec.h"
 #include "trainer/distributed/client/aggregator_link.h"
 #include "trainer/distributed/worker/computed_part.h"
+#include "trainer/grid/deliveries.h"
 #include "trainer/grid/grid_data.h"
 
 namespace frag::trainer {
@@ -32,12 +34,14 @@ struct GridWork {
 // Weights for workers, whose card does not tell which images they have learned from.
 std::string without_seen_images(std::string weights);
 
+// Processors round 8 and 16 bits so differently that results can hardly be checked. So a grid
+// computes features in 32 bits, unless the user names a precision.
+inline Precision precision_on_grid(Precision wanted) {
+  return wanted == Precision::automatic ? Precision::full : wanted;
+}
+
 class Grid {
  public:
-  // Errc::bad_input from it is noted, like a part that a worker could not compute; the caller must
-  // compute what is missing in the end.
-  using Take = std::function<void(const ComputedPart&)>;
-
   // Errc::refused unless it is the invitation of an owner.
   explicit Grid(const std::filesystem::path& invitation);
   // Says what remains on the grid if finish() was not called.
@@ -51,8 +55,10 @@ class Grid {
 
   // Takes the results of the job of that name that an earlier command has left, if there is one.
   // Returns whether it has come to its end.
-  bool rejoin(const std::string& name, const Take& take);
-  void compute(const GridData& data, const GridWork& work, const Take& take);
+  bool rejoin(const std::string& name, const PartTaker& taker);
+  // Returns true if parts were dropped as wrong, so that another job should compute them. If no
+  // worker can do the job, it says so, and this and all later calls leave the work to the caller.
+  bool compute(const GridData& data, const GridWork& work, const PartTaker& taker);
   // Follows the job of that name, or else submits it. Returns its last version.
   std::string train(const GridData& data, const rounds::JobSpec& job, const std::string& weights);
 
@@ -64,8 +70,9 @@ class Grid {
   void remove(std::int64_t job);
   void host(const GridData& data);
   std::int64_t submit(const GridData& data, rounds::JobSpec job, const std::string& weights);
-  rounds::JobStatus follow(std::int64_t job, const Take& take);
-  void hand_over(std::int64_t job, std::int64_t part, const Take& take);
+  rounds::JobStatus follow(std::int64_t job, Deliveries* deliveries);
+  void collect(std::int64_t job, Deliveries& deliveries);
+  bool is_beyond_workers(const rounds::JobStatus& status);
   template <class Ask>
   auto persist(const Ask& ask);
 
@@ -75,6 +82,8 @@ class Grid {
   std::optional<std::int64_t> computed_;  // its workers wait for the next job until it is removed
   std::optional<std::int64_t> running_, trained_;
   std::map<std::string, std::filesystem::path> hosted_;  // the dataset of each copy, by id
+  WorkerFindings findings_;
+  bool computes_here_ = false;
 };
 
 }  // namespace frag::trainer

@@ -26,7 +26,8 @@ class GridData {
            const std::vector<std::string>& splits);
 
   // What the workers see, and the numbers there of a source and a fragment of the original.
-  const Catalog& catalog() const { return copy_ ? copy_->catalog() : original_.catalog(); }
+  const SourceStore& store() const { return copy_ ? *copy_ : original_; }
+  const Catalog& catalog() const { return store().catalog(); }
   std::uint32_t source(std::uint32_t original) const;
   FragmentId fragment(FragmentId original) const;
 

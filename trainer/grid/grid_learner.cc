@@ -21,16 +21,20 @@ Classifier& GridLearner::classifier_for(const PartInput& input,
   classifier_.reset();
   Classifier made = classifier_of(model_card_from_json(input.weights.layout.card, what),
                                   input.weights, what, input.module);
-  made.pack(precision);
+  packed_in_ = made.pack(precision);
   made_from_ = {input.digest, precision};
   return classifier_.emplace(std::move(made));
 }
 
 ComputedPart GridLearner::compute(const std::string& kind, const PartInput& input) {
-  if (kind == kFeatureParts) return compute_features(classifier_for(input, {}).network, input);
-  if (kind == kViewedParts)
-    return compute_viewings(classifier_for(input, viewing_options(input.common).precision), input);
-  return kind == kFitParts ? compute_fit(input) : Learner::compute(kind, input);
+  if (kind == kFitParts) return compute_fit(input);
+  if (kind != kFeatureParts && kind != kViewedParts) return Learner::compute(kind, input);
+  ComputedPart part =
+      kind == kFeatureParts
+          ? compute_features(classifier_for(input, {}).network, input)
+          : compute_viewings(classifier_for(input, viewing_options(input.common).precision), input);
+  part.head["precision"] = name_of(packed_in_);
+  return part;
 }
 
 }  // namespace frag::trainer

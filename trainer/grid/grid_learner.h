@@ -24,6 +24,7 @@ class GridLearner : public NetworkLearner {
   // That of the last part, with the digest of its weights and its precision.
   std::optional<Classifier> classifier_;
   std::pair<std::string, std::optional<Precision>> made_from_;
+  Precision packed_in_ = Precision::full;
 };
 
 }  // namespace frag::trainer

@@ -21,14 +21,16 @@ inline double seconds_of_operations(double multiply_adds) {
 // wait long for the last one.
 inline constexpr double kSecondsOfPart = 6;
 
-// Where each part ends in a list of things that take these times. Each worker gets several parts.
-inline std::vector<std::size_t> ends_of_parts(std::span<const double> seconds,
-                                              std::int64_t workers) {
+// Where each part ends in a list of things that take these times. Each worker gets several parts,
+// unless that would make more than `most`.
+inline std::vector<std::size_t> ends_of_parts(std::span<const double> seconds, std::int64_t workers,
+                                              std::size_t most = 2000) {
   constexpr double kPartsOfWorker = 4, kMostParts = 2000;
   double all = 0;
   for (const double one : seconds) all += one;
-  const double parts = std::min(
-      kMostParts, std::max(kPartsOfWorker * static_cast<double>(workers), all / kSecondsOfPart));
+  const double parts =
+      std::min(std::clamp(static_cast<double>(most), 1.0, kMostParts),
+               std::max(kPartsOfWorker * static_cast<double>(workers), all / kSecondsOfPart));
   std::vector<std::size_t> ends;
   double sum = 0;
   for (std::size_t i = 0; i < seconds.size(); ++i) {

@@ -127,7 +127,10 @@ GridViewings::GridViewings(Grid& grid, const GridData& data, const Classifier& c
     ++parts_;
   };
   const GridWork work = work_of_viewings(data.catalog(), classifier, options, grid.workers());
-  if (!grid.rejoin(work.name, keep)) grid.compute(data, work, keep);
+  const Precision precision = options.precision.value_or(classifier.card().precision);
+  const PartTaker taker{.take = keep,
+                        .precision = precision == Precision::int8 ? name_of(precision) : ""};
+  if (!grid.rejoin(work.name, taker)) grid.compute(data, work, taker);
 }
 
 std::optional<Viewed> GridViewings::of(const Picture& picture) {

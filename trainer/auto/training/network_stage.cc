@@ -218,14 +218,15 @@ void NetworkStage::tell_times(const rounds::JobSpec& job, std::int64_t input) co
     return "about " +
            format_seconds(seconds < 60 ? std::ceil(seconds) : 60 * std::round(seconds / 60));
   };
-  expect_phase("training", task_.grid == nullptr ? here - unshared : 0);
+  double of_rounds = here - unshared;
   std::string text = "tuning takes " + about(here) + " on two cores";
   if (task_.grid != nullptr) {
     const std::int64_t workers = task_.grid->workers();
-    const auto busy = static_cast<double>(std::min(workers, job.nodes));
-    text += ", and " + about(unshared + (here - unshared) * 2 / busy) + " with the " +
+    of_rounds *= 2 / static_cast<double>(std::min(workers, job.nodes));
+    text += ", and " + about(unshared + of_rounds) + " with the " +
             count_of(static_cast<std::uint64_t>(workers), "worker") + " present, at one core each";
   }
+  expect_phase("training", of_rounds);
   tell_status(text);
 }
 

@@ -26,7 +26,7 @@ ModelCard card_for(const Encoder& encoder, Access& access);
 
 // Gets the fragments whose features are missing, and may have others compute some of them first.
 using EmbedElsewhere =
-    std::function<void(const Network&, FeatureKeeper&, const std::vector<FragmentId>&)>;
+    std::function<void(Network&, FeatureKeeper&, const std::vector<FragmentId>&)>;
 
 // Keeps its results every few seconds, and when it is stopped. Errors of Encoder, Selection,
 // Access::read and FeatureStore.

@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/grid/deliveries.h"
+
+#include <utility>
+
+#include "libfrag/base/events.h"
+#include "libfrag/base/unicode.h"
+
+namespace frag::trainer {
+namespace {
+
+constexpr std::size_t kLongestRemark = 400;
+
+std::string sender_of(const DonePart& done) {
+  return done.worker.empty() ? "a worker" : "the worker " + one_line(done.worker, kLongestRemark);
+}
+
+}  // namespace
+
+void Deliveries::attempt(const DonePart& done, const std::function<void()>& work) const {
+  try {
+    work();
+  } catch (const Error& error) {
+    if (error.code() != Errc::bad_input) throw;
+    tell_status("part " + std::to_string(done.part) + " of job " + std::to_string(job_) +
+                " has failed on the grid, and is computed here: " + sender_of(done) + ": " +
+                one_line(error.what(), kLongestRemark));
+  }
+}
+
+// Workers of 0.4.0 do not state their precision. They have 32 bits if they are asked for them.
+void Deliveries::note_precision(const DonePart& done, const ComputedPart& part) {
+  const auto stated = json_get_or<std::string>(part.head, "precision", "", "its result");
+  const std::string& wanted = taker_.precision;
+  if (wanted.empty() || stated == wanted || (stated.empty() && wanted == "full") ||
+      !findings_.of_other_precision.insert(done.worker).second)
+    return;
+  tell_warning(sender_of(done) +
+               (stated.empty() ? " does not say whether it computes in the precision " + wanted
+                               : " computes in the precision " + one_line(stated, kLongestRemark) +
+                                     " instead of " + wanted) +
+               ", so the results may be a mix of both; --precision full avoids that");
+}
+
+void Deliveries::judge(const DonePart& done, ComputedPart part) {
+  if (!part.failure().empty()) throw Error(Errc::bad_input, part.failure());
+  note_precision(done, part);
+  if (!taker_.check) return taker_.take(part);
+  const std::string why = taker_.check(part);
+  if (why.empty()) return held_.push_back({done, std::move(part)});
+  ++dropped_;
+  if (!done.worker.empty()) findings_.wrong.emplace(done.worker, why);
+  tell_warning(sender_of(done) + " computes wrong numbers: " + why +
+               (done.worker.empty() ? ". That part is computed again"
+                                    : ". It gets no more of this work, and its parts of job " +
+                                          std::to_string(job_) + " are computed again") +
+               ". Ask the operator to test that machine");
+}
+
+bool Deliveries::add(const DonePart& done, const std::function<std::string()>& fetch) {
+  if (!seen_.insert(done.part).second) return false;
+  if (findings_.wrong.contains(done.worker)) {
+    ++dropped_;
+  } else {
+    std::string file = fetch();
+    attempt(done, [&] { judge(done, read_part(std::move(file))); });
+  }
+  return findings_.wrong.contains(done.worker);
+}
+
+std::size_t Deliveries::finish() {
+  for (const Held& one : std::exchange(held_, {})) {
+    if (findings_.wrong.contains(one.done.worker)) {
+      ++dropped_;
+    } else {
+      attempt(one.done, [&] { taker_.take(one.part); });
+    }
+  }
+  return dropped_;
+}
+
+}  // namespace frag::trainer
