@@ -14,8 +14,9 @@ namespace {
 
 // Time for a cut upload to end and to save its part.
 constexpr std::chrono::seconds kCutTimeout{1};
-// How long an upload waits for a slot while others keep ending.
-constexpr std::chrono::seconds kLongestQueueing{5};
+// How long an upload waits for a slot while others keep ending, and while none does. Clients give
+// up a silent connection after 30 s.
+constexpr std::chrono::seconds kLongestQueueing{20}, kLongestStandstill{3};
 
 }  // namespace
 
@@ -30,21 +31,32 @@ std::unique_ptr<UploadSlots::Slot> UploadSlots::enter(const std::string& name,
   std::unique_lock lock(mutex_);
   cut_sender_of(name);
   if (receives(name)) ended_.wait_for(lock, kCutTimeout, [&] { return !receives(name); });
-  // Those that are being checked end within moments, and a refused result might be late next time.
-  if (is_full() && (cut_slowest() || std::ranges::any_of(senders_, &Sender::complete))) {
-    const Clock::time_point began = Clock::now();
-    const auto until = [&] {
-      return std::min(began + kLongestQueueing, std::max(began, last_left_) + kCutTimeout);
-    };
-    while (is_full() && Clock::now() < until()) freed_.wait_until(lock, until());
-  }
-  if (is_full()) {
+  if (!await_turn(lock)) {
     throw http::try_later(
         std::to_string(senders_.size()) + " uploads are in progress, the maximum; try again later",
         2);
   }
   senders_.push_back({name, std::move(cut), Clock::now()});
   return std::make_unique<Slot>(*this, std::prev(senders_.end()));
+}
+
+// Uploads that are being checked end within moments, and a refused result might be late next time.
+bool UploadSlots::await_turn(std::unique_lock<std::mutex>& lock) {
+  if (!is_full() && queue_.empty()) return true;
+  const bool will_free =
+      (is_full() && cut_slowest()) || std::ranges::any_of(senders_, &Sender::complete);
+  if (!will_free && queue_.empty()) return false;
+  const auto own = queue_.emplace(queue_.end());
+  const Clock::time_point began = Clock::now();
+  const auto until = [&] {
+    return std::min(began + kLongestQueueing, std::max(began, last_left_) + kLongestStandstill);
+  };
+  const auto has_turn = [&] { return !is_full() && own == queue_.begin(); };
+  while (!has_turn() && Clock::now() < until()) own->wait_until(lock, until());
+  const bool is_admitted = has_turn();
+  queue_.erase(own);
+  if (!queue_.empty()) queue_.front().notify_one();
+  return is_admitted;
 }
 
 void UploadSlots::Slot::mark_progress() const {
@@ -67,7 +79,7 @@ void UploadSlots::leave(Senders::iterator sender) {
   senders_.erase(sender);
   last_left_ = Clock::now();
   ended_.notify_all();
-  freed_.notify_one();
+  if (!queue_.empty()) queue_.front().notify_one();
 }
 
 bool UploadSlots::receives(const std::string& name) const {

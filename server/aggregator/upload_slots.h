@@ -81,8 +81,9 @@ class UploadSlots {
       : directory_(directory), disk_(disk), limits_(limits) {}
 
   // Takes a slot for the upload `name`; calling `cut` ends this upload. Cuts an upload in progress
-  // with the same name and, if all slots are in use, a slow one, and briefly waits for them to end.
-  // HttpError 503 with Retry-After if there is still no free slot, 507 if the disk is full.
+  // with the same name and, if all slots are in use, a slow one, and waits for its turn as long as
+  // slots become free. HttpError 503 with Retry-After if there is still no free slot, 507 if the
+  // disk is full.
   std::unique_ptr<Slot> enter(const std::string& name, std::function<void()> cut);
 
   // Starts a new file.
@@ -100,6 +101,8 @@ class UploadSlots {
   using Parts = std::map<std::string, Part>;
 
   bool is_full() const { return senders_.size() >= static_cast<std::size_t>(limits_.at_once); }
+  // False if no slot has become free for the caller.
+  bool await_turn(std::unique_lock<std::mutex>& lock);
   bool receives(const std::string& name) const;
   void cut_sender_of(const std::string& name);
   bool cut_slowest();
@@ -114,7 +117,7 @@ class UploadSlots {
 
   std::mutex mutex_;  // guards all below
   std::condition_variable ended_;
-  std::condition_variable freed_;  // wakes one, since hundreds may wait for a slot
+  std::list<std::condition_variable> queue_;  // of those that wait for a slot, in their order
   Clock::time_point last_left_{};
   Senders senders_;
   Parts parts_;
