@@ -20,6 +20,7 @@ struct TokenArguments {
   std::string name;
   std::string roles = "worker";
   bool json = false;
+  bool renew = false;
 };
 
 constexpr const char* kTokensRequired =
@@ -55,9 +56,11 @@ void add_add(cli::Command& program, const Shared& arguments) {
               "Roles, separated by commas: worker, evaluate, submit, read, site, operate; all but "
               "site may read")
       .value_name("ROLES");
+  command.flag("--renew", arguments->renew,
+               "Replace the token of that name; the jobs of its owner continue");
   command.action([arguments] {
-    const std::string token =
-        add_token(file_of(*arguments), arguments->name, roles_from_text(arguments->roles));
+    const std::string token = (arguments->renew ? renew_token : add_token)(
+        file_of(*arguments), arguments->name, roles_from_text(arguments->roles));
     if (std::printf("%s\n", token.c_str()) > 0 && std::fflush(stdout) == 0) return;
     revoke_token(file_of(*arguments), arguments->name);
     throw Error(Errc::io,
@@ -90,7 +93,7 @@ void add_list(cli::Command& program, const Shared& arguments) {
       if (controls_unqueued_jobs(token) && (token.roles & kOperate) == 0)
         tell_note(token.name +
                   " is from an earlier release, and may also stop other owners' jobs outside the "
-                  "queue; replace it to end that");
+                  "queue; add or invite it with --renew to end that");
     }
   });
 }

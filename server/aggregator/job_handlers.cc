@@ -67,7 +67,9 @@ void Service::require_job(const Request& request, std::int64_t job, Right right)
   if (identity && job > coordinator_.numbers().submitted) refuse_lost_job();
   const rounds::JobRecord& record = coordinator_.job(job);
   if (identity && *identity != record.identity) refuse_lost_job();
-  require_right(right, authorizer_.behind(request), record);
+  const std::optional<Token> token = authorizer_.behind(request);
+  if (!token && !authorizer_.open()) throw HttpError(401, "this token was revoked just now");
+  require_right(right, token, record);
 }
 
 std::int64_t Service::job_for(const Request& request, Right right) {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Counts what each owner keeps here, and holds it to the quota: copies of datasets, and the weights
-// and results of jobs. A job that computes counts with the most that its parts may take until it
-// ends.
+// and results of jobs. Until a job ends, it counts with at least the room for which it was
+// admitted, so that later requests cannot take that away.
 #include <algorithm>
 
 #include "libfrag/base/text.h"
@@ -18,10 +18,20 @@ std::uint64_t bytes_to_compute(const rounds::JobSpec& spec) {
   return spec.compute ? spec.compute->result_bytes * spec.compute->parts.size() : 0;
 }
 
-// Of the versions that the job keeps for certain. Its results may be far smaller than a version.
-std::uint64_t bytes_of_versions(const rounds::JobSpec& spec, std::uint64_t first) {
-  const std::int64_t later = std::clamp<std::int64_t>(spec.keep_weights, 1, spec.rounds);
-  return first * static_cast<std::uint64_t>(spec.compute ? 1 : 1 + later);
+// What the job will keep for certain, if its first weights have that many bytes. Results with dgc
+// or adapters are far smaller than a version.
+std::uint64_t bytes_to_keep(const rounds::JobSpec& spec, std::uint64_t first) {
+  if (spec.compute) return first + bytes_to_compute(spec);
+  const auto kept = [&](std::int64_t rounds) {
+    return static_cast<double>(std::clamp<std::int64_t>(rounds, 1, spec.rounds));
+  };
+  const rounds::Wire wire = spec.compression.wire;
+  const double of_result = spec.local.adapters > 0 || wire == rounds::Wire::dgc ? 0
+                           : wire == rounds::Wire::fp16                         ? 0.5
+                                                                                : 1;
+  const double files = 1 + kept(spec.keep_weights) +
+                       kept(spec.keep) * static_cast<double>(spec.needed()) * of_result;
+  return static_cast<std::uint64_t>(std::min(files * static_cast<double>(first), 1e15));
 }
 
 }  // namespace
@@ -35,10 +45,12 @@ std::map<std::string, std::uint64_t> Service::bytes_of_owners() const {
   std::map<std::string, std::uint64_t> used = hosted_.bytes_by_owner();
   for (const std::int64_t number : coordinator_.numbers().kept) {
     const rounds::JobRecord& job = coordinator_.job(number);
-    const bool has_ended = job.state == rounds::JobState::finished;
-    used[job.owner] +=
-        weights_of_jobs[number] +
-        std::max(stored.results_of_jobs[number], has_ended ? 0 : bytes_to_compute(job.spec));
+    const auto newest = coordinator_.weights(job.weights);
+    const std::uint64_t admitted =
+        job.state == rounds::JobState::finished
+            ? 0
+            : bytes_to_keep(job.spec, newest ? newest->bytes : job.first_bytes);
+    used[job.owner] += std::max(weights_of_jobs[number] + stored.results_of_jobs[number], admitted);
   }
   return used;
 }
@@ -66,8 +78,7 @@ void Service::require_room(const rounds::JobSpec& spec, const rounds::Submitter&
     throw http::HttpError(409, "you have no complete copy of this dataset here; send it first");
   if (!by.invited && !spec.compute) return;
   try {
-    require_quota(quota_of(spec), bytes_of_owner(by.name),
-                  bytes_to_compute(spec) + bytes_of_versions(spec, bytes));
+    require_quota(quota_of(spec), bytes_of_owner(by.name), bytes_to_keep(spec, bytes));
   } catch (const http::HttpError&) {
     if (spec.hosted && jobs_on(copy).empty()) hosted_.remove(copy);
     throw;
@@ -79,7 +90,7 @@ void Service::require_room_for_weights(std::int64_t number, std::uint64_t bytes)
   if (!is_of_invited_owner(job) || job.state != rounds::JobState::awaiting_weights) return;
   try {
     require_quota(quota_of(job.spec), bytes_of_owner(job.owner),
-                  bytes_of_versions(job.spec, bytes));
+                  bytes_to_keep(job.spec, bytes) - bytes_to_keep(job.spec, 0));
   } catch (const http::HttpError& error) {
     stop_now(number, error.what());
     forget_job(number);

@@ -24,6 +24,11 @@ def check_quota(grid):
     assert status == 413 and b"quota" in text, text
     assert not grid.call("read", "GET", "/v1/jobs")["jobs"] and not files_of_owners(grid)
 
+    number = grid.start(rounds=9)
+    assert grid.call("anna", "GET", "/v1/owner")["used"] == (1 + 5 + 2) * len(WEIGHTS)
+    grid.call("anna", "POST", f"/v1/jobs/{number}/stop", {})
+    grid.call("anna", "DELETE", f"/v1/jobs/{number}")
+
     number = grid.start(rounds=10**6, keep=0, keep_weights=0)
     session = grid.join()
     while task := grid.task(session):
@@ -43,6 +48,7 @@ def check_revoked_owner(grid):
     grid.await_state(numbers[0], "open")
     queue = grid.call("read", "GET", "/v1/grid")["queue"]
     assert [one["job"] for one in queue] == [numbers[0], numbers[2], numbers[1]]
+    grid.tokens["ben"] = grid.token("add", "ben", "--role", "submit", "--renew").strip()
     grid.token("revoke", "anna")
     grid.await_state(numbers[2], "open")
     for number in numbers[:2]:
