@@ -169,6 +169,11 @@ const Chooser::Tried& Chooser::attention() {
 // By ridge regression on the usual scales together. With a shortcut, the first of them often
 // answers alone, so its own loss counts as much.
 DepthRange Chooser::choose_depths(const std::vector<Member>& members) {
+  const auto is_given = [&](const Member& one) {
+    return set_.roles[one.scale] == ScaleRole::given;
+  };
+  const bool may_cut_short =
+      set_.may_cut_short && std::none_of(members.begin() + 1, members.end(), is_given);
   const auto loss_of = [&](DepthRange depths) {
     Heads heads;
     for (Member member : members) {
@@ -176,7 +181,7 @@ DepthRange Chooser::choose_depths(const std::vector<Member>& members) {
       if (is_usual(member)) heads.push_back(&quick_ridge(member));
     }
     const double together = summed_loss(joined(heads));
-    return set_.may_cut_short ? (together + summed_loss(joined({heads.front()}))) / 2 : together;
+    return may_cut_short ? (together + summed_loss(joined({heads.front()}))) / 2 : together;
   };
   const std::vector<DepthRange> ranges = depths_to_try(set_);
   DepthRange best = ranges.front();
