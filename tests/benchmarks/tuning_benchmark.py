@@ -8,6 +8,7 @@ Each PROGRAM is the tuning_benchmark of a build. All are measured in turn; a row
 """
 
 import argparse
+import os
 import statistics
 import subprocess
 import time
@@ -17,7 +18,7 @@ from torch import nn
 from torch.nn import functional
 
 WIDTH, HEADS, PATCH, INPUT, BLOCKS, FROZEN = 384, 6, 14, 98, 12, 3
-BATCH, RANK, STEPS, TURNS = 16, 8, 5, 5
+BATCH, RANK, STEPS, TURNS = 16, 8, 5, 9
 
 
 class Linear(nn.Linear):
@@ -98,7 +99,8 @@ def main():
 
     def ours(program):
         command = [program, str(options.threads), str(STEPS)]
-        return float(subprocess.check_output(command).split()[0])
+        as_fragtrain = os.environ | {"OMP_WAIT_POLICY": "passive"}
+        return float(subprocess.check_output(command, env=as_fragtrain).split()[0])
 
     turns = [[peer(), *map(ours, options.programs)] for _ in range(TURNS)]
     for i, name in enumerate([f"PyTorch {torch.__version__}", *options.programs]):

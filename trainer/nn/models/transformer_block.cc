@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "trainer/nn/models/transformer_block.h"
 
+#include <ATen/Context.h>
 #include <ATen/Functions.h>
 #include <c10/core/GradMode.h>
 #include <c10/core/impl/LocalDispatchKeySet.h>
@@ -11,6 +12,7 @@
 #include <utility>
 
 #include "trainer/nn/kernels/adapted.h"
+#include "trainer/nn/kernels/learning_attention.h"
 #include "trainer/nn/kernels/tokens.h"
 #include "trainer/nn/models/script_body.h"
 
@@ -211,8 +213,9 @@ at::Tensor TransformerBlock::forward(const at::Tensor& x) {
 at::Tensor TransformerBlock::tune(const at::Tensor& x) {
   const Weighted &qkv = attention_->first, &proj = attention_->second, &fc1 = mlp_->first,
                  &fc2 = mlp_->second;
-  const at::Tensor mixed =
-      attention_->between->forward(adapted_->qkv(normalised(x), qkv.down, qkv.up));
+  const at::Tensor parts = adapted_->qkv(normalised(x), qkv.down, qkv.up);
+  const at::Tensor mixed = at::hasMKL() ? attention_->between->forward(parts)
+                                        : kernels::learning_attention(parts, shape_.heads);
   const at::Tensor y = adapted_->proj(mixed, proj.down, scale1_->after_adapter(proj), x);
   const at::Tensor hidden =
       mlp_->between->forward(adapted_->fc1(norm2_->forward(y), fc1.down, fc1.up));
