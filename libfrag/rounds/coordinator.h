@@ -152,8 +152,9 @@ class Coordinator {
   // The worker of that name gets no further task of the job, until the aggregator restarts.
   void bar(std::int64_t job, const std::string& name, const std::string& why);
   // Why the job that runs should be stopped; empty if it should not. That is so if no worker could
-  // do it for its deadline_s and lease_s, or its first weights have not come. A job that trains
-  // keeps its turn unless a queued one might run instead. Call it about once a second.
+  // do it for its lease_s, or its first weights have not come. A job that trains also has its
+  // deadline_s, and keeps its turn unless a queued one might run instead. Call it about once a
+  // second.
   std::string reason_to_make_way();
 
   void describe(std::int64_t worker, const Machine& machine);
@@ -282,8 +283,8 @@ class Coordinator {
   Leases leases_{state_};
   Membership membership_{state_};
   Measurements measurements_{state_};
-  Failures failures_{state_, leases_, membership_};
   Roster roster_{state_, membership_};
+  Failures failures_{state_, leases_, membership_, roster_};
   UsualNorm usual_norm_{state_, store_};
   Screening screening_{state_, store_};
   Traffic traffic_;  // since the last round was closed

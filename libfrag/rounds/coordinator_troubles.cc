@@ -65,7 +65,9 @@ std::string Coordinator::reason_to_make_way() {
   if (!blocked_) blocked_ = now;
   // The owner of a computation can do it without the grid, and so loses nothing.
   const bool helps = job->spec.compute || (found->is_of_job && !queue().empty());
-  return helps && now - *blocked_ >= patience ? kNobodyCan + found->why : "";
+  return helps && now - *blocked_ >= (job->spec.compute ? millis(job->spec.lease_s) : patience)
+             ? kNobodyCan + found->why
+             : "";
 }
 
 void Coordinator::describe(std::int64_t worker, const Machine& machine) {

@@ -4,7 +4,8 @@
 //
 // Invariants: a failure counts until a result of that worker is accepted, or a later task of it has
 // lasted clearly longer than the one that failed. A bar lasts as long as its job. A job is never
-// called impossible while a worker that suits it is here without a failure.
+// called impossible while a worker that suits it is here without a failure or tries for the second
+// time, while one that has delivered results for it only rests, or while more rest than fail.
 //
 // Nothing is stored: after a restart, workers fail and report again. One thread at a time.
 #pragma once
@@ -17,6 +18,7 @@
 
 #include "libfrag/rounds/coordination/leases.h"
 #include "libfrag/rounds/coordination/membership.h"
+#include "libfrag/rounds/coordination/roster.h"
 #include "libfrag/rounds/state.h"
 
 namespace frag::rounds {
@@ -33,6 +35,7 @@ struct Failure {
   std::string why;
   Millis when = 0;
   Millis took = 0;  // from the beginning of its task
+  bool is_repeated = false;
 };
 
 // What keeps all workers from a job.
@@ -47,8 +50,9 @@ class Failures {
   static constexpr Millis kRetryWithin = 120'000;
 
   // The arguments must outlive this object.
-  Failures(const State& state, const Leases& leases, const Membership& membership)
-      : state_(state), leases_(leases), membership_(membership) {}
+  Failures(const State& state, const Leases& leases, const Membership& membership,
+           const Roster& roster)
+      : state_(state), leases_(leases), membership_(membership), roster_(roster) {}
 
   // Whether note() would tell users something new.
   bool is_news(std::int64_t job, const std::string& worker, const Failure& failure) const;
@@ -65,10 +69,12 @@ class Failures {
 
  private:
   const Failure* noted(std::int64_t job, const std::string& worker) const;
+  std::int64_t untried_and_resting(std::int64_t job, Millis now) const;
 
   const State& state_;
   const Leases& leases_;
   const Membership& membership_;
+  const Roster& roster_;
   std::map<std::pair<std::int64_t, std::string>, Failure> failures_;  // by job and worker's name
 };
 

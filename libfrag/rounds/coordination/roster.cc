@@ -41,6 +41,14 @@ void Roster::note_speed(const std::string& name, double speed, Millis now) {
   entry_of(name, now).speed = speed;
 }
 
+bool Roster::rests(const WorkerRecord& worker, Millis now) const {
+  const auto found = entries_.find(worker.name);
+  if (found == entries_.end()) return false;
+  const Entry& entry = found->second;
+  return entry.absence && !entry.absence->is_failure && now - entry.absent < kAbsenceLasts &&
+         entry.absent >= membership_.last_heard(worker.id).value_or(0);
+}
+
 std::vector<GridWorker> Roster::list(
     Millis now, const std::function<void(const WorkerRecord&, GridWorker&)>& at_work) const {
   std::set<std::string> names;

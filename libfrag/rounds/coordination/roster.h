@@ -39,6 +39,9 @@ class Roster {
   void note_absence(const std::string& name, Absence absence, Millis now);
   void note_speed(const std::string& name, double speed, Millis now);
 
+  // Whether it has lately said that it rests.
+  bool rests(const WorkerRecord& worker, Millis now) const;
+
   // In the order of their names. `at_work` sets the state and the reason of one that is here.
   std::vector<GridWorker> list(
       Millis now, const std::function<void(const WorkerRecord&, GridWorker&)>& at_work) const;

@@ -74,6 +74,45 @@ TEST_CASE("a job keeps its turn if its worker recovers, however long the task th
   CHECK(grid.coordinator->status(1).workers.front().failure.empty());
 }
 
+TEST_CASE("a job keeps its turn while a worker that has delivered results for it rests") {
+  const bool has_delivered = GENERATE(false, true);
+  TroubledGrid grid;
+  grid.queue_another();
+  const std::int64_t night = grid.worker("night");
+  if (has_delivered) grid.send(night, grid.ask(night));
+  const std::string why = grid.way_made([&] {
+    grid.coordinator->note_absence("night", {}, {"it is day"});
+    grid.fail("desk");
+  });
+  CHECK(why.empty() == has_delivered);
+}
+
+TEST_CASE("a job keeps its turn while more workers rest than fail") {
+  const int resting = GENERATE(1, 2);
+  TroubledGrid grid;
+  grid.queue_another();
+  const std::string why = grid.way_made([&] {
+    for (int i = 0; i < resting; ++i)
+      grid.coordinator->note_absence("night" + std::to_string(i), {}, {"it is day"});
+    grid.fail("desk");
+  });
+  CHECK(why.empty() == (resting == 2));
+}
+
+TEST_CASE("a worker that fails late in its task may try once more") {
+  const int failures = GENERATE(1, 2);
+  TroubledGrid grid;
+  grid.queue_another();
+  const std::int64_t desk = grid.worker("desk");
+  for (int i = 0; i < failures; ++i) {
+    const std::string task = grid.ask(desk);
+    grid.wait(8);
+    grid.coordinator->give_up(desk, task, "no memory", FailureKind::of_job);
+  }
+  const std::string task = grid.ask(desk);
+  CHECK(grid.way_made([&] { grid.coordinator->heartbeat(desk, task); }).empty() == (failures == 1));
+}
+
 TEST_CASE("a job keeps its turn while there are no workers, but not without its weights") {
   TroubledGrid grid;
   grid.queue_another();
