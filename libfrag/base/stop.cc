@@ -25,7 +25,8 @@ void on_signal(int signal) {
   g_stop.store(true);
   const std::uint64_t one = 1;
   [[maybe_unused]] const auto written = ::write(g_event, &one, sizeof one);
-  std::signal(signal, SIG_DFL);
+  // A terminal that closes sends SIGHUP twice, through its shell and through the kernel.
+  if (signal != SIGHUP) std::signal(signal, SIG_DFL);
   errno = saved;
 }
 

@@ -3,10 +3,14 @@
 #include <csignal>
 #include <cstdio>
 #include <cstdlib>
+#include <functional>
 #include <memory>
+#include <mutex>
 
 #include "libfrag/base/environment.h"
+#include "libfrag/base/events.h"
 #include "libfrag/base/processors.h"
+#include "libfrag/base/stop.h"
 #include "libfrag/base/text.h"
 #include "libfrag/fetch/private_folder.h"
 #include "trainer/commands/aggregator_access.h"
@@ -17,6 +21,7 @@
 #include "trainer/distributed/worker/worker.h"
 #include "trainer/grid/grid_learner.h"
 #include "trainer/grid/local_training/helper.h"
+#include "trainer/nn/between_batches.h"
 #include "trainer/nn/compute.h"
 #include "trainer/nn/data_parallel/group.h"
 
@@ -51,23 +56,59 @@ void open_device(WorkerArguments& arguments) {
 }
 
 // Only a new process gives all of a GPU's memory back, or can use it after a fatal error.
-void refresh_worker(bool is_damaged, std::chrono::seconds pause) {
+void refresh_worker(const Standing& standing, bool is_damaged, std::chrono::seconds pause) {
   if (!is_damaged && compute_device() == "cpu") return;
-  ::setenv("FRAG_WORKER_PAUSE", std::to_string(pause.count()).c_str(), 1);
-  start_afresh();
+  const std::string handover =
+      std::to_string(pause.count()) + "," + std::to_string(standing.yielding_threads);
+  ::setenv("FRAG_WORKER_AFRESH", handover.c_str(), 1);
+  try {
+    start_afresh();
+  } catch (const Error& error) {
+    standing.say(error.what());
+  }
+}
+
+void take_handover(Standing& standing) {
+  const std::vector<std::string> words = split_text(environment("FRAG_WORKER_AFRESH"), ',');
+  if (words.size() != 2) return;
+  const auto number = [&](std::size_t i, std::int64_t least, std::int64_t most) {
+    return std::clamp(parse_integer(words[i]).value_or(least), least, most);
+  };
+  standing.resumes = std::chrono::seconds(number(0, 1, 60));
+  standing.yielding_threads = static_cast<int>(number(1, 0, 1024));
+}
+
+// A worker that has served before must outlast a file that cannot be read for a while.
+void read_patiently(const Standing& standing, const std::function<void()>& read) {
+  while (true) {
+    try {
+      return read();
+    } catch (const Error& error) {
+      if (!standing.resumes) throw;
+      tell_status(std::string(error.what()) + "; trying again in a minute");
+      if (wait_for_stop(std::chrono::minutes(1))) throw_if_stopped();
+    }
+  }
 }
 
 // When its user logs out, the worker gives its task back and deletes its images. Not under nohup.
 void stop_at_logout() {
-  struct sigaction of_stop {
-  }, of_logout{};
+  struct sigaction of_stop {};
+  struct sigaction of_logout {};
   ::sigaction(SIGTERM, nullptr, &of_stop);
   ::sigaction(SIGHUP, nullptr, &of_logout);
   if (of_logout.sa_handler != SIG_IGN) ::sigaction(SIGHUP, &of_stop, nullptr);
 }
 
-void serve_job(WorkerArguments& arguments, Learner& learner) {
-  WorkerOptions& worker = arguments.worker;
+void serve_job(const WorkerArguments& arguments, Learner& learner) {
+  WorkerOptions worker = arguments.worker;
+  // While one thread pauses in the check, the others wait before their next batch.
+  std::mutex checking;
+  worker.check = [&] {
+    const std::lock_guard lock(checking);
+    arguments.worker.check();
+  };
+  const BetweenBatches between_batches(worker.check);
   worker.aggregator = arguments.aggregator.url;
   worker.token = arguments.aggregator.token;
   (arguments.evaluate ? run_evaluator : run_worker)(worker, learner);
@@ -85,7 +126,7 @@ void serve_jobs(WorkerArguments arguments, const std::vector<ModuleFile>& module
     worker.token = arguments.aggregator.token;
     tell_absence(worker, why, is_failure);
   };
-  standing.refresh = refresh_worker;
+  standing.refresh = std::bind_front(refresh_worker, std::cref(standing));
   stand_by(standing, [&](const std::function<void()>& check) {
     arguments.aggregator.open();
     open_device(arguments);
@@ -104,12 +145,10 @@ void read_leave(WorkerArguments& arguments) {
                 "--hours, --memory and --on-battery are for a worker that stays; add --stay");
   if (arguments.stays() && arguments.worker.wait)
     throw Error(Errc::usage, "--wait is for a worker that does not stay; add --once");
-  if (const auto pause = parse_integer(environment("FRAG_WORKER_PAUSE"));
-      pause && arguments.stays())
-    standing.resumes = std::chrono::seconds(std::clamp<std::int64_t>(*pause, 1, 60));
   if (arguments.priority.empty() ? !arguments.stays() : arguments.priority != "idle") return;
   yield_to_others();
-  standing.yielding_threads = arguments.threads > 0 ? arguments.threads : usable_processors();
+  if (standing.yielding_threads == 0)
+    standing.yielding_threads = arguments.threads > 0 ? arguments.threads : usable_processors();
 }
 
 void add_standing(cli::Command& command, WorkerArguments& arguments,
@@ -151,7 +190,8 @@ void add_standing(cli::Command& command, WorkerArguments& arguments,
 
 void run(WorkerArguments arguments) {
   remove_abandoned_folders();  // also if it rests, or cannot reach its aggregator
-  arguments.aggregator.open();
+  if (arguments.stays()) take_handover(arguments.standing);
+  read_patiently(arguments.standing, [&] { arguments.aggregator.open(); });
   read_leave(arguments);
   const std::unique_ptr<Group> group = join_group(arguments.distributed, command_as_typed());
   if (!arguments.standing.resumes) open_device(arguments);
@@ -163,7 +203,8 @@ void run(WorkerArguments arguments) {
   worker.keep = arguments.keep;
   worker.aggregator = arguments.aggregator.url;
   worker = with_defaults(worker);
-  const std::vector<ModuleFile> modules = read_modules(arguments.sources.modules);
+  std::vector<ModuleFile> modules;
+  read_patiently(arguments.standing, [&] { modules = read_modules(arguments.sources.modules); });
   if (arguments.stays()) return serve_jobs(arguments, modules);
   std::optional<Courtesy> courtesy;
   if (arguments.standing.yielding_threads > 0 && !group) {

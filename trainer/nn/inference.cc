@@ -16,6 +16,7 @@
 
 #include "libfrag/base/events.h"
 #include "libfrag/base/stop.h"
+#include "trainer/nn/between_batches.h"
 #include "trainer/nn/data_parallel/group.h"
 #include "trainer/nn/devices.h"
 #include "trainer/nn/kernels/processor.h"
@@ -32,6 +33,8 @@ constexpr std::size_t kPackedPixels = std::size_t{4} * 224 * 224;  // of a batch
 
 constexpr const char* kNotFinite =
     "the network's outputs are not finite; its weights cannot be used";
+
+std::function<void()> g_between_batches;
 
 // Packed layers are fastest if their maps stay in the cache.
 std::size_t packed_batch(std::int64_t edge) {
@@ -57,6 +60,14 @@ void pack_blocks_in_int8(models::Model& model) {
 }
 
 }  // namespace
+
+BetweenBatches::BetweenBatches(std::function<void()> check) {
+  g_between_batches = std::move(check);
+}
+
+BetweenBatches::~BetweenBatches() {
+  g_between_batches = nullptr;
+}
 
 Precision Network::pack(std::optional<Precision> precision) {
   impl_->model->eval();  // its calls may come from the threads of another network
@@ -178,6 +189,7 @@ std::vector<float> Network::Impl::rows_of(const FragmentSet& set, std::uint8_t s
   std::vector<float> all(set.size() * width);
   for (std::span<const std::uint32_t> rest = order; !rest.empty();) {
     throw_if_stopped();
+    if (g_between_batches && group == nullptr) g_between_batches();
     const std::size_t fitting = std::min(batch, rest.size());
     at::Tensor rows;
     const auto compute = [&](std::size_t size) {

@@ -8,6 +8,7 @@
 
 #include "tests/support/support.h"
 #include "tests/trainer/learning_sets.h"
+#include "trainer/nn/between_batches.h"
 #include "trainer/nn/compute.h"
 #include "trainer/nn/training/training.h"
 
@@ -58,6 +59,20 @@ bool packs_in_bfloat16(Network& network) {
 }
 
 }  // namespace
+
+TEST_CASE("a worker's check can end an inference between two batches") {
+  const FragmentSet set = test::striped_set(130, 1, 16);
+  Network network(test::striped_card(set, "mlp"), 1);
+  int calls = 0;
+  {
+    const BetweenBatches between([&] {
+      if (++calls == 2) throw Error(Errc::refused, "enough");
+    });
+    CHECK_THROWS_WITH(network.logits(set), Catch::Contains("enough"));
+  }
+  network.logits(set);
+  CHECK(calls == 2);
+}
 
 TEST_CASE("packed networks of every family compute the same logits") {
   const std::string model =

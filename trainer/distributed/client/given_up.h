@@ -3,7 +3,6 @@
 // Ends the work on a lease without ending the worker, or without blaming it.
 #pragma once
 
-#include <stdexcept>
 #include <string>
 
 namespace frag::trainer {
@@ -14,9 +13,10 @@ struct GivenUp {
   std::string why;
 };
 
-// Ends the membership of a worker that has no fault. It is no Error, so nothing retries it.
-struct Interruption : std::runtime_error {
-  using std::runtime_error::runtime_error;
+// Ends the membership of a worker that has no fault. Like GivenUp, it is no std::exception, so
+// nothing retries it or records it as the failure of some work.
+struct Interruption {
+  std::string why;
 };
 
 }  // namespace frag::trainer

@@ -48,16 +48,16 @@ class Sentry {
   void check() {
     if (courtesy_ && !courtesy_->step_aside(kLongestYielding)) {
       was_crowded_ = true;
-      throw Interruption(std::string("leaving, since ") + kCrowded);
+      throw Interruption{std::string("leaving, since ") + kCrowded};
     }
     if (Steady::now() < next_look_) return;
     next_look_ = Steady::now() + kLookEvery;
     if (const std::string why = objection(); !why.empty())
-      throw Interruption("leaving, since " + why);
+      throw Interruption{"leaving, since " + why};
     // Its lease is over, and its connections and its GPU may be broken.
     if (time_asleep() - asleep_ >= kShortestSleep)
-      throw Interruption("the machine was suspended; joining again");
-    if (has_new_credentials()) throw Interruption("a file with tokens has changed; joining again");
+      throw Interruption{"the machine was suspended; joining again"};
+    if (has_new_credentials()) throw Interruption{"a file with tokens has changed; joining again"};
     const std::uint64_t used = own_memory();
     if (standing_.memory == 0 || used <= standing_.memory) return;
     throw Error(Errc::refused, "this worker has taken " + format_bytes(used) +
@@ -114,8 +114,8 @@ void stand_by(const Standing& standing, const ServeJob& serve) {
       serve([&sentry] { sentry.check(); });
       pause = kFirstRetry;
       ::malloc_trim(0);
-    } catch (const Interruption& why) {
-      standing.say(why.what());
+    } catch (const Interruption& interruption) {
+      standing.say(interruption.why);
     } catch (const std::exception& error) {
       if (stop_requested()) break;
       is_damaged = dynamic_cast<const Error*>(&error) == nullptr &&

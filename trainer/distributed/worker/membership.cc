@@ -55,9 +55,6 @@ void Membership::do_or_give_up(const std::function<void()>& work, const std::str
   } catch (const GivenUp& lease) {
     say("lease given up: " + lease.why);
     wait_for_stop(kShortestPoll);  // the aggregator may offer it again
-  } catch (const Interruption&) {
-    give_up_lease(path);
-    throw;
   } catch (const std::exception& error) {
     give_up_lease(path, failure_of(error, options_));
     throw;

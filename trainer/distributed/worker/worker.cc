@@ -182,6 +182,7 @@ void Worker::do_part(const rounds::Lease& lease) {
   const auto began = std::chrono::steady_clock::now();
   const auto check = [&] {
     throw_if_stopped();
+    heartbeat.tell_trouble("");
     check_();
     heartbeat.expect_wanted();
     throttle_.pause();

@@ -161,6 +161,8 @@ SweepRecord train_run(const SweepRun& run, Access& access) {
     if (!is_of_one_run(error.code())) throw;
     record.failure = error.what();
   } catch (const std::exception& error) {
+    // After such an error, the process cannot use its GPU for any run.
+    if (std::string_view(error.what()).starts_with("CUDA error")) throw;
     // From LibTorch or the system, usually out of memory for these settings. The lines after the
     // first only say where in LibTorch.
     record.failure = split_text(error.what(), '\n').front();
