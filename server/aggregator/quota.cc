@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "libfrag/base/text.h"
+#include "libfrag/rounds/job_room.h"
 #include "server/aggregator/service.h"
 
 namespace frag::aggregator {
@@ -13,26 +14,6 @@ namespace {
 
 constexpr const char* kWayOutOfQuota =
     "remove old jobs with fragtrain job remove, or ask the operator for a larger --quota";
-
-std::uint64_t bytes_to_compute(const rounds::JobSpec& spec) {
-  return spec.compute ? spec.compute->result_bytes * spec.compute->parts.size() : 0;
-}
-
-// What the job will keep for certain, if its first weights have that many bytes. Results with dgc
-// or adapters are far smaller than a version.
-std::uint64_t bytes_to_keep(const rounds::JobSpec& spec, std::uint64_t first) {
-  if (spec.compute) return first + bytes_to_compute(spec);
-  const auto kept = [&](std::int64_t rounds) {
-    return static_cast<double>(std::clamp<std::int64_t>(rounds, 1, spec.rounds));
-  };
-  const rounds::Wire wire = spec.compression.wire;
-  const double of_result = spec.local.adapters > 0 || wire == rounds::Wire::dgc ? 0
-                           : wire == rounds::Wire::fp16                         ? 0.5
-                                                                                : 1;
-  const double files = 1 + kept(spec.keep_weights) +
-                       kept(spec.keep) * static_cast<double>(spec.needed()) * of_result;
-  return static_cast<std::uint64_t>(std::min(files * static_cast<double>(first), 1e15));
-}
 
 }  // namespace
 
@@ -98,11 +79,12 @@ void Service::require_room_for_weights(std::int64_t number, std::uint64_t bytes)
   }
 }
 
+// Jobs that 0.4.0 has admitted are not marked as invited, so an upgrade does not stop them.
 std::string Service::beyond_quota(const rounds::JobRecord& job) const {
-  if (!is_of_invited_owner(job) || job.spec.compute) return {};
+  if (!job.invited || job.spec.compute) return {};
   if (bytes_of_owner(job.owner) <= quota_of(job.spec)) return {};
   return "because the quota of " + format_bytes(quota_of(job.spec)) +
-         " is used up; lower keep or " + "keep_weights, " + kWayOutOfQuota;
+         " is used up; lower keep or keep_weights, " + kWayOutOfQuota;
 }
 
 }  // namespace frag::aggregator

@@ -298,4 +298,7 @@ PARTS = {
 RELEASE = Release("0.4.0", PARTS)
 
 if __name__ == "__main__":
-    RELEASE.check(RELEASE.recorded())
+    recorded = RELEASE.recorded()
+    for owner in recorded["grid"]["owners"]:
+        del owner["used"]  # 0.4.0 did not count weights
+    RELEASE.check(recorded)

@@ -42,10 +42,10 @@ class StandingGrid(contextlib.ExitStack):
         file = run(f"fragagg invite {name} --state grid {self.of_invitations} {options}").strip()
         os.replace(shutil.copy(file, "sent"), f"{name}.json")
 
-    def worker(self, name, options="--priority normal"):
+    def worker(self, name, options="--priority normal", **variables):
         line = f"fragtrain worker --invitation desks.json --name {name} --threads 1 --on-battery"
         homes = {"XDG_CACHE_HOME": os.path.abspath(name), "XDG_STATE_HOME": os.path.abspath(name)}
-        return Service(name, f"{line} {options}", **homes)
+        return Service(name, f"{line} {options}", **homes, **variables)
 
     def start_aggregator(self):
         until(lambda: is_free(self.tls_port), "the end of nginx")

@@ -11,7 +11,6 @@
 #include "trainer/api/public_verdict.h"
 #include "trainer/auto/automatic.h"
 #include "trainer/auto/model_folder.h"
-#include "trainer/grid/grid.h"
 
 namespace frag::trainer {
 namespace {
@@ -91,8 +90,6 @@ AutoRequest auto_request(const TrainOptions& options) {
                      .features = options.features,
                      .joins_mean = request.encoder.joins_mean,
                      .depths = options.depths};
-  if (!options.invitation.empty())
-    request.encoder.precision = precision_on_grid(request.encoder.precision);
   if (options.per.empty()) request.data.masks = MaskSearch::without_classes;
   if (options.per == "pixel" || options.per == "fragment") request.data.masks = MaskSearch::always;
   for (const KeyText& key : options.keys) {

@@ -344,6 +344,12 @@ class AutoRun {
             request_.encoder.input.has_value()};
   }
 
+  EncoderRequest for_features() const {
+    EncoderRequest wanted = request_.encoder;
+    if (grid_) wanted.precision = precision_on_grid(wanted.precision);
+    return wanted;
+  }
+
   // If the images do not allow tuning, only a user who has given time is told why.
   void consider_training(const Encoder& encoder, Unit unit, AskedViews asked) {
     const auto decline = [&](const std::string& why) {
@@ -371,7 +377,8 @@ class AutoRun {
       return decline("too little of the random sample would be left to test a tuned encoder");
     stage_.emplace(NetworkTask{*data_.folder, std::move(items), std::move(*held),
                                request_.model / kModelTraining, request_.seed, asked,
-                               request_.natural_frequencies, grid_.get()},
+                               request_.natural_frequencies, grid_.get(),
+                               request_.encoder.precision != Precision::full},
                    encoder);
     if (!stage_->has_enough_images())
       return decline("the encoder is tuned only with about 500 images or fragments, or more");
@@ -384,7 +391,8 @@ class AutoRun {
     const double seconds = learned.spared_seconds && !request_.has_time
                                ? kShareOfSpared * *learned.spared_seconds
                                : seconds_ - learned.planned_seconds;
-    return std::max(stage_->least_seconds(), seconds);
+    const double share_here = grid_ && grid_->has_failed() ? 60 * request_.minutes / seconds_ : 1;
+    return std::max(stage_->least_seconds(), share_here * seconds);
   }
 
   // All that decides the first stage, but for the number of workers.
@@ -438,7 +446,7 @@ class AutoRun {
     const std::size_t earlier_choices = choices_in(told_).size();
     Learned learned = learn_with_encoder(
         std::move(encoder),
-        {*data_.folder, from_, work, unit, seconds_, request_.seed, request_.encoder, asked,
+        {*data_.folder, from_, work, unit, seconds_, request_.seed, for_features(), asked,
          data_.image_groups, request_.natural_frequencies, grid_.get(), on_grid, offer});
     if (learned.wants_tuning) {
       const std::vector<Choice> all = choices_in(told_);
@@ -454,7 +462,7 @@ class AutoRun {
     if (request_.from_scratch) {
       tell_choice({"encoder", "none", "as --from-scratch says"});
     } else if (auto encoder =
-                   open_encoder(request_.encoder, std::exchange(named_, {}), catalog_, problem)) {
+                   open_encoder(for_features(), std::exchange(named_, {}), catalog_, problem)) {
       return learn_heads(std::move(encoder), work, unit);
     }
     if (grid_) throw Error(Errc::usage, "--invitation needs an encoder; " + problem);

@@ -11,6 +11,10 @@ namespace {
 
 constexpr std::size_t kLongestRemark = 400;
 
+std::string other_precision(const std::string& stated, const std::string& wanted) {
+  return "computes in the precision " + one_line(stated, kLongestRemark) + " instead of " + wanted;
+}
+
 std::string sender_of(const DonePart& done) {
   return done.worker.empty() ? "a worker" : "the worker " + one_line(done.worker, kLongestRemark);
 }
@@ -29,32 +33,36 @@ void Deliveries::attempt(const DonePart& done, const std::function<void()>& work
 }
 
 // Workers of 0.4.0 do not state their precision. They have 32 bits if they are asked for them.
-void Deliveries::note_precision(const DonePart& done, const ComputedPart& part) {
-  const auto stated = json_get_or<std::string>(part.head, "precision", "", "its result");
+void Deliveries::note_precision(const DonePart& done, const std::string& stated) {
   const std::string& wanted = taker_.precision;
   if (wanted.empty() || stated == wanted || (stated.empty() && wanted == "full") ||
       !findings_.of_other_precision.insert(done.worker).second)
     return;
   tell_warning(sender_of(done) +
                (stated.empty() ? " does not say whether it computes in the precision " + wanted
-                               : " computes in the precision " + one_line(stated, kLongestRemark) +
-                                     " instead of " + wanted) +
+                               : " " + other_precision(stated, wanted)) +
                ", so the results may be a mix of both; --precision full avoids that");
 }
 
 void Deliveries::judge(const DonePart& done, ComputedPart part) {
   if (!part.failure().empty()) throw Error(Errc::bad_input, part.failure());
-  note_precision(done, part);
+  // Checked parts are kept for later commands, which could not know of a mix.
+  const auto stated = json_get_or<std::string>(part.head, "precision", "", "its result");
+  const bool mixes = taker_.check && !stated.empty() && stated != taker_.precision;
+  if (!mixes) note_precision(done, stated);
   if (!taker_.check) return taker_.take(part);
-  const std::string why = taker_.check(part);
+  const std::string why =
+      mixes ? "it " + other_precision(stated, taker_.precision) : taker_.check(part);
   if (why.empty()) return held_.push_back({done, std::move(part)});
   ++dropped_;
   if (!done.worker.empty()) findings_.wrong.emplace(done.worker, why);
-  tell_warning(sender_of(done) + " computes wrong numbers: " + why +
+  tell_warning(sender_of(done) +
+               (mixes ? " does not suit this job: " : " computes wrong numbers: ") + why +
                (done.worker.empty() ? ". That part is computed again"
                                     : ". It gets no more of this work, and its parts of job " +
                                           std::to_string(job_) + " are computed again") +
-               ". Ask the operator to test that machine");
+               (mixes ? ". With --precision full, it can take part"
+                      : ". Ask the operator to test that machine"));
 }
 
 bool Deliveries::add(const DonePart& done, const std::function<std::string()>& fetch) {

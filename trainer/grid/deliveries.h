@@ -22,7 +22,7 @@ struct PartTaker {
   // Why the result is wrong; empty if it is not. With a check, parts are taken only at the end,
   // and none from a worker of which one was wrong.
   std::function<std::string(const ComputedPart&)> check = {};
-  std::string precision = {};  // that workers should compute in; empty: any
+  std::string precision = {};  // for workers; with a check, parts in another are wrong. Empty: any
 };
 
 // What one command has found out about workers, over all its jobs.
@@ -52,7 +52,7 @@ class Deliveries {
 
   // Notes Errc::bad_input from `work`.
   void attempt(const DonePart& done, const std::function<void()>& work) const;
-  void note_precision(const DonePart& done, const ComputedPart& part);
+  void note_precision(const DonePart& done, const std::string& stated);
   void judge(const DonePart& done, ComputedPart part);
 
   const std::int64_t job_;

@@ -9,6 +9,7 @@
 #include "libfrag/base/unicode.h"
 #include "libfrag/dataset/layout.h"
 #include "libfrag/fetch/copies/known_copies.h"
+#include "libfrag/rounds/job_room.h"
 #include "libfrag/rounds/rules/catalog.h"
 #include "trainer/distributed/client/job_start.h"
 #include "trainer/distributed/client/known_grid.h"
@@ -118,7 +119,7 @@ std::int64_t Grid::workers() {
     if (wait_for_stop(present == 0 ? kLookAtJobEvery : kGatherFor)) throw_if_stopped();
     before = std::exchange(present, count());
   }
-  return present;
+  return std::max<std::int64_t>(1, present - std::ssize(findings_.wrong));
 }
 
 std::optional<Json> Grid::job_named(const std::string& name) {
@@ -144,7 +145,7 @@ void Grid::remove(std::int64_t job) {
   }
 }
 
-void Grid::host(const GridData& data) {
+void Grid::host(const GridData& data, std::uint64_t bytes_of_job) {
   const DatasetFolder& copy = *data.copy();
   const std::string& id = copy.catalog().id();
   const std::vector<const DatasetFile*> files = files_to_send(copy);
@@ -157,10 +158,10 @@ void Grid::host(const GridData& data) {
   };
   const std::uint64_t there = number(json_get<Json>(owner, "copies", address()), id.c_str());
   const std::uint64_t used = number(owner, "used") - there, quota = number(owner, "quota");
-  if (there < bytes && used + bytes > quota) {
-    throw Error(Errc::refused, "the images have " + format_bytes(bytes) + ", but " +
-                                   format_bytes(used) + " of your quota of " + format_bytes(quota) +
-                                   " at " + address() +
+  if (there < bytes && used + bytes + bytes_of_job > quota) {
+    throw Error(Errc::refused, "the images have " + format_bytes(bytes) + " and the job needs " +
+                                   format_bytes(bytes_of_job) + ", but " + format_bytes(used) +
+                                   " of your quota of " + format_bytes(quota) + " at " + address() +
                                    " are in use; remove old jobs with fragtrain job remove, or ask "
                                    "the operator for a larger --quota");
   }
@@ -181,7 +182,7 @@ std::int64_t Grid::submit(const GridData& data, rounds::JobSpec job, const std::
   job.hosted = data.copy() != nullptr;
   job.mirrors = data.mirrors();
   running_ = persist([&] {
-    if (job.hosted) host(data);
+    if (job.hosted) host(data, bytes_to_keep(job, weights.size()));
     const std::optional<Json> before = job_named(job.name);
     const std::int64_t number = link_.submit(job, Turn::in_queue, weights.size());
     for (const auto& [worker, why] : findings_.wrong) link_.bar(number, worker, why);
@@ -194,14 +195,17 @@ std::int64_t Grid::submit(const GridData& data, rounds::JobSpec job, const std::
   return *running_;
 }
 
+void Grid::bar(std::int64_t job, const std::string& worker) {
+  persist([&] {
+    link_.bar(job, worker, findings_.wrong.at(worker));
+    return true;
+  });
+}
+
 void Grid::collect(std::int64_t job, Deliveries& deliveries) {
   for (const DonePart& done : persist([&] { return link_.computed_parts(job); })) {
     const auto fetch = [&] { return persist([&] { return link_.computed(job, done.part); }); };
-    if (!deliveries.add(done, fetch)) continue;
-    persist([&] {
-      link_.bar(job, done.worker, findings_.wrong.at(done.worker));
-      return true;
-    });
+    if (deliveries.add(done, fetch)) bar(job, done.worker);
   }
 }
 
@@ -225,6 +229,12 @@ rounds::JobStatus Grid::follow(std::int64_t job, Deliveries* deliveries) {
     for (const std::string& line : news.lines(status)) tell_status(name + ": " + line);
     if (status.state == "open" && std::exchange(had_worker, has_a_worker(status)) && !had_worker)
       tell_status(name + " waits, because no worker is connected to " + address());
+    // An aggregator forgets its bars when it restarts.
+    for (const auto& one : status.workers) {
+      if (status.state == "open" && one.state != "gone" && one.failure.empty() &&
+          findings_.wrong.contains(one.name))
+        bar(job, one.name);
+    }
 
     const rounds::RoundTotals totals = totals_of(status);
     const std::int64_t done = computes ? totals.taken : totals.closed;

@@ -53,6 +53,9 @@ class Grid {
   // The number of workers that can take such work. While there is none, it says so and waits.
   std::int64_t workers();
 
+  // Whether no worker could do one of its jobs, so that the caller should compute by itself.
+  bool has_failed() const { return computes_here_; }
+
   // Takes the results of the job of that name that an earlier command has left, if there is one.
   // Returns whether it has come to its end.
   bool rejoin(const std::string& name, const PartTaker& taker);
@@ -68,7 +71,8 @@ class Grid {
  private:
   std::optional<Json> job_named(const std::string& name);
   void remove(std::int64_t job);
-  void host(const GridData& data);
+  void host(const GridData& data, std::uint64_t bytes_of_job);
+  void bar(std::int64_t job, const std::string& worker);
   std::int64_t submit(const GridData& data, rounds::JobSpec job, const std::string& weights);
   rounds::JobStatus follow(std::int64_t job, Deliveries* deliveries);
   void collect(std::int64_t job, Deliveries& deliveries);

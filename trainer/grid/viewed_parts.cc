@@ -129,7 +129,9 @@ GridViewings::GridViewings(Grid& grid, const GridData& data, const Classifier& c
   const GridWork work = work_of_viewings(data.catalog(), classifier, options, grid.workers());
   const Precision precision = options.precision.value_or(classifier.card().precision);
   const PartTaker taker{.take = keep,
-                        .precision = precision == Precision::int8 ? name_of(precision) : ""};
+                        .precision = precision == Precision::int8 || precision == Precision::mixed
+                                         ? name_of(precision)
+                                         : ""};
   if (!grid.rejoin(work.name, taker)) grid.compute(data, work, taker);
 }
 

@@ -3,13 +3,14 @@
 
 import json
 import os
+import re
 import shutil
 import signal
 import tempfile
 import time
 from pathlib import Path
 
-from noisy_worker import noisy_worker
+from altered_worker import add_noise, altered_worker
 from services import Service, until
 from standing_grid import StandingGrid, jobs, run
 
@@ -39,16 +40,40 @@ def check_resting(grid):
 
 
 def check_noise(grid):
-    """The noisy worker is alone until it has been named."""
-    noisy = noisy_worker(grid)
+    """The honest worker has started, but stands still until the noisy one has been named."""
+    honest = grid.enter_context(grid.worker("honest")).says("waiting")
+    honest.process.send_signal(signal.SIGSTOP)
+    grid.callback(honest.process.send_signal, signal.SIGCONT)
+    noisy = altered_worker(grid, "noisy", add_noise)
     with Service("embed", f"fragtrain embed {SETTINGS} --features checked {ANNA}") as embed:
         embed.says("the worker noisy computes wrong numbers")
-        with grid.worker("honest"):
-            assert embed.process.wait() == 0
+        honest.process.send_signal(signal.SIGCONT)
+        assert embed.process.wait() == 0
     noisy.stop()
+    honest.stop()
+    delivered = re.findall(r"features, (\d+) fragments .*, taken", honest.log.read_text())
+    assert sum(map(int, delivered)) == json.loads(run("frag info large.frag --json"))["fragments"]
     assert "worker honest computes" not in embed.log.read_text()
     assert features_in("checked") == features_in("here")
     assert not jobs()
+
+
+def check_interrupted_run(grid):
+    """The worker leaves in the middle of a run, because its invitation has changed."""
+    keys = 'dataset = "large.frag"\nmodel = "mlp"\ninput = 8\nepochs = 100000\npatience = 0\n'
+    Path("sweep.toml").write_text(f"{keys}[grid]\nlearning_rate = [0.001]\n")
+    with (
+        grid.worker("guest") as guest,
+        Service("sweep", f"fragtrain sweep sweep.toml -o sweep {ANNA}"),
+    ):
+        until(lambda: list(Path("guest").glob("*/private/*/run/*")), "the beginning of the run")
+        Path("desks.json").touch()
+        guest.says("joining again").says("waiting")
+        until(lambda: listed("guest")["state"] == "working", "the second attempt")
+        assert ", taken" not in guest.log.read_text()
+    (job,) = jobs()
+    for verb in "stop", "remove":
+        run(f"fragtrain job {verb} --job {job} {ANNA}")
 
 
 def check_failure(grid):
@@ -95,6 +120,7 @@ def main():
         grid.open()
         check_resting(grid)
         check_noise(grid)
+        check_interrupted_run(grid)
         check_failure(grid)
         check_restore(grid)
 

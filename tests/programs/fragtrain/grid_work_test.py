@@ -21,7 +21,8 @@ from standing_grid import StandingGrid, jobs, run
 from programs import BIN
 
 ANNA = "--invitation anna.json"
-EMBED = "fragtrain embed large.frag --from encoder --input 96 --threads 1"
+FEATURES = "large.frag --from encoder --input 96 --threads 1 --precision full"
+EMBED = f"fragtrain embed {FEATURES}"
 AUTO = "fragtrain auto images --from vit.safetensors --input 32 --depths 1 --group (.*) --threads 1"
 AUTO += " --fit whole --minutes 1.3 -o model"
 SWEEP = """dataset = "large.frag"
@@ -49,7 +50,7 @@ def holders(text):
 
 def features_in(folder):
     """Probing reads every feature, and its weights show each bit."""
-    line = f"fragtrain probe large.frag --from encoder --input 96 --threads 1 --features {folder}"
+    line = f"fragtrain probe {FEATURES} --features {folder}"
     assert json.loads(run(f"{EMBED} --features {folder} --json"))["computed"] == 0
     run(f"{line} -o {folder}.safetensors")
     return Path(f"{folder}.safetensors").read_bytes()

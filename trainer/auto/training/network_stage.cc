@@ -149,7 +149,7 @@ NetworkStage::NetworkStage(NetworkTask task, const Encoder& encoder)
               .held_back = task_.held.rows.size(),
               .has_input = task_.asked.input,
               .natural_frequencies = task_.natural_frequencies,
-              .may_mix = encoder.request().precision != Precision::full,
+              .may_mix = task_.may_mix,
               .seed = task_.seed} {}
 
 ItemRows NetworkStage::training_rows() const {
@@ -205,7 +205,7 @@ fs::path NetworkStage::job_file(double seconds, const std::string& key) {
   if (has_begun(key)) return file;
   const std::string name = job_name(key);
   remove_tree(task_.folder / kTrainingProgress);
-  budget_.workers = task_.grid != nullptr ? task_.grid->workers() : 1;
+  budget_.workers = uses_grid() ? task_.grid->workers() : 1;
   write_file_atomic(file, plan_training(budget_, seconds, name));
   return file;
 }
@@ -220,7 +220,7 @@ void NetworkStage::tell_times(const rounds::JobSpec& job, std::int64_t input) co
   };
   double of_rounds = here - unshared;
   std::string text = "tuning takes " + about(here) + " on two cores";
-  if (task_.grid != nullptr) {
+  if (uses_grid()) {
     const std::int64_t workers = task_.grid->workers();
     of_rounds *= 2 / static_cast<double>(std::min(workers, job.nodes));
     text += ", and " + about(unshared + of_rounds) + " with the " +
@@ -236,9 +236,8 @@ Network NetworkStage::train(const fs::path& file) {
   tell_choice({"training", describe_job(job, budget_.fragments), "as " + file.string() + " says"});
   tell_times(job.job, job.input.value_or(budget_.encoder.input));
   const PreparedJob prepared = prepare_job(job, {copy});
-  return bare_network(task_.grid != nullptr
-                          ? task_.grid->train(data(), prepared.job, prepared.weights)
-                          : train_here(prepared, copy, task_.folder / kTrainingProgress));
+  return bare_network(uses_grid() ? task_.grid->train(data(), prepared.job, prepared.weights)
+                                  : train_here(prepared, copy, task_.folder / kTrainingProgress));
 }
 
 // Of the images that are held back.

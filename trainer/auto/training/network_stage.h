@@ -24,6 +24,7 @@ struct NetworkTask {
   AskedViews asked;
   bool natural_frequencies = false;
   Grid* grid = nullptr;  // null: it trains here
+  bool may_mix = true;   // as in TrainingBudget
 };
 
 class NetworkStage {
@@ -48,6 +49,7 @@ class NetworkStage {
   ItemRows run(Learned& learned, double seconds, const std::string& key);
 
  private:
+  bool uses_grid() const { return task_.grid != nullptr && !task_.grid->has_failed(); }
   ItemRows training_rows() const;
   void choose_colours(const Learned& learned);
   std::string job_name(const std::string& key);

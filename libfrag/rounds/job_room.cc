@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "libfrag/rounds/job_room.h"
+
+#include <algorithm>
+
+namespace frag::rounds {
+namespace {
+
+// As a share of a version. Results with dgc or adapters are far smaller than one.
+double least_size_of_result(const JobSpec& spec) {
+  if (spec.local.adapters > 0 || spec.compression.wire == Wire::dgc) return 0;
+  return spec.compression.wire == Wire::fp16 ? 0.5 : 1;
+}
+
+}  // namespace
+
+std::uint64_t bytes_to_keep(const JobSpec& spec, std::uint64_t first) {
+  if (spec.compute) return first + spec.compute->result_bytes * spec.compute->parts.size();
+  const auto kept = [&](std::int64_t rounds) {
+    return static_cast<double>(std::clamp<std::int64_t>(rounds, 1, spec.rounds));
+  };
+  const double results = kept(spec.keep) * static_cast<double>(spec.needed());
+  const double files = 1 + kept(spec.keep_weights) + results * least_size_of_result(spec);
+  return static_cast<std::uint64_t>(std::min(files * static_cast<double>(first), 1e15));
+}
+
+}  // namespace frag::rounds
