@@ -48,14 +48,6 @@ bool within_run(const Work& work) {
   return g_run.has_value();
 }
 
-// An estimate has no more than two significant digits.
-std::string rough_seconds(double seconds) {
-  const double step = seconds < 20 ? 1 : seconds < 120 ? 5 : 60;
-  const auto rounded = static_cast<std::uint64_t>(std::max(1.0, std::round(seconds / step)) * step);
-  if (rounded >= 3600) return format_seconds(static_cast<double>(rounded));
-  return rounded < 120 ? std::to_string(rounded) + " s" : std::to_string(rounded / 60) + " min";
-}
-
 Event event_of_run(RunState& run, double now) {
   Event event = run.phases.empty() ? event_of_phase("", {}) : run.phases.back().second;
   Event::Progress& progress = event.progress;

@@ -2,6 +2,9 @@
 #include "libfrag/base/time_left.h"
 
 #include <algorithm>
+#include <cmath>
+
+#include "libfrag/base/text.h"
 
 namespace frag {
 
@@ -9,6 +12,13 @@ std::optional<double> seconds_left_by_rate(double share, double elapsed) {
   constexpr double kStartUp = 2;
   if (share <= 0 || elapsed < kStartUp) return std::nullopt;
   return elapsed * (1 - share) / share;
+}
+
+std::string rough_seconds(double seconds) {
+  const double step = seconds < 20 ? 1 : seconds < 120 ? 5 : 60;
+  const auto rounded = static_cast<std::uint64_t>(std::max(1.0, std::round(seconds / step)) * step);
+  if (rounded >= 3600) return format_seconds(static_cast<double>(rounded));
+  return rounded < 120 ? std::to_string(rounded) + " s" : std::to_string(rounded / 60) + " min";
 }
 
 void TimeLeft::expect(const std::string& name, double seconds) {

@@ -18,6 +18,9 @@ namespace frag {
 // Of a phase by itself; absent at first, because the first items include the start-up cost.
 std::optional<double> seconds_left_by_rate(double share, double elapsed);
 
+// "40 s" or "9 min": an estimate has no more than two significant digits.
+std::string rough_seconds(double seconds);
+
 class TimeLeft {
  public:
   using Phase = const void*;  // any address that tells the running phases apart

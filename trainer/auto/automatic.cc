@@ -426,7 +426,8 @@ class AutoRun {
     consider_training(*encoder, unit, asked);
     std::optional<TuningOffer> offer;
     if (stage_) {
-      offer = stage_->offer(request_.has_time, request_.minutes, seconds_);
+      offer = stage_->offer(request_.has_time, request_.minutes);
+      if (grid_) expect_phase("training", offer->seconds);  // its jobs of features have no plan
       if (auto kept = kept_first_stage(request_.model, key_, stage_->items())) {
         for (const char* done : {"embed", "validate"}) expect_phase(done, 0);
         expect_phase("training", offer->seconds);

@@ -28,7 +28,7 @@ struct TuningOffer {
   // As in TimeShare; `worth_views` is its `least_spared` if the user has given time.
   double least = 0;
   std::optional<double> worth_views;
-  double seconds = 0;  // that it is expected to take on this machine
+  double seconds = 0;  // that it is expected to take
 };
 
 struct EncoderTask {

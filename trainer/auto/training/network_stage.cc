@@ -2,7 +2,6 @@
 #include "trainer/auto/training/network_stage.h"
 
 #include <algorithm>
-#include <cmath>
 
 #include "libfrag/base/digest.h"
 #include "libfrag/base/events.h"
@@ -11,6 +10,7 @@
 #include "libfrag/base/progress.h"
 #include "libfrag/base/stop.h"
 #include "libfrag/base/text.h"
+#include "libfrag/base/time_left.h"
 #include "libfrag/fetch/copies/known_copies.h"
 #include "libfrag/weights/optimiser_tensors.h"
 #include "trainer/auto/budget.h"
@@ -158,7 +158,7 @@ ItemRows NetworkStage::training_rows() const {
   });
 }
 
-TuningOffer NetworkStage::offer(bool has_time, double minutes, double seconds) const {
+TuningOffer NetworkStage::offer(bool has_time, double minutes) const {
   constexpr double kUsualShare = 0.7;
   const double worth = seconds_worth_views(budget_);
   return {.rows = training_rows(),
@@ -166,7 +166,7 @@ TuningOffer NetworkStage::offer(bool has_time, double minutes, double seconds) c
           .minutes = minutes,
           .least = least_seconds(),
           .worth_views = budget_.fragments.replace_views() ? std::optional(worth) : std::nullopt,
-          .seconds = task_.grid == nullptr ? kUsualShare * seconds : 0};
+          .seconds = kUsualShare * 60 * minutes};
 }
 
 void NetworkStage::choose_colours(const Learned& learned) {
@@ -214,10 +214,7 @@ fs::path NetworkStage::job_file(double seconds, const std::string& key) {
 void NetworkStage::tell_times(const rounds::JobSpec& job, std::int64_t input) const {
   const double here = training_seconds(budget_, input, fragments_of(job));
   const double unshared = training_seconds(budget_, input, 0);
-  const auto about = [](double seconds) {
-    return "about " +
-           format_seconds(seconds < 60 ? std::ceil(seconds) : 60 * std::round(seconds / 60));
-  };
+  const auto about = [](double seconds) { return "about " + rough_seconds(seconds); };
   double of_rounds = here - unshared;
   std::string text = "tuning takes " + about(here) + " on two cores";
   if (uses_grid()) {

@@ -34,9 +34,8 @@ class NetworkStage {
   bool has_enough_images() const { return has_enough_to_tune(budget_); }
   // In seconds of two cores.
   double least_seconds() const { return least_training_seconds(budget_); }
-  // For a run of those `minutes`, which are that many `seconds`. `has_time`: the user has given
-  // them.
-  TuningOffer offer(bool has_time, double minutes, double seconds) const;
+  // For a run of those `minutes`. `has_time`: the user has given them.
+  TuningOffer offer(bool has_time, double minutes) const;
 
   // The job's dataset, which has the images of all items. The first call writes it.
   const GridData& data();
