@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The coordinator's part about workers that fail or rest, and jobs that nobody can do.
+// The coordinator's part about workers that fail or rest, and jobs that no worker can do.
 #include <algorithm>
 
 #include "libfrag/base/unicode.h"
@@ -38,7 +38,7 @@ std::optional<Obstacle> Coordinator::obstacle() const {
   return failures_.obstacle(*job, clock_());
 }
 
-// It names no worker and no reason, because /healthz shows it to everybody.
+// It names no worker and no reason, because /healthz shows it without a token.
 std::string Coordinator::stranded() const {
   const JobRecord* job = state_.unfinished_job();
   const auto has_failed = [&](const auto& entry) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The room that a job needs in its owner's quota.
+// The space that a job needs in its owner's quota.
 #pragma once
 
 #include <cstdint>

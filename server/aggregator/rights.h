@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Who may do what with a job; docs/reference/rounds.md has the table. Pure functions.
+// What each role may do with a job; docs/reference/rounds.md has the table. Pure functions.
 #pragma once
 
 #include <optional>

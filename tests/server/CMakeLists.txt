@@ -12,7 +12,8 @@ frag_script_test("aggregator tolerates faulty workers" SCRIPT aggregator/misbeha
 frag_script_test("aggregator holds hundreds of long polls" SCRIPT aggregator/polls_test.py ARGS 300)
 frag_script_test("aggregator serves working workers in a crowd" SCRIPT aggregator/crowd_test.py)
 frag_script_test("aggregator queues the jobs of several owners" SCRIPT aggregator/queue_test.py)
-frag_script_test("aggregator grants the rights of the manual's table" SCRIPT aggregator/rights_test.py)
+frag_script_test("aggregator grants the rights of the manual's table"
+  SCRIPT aggregator/rights_test.py)
 frag_script_test("aggregator ends jobs that exceed a quota, fail or lose their owner"
   SCRIPT aggregator/unattended_test.py)
 frag_script_test("aggregator reports correct metrics and tables" SCRIPT aggregator/watch_test.py)

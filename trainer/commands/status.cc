@@ -44,7 +44,7 @@ void show_sites(const StatusArguments& arguments, const http::Invitation& invita
   std::fputs((arguments.json ? json_text(status, 2) + "\n" : format_sites(status)).c_str(), stdout);
 }
 
-// Scripts learn from the error that there is no job, and people also see who waits for one.
+// Scripts learn from the error that there is no job, and people also see the waiting workers.
 rounds::JobStatus status_or_grid(AggregatorLink& link, const StatusArguments& arguments) {
   try {
     return link.status(arguments.job);

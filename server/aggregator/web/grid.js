@@ -13,7 +13,8 @@ function show_workers(all) {
   const workers = [...all].sort((a, b) => ORDER.indexOf(a.state) - ORDER.indexOf(b.state));
   const rows = workers.slice(0, SHOWN_WORKERS).map((one) => [
     one.name, make("td", { class: one.state }, one.state), one.reason, one.system, one.device,
-    one.speed > 0 ? one.speed.toFixed(1) : "", make("td", { class: "heard" }, heard_text(one.heard)),
+    one.speed > 0 ? one.speed.toFixed(1) : "",
+    make("td", { class: "heard" }, heard_text(one.heard)),
   ]);
   const more = all.length > SHOWN_WORKERS ? `; the first ${SHOWN_WORKERS} are shown` : "";
   fill_table($("desktops"), caption ? caption + more : "No worker has been here in the last day.",
@@ -23,7 +24,8 @@ function show_workers(all) {
 
 function show_queue(queue) {
   const rows = queue.map((one) => [String(one.job), one.name, one.owner, state_of(one)]);
-  fill_table($("queue"), queue.length ? "Jobs, in the order of their turns" : "No job runs or waits.",
+  fill_table($("queue"),
+    queue.length ? "Jobs, in the order of their turns" : "No job runs or waits.",
     ["Job", "Name", "Owner", "State"], [], rows);
 }
 

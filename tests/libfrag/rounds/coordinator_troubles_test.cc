@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Workers that fail or rest, and jobs that nobody can do.
+// Workers that fail or rest, and jobs that no worker can do.
 #include <catch2/catch.hpp>
 
 #include "tests/libfrag/rounds/campaign.h"
@@ -43,7 +43,7 @@ struct TroubledGrid : testing::Campaign {
 
 }  // namespace
 
-TEST_CASE("a job that nobody can do makes way only if that helps another") {
+TEST_CASE("a job that no worker can do makes way only if that helps another") {
   const auto kind = GENERATE(FailureKind::of_job, FailureKind::retrying, FailureKind::of_machine);
   const bool is_awaited = GENERATE(false, true), has_helper = GENERATE(false, true);
   TroubledGrid grid;

@@ -28,7 +28,7 @@ BODIES = {
 def rights_in_manual():
     """Yields the method, the path, whether the job is on mirrors, and the right of each token."""
     text = (SOURCE / "docs/reference/rounds.md").read_text()
-    section = text.split("## Who may do what")[1].split("\n## ")[0]
+    section = text.split("## Rights of each role")[1].split("\n## ")[0]
     head, _, *rows = (
         line[2:-2].split(" | ") for line in section.splitlines() if line.startswith("|")
     )

@@ -98,7 +98,8 @@ def check_failures(grid):
     following = grid.start("ben", QUEUE)
     grid.await_state(following, "open")
     assert grid.status(stuck)["reason"].endswith("desk: a secret mirror")
-    until(lambda: b'grid_workers{state="resting"} 1' in grid.ask("read", "GET", "/metrics")[1], "it")
+    metric = b'grid_workers{state="resting"} 1'
+    until(lambda: metric in grid.ask("read", "GET", "/metrics")[1], "the resting worker")
 
 
 def check_tensors(grid):
