@@ -380,8 +380,13 @@ class AutoRun {
                                request_.natural_frequencies, grid_.get(),
                                request_.encoder.precision != Precision::full},
                    encoder);
-    if (!stage_->has_enough_images())
-      return decline("the encoder is tuned only with about 500 images or fragments, or more");
+    if (!stage_->has_enough_images()) {
+      return decline("tuning needs " + format_fixed(kLeastToTune, 0) +
+                     " images or tiles to learn from, besides the " +
+                     count_of(tested.size(), "image") +
+                     " of the groups that test it; add images, or state the groups if they are "
+                     "larger than your specimens");
+    }
     key_ = key_of(encoder, asked);
   }
 
@@ -427,7 +432,6 @@ class AutoRun {
     std::optional<TuningOffer> offer;
     if (stage_) {
       offer = stage_->offer(request_.has_time, request_.minutes);
-      if (grid_) expect_phase("training", offer->seconds);  // its jobs of features have no plan
       if (auto kept = kept_first_stage(request_.model, key_, stage_->items())) {
         for (const char* done : {"embed", "validate"}) expect_phase(done, 0);
         expect_phase("training", offer->seconds);

@@ -124,6 +124,8 @@ class EncoderLearner {
       tell_choice(try_eight_bits(network_, task.dataset, items_, budget_.whole()));
       expect_phases(budget_);  // the trial was no part of them
     }
+    // A grid's jobs of features have no plan, so the first would otherwise seem to be all the work.
+    if (task.grid != nullptr && task.tuning) expect_phase("training", task.tuning->seconds);
     home_ = home_under_layers(*encoder, network_);
     encoder.reset();  // frees a copy of the weights
   }

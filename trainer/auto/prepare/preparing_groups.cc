@@ -70,7 +70,7 @@ void warn_of_classes(const Catalog& catalog, const std::vector<SourcePair>& copi
   if (count == 0) return;
   if (count > kNamed) named.push_back("and " + count_of(count - kNamed, "more pair"));
   tell_warning("the same image is in two classes: " + join(named, "; ") +
-               "; remove the copy with the wrong class");
+               "; compare each pair, and if it is a copy, remove the one with the wrong class");
 }
 
 // `what` the pairs are, in the plural. Returns whether it has warned.

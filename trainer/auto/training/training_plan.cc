@@ -12,7 +12,6 @@ namespace {
 
 // The rate of adapters follows from the runs in docs/explanation/results.md. The others are
 // estimates.
-constexpr double kLeastToTune = 400;  // fragments that do not overlap
 constexpr std::uint64_t kLeastTunedFragments = 2000, kFragmentsWorthViews = 4000;
 // Passes over those fragments: before a larger input pays, and after which little is gained.
 constexpr double kPassesBeforeInput = 12, kMostPasses = 25;
