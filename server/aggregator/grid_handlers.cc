@@ -25,6 +25,11 @@ http::Response Service::grid_status(http::Request& request) {
     for (const rounds::GridWorker& worker : c.grid_workers()) workers.push_back(to_json(worker));
     if (const rounds::JobRecord* job = c.running_job()) queue.push_back(line_of_job(*job));
     for (const std::int64_t job : c.queue()) queue.push_back(line_of_job(c.job(job)));
+    for (const std::int64_t number : c.numbers().kept) {
+      const rounds::JobRecord& job = c.job(number);
+      if (job.state == rounds::JobState::awaiting_weights && &job != c.running_job())
+        queue.push_back(line_of_job(job));
+    }
     for (const auto& [owner, used] : bytes_of_owners()) {
       if (owner.empty() || !token || (!sees_all && owner != token->name)) continue;
       owners.push_back({{"owner", owner}, {"used", used}, {"quota", quota_of({})}});

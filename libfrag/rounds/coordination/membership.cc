@@ -30,7 +30,10 @@ void check_worker_name(const std::string& name) {
 }
 
 void Membership::restart(Millis now) {
-  for (const auto& [id, worker] : state_.workers) hear(id, 0, now);
+  for (const auto& [id, worker] : state_.workers) {
+    hear(id, 0, now);
+    heard_[id].is_assumed = true;
+  }
 }
 
 void Membership::forget(std::int64_t worker) {
@@ -144,6 +147,11 @@ IsHere Membership::here(Millis now) const {
 std::optional<Millis> Membership::last_heard(std::int64_t worker) const {
   const auto heard = heard_.find(worker);
   return heard == heard_.end() ? std::nullopt : std::optional(heard->second.when);
+}
+
+bool Membership::has_called(std::int64_t worker) const {
+  const auto heard = heard_.find(worker);
+  return heard != heard_.end() && !heard->second.is_assumed;
 }
 
 bool Membership::end_rests(Millis now) {

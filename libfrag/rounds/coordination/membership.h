@@ -80,6 +80,8 @@ class Membership {
   void forget(std::int64_t worker);
   // When the worker was last heard from; nullopt if not since the start.
   std::optional<Millis> last_heard(std::int64_t worker) const;
+  // False if only restart() has counted it as heard from.
+  bool has_called(std::int64_t worker) const;
 
   void rest(std::int64_t worker, Millis until) { resting_[worker] = until; }
   bool is_resting(std::int64_t worker) const { return resting_.contains(worker); }
@@ -92,7 +94,8 @@ class Membership {
  private:
   struct Heard {
     Millis when = 0;
-    Millis until = 0;  // a silent worker counts as here until then
+    Millis until = 0;         // a silent worker counts as here until then
+    bool is_assumed = false;  // by restart()
   };
 
   void make_room(Change& change) const;

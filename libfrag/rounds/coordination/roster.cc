@@ -52,7 +52,9 @@ bool Roster::rests(const WorkerRecord& worker, Millis now) const {
 std::vector<GridWorker> Roster::list(
     Millis now, const std::function<void(const WorkerRecord&, GridWorker&)>& at_work) const {
   std::set<std::string> names;
-  for (const auto& [name, id] : state_.worker_by_name) names.insert(name);
+  for (const auto& [name, id] : state_.worker_by_name) {
+    if (membership_.has_called(id)) names.insert(name);
+  }
   for (const auto& [name, entry] : entries_) names.insert(name);
   std::vector<GridWorker> workers;
   const Entry unknown;

@@ -27,6 +27,7 @@ function show_queue(queue) {
   fill_table($("queue"),
     queue.length ? "Jobs, in the order of their turns" : "No job runs or waits.",
     ["Job", "Name", "Owner", "State"], [], rows);
+  $("queue").tHead.hidden = queue.length === 0;
 }
 
 function show_quotas(owners) {

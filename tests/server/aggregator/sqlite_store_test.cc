@@ -186,7 +186,7 @@ TEST_CASE("a database of version 0.1.0 gets the columns that it lacks") {
   const TempDir dir;
   SqliteStore(dir / "db").write(example());
   for (const std::string column : {"stopped", "screened", "owner", "by_queue", "turn",
-                                   "first_digest", "first_bytes", "removed"})
+                                   "first_digest", "first_bytes", "removed", "identity", "invited"})
     Database(dir / "db").run(("ALTER TABLE jobs DROP COLUMN " + column).c_str());
   Database(dir / "db").run("ALTER TABLE tasks DROP COLUMN sizes");
   Batch old = example();

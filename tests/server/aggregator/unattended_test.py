@@ -100,6 +100,9 @@ def check_failures(grid):
     assert grid.status(stuck)["reason"].endswith("desk: a secret mirror")
     metric = b'grid_workers{state="resting"} 1'
     until(lambda: metric in grid.ask("read", "GET", "/metrics")[1], "the resting worker")
+    grid.aggregator.stop()
+    grid.aggregator.start()
+    assert not listed(), "none of them has called since the restart"
 
 
 def check_tensors(grid):
