@@ -68,7 +68,7 @@ def check_interrupted_run(grid):
     ):
         until(lambda: list(Path("guest").glob("*/private/*/run/*")), "the beginning of the run")
         Path("desks.json").touch()
-        guest.says("joining again").says("waiting")
+        guest.says("joining again").says("joined")
         until(lambda: listed("guest")["state"] == "working", "the second attempt")
         assert ", taken" not in guest.log.read_text()
     (job,) = jobs()

@@ -35,13 +35,15 @@ class Aggregator(http.server.BaseHTTPRequestHandler):
     def do_GET(self):
         status = {"job": 3, "name": "gels", "state": "open", "rounds": 2, "needed": 1}
         status |= {"weights": 4, "history": [], "workers": []}
+        if self.path.startswith("/v1/jobs/4"):
+            status |= {"job": 4, "state": "awaiting_weights"}
         self.answer(self.weights if self.path.startswith("/v1/weights/") else status)
 
     def do_POST(self):
         body = self.body()
         if self.path == "/v1/workers":
             self.answer({"worker": 1, "token": "t"}, 201)
-        elif self.path == "/v1/jobs":
+        elif self.path.startswith("/v1/jobs?"):
             self.answer({"job": 4, "state": "awaiting_weights"}, 201)
         elif self.path == "/v1/evaluations":
             assert self.headers["Authorization"] == "Bearer t"
@@ -51,13 +53,13 @@ class Aggregator(http.server.BaseHTTPRequestHandler):
             self.answer({"state": "task", "lease": lease} if lease else {"state": "wait"})
         else:
             self.controls.append((self.path, body))
-            if self.path.endswith("/resume"):
+            if "/resume" in self.path:
                 self.answer({"detail": "job 3 is not paused"}, 409)
             else:
                 self.answer({"job": 3, "state": "paused"})
 
     def do_PUT(self):
-        if self.path == "/v1/jobs/4/weights":
+        if self.path.startswith("/v1/jobs/4/weights"):
             self.rfile.read(int(self.headers["Content-Length"]))
             status = self.first_weights.pop(0)
             body = {"job": 4, "state": "open"} if status == 200 else {"detail": "not now"}
@@ -99,7 +101,7 @@ def check_controls(url):
     assert said == "job 3: paused\n", said
     program("fragtrain", "job", "stop", "--aggregator", url, "--job", 2)
     pause, stop = Aggregator.controls
-    assert pause == ("/v1/jobs/3/pause", {"reason": "noon"}), pause
+    assert pause == ("/v1/jobs/3/pause?identity=", {"reason": "noon"}), pause
     assert stop == ("/v1/jobs/2/stop", {"reason": ""}), stop
     said = program("fragtrain", "job", "resume", "--aggregator", url, status=7)
     assert "job 3 is not paused" in said, said

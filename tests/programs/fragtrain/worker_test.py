@@ -197,7 +197,7 @@ def check_failures(scene):
     for words, lease in (((), "tasks/3-1-0-1"), (("--evaluate",), "evaluations/1")):
         aggregator = Aggregator([scene.lease(model="mlp")], scene.weights)
         assert "has model small" in scene.run(aggregator, *words, status=3)
-        assert aggregator.count(f"DELETE /v1/{lease}$") == 1, aggregator.asked
+        assert aggregator.count(f"DELETE /v1/{lease}[?]failure=.*small") == 1, aggregator.asked
 
 
 def check_pruned_weights(scene):

@@ -120,6 +120,7 @@ http::Answer AggregatorLink::ask(const std::function<http::Answer()>& send) cons
   return answer;
 }
 
+// Jobs of 0.4.0 have an empty identity, which also tells them from later jobs of their number.
 std::string AggregatorLink::naming(std::int64_t job) const {
   const auto known = identities_.find(job);
   return known == identities_.end() ? "" : "?identity=" + http::percent_encode(known->second);
@@ -317,7 +318,7 @@ rounds::JobStatus AggregatorLink::status(std::optional<std::int64_t> job) {
   rounds::JobStatus status = rounds::job_status_from_json(answer.expect_ok(what).json(what));
   identities_[status.job] = status.identity;
   const auto tag = answer.headers.find("etag");
-  known_ = KnownStatus{.path = path,
+  known_ = KnownStatus{.path = job ? path_of_job(*job) : path,  // now with its identity
                        .tag = tag == answer.headers.end() ? "" : tag->second,
                        .when = now,
                        .status = status};

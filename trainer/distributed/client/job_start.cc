@@ -31,7 +31,8 @@ void send_first_weights(AggregatorLink& link, std::int64_t job, const std::strin
     throw Error(error.code(),
                 std::string(error.what()) + "; job " + number +
                     " still waits for its weights: end it with `fragtrain job stop --aggregator " +
-                    link.url() + " --job " + number + "`");
+                    link.url() + " --job " + number +
+                    "`, or with your --invitation in place of --aggregator");
   }
 }
 

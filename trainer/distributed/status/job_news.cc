@@ -34,8 +34,8 @@ std::vector<std::string> JobNews::lines(const rounds::JobStatus& status) {
     if (event.number <= event_) continue;
     event_ = event.number;
     if (std::ranges::find(kProblems, event.kind) != kProblems.end())
-      news.push_back("round " + std::to_string(event.round) + ": " + event.kind + ": " +
-                     event.text);
+      news.push_back((event.round > 0 ? "round " + std::to_string(event.round) + ": " : "") +
+                     event.kind + ": " + event.text);
   }
   for (const rounds::WorkerStatus& worker : status.workers) {
     if (!worker.failure.empty() && failures_.size() < kMostFailuresTold &&
