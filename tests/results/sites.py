@@ -140,9 +140,9 @@ def speed(sets, work):
 
 
 def cifar_100(sets, work):
-    """50 sites have 3 images of each class. They take turns, so that they fit into memory."""
+    """50 sites have 2 images of each class. They take turns, so that they fit into memory."""
     images, count = sets.data.resolve() / "cifar-100-png", 50
-    classes = {one.name: sorted(one.iterdir())[: 3 * count] for one in images.glob("train/*")}
+    classes = {one.name: sorted(one.iterdir())[: 2 * count] for one in images.glob("train/*")}
     parts = divided(classes, count, "even")
     folders = {f"s{i}": link_images(work / f"s{i}", part) for i, part in enumerate(parts)}
     keys = 'from = "facebook/dinov2-base"\ninput = 112\ndepths = "none"\nalone = false\n'
