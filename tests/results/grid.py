@@ -92,7 +92,7 @@ def noise(sets: Sets) -> None:
 
 
 def honest(sets: Sets) -> None:
-    """20 jobs of 120 images, for workers with AVX2, with AVX alone, and with TF32."""
+    """20 jobs of up to 120 images, for workers with AVX2, with AVX alone, and with TF32."""
     pools = [sets.by_class(name) for name in ("pollen", "herlev", "blood-smears", "kth-tips-gray")]
     differences = []
 
