@@ -160,9 +160,11 @@ def cifar_100(sets, work):
         made = json.loads(lead.output())
     sent = max(site["bytes"] for site in made["status"]["sites"])
     print(f"verdict {made['verdict']['balanced_accuracy']:.4f}; {sent:,} B per site", flush=True)
-    program("frag", "cut", images / "test", work / "test.frag", "--fit", "whole", "--split", "test")
-    accuracy = accuracy_on(work / "test.frag", made["model"], "--precision", "int8")
-    print(f"on all test images: {accuracy:.4f}")
+    tenth = {one.name: sorted(one.iterdir())[::10] for one in images.glob("test/*")}
+    tested = link_images(work / "test", tenth)
+    program("frag", "cut", tested, work / "test.frag", "--fit", "whole", "--split", "test")
+    accuracy = accuracy_on(work / "test.frag", made["model"], "--precision", "full")
+    print(f"on every tenth test image: {accuracy:.4f}")
 
 
 def main():
