@@ -3,10 +3,10 @@
 # One library per folder, from the lowest to the highest. cmake/FragLibrary.cmake explains the
 # words.
 
-# ---- Without LibTorch: the Python package and fragboinc link these too ----
+# ---- Without LibTorch: the Python package, fragboinc and fragd link these too ----
 
 frag_library(trainer/data
-  USES libfrag/fetch
+  USES libfrag/fetch libfrag/rounds
   LIBRARIES opencv_core
   O3 augmentation batch fragment_set texture settings/texture_distribution)
 
@@ -21,7 +21,7 @@ set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${license_table})
 file(STRINGS ${license_table} licenses)
 list(JOIN licenses " " licenses)
 frag_library(trainer/distributed
-  USES libfrag/rounds libfrag/secure_aggregation trainer/evaluation
+  USES libfrag/secure_aggregation trainer/evaluation
   LIBRARIES pugixml::pugixml
   DEFINITIONS FRAG_LEARN_PATH="${learn_path}" FRAG_LICENSES="${licenses}"
   # fragtrain and fragboinc load no image libraries, and the Python package no ciphers.

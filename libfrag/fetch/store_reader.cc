@@ -25,19 +25,6 @@ Angle drawn_angle(std::uint64_t seed, std::uint64_t position) {
       static_cast<std::int64_t>(SplitMix64(mix64(seed + 1) + position).below(kCircle)));
 }
 
-std::optional<TileView> free_view(const Catalog& catalog, std::uint64_t seed,
-                                  const StreamPlace& at) {
-  const FragmentAddress address = catalog.locate(at.id);
-  const Tiling& tiling = catalog.tiling(address.source);
-  const Angle angle = drawn_angle(seed, at.position);
-  const bool one_class = catalog.runs(address.source).size() == 1;
-  const auto frame = turned_frame(tiling.width(), tiling.height(),
-                                  catalog.angles()[address.tile.angle], tiling.frame(address.tile),
-                                  angle, one_class ? BeyondEdge::move_inwards : BeyondEdge::refuse);
-  if (!frame) return std::nullopt;
-  return TileView{angle, *frame};
-}
-
 ReadFragment start_of(const Catalog& catalog, const StreamPlace& at) {
   return {.fragment = {.position = at.position,
                        .id = at.id,
@@ -48,6 +35,19 @@ ReadFragment start_of(const Catalog& catalog, const StreamPlace& at) {
 }
 
 }  // namespace
+
+std::optional<TileView> free_view(const Catalog& catalog, std::uint64_t seed,
+                                  std::uint64_t position, FragmentId id) {
+  const FragmentAddress address = catalog.locate(id);
+  const Tiling& tiling = catalog.tiling(address.source);
+  const Angle angle = drawn_angle(seed, position);
+  const bool one_class = catalog.runs(address.source).size() == 1;
+  const auto frame = turned_frame(tiling.width(), tiling.height(),
+                                  catalog.angles()[address.tile.angle], tiling.frame(address.tile),
+                                  angle, one_class ? BeyondEdge::move_inwards : BeyondEdge::refuse);
+  if (!frame) return std::nullopt;
+  return TileView{angle, *frame};
+}
 
 StoreReader::StoreReader(const SourceStore& store, std::size_t cache_bytes)
     : renderer_(store, cache_bytes) {}
@@ -84,7 +84,7 @@ void StoreReader::read(const SampleList& list, const ReadRequest& request,
   }
   if (request.free_turns) {
     stream.view = [&](const StreamPlace& at) {
-      return free_view(catalog, *request.free_turns, in_sample(at));
+      return free_view(catalog, *request.free_turns, in_sample(at).position, at.id);
     };
   }
   stream_fragments(renderer_, order, 0, reading_memory(order, renderer_), stream);

@@ -5,6 +5,7 @@
 
 #include "libfrag/base/error.h"
 #include "libfrag/base/text.h"
+#include "libfrag/rounds/abilities.h"
 #include "libfrag/rounds/coordination/queue.h"
 #include "libfrag/rounds/millis.h"
 
@@ -169,7 +170,10 @@ void Coordinator::count_bytes(std::uint64_t received, std::uint64_t sent) {
 
 JobStatus Coordinator::status(std::int64_t job, std::int64_t most_rounds) const {
   JobStatus status = report().status(job, most_rounds, traffic_, clock_());
-  if (job == state_.current) status.stranded = stranded();
+  if (job == state_.current) {
+    status.stranded = stranded();
+    status.shortage = report().shortage(clock_());
+  }
   for (WorkerStatus& worker : status.workers) {
     const Failure* failure =
         failures_.of(state_.job(job), *membership_.named(worker.name), clock_());
@@ -248,7 +252,7 @@ const JobRecord* Coordinator::job_of_worker(std::int64_t worker, const Abilities
   if (membership_.is_free(worker, clock_())) {
     const JobRecord* open = state_.unfinished_job();
     if (open == nullptr || open->state == JobState::awaiting_weights) return nullptr;
-    if (!open->spec.suits(can)) return nullptr;
+    if (!unsuitability(open->spec, can).empty()) return nullptr;
     Change entered = change();
     membership_.enter(entered, worker, open->id);
     commit(entered);

@@ -235,8 +235,10 @@ class Coordinator {
   JobNumbers numbers() const;
   // nullptr if none does. Valid until the state changes.
   const JobRecord* running_job() const { return state_.unfinished_job(); }
-  // The number of workers that are here, and have said that they read hosted datasets.
-  std::int64_t able_workers() const { return membership_.able(clock_()); }
+  // The number of workers that are here, and have listed that ability.
+  std::int64_t able_workers(const std::string& ability = kReadsHosted) const {
+    return membership_.able(ability, clock_());
+  }
   // JobStatus::stranded of the job that runs.
   std::string stranded() const;
   // The queued jobs, in the order in which they would start.

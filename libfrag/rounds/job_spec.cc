@@ -6,6 +6,7 @@
 
 #include "libfrag/base/error.h"
 #include "libfrag/base/fields.h"
+#include "libfrag/rounds/abilities.h"
 #include "libfrag/rounds/rules/catalog.h"
 
 namespace frag::rounds {
@@ -166,6 +167,7 @@ void check_computation(const JobSpec& job) {
 // Refuses keys that contradict each other.
 void check_job(const JobSpec& job) {
   if (job.compute) check_computation(job);
+  if (!job.calls.is_null()) needs_of_calls(job.calls);
   if (job.hosted && !job.mirrors.empty()) refuse("a \"hosted\" dataset has no \"mirrors\"");
   check_evaluation(job);
   const std::size_t rows = job.sample.part_weights.size();
@@ -202,11 +204,6 @@ void check_job(const JobSpec& job) {
 }
 
 }  // namespace
-
-bool JobSpec::suits(const Abilities& worker) const {
-  return (!hosted || std::ranges::count(worker, kReadsHosted) > 0) &&
-         (!compute || std::ranges::count(worker, compute->kind) > 0);
-}
 
 Json to_json(const Computation& compute) {
   return {{"kind", compute.kind},
@@ -320,6 +317,7 @@ Json to_json(const JobSpec& job) {
   if (!job.module_sha256.empty()) json["module_sha256"] = job.module_sha256;
   if (job.compute) json["compute"] = to_json(*job.compute);
   if (job.hosted) json["hosted"] = true;
+  if (!job.calls.is_null()) json["calls"] = job.calls;
   if (job.continued) json["continued"] = true;
   if (job.evaluation) json["evaluation"] = to_json(*job.evaluation);
   return json;
@@ -339,7 +337,7 @@ JobSpec stored_job_spec_from_json(const Json& json) {
                         "below_quorum", "at_least",    "work",          "local",      "sample",
                         "rule",         "compression", "evaluation",    "stop",       "norm_limit",
                         "norm_factor",  "keep",        "keep_weights",  "compute",    "hosted",
-                        "continued"});
+                        "continued",    "calls"});
   JobSpec job;
   job.name = fields.filled_text("name");
   job.model = fields.filled_text("model");
@@ -369,6 +367,7 @@ JobSpec stored_job_spec_from_json(const Json& json) {
     job.compute = computation_from_json(fields.at("compute"), "job: compute");
   job.hosted = fields.has("hosted") && fields.truth("hosted");
   job.continued = fields.has("continued") && fields.truth("continued");
+  if (fields.has("calls")) job.calls = fields.at("calls");
   if (fields.has("stop")) job.stop = stop_from_json(fields.at("stop"));
   if (fields.has("norm_limit")) job.norm_limit = fields.number("norm_limit", 0, 1e12);
   if (fields.has("norm_factor")) job.norm_factor = fields.number("norm_factor", 0, 1e12);

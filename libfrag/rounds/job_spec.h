@@ -83,7 +83,7 @@ struct Computation {
   bool operator==(const Computation&) const = default;
 };
 
-// What a worker can do besides training on mirrors: kinds of a Computation, and kReadsHosted.
+// What a worker can do (abilities.h), such as kinds of a Computation, and kReadsHosted.
 using Abilities = std::vector<std::string>;
 inline constexpr char kReadsHosted[] = "hosted";
 
@@ -117,9 +117,8 @@ struct JobSpec {
   std::optional<Computation> compute;
   bool hosted = false;     // the aggregator has a copy of the dataset, instead of mirrors
   bool continued = false;  // its owner may submit another job, for which its workers wait
+  Json calls = {};         // the network as data, for workers that know none; may be null
   bool operator==(const JobSpec&) const = default;
-
-  bool suits(const Abilities& worker) const;
 
   // The number of results that closes a round: ceil(quorum x nodes), at least 1, each for a
   // different part. For an asynchronous rule, the number of results per server step.

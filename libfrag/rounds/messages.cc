@@ -154,6 +154,7 @@ Json to_json(const Lease& lease) {
                           lease.module_sha256);
   if (lease.rounds > 0) json["rounds"] = lease.rounds;
   if (lease.compute) json["compute"] = to_json(*lease.compute);
+  if (!lease.calls.is_null()) json["calls"] = lease.calls;
   if (lease.hosted) json["hosted"] = true;
   if (!lease.weights_digest.empty()) json["weights_digest"] = lease.weights_digest;
   return json;
@@ -295,6 +296,7 @@ Json to_json(const JobStatus& status) {
               {"reason", status.reason},
               {"trouble", status.trouble},
               {"stranded", status.stranded},
+              {"shortage", status.shortage},
               {"owner", status.owner},
               {"identity", status.identity},
               {"ahead", status.ahead},
@@ -319,6 +321,7 @@ JobStatus job_status_from_json(const Json& json) {
   if (fields.has("stopped")) status.stopped = fields.at("stopped") == true;
   if (fields.has("reason")) status.reason = fields.text("reason");
   if (fields.has("trouble")) status.trouble = fields.text("trouble");
+  if (fields.has("shortage")) status.shortage = fields.text("shortage");
   if (fields.has("stranded")) status.stranded = fields.text("stranded");
   if (fields.has("identity")) status.identity = fields.text("identity");
   if (fields.has("owner")) status.owner = fields.text("owner");

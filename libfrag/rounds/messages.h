@@ -99,6 +99,7 @@ struct Lease {
 
   std::optional<Computation> compute = {};  // with its own part alone
   bool hosted = false;                      // as in JobSpec
+  Json calls = {};                          // the same, only for workers that run them
 
   // How many samples the partition has drawn, with this one. The first sample of even batches has
   // round 0, as in `fragtrain fit`; otherwise it has round 1.
@@ -229,6 +230,7 @@ struct JobStatus {
   std::string owner = {};                 // empty if its submitter has no name
   std::int64_t ahead = 0;     // if it is queued: the jobs before it, with the one that runs
   std::string stranded = {};  // why an open job makes no progress; empty if it does
+  std::string shortage = {};  // why workers that are here do not fill its nodes; may be empty
   std::string identity = {};  // as in JobRecord
 };
 

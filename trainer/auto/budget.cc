@@ -5,7 +5,7 @@
 #include <cmath>
 
 #include "trainer/auto/heads/selection.h"
-#include "trainer/model/views.h"
+#include "trainer/data/views.h"
 
 namespace frag::trainer {
 namespace {

@@ -11,7 +11,7 @@
 #include "libfrag/dataset/renderer.h"
 #include "libfrag/dataset/withdrawn.h"
 #include "trainer/auto/usual_encoder.h"
-#include "trainer/model/views.h"
+#include "trainer/data/views.h"
 
 namespace frag::trainer {
 namespace {

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "libfrag/base/random.h"
-#include "trainer/model/views.h"
+#include "trainer/data/views.h"
 
 namespace frag::trainer {
 namespace {

@@ -89,7 +89,7 @@ void submit_job(const JobFile& file, AggregatorLink& link, const Submission& sub
   }
   if (!submission.weights.empty()) check_final_weights(submission.weights, file.module);
   const PreparedJob prepared = prepare_job(file);
-  const std::int64_t job = start_job(link, prepared.job, prepared.weights,
+  const std::int64_t job = start_job(link, prepared.to_submit(), prepared.weights,
                                      submission.queue ? Turn::in_queue : Turn::at_once);
   std::printf("job %lld \"%s\": %s, dataset %s, %s, quorum %lld of %lld nodes\n",
               static_cast<long long>(job), file.job.name.c_str(), file.job.model.c_str(),

@@ -9,6 +9,29 @@
 #include "libfrag/base/random.h"
 
 namespace frag::trainer {
+namespace {
+
+// Where the output starts in the source, and how far one step in its x or y moves there.
+struct SymmetricWalk {
+  std::int64_t start, step_x, step_y;
+};
+
+SymmetricWalk walk_of(std::uint8_t symmetry, std::int64_t edge, std::int64_t step_x,
+                      std::int64_t step_y) {
+  std::int64_t start = 0;
+  if ((symmetry & kMirrorX) != 0) {
+    start += (edge - 1) * step_x;
+    step_x = -step_x;
+  }
+  if ((symmetry & kMirrorY) != 0) {
+    start += (edge - 1) * step_y;
+    step_y = -step_y;
+  }
+  if ((symmetry & kTranspose) != 0) std::swap(step_x, step_y);
+  return {start, step_x, step_y};
+}
+
+}  // namespace
 
 std::vector<std::uint32_t> shuffled_order(std::size_t count, std::uint64_t seed) {
   std::vector<std::uint32_t> order(count);
@@ -32,6 +55,18 @@ std::vector<std::uint32_t> even_order(std::span<const std::uint32_t> labels, std
   std::vector<std::uint32_t> order;
   for (const auto& [place, i] : places) order.push_back(i);
   return order;
+}
+
+void append_levels(const Image& pixels, std::uint8_t symmetry, std::string& out) {
+  const std::int64_t edge = pixels.width(), bytes = pixels.pixel_bytes();
+  const auto [start, step_x, step_y] = walk_of(symmetry, edge, bytes, pixels.stride());
+  const std::size_t before = out.size();
+  out.resize(before + static_cast<std::size_t>(edge * edge * bytes));
+  char* to = out.data() + before;
+  for (std::int64_t y = 0; y < edge; ++y) {
+    const std::uint8_t* row = pixels.row(0) + start + y * step_y;
+    for (std::int64_t x = 0; x < edge; ++x) to = std::copy_n(row + x * step_x, bytes, to);
+  }
 }
 
 Normaliser::Normaliser(const ModelCard& card) : channels_(card.channels), bits_(card.bits) {
@@ -76,19 +111,7 @@ template <class Sample>
 void Normaliser::fill_from(const Sample* pixels, std::int64_t edge, std::int64_t stride,
                            std::uint8_t symmetry, float* out) const {
   constexpr std::int64_t kLevels = std::int64_t{1} << (8 * sizeof(Sample));
-  // How far one step in x or y of the output moves in the source, and where the walk starts.
-  std::int64_t step_x = channels_;
-  std::int64_t step_y = stride;
-  std::int64_t start = 0;
-  if ((symmetry & kMirrorX) != 0) {
-    start += (edge - 1) * step_x;
-    step_x = -step_x;
-  }
-  if ((symmetry & kMirrorY) != 0) {
-    start += (edge - 1) * step_y;
-    step_y = -step_y;
-  }
-  if ((symmetry & kTranspose) != 0) std::swap(step_x, step_y);
+  const auto [start, step_x, step_y] = walk_of(symmetry, edge, channels_, stride);
   for (std::int64_t y = 0; y < edge; ++y) {
     const Sample* from = pixels + start + y * step_y;
     for (std::int64_t x = 0; x < edge; ++x, from += step_x) {

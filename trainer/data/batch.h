@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <span>
+#include <string>
 #include <vector>
 
 #include "trainer/data/augmentation.h"
@@ -36,6 +37,9 @@ struct Batch {
     rows.clear();
   }
 };
+
+// Appends a square fragment after that symmetry, as [edge, edge, channels] of its own bits.
+void append_levels(const Image& pixels, std::uint8_t symmetry, std::string& out);
 
 // (pixel - mean) / deviation for every possible pixel value.
 class Normaliser {

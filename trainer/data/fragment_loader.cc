@@ -47,6 +47,33 @@ std::vector<std::uint64_t> count_classes(const Catalog& catalog, const SampleLis
   return counts;
 }
 
+PassAugmenter::PassAugmenter(const LoaderPlan& plan, const Pass& pass, const Catalog& catalog)
+    : plan_(plan),
+      pass_(pass),
+      turns_whole_(plan.augment.rotate && catalog.recipe().fit == Fit::whole) {}
+
+std::uint64_t PassAugmenter::seed_at(std::uint64_t place) const {
+  return augmentation_seed(plan_.seed, pass_.number, place);
+}
+
+std::optional<std::uint64_t> PassAugmenter::free_turns() const {
+  return plan_.augment.rotate && !turns_whole_ ? std::optional(seed_at(0)) : std::nullopt;
+}
+
+Image PassAugmenter::changed(const Image& pixels, std::uint64_t place) const {
+  Image shaped = turns_whole_ ? turned_in_shape(pixels, plan_.shape, drawn_angle(seed_at(place)))
+                              : in_shape(pixels, plan_.shape);
+  change_pixels(shaped, plan_.augment, seed_at(place));
+  return shaped;
+}
+
+// The sample's seed is the same on all nodes, between which a fragment may move.
+std::uint8_t PassAugmenter::symmetry(FragmentId id, std::uint64_t place) const {
+  if (!plan_.augment.alternate) return drawn_symmetry(plan_.augment, seed_at(place));
+  const std::uint64_t visits = pass_.visits ? pass_.visits(place) : pass_.number;
+  return alternating_symmetry(pass_.spec.seed, id, visits);
+}
+
 // Builds the batches of one epoch as its fragments arrive.
 class FragmentLoader::EpochReader {
  public:
@@ -69,8 +96,9 @@ class FragmentLoader::EpochReader {
     next_ = request.skip;
     pass_on();  // if there are more ranks than fragments in a batch
     const auto add = [this](const Fragment& fragment) {
-      loader_.normaliser_.add(fragment.pixels, symmetry_of(fragment), fragment.class_number,
-                              fragment.id, batch_);
+      loader_.normaliser_.add(fragment.pixels,
+                              augmenter_.symmetry(fragment.id, place_of(fragment.number)),
+                              fragment.class_number, fragment.id, batch_);
       batch_.rows.push_back(static_cast<std::int64_t>(place_of(fragment.number) % batch_size_));
       advance(fragment);
     };
@@ -101,15 +129,9 @@ class FragmentLoader::EpochReader {
       request.skip = 0;
       request.end = positions_.size();
     }
-    const bool turns_whole = plan_.augment.rotate && catalog_.recipe().fit == Fit::whole;
-    if (plan_.augment.rotate && !turns_whole)
-      request.free_turns = augmentation_seed(plan_.seed, pass_.number, 0);
-    request.prepare = [this, turns_whole](const Fragment& fragment, const Image& pixels) {
-      Image shaped = turns_whole
-                         ? turned_in_shape(pixels, plan_.shape, drawn_angle(seed_of(fragment)))
-                         : in_shape(pixels, plan_.shape);
-      change_pixels(shaped, plan_.augment, seed_of(fragment));
-      return shaped;
+    request.free_turns = augmenter_.free_turns();
+    request.prepare = [this](const Fragment& fragment, const Image& pixels) {
+      return augmenter_.changed(pixels, place_of(fragment.number));
     };
     if (plan_.skips_damaged) {
       request.damaged = [this](const Fragment& fragment, const std::string& why) {
@@ -140,18 +162,6 @@ class FragmentLoader::EpochReader {
   std::uint64_t place_of(std::uint64_t number) const {
     if (plan_.ranks == 1) return std::min(number, end_);
     return number < places_.size() ? places_[number] : end_;
-  }
-
-  std::uint64_t seed_of(const Fragment& fragment) const {
-    return augmentation_seed(plan_.seed, pass_.number, place_of(fragment.number));
-  }
-
-  // The sample's seed is the same on all nodes, between which a fragment may move.
-  std::uint8_t symmetry_of(const Fragment& fragment) const {
-    if (!plan_.augment.alternate) return drawn_symmetry(plan_.augment, seed_of(fragment));
-    const std::uint64_t visits =
-        pass_.visits ? pass_.visits(place_of(fragment.number)) : pass_.number;
-    return alternating_symmetry(pass_.spec.seed, fragment.id, visits);
   }
 
   void note(const Fragment& fragment, const std::string& why) {
@@ -185,6 +195,7 @@ class FragmentLoader::EpochReader {
   const LoaderPlan& plan_;
   const Catalog& catalog_;
   const Pass pass_;
+  const PassAugmenter augmenter_{plan_, pass_, catalog_};
   const std::uint64_t batch_size_;
   const std::uint64_t end_;  // of the epoch
   // With several ranks, where the fragments of this one are in the epoch and in the sample.

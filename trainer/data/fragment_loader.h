@@ -64,6 +64,26 @@ struct LoaderPlan {
   ReadFragments read{};
 };
 
+// What the plan does to the fragment at each place of a pass. Thread-safe.
+class PassAugmenter {
+ public:
+  // `plan` and `pass` must outlive it.
+  PassAugmenter(const LoaderPlan& plan, const Pass& pass, const Catalog& catalog);
+
+  // As in ReadRequest.
+  std::optional<std::uint64_t> free_turns() const;
+  // The rendered pixels in the plan's shape, with all changes but the symmetry.
+  Image changed(const Image& pixels, std::uint64_t place) const;
+  std::uint8_t symmetry(FragmentId id, std::uint64_t place) const;
+
+ private:
+  std::uint64_t seed_at(std::uint64_t place) const;
+
+  const LoaderPlan& plan_;
+  const Pass& pass_;
+  const bool turns_whole_;
+};
+
 class FragmentLoader : public BatchFeed {
  public:
   // All arguments must outlive it; nothing else may use `access` while it lives.

@@ -10,8 +10,8 @@
 namespace frag::trainer {
 namespace {
 
-Pass pass_of_task(const TaskSample& sample, const TrainSettings& settings, std::int64_t earlier,
-                  std::int64_t epoch) {
+Pass pass_of_task(const Catalog& catalog, const TaskSample& sample, const TrainSettings& settings,
+                  std::int64_t earlier, std::int64_t epoch) {
   const std::uint64_t size = sample.list.size();
   const TaskLength length = length_of_task(settings, size);
   const std::int64_t steps = length.steps - epoch * length.steps_per_epoch;
@@ -26,7 +26,7 @@ Pass pass_of_task(const TaskSample& sample, const TrainSettings& settings, std::
   pass.visits = [passes = earlier * whole + epoch](std::uint64_t) { return passes; };
   if (epoch > 0 || settings.batches == BatchOrder::shuffled) {
     const std::vector<std::uint32_t> order =
-        order_of_epoch(classes_in(sample.access->catalog(), sample.list), settings, epoch);
+        order_of_epoch(classes_in(catalog, sample.list), settings, epoch);
     pass.order.assign(order.begin(), order.begin() + static_cast<std::ptrdiff_t>(pass.end));
   } else if (settings.onward && pass.end < size) {
     const std::uint64_t first = static_cast<std::uint64_t>(earlier) * pass.end;
@@ -63,18 +63,24 @@ TaskLength length_of_task(const TrainSpec& local, std::uint64_t fragments) {
 
 LoaderPlan plan_of_task(const TaskSample& sample, const TrainSettings& settings, InputShape shape,
                         std::int64_t earlier) {
-  check_rotation(settings, sample.access->catalog());
-  return {
-      .sample = sample.spec,
-      .epochs = length_of_task(settings, sample.list.size()).epochs,
-      .batch = settings.batch,
-      .shape = shape,
-      .augment = parse_augmentation(settings.augment),
-      .seed = settings.seed,
-      .skips_damaged = false,
-      .pass = [&sample, settings, earlier](
-                  std::int64_t epoch) { return pass_of_task(sample, settings, earlier, epoch); },
-      .read = sample.read};
+  return plan_of_task(sample.access->catalog(), sample, settings, shape, earlier);
+}
+
+LoaderPlan plan_of_task(const Catalog& catalog, const TaskSample& sample,
+                        const TrainSettings& settings, InputShape shape, std::int64_t earlier) {
+  check_rotation(settings, catalog);
+  return {.sample = sample.spec,
+          .epochs = length_of_task(settings, sample.list.size()).epochs,
+          .batch = settings.batch,
+          .shape = shape,
+          .augment = parse_augmentation(settings.augment),
+          .seed = settings.seed,
+          .skips_damaged = false,
+          .pass =
+              [&catalog, &sample, settings, earlier](std::int64_t epoch) {
+                return pass_of_task(catalog, sample, settings, earlier, epoch);
+              },
+          .read = sample.read};
 }
 
 // Later epochs repeat the fragments of the first.

@@ -40,6 +40,9 @@ TaskLength length_of_task(const TrainSpec& local, std::uint64_t fragments);
 // Throws Errc::bad_input if the augmentation needs sources that the sample does not have.
 LoaderPlan plan_of_task(const TaskSample& sample, const TrainSettings& settings, InputShape shape,
                         std::int64_t earlier);
+// The same for a sample without an `access`.
+LoaderPlan plan_of_task(const Catalog& catalog, const TaskSample& sample,
+                        const TrainSettings& settings, InputShape shape, std::int64_t earlier);
 
 // The number of different fragments that such a plan reads.
 std::int64_t distinct_fragments(const LoaderPlan& plan);

@@ -1,20 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A part is a list of entries. [FIRST, COUNT] stands for fragments with these ids, and
-// [SOURCE, TILE, INPUT, TURNED, [NUMBER, ...]] for views. Its result repeats the list, and has a
-// row of features for each fragment and view.
+// A part is a list of entries (data/feature_entries.h). Its result repeats the list, and has a row
+// of features for each fragment and view.
 #include "trainer/grid/feature_parts.h"
 
 #include <cmath>
-#include <numeric>
 
 #include "libfrag/base/digest.h"
 #include "libfrag/dataset/renderer.h"
 #include "libfrag/dataset/withdrawn.h"
-#include "libfrag/image/render.h"
+#include "trainer/data/views.h"
 #include "trainer/grid/feature_check.h"
 #include "trainer/grid/part_sizes.h"
-#include "trainer/model/views.h"
 
 namespace frag::trainer {
 namespace {
@@ -23,45 +20,6 @@ namespace {
 constexpr std::size_t kMostBytesOfEntries = 800'000, kMostBytesOfRows = std::size_t{512} << 20;
 // Sending the weights for fewer would take longer than computing them.
 constexpr std::size_t kFewestRowsOfJob = 16;
-constexpr std::uint64_t kFragmentsOfEntry = 16, kMostViewsOfEntry = 1 << 16;
-constexpr std::int64_t kLargestInput = 4096;
-
-[[noreturn]] void refuse_entry() {
-  throw Error(Errc::bad_input, "an entry of the part does not fit the dataset");
-}
-
-std::uint64_t entry_number(const Json& entry, std::size_t place, std::uint64_t end) {
-  const Json& number = entry.at(place);
-  if (!number.is_number_integer() || number < 0 || number >= end) refuse_entry();
-  return number.get<std::uint64_t>();
-}
-
-bool is_of_fragments(const Json& entry) {
-  if (!entry.is_array() || (entry.size() != 2 && entry.size() != 5)) refuse_entry();
-  return entry.size() == 2;
-}
-
-std::vector<FragmentId> fragments_in(const Json& entry, const Catalog& catalog) {
-  const FragmentId first = entry_number(entry, 0, catalog.fragments());
-  std::vector<FragmentId> ids(
-      entry_number(entry, 1, std::min(kFragmentsOfEntry, catalog.fragments() - first) + 1));
-  std::iota(ids.begin(), ids.end(), first);
-  return ids;
-}
-
-WantedViews views_in(const Json& entry, const Catalog& catalog) {
-  WantedViews views{static_cast<std::uint32_t>(entry_number(entry, 0, catalog.sources().size())),
-                    {.tile = static_cast<std::int64_t>(entry_number(entry, 1, kMaxTile + 1)),
-                     .input = static_cast<std::int64_t>(entry_number(entry, 2, kLargestInput + 1)),
-                     .turned = entry_number(entry, 3, 2) == 1},
-                    {}};
-  const Json& tiles = entry.at(4);
-  if (views.scale.input == 0 || !tiles.is_array() || tiles.size() > kMostViewsOfEntry)
-    refuse_entry();
-  for (std::size_t i = 0; i < tiles.size(); ++i)
-    views.tiles.push_back(entry_number(tiles, i, INT64_MAX));
-  return views;
-}
 
 std::vector<float> features_of_views(Network& network, const SourceStore& store,
                                      const WantedViews& wanted) {
@@ -160,6 +118,10 @@ void GridFeatures::compute(const std::vector<FragmentId>& fragments) {
   compute(runs.size(), [&](std::size_t i) { return Json(runs[i]); });
 }
 
+std::int64_t GridFeatures::input_of(const Json& entry) const {
+  return is_of_fragments(entry) ? network_.card().input : entry[2].get<std::int64_t>();
+}
+
 std::vector<FeaturePlace> GridFeatures::places_of(const Json& entry) {
   std::vector<FeaturePlace> places;
   if (is_of_fragments(entry)) {
@@ -183,7 +145,7 @@ void GridFeatures::compute(std::size_t count, const std::function<Json(std::size
     Json json = entry_at(i);
     const std::vector<FeaturePlace> places = places_of(json);
     if (std::ranges::all_of(places, std::bind_front(&FeatureKeeper::has, &keeper_))) continue;
-    const std::int64_t input = is_of_fragments(json) ? network_.card().input : json[2].get<int>();
+    const std::int64_t input = input_of(json);
     const auto [known, is_new] = seconds_.try_emplace(input);
     if (is_new)
       known->second = seconds_of_operations(static_cast<double>(network_.operations(input)));
@@ -206,6 +168,9 @@ bool GridFeatures::is_kept(const Entry& entry) {
 void GridFeatures::submit(std::vector<Entry> entries) {
   constexpr int kMostAttempts = 3;
   has_begun_ = true;
+  std::set<std::int64_t> inputs;
+  for (const Entry& entry : entries) inputs.insert(input_of(entry.json));
+  work_.calls = network_.calls_for_features(inputs);
   for (int attempt = 0; attempt < kMostAttempts && !entries.empty(); ++attempt) {
     divide(entries);
     if (!grid_.compute(data_, work_, taker_)) return;

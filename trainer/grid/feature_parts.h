@@ -8,19 +8,11 @@
 #include <string>
 #include <vector>
 
+#include "trainer/data/feature_entries.h"
 #include "trainer/encoders/embedding/feature_keeper.h"
 #include "trainer/grid/grid.h"
 
 namespace frag::trainer {
-
-inline constexpr char kFeatureParts[] = "features";
-
-// Tiles of view_grid() for that scale.
-struct WantedViews {
-  std::uint32_t source = 0;
-  ViewScale scale;
-  std::vector<std::uint64_t> tiles;
-};
 
 // Sources and fragments are those of the original dataset. What is kept already, or is too little
 // for a job, is left to the caller. Errors as Grid; Errc::io if features cannot be kept.
@@ -39,6 +31,7 @@ class GridFeatures {
     double seconds = 0;
   };
 
+  std::int64_t input_of(const Json& entry) const;
   std::vector<FeaturePlace> places_of(const Json& entry);
   void compute(std::size_t count, const std::function<Json(std::size_t)>& entry_at);
   bool is_kept(const Entry& entry);

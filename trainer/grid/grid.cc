@@ -122,6 +122,11 @@ std::int64_t Grid::workers() {
   return std::max<std::int64_t>(1, present - std::ssize(findings_.wrong));
 }
 
+bool Grid::has_pip_workers() {
+  const Json owner = persist([&] { return link_.owner(); });
+  return json_get_or<std::int64_t>(owner, "pip_workers", 0, address()) > 0;
+}
+
 std::optional<Json> Grid::job_named(const std::string& name) {
   const std::string what = address() + ": list of jobs";
   std::optional<Json> newest;
@@ -277,6 +282,7 @@ bool Grid::compute(const GridData& data, const GridWork& work, const PartTaker& 
   job.deadline_s = std::max(kShortestDeadline, kPatience * work.seconds_of_part);
   job.rule = rounds::complete({});
   job.compute = work.compute;
+  job.calls = work.calls;
   job.continued = true;
   const std::int64_t number =
       submit(data, job, work.weights.empty() ? stand_in_for_weights() : work.weights);

@@ -29,6 +29,7 @@ struct GridWork {
   std::string weights = {};
   std::string model = "none";
   std::string module_sha256 = {};
+  Json calls = {};  // as in JobSpec
 };
 
 // Weights for workers, whose card does not tell which images they have learned from.
@@ -52,6 +53,8 @@ class Grid {
   const std::string& address() const { return invited_.address; }
   // The number of workers that can take such work. While there is none, it says so and waits.
   std::int64_t workers();
+  // Whether some of them run a job's calls, which they do in 32 bits.
+  bool has_pip_workers();
 
   // Whether no worker could do one of its jobs, so that the caller should compute by itself.
   bool has_failed() const { return computes_here_; }

@@ -14,9 +14,9 @@
 #include "libfrag/base/fields.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
+#include "trainer/data/views.h"
 #include "trainer/grid/part_sizes.h"
 #include "trainer/model/predict/dataset_pictures.h"
-#include "trainer/model/views.h"
 
 namespace frag::trainer {
 namespace {

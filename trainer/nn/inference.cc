@@ -214,4 +214,11 @@ std::vector<float> Network::Impl::rows_of(const FragmentSet& set, std::uint8_t s
   return all;
 }
 
+bool fills_threads(std::size_t images, std::int64_t pixels) {
+  constexpr std::int64_t kImagesOfThread = 16, kPixelsOfThread = std::int64_t{1} << 25;
+  const std::int64_t threads = compute_threads();
+  return threads == 1 || std::cmp_greater_equal(images, kImagesOfThread * threads) ||
+         pixels >= kPixelsOfThread * std::min(threads, Network::kEnoughSideBySide);
+}
+
 }  // namespace frag::trainer

@@ -215,6 +215,12 @@ class Network {
   // holds a class number per fragment.
   ActivationMaps activation(const FragmentSet& set, std::span<const std::uint32_t> classes);
 
+  // The network as a job's `calls` (docs/reference/calls.md): view_features() for inputs of these
+  // edges, or a training with these settings. Null if it has no features(), or is to compute them
+  // in less than 32 bits. Not while it computes.
+  Json calls_for_features(const std::set<std::int64_t>& edges);
+  Json calls_for_training(const TrainSpec& spec);
+
   // These change the card. See fitted_temperature() in metrics/calibration.h, and data/texture.h.
   void set_temperature(double temperature);
   void set_precision(Precision precision);
@@ -234,6 +240,10 @@ class Network {
   struct Impl;
   std::unique_ptr<Impl> impl_;
 };
+
+// Whether this many images, with these pixels in all, are enough for one call of
+// Network::side_by_side(). More would keep the threads a little busier, but need more memory.
+bool fills_threads(std::size_t images, std::int64_t pixels);
 
 // As Network::side_by_side(), for work that needs no network.
 void side_by_side(std::size_t count, const std::function<void(std::size_t)>& work);

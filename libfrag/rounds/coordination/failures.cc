@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "libfrag/rounds/abilities.h"
 #include "libfrag/rounds/millis.h"
 
 namespace frag::rounds {
@@ -85,8 +86,9 @@ std::optional<Obstacle> Failures::obstacle(const JobRecord& job, Millis now) con
     } else if (has_task || (state_.member(job.id, id).taken > 0 && roster_.rests(worker, now))) {
       return std::nullopt;
     } else if (is_here && can != nullptr) {
-      if (job.spec.suits(*can)) return std::nullopt;
-      add(worker, "it does not take this kind of work", true);
+      const std::string why = unsuitability(job.spec, *can);
+      if (why.empty()) return std::nullopt;
+      add(worker, why, true);
     }
   }
   // One bad desktop must not empty the queue by day, nor one laptop on battery block it.

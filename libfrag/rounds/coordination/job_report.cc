@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "libfrag/rounds/coordination/job_report.h"
+#include "libfrag/rounds/abilities.h"
 
 #include <algorithm>
 #include <iterator>
@@ -99,7 +100,7 @@ std::string JobReport::stranded(Millis progress, Millis now) const {
   const auto takes_part = [&](const auto& entry) {
     return is_here(entry) && entry.second.job == job->id;
   };
-  if (idle > job->spec.lease_s && !job->spec.suits({}) &&
+  if (idle > job->spec.lease_s && !unsuitability(job->spec, {}).empty() &&
       std::ranges::none_of(state_.workers, takes_part))
     return "no worker that is connected can take its tasks; start fragtrain worker of this release";
   // The deadline of a computation is short, because it only lets others take over.
@@ -107,6 +108,23 @@ std::string JobReport::stranded(Millis progress, Millis now) const {
   if (idle <= job->spec.deadline_s || (job->spec.compute && idle <= kLongestPart)) return {};
   return "no result has counted for longer than deadline_s; see in a worker's output whether it "
          "reaches the dataset, and how long a task takes";
+}
+
+std::string JobReport::shortage(Millis now) const {
+  const JobRecord* job = state_.unfinished_job();
+  if (job == nullptr || job->state != JobState::open) return {};
+  std::int64_t able = 0, all = 0;
+  std::string example;
+  for (const auto& [id, worker] : state_.workers) {
+    const Abilities* can = membership_.abilities_of(id);
+    if (can == nullptr || !membership_.is_here(id, now)) continue;
+    const std::string why = worker.job == job->id ? "" : unsuitability(job->spec, *can);
+    ++all;
+    if (why.empty() && ++able == job->spec.nodes) return {};
+    if (!why.empty() && example.empty()) example = worker.name + " cannot, because " + why;
+  }
+  if (example.empty()) return {};
+  return std::to_string(able) + " of " + std::to_string(all) + " can take this job; " + example;
 }
 
 JobStatus JobReport::status(std::int64_t id, std::int64_t most_rounds, const Traffic& traffic,

@@ -30,6 +30,8 @@ class JobReport {
                    Millis now) const;
   // JobStatus::stranded of the current job, which last made progress at that time.
   std::string stranded(Millis progress, Millis now) const;
+  // JobStatus::shortage of the current job.
+  std::string shortage(Millis now) const;
 
  private:
   void add_rounds(JobStatus& status, std::int64_t most_rounds, const Traffic& traffic,

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "trainer/model/views.h"
+#include "trainer/data/views.h"
 
 #include <algorithm>
 #include <array>

@@ -8,10 +8,10 @@
 #include "libfrag/base/scattered.h"
 #include "libfrag/base/text.h"
 #include "trainer/auto/prepare/choices.h"
+#include "trainer/data/views.h"
 #include "trainer/evaluation/metrics/probabilities.h"
 #include "trainer/evaluation/verdict/pixel_verdict.h"
 #include "trainer/model/pixels/planes.h"
-#include "trainer/model/views.h"
 
 namespace frag::trainer {
 namespace {

@@ -19,9 +19,9 @@
 #include "trainer/auto/prepare/choices.h"
 #include "trainer/auto/training/joining.h"
 #include "trainer/auto/usual_encoder.h"
+#include "trainer/data/views.h"
 #include "trainer/evaluation/verdict/trial.h"
 #include "trainer/grid/simulation/kept_simulation.h"
-#include "trainer/model/views.h"
 
 namespace frag::trainer {
 namespace {
@@ -206,6 +206,7 @@ fs::path NetworkStage::job_file(double seconds, const std::string& key) {
   const std::string name = job_name(key);
   remove_tree(task_.folder / kTrainingProgress);
   budget_.workers = uses_grid() ? task_.grid->workers() : 1;
+  if (uses_grid() && task_.grid->has_pip_workers()) budget_.may_mix = false;
   write_file_atomic(file, plan_training(budget_, seconds, name));
   return file;
 }
@@ -233,8 +234,9 @@ Network NetworkStage::train(const fs::path& file) {
   tell_choice({"training", describe_job(job, budget_.fragments), "as " + file.string() + " says"});
   tell_times(job.job, job.input.value_or(budget_.encoder.input));
   const PreparedJob prepared = prepare_job(job, {copy});
-  return bare_network(uses_grid() ? task_.grid->train(data(), prepared.job, prepared.weights)
-                                  : train_here(prepared, copy, task_.folder / kTrainingProgress));
+  return bare_network(uses_grid()
+                          ? task_.grid->train(data(), prepared.to_submit(), prepared.weights)
+                          : train_here(prepared, copy, task_.folder / kTrainingProgress));
 }
 
 // Of the images that are held back.

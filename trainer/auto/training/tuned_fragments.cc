@@ -7,9 +7,9 @@
 
 #include "libfrag/base/scattered.h"
 #include "libfrag/image/ground.h"
+#include "trainer/data/views.h"
 #include "trainer/evaluation/verdict/giveaways.h"
 #include "trainer/evaluation/verdict/trial.h"
-#include "trainer/model/views.h"
 
 namespace frag::trainer {
 namespace {

@@ -4,6 +4,8 @@
 #include <cmath>
 #include <numbers>
 
+#include "libfrag/base/random.h"
+
 namespace frag::trainer {
 
 double learning_rate_share(const TrainSettings& settings, double epochs_done) {
@@ -29,6 +31,17 @@ double learning_rate_share(const TrainSettings& settings, double epochs_done) {
     }
   }
   return 1.0;
+}
+
+double learning_rate_of_step(const TrainSettings& settings, std::int64_t epoch, std::int64_t step,
+                             std::uint64_t positions) {
+  const double share = static_cast<double>(step * settings.batch) / static_cast<double>(positions);
+  return settings.learning_rate * learning_rate_share(settings, static_cast<double>(epoch) + share);
+}
+
+std::uint64_t seed_of_step(const TrainSettings& settings, std::int64_t epoch, std::int64_t step) {
+  const auto number = static_cast<std::uint64_t>(settings.first_epoch + epoch);
+  return mix64(mix64(mix64(mix64(settings.seed + 1) + number)) + static_cast<std::uint64_t>(step));
 }
 
 }  // namespace frag::trainer

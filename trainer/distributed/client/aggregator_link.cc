@@ -275,8 +275,13 @@ std::int64_t AggregatorLink::submit(const rounds::JobSpec& job, Turn turn, std::
                                               {"owner", queues ? user_name() : ""},
                                               {"bytes", bytes > 0 ? std::to_string(bytes) : ""}});
   const std::string what = url_ + ": submitting the job";
-  const http::Answer answer =
-      ask([&] { return client_.post_json(at("/v1/jobs" + query), rounds::to_json(job)); });
+  Json json = rounds::to_json(job);
+  const auto post = [&] { return client_.post_json(at("/v1/jobs" + query), json); };
+  http::Answer answer = ask(post);
+  // An aggregator of 0.4.0 refuses this key, and has no workers that need it.
+  if (answer.status == 400 && reason_of(answer).find("\"calls\"") != std::string::npos &&
+      json.erase("calls") > 0)
+    answer = ask(post);
   if (answer.status == 413)
     throw http::AnswerError(Errc::refused, what + ": " + reason_of(answer), answer.status,
                             std::nullopt);

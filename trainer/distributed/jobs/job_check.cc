@@ -6,7 +6,7 @@
 #include <random>
 
 #include "libfrag/dataset/sampling/sampler.h"
-#include "trainer/distributed/worker/task_plan.h"
+#include "trainer/data/task_plan.h"
 
 namespace frag::trainer {
 namespace {

@@ -44,6 +44,8 @@ std::vector<std::string> JobNews::lines(const rounds::JobStatus& status) {
   }
   if (std::exchange(trouble_, status.trouble) != status.trouble && !status.trouble.empty())
     news.push_back("cannot continue: " + status.trouble);
+  if (std::exchange(shortage_, status.shortage) != status.shortage && !status.shortage.empty())
+    news.push_back("too few able workers: " + status.shortage);
   if (std::exchange(stranded_, status.stranded) != status.stranded && !status.stranded.empty())
     news.push_back("stranded: " + status.stranded);
   if (!news.empty()) reminded_ = now;

@@ -113,6 +113,7 @@ std::vector<std::string> failure_lines(const JobStatus& status) {
 std::string format_job(const JobStatus& status) {
   std::string text = format_headline(status) + "\n";
   if (!status.trouble.empty()) text += "cannot continue: " + status.trouble + "\n";
+  if (!status.shortage.empty()) text += "too few able workers: " + status.shortage + "\n";
   if (!status.stranded.empty()) text += "stranded: " + status.stranded + "\n";
   for (const std::string& line : failure_lines(status)) text += line + "\n";
   if (!status.history.empty()) text += "\n" + format_rounds(status);

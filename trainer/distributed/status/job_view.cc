@@ -105,6 +105,7 @@ std::vector<std::string> head_lines(const JobStatus& status, std::size_t width) 
   const rounds::RoundTotals totals = totals_of(status);
   std::vector<std::string> lines{format_headline(status)};
   if (!status.trouble.empty()) lines.push_back("cannot continue: " + status.trouble);
+  if (!status.shortage.empty()) lines.push_back("too few able workers: " + status.shortage);
   if (!status.stranded.empty()) lines.push_back("stranded: " + status.stranded);
   std::ranges::move(failure_lines(status), std::back_inserter(lines));
   lines.push_back(bar(totals.closed, status.rounds) + std::to_string(totals.closed) + " of " +
@@ -211,6 +212,8 @@ std::vector<std::string> change_lines(const JobStatus& before, const JobStatus& 
   if (before.trouble.empty() && !now.trouble.empty())
     lines.push_back("cannot continue: " + now.trouble);
   if (!before.trouble.empty() && now.trouble.empty()) lines.emplace_back("continues");
+  if (before.shortage != now.shortage && !now.shortage.empty())
+    lines.push_back("too few able workers: " + now.shortage);
   if (before.stranded != now.stranded && !now.stranded.empty())
     lines.push_back("stranded: " + now.stranded);
   if (before.state != now.state || before.reason != now.reason || before.ahead != now.ahead)

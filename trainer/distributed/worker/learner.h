@@ -14,9 +14,9 @@
 #include "libfrag/rounds/messages.h"
 #include "libfrag/weights/model_weights.h"
 #include "trainer/data/settings/module_file.h"
+#include "trainer/data/task_plan.h"
 #include "trainer/distributed/worker/computed_part.h"
 #include "trainer/distributed/worker/task_memory.h"
-#include "trainer/distributed/worker/task_plan.h"
 
 namespace frag::trainer {
 

@@ -6,8 +6,8 @@
 
 #include "libfrag/rounds/dgc.h"
 #include "libfrag/weights/model_weights.h"
+#include "trainer/data/task_plan.h"
 #include "trainer/distributed/worker/task_memory.h"
-#include "trainer/distributed/worker/task_plan.h"
 
 namespace frag::trainer {
 

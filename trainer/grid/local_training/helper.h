@@ -6,7 +6,7 @@
 // One thread at a time.
 #pragma once
 
-#include "trainer/distributed/worker/task_plan.h"
+#include "trainer/data/task_plan.h"
 #include "trainer/nn/data_parallel/group.h"
 
 namespace frag::trainer {

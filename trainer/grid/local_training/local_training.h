@@ -7,9 +7,9 @@
 
 #include "libfrag/rounds/messages.h"
 #include "libfrag/weights/model_weights.h"
+#include "trainer/data/task_plan.h"
 #include "trainer/distributed/worker/learner.h"
 #include "trainer/distributed/worker/task_memory.h"
-#include "trainer/distributed/worker/task_plan.h"
 #include "trainer/grid/local_training/task_checkpoint.h"
 #include "trainer/nn/training/training.h"
 

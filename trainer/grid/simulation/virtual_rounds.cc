@@ -12,7 +12,7 @@
 #include "libfrag/rounds/dgc.h"
 #include "libfrag/rounds/memory_store.h"
 #include "libfrag/rounds/millis.h"
-#include "trainer/distributed/worker/task_plan.h"
+#include "trainer/data/task_plan.h"
 
 namespace frag::trainer {
 namespace {

@@ -4,9 +4,9 @@
 #include "libfrag/base/events.h"
 #include "trainer/data/dyes.h"
 #include "trainer/data/input_match.h"
+#include "trainer/data/task_plan.h"
 #include "trainer/distributed/jobs/job_data.h"
 #include "trainer/distributed/jobs/job_defaults.h"
-#include "trainer/distributed/worker/task_plan.h"
 #include "trainer/fit/probe.h"
 #include "trainer/grid/local_training/kept_optimiser.h"
 
@@ -71,6 +71,7 @@ PreparedJob prepare_job(const JobFile& file, const std::vector<std::string>& pla
   for (const std::string& warning : data.warnings()) tell_warning(warning);
   Network network = first_network(file, data);
   prepared.weights = first_weights(network, prepared.job);
+  prepared.calls = network.calls_for_training(prepared.job.local);
   const ModelCard& card = network.card();
   prepared.start = {card.input, file.pretrained ? file.pretrained->digest : "",
                     to_json(card.transformer)};

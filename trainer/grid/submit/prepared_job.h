@@ -20,6 +20,14 @@ struct PreparedJob {
   std::shared_ptr<const Sampler> sampler;  // for its dataset
   bool usual_schedule = true;              // choose_schedule() may change the schedule
   Json start = {};                         // what decides the first weights, apart from `job`
+  Json calls = {};                         // of its network
+
+  // With the calls. A simulation needs none, and names what it keeps by `job`.
+  rounds::JobSpec to_submit() const {
+    rounds::JobSpec whole = job;
+    whole.calls = calls;
+    return whole;
+  }
 };
 
 // If `places` (a dataset folder, tars, or mirrors) is not empty, the dataset comes from there

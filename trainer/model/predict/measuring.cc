@@ -11,6 +11,7 @@
 #include "libfrag/base/text.h"
 #include "trainer/data/dyes.h"
 #include "trainer/data/texture.h"
+#include "trainer/data/views.h"
 #include "trainer/evaluation/metrics/members.h"
 #include "trainer/evaluation/metrics/neighbours.h"
 #include "trainer/evaluation/trials.h"
@@ -18,7 +19,6 @@
 #include "trainer/model/predict/predictor.h"
 #include "trainer/model/predict/read_ahead.h"
 #include "trainer/model/predict/remark_list.h"
-#include "trainer/model/views.h"
 
 namespace frag::trainer {
 namespace {

@@ -9,9 +9,9 @@
 #include "libfrag/base/events.h"
 #include "libfrag/base/text.h"
 #include "trainer/data/texture.h"
+#include "trainer/data/views.h"
 #include "trainer/evaluation/metrics/probabilities.h"
 #include "trainer/evaluation/verdict/verdict.h"
-#include "trainer/model/views.h"
 
 namespace frag::trainer {
 namespace {

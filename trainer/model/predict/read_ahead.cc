@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "libfrag/base/stop.h"
-#include "trainer/model/views.h"
+#include "trainer/data/views.h"
 #include "trainer/nn/network.h"
 
 namespace frag::trainer {

@@ -56,10 +56,18 @@ class BatchNorm : public Layer {
     return y;
   }
   std::string script(ScriptBody& body, const std::string& x) const override {
-    return body.add("batch_norm",
-                    {x, body.tensor("weight", scale()), body.tensor("bias", bias_),
-                     body.tensor("running_mean", mean_), body.tensor("running_var", variance_),
-                     false, options_.momentum, options_.epsilon, true});
+    const std::string weight = body.tensor("weight", body.is_for_workers() ? weight_ : scale());
+    const std::string bias = body.tensor("bias", bias_);
+    const std::string mean = body.tensor("running_mean", mean_);
+    const std::string variance = body.tensor("running_var", variance_);
+    if (body.trains(*this)) {
+      return body.add("learning_batch_norm",
+                      {x, weight, bias, mean, variance,
+                       body.tensor("num_batches_tracked", batches_), options_.momentum,
+                       options_.epsilon, std::string(options_.by_size ? "share" : kNoTensor)});
+    }
+    return body.add("batch_norm", {x, weight, bias, mean, variance, false, options_.momentum,
+                                   options_.epsilon, true});
   }
   bool join(kernels::Convolution& before) const override {
     if (!before.is_linear()) return false;

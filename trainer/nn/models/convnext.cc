@@ -88,7 +88,9 @@ class BlockDropout : public Layer {
     if (x.is_meta() || !is_training() || probability_ == 0) return x;
     return x * drop_out(at::ones({x.size(0), 1, 1, 1}, x.options()), probability_);
   }
-  std::string script(ScriptBody&, const std::string& x) const override { return x; }
+  std::string script(ScriptBody& body, const std::string& x) const override {
+    return body.trains(*this) && probability_ > 0 ? body.add("row_dropout", {x, probability_}) : x;
+  }
 
  private:
   double probability_;

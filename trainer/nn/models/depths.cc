@@ -91,7 +91,8 @@ class DepthReader : public Model {
     for (const AtDepth<std::string>& one : whole_->script_depths(body, x, depths_)) {
       const std::string mean = mean_of(one.maps);
       const std::string centred = body.add("sub.Tensor", {one.maps, mean});
-      const std::string variance = mean_of(body.add("pow.Tensor_Scalar", {centred, 2.0}));
+      std::string variance = mean_of(body.add("pow.Tensor_Scalar", {centred, 2.0}));
+      if (body.is_for_workers()) variance = body.add("clamp_min", {variance, kLeastPooledVariance});
       if (one.token) parts.push_back(*one.token);
       parts.push_back(body.add("flatten.using_ints", {mean, 1}));
       parts.push_back(body.add("flatten.using_ints", {body.add("sqrt", {variance}), 1}));

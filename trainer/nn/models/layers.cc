@@ -100,6 +100,12 @@ class Linear : public Weighted {
   }
 
   std::string script(ScriptBody& body, const std::string& x) const override {
+    if (body.is_for_workers() && down.defined()) {
+      return body.add(
+          "adapted_linear",
+          {x, body.tensor("weight", weight), body.tensor("bias", bias),
+           body.tensor(rounds::kAdapterDown, down), body.tensor(rounds::kAdapterUp, up)});
+    }
     return body.add("linear",
                     {x, body.tensor("weight", whole_weight()), body.tensor("bias", bias)});
   }
@@ -138,7 +144,9 @@ class Dropout : public Layer {
   at::Tensor forward(const at::Tensor& x) override {
     return x.is_meta() || !is_training() ? x : drop_out(x, probability_);
   }
-  std::string script(ScriptBody&, const std::string& x) const override { return x; }
+  std::string script(ScriptBody& body, const std::string& x) const override {
+    return body.trains(*this) ? body.add("dropout", {x, probability_, true}) : x;
+  }
 
  private:
   double probability_;

@@ -2,13 +2,14 @@
 //
 // What a layer computes, as calls of LibTorch's functions. Each form of export implements it.
 //
-// The calls only evaluate: dropout does nothing, and batch norm uses its running statistics. No
+// Exports only evaluate: dropout does nothing, and batch norm uses its running statistics. No
 // argument depends on the number of fragments. A ScriptBody belongs to one thread.
 #pragma once
 
 #include <ATen/core/Tensor.h>
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <variant>
 #include <vector>
@@ -40,6 +41,13 @@ class ScriptBody {
 
   // The result of the child of that name for `x`; "blocks.0" is a child's child.
   virtual std::string call(const std::string& name, const Layer& child, const std::string& x) = 0;
+
+  // Whether these are the calls of a job. They do what forward() does in the layer's present mode,
+  // take only tensors that the weights have, and may use the operators of docs/reference/calls.md.
+  virtual bool is_for_workers() const { return false; }
+  bool trains(const Layer& layer) const { return is_for_workers() && layer.is_training(); }
+  // That of the input, if it may differ from the one that the network was built for.
+  virtual std::optional<std::int64_t> edge() const { return std::nullopt; }
 };
 
 }  // namespace frag::models

@@ -19,6 +19,11 @@ namespace {
 
 constexpr double kTokenDeviation = 0.02;
 
+double scale_of_positions(std::int64_t from, std::int64_t to, trainer::PositionResizing resizing) {
+  const double more = resizing == trainer::PositionResizing::offset ? 0.1 : 0;
+  return (static_cast<double>(to) + more) / static_cast<double>(from);
+}
+
 // Tokens are in the order: class, registers, patches row by row.
 class Transformer : public Model {
  public:
@@ -111,7 +116,7 @@ class Transformer : public Model {
       const std::string all = body.call("norm", *norm_, y);
       const std::string patches =
           body.add("transpose.int", {body.add("slice.Tensor", {all, 1, leading()}), 1, 2});
-      results.push_back({body.add("unflatten.int", {patches, 2, Integers{grid_, grid_}}),
+      results.push_back({body.add("unflatten.int", {patches, 2, Integers(2, grid_of(body))}),
                          script_class_token(body, all)});
     }
     return results;
@@ -143,6 +148,23 @@ class Transformer : public Model {
                               numbers.is_meta() ? numbers : numbers.normal_(0, kTokenDeviation));
   }
 
+  std::int64_t grid_of(const ScriptBody& body) const {
+    return body.edge().value_or(grid_ * shape_.patch) / shape_.patch;
+  }
+
+  // As resize_positions().
+  std::string script_positions(ScriptBody& body) const {
+    std::string y = body.tensor("pos_embed", positions_);
+    const std::int64_t to = grid_of(body);
+    if (to == grid_) return y;
+    y = body.add("unflatten.int", {body.add("transpose.int", {y, 1, 2}), 2, Integers(2, grid_)});
+    const double scale = scale_of_positions(grid_, to, shape_.resizing);
+    y = shape_.resizing == trainer::PositionResizing::antialiased
+            ? body.add("_upsample_bicubic2d_aa", {y, Integers(2, to), false})
+            : body.add("upsample_bicubic2d", {y, Integers(2, to), false, scale, scale});
+    return body.add("transpose.int", {body.add("flatten.using_ints", {y, 2}), 1, 2});
+  }
+
   // Zeros hold the places of the leading tokens, so that nothing depends on the number of images.
   std::string script_embedded(ScriptBody& body, const std::string& x) const {
     std::string y = body.add("flatten.using_ints", {body.call("patch_embed", *patches_, x), 2});
@@ -150,7 +172,7 @@ class Transformer : public Model {
     y = body.add("constant_pad_nd", {y, Integers{0, 0, leading(), 0}, 0});
     Variables learned = {body.tensor("cls_token", class_token_)};
     if (registers_.defined()) learned.push_back(body.tensor("reg_token", registers_));
-    learned.push_back(body.tensor("pos_embed", positions_));
+    learned.push_back(script_positions(body));
     return body.add("add.Tensor", {y, body.add("cat", {learned, 1})});
   }
 
@@ -199,8 +221,7 @@ at::Tensor resize_positions(const at::Tensor& positions, std::int64_t to,
   const std::int64_t from = std::llround(std::sqrt(positions.size(1)));
   if (from == to) return positions;
   const at::Tensor grid = positions.view({1, from, from, -1}).permute({0, 3, 1, 2}).contiguous();
-  const double more = resizing == PositionResizing::offset ? 0.1 : 0;
-  const double scale = (static_cast<double>(to) + more) / static_cast<double>(from);
+  const double scale = scale_of_positions(from, to, resizing);
   const at::Tensor resized = resizing == PositionResizing::antialiased
                                  ? at::_upsample_bicubic2d_aa(grid, {to, to}, false)
                                  : at::upsample_bicubic2d(grid, {to, to}, false, scale, scale);

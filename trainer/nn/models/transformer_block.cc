@@ -71,6 +71,7 @@ class HeadAttention : public Layer {
   }
 
   std::string script(ScriptBody& body, const std::string& x) const override {
+    if (body.is_for_workers()) return body.add("attention", {x, heads_});
     const auto by_head = [&](std::int64_t part, const Integers& order) {
       const std::string all = script_part(body, x, part, width_);
       const std::string heads =

@@ -13,7 +13,6 @@
 #include <optional>
 #include <utility>
 
-#include "libfrag/base/random.h"
 #include "libfrag/base/stop.h"
 #include "libfrag/settings/train_keys.h"
 #include "trainer/data/settings/class_weights.h"
@@ -32,15 +31,6 @@ namespace {
 
 constexpr std::size_t kNamedFragments = 5;    // fragments of a batch named in a message
 constexpr std::int64_t kIgnoredLabel = -100;  // adds nothing to the loss
-
-std::uint64_t derived_seed(std::uint64_t seed, std::int64_t epoch, std::uint64_t purpose) {
-  return mix64(mix64(mix64(seed + 1) + static_cast<std::uint64_t>(epoch)) + purpose);
-}
-
-// Each step has its own seed, so that an epoch can be resumed at any step.
-std::uint64_t dropout_seed(std::uint64_t seed, std::int64_t epoch, std::int64_t step) {
-  return mix64(derived_seed(seed, epoch, 0) + static_cast<std::uint64_t>(step));
-}
 
 at::Tensor tensor_of_labels(const Batch& batch, at::Device device) {
   return at::tensor(at::ArrayRef<std::int64_t>(batch.labels), at::kLong).to(device);
@@ -182,13 +172,6 @@ struct Training::Impl {
                 fragments);
   }
 
-  // For the step that begins after `done` of the epoch's positions.
-  double learning_rate(std::int64_t done, std::uint64_t positions) const {
-    const double share = static_cast<double>(done) / static_cast<double>(positions);
-    return settings.learning_rate *
-           learning_rate_share(settings, static_cast<double>(position.epoch) + share);
-  }
-
   void set_classes(const EpochOutline& outline) {
     const auto tensor = [this](const std::vector<double>& of_classes) {
       return of_classes.empty() ? at::Tensor()
@@ -214,8 +197,7 @@ struct Training::Impl {
     if (count > 0) {
       std::optional<models::WithJointBatch> layers;
       if (joint) layers.emplace(joint->batch());
-      const std::int64_t epoch = settings.first_epoch + position.epoch;
-      const std::uint64_t seed = dropout_seed(settings.seed, epoch, position.step);
+      const std::uint64_t seed = seed_of_step(settings, position.epoch, position.step);
       at::manual_seed(seed);
       const auto usual = std::min(settings.batch, static_cast<std::int64_t>(positions));
       models::set_share_of_batch(*network.model,
@@ -248,22 +230,23 @@ EpochResult Training::epoch(BatchFeed& feed, std::int64_t epoch, const AfterBatc
   impl_->tuning.begin(*impl_->network.model);
   const EpochOutline outline = feed.begin(epoch, position.step);
   impl_->set_classes(outline);
-  const std::int64_t size = impl_->settings.batch;
+  const auto rate_of = [&](std::int64_t step) {
+    return learning_rate_of_step(impl_->settings, epoch, step, outline.positions);
+  };
   while (const Batch* batch = feed.next()) {
-    const double rate = impl_->learning_rate(position.step * size, outline.positions);
+    const double rate = rate_of(position.step);
     const std::int64_t count = impl_->train_on(*batch, rate, outline.positions);
     position.seconds = seconds_before + std::chrono::duration<double>(Clock::now() - start).count();
     if (after_batch) after_batch(count);
     if (!impl_->joint) throw_if_stopped();  // ranks stop together, before their next step
   }
   const auto trained = static_cast<double>(position.fragments);
-  const EpochResult result{
-      .loss = position.loss / trained,
-      .accuracy = static_cast<double>(position.correct) / trained,
-      .learning_rate = impl_->learning_rate((position.step - 1) * size, outline.positions),
-      .seconds = position.seconds,
-      .images_per_second = trained / position.seconds,
-      .left_out = feed.left_out()};
+  const EpochResult result{.loss = position.loss / trained,
+                           .accuracy = static_cast<double>(position.correct) / trained,
+                           .learning_rate = rate_of(position.step - 1),
+                           .seconds = position.seconds,
+                           .images_per_second = trained / position.seconds,
+                           .left_out = feed.left_out()};
   position = {.epoch = epoch + 1};
   return result;
 }

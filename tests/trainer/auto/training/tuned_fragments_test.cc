@@ -9,7 +9,7 @@
 #include "libfrag/ingest/cut/cut.h"
 #include "tests/support/support.h"
 #include "trainer/data/augmentation.h"
-#include "trainer/model/views.h"
+#include "trainer/data/views.h"
 
 namespace frag::trainer {
 

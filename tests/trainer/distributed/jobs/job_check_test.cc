@@ -6,7 +6,7 @@
 #include "libfrag/fetch/access.h"
 #include "libfrag/ingest/cut/cut.h"
 #include "tests/support/support.h"
-#include "trainer/distributed/worker/task_plan.h"
+#include "trainer/data/task_plan.h"
 
 using namespace frag;
 using namespace frag::trainer;

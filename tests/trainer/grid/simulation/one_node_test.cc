@@ -12,7 +12,7 @@
 #include "libfrag/weights/optimiser_tensors.h"
 #include "tests/support/support.h"
 #include "trainer/data/fragment_loader.h"
-#include "trainer/distributed/worker/task_plan.h"
+#include "trainer/data/task_plan.h"
 #include "trainer/fit/fit.h"
 #include "trainer/grid/simulation/simulated_training.h"
 #include "trainer/nn/training/training.h"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "trainer/model/views.h"
+#include "trainer/data/views.h"
 
 #include <algorithm>
 #include <array>
@@ -10,7 +10,6 @@
 #include "libfrag/base/scattered.h"
 #include "libfrag/image/bicubic.h"
 #include "libfrag/image/render.h"
-#include "trainer/nn/network.h"
 
 namespace frag::trainer {
 namespace {
@@ -122,13 +121,6 @@ Image render_view(const DecodedSource& pixels, const Tiling& grid, std::uint64_t
                    : FragmentRenderer::render(pixels, view_of_tile(grid, number, scale.turned));
   if (!scale.network.is_null()) return view;
   return resize_bicubic(view, scale.input, scale.input);
-}
-
-bool fills_threads(std::size_t images, std::int64_t pixels) {
-  constexpr std::int64_t kImagesOfThread = 16, kPixelsOfThread = std::int64_t{1} << 25;
-  const std::int64_t threads = compute_threads();
-  return threads == 1 || std::cmp_greater_equal(images, kImagesOfThread * threads) ||
-         pixels >= kPixelsOfThread * std::min(threads, Network::kEnoughSideBySide);
 }
 
 std::string series_of_views(const std::string& pixels, const ViewScale& scale) {

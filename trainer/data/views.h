@@ -53,10 +53,6 @@ Image render_view(const DecodedSource& pixels, const Tiling& grid, std::uint64_t
 // The series in a FeatureStore of those views, for a source with that pixels_key().
 std::string series_of_views(const std::string& pixels, const ViewScale& scale);
 
-// Whether this many images, with these pixels in all, are enough for one call of
-// Network::side_by_side(). More would keep the threads a little busier, but need more memory.
-bool fills_threads(std::size_t images, std::int64_t pixels);
-
 // Calls take(some, render(some)) for the tiles, some at a time and in order, while another thread
 // renders the next ones.
 template <class Render, class Take>

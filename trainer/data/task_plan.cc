@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "trainer/distributed/worker/task_plan.h"
+#include "trainer/data/task_plan.h"
 
 #include <algorithm>
 

@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "libfrag/rounds/abilities.h"
+
+#include <algorithm>
+
+#include "libfrag/base/fields.h"
+#include "libfrag/base/text.h"
+#include "libfrag/base/unicode.h"
+#include "libfrag/rounds/rules/catalog.h"
+#include "libfrag/settings/train_keys.h"
+
+namespace frag::rounds {
+namespace {
+
+void add_needs_of_training(const JobSpec& job, Abilities& needs) {
+  const Json settings = write_train_keys(job.local);
+  for (const auto& [key, value] : settings.items()) {
+    const bool is_choice = key == "optimizer" || key == "precision" || key == "state";
+    needs.push_back("local." + key + (is_choice ? "=" + value.get<std::string>() : ""));
+  }
+  needs.push_back("wire=" + to_json(job.compression).at("wire").get<std::string>());
+  if (const LocalPull pull = local_pull(job.rule, job.local); pull.elastic || pull.proximal > 0)
+    needs.push_back("rule=" + job.rule.name);
+}
+
+}  // namespace
+
+bool runs_calls(const Abilities& worker) {
+  return std::ranges::count(worker, kRunsCalls) > 0;
+}
+
+std::string unsuitability(const JobSpec& job, const Abilities& worker) {
+  constexpr std::size_t kLongestList = 200;
+  constexpr const char* kOtherWork = "it does not take this kind of work";
+  const auto has = [&](const std::string& one) { return std::ranges::count(worker, one) > 0; };
+  if (job.compute && !has(job.compute->kind)) return kOtherWork;
+  if (job.hosted && !has(kReadsHosted))
+    return runs_calls(worker) ? "it needs fragd on the aggregator's machine" : kOtherWork;
+  if (!runs_calls(worker)) return "";
+  if (job.calls.is_null()) return "it cannot compute this job's network or precision";
+  Abilities needs = needs_of_calls(job.calls);
+  if (!job.compute) add_needs_of_training(job, needs);
+  std::erase_if(needs, has);
+  return needs.empty() ? "" : "it does not support " + one_line(join(needs, ", "), kLongestList);
+}
+
+Abilities needs_of_calls(const Json& calls) {
+  constexpr std::size_t kMostOperators = 256;
+  const Fields fields(calls, "job: calls");
+  Abilities needs = fields.texts("operators");
+  if (needs.size() > kMostOperators) fields.fail("operators", "has more than 256 names");
+  for (std::string& name : needs) name.insert(0, "operator=");
+  needs.push_back("format=" + std::to_string(fields.count("format")));
+  return needs;
+}
+
+}  // namespace frag::rounds

@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Which jobs a worker can take. It lists its abilities with each request for a task.
+//
+// A worker with networks of its own trains any job on mirrors, and lists only what goes beyond
+// that. One with kRunsCalls lists everything: operators, settings and wires. So it gets no job with
+// a setting that a later release adds. Pure functions.
+#pragma once
+
+#include <string>
+
+#include "libfrag/rounds/job_spec.h"
+
+namespace frag::rounds {
+
+// The worker computes the job's `calls`, on batches from a mirror (docs/reference/calls.md).
+inline constexpr char kRunsCalls[] = "calls";
+
+bool runs_calls(const Abilities& worker);
+
+// Why the worker cannot take the job, as in "it does not support local.ema"; empty if it can.
+std::string unsuitability(const JobSpec& job, const Abilities& worker);
+
+// The part of a job's `calls` that an aggregator understands. Errc::bad_input.
+Abilities needs_of_calls(const Json& calls);
+
+}  // namespace frag::rounds
