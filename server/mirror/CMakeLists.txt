@@ -2,7 +2,7 @@
 #
 # The service is a library, so that tests can run it in their own process.
 frag_library(server/mirror
-  USES libfrag/export server
+  USES server trainer/data
   DEFINITIONS ${FRAG_VERSION_MACRO}
   WITHOUT main)
 frag_embed(server_mirror mirror_page_files

@@ -11,8 +11,11 @@
 #include "libfrag/base/stop.h"
 #include "libfrag/cli/program.h"
 #include "libfrag/export/threads.h"
+#include "libfrag/fetch/private_folder.h"
 #include "libfrag/http/server/server.h"
 #include "server/mirror/access_log.h"
+#include "server/mirror/confinement.h"
+#include "server/mirror/copy_mirror.h"
 #include "server/mirror/front.h"
 #include "server/mirror/hangup.h"
 #include "server/mirror/mirror.h"
@@ -125,6 +128,20 @@ void run(const FragdOptions& options) {
   drain(server, options.drain_seconds);
 }
 
+void serve_copies(const FragdOptions& options) {
+  if (!options.datasets.empty())
+    throw Error(Errc::usage, "--copies-of serves no other datasets; start a second fragd for them");
+  raise_file_limit();
+  if (!confine_to(std::filesystem::current_path()))
+    std::cerr << "fragd: this kernel lacks Landlock, so fragd can open all files of its user\n";
+  { const PrivateFolder usable; }  // also removes the images of a mirror that was killed
+  CopyMirror mirror(options.copies_of, mirror_options(options));
+  const http::Server server(server_options(options.listen, options.connections),
+                            [&mirror](http::Request& request) { return mirror.handle(request); });
+  std::cout << "fragd: listening on " << server.url() << std::endl;
+  while (!wait_for_stop(std::chrono::seconds(2))) mirror.follow();
+}
+
 }  // namespace
 }  // namespace frag
 
@@ -135,6 +152,7 @@ int main(int argc, char** argv) {
                              frag::kExamples);
   frag::add_options(program, options);
   program.action([&options] {
+    if (!options.copies_of.empty()) return frag::serve_copies(options);
     frag::require_datasets(options);
     frag::run(options);
   });

@@ -9,6 +9,7 @@
 #include "libfrag/base/error.h"
 #include "libfrag/base/processors.h"
 #include "libfrag/base/text.h"
+#include "server/mirror/batches.h"
 #include "server/mirror/files.h"
 #include "server/mirror/fragments.h"
 #include "server/mirror/samples.h"
@@ -30,10 +31,6 @@ Response without_gate(const ServedDataset& dataset, RenderGate&, const Request& 
 template <SampleFormat format>
 Response fragment_as(const ServedDataset& dataset, RenderGate& gate, const Request& request) {
   return fragment_answer(dataset, gate, request, format);
-}
-
-int slots_of(const MirrorOptions& options) {
-  return options.renders > 0 ? options.renders : usable_processors();
 }
 
 Mirror::Folders borrowed(const std::vector<const DatasetFolder*>& folders) {
@@ -58,6 +55,10 @@ Response holding(Mirror::Version version, Response response) {
 
 }  // namespace
 
+int MirrorOptions::slots() const {
+  return renders > 0 ? renders : usable_processors();
+}
+
 std::unique_ptr<Mirror> Mirror::owning(const Folders& folders, const MirrorOptions& options) {
   return std::unique_ptr<Mirror>(new Mirror(options, folders));
 }
@@ -68,7 +69,7 @@ Mirror::Mirror(const std::vector<const DatasetFolder*>& folders, const MirrorOpt
 Mirror::Mirror(const MirrorOptions& options, const Folders& folders)
     : instance_(random_hex(kInstanceBytes)),
       cache_(options.cache_bytes),
-      gate_(slots_of(options), options.queue) {
+      gate_(options.slots(), options.queue) {
   if (folders.empty()) throw Error(Errc::usage, "no dataset to serve");
   std::set<std::string> ids;
   for (const auto& folder : folders) {
@@ -106,6 +107,10 @@ void Mirror::add_routes() {
     description["instance"] = instance_;
     return Response::json(description);
   });
+  router_.add("GET", kBatchesPath, [this](Request& request) {
+    return Response::json({{"dataset", dataset_of_task(request)->catalog().id()}});
+  });
+  router_.add("POST", kBatchesPath, [this](Request& request) { return batches(request); });
   add("/v1/sample", sample_answer);
   add("/v1/sample/ids", sample_ids_answer);
   add("/v1/sample/digests", sample_digests_answer);
@@ -121,6 +126,15 @@ void Mirror::add_routes() {
   add("/v1/fragments/{id}", without_gate<fragment_address_answer>);
   for (const char* path : {"/files/", "/files/{path...}"})
     router_.add("GET", path, [this](Request& request) { return file(request); });
+}
+
+Response Mirror::batches(const Request& request) const {
+  const Version version = dataset_of_task(request);
+  const auto draw = [this, version, client = request.remote](const SampleSpec& spec) {
+    return version->draw(spec, gate_, client);
+  };
+  const auto pixels = std::bind_front(&ServedDataset::pixels, version);
+  return holding(version, batches_answer({version->catalog(), draw, pixels}, gate_, request));
 }
 
 // Programs that follow links drop the query, so a path may name the dataset: /files/ID/PATH.
@@ -175,6 +189,16 @@ Mirror::Version Mirror::dataset_of(const Request& request) const {
       400,
       "this mirror serves " + std::to_string(folders_.size()) +
           " datasets; name one with --dataset NAME, or ?dataset=NAME after the address: " + list());
+}
+
+Mirror::Version Mirror::dataset_of_task(const Request& request) const {
+  const std::string id = request.param("dataset").value_or("");
+  const auto has_withdrawn = [&](const Version& newest) {
+    return newest->history().has(id) && !newest->history().withdrawn.empty();
+  };
+  if (!with_id(id) && std::ranges::any_of(datasets(), has_withdrawn))
+    throw HttpError(410, "dataset " + id.substr(0, 12) + " has ended, and images were withdrawn");
+  return dataset_of(request);
 }
 
 // Another split of a dataset is derived from it too, but is not a newer version while both are

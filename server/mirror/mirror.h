@@ -23,6 +23,8 @@ struct MirrorOptions {
   std::size_t cache_bytes = SourceCache::kDefaultBytes;  // decoded sources of all datasets together
   int renders = 0;                                       // concurrent renders; 0: one per core
   std::size_t queue = 64;  // requests that may wait for a render; more are refused
+
+  int slots() const;
 };
 
 // Immutable after construction except for its cache, its gate and its versions; thread-safe.
@@ -58,6 +60,8 @@ class Mirror {
   // newest successor. HttpError 409 if it is not served, 400 if several are served and the request
   // names none.
   Version dataset_of(const http::Request& request) const;
+  // The same, but HttpError 410 if that version has ended where images were withdrawn.
+  Version dataset_of_task(const http::Request& request) const;
   Version newest_of(const std::string& wanted) const;
   // The newest or earlier version with this id; null if there is none.
   Version with_id(const std::string& id) const;
@@ -66,6 +70,7 @@ class Mirror {
                    const std::function<bool(const ServedDataset&)>& is_wanted) const;
   std::vector<std::string> ids() const;
   std::string list() const;  // "ID (gels), ID (fibres)"
+  http::Response batches(const http::Request& request) const;
   http::Response file(const http::Request& request) const;
 
   // Tells clients which addresses lead to the same server, so that it cannot confirm itself.

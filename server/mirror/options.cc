@@ -27,6 +27,11 @@ void add_options(cli::Command& program, FragdOptions& options) {
       .value_name("FILE");
   program.option("--access-log", options.access_log, "File for the access log (-: standard output)")
       .value_name("FILE");
+  program
+      .option("--copies-of", options.copies_of,
+              "Instead of datasets, render the copies at this aggregator for pip workers; fragagg "
+              "starts it so")
+      .value_name("URL");
   add_proxy_options(program, options.listen);
 }
 

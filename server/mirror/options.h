@@ -24,6 +24,7 @@ struct FragdOptions {
   int drain_seconds = 30;
   std::string tokens;      // a file; empty: no token required
   std::string access_log;  // a file, "-" for standard output, or empty for none
+  std::string copies_of;   // the address of an aggregator, instead of datasets
 };
 
 // Adds every option to `program`, each writing into `options`. In --config FILE the key of the

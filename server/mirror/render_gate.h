@@ -45,7 +45,9 @@ class RenderGate {
   // For a request that has already started: waits for a slot.
   Slot resume(const std::string& address);
 
-  void count_fragment() { fragments_.fetch_add(1, std::memory_order_relaxed); }
+  void count_fragment(std::uint64_t count = 1) {
+    fragments_.fetch_add(count, std::memory_order_relaxed);
+  }
 
   struct Stats {
     int slots = 0, busy = 0;

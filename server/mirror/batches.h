@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// POST /v1/batches: the augmented batches of a lease, for workers without code for images.
+#pragma once
+
+#include "libfrag/http/message.h"
+#include "server/mirror/render_gate.h"
+#include "trainer/data/task_batches.h"
+
+namespace frag {
+
+inline constexpr char kBatchesPath[] = "/v1/batches";
+
+// An answer ends with the batch that brings it to this size. So a worker can take it at once, and
+// holds no connection while it computes; and its rights are checked again every few steps.
+inline constexpr std::uint64_t kBytesOfBatchAnswer = std::uint64_t{8} << 20;
+
+// The batches from `skip` on. What `source` refers to must outlive the response.
+http::Response batches_answer(const trainer::BatchSource& source, RenderGate& gate,
+                              const http::Request& request);
+
+}  // namespace frag
