@@ -1,0 +1,38 @@
+# SPDX-License-Identifier: Apache-2.0
+"""What can go wrong. `status` is the exit status of docs/reference/errors.md."""
+
+
+class WorkerError(Exception):
+    """Its message is written for the user."""
+
+    status = 1
+
+
+class UsageError(WorkerError):
+    status = 2
+
+
+class BadInputError(WorkerError):
+    status = 3
+
+
+class UnavailableError(WorkerError):
+    """The same request may succeed later, after `retry_after` seconds if the server says so."""
+
+    status = 6
+
+    def __init__(self, message: str, retry_after: float = 0) -> None:
+        super().__init__(message)
+        self.retry_after = retry_after
+
+
+class RefusedError(WorkerError):
+    status = 7
+
+
+class UnwantedError(WorkerError):
+    """The task's result can no longer count, so the worker asks for the next."""
+
+
+class WithdrawnError(WorkerError):
+    """The job's dataset holds images that were withdrawn."""

@@ -1,0 +1,130 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The task of a round. The mirror states each step's learning rate, so no schedule is here."""
+
+import copy
+import logging
+import math
+from dataclasses import dataclass
+
+import torch
+from torch import Tensor
+from torch.nn import functional
+
+from . import optimisers
+from .batches import Batch, Batches
+from .errors import BadInputError
+from .network import Network
+from .web import Json
+from .weights import Weights
+
+log = logging.getLogger(__name__)
+
+# The keys of a job's [local] that it supports, by the place where they take effect.
+IN_MIRROR = """augment batch batches class_weights epochs learning_rate onward pad schedule step_every
+    step_factor steps warmup"""
+IN_CALLS = "adapters freeze head_rate keep_statistics layer_decay"
+HERE = "clip label_smoothing logit_adjustment momentum precision=auto state=worker weight_decay"
+ABILITIES = [
+    *(f"local.{key}" for key in f"{IN_MIRROR} {IN_CALLS} {HERE}".split()),
+    *(f"local.optimizer={name}" for name in optimisers.NAMES),
+    "wire=fp32",
+]
+
+DIVERGED_LOSS = 1e300  # tells the aggregator that the training has diverged
+
+
+@dataclass
+class Epoch:
+    number: int = 0
+    rows: int = 0
+    loss: float = 0  # summed over them
+    correct: int = 0
+
+
+class Trainer:
+    """Trains tasks one after another, and keeps the optimizer's state between them."""
+
+    def __init__(self) -> None:
+        self._states: dict[str, Json] = {}  # after the tasks with these names
+
+    def train(
+        self, lease: Json, network: Network, start: Weights, batches: Batches
+    ) -> tuple[dict[str, Tensor], Json]:
+        """Returns the tensors of the result, and its report."""
+        local = lease["local"]
+        optimiser = optimisers.make_optimiser(network.tensors, network.calls, local)
+        # After a result that did not count, the optimizer continues as if its task had not been.
+        self._states = {
+            task: one for task, one in self._states.items() if task == lease["accepted"]
+        }
+        for state in self._states.values():
+            optimiser.load_state_dict(copy.deepcopy(state))
+
+        epoch = Epoch()
+        for batch in batches:
+            if batches.outline["classes"] != network.calls["classes"]:
+                raise BadInputError("the job's dataset has other classes than its network")
+            if batch.facts["epoch"] != epoch.number:
+                epoch = Epoch(batch.facts["epoch"])
+            loss, correct = _step(network, optimiser, batch, batches.outline, local)
+            if not math.isfinite(loss):
+                log.info("training diverged: the loss is not finite; try a lower learning rate")
+                network.load(start)
+                return _change(network, start), {"loss": DIVERGED_LOSS}
+            epoch.rows += len(batch.levels)
+            epoch.loss += loss * len(batch.levels)
+            epoch.correct += correct
+
+        optimiser.zero_grad(set_to_none=True)
+        if local.get("state") == "worker":
+            self._states[lease["task"]] = optimiser.state_dict()
+        change = _change(network, start)
+        if local.get("logit_adjustment", 0) > 0:
+            _weigh_classes(change, network.calls["head"], batches.outline["class_counts"])
+        return change, {
+            "fragments": batches.outline["fragments"],
+            "steps": batches.outline["batches"],
+            "loss": epoch.loss / epoch.rows,
+            "accuracy": epoch.correct / epoch.rows,
+        }
+
+
+def _step(
+    network: Network, optimiser: torch.optim.Optimizer, batch: Batch, outline: Json, local: Json
+) -> tuple[float, int]:
+    """Returns the mean loss, and the number of right answers."""
+    rows = len(batch.levels)
+    labels = torch.tensor(batch.facts["labels"], device=network.device)
+    torch.default_generator.manual_seed(batch.facts["seed"])
+    optimiser.zero_grad(set_to_none=True)
+    logits = network(batch.normalised(network.calls), rows / outline["usual_rows"])
+    loss = functional.cross_entropy(
+        logits + logits.new_tensor(outline["logit_shifts"] or 0),
+        labels,
+        logits.new_tensor(outline["class_weights"]) if outline["class_weights"] else None,
+        label_smoothing=local.get("label_smoothing", 0),
+    )
+    loss.backward()
+    if local["clip"] > 0:
+        torch.nn.utils.clip_grad_norm_(network.tensors.values(), local["clip"])
+    for group in optimiser.param_groups:
+        group["lr"] = batch.facts["rate"] * group["share_of_rate"]
+        group["share_of_batch"] = rows / local["batch"]
+    optimiser.step()
+    return loss.item(), int((logits.argmax(1) == labels).sum())
+
+
+def _change(network: Network, start: Weights) -> dict[str, Tensor]:
+    change = {}
+    for name, kind in start.kinds.items():
+        if kind != "fixed":
+            now = network.tensors[name].detach().cpu()
+            change[name] = start.tensor(name).sub_(now) if kind == "parameter" else now
+    return change
+
+
+def _weigh_classes(change: dict[str, Tensor], head: list[str], counts: list[int]) -> None:
+    """In the mean over workers, a class's row then comes from those that have seen the class."""
+    factors = torch.tensor(counts) * len(counts) / sum(counts)
+    for name in head:
+        change[name].view(len(counts), -1).mul_(factors[:, None])

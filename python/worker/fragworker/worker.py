@@ -1,0 +1,96 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Takes part in the jobs of an aggregator, task by task."""
+
+import logging
+import time
+from functools import partial
+
+import torch
+
+from . import training
+from .aggregator import Aggregator, Task
+from .batches import Batches, Mirrors
+from .devices import choose_device
+from .errors import RefusedError, UnwantedError, WithdrawnError
+from .features import compute_features
+from .machine import name_of_system
+from .network import FORMAT, Network
+from .operators import OPERATORS
+from .options import Options
+from .weights import Weights, fetch_weights, write_result
+
+log = logging.getLogger(__name__)
+
+ABILITIES = [
+    *("calls", f"format={FORMAT}", "hosted", "features"),
+    *(f"operator={name}" for name in OPERATORS),
+    *training.ABILITIES,
+]
+
+
+class Worker:
+    """Serves one job and its sequels."""
+
+    def __init__(self, options: Options) -> None:
+        invitation = options.read_invitation()
+        self._device, self.device_name = choose_device(options.device, options.threads)
+        self._memory = options.memory
+        self._aggregator = Aggregator(invitation.aggregator, options.name)
+        log.info("joined %s, with %s", invitation.aggregator.address, self.device_name)
+        self._mirrors = Mirrors(invitation)
+        self._trainer = training.Trainer()
+        self._weights: Weights | None = None
+        self._network: Network | None = None
+        self._task: Task | None = None
+
+    def serve(self) -> None:
+        """After an error, call give_up()."""
+        description = {"can": ABILITIES, "system": name_of_system(), "device": self.device_name}
+        while (offer := self._aggregator.next_offer(description))["state"] != "finished":
+            if offer["state"] != "task":
+                continue
+            if "calls" not in offer["lease"]:
+                raise RefusedError("a pip worker needs fragagg 0.5 or later; ask for an upgrade")
+            task = self._task = Task(offer["lease"])
+            try:
+                with self._aggregator.holding(task):
+                    self._do(task)
+            except (UnwantedError, WithdrawnError) as error:
+                if isinstance(error, WithdrawnError):
+                    self._aggregator.report_withdrawal(task, str(error))
+                log.info("task given up: %s", error)
+                self.give_up()
+                time.sleep(1)  # the aggregator may offer it again
+            self._task = None
+        log.info("the job has ended")
+
+    def give_up(self, failure: str = "") -> None:
+        """Frees its task for other workers, if it has one. Any thread may call it."""
+        if task := self._task:
+            self._aggregator.give_up(task, failure)
+
+    def _do(self, task: Task) -> None:
+        lease = task.lease
+        if self._network is None or self._network.calls != task.calls:
+            self._network = Network(task.calls, self._device, self._memory)
+        batches = Batches(task, self._mirrors.of(task))
+        read = partial(self._aggregator.read_weights, task)
+        weights = fetch_weights(read, lease["weights_digest"], self._weights, self._memory)
+        self._weights = weights
+        began = time.perf_counter()
+        self._network.load(weights)
+        if "compute" in lease:
+            rows = compute_features(self._network, batches)
+            tensors, kinds = {"features": rows.flatten().view(torch.uint8)}, {"features": "index"}
+            card = {"entries": lease["compute"]["parts"][0], "precision": "full"}
+            report, done = {"fragments": len(rows)}, "features,"
+        else:
+            tensors, report = self._trainer.train(lease, self._network, weights, batches)
+            kinds, card = weights.kinds, None
+            done = f"loss {report['loss']:.3g}, accuracy {report.get('accuracy', 0):.3f},"
+        seconds = time.perf_counter() - began
+        origin = {"task": lease["task"], "start": weights.digest, "dataset": lease["dataset"]}
+        file = write_result(tensors, kinds, {**report, **origin, "seconds": seconds}, card)
+        fate = self._aggregator.send_result(task, file)
+        done += f" {report.get('fragments', 0):,} fragments in {seconds:.1f} s"
+        log.info("round %s, part %s: %s, %s", lease["round"], lease["part"], done, fate)
