@@ -46,11 +46,17 @@ endif()
 include_guard(GLOBAL)
 
 function(frag_embed target function)
-  set(output ${CMAKE_CURRENT_BINARY_DIR}/${function}.cc)
   list(TRANSFORM ARGN PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/ OUTPUT_VARIABLE inputs)
   foreach(shared IN ITEMS base.css asking.js chart_style.js loading.js)
     list(APPEND inputs ${CMAKE_SOURCE_DIR}/libfrag/http/server/web/${shared})
   endforeach()
+  frag_embed_files(${target} ${function} ${inputs})
+endfunction()
+
+# The same for files with absolute paths, and without those that all pages share.
+function(frag_embed_files target function)
+  set(output ${CMAKE_CURRENT_BINARY_DIR}/${function}.cc)
+  set(inputs ${ARGN})
   add_custom_command(OUTPUT ${output}
     COMMAND ${CMAKE_COMMAND} "-DOUTPUT=${output}" "-DFUNCTION=${function}" "-DFILES=${inputs}"
             -P ${CMAKE_CURRENT_FUNCTION_LIST_FILE}

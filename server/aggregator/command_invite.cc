@@ -16,6 +16,7 @@
 #include "server/aggregator/sites/centre.h"
 #include "server/aggregator/state_directory.h"
 #include "server/aggregator/token_file.h"
+#include "server/aggregator/worker_wheel.h"
 
 namespace frag::aggregator {
 namespace {
@@ -80,6 +81,13 @@ void invite_to_grid(const InviteArguments& arguments) {
   write_file_atomic(file, json_text(to_json(invitation), 2) + "\n");
   std::fprintf(stderr, "fragagg: %s has the role %s, and tokens for %s\n", arguments.name.c_str(),
                roles_text(roles).c_str(), count_of(invitation.mirrors.size(), "mirror").c_str());
+  if ((roles & kWorker) != 0) {
+    std::fprintf(stderr,
+                 "A desktop with Python (Windows, macOS, Linux) and this file joins with:\n"
+                 "  %s\n  python -m fragworker --invitation %s\n",
+                 command_to_install_worker(read_file(tls_folder_in(state) / "address")).c_str(),
+                 file.filename().c_str());
+  }
   std::printf("%s\n", file.c_str());
 }
 

@@ -3,6 +3,7 @@
 // The endpoints about the grid as a whole, which also answer while no job runs.
 #include "server/aggregator/requests.h"
 #include "server/aggregator/service.h"
+#include "server/aggregator/worker_wheel.h"
 
 namespace frag::aggregator {
 namespace {
@@ -35,8 +36,14 @@ http::Response Service::grid_status(http::Request& request) {
       owners.push_back({{"owner", owner}, {"used", used}, {"quota", quota_of({})}});
     }
   });
+  const bool invites = !options_.address.empty();
   return http::Response::json(
-      {{"workers", workers}, {"queue", queue}, {"owners", owners}, {"invites", options_.invites}});
+      {{"workers", workers},
+       {"queue", queue},
+       {"owners", owners},
+       {"invites", invites},
+       {"wheel", path_of_wheel()},
+       {"install", invites ? command_to_install_worker(options_.address) : ""}});
 }
 
 http::Response Service::note_absence(http::Request& request) {

@@ -13,11 +13,13 @@
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
 #include "libfrag/http/ranges.h"
+#include "libfrag/rounds/abilities.h"
 #include "libfrag/rounds/result_check.h"
 #include "libfrag/weights/weights_reader.h"
 #include "server/aggregator/requests.h"
 #include "server/aggregator/service.h"
 #include "server/aggregator/upload.h"
+#include "server/aggregator/worker_wheel.h"
 
 namespace frag::aggregator {
 namespace {
@@ -63,7 +65,8 @@ http::Response Service::offer(http::Request& request, Roles roles, const Ask& as
   const std::int64_t worker = require_worker(request, roles);
   const Json asked = read_optional_json(request);
   const double seconds = poll_seconds(asked);
-  const auto can = json_get_or<rounds::Abilities>(asked, "can", {}, "the request's body");
+  auto can = json_get_or<rounds::Abilities>(asked, "can", {}, "the request's body");
+  if (rounds::runs_calls(can) && !has_own_mirror_) std::erase(can, rounds::kReadsHosted);
   const auto until =
       Steady::now() + std::chrono::duration_cast<Steady::duration>(duration<double>(seconds));
   const auto wait = static_cast<rounds::Millis>(seconds * 1000);
@@ -123,6 +126,7 @@ void Service::add_routes() {
   router_.add("GET", "/v1/jobs/{job}/results", to(&Service::list_computed));
   router_.add("GET", "/v1/jobs/{job}/results/{part}", to(&Service::get_computed));
   router_.add("POST", "/v1/jobs/{job}/bar", to(&Service::bar_worker));
+  router_.add("GET", "/worker/{name}", wheel_answer);
   router_.add("GET", "/v1/grid", to(&Service::grid_status));
   router_.add("POST", "/v1/absences", to(&Service::note_absence));
   router_.add("GET", "/v1/owner", to(&Service::owner_status));
@@ -217,7 +221,10 @@ Response Service::join(Request& request) {
 
 Response Service::next_task(Request& request) {
   return offer(request, kWorker, [this](std::int64_t worker, rounds::Millis wait, const auto& can) {
-    return coordinator_.next_task(worker, wait, can);
+    auto offered = coordinator_.next_task(worker, wait, can);
+    if (offered.kind == rounds::OfferKind::task && rounds::runs_calls(can))
+      offered.lease.calls = coordinator_.job(offered.lease.job).spec.calls;
+    return offered;
   });
 }
 

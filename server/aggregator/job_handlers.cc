@@ -27,8 +27,8 @@ using http::Response;
 // Clients read the status about once per second, so it has only the newest rounds. rounds.csv has
 // all of them.
 constexpr std::int64_t kRoundsTold = 500;
-// A job lists mirrors, class weights and nodes.
-constexpr std::uint64_t kJobLimit = std::uint64_t{1} << 20;
+// A job lists mirrors, class weights, nodes and the calls of its network.
+constexpr std::uint64_t kJobLimit = std::uint64_t{2} << 20;
 constexpr std::size_t kOwnerBytes = 64, kIdentityBytes = 16;
 
 // Why these weights cannot be trained; empty if they can.

@@ -18,6 +18,7 @@
 #include "server/aggregator/command_replay.h"
 #include "server/aggregator/command_token.h"
 #include "server/aggregator/options.h"
+#include "server/aggregator/own_mirror.h"
 #include "server/aggregator/service.h"
 #include "server/aggregator/sites/centre.h"
 #include "server/aggregator/sites/tls_front.h"
@@ -67,8 +68,21 @@ ServiceOptions service_options(const Options& options) {
   service.quota = options.quota;
   service.trusted = {options.listen.trust_proxy.begin(), options.listen.trust_proxy.end()};
   service.hosts = options.listen.allow_host;
-  service.invites = !options.address.empty();
+  if (!options.address.empty()) service.address = parse_public_address(options.address).text();
   return service;
+}
+
+// A grid of fragtrain workers needs no mirror, so it serves without one too.
+std::unique_ptr<OwnMirror> start_own_mirror(const Options& options, const http::Server& server) {
+  if (options.address.empty()) return nullptr;
+  try {
+    return std::make_unique<OwnMirror>(options.state, server.url());
+  } catch (const Error& error) {
+    if (error.code() == Errc::interrupted) throw;
+    std::fprintf(stderr, "fragagg: pip workers get only jobs with mirrors, because %s\n",
+                 error.what());
+    return nullptr;
+  }
 }
 
 // With `outside`, nginx gives it that address, for those that `guests` names.
@@ -86,13 +100,19 @@ void serve(const Options& options, const std::optional<PublicAddress>& outside =
   service.watch(server);
   std::optional<TlsFront> front;
   try {
-    if (outside) front.emplace(tls_folder_in(options.state), *outside, server.port());
+    const auto mirror = start_own_mirror(options, server);
+    service.set_own_mirror(mirror != nullptr);
+    if (outside)
+      front.emplace(tls_folder_in(options.state), *outside,
+                    InnerPorts{server.port(), mirror ? mirror->port() : 0});
     std::printf("fragagg: listening on %s\n", server.url().c_str());
     if (outside)
       std::printf("fragagg: %s connect to https://%s\n", guests, outside->text().c_str());
     std::fflush(stdout);
     while (!wait_for_stop(std::chrono::seconds(1))) {
       if (front) front->require_running();
+      if (const std::string line = mirror ? mirror->revive() : ""; !line.empty())
+        std::fprintf(stderr, "fragagg: %s\n", line.c_str());
     }
   } catch (const Error&) {
     service.stop();

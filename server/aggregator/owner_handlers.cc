@@ -6,6 +6,7 @@
 #include "libfrag/base/file.h"
 #include "libfrag/base/unicode.h"
 #include "libfrag/http/ranges.h"
+#include "libfrag/rounds/abilities.h"
 #include "server/aggregator/requests.h"
 #include "server/aggregator/service.h"
 
@@ -57,6 +58,7 @@ Response Service::owner_status(Request& request) {
         {"used", bytes_of_owner(owner)},
         {"copies", hosted_.bytes_of(owner)},
         {"workers", c.able_workers()},
+        {"pip_workers", c.able_workers(rounds::kRunsCalls)},
         {"resting", std::ranges::count(c.grid_workers(), "resting", &rounds::GridWorker::state)}};
   }));
 }

@@ -59,7 +59,7 @@ struct ServiceOptions {
   double rate = 0;                 // requests per second per client; 0: no limit
   std::set<std::string> trusted;   // proxies whose X-Forwarded-For is trusted
   std::vector<std::string> hosts;  // names to answer to without tokens, besides local ones
-  bool invites = false;            // workers join with invitations, not with an address
+  std::string address;             // HOST:PORT in its invitations; empty if it makes none
 };
 
 class Service {
@@ -83,6 +83,9 @@ class Service {
 
   // Lets /healthz and /metrics report on the server, which must live until it calls no handler.
   void watch(const http::Server& server) { server_ = &server; }
+
+  // Says whether a mirror renders owners' copies; without one, pip workers get no job on a copy.
+  void set_own_mirror(bool exists) { has_own_mirror_ = exists; }
 
   // Ends all long polls and answers 503 from now on. The destructor waits for a running computation
   // of weights. Thread-safe.
@@ -205,6 +208,7 @@ class Service {
   UploadSlots slots_;
   WaitingRoom room_;
   std::atomic<const http::Server*> server_ = nullptr;
+  std::atomic<bool> has_own_mirror_ = false;
   SiteService sites_;
 
   std::mutex mutex_;                  // guards all below except layout and meters

@@ -76,7 +76,7 @@ std::string nginx_complaint(const std::string& log) {
   return "";
 }
 
-std::string nginx_settings(const PublicAddress& address, int inner_port) {
+std::string nginx_settings(const PublicAddress& address, InnerPorts inner) {
   const std::string port = std::to_string(address.tls_port);
   const bool is_local = http::is_loopback(address.host);
   std::string text = kNginxStart;
@@ -85,8 +85,12 @@ std::string nginx_settings(const PublicAddress& address, int inner_port) {
     text += "    listen " + PublicAddress{address.host, address.tls_port}.text() + " ssl;\n";
   if (!is_local && std::filesystem::exists("/proc/net/if_inet6"))
     text += "    listen [::]:" + port + " ssl;\n";
-  return text + "    location / { proxy_pass http://127.0.0.1:" + std::to_string(inner_port) +
-         "; }\n  }\n}\n" + nginx_user();
+  const auto pass = [](const std::string& paths, int to) {
+    return "    location " + paths + " { proxy_pass http://127.0.0.1:" + std::to_string(to) +
+           "; }\n";
+  };
+  if (inner.mirror != 0) text += pass("= /v1/batches", inner.mirror);
+  return text + pass("/", inner.aggregator) + "  }\n}\n" + nginx_user();
 }
 
 }  // namespace
@@ -102,9 +106,9 @@ std::string find_nginx() {
 }
 
 TlsFront::TlsFront(const std::filesystem::path& folder, const PublicAddress& address,
-                   int inner_port) {
+                   InnerPorts inner) {
   const std::filesystem::path full = std::filesystem::absolute(folder);
-  write_file_atomic(full / "nginx.conf", nginx_settings(address, inner_port));
+  write_file_atomic(full / "nginx.conf", nginx_settings(address, inner));
   nginx_.emplace(
       ending_with_this_thread({find_nginx(), "-p", full.string() + "/", "-c", "nginx.conf"}), full,
       full / "nginx.log");

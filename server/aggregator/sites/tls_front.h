@@ -16,11 +16,16 @@ namespace frag::aggregator {
 // Errc::not_found, with the way to install it.
 std::string find_nginx();
 
+// On 127.0.0.1.
+struct InnerPorts {
+  int aggregator = 0;
+  int mirror = 0;  // 0: there is none
+};
+
 class TlsFront {
  public:
-  // Returns when it listens. `folder` is that of tls_folder_in(), and `inner_port` the aggregator's
-  // on 127.0.0.1. Errors as require_running().
-  TlsFront(const std::filesystem::path& folder, const PublicAddress& address, int inner_port);
+  // Returns when it listens. `folder` is that of tls_folder_in(). Errors as require_running().
+  TlsFront(const std::filesystem::path& folder, const PublicAddress& address, InnerPorts inner);
   ~TlsFront();
   TlsFront(const TlsFront&) = delete;
   TlsFront& operator=(const TlsFront&) = delete;

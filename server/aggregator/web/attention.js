@@ -21,10 +21,11 @@ function about_workers({ workers, stranded }) {
   return lost.length > 0 && `Lost: ${lost.slice(0, 5).join(", ")}${more}. Others do their work.`;
 }
 
-function about_failures({ workers }) {
+function about_failures({ workers, shortage }) {
   const failing = workers.filter(({ failure }) => failure);
   const more = failing.length - NAMED;
   return [
+    shortage && `The job has too few able workers: ${shortage}.`,
     ...failing.slice(0, NAMED).map(({ name, failure }) => `The worker ${name} fails: ${failure}`),
     more > 0 && `Further workers that fail: ${number(more)}.`,
   ];

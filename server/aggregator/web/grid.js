@@ -42,16 +42,25 @@ function show_quotas(owners) {
     [false, false, true, true], rows);
 }
 
-function commands_of({ invites }) {
+function commands_of({ invites, install, wheel }) {
   if (!invites) {
     const access = `--aggregator ${location.origin}${token ? " --token TOKEN" : ""}`;
-    return [`fragtrain worker ${access} --stay`, `fragtrain submit job.toml ${access}`];
+    return [
+      `fragtrain worker ${access} --stay`,
+      `fragtrain submit job.toml ${access}`,
+      "# A worker for any system that has Python:",
+      `python -m pip install "${location.origin}${wheel}"`,
+      `python -m fragworker ${access}`,
+    ];
   }
   return [
     "# On this server, with the folder that fragagg has as --state:",
     "fragagg invite desktops --state FOLDER",
     "fragagg invite NAME --state FOLDER --role submit",
-    "# On each desktop, with the first of those files:",
+    "# On each desktop that has Python (Windows, macOS, Linux), with the first of those files:",
+    install,
+    "python -m fragworker --invitation desktops.json",
+    "# Or, on Linux with fragtrain:",
     "fragtrain worker --invitation desktops.json",
     "# For each owner, with their own file:",
     "fragtrain auto images -o model --invitation NAME.json",

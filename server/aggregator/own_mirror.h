@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The fragd that renders owners' copies for pip workers, so that the aggregator decodes no image.
+// It has a temporary folder outside the state directory, and ends with this object or its thread.
+#pragma once
+
+#include <chrono>
+#include <filesystem>
+#include <optional>
+#include <string>
+
+#include "libfrag/base/child_process.h"
+#include "libfrag/base/temporary_folder.h"
+
+namespace frag::aggregator {
+
+class OwnMirror {
+ public:
+  // Returns when it listens on 127.0.0.1. `aggregator` is the address without TLS. Errc::not_found
+  // if fragd is not installed, and Errc::unavailable with its output if it does not start.
+  OwnMirror(const std::filesystem::path& state, std::string aggregator);
+
+  int port() const { return port_; }
+
+  // Starts it again, on the same port, if it has ended. Returns a line for the log if so.
+  std::string revive();
+
+ private:
+  void start();
+
+  const std::string program_, aggregator_;
+  const std::filesystem::path log_;
+  const TemporaryFolder folder_;
+  int port_ = 0;
+  std::chrono::steady_clock::time_point started_;
+  std::optional<ChildProcess> fragd_;
+};
+
+}  // namespace frag::aggregator
