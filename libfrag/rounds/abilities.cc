@@ -37,7 +37,10 @@ std::string unsuitability(const JobSpec& job, const Abilities& worker) {
   if (job.hosted && !has(kReadsHosted))
     return runs_calls(worker) ? "it needs fragd on the aggregator's machine" : kOtherWork;
   if (!runs_calls(worker)) return "";
-  if (job.calls.is_null()) return "it cannot compute this job's network or precision";
+  if (job.calls.is_null()) return "this job's network, precision or batches are beyond it";
+  const auto may_render = [](const std::string& mirror) { return mirror.starts_with("http"); };
+  if (!job.hosted && std::ranges::none_of(job.mirrors, may_render))
+    return "it needs a fragd among the job's mirrors";
   Abilities needs = needs_of_calls(job.calls);
   if (!job.compute) add_needs_of_training(job, needs);
   std::erase_if(needs, has);

@@ -76,7 +76,7 @@ ServiceOptions service_options(const Options& options) {
 std::unique_ptr<OwnMirror> start_own_mirror(const Options& options, const http::Server& server) {
   if (options.address.empty()) return nullptr;
   try {
-    return std::make_unique<OwnMirror>(options.state, server.url());
+    return std::make_unique<OwnMirror>(options.state, server.url(), options.cache_mib);
   } catch (const Error& error) {
     if (error.code() == Errc::interrupted) throw;
     std::fprintf(stderr, "fragagg: pip workers get only jobs with mirrors, because %s\n",

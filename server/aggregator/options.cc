@@ -51,6 +51,11 @@ void add_options(cli::Command& program, Options& options) {
           "Free disk space below which jobs pause, in MiB (0: twice the newest weights + 64 MiB)")
       .range(0, std::uint64_t{1} << 40);
   program
+      .option("--cache", options.cache_mib,
+              "Memory in MiB for the decoded images from which pip workers get their batches")
+      .value_name("MIB")
+      .range(1, 1 << 24);
+  program
       .option("--quota", options.quota,
               "Disk space of each owner for images, weights and results; 0: they may keep no "
               "images, and 10GiB of weights")

@@ -23,6 +23,7 @@ struct Options {
   std::uint64_t quota = kUsualQuota;
   int rate = 100;                  // requests per second per client; 0: no limit
   std::uint64_t min_free_mib = 0;  // 0: twice the newest weights plus 64 MiB
+  std::size_t cache_mib = 2048;    // of its mirror
 };
 
 // Adds every option to `program`. They write into `options`.

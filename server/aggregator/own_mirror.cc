@@ -40,16 +40,12 @@ int announced_port(const std::string& output) {
 
 }  // namespace
 
-OwnMirror::OwnMirror(const std::filesystem::path& state, std::string aggregator)
+OwnMirror::OwnMirror(const std::filesystem::path& state, std::string aggregator,
+                     std::size_t cache_mib)
     : program_(installed_program("fragd")),
       aggregator_(std::move(aggregator)),
-      log_(absolute(state) / "mirror" / "fragd.log"),
-      folder_(kPrefixOfMirror) {
-  make_folders(log_.parent_path());
-  replace_recorded_folder(log_.parent_path() / "folder", absolute(folder_.path()));
-  const passwd* user = ::geteuid() == 0 ? ::getpwnam("nobody") : nullptr;
-  if (user != nullptr && ::chown(folder_.path().c_str(), user->pw_uid, user->pw_gid) != 0)
-    throw_errno("hand over", folder_.path());
+      cache_mib_(cache_mib),
+      log_(absolute(state) / "mirror" / "fragd.log") {
   start();
   while ((port_ = announced_port(fragd_->output())) == 0) {
     if (fragd_->status()) {
@@ -61,7 +57,16 @@ OwnMirror::OwnMirror(const std::filesystem::path& state, std::string aggregator)
 }
 
 void OwnMirror::start() {
-  const std::string folder = absolute(folder_.path());
+  started_ = std::chrono::steady_clock::now();
+  fragd_.reset();
+  folder_ = std::make_unique<TemporaryFolder>(kPrefixOfMirror);
+  const std::string folder = absolute(folder_->path());
+  make_folders(log_.parent_path());
+  replace_recorded_folder(log_.parent_path() / "folder", folder);
+  const passwd* user = ::geteuid() == 0 ? ::getpwnam("nobody") : nullptr;
+  if (user != nullptr && ::chown(folder.c_str(), user->pw_uid, user->pw_gid) != 0)
+    throw_errno("hand over", folder);
+
   std::vector<std::string> command{"env"};
   for (const char* name : {"FRAG_TOKEN", "FRAG_MIRROR_TOKENS", "FRAG_CERT", "FRAG_KEY",
                            "FRAG_LIMIT_RATE", "SSL_CERT_FILE"})
@@ -69,19 +74,27 @@ void OwnMirror::start() {
   for (const char* name : {"HOME=", "TMPDIR=", "XDG_CACHE_HOME=", "XDG_STATE_HOME="})
     command.push_back(name + folder);
   command.insert(command.end(), {"no_proxy=*", program_, "--copies-of", aggregator_, "--port",
-                                 std::to_string(port_), "--connections-per-address", "0"});
-  started_ = std::chrono::steady_clock::now();
-  fragd_.emplace(ending_with_this_thread(command), folder, log_);
+                                 std::to_string(port_), "--connections-per-address", "0", "--cache",
+                                 std::to_string(cache_mib_)});
+  fragd_ = std::make_unique<ChildProcess>(ending_with_this_thread(command), folder, log_);
 }
 
 std::string OwnMirror::revive() {
   constexpr std::chrono::seconds kLeastPause{5};
-  const std::optional<int> status = fragd_->status();
-  if (!status || std::chrono::steady_clock::now() < started_ + kLeastPause) return "";
-  const std::string said = one_line(fragd_->output(), kLongestComplaint);
-  start();
-  return "fragd has ended with status " + std::to_string(*status) +
-         ", and is started again. It said: " + said;
+  if (std::chrono::steady_clock::now() < started_ + kLeastPause) return "";
+  try {
+    const std::optional<int> status = fragd_ ? fragd_->status() : std::nullopt;
+    if (fragd_ && !status && exists(folder_->path())) return "";
+    std::string line = "fragd is started again";
+    if (status && exists(log_)) {
+      line += "; it has ended with status " + std::to_string(*status) + ", after " +
+              one_line(fragd_->output(), kLongestComplaint);
+    }
+    start();
+    return line;
+  } catch (const std::exception& error) {
+    return std::string("cannot start fragd again, retrying: ") + error.what();
+  }
 }
 
 }  // namespace frag::aggregator

@@ -6,7 +6,7 @@
 
 #include <chrono>
 #include <filesystem>
-#include <optional>
+#include <memory>
 #include <string>
 
 #include "libfrag/base/child_process.h"
@@ -18,22 +18,24 @@ class OwnMirror {
  public:
   // Returns when it listens on 127.0.0.1. `aggregator` is the address without TLS. Errc::not_found
   // if fragd is not installed, and Errc::unavailable with its output if it does not start.
-  OwnMirror(const std::filesystem::path& state, std::string aggregator);
+  OwnMirror(const std::filesystem::path& state, std::string aggregator, std::size_t cache_mib);
 
   int port() const { return port_; }
 
-  // Starts it again, on the same port, if it has ended. Returns a line for the log if so.
+  // Starts it again, on the same port, if it has ended or its folder is gone. Returns a line for
+  // the log if so. Never throws.
   std::string revive();
 
  private:
   void start();
 
   const std::string program_, aggregator_;
+  const std::size_t cache_mib_;
   const std::filesystem::path log_;
-  const TemporaryFolder folder_;
+  std::unique_ptr<TemporaryFolder> folder_;
   int port_ = 0;
   std::chrono::steady_clock::time_point started_;
-  std::optional<ChildProcess> fragd_;
+  std::unique_ptr<ChildProcess> fragd_;
 };
 
 }  // namespace frag::aggregator

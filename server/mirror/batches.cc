@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "server/mirror/batches.h"
 
+#include "libfrag/dataset/withdrawal_marks.h"
 #include "server/mirror/rendered_body.h"
 #include "server/mirror/samples.h"
 
@@ -8,9 +9,13 @@ namespace frag {
 
 http::Response batches_answer(const trainer::BatchSource& source, RenderGate& gate,
                               const http::Request& request) {
-  constexpr std::uint64_t kLongestRequest = 1 << 20, kMostBatches = 1024;
-  const std::shared_ptr<trainer::TaskBatches> batches = trainer::batches_of_task(
-      parse_json(http::read_body(request, kLongestRequest), "the request's body"), source);
+  constexpr std::uint64_t kLongestRequest = 8 << 20, kMostBatches = 1024;
+  const char* const what = "the request's body";
+  const Json asked = parse_json(http::read_body(request, kLongestRequest), what);
+  const std::shared_ptr<trainer::TaskBatches> batches = trainer::batches_of_task(asked, source);
+  const auto marks = json_get_or<std::vector<std::string>>(asked, "withdrawn", {}, what);
+  if (holds_withdrawn(source.catalog, {marks.begin(), marks.end()}))
+    throw http::HttpError(410, "the job's dataset holds images that were withdrawn");
   RenderedBody body;
   body.next = body.end = number_param(request, "skip").value_or(0);
   if (body.next >= batches->size()) {

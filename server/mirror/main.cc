@@ -134,7 +134,7 @@ void serve_copies(const FragdOptions& options) {
   raise_file_limit();
   if (!confine_to(std::filesystem::current_path()))
     std::cerr << "fragd: this kernel lacks Landlock, so fragd can open all files of its user\n";
-  { const PrivateFolder usable; }  // also removes the images of a mirror that was killed
+  { const PrivateFolder usable; }  // fails now, not at the first request
   CopyMirror mirror(options.copies_of, mirror_options(options));
   const http::Server server(server_options(options.listen, options.connections),
                             [&mirror](http::Request& request) { return mirror.handle(request); });

@@ -107,9 +107,6 @@ void Mirror::add_routes() {
     description["instance"] = instance_;
     return Response::json(description);
   });
-  router_.add("GET", kBatchesPath, [this](Request& request) {
-    return Response::json({{"dataset", dataset_of_task(request)->catalog().id()}});
-  });
   router_.add("POST", kBatchesPath, [this](Request& request) { return batches(request); });
   add("/v1/sample", sample_answer);
   add("/v1/sample/ids", sample_ids_answer);

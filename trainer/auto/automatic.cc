@@ -346,7 +346,7 @@ class AutoRun {
 
   EncoderRequest for_features() const {
     EncoderRequest wanted = request_.encoder;
-    if (grid_) wanted.precision = precision_on_grid(wanted.precision);
+    if (grid_) wanted.precision = grid_->expect_features(wanted.precision);
     return wanted;
   }
 

@@ -36,7 +36,7 @@ Embedded embed_or_advise(const EmbedArguments& arguments, Access& access, Grid* 
   };
   try {
     EncoderRequest encoder = arguments.encoder;
-    if (grid != nullptr) encoder.precision = precision_on_grid(encoder.precision);
+    if (grid != nullptr) encoder.precision = grid->expect_features(encoder.precision);
     if (encoder.precision != arguments.encoder.precision &&
         precision_for(Precision::automatic, "") != Precision::full)
       tell_note(

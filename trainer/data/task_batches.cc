@@ -29,9 +29,12 @@ InputShape requested_shape(const Json& json) {
   return shape;
 }
 
+std::uint64_t bytes_of_row(const InputShape& shape) {
+  return static_cast<std::uint64_t>(shape.edge * shape.edge * shape.channels * shape.bits / 8);
+}
+
 std::uint64_t bytes_of_rows(const InputShape& shape, std::uint64_t rows) {
-  const auto bytes =
-      rows * static_cast<std::uint64_t>(shape.edge * shape.edge * shape.channels * shape.bits / 8);
+  const std::uint64_t bytes = rows * bytes_of_row(shape);
   if (bytes <= kMostBytesOfRenderedBatch) return bytes;
   throw Error(Errc::bad_input, "a batch has " + format_bytes(bytes) + ", but a mirror renders " +
                                    format_bytes(kMostBytesOfRenderedBatch) +
@@ -181,6 +184,12 @@ class FeatureBatches : public TaskBatches {
 };
 
 }  // namespace
+
+bool mirrors_render(const TrainSpec& local, const InputShape& shape, std::uint64_t fragments) {
+  const std::uint64_t rows = std::min(static_cast<std::uint64_t>(local.batch), fragments);
+  return fragments <= kMostFragmentsOfRenderedTask &&
+         rows * bytes_of_row(shape) <= kMostBytesOfRenderedBatch;
+}
 
 std::unique_ptr<TaskBatches> batches_of_task(const Json& request, const BatchSource& source) {
   const Fields fields(request, "the request's body");

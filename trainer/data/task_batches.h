@@ -11,14 +11,19 @@
 #include <memory>
 #include <string>
 
+#include "libfrag/dataset/fragment_shape.h"
 #include "libfrag/dataset/sampling/sampler.h"
 #include "libfrag/dataset/source_cache.h"
+#include "libfrag/settings/train_spec.h"
 
 namespace frag::trainer {
 
 // Each request puts the whole sample in order, and each batch is in memory as a whole.
 inline constexpr std::uint64_t kMostFragmentsOfRenderedTask = 1'000'000;
 inline constexpr std::uint64_t kMostBytesOfRenderedBatch = std::uint64_t{64} << 20;
+
+// Whether a task with that many fragments is within these limits.
+bool mirrors_render(const TrainSpec& local, const InputShape& shape, std::uint64_t fragments);
 
 struct BatchSource {
   const Catalog& catalog;

@@ -94,22 +94,36 @@ Grid::~Grid() {
               which + " && fragtrain job remove" + which);
 }
 
+Precision Grid::expect_features(Precision wanted) {
+  const Precision chosen = wanted == Precision::automatic ? Precision::full : wanted;
+  suits_pip_workers_ = chosen == Precision::full;
+  return chosen;
+}
+
 // Workers that are started together arrive one by one, so the first is not taken for all.
 std::int64_t Grid::workers() {
   if (computes_here_) return 1;
   constexpr std::chrono::minutes kRemindEvery{10};
   constexpr std::chrono::seconds kGatherFor{3};
   std::uint64_t resting = 0;
+  std::int64_t pip = 0;
+  const std::string about_pip =
+      suits_pip_workers_ ? " (its pip workers need fragd on that machine)"
+                         : " (its pip workers only train, and compute features in 32 bits)";
   const auto count = [&] {
     const Json owner = persist([&] { return link_.owner(); });
     resting = json_get_or<std::uint64_t>(owner, "resting", 0, address());
-    return json_get<std::int64_t>(owner, "workers", address());
+    pip = json_get_or<std::int64_t>(owner, "pip_workers", 0, address());
+    const bool pip_counts =
+        suits_pip_workers_ && json_get_or<bool>(owner, "renders", false, address());
+    return json_get<std::int64_t>(owner, "workers", address()) + (pip_counts ? pip : 0);
   };
   std::int64_t present = count(), before = present;
   for (std::chrono::steady_clock::time_point next_note{}; present == 0 || present > before;) {
     if (const auto now = std::chrono::steady_clock::now(); present == 0 && now >= next_note) {
       next_note = now + kRemindEvery;
       tell_status("no worker that can take this work is connected to " + address() +
+                  (pip > 0 ? about_pip : "") +
                   (resting > 0 ? " (" + std::to_string(resting) +
                                      " resting; fragtrain status --grid says why)"
                                : "") +

@@ -35,12 +35,6 @@ struct GridWork {
 // Weights for workers, whose card does not tell which images they have learned from.
 std::string without_seen_images(std::string weights);
 
-// Processors round 8 and 16 bits so differently that results can hardly be checked. So a grid
-// computes features in 32 bits, unless the user names a precision.
-inline Precision precision_on_grid(Precision wanted) {
-  return wanted == Precision::automatic ? Precision::full : wanted;
-}
-
 class Grid {
  public:
   // Errc::refused unless it is the invitation of an owner.
@@ -51,6 +45,10 @@ class Grid {
   Grid& operator=(const Grid&) = delete;
 
   const std::string& address() const { return invited_.address; }
+  // Says that its work is features and training, and returns the precision of the features.
+  // Processors round 8 and 16 bits so differently that results can hardly be checked, so that is 32
+  // bits unless the user names another. Only in 32 bits do pip workers count.
+  Precision expect_features(Precision wanted);
   // The number of workers that can take such work. While there is none, it says so and waits.
   std::int64_t workers();
   // Whether some of them run a job's calls, which they do in 32 bits.
@@ -90,7 +88,7 @@ class Grid {
   std::optional<std::int64_t> running_, trained_;
   std::map<std::string, std::filesystem::path> hosted_;  // the dataset of each copy, by id
   WorkerFindings findings_;
-  bool computes_here_ = false;
+  bool computes_here_ = false, suits_pip_workers_ = false;
 };
 
 }  // namespace frag::trainer

@@ -32,6 +32,7 @@ RoundRecord first_round(const JobRecord& job, Millis now) {
 void finish(Change& change, JobRecord& job, const std::string& why) {
   job.state = JobState::finished;
   job.reason = why;
+  job.spec.calls = nullptr;  // they name its classes, and the record outlasts its removal
   change.tell(job.id, 0, job.stopped ? "stopped" : "finished", why);
 }
 

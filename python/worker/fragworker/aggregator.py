@@ -19,7 +19,7 @@ log = logging.getLogger(__name__)
 T = TypeVar("T")
 
 PATIENCE = 600  # seconds, which outlast a restart of the server
-PIECE = 4 << 20  # bytes; a broken transfer continues after its last whole piece
+CHUNK = 4 << 20  # bytes; a broken transfer continues after its last whole chunk
 LONGEST_REASON = 400  # characters
 
 
@@ -121,8 +121,8 @@ class Aggregator:
                     answer.expect_ok()
                     raise RefusedError(f"a proxy before {answer.address} drops the header Range")
                 while into:
-                    fill(into[:PIECE], response)
-                    into = into[PIECE:]
+                    fill(into[:CHUNK], response)
+                    into = into[CHUNK:]
                 return int(response.headers["Content-Range"].rpartition("/")[2])
 
         return persist(read_rest, lambda _: task.expect_wanted())
@@ -131,9 +131,9 @@ class Aggregator:
         """Returns "taken", or else why the result does not count."""
 
         def send_from(first: int) -> Answer:
-            piece = file[first : first + PIECE]
-            place = {"Content-Range": f"bytes {first}-{first + len(piece) - 1}/{len(file)}"}
-            answer = self._session.ask("PUT", f"{task.path}/result", piece, place)
+            chunk = file[first : first + CHUNK]
+            place = {"Content-Range": f"bytes {first}-{first + len(chunk) - 1}/{len(file)}"}
+            answer = self._session.ask("PUT", f"{task.path}/result", chunk, place)
             if answer.status not in (409, 413, 422):
                 answer.expect_ok()
             return answer

@@ -7,7 +7,6 @@ import json
 import queue
 import threading
 import time
-import urllib.parse
 from collections.abc import Iterator
 from dataclasses import dataclass
 
@@ -16,14 +15,7 @@ import numpy.typing as npt
 import torch
 
 from .aggregator import Task, persist
-from .errors import (
-    BadInputError,
-    RefusedError,
-    UnavailableError,
-    UnwantedError,
-    WithdrawnError,
-    WorkerError,
-)
+from .errors import BadInputError, RefusedError, UnavailableError, WithdrawnError, WorkerError
 from .web import Answer, Invitation, Json, Server, fill
 
 LARGEST_BATCH = 64 << 20  # bytes, as for a mirror
@@ -47,67 +39,67 @@ class Batch:
         return torch.from_numpy(pixels).permute(0, 3, 1, 2)
 
 
-def path_of(task: Task) -> str:
-    return "/v1/batches?" + urllib.parse.urlencode({"dataset": task.lease["dataset"]})
-
-
 class Mirrors:
-    """Chooses the mirrors for each task, and learns of withdrawals from any of them."""
+    """The mirrors of a job, and the marks of the images that any of them knows to be withdrawn."""
 
     def __init__(self, invitation: Invitation) -> None:
+        self.withdrawn: set[str] = set()
         self._invitation = invitation
-        self._silent_until: dict[str, float] = {}
+        self._next_look: dict[tuple[Server, str], float] = {}
 
-    def of(self, task: Task) -> list[Server]:
-        if task.lease.get("hosted"):
+    def of(self, lease: Json) -> list[Server]:
+        if lease.get("hosted"):
+            if not self._invitation.aggregator.certificate:
+                raise RefusedError("a pip worker needs --invitation to read an owner's images")
             return [self._invitation.aggregator]
         mirrors = []
-        for address in task.lease["mirrors"]:
+        for address in lease["mirrors"]:
             with contextlib.suppress(ValueError):  # a folder, or a store that cannot render
                 mirrors.append(self._invitation.mirror(address))
         if not mirrors:
             raise RefusedError("a pip worker needs a fragd among the job's mirrors")
-        first = task.lease["part"] % len(mirrors)
-        statuses = {one: self._status_at(one, task) for one in mirrors[first:] + mirrors[:first]}
-        for mirror, status in statuses.items():
-            if status == 410:
-                # A mirror that still serves that version may be right, so the job is not stopped.
-                raise (RefusedError if 200 in statuses.values() else WithdrawnError)(
-                    f"the job's dataset has ended at {mirror.address}, where images were "
-                    "withdrawn; update any copy among the mirrors with frag mirror, and start again"
-                )
-        return sorted(statuses, key=lambda one: statuses[one] != 200)
+        for look in ((mirror.briefly(), lease["dataset"]) for mirror in mirrors):
+            # Short tasks and silent mirrors spend a fiftieth of the time on this at most.
+            if (began := time.monotonic()) >= self._next_look.get(look, 0):
+                with contextlib.suppress(WorkerError):
+                    self._look(*look)
+                self._next_look[look] = began + 50 * (time.monotonic() - began)
+        first = lease["part"] % len(mirrors)
+        return mirrors[first:] + mirrors[:first]
 
-    def _status_at(self, mirror: Server, task: Task) -> int:
-        """0 if it is silent. Such a mirror takes a fiftieth of the time at most."""
-        asked = time.monotonic()
-        if asked < self._silent_until.get(mirror.address, 0):
-            return 0
-        try:
-            return mirror.briefly().ask("GET", path_of(task)).status
-        except WorkerError:
-            self._silent_until[mirror.address] = asked + 50 * (time.monotonic() - asked)
-            return 0
+    def _look(self, mirror: Server, dataset: str) -> None:
+        """As libfrag/fetch/withdrawals.cc: without a newer version, all its datasets count."""
+        answers = [mirror.ask("GET", f"/files/dataset.json?newest={dataset}")]
+        if answers[0].status == 409:
+            for other in mirror.ask("GET", "/v1/datasets").json.get("datasets", []):
+                answers.append(mirror.ask("GET", f"/files/dataset.json?dataset={other['id']}"))
+        self.withdrawn.update(*(answer.json.get("withdrawn", []) for answer in answers))
 
 
 class Batches:
-    """Its thread ends with the task. `outline` is known once the first batch has come."""
+    """Waits for the first batch, and so for `outline`. Its thread ends with the task."""
 
-    def __init__(self, task: Task, mirrors: list[Server]) -> None:
+    def __init__(self, task: Task, mirrors: Mirrors) -> None:
         self.outline: Json = {}
-        self._task, self._mirrors = task, mirrors
+        self._task, self._mirrors = task, mirrors.of(task.lease)
+        self._withdrawn = sorted(mirrors.withdrawn)
         self._queue: queue.SimpleQueue[Batch | Exception | None] = queue.SimpleQueue()
         self._next = self._bytes_read = 0  # only the thread changes these
         self._bytes_taken = 0
         threading.Thread(target=self._read_all, daemon=True).start()
+        self._batch = self._take()
 
     def __iter__(self) -> Iterator[Batch]:
-        while (item := self._queue.get()) is not None:
-            if isinstance(item, Exception):
-                raise item
-            self._task.expect_wanted()
-            self._bytes_taken += item.levels.nbytes
-            yield item
+        while self._batch:
+            self._bytes_taken += self._batch.levels.nbytes
+            yield self._batch
+            self._batch = self._take()
+
+    def _take(self) -> Batch | None:
+        if isinstance(item := self._queue.get(), Exception):
+            raise item
+        self._task.expect_wanted()
+        return item
 
     def _read_all(self) -> None:
         try:
@@ -126,17 +118,19 @@ class Batches:
         for mirror in self._mirrors:
             try:
                 self._read_answer(mirror)
-            except (UnavailableError, RefusedError, BadInputError) as error:
+            except WorkerError as error:
                 errors.append(error)
                 continue
             self._mirrors = [mirror, *(other for other in self._mirrors if other != mirror)]
             self._task.trouble = ""
             return
-        raise next((one for one in errors if isinstance(one, UnavailableError)), errors[0])
+        order = WithdrawnError, UnavailableError, BadInputError, RefusedError
+        raise min(errors, key=lambda one: order.index(type(one)))
 
     def _read_answer(self, mirror: Server) -> None:
         request = {"lease": self._task.lease, "input": self._task.calls["input"]}
-        with mirror.open("POST", f"{path_of(self._task)}&skip={self._next}", request) as response:
+        path = f"/v1/batches?dataset={self._task.lease['dataset']}&skip={self._next}"
+        with mirror.open("POST", path, {**request, "withdrawn": self._withdrawn}) as response:
             if response.status != 200:
                 raise self._refusal(Answer.read(mirror.address, response))
             try:
@@ -154,9 +148,13 @@ class Batches:
                 raise BadInputError(f"{mirror.address} sends malformed batches: {error}") from error
 
     def _refusal(self, answer: Answer) -> WorkerError:
-        # The next offer, or the look at all mirrors before it, tells what has become of the job.
-        if answer.status == 410 or (answer.status == 404 and self._task.lease.get("hosted")):
-            return UnwantedError(answer.detail)
+        said = f"{answer.address}: {answer.detail}"
+        if answer.status == 410:
+            return WithdrawnError(f"{said}; update any copy with frag mirror, and start again")
+        if answer.status == 400:
+            return BadInputError(said)
+        if answer.status == 404 and self._task.lease.get("hosted"):  # its job may just have ended
+            return UnavailableError(said)
         if answer.status not in (404, 405, 501):
             answer.expect_ok()
         return RefusedError(

@@ -28,7 +28,7 @@ TEST_SHAPES = {
 TEST_CALLS = [
     ["conv2d", "x", "@filters", None, [1, 1], [1, 1], [1, 1], 1],
     ["max_pool2d", "%0", [2, 2], [2, 2], [0, 0]],
-    ["learning_batch_norm", "%1", None, "@shift", "@mean", "@variance", "@count", 0.1, 1e-5, None],
+    ["learning_batch_norm", "%1", "@scale", "@shift", "@mean", "@var", "@count", 0.1, 1e-5, None],
     ["gelu", "%2"],
     ["flatten.using_ints", "%3", 2],
     ["transpose.int", "%4", 1, 2],
@@ -56,13 +56,14 @@ def test_tensors() -> dict[str, Tensor]:
 def answer_on(device: torch.device) -> list[float]:
     tensors = {name: placed(one, device).requires_grad_() for name, one in test_tensors().items()}
     tensors["mean"] = torch.zeros(16, device=device)
-    tensors["variance"] = torch.zeros(16, device=device)
+    tensors["scale"] = torch.ones(16, device=device)
+    tensors["var"] = torch.zeros(16, device=device)
     tensors["count"] = torch.tensor(0, device=device)
     logits = run_calls(parse_calls(TEST_CALLS, tensors), tensors, tensors["images"])
     loss = torch.nn.functional.cross_entropy(logits, torch.arange(4, device=device))
     loss.backward()
     slopes = [(tensors[name].grad * tensors[name].flip(0)).sum() for name in ("filters", "down")]
-    return [one.item() for one in (loss, tensors["variance"].sum(), *slopes)]
+    return [one.item() for one in (loss, tensors["var"].sum(), *slopes)]
 
 
 def fault_of(name: str) -> str:

@@ -12,7 +12,7 @@ from .network import Network
 
 # Of the images that are computed at once. A processor is fastest if they stay in its cache.
 PIXELS_ON_PROCESSOR = 4 * 224 * 224
-PIXELS_ON_GPU = 32 * 224 * 224
+PIXELS_ON_GPU = 16 * 224 * 224
 
 
 def compute_features(network: Network, images: Iterable[Batch]) -> Tensor:

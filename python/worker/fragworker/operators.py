@@ -9,11 +9,11 @@ from torch.nn import functional
 
 # Functions of ATen, with their overloads. Each takes only tensors and numbers.
 FROM_ATEN = """
-    _upsample_bicubic2d_aa adaptive_avg_pool2d add.Scalar add.Tensor amax avg_pool2d batch_norm cat
+    _upsample_bicubic2d_aa adaptive_avg_pool2d add.Scalar add.Tensor avg_pool2d batch_norm cat
     clamp_min constant_pad_nd conv2d div.Tensor dropout flatten.using_ints gelu hardsigmoid
-    hardswish layer_norm linear max_pool2d mean.dim mul.Scalar mul.Tensor permute pow.Tensor_Scalar
-    relu relu6 reshape reshape_as silu slice.Tensor sqrt sub.Tensor transpose.int unflatten.int
-    unsqueeze upsample_bicubic2d
+    hardswish layer_norm linear max_pool2d mean.dim mul.Scalar mul.Tensor ones_like permute
+    pow.Tensor_Scalar relu relu6 reshape reshape_as silu slice.Tensor sqrt sub.Tensor transpose.int
+    unflatten.int unsqueeze upsample_bicubic2d
 """
 
 
@@ -36,7 +36,7 @@ def attention(x: Tensor, heads: int) -> Tensor:
 
 def learning_batch_norm(
     x: Tensor,
-    weight: Tensor | None,
+    weight: Tensor,
     bias: Tensor,
     mean: Tensor,
     variance: Tensor,
@@ -48,9 +48,8 @@ def learning_batch_norm(
     has_variance = x.numel() > x.shape[1]
     if has_variance:
         batches.add_(1)
-    scale = torch.ones_like(bias) if weight is None else weight
     momentum *= 1 if share is None else share
-    return functional.batch_norm(x, mean, variance, scale, bias, has_variance, momentum, epsilon)
+    return functional.batch_norm(x, mean, variance, weight, bias, has_variance, momentum, epsilon)
 
 
 def row_dropout(x: Tensor, probability: float) -> Tensor:
@@ -68,5 +67,6 @@ OPERATORS: dict[str, Callable[..., Tensor]] = {
     "adapted_linear": adapted_linear,
     "attention": attention,
     "learning_batch_norm": learning_batch_norm,
+    "map_maxima": lambda x: functional.max_pool2d(x, x.shape[2:]).flatten(1),
     "row_dropout": row_dropout,
 }

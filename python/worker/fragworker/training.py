@@ -20,8 +20,8 @@ from .weights import Weights
 log = logging.getLogger(__name__)
 
 # The keys of a job's [local] that it supports, by the place where they take effect.
-IN_MIRROR = """augment batch batches class_weights epochs learning_rate onward pad schedule step_every
-    step_factor steps warmup"""
+IN_MIRROR = """augment batch batches class_weights epochs learning_rate onward pad schedule
+    step_every step_factor steps warmup"""
 IN_CALLS = "adapters freeze head_rate keep_statistics layer_decay"
 HERE = "clip label_smoothing logit_adjustment momentum precision=auto state=worker weight_decay"
 ABILITIES = [
@@ -95,7 +95,7 @@ def _step(
     """Returns the mean loss, and the number of right answers."""
     rows = len(batch.levels)
     labels = torch.tensor(batch.facts["labels"], device=network.device)
-    torch.default_generator.manual_seed(batch.facts["seed"])
+    torch.manual_seed(batch.facts["seed"])
     optimiser.zero_grad(set_to_none=True)
     logits = network(batch.normalised(network.calls), rows / outline["usual_rows"])
     loss = functional.cross_entropy(

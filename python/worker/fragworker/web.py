@@ -79,7 +79,7 @@ class Server:
     address: str  # http:// or https://, without a slash at the end
     token: str = field(default="", repr=False)
     certificate: str = ""  # in PEM, the only one to trust; empty: those of the system
-    timeout: float = 60  # seconds without a byte
+    timeout: float = 120  # seconds without a byte
 
     @contextlib.contextmanager
     def open(
@@ -106,7 +106,9 @@ class Server:
                     f"{self.address} shows a certificate that this worker does not trust "
                     f"({cause.verify_message}); ask its operator for a new invitation"
                 ) from error
-            raise UnavailableError(f"{self.address} does not answer: {cause}") from error
+            is_proxied = request.host != urllib.parse.urlsplit(self.address).netloc
+            way = f" through the proxy {request.host} (see NO_PROXY)" if is_proxied else ""
+            raise UnavailableError(f"{self.address} does not answer{way}: {cause}") from error
 
     def ask(
         self,

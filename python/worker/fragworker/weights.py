@@ -14,7 +14,7 @@ import xxhash
 from .errors import BadInputError, RefusedError
 from .web import Json
 
-TYPES = {"F32": np.dtype("<f4"), "I64": np.dtype("<i8"), "U8": np.dtype("u1")}
+TYPES = {"F32": "<f4", "I64": "<i8", "U8": "|u1"}
 LARGEST_FILE = 4 << 30
 LENGTH_BYTES = 8
 
@@ -78,16 +78,16 @@ def write_result(
     ours = {"kinds": {name: kinds[name] for name in tensors}, "card": card, "report": report}
     header: Json = {"__metadata__": {"frag": json.dumps(ours, separators=(",", ":"))}}
     type_names = {dtype: name for name, dtype in TYPES.items()}
-    pieces, offset = [], 0
+    chunks, offset = [], 0
     for name in sorted(tensors, key=lambda name: -tensors[name].element_size()):
         array = tensors[name].numpy()
-        pieces.append(array.tobytes())
+        chunks.append(array.tobytes())
         place = [offset, offset := offset + array.nbytes]
         header[name] = {
-            "dtype": type_names[array.dtype],
+            "dtype": type_names[array.dtype.str],
             "shape": array.shape,
             "data_offsets": place,
         }
     text = json.dumps(header, separators=(",", ":")).encode()
     text += b" " * (-len(text) % LENGTH_BYTES)
-    return b"".join([len(text).to_bytes(LENGTH_BYTES, "little"), text, *pieces])
+    return b"".join([len(text).to_bytes(LENGTH_BYTES, "little"), text, *chunks])

@@ -8,10 +8,10 @@ from functools import partial
 import torch
 
 from . import training
-from .aggregator import Aggregator, Task
+from .aggregator import LONGEST_REASON, Aggregator, Task
 from .batches import Batches, Mirrors
 from .devices import choose_device
-from .errors import RefusedError, UnwantedError, WithdrawnError
+from .errors import BadInputError, RefusedError, UnwantedError, WithdrawnError
 from .features import compute_features
 from .machine import name_of_system
 from .network import FORMAT, Network
@@ -71,9 +71,23 @@ class Worker:
 
     def _do(self, task: Task) -> None:
         lease = task.lease
+        try:
+            file, done = self._compute(task)
+        except BadInputError as error:
+            if "compute" not in lease:
+                raise
+            # Such a part would fail at every worker, so its owner gets the reason instead.
+            done = str(error)[:LONGEST_REASON]
+            file = write_result({}, {}, {"task": lease["task"]}, {"failure": done})
+        fate = self._aggregator.send_result(task, file)
+        log.info("round %s, part %s: %s, %s", lease["round"], lease["part"], done, fate)
+
+    def _compute(self, task: Task) -> tuple[bytes, str]:
+        """Returns the result, and a summary."""
+        lease = task.lease
         if self._network is None or self._network.calls != task.calls:
             self._network = Network(task.calls, self._device, self._memory)
-        batches = Batches(task, self._mirrors.of(task))
+        batches = Batches(task, self._mirrors)
         read = partial(self._aggregator.read_weights, task)
         weights = fetch_weights(read, lease["weights_digest"], self._weights, self._memory)
         self._weights = weights
@@ -91,6 +105,4 @@ class Worker:
         seconds = time.perf_counter() - began
         origin = {"task": lease["task"], "start": weights.digest, "dataset": lease["dataset"]}
         file = write_result(tensors, kinds, {**report, **origin, "seconds": seconds}, card)
-        fate = self._aggregator.send_result(task, file)
-        done += f" {report.get('fragments', 0):,} fragments in {seconds:.1f} s"
-        log.info("round %s, part %s: %s, %s", lease["round"], lease["part"], done, fate)
+        return file, f"{done} {report.get('fragments', 0):,} fragments in {seconds:.1f} s"

@@ -4,6 +4,7 @@
 #include "libfrag/base/events.h"
 #include "trainer/data/dyes.h"
 #include "trainer/data/input_match.h"
+#include "trainer/data/task_batches.h"
 #include "trainer/data/task_plan.h"
 #include "trainer/distributed/jobs/job_data.h"
 #include "trainer/distributed/jobs/job_defaults.h"
@@ -13,11 +14,14 @@
 namespace frag::trainer {
 namespace {
 
+std::uint64_t fragments_per_round(const rounds::JobSpec& job, const Sampler& sampler) {
+  const auto nodes = static_cast<std::uint64_t>(job.nodes);
+  return sampler.draw(sample_of_part(job.sample, 1, 0, nodes)).size();
+}
+
 std::int64_t steps_per_round(const rounds::JobSpec& job, const Sampler& sampler) {
   if (job.local.steps > 0) return job.local.steps;
-  const auto nodes = static_cast<std::uint64_t>(job.nodes);
-  const auto fragments =
-      static_cast<std::int64_t>(sampler.draw(sample_of_part(job.sample, 1, 0, nodes)).size());
+  const auto fragments = static_cast<std::int64_t>(fragments_per_round(job, sampler));
   return job.local.epochs * ((fragments + job.local.batch - 1) / job.local.batch);
 }
 
@@ -71,7 +75,8 @@ PreparedJob prepare_job(const JobFile& file, const std::vector<std::string>& pla
   for (const std::string& warning : data.warnings()) tell_warning(warning);
   Network network = first_network(file, data);
   prepared.weights = first_weights(network, prepared.job);
-  prepared.calls = network.calls_for_training(prepared.job.local);
+  if (mirrors_render(data.job.local, network.input(), fragments_per_round(data.job, *data.sampler)))
+    prepared.calls = network.calls_for_training(prepared.job.local);
   const ModelCard& card = network.card();
   prepared.start = {card.input, file.pretrained ? file.pretrained->digest : "",
                     to_json(card.transformer)};

@@ -56,7 +56,9 @@ class BatchNorm : public Layer {
     return y;
   }
   std::string script(ScriptBody& body, const std::string& x) const override {
-    const std::string weight = body.tensor("weight", body.is_for_workers() ? weight_ : scale());
+    const std::string weight = body.is_for_workers() && !weight_.defined()
+                                   ? body.add("ones_like", {body.tensor("running_mean", mean_)})
+                                   : body.tensor("weight", scale());
     const std::string bias = body.tensor("bias", bias_);
     const std::string mean = body.tensor("running_mean", mean_);
     const std::string variance = body.tensor("running_var", variance_);

@@ -120,7 +120,7 @@ class ScaledBlock : public Layer {
   std::string script(ScriptBody& body, const std::string& x) const override {
     const std::string change = body.call("block", *block_, x);
     const std::string scaled = body.add("mul.Tensor", {body.tensor("layer_scale", scale_), change});
-    return body.add("add.Tensor", {x, scaled});
+    return body.add("add.Tensor", {x, dropout_->script(body, scaled)});
   }
 
  private:

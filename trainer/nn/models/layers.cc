@@ -226,6 +226,7 @@ class MapMaxima : public Layer {
                        : at::max_pool2d(in_32_bits(x), x.sizes().slice(2)).flatten(1);
   }
   std::string script(ScriptBody& body, const std::string& x) const override {
+    if (body.is_for_workers()) return body.add("map_maxima", {x});
     return body.add("amax", {x, Integers{2, 3}});
   }
 };
