@@ -21,6 +21,7 @@ if(FRAG_TESTS)
   if(FRAG_TRAINER)
     add_subdirectory(gpu)
     add_subdirectory(probe)
+    add_subdirectory(worker)
     if(FRAG_PYTHON_PACKAGE)
       add_subdirectory(routes)
       frag_script_test("a model of one's own trains in rounds" RELEASE_ONLY

@@ -18,7 +18,9 @@ from dataclasses import dataclass
 from pathlib import Path
 
 # The folder of the library or program to which a path belongs.
-LIBRARY = re.compile(r"((libfrag|server|trainer)/\w+|python(?=/src/|/libfrag/)|server|tools)(?=/)")
+LIBRARY = re.compile(
+    r"((libfrag|server|trainer)/\w+|python/worker|python(?=/src/|/libfrag/)|server|tools)(?=/)"
+)
 PUBLIC, API = Path("libfrag/include"), Path("libfrag/api")
 # Words of a script or page, and the folders of the programs that they start.
 PROGRAMS = {
@@ -28,6 +30,7 @@ PROGRAMS = {
     r"fragboinc": ["trainer/commands"],
     r"fragtrain": ["trainer/commands"],
     r"fragtrain\W+up|(?<=\")up(?=\")": ["server/mirror", "server/aggregator"],
+    r"fragworker": ["python/worker", "server/mirror"],
     r"workbench": ["server/workbench", "trainer/commands"],
     r"(import|from) ([\w.]+, )*libfrag|import_module\W+libfrag": ["python", "trainer/commands"],
 }

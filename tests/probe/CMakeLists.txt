@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 #
 # Compares the results of libfrag with those of numpy and PyTorch.
-add_executable(probe export.cc main.cc measures.cc network.cc optimizer.cc rules.cc)
+add_executable(probe calls.cc export.cc main.cc measures.cc network.cc optimizer.cc rules.cc)
 target_link_libraries(probe PRIVATE frag_options trainer_model libfrag_rounds ${TORCH_LIBRARIES})
 target_include_directories(probe SYSTEM PRIVATE ${TORCH_INCLUDE_DIRS})
 frag_precompile(probe O1)

@@ -9,11 +9,8 @@
 
 int main(int argc, char** argv) {
   const std::map<std::string, void (*)(const probe::Words&)> commands = {
-      {"rules", probe::rules},
-      {"measures", probe::measures},
-      {"network", probe::network},
-      {"optimizer", probe::optimizer},
-      {"export", probe::exported}};
+      {"rules", probe::rules},         {"measures", probe::measures}, {"network", probe::network},
+      {"optimizer", probe::optimizer}, {"calls", probe::calls},       {"export", probe::exported}};
   const auto found = argc < 2 ? commands.end() : commands.find(argv[1]);
   if (found == commands.end()) return 2;
   try {

@@ -15,6 +15,7 @@ void rules(const Words& words);
 void measures(const Words& words);
 void network(const Words& words);
 void optimizer(const Words& words);
+void calls(const Words& words);
 void exported(const Words& words);
 
 }  // namespace probe

@@ -13,6 +13,7 @@ import importlib.util
 import json
 import os
 import re
+import shlex
 import signal
 import subprocess
 import sys
@@ -47,6 +48,11 @@ def run_commands(document, folder):
             script = ENCODER + script.replace("secure = true", 'secure = true\nfrom = "encoder"')
         elif "-o model --invitation" in script:  # so does a grid
             script = ENCODER + script.replace("-o model --inv", "-o model --from encoder --inv")
+    if "-m fragworker" in script:  # from the sources, and in spite of other tests or a battery
+        worker = f"PYTHONPATH={shlex.quote(SOURCE)}/python/worker python3 -m fragworker"
+        script = script.replace("python -m fragworker", worker)
+        eager = r"\g<0> --threads 1 --priority normal --on-battery"
+        script = re.sub("worker --invitation desktops.json", eager, script)
     for port in ("8080", "8090", "8443"):
         script = script.replace(port, str(free_port()))
     # The output goes to a file: servers that outlive the shell would keep a pipe open.

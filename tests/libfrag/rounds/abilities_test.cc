@@ -12,6 +12,7 @@ const Abilities kPlainCalls{kRunsCalls, "format=1", "operator=relu", "wire=fp32"
 
 JobSpec job_with_calls(const char* changes = "{}") {
   Json json = to_json(testing::job_of(2, 1, 1));
+  json["mirrors"] = {"http://mirror"};
   json["local"] = Json::object();
   json["calls"] = Json::parse(R"({"format": 1, "operators": ["relu"]})");
   json.merge_patch(Json::parse(changes));
@@ -26,6 +27,7 @@ TEST_CASE("a worker that runs calls gets only what it has listed, and others are
            {R"({"calls": null})", "this job's network"},
            {R"({"calls": {"format": 2}})", "format=2"},
            {R"({"calls": {"operators": ["relu", "erf"]}})", "support operator=erf"},
+           {R"({"mirrors": ["s3://bucket"]})", "needs a fragd"},
            {R"({"local": {"mixup": 0.2}})", "local.mixup"},
            {R"({"local": {"precision": "mixed"}})", "local.precision=mixed"},
            {R"({"local": {"state": "mean"}})", "local.state=mean"},
@@ -50,6 +52,8 @@ TEST_CASE("the status names a shortage until able workers fill the nodes") {
         "1 of 2 can take this job; pip cannot, because it does not support local.mixup");
   campaign.ask(campaign.worker("second"));
   CHECK(shortage().empty());
+  campaign.coordinator->stop(1, "");
+  CHECK(campaign.coordinator->job(1).spec.calls.is_null());
 }
 
 }  // namespace frag::rounds

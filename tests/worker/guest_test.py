@@ -1,0 +1,163 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The pip worker's command line, invitations, hours and start at login."""
+
+from pip_workers import WINDOWS, PipWorker, python  # noqa: I001
+
+import datetime
+import json
+import os
+import plistlib
+import shutil
+import subprocess
+import sys
+import tempfile
+import types
+from pathlib import Path
+from unittest import mock
+
+from fragworker import login
+from fragworker.guest import Guest
+from fragworker.options import DAYS, Hours, parse_options
+from fragworker.web import Invitation, Server, read_invitation
+from services import until
+from standing_grid import StandingGrid, run
+
+NOT_TODAY = DAYS[(datetime.date.today().weekday() + 3) % 7]
+READ_ENTRY = f"""import winreg as r
+print(r.QueryValueEx(r.OpenKey(r.HKEY_CURRENT_USER, r"{login.RUN_KEY}"), "fragworker")[0])"""
+
+
+def fragworker(line, status=0):
+    return python("-m", "fragworker", *line.split(), status=status)
+
+
+def listed(name, state):
+    def entry():
+        grid = json.loads(run("fragtrain status --invitation anna.json --grid --json"))
+        return [one for one in grid["workers"] if (one["name"], one["state"]) == (name, state)]
+
+    return until(entry, f"{name} {state}")[0]
+
+
+def check_options():
+    hours = Hours("18:00-07:30, sat")
+    moments = {(1, 7, 29): True, (1, 7, 30): False, (1, 18, 0): True, (6, 12, 0): True}
+    for moment, is_included in moments.items():
+        assert hours.include(datetime.datetime(2024, 1, *moment)) == is_included, moment
+    for text, size in {"4GiB": 4 << 30, "1500MB": 1_500_000_000, "0.5g": 1 << 29}.items():
+        assert parse_options(["--invitation", "i", "--memory", text]).memory == size
+    for wrong in "--hours 9-25", "--hours 9-9", "--memory 4", "--threads -1", "--device gpu":
+        assert f"argument {wrong.split()[0]}" in fragworker(f"--invitation desks.json {wrong}", 2)
+
+
+def check_tokens_of_mirrors():
+    known = Server("https://lab", "a"), Server("https://lab:443/gels", "b")
+    invitation = Invitation(Server("https://grid", "secret"), known)
+    tokens = {"https://LAB/": "a", "https://lab/gels?dataset=x": "b", "https://lab/gels2": "a"}
+    tokens |= dict.fromkeys(
+        ["http://lab", "https://lab:4430", "https://lab.org", "https://grid"], ""
+    )
+    assert {address: invitation.mirror(address).token for address in tokens} == tokens
+
+
+def check_invitations():
+    file, text = Path("changed.json"), Path("desks.json").read_text()
+    for encoding in "utf-8-sig", "utf-16":  # as Notepad and PowerShell save it
+        file.write_text(text.replace("\n", "\r\n"), encoding)
+        assert read_invitation(file) == read_invitation(Path("desks.json"))
+    assert "cannot read" in fragworker("--invitation missing.json", 3)
+    os.mkdir("other")
+    os.chdir("other")
+    with StandingGrid() as other:
+        other.open()
+    os.chdir("..")
+    foreign = json.loads(Path("other/desks.json").read_text())["certificate"]
+    for change, status, said in [
+        ({"address": "http://127.0.0.1:1"}, 3, "not an invitation"),
+        ({"certificate": "none"}, 3, "not an invitation"),
+        ({"grid": False}, 3, "invites a site"),
+        ({"certificate": foreign}, 7, "does not trust"),
+        ({"token": "wrong"}, 7, "token"),
+    ]:
+        file.write_text(json.dumps(json.loads(text) | change))
+        line = f"--invitation {file} --once --on-battery --priority normal"
+        assert said in fragworker(line, status), change
+
+
+def check_leaving(grid):
+    with PipWorker("modest", "--invitation desks.json --memory 50MB") as worker:
+        worker.says("but --memory is 47 MiB")
+        assert "--memory" in listed("modest", "failing")["reason"]
+    with PipWorker("desk") as worker:
+        assert ("Windows" if WINDOWS else "Linux") in listed("desk", "waiting")["system"]
+        grid.invite("desks", "--renew")
+        worker.says("joined").says("joined").computing().kill()
+        worker.says("joined").kill()
+        until(lambda: not worker.computing(), "the end of the orphan")
+
+
+def check_priority():
+    if WINDOWS:
+        code = "from fragworker.machine import *; yield_to_others(); print(psutil.Process().nice())"
+        assert python("-c", code).strip() == "64"  # IDLE_PRIORITY_CLASS
+        return
+    with PipWorker("idle", "--invitation desks.json --priority idle") as worker:
+        pid = until(worker.computing, "its process").pid
+        until(lambda: os.sched_getscheduler(pid) == os.SCHED_IDLE, "idle priority")
+
+
+def check_battery():
+    options, looks = parse_options(["--invitation", "desks.json", "--name", "laptop"]), iter("12")
+    with mock.patch("psutil.sensors_battery", lambda: types.SimpleNamespace(power_plugged=False)):
+        Guest(options, lambda: next(looks, False)).stay()
+    assert listed("laptop", "resting")["reason"] == "the machine runs on battery"
+
+
+def check_login():
+    shutil.copy("desks.json", "sent.json")
+    said = fragworker(f"--invitation sent.json --hours {NOT_TODAY} --name night --start-at-login")
+    os.remove("sent.json")
+    folder, unit = said.split()[-1], Path("config/systemd/user/fragworker.service")
+    if WINDOWS:
+        assert f"pythonw.exe -m fragworker --saved {folder}" in python("-c", READ_ENTRY)
+    else:
+        assert f'"fragworker" "--saved" "{folder}"' in unit.read_text()
+        assert os.stat(folder).st_mode & 0o077 == 0
+        if shutil.which("systemd-analyze"):
+            subprocess.run(["systemd-analyze", "verify", unit], check=True)
+    with PipWorker("night", f"--saved {folder}") as worker:
+        assert listed("night", "resting")["reason"] == f"it is outside --hours {NOT_TODAY}"
+        assert not worker.computing()
+        assert "no longer starts" in fragworker("--remove-from-login")
+        assert worker.process.wait() == 0
+    if WINDOWS:
+        assert "FileNotFoundError" in python("-c", READ_ENTRY, status=1)
+    else:
+        assert [one.name for one in Path("config").rglob("*") if not one.is_dir()] == ["worker.log"]
+
+
+def check_files_for_macos():
+    with mock.patch.object(sys, "platform", "darwin"), mock.patch.dict(os.environ, HOME="a & b"):
+        agent = Path(login.add(["--hours", "sat"], Path("desks.json")))
+        folder = Path(plistlib.loads(agent.read_bytes())["ProgramArguments"][-1])
+        assert parse_options(login.saved_words(folder)).hours.text == "sat"
+        assert login.remove() and not agent.exists() and not login.remove()
+
+
+def main():
+    with tempfile.TemporaryDirectory() as folder, StandingGrid() as grid:
+        os.chdir(folder)
+        os.environ["XDG_CONFIG_HOME"] = f"{folder}/config"
+        grid.open()
+        check_options()
+        check_tokens_of_mirrors()
+        check_invitations()
+        check_leaving(grid)
+        check_priority()
+        check_battery()
+        check_login()
+        check_files_for_macos()
+
+
+if __name__ == "__main__":
+    main()
