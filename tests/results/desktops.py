@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """Measures the pip worker, for docs/explanation/results.md.
 
-Run it with a Python that has torch 2, psutil, xxhash and Pillow. It needs DINOv2-S, nginx, and
---raw as for tuning.py. FRAG_BIN_DIR names the programs, and FRAG_WINDOWS the folder of
+Run it with a Python that has torch 2, psutil, xxhash, SciPy and Pillow. It needs DINOv2-S, nginx,
+and --raw as for tuning.py. FRAG_BIN_DIR names the programs, and FRAG_WINDOWS the folder of
 tests/install-windows if the worker shall run under Wine.
 """
 
