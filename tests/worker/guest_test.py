@@ -40,7 +40,7 @@ def listed(name, state):
 
 
 def check_options():
-    hours = Hours("18:00-07:30, sat")
+    hours = Hours("18:00\N{EN DASH}07:30, Sat,")
     moments = {(1, 7, 29): True, (1, 7, 30): False, (1, 18, 0): True, (6, 12, 0): True}
     for moment, is_included in moments.items():
         assert hours.include(datetime.datetime(2024, 1, *moment)) == is_included, moment

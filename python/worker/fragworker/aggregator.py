@@ -144,5 +144,7 @@ class Aggregator:
             if answer.status == 200:
                 return "taken"
             if "Upload-Offset" not in answer.headers:
-                return f"{'late' if answer.status == 409 else 'refused'} ({answer.detail})"
+                return (
+                    f"{'no longer needed' if answer.status == 409 else 'refused'} ({answer.detail})"
+                )
             offset = int(answer.headers["Upload-Offset"])

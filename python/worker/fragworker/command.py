@@ -39,6 +39,7 @@ def _start_at_login(options: Options, words: list[str]) -> None:
     entry = login.add([word for word in words if word != "--start-at-login"], options.invitation)
     log.info("from your next login on, the worker starts by itself, through %s", entry)
     log.info("its copy of the invitation and its log are in %s", login.usual_folder())
+    log.info("it has not joined yet; to try that, run this command without --start-at-login")
 
 
 def _stay_as_saved(folder: Path) -> None:
@@ -61,12 +62,12 @@ def main() -> None:
             _start_at_login(options, sys.argv[1:])
         elif options.remove_from_login:
             existed = login.remove()
-            log.info("the worker %s at login", "no longer starts" if existed else "did not start")
+            log.info("the worker no longer starts at login" if existed else "nothing to remove")
         elif options.saved:
             _stay_as_saved(options.saved)
         else:
             guest = Guest(options)
-            log.info("%s starts; Ctrl-C ends it", options.name)
+            log.info("%s starts, which can take a minute; Ctrl-C ends it", options.name)
             guest.stay()
     except KeyboardInterrupt:
         log.info("stopped")

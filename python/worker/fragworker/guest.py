@@ -105,7 +105,7 @@ class Guest:
             process.join()
             pipe.close()
         if why:
-            log.info("leaving, since %s", why)
+            log.info("leaving for now, since %s", why)
         elif process.exitcode:
             raise WorkerError(f"the process that computes has ended with status {process.exitcode}")
         return not why
@@ -126,7 +126,7 @@ class Guest:
             if (used := machine.memory_of(pid)) > self._options.memory:
                 raise RefusedError(
                     f"this worker has taken {used >> 20} MiB, but --memory is "
-                    f"{self._options.memory >> 20} MiB"
+                    f"{self._options.memory >> 20} MiB; allow more, or ask for smaller batches"
                 )
             if self._has_new_invitation():
                 return "the invitation has changed"

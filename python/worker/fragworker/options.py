@@ -16,7 +16,7 @@ from .web import Invitation, Server, place_of, read_invitation
 DAYS = ("mon", "tue", "wed", "thu", "fri", "sat", "sun")
 EXAMPLES = """examples:
   python -m fragworker --invitation desktops.json
-  python -m fragworker --invitation desktops.json --hours 18:00-07:30,sat,sun --start-at-login
+  python -m fragworker --invitation desktops.json --hours "18:00-07:30,sat,sun" --start-at-login
   python -m fragworker --remove-from-login"""
 
 
@@ -25,7 +25,7 @@ class Hours:
 
     def __init__(self, text: str) -> None:
         self.text = text
-        words = [word.strip() for word in text.split(",")]
+        words = re.findall(r"[^,\s]+", text.lower().replace("\N{EN DASH}", "-")) or [""]
         self._days = [DAYS.index(word) for word in words if word in DAYS]
         self._spans = [self._span_of(word) for word in words if word not in DAYS]
 
@@ -36,7 +36,7 @@ class Hours:
             if first != end and max(first, end) <= 24 * 60:
                 return first, end
         raise argparse.ArgumentTypeError(
-            f"it has {word!r}; write spans and whole days, as in 18:00-07:30,sat,sun"
+            f"it has {word!r}; write spans such as 18:00-07:30, and any of {','.join(DAYS)}"
         )
 
     def include(self, time: datetime.datetime) -> bool:
@@ -106,10 +106,7 @@ def parse_options(words: list[str]) -> Options:
         formatter_class=argparse.RawDescriptionHelpFormatter,
         allow_abbrev=False,
     )
-    one_of, add = (
-        parser.add_mutually_exclusive_group(required=True).add_argument,
-        parser.add_argument,
-    )
+    one_of, add = parser.add_mutually_exclusive_group().add_argument, parser.add_argument
     one_of("--invitation", metavar="FILE", type=Path, help="file from the grid's operator")
     one_of("--aggregator", metavar="URL", type=_address, help="address, without an invitation")
     add("--token", default=os.getenv("FRAG_TOKEN", ""), help="for --aggregator (or $FRAG_TOKEN)")
@@ -154,4 +151,7 @@ def parse_options(words: list[str]) -> Options:
     )
     one_of("--remove-from-login", action="store_true", help="undo that, and end such a worker")
     one_of("--saved", type=Path, help=argparse.SUPPRESS)  # the folder of --start-at-login
-    return Options(**vars(parser.parse_args(words)))
+    options = Options(**vars(parser.parse_args(words)))
+    if not (options.invitation or options.aggregator or options.remove_from_login or options.saved):
+        parser.error("give --invitation FILE, with the file from the grid's operator")
+    return options

@@ -172,7 +172,7 @@ def read_invitation(file: Path) -> Invitation:
         raise BadInputError(f"cannot read the invitation {file}: {error.strerror}") from error
     try:
         fields = json.loads(content)
-        if fields["invitation"] != 1:
+        if fields["invitation"] > 1:
             raise BadInputError(f"{file} is from a later release; install the worker again")
         if not fields.get("grid"):
             raise BadInputError(f"{file} invites a site; ask for one from fragagg invite")
