@@ -38,5 +38,6 @@ elseif(FRAG_TORCHSCRIPT)
 else()
   # No other file may use torch::jit; tests/probe/script_files_test.py reads these lists.
   list(APPEND FRAG_NN_WITHOUT models/joint_script models/script models/script_writer)
-  set(FRAG_MODEL_WITHOUT export/network_script export/onnx/module export/views_script)
+  set(FRAG_MODEL_WITHOUT export/network_script export/onnx/module export/program_script
+                         export/views_script)
 endif()

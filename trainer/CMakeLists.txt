@@ -56,7 +56,7 @@ frag_library(trainer/model
   USES libfrag/report trainer/encoders
   LIBRARIES ${TORCH_LIBRARIES} onnx_proto opencv_core opencv_imgproc protobuf::libprotobuf
   O3 pixels/filters pixels/patch_map pixels/pixel_map pixels/planes
-  UNITS heads/,export/  # a change of the others need not compile LibTorch's headers
+  UNITS heads/,export/ portable/  # a change of the others need not compile LibTorch's headers
   WITHOUT ${FRAG_MODEL_WITHOUT})
 
 frag_library(trainer/fit USES trainer/model DEFINITIONS ${FRAG_VERSION_MACRO})

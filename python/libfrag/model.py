@@ -21,8 +21,9 @@ from .events import Event, Listener, Printer, in_notebook
 from .results import SHOWN_IMAGES, Result, Results, Verdict
 
 _SECONDS_BEFORE_PROGRESS = 2
-_FLAGS = ("as_cut", "forget_sources", "shares")  # the only options that are True or False
+_FLAGS = ("as_cut", "forget_sources", "tile_map", "shares")  # only these are True or False
 _FORMS = {".onnx": "onnx", ".pt": "torchscript", ".safetensors": "safetensors"}
+_FORMS |= {".zip": "bioimageio", ".json": "qupath"}
 
 
 class Model:
@@ -165,16 +166,25 @@ class Model:
         self._ask("report", _listed(images), {"output": page, **options})
         return pathlib.Path(page)
 
-    def export(self, file: Path, to: str | None = None, *, forget_sources: bool = False) -> str:
-        """Writes "onnx", "torchscript" or "safetensors", and returns lines on the file's input.
+    def export(
+        self,
+        file: Path,
+        to: str | None = None,
+        *,
+        forget_sources: bool = False,
+        **options: object,
+    ) -> str:
+        """Writes the model for other programs, and returns lines on the file's input.
 
-        to: the form. Default: by the ending .onnx, .pt or .safetensors.
+        to: "portable", "bioimageio" or "qupath", which take raw images, or "onnx", "torchscript" or
+            "safetensors". Default: by the ending .zip, .json, .onnx, .pt or .safetensors.
+        options: others of `fragtrain export`, such as sample="image.png" or tile_map=True.
         """
         to = to or _FORMS.get(pathlib.Path(file).suffix.lower())
         if to is None:
             endings = ", ".join(_FORMS)
             raise Error(f'let the name end in one of {endings}, or add to="onnx"', "usage")
-        options = {"output": file, "to": to, "forget_sources": forget_sources}
+        options |= {"output": file, "to": to, "forget_sources": forget_sources}
         return str(self._ask("export", [], options)["text"])
 
     def close(self) -> None:

@@ -145,12 +145,31 @@ class ImageMethod final : public Method {
 
   ExportedFile exported(const ExportOptions& options) const override {
     if (!options.forget_sources) return export_of(classifier_, options.form);
-    return export_of(
-        classifier_in(rounds::read_weights(rounds::parse_weights(classifier_.weights())), true),
-        options.form);
+    return export_of(copy(true), options.form);
+  }
+
+  Portable portable(const PortableRequest& request, bool forgets_sources) const override {
+    return make_portable(copy(forgets_sources), request);
+  }
+
+  std::vector<Colour> colours() const override {
+    std::vector<Colour> all;
+    while (all.size() < card().classes.size()) all.push_back(class_colour(all.size()));
+    return all;
+  }
+
+  std::string methods(Report report) const override {
+    const std::optional<Verdict> stored = stored_verdict();
+    if (stored) report.verdict = &*stored;
+    return methods_section(report);
   }
 
  private:
+  Classifier copy(bool forgets_sources) const {
+    return classifier_in(rounds::read_weights(rounds::parse_weights(classifier_.weights())),
+                         forgets_sources);
+  }
+
   Classifier classifier_in(rounds::ModelWeights weights, bool forgets_sources) const {
     ModelCard card = model_card_from_json(weights.layout.card, name_);
     if (forgets_sources) {

@@ -11,6 +11,7 @@
 #include "frag/model.h"
 #include "libfrag/weights/model_weights.h"
 #include "trainer/api/predict_run.h"
+#include "trainer/model/portable/portable.h"
 #include "trainer/report/figures.h"
 #include "trainer/report/report.h"
 
@@ -55,6 +56,11 @@ class Method {
   virtual ReportPage report(Report report, const ModelReportOptions& options,
                             const EvaluationRequest& request) = 0;
   virtual ExportedFile exported(const ExportOptions& options) const = 0;
+  virtual Portable portable(const PortableRequest& request, bool forgets_sources) const = 0;
+  // Of its classes on maps.
+  virtual std::vector<Colour> colours() const = 0;
+  // That section of a report on its stored verdict.
+  virtual std::string methods(Report report) const = 0;
 };
 
 // `name` is the model's path as the user wrote it.

@@ -10,6 +10,7 @@
 #include "libfrag/export/threads.h"
 #include "trainer/api/checked_call.h"
 #include "trainer/api/method.h"
+#include "trainer/api/portable_export.h"
 #include "trainer/fit/run_folder.h"
 #include "trainer/nn/compute.h"
 
@@ -168,7 +169,24 @@ ModelReport Model::report(const fs::path& page, const ModelReportOptions& option
 
 std::string Model::export_to(const fs::path& file, const ExportOptions& options) const {
   return with_errors_of_libfrag([&] {
-    trainer::require_choice("--to", options.form, {trainer::kTorchScript, "onnx", "safetensors"});
+    using trainer::kBioimageio, trainer::kPortable, trainer::kQupath;
+    const std::string& form = options.form;
+    trainer::require_choice(
+        "--to", form,
+        {kPortable, kBioimageio, kQupath, trainer::kTorchScript, "onnx", "safetensors"});
+    warn_of_unused({{"--encoder-licence", !options.encoder_licence.empty() && form != kBioimageio}},
+                   "only a package for bioimageio has documentation");
+    if (form == kPortable || form == kBioimageio || form == kQupath) {
+      return trainer::export_portable(
+          *impl_->method,
+          {file.stem(), impl_->method->card(), trainer::read_run_record(impl_->path)}, file,
+          options);
+    }
+    warn_of_unused({{"--tile-map", options.tile_map},
+                    {"--sample", !options.sample.empty()},
+                    {"--bits", options.bits != 0},
+                    {"--pixel-size", options.pixel_size != 0}},
+                   "the form " + form + " has only the network");
     const trainer::ExportedFile made = impl_->method->exported(options);
     write_file_atomic(file, made.bytes);
     const trainer::ModelCard& card = impl_->method->card();

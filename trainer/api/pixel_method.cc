@@ -72,7 +72,8 @@ class PixelMethod final : public Method {
       throw Error(Errc::bad_input,
                   name_ +
                       " is a classifier of pixels, whose filters are no part of a network; export "
-                      "it as safetensors, which libfrag reads");
+                      "it as portable, which is ONNX with the filters, as bioimageio or qupath, or "
+                      "as safetensors, which libfrag reads");
     }
     ModelCard own = card();
     if (options.forget_sources) {
@@ -80,6 +81,26 @@ class PixelMethod final : public Method {
       own.sources = {};
     }
     return {classifier_.weights(own), "images of any size"};
+  }
+
+  // Its graph has nothing of the sources that could be forgotten.
+  Portable portable(const PortableRequest& request, bool /*forgets_sources*/) const override {
+    return make_portable(
+        pixel_classifier_of(rounds::read_weights(rounds::parse_weights(classifier_.weights())),
+                            name_),
+        request);
+  }
+
+  std::vector<Colour> colours() const override {
+    std::vector<Colour> all(card().classes.size());
+    std::ranges::transform(classifier_.palette(), all.begin(), &PaletteEntry::colour);
+    return all;
+  }
+
+  std::string methods(Report report) const override {
+    return methods_section(report, card().verdict.is_null()
+                                       ? PixelVerdict()
+                                       : pixel_verdict_from_json(card().verdict, name_));
   }
 
  private:

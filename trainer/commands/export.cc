@@ -25,22 +25,46 @@ void run(const ExportArguments& arguments) {
 
 void add_export_options(cli::Command& command, std::string& file, ExportOptions& options) {
   command
-      .option("--to", options.form,
-              "torchscript: a module for torch.jit.load, with normalisation and class names "
-              "included; onnx: the same for OpenCV and ONNX Runtime; safetensors: the weights with "
-              "the model card")
+      .option(
+          "--to", options.form,
+          "portable: one ONNX file that takes raw images; bioimageio: a package (.zip) with it; "
+          "qupath: a pixel classifier (.json) for QuPath. The others have only the network. "
+          "torchscript: a module for torch.jit.load, with normalisation and class names "
+          "included; onnx: the same for OpenCV and ONNX Runtime; safetensors: the weights with "
+          "the model card")
       .value_name("FORM")
-      .choices({"torchscript", "onnx", "safetensors"})
+      .choices({"portable", "bioimageio", "qupath", "torchscript", "onnx", "safetensors"})
       .required();
   command.option("-o,--output", file, "File to write").value_name("FILE").required();
   command.flag("--forget-sources", options.forget_sources,
                "Leave out the digests by which eval recognises training images, and the summary "
                "of their features");
+  command.flag(
+      "--tile-map", options.tile_map,
+      "Give a map of the classes of tiles, instead of one class for an image; qupath always does");
+  command
+      .option("--sample", options.sample,
+              "Image on which the export is tested; a package for bioimageio contains it")
+      .value_name("FILE")
+      .default_text("a synthetic one");
+  command.option("--bits", options.bits, "Depth of the images that it will get: 8 or 16")
+      .default_text("as the sample, or the recipe");
+  command.option("--pixel-size", options.pixel_size, "Micrometres per pixel as the model sees them")
+      .value_name("SIZE")
+      .range(1e-6, 1e6)
+      .default_text("what they state");
+  command
+      .option("--encoder-licence", options.encoder_licence,
+              "Licence of the encoder, for a package's documentation")
+      .default_text("known only for DINOv2");
 }
 
 void add_export(cli::Command& program) {
   cli::Command& command =
-      cli::add_trainer_command(program, "export", "fragtrain export run --to onnx -o gels.onnx");
+      cli::add_trainer_command(program, "export",
+                               "fragtrain export model --to portable -o gels.onnx\n"
+                               "  fragtrain export model --to qupath -o gels.json\n"
+                               "  fragtrain export model --to bioimageio -o gels.zip");
   const auto arguments = std::make_shared<ExportArguments>();
   add_weights(command, arguments->model.weights);
   add_export_options(command, arguments->file, arguments->options);

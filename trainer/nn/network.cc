@@ -437,6 +437,25 @@ std::vector<std::int64_t> Network::depth_widths() const {
   return feature_widths(kind_of(card(), "model card"), model_shape(card()), card().depths);
 }
 
+std::vector<std::int64_t> Network::edges_of_maps(const std::vector<std::int64_t>& depths,
+                                                 std::int64_t edge) const {
+  const models::ShapeOnly no_numbers;
+  const c10::NoGradGuard no_grad;
+  models::Shape shape = model_shape(card());
+  shape.input = edge;
+  std::vector<std::int64_t> edges;
+  kind_of(card(), "model card")
+      .build(shape)
+      ->visit_depths(
+          at::empty({1, shape.channels, edge, edge}, models::weight_options()), depths,
+          [&](const models::AtDepth<at::Tensor>& one) { edges.push_back(one.maps.size(2)); });
+  return edges;
+}
+
+const models::Model& Network::layers() const {
+  return *impl_->model;
+}
+
 void Network::set_depths(std::vector<std::int64_t> depths) {
   if (const auto problem = problem_of_depths(depths, *impl_->model, card().model); !problem.empty())
     throw Error(Errc::usage, problem);

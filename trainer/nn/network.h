@@ -23,6 +23,10 @@
 #include "trainer/data/settings/module_file.h"
 #include "trainer/nn/compute.h"
 
+namespace frag::models {
+class Model;
+}
+
 namespace frag::onnx {
 class Graph;
 }
@@ -152,6 +156,8 @@ class Network {
 
   // Adds the steps from 32-bit levels to the logits, without the temperature; returns their name.
   std::string add_logits(onnx::Graph& graph, const std::string& pixels) const;
+  // For exports that write its layers among other steps.
+  const models::Model& layers() const;
 
   // Makes the next calls faster, until weights are loaded or trained: norms are folded into
   // convolutions, which oneDNN computes with their activations. Needs memory for up to two more
@@ -205,6 +211,9 @@ class Network {
                                     std::int64_t grid);
   // The number of those maps.
   std::int64_t patch_width(const std::vector<std::int64_t>& depths) const;
+  // Their edges before they are resized, for a view of that edge.
+  std::vector<std::int64_t> edges_of_maps(const std::vector<std::int64_t>& depths,
+                                          std::int64_t edge) const;
 
   // The softmax of logits() / temperature; each row sums to 1. With several views, the mean over
   // the fragment and its mirror image (2), these also moved by a pixel up and down a diagonal (6),

@@ -9,6 +9,7 @@
 #include "trainer/data/input_match.h"
 #include "trainer/evaluation/verdict/wording.h"
 #include "trainer/model/pixels/pixel_classifier.h"
+#include "trainer/report/pixel_report.h"
 #include "trainer/report/run_sections.h"
 
 namespace frag::trainer {

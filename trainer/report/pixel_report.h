@@ -23,4 +23,6 @@ struct PixelExample {
 std::string write_pixel_report(const Report& report, const PixelVerdict& verdict,
                                const PixelTrial* trial, std::span<const PixelExample> examples);
 
+std::string methods_section(const Report& report, const PixelVerdict& verdict);
+
 }  // namespace frag::trainer

@@ -52,4 +52,7 @@ void add_measurement(Report& report, const Measurement& measured, Network& netwo
 // The HTML. It loads no resources, and all external text in it is escaped.
 std::string write_report(const Report& report);
 
+// Its paragraph of methods, with the references.
+std::string methods_section(const Report& report);
+
 }  // namespace frag::trainer

@@ -29,8 +29,6 @@ std::string item_sections(const Report& report);
 
 // Rates with their intervals, and figures; requires `report.verdict`.
 std::string paper_sections(const Report& report);
-std::string methods_section(const Report& report);
-std::string methods_section(const Report& report, const PixelVerdict& verdict);
 
 // Requires `report.evaluation` and `report.catalog`.
 std::string measured_sections(const Report& report);

@@ -181,8 +181,16 @@ struct ModelReport {
 };
 
 struct ExportOptions {
-  std::string form = "onnx";  // or "torchscript", "safetensors"
+  // The network alone: "onnx", "torchscript" or "safetensors". With all that prepares an image:
+  // "portable" (an ONNX file), "bioimageio" (a zip file) or "qupath" (a JSON and an ONNX file).
+  std::string form = "onnx";
   bool forget_sources = false;
+  // The others are for the last three forms.
+  bool tile_map = false;           // the classes of tiles, not of an image; "qupath" implies it
+  std::filesystem::path sample{};  // the image that tests the export; empty: a synthetic one
+  int bits = 0;                    // of the images that it will get; 0: as the sample or the recipe
+  double pixel_size = 0;           // of the training images in micrometres; 0: as they state it
+  std::string encoder_licence{};   // for the documentation of "bioimageio"
 };
 
 // ---- The model ----
@@ -216,8 +224,8 @@ class Model {
                            const EvaluateOptions& options = {});
   // Writes a page of HTML that needs no other file.
   ModelReport report(const std::filesystem::path& page, const ModelReportOptions& options = {});
-  // Returns lines for people that describe the file and its input. A classifier of pixels can be
-  // exported only as "safetensors", because its filters are no part of a network.
+  // Returns lines for people that describe the file and its input. A classifier of pixels has
+  // no form "onnx" or "torchscript", because its filters are no part of a network.
   std::string export_to(const std::filesystem::path& file, const ExportOptions& options = {}) const;
 
  private:

@@ -6,6 +6,7 @@
 #include "libfrag/base/error.h"
 #include "trainer/model/export/export.h"
 #include "trainer/model/export/onnx/module.h"
+#include "trainer/model/export/program_script.h"
 #include "trainer/nn/models/script.h"
 
 namespace frag {
@@ -25,6 +26,11 @@ std::string trainer::Network::torchscript() const {
 
 std::string trainer::to_torchscript(const Classifier& /*classifier*/) {
   throw Error(Errc::usage, kNoScriptExport);
+}
+
+std::optional<trainer::ProgramScript> trainer::script_of_program(const models::Program& /*program*/,
+                                                                 const at::Tensor& /*example*/) {
+  return std::nullopt;
 }
 
 std::shared_ptr<models::Model> models::load_script(const std::string& /*bytes*/,

@@ -12,23 +12,19 @@
 #include "libfrag/image/convert.h"
 #include "libfrag/image/mat.h"
 #include "trainer/data/settings/model_card.h"
+#include "trainer/model/pixels/filter_scales.h"
 #include "trainer/model/pixels/planes.h"
 
 namespace frag::trainer {
 namespace {
 
-// Each octave is twice as blurred as the one before. From the third on, it has half its size.
-constexpr std::array<int, FilterBank::kBrightnesses> kOctaveSteps{1, 1, 2, 4, 8, 16};
-constexpr std::size_t kOctavesOfTexture = 4, kOctavesOfColour = 3;
-constexpr std::array<double, 2> kTextureSigmas{2, 6};  // times the octave's own
 // In cells of an octave, and in pixels: beyond these, no kernel reaches.
 constexpr std::int64_t kOctaveMargin = 38, kFilterMargin = 224;
-constexpr double kResponsesPerDeviation = 10;
 
 constexpr std::size_t kOfOctave = 5, kOfTexture = 2 * kTextureSigmas.size();
 
 cv::Mat blurred(const cv::Mat& plane, double sigma) {
-  const int size = 2 * static_cast<int>(std::lround(3 * sigma)) + 1;
+  const int size = 2 * radius_of_filter(sigma) + 1;
   cv::Mat result;
   cv::GaussianBlur(plane, result, {size, size}, sigma);
   return result;
@@ -61,18 +57,17 @@ class Filtering {
   // Calls add(octave, before, after) for the plane before and after each blur.
   template <class Add>
   void for_each_octave(cv::Mat plane, const Add& add) {
-    constexpr double kDoubling = 1.73;  // from a sigma of 1 cell to 2
     for (std::size_t octave = 0; octave < kOctaveSteps.size(); ++octave) {
       step_ = kOctaveSteps[octave];
       if (step_ > 1) cv::resize(plane, plane, plane.size() / 2, 0, 0, cv::INTER_AREA);
-      const cv::Mat after = blurred(plane, octave == 0 ? 1 : kDoubling);
+      const cv::Mat after = blurred(plane, blur_of_octave(octave));
       add(octave, plane, after);
       plane = after;
     }
   }
 
   void add_shapes(std::size_t octave, const cv::Mat& before, const cv::Mat& after) {
-    const double sigma = octave == 0 ? 1 : 2;  // in cells
+    const double sigma = sigma_in_cells(octave);
     const cv::Mat near = around(after, 0);
     add_plane(near / kResponsesPerDeviation, levels_);
     add_response(around(before, 0) - near);
@@ -83,9 +78,8 @@ class Filtering {
     add_response(slope);
     for (const cv::Mat& curvature : eigenvalues(xx, xy, yy)) add_response(curvature);
     // The curvature along the slope tells on which side of an edge a pixel is.
-    constexpr double kFlat = 1e-3;
     add_response((x.mul(x).mul(xx) + 2 * x.mul(y).mul(xy) + y.mul(y).mul(yy)) /
-                 (slope.mul(slope) + kFlat));
+                 (slope.mul(slope) + kFlatSlope));
     if (octave < kOctavesOfTexture) add_textures(around(after, kOctaveMargin), sigma);
   }
 
@@ -93,7 +87,7 @@ class Filtering {
     const cv::Mat near = around(after, 0);
     add_plane(near / kResponsesPerDeviation, levels_);
     if (octave >= kOctavesOfColour) return;
-    const double sigma = octave == 0 ? 1 : 2;
+    const double sigma = sigma_in_cells(octave);
     add_response(around(before, 0) - near);
     add_response(length_of(derivative(near, 1, 0, sigma), derivative(near, 0, 1, sigma)));
   }

@@ -14,7 +14,6 @@
 namespace frag::trainer {
 namespace {
 
-constexpr std::int64_t kPatchGrid = 16;
 // Patches of overlapping fragments do not coincide, so they meet in cells of half their size.
 constexpr std::int64_t kPatchCell = kPatchTile / kPatchGrid / 2;
 
@@ -67,6 +66,24 @@ cv::Mat turned_by(const cv::Mat& square, std::size_t quarters) {
 
 }  // namespace
 
+PatchAxis patch_axis(std::int64_t length, std::int64_t factor) {
+  PatchAxis axis{starts_along(length, kPatchTile * factor), {}};
+  const auto pixels = static_cast<std::size_t>(length);
+  axis.shares.resize(axis.starts.size() * kPatchGrid * pixels);
+  for (std::size_t pixel = 0; pixel < pixels; ++pixel) {
+    const double place =
+        (static_cast<double>(pixel) + 0.5) / static_cast<double>(kPatchCell * factor) - 0.5;
+    for (const double cell : {std::floor(place), std::floor(place) + 1}) {
+      for (const PatchShare& share :
+           shares_of_cell(std::llround(cell), axis.starts, length, factor)) {
+        axis.shares[(share.fragment * kPatchGrid + share.patch) * pixels + pixel] +=
+            share.weight * static_cast<float>(1 - std::abs(place - cell));
+      }
+    }
+  }
+  return axis;
+}
+
 PatchMap::PatchMap(const PatchScale& scale, const Box& image)
     : scale_(&scale),
       image_(image),
@@ -95,7 +112,7 @@ std::vector<float> PatchMap::patches(Network& encoder, const DecodedSource& pixe
                                      std::size_t fragment) const {
   throw_if_stopped();
   const std::size_t row = fragment / lefts_.size(), column = fragment % lefts_.size();
-  const std::size_t quarters = 2 * (row % 2) + column % 2;
+  const std::size_t quarters = quarters_of_fragment(row, column);
   const std::int64_t tile = kPatchTile * scale_->factor;
   Image view = mirrored_part(pixels, {lefts_[column], tops_[row], tile, tile});
   const cv::Mat in_place = as_mat(view);

@@ -15,7 +15,7 @@
 
 namespace frag::trainer {
 
-inline constexpr std::int64_t kPatchTile = 224, kPatchComponents = 48;
+inline constexpr std::int64_t kPatchTile = 224, kPatchGrid = 16, kPatchComponents = 48;
 
 struct PatchScale {
   std::int64_t factor = 1;           // a fragment has kPatchTile times this many pixels per edge
@@ -24,6 +24,18 @@ struct PatchScale {
 
   std::size_t features() const { return components.bias.size(); }
 };
+
+// Clockwise.
+inline std::size_t quarters_of_fragment(std::size_t row, std::size_t column) {
+  return 2 * (row % 2) + column % 2;
+}
+
+// What a PatchMap does along one edge of an image.
+struct PatchAxis {
+  std::vector<std::int64_t> starts;  // of the fragments
+  std::vector<float> shares;         // [their patches, pixels]
+};
+PatchAxis patch_axis(std::int64_t length, std::int64_t factor);
 
 class PatchMap {
  public:

@@ -10,14 +10,11 @@
 
 #include "libfrag/base/stop.h"
 #include "libfrag/image/mat.h"
+#include "trainer/model/pixels/filter_scales.h"
 #include "trainer/model/pixels/planes.h"
 
 namespace frag::trainer {
 namespace {
-
-int smoothing_radius(double sigma) {
-  return static_cast<int>(std::ceil(3 * sigma));
-}
 
 // Each plane covers `known`, and is summed over `box` within it.
 std::vector<double> sums_of_planes(std::span<const float> planes, const Box& known,

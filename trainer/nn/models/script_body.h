@@ -9,6 +9,7 @@
 #include <ATen/core/Tensor.h>
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <variant>
@@ -49,5 +50,22 @@ class ScriptBody {
   // That of the input, if it may differ from the one that the network was built for.
   virtual std::optional<std::int64_t> edge() const { return std::nullopt; }
 };
+
+// The body of a whole classifier, whose input may have any size. Where a function takes a whole
+// number, it also takes a variable that has one. Of several results, add() gives the first.
+class ProgramBody : public ScriptBody {
+ public:
+  using Row = std::function<std::string(const std::string& number)>;
+
+  // [count, width]. `row` writes the steps to a [1, width], and may be called several times.
+  virtual std::string rows(const std::string& count, std::int64_t width, const Row& row) = 0;
+  // A whole 0, and a failure with that message unless the truth value holds.
+  virtual std::string zero_if(const std::string& holds, const std::string& message) = 0;
+  // Says that no later step uses it.
+  virtual void forget(const std::string& /*variable*/) noexcept {}
+  virtual void output(const std::string& variable) = 0;
+};
+
+using Program = std::function<void(ProgramBody& body, const std::string& input)>;
 
 }  // namespace frag::models

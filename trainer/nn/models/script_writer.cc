@@ -4,6 +4,7 @@
 #include <ATen/Functions.h>
 
 #include <charconv>
+#include <utility>
 
 #include "libfrag/base/text.h"
 
@@ -37,10 +38,29 @@ ScriptWriter::ScriptWriter(const std::shared_ptr<torch::jit::CompilationUnit>& u
     : unit_(unit), module_("__torch__.frag.Layer", unit, true) {}
 
 torch::jit::Module ScriptWriter::write(const Layer& layer) {
-  const std::string result = layer.script(*this, "x");
-  module_.define("def forward(self, x: Tensor) -> Tensor:\n" + statements_ + "  return " + result +
-                 "\n");
+  return write(
+      [&](ProgramBody& body, const std::string& x) { body.output(layer.script(body, x)); });
+}
+
+torch::jit::Module ScriptWriter::write(const Program& program) {
+  program(*this, "x");
+  module_.define("def forward(self, x: Tensor):\n" + statements_ + "  return " +
+                 join(outputs_, ", ") + "\n");
   return module_;
+}
+
+std::string ScriptWriter::rows(const std::string& count, std::int64_t width, const Row& row) {
+  const std::string list = assign("[x.new_zeros([0, " + std::to_string(width) + "])]");
+  statements_ += indent_ + "for number in range(int(" + count + ")):\n";
+  const std::string outer = std::exchange(indent_, indent_ + "  ");
+  assign(list + ".append(" + row(assign("torch.tensor(number)")) + ")");
+  indent_ = outer;
+  return assign("torch.cat(" + list + ")");
+}
+
+std::string ScriptWriter::zero_if(const std::string& holds, const std::string& message) {
+  statements_ += indent_ + "assert bool(" + holds + "), \"" + message + "\"\n";
+  return assign("torch.tensor(0)");
 }
 
 // TorchScript chooses the overload by the types of the arguments.
@@ -49,7 +69,8 @@ std::string ScriptWriter::add(const std::string& function,
   std::vector<std::string> texts;
   for (const ScriptArgument& argument : arguments)
     texts.push_back(std::visit(ScriptText(), argument));
-  return assign("torch." + function.substr(0, function.find('.')) + "(" + join(texts, ", ") + ")");
+  return assign("torch." + function.substr(0, function.find('.')) + "(" + join(texts, ", ") +
+                (function == "kthvalue" ? ")[0]" : ")"));
 }
 
 std::string ScriptWriter::tensor(const std::string& name, const at::Tensor& value) {
@@ -80,7 +101,7 @@ std::string ScriptWriter::call_module(const std::string& name, const torch::jit:
 std::string ScriptWriter::assign(const std::string& expression) {
   std::string name = "y";
   name += std::to_string(variables_++);
-  statements_ += "  " + name + " = " + expression + "\n";
+  statements_ += indent_ + name + " = " + expression + "\n";
   return name;
 }
 

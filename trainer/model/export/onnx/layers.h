@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "trainer/model/export/onnx/graph.h"
-#include "trainer/nn/models/layer.h"
+#include "trainer/nn/models/script_body.h"
 
 namespace frag::onnx {
 
@@ -15,5 +15,16 @@ namespace frag::onnx {
 // returns its result's name. Computes one example, because some operators need sizes.
 std::string convert_layers(const models::Layer& layer, const std::string& input,
                            const std::vector<std::int64_t>& sizes, Graph& graph);
+
+// A tensor of the graph, with its numbers for one input.
+struct Computed {
+  std::string name;
+  at::Tensor example;
+};
+
+// Adds a program to a graph for recent readers, computes it for the example, and returns its
+// outputs.
+std::vector<Computed> convert_program(const models::Program& program, const Computed& input,
+                                      Graph& graph);
 
 }  // namespace frag::onnx

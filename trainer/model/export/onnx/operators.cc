@@ -9,48 +9,10 @@
 #include <string_view>
 
 #include "libfrag/base/error.h"
+#include "trainer/model/export/onnx/call.h"
 
 namespace frag::onnx {
 namespace {
-
-using Numbers = std::vector<std::int64_t>;
-
-// A call of one function of LibTorch.
-class Call {
- public:
-  Call(const std::vector<Value>& arguments, const at::Tensor& result, Graph& into)
-      : example(result), graph(into), arguments_(arguments) {}
-
-  const at::Tensor& example;  // the result
-  Graph& graph;
-
-  const c10::IValue& at(std::size_t i) const { return arguments_.at(i).example; }
-  bool has(std::size_t i) const { return i < arguments_.size() && !at(i).isNone(); }
-  std::int64_t whole(std::size_t i) const { return at(i).toInt(); }
-  double number(std::size_t i) const { return at(i).toScalar().toDouble(); }
-  bool is_true(std::size_t i) const { return has(i) && at(i).toBool(); }
-  Numbers numbers(std::size_t i) const {
-    return at(i).isInt() ? Numbers{whole(i)} : at(i).toIntVector();
-  }
-  const std::vector<std::string>& names(std::size_t i) const { return arguments_.at(i).names; }
-
-  // The name of a tensor or number; "" if it was left out.
-  std::string operator[](std::size_t i) const {
-    if (!has(i)) return "";
-    if (!names(i).empty()) return names(i).front();
-    return at(i).isTensor() ? graph.constant(at(i).toTensor()) : graph.constant(number(i));
-  }
-
-  std::string add(const char* type, const std::vector<std::string>& inputs,
-                  const std::vector<Attribute>& attributes = {}) const {
-    return graph.add(type, inputs, attributes);
-  }
-
- private:
-  const std::vector<Value>& arguments_;
-};
-
-using Converter = std::function<std::string(const Call&)>;
 
 // The same padding at both ends of each dimension.
 Numbers both_ends(Numbers padding) {
@@ -131,7 +93,9 @@ std::string matrix_product_and_sum(const Call& call) {
 }
 
 std::string padded(const Call& call, const Numbers& ends, double value) {
-  return call.add("Pad", {call[0]}, {{"pads", ends}, {"value", value}});
+  if (call.graph.is_for_old_readers())
+    return call.add("Pad", {call[0]}, {{"pads", ends}, {"value", value}});
+  return call.add("Pad", {call[0], call.graph.constant(ends), call.graph.constant(value)});
 }
 
 std::string pool(const Call& call, const char* type, const std::string& x, const Numbers& padding,
@@ -283,14 +247,6 @@ std::string hard_sigmoid(const Call& call) {
   return call.add("HardSigmoid", {call[0]}, {{"alpha", 1.0 / 6}, {"beta", 0.5}});
 }
 
-Converter same_arguments(const char* type, std::size_t count) {
-  return [type, count](const Call& call) {
-    std::vector<std::string> inputs;
-    for (std::size_t i = 0; i < count; ++i) inputs.push_back(call[i]);
-    return call.add(type, inputs);
-  };
-}
-
 Converter times(std::string (*function)(const Call&)) {
   return [function](const Call& call) { return call.add("Mul", {call[0], function(call)}); };
 }
@@ -402,6 +358,8 @@ void refuse(const std::string& why) {
 std::string convert(const std::string& function, const std::vector<Value>& arguments,
                     const at::Tensor& example, Graph& graph) {
   const std::string name = function.substr(function.rfind(':') + 1);
+  if (!graph.is_for_old_readers() && recent_converters().contains(name))
+    return recent_converters().at(name)(Call(arguments, example, graph));
   const auto found = converters().find(name);
   if (found == converters().end()) refuse("its function \"" + name + "\" is not supported");
   return found->second(Call(arguments, example, graph));

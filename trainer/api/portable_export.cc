@@ -1,0 +1,122 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/api/portable_export.h"
+
+#include "libfrag/base/events.h"
+#include "libfrag/base/file.h"
+#include "libfrag/base/option_names.h"
+#include "libfrag/base/text.h"
+#include "libfrag/report/html.h"
+#include "trainer/api/checked_call.h"
+#include "trainer/api/host_packages.h"
+
+namespace frag::trainer {
+namespace {
+
+PortableRequest portable_request(const std::filesystem::path& file, const ExportOptions& options) {
+  if (options.bits != 0) require_choice("--bits", std::to_string(options.bits), {"8", "16"});
+  require_range("--pixel-size", options.pixel_size, 0, 1e6);
+  const std::string ending = options.form == kQupath ? ".json" : ".zip";
+  if (options.form != kPortable && file.extension() != ending) {
+    throw Error(Errc::usage, "the name of a file for " + options.form + " must end in " + ending +
+                                 ", as in model" + ending);
+  }
+  return {.maps_tiles = options.tile_map || options.form == kQupath,
+          .bits = options.bits,
+          .pixel_size = options.pixel_size,
+          .sample = options.sample,
+          .with_torchscript = options.form == kBioimageio};
+}
+
+std::string what_it_reveals(const Portable& graph, const ExportOptions& options) {
+  std::vector<std::string> parts{"the names of the classes", "statistics of the levels and sizes"};
+  if (graph.has_familiarity) parts.emplace_back("a summary of the features, for \"unfamiliar\"");
+  const bool is_package = options.form == kBioimageio;
+  if (is_package) parts.emplace_back("the verdict, the Methods");
+  return "About the training images, it holds " + join(parts, ", ") +
+         ", and weights that have learned from them. It has no names or digests of images, and " +
+         (is_package && !options.sample.empty()
+              ? "the pixels of your sample, also in margins and channels that the model ignores."
+              : "no real pixels.");
+}
+
+// A card records where its first weights came from, but not their licence.
+std::string licence_of_encoder(const ModelCard& card, const ExportOptions& options) {
+  const std::vector<std::string>& names = card.seen.published;
+  if (names.empty() || card.model == kFiltersAlone) {
+    return options.encoder_licence.empty()
+               ? "The model records no published weights."
+               : "The licence of its encoder is " + options.encoder_licence + ".";
+  }
+  const auto is_dinov2 = [](const std::string& name) {
+    return name.starts_with("facebook/dinov2-");
+  };
+  std::string licence = options.encoder_licence;
+  if (licence.empty() && std::ranges::all_of(names, is_dinov2)) licence = "Apache-2.0";
+  const std::string holds = "It contains weights from " + join(names, ", ");
+  if (!licence.empty()) return holds + ", whose licence is " + licence + ".";
+  if (options.form == kBioimageio)
+    tell_warning("the package does not state the licence of its encoder; add " +
+                 spelled("--encoder-licence"));
+  return holds + "; check that their licence lets you pass them on.";
+}
+
+// Users' text stands in blocks of HTML, where Markdown has no effect.
+std::string documentation_of(const Method& method, const Report& report,
+                             const std::vector<std::string>& usage,
+                             const std::vector<std::string>& terms) {
+  const auto paragraph = [](const std::string& text) {
+    return "<p>" + html_text(text) + "</p>\n\n";
+  };
+  const std::optional<frag::Verdict> verdict = method.verdict();
+  return "<h1>" + html_text(report.title) + "</h1>\n\n" +
+         paragraph("The classes are, in this order: " + join(report.card.classes, ", ") + ".") +
+         paragraph(join(usage, " ")) + "## Validation\n\n" +
+         (verdict ? "<pre>\n" + html_text(verdict->text) + "</pre>\n\n"
+                  : paragraph("The model carries no verdict.")) +
+         method.methods({report.title, report.card, report.record}) +
+         "\n## Licence and privacy\n\n" + paragraph(join(terms, " "));
+}
+
+}  // namespace
+
+std::string export_portable(const Method& method, const Report& report,
+                            const std::filesystem::path& file, const ExportOptions& options) {
+  const PortableRequest request = portable_request(file, options);
+  const ModelCard& card = method.card();
+  AtomicFile output(file);
+  const Portable graph = method.portable(request, options.forget_sources);
+  const std::vector terms{licence_of_encoder(card, options), what_it_reveals(graph, options)};
+  std::vector<std::string> lines = graph.usage;
+  std::string names = file.string(), package;
+  if (options.form == kBioimageio) {
+    package = bioimageio_package(graph, report.title, card.classes,
+                                 documentation_of(method, report, graph.usage, terms));
+    output.write(package);
+    if (graph.torchscript.empty())
+      tell_note("this build lacks TorchScript, so the package has only ONNX");
+  } else if (options.form == kQupath) {
+    const QupathClassifier made = qupath_classifier(graph, report.title, card, method.colours());
+    const std::filesystem::path beside = file.parent_path() / made.name_of_graph;
+    write_file_atomic(beside, graph.onnx);
+    output.write(made.json);
+    names += " and " + beside.string();
+    lines.emplace_back(
+        "Copy both files into classifiers/pixel_classifiers in the folder of a QuPath project.");
+    if (graph.input.pixel_size > 0)
+      lines.emplace_back(
+          "QuPath scales each image to that pixel size, so set the image's own first.");
+  } else {
+    output.write(graph.onnx);
+  }
+  output.commit();
+  lines.push_back("On " + (options.sample.empty() ? "a synthetic image" : options.sample.string()) +
+                  ", its steps give the model's 32-bit probabilities within " +
+                  format_fixed(std::max(graph.difference, 1e-4), 4) + ".");
+  if (card.precision != Precision::full)
+    lines.push_back("To compare it with predict, give that " + spelled("--precision") + " full.");
+  return names + ": " + format_bytes((package.empty() ? graph.onnx : package).size()) +
+         ", for the classes " + join(card.classes, ", ") + "\n" + join(lines, "\n") + "\n" +
+         join(terms, "\n") + "\n";
+}
+
+}  // namespace frag::trainer

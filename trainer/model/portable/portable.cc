@@ -1,0 +1,240 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/model/portable/portable.h"
+
+#include <ATen/Functions.h>
+#include <c10/core/GradMode.h>
+
+#include "libfrag/base/option_names.h"
+#include "libfrag/base/text.h"
+#include "trainer/data/views.h"
+#include "trainer/model/export/onnx/layers.h"
+#include "trainer/model/export/program_script.h"
+#include "trainer/model/pixels/pixel_map.h"
+#include "trainer/model/portable/input.h"
+#include "trainer/model/portable/programs.h"
+#include "trainer/model/portable/sample.h"
+#include "trainer/model/predict/predictor.h"
+
+namespace frag::trainer {
+namespace {
+
+using portable::input_for;
+using portable::Term;
+using Answering = std::function<std::vector<Term>(const Term& raw)>;
+
+constexpr std::array kOutputNames{"probabilities", "unfamiliar", "check"};
+// Rounding a level the other way moves a probability by about 0.001.
+constexpr double kLargestDifference = 0.02;
+// Twice the widest blur. Tiles less both margins remain multiples of the coarsest octave.
+constexpr std::int64_t kMarginOfPixels = 64;
+
+[[noreturn]] void refuse_graph(const std::string& what, const std::string& way_out) {
+  throw Error(Errc::bad_input, what + " cannot go into a graph; " + way_out);
+}
+
+void require_portable_recipe(const Recipe& recipe, bool gives_map) {
+  const std::string contrast = std::string("the contrast ") + name_of(recipe.contrast);
+  if (gives_map && recipe.contrast != Contrast::none) {
+    refuse_graph(contrast + ", which depends on the whole image and not on a tile,",
+                 "train again with no contrast, or with a fixed range");
+  }
+  if (gives_map && recipe.resize)
+    refuse_graph("resizing the whole image", "train again with no resize");
+  if (gives_map) return;
+  const std::string by_hand =
+      ", or prepare the fragments yourself for " + spelled("--to") + " onnx";
+  if (recipe.contrast == Contrast::clahe || recipe.contrast == Contrast::equalise)
+    refuse_graph(contrast, "train again with the contrast stretch or none" + by_hand);
+  if (recipe.field == FieldOfView::round)
+    refuse_graph("the search for a round field of view", "train again with a crop" + by_hand);
+  if (recipe.leaves_out()) {
+    refuse_graph("leaving out glass and blank tiles (min_detail, min_foreground)",
+                 "add " + spelled("--tile-map") + " for the classes of tiles" + by_hand);
+  }
+}
+
+PortableArray array_of(std::string name, const at::Tensor& tensor) {
+  const at::Tensor dense = tensor.contiguous();
+  const float* first = dense.data_ptr<float>();
+  return {std::move(name), dense.sizes().vec(), {first, first + dense.numel()}};
+}
+
+// `expected` has the first outputs. A distance counts relative to its size.
+double require_agreement(const std::vector<at::Tensor>& found,
+                         const std::vector<at::Tensor>& expected) {
+  std::vector<double> differences;
+  for (std::size_t i = 0; i < expected.size(); ++i) {
+    differences.push_back(
+        found.at(i).sub(expected[i]).abs().div(expected[i].clamp_min(1)).max().item<double>());
+    if (differences[i] <= kLargestDifference) continue;
+    throw Error(Errc::internal, std::string("the graph's output ") + kOutputNames.at(i) +
+                                    " differs from the model's by " +
+                                    format_fixed(differences[i], 3) +
+                                    ", so nothing was written; please report this");
+  }
+  return differences.front();
+}
+
+struct GraphSource {
+  const ModelCard& card;
+  const Recipe& recipe;
+  PortableInput input;
+  Answering answer;
+  std::function<std::vector<at::Tensor>(const Picture&)> expect;  // what the classifier itself says
+};
+
+std::vector<std::pair<std::string, std::string>> metadata_of(const Portable& made,
+                                                             const ModelCard& card) {
+  const PortableInput& input = made.input;
+  const Json all{{"classes", card.classes},
+                 {"bits", input.bits},
+                 {"pixel_size", input.pixel_size > 0 ? Json(input.pixel_size) : Json()},
+                 {"largest_edge", input.tile > 0 ? input.tile : kLongestEdge},
+                 {"margin", input.margin},
+                 {"usage", join(made.usage, " ")}};
+  std::vector<std::pair<std::string, std::string>> texts;
+  for (const auto& [key, value] : all.items()) texts.emplace_back(key, json_text(value));
+  return texts;
+}
+
+Portable write_graph(const GraphSource& source, const PortableRequest& request) {
+  const c10::NoGradGuard no_grad;
+  const PortableInput& input = source.input;
+  require_portable_recipe(source.recipe, input.tile > 0);
+  if (input.tile > 0 && source.recipe.level > 0 && input.pixel_size == 0) {
+    refuse_graph("the choice of a level of the pyramid",
+                 "state the size of that level's pixels with " + spelled("--pixel-size"));
+  }
+  const at::Tensor sample = portable::sample_for(input, request, source.card, source.recipe);
+  const std::vector<at::Tensor> expected =
+      source.expect(portable::picture_of_sample(sample, input, source.card, source.recipe));
+  const models::Program program = [&](models::ProgramBody& body, const std::string& x) {
+    portable::Steps steps(body);
+    for (const Term& output : source.answer({steps, x})) body.output(output.variable());
+  };
+
+  Portable made{.input = input,
+                .usage = portable::usage_of(input, source.card, source.recipe),
+                .sample = array_of("image", sample)};
+  onnx::Graph graph(onnx::EqualConstants::shared, onnx::Readers::recent);
+  std::vector<onnx::Size> sizes{1, "channels", "height", "width"};
+  if (input.tile > 0) sizes.assign(made.sample.sizes.begin(), made.sample.sizes.end());
+  std::vector<at::Tensor> found;
+  for (const auto& [value, example] : onnx::convert_program(
+           program, {graph.shaped_input(made.sample.name, sizes), sample}, graph)) {
+    const PortableArray& answer =
+        made.answers.emplace_back(array_of(kOutputNames.at(found.size()), example));
+    graph.shaped_output(answer.name, value, {answer.sizes.begin(), answer.sizes.end()});
+    found.push_back(example);
+  }
+  made.difference = require_agreement(found, expected);
+  made.opset = graph.opset();
+  made.onnx = graph.file(metadata_of(made, source.card));
+  if (auto script = request.with_torchscript ? script_of_program(program, sample) : std::nullopt) {
+    require_agreement(script->answers, expected);
+    made.torchscript = std::move(script->file);
+  }
+  return made;
+}
+
+// [1, classes, tile, tile]
+at::Tensor expected_map_of_tiles(Classifier& classifier, const Picture& picture,
+                                 std::int64_t edge) {
+  const ModelCard& card = classifier.card();
+  const std::int64_t tile = picture.tiling.width();
+  const Tiling grid(tile, tile, std::array{Angle()}, central_tiles(edge));
+  const std::size_t shown = card.views.shown();
+  const bool is_trained = !card.views.empty() && shown == card.views.encoded();
+  Network& network = is_trained ? classifier.trained.value() : classifier.network;
+  ViewScale scale{.tile = edge, .input = card.input, .network = Json::object()};
+  if (!card.views.empty()) scale = card.views.scales[shown];
+  scale.turned = false;
+  FragmentSet set({scale.input, network.card().channels, network.card().bits});
+  while (set.size() < grid.tiles())
+    set.add(render_view(*picture.pixels, grid, set.size(), scale), 0, 0);
+  const std::vector<float> rows =
+      card.views.empty()
+          ? network.probabilities(set)
+          : softmax(apply_head(classifier.heads[shown], network.view_features(set)).logits,
+                    card.classes.size(), card.temperature);
+  return at::tensor(rows)
+      .view({1, tile / edge, tile / edge, -1})
+      .permute({0, 3, 1, 2})
+      .repeat_interleave(edge, 2)
+      .repeat_interleave(edge, 3);
+}
+
+Portable portable_map_of_tiles(Classifier& classifier, const Recipe& recipe,
+                               const PortableRequest& request) {
+  constexpr std::int64_t kUsualTile = 512, kMostPerEdge = 4;
+  const std::int64_t edge = portable::edge_of_mapped_tiles(classifier.card());
+  if (edge == 0) {
+    throw Error(Errc::bad_input,
+                "this model sees only whole images, so it has no map of tiles; export it with " +
+                    spelled("--to") + " portable and no " + spelled("--tile-map") +
+                    ", or train one with " + spelled("--tile"));
+  }
+  PortableInput input = input_for(classifier.card(), recipe, request);
+  input.tile = edge * std::clamp<std::int64_t>(kUsualTile / edge, 1, kMostPerEdge);
+  return write_graph(
+      {classifier.card(), recipe, input,
+       [&](const Term& raw) {
+         return std::vector{portable::classify_tiles(classifier, recipe, input, raw)};
+       },
+       [&](const Picture& picture) {
+         return std::vector{expected_map_of_tiles(classifier, picture, edge)};
+       }},
+      request);
+}
+
+// Three, two or one fragments of the encoder along each edge, which overlap by a quarter.
+std::int64_t tile_for_pixels(const PixelClassifier& classifier) {
+  const std::int64_t factor = classifier.patches ? classifier.patches->factor : 1;
+  return kPatchTile * factor * (factor == 1 ? 10 : factor == 2 ? 7 : 4) / 4;
+}
+
+}  // namespace
+
+Portable make_portable(Classifier classifier, const PortableRequest& request) {
+  const ModelCard& card = classifier.card();
+  const std::string released = "use " + spelled("--to") + " onnx, which takes prepared fragments";
+  if (card.model == kTorchScript)
+    refuse_graph("a TorchScript module with its preparation", released);
+  classifier.pack(Precision::full);
+  const Recipe recipe = rules_of(card).recipe;
+  if (request.maps_tiles) return portable_map_of_tiles(classifier, recipe, request);
+  if (card.views.per_group) refuse_graph("a class for a group of images", released);
+
+  const PortableInput input = input_for(card, recipe, request);
+  const auto expect = [&](const Picture& picture) {
+    Predictor predictor(classifier);
+    const PicturePrediction said = predictor.predict("", predictor.view(picture, [](auto) {}));
+    return std::vector{at::tensor(said.mean), at::tensor(said.unfamiliarity().value_or(-1))};
+  };
+  const auto answer = [&](const Term& raw) {
+    return portable::classify_image(classifier, recipe, input, raw);
+  };
+  Portable made = write_graph({card, recipe, input, answer, expect}, request);
+  made.has_familiarity = classifier.familiarity || card.textures;
+  return made;
+}
+
+Portable make_portable(PixelClassifier classifier, const PortableRequest& request) {
+  if (classifier.encoder) classifier.encoder->pack(Precision::full);
+  const Recipe& recipe = classifier.card.recipe.value();
+  PortableInput input = input_for(classifier.card, recipe, request);
+  input.tile = tile_for_pixels(classifier);
+  input.margin = kMarginOfPixels;
+  const auto expect = [&](const Picture& picture) {
+    const PixelMap map =
+        map_pixels(classifier, *picture.pixels, [](auto) {}, {.probabilities = true});
+    return std::vector{
+        at::tensor(map.probabilities).view({1, input.tile, input.tile, -1}).permute({0, 3, 1, 2})};
+  };
+  const auto answer = [&](const Term& raw) {
+    return std::vector{portable::classify_pixels(classifier, input, raw)};
+  };
+  return write_graph({classifier.card, recipe, input, answer, expect}, request);
+}
+
+}  // namespace frag::trainer

@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// What each kind of classifier computes from raw levels, [1, channels, height, width].
+#pragma once
+
+#include "trainer/model/portable/portable.h"
+#include "trainer/model/portable/steps.h"
+
+namespace frag::trainer::portable {
+
+// As Predictor: probabilities [1, classes], then `unfamiliar` and `check`, each [1, 1] and -1 if
+// the classifier cannot tell.
+std::vector<Term> classify_image(const Classifier& classifier, const Recipe& recipe,
+                                 const PortableInput& input, const Term& raw);
+
+// The edge of the tiles that a map of this classifier shows; 0 if it sees only whole images.
+std::int64_t edge_of_mapped_tiles(const ModelCard& card);
+// [1, classes, tile, tile]: the probabilities of such tiles, upright and side by side.
+Term classify_tiles(const Classifier& classifier, const Recipe& recipe, const PortableInput& input,
+                    const Term& raw);
+
+// The same with the probabilities of map_pixels(). The tile is a multiple of 16.
+Term classify_pixels(const PixelClassifier& classifier, const PortableInput& input,
+                     const Term& raw);
+
+}  // namespace frag::trainer::portable
