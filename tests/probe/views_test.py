@@ -8,7 +8,6 @@ Needs the folder $FRAG_OTHERS that tests/install-others makes.
 
 import json
 import os
-import re
 import subprocess
 import sys
 import tempfile
@@ -24,6 +23,7 @@ import cv2  # noqa: E402
 import numpy as np  # noqa: E402
 import onnxruntime  # noqa: E402
 import torch  # noqa: E402
+from views_by_hand import classify  # noqa: E402
 
 from programs import program  # noqa: E402
 
@@ -79,22 +79,19 @@ def check_torchscript(folder, views, said):
         assert message in problem, problem
 
 
-def check_documented(folder, all_counts=([1, 4, 9], [1, 1, 1], [1, 6, 9])):
+def check_by_hand(folder, all_counts=([1, 4, 9], [1, 1, 1], [1, 6, 9])):
     """Returns the views, the logits and the answer of `predict` for the last image."""
-    page = Path(os.environ["FRAG_SOURCE_DIR"]) / "docs/how-to/keeping.md"
-    code = re.findall("```python\n(.*?)```", page.read_text(encoding="utf-8"), re.DOTALL)[-1]
-    code = re.sub(r"model\.onnx|image\.png", lambda name: str(folder / name[0]), code)
+    session = onnxruntime.InferenceSession(str(folder / "model.onnx"))
     random = np.random.default_rng(1)
     for size, counts in zip(((100, 130), (20, 20), (201, 333)), all_counts, strict=True):
         cv2.imwrite(str(folder / "image.png"), random.integers(0, 256, (*size, 3), np.uint8))
-        names: dict = {}
-        exec(code, names)
-        assert [len(pixels) for pixels in names["inputs"].values()] == counts
+        inputs, logits = classify(session, folder / "image.png")
+        assert [len(pixels) for pixels in inputs.values()] == counts
         weights, image = folder / "weights.safetensors", folder / "image.png"
         answer = json.loads(program("fragtrain", "predict", weights, image, "--json"))
-        odds = np.exp(names["logits"])
+        odds = np.exp(logits)
         assert_close(odds / odds.sum(), list(answer["images"][0]["probabilities"].values()))
-    return list(names["inputs"].values()), names["logits"], answer["images"][0]
+    return list(inputs.values()), logits, answer["images"][0]
 
 
 def make_with_views(folder, last, **keys):
@@ -120,7 +117,7 @@ def check_shortcut(folder):
     for probability, fragments in (0.25, 1), (1, 6):
         shortcut = {"factor": 0.5, "probability": probability}
         make_with_views(folder, {"tile": 64, "most": 6, "turned": True}, shortcut=shortcut)
-        views, logits, answer = check_documented(folder, ([1, 4], [1, 1], [1, 6]))
+        views, logits, answer = check_by_hand(folder, ([1, 4], [1, 1], [1, 6]))
         assert answer["fragments"] == fragments
         module = torch.jit.load(str(folder / "model.torchscript"))
         assert_close(module([torch.from_numpy(pixels.copy()) for pixels in views]), logits[0])
@@ -133,7 +130,7 @@ def check_shortcut(folder):
 def check_central_views(folder):
     tuned = {"tile": 70, "most": 4, "turned": True, "central": True, "shown": True, "network": {}}
     make_with_views(folder, tuned)
-    answer = check_documented(folder, ([1, 4], [1, 4], [1, 4]))[2]
+    answer = check_by_hand(folder, ([1, 4], [1, 4], [1, 4]))[2]
     assert predicted_with_maps(folder)["probabilities"] == answer["probabilities"]
 
 
@@ -149,7 +146,7 @@ def main():
             ]
             check_onnx(folder, views, said)
             check_torchscript(folder, views, said)
-            check_documented(folder)
+            check_by_hand(folder)
             weights = (folder / "weights.safetensors").read_bytes()
             assert export(folder, "safetensors").read_bytes() == weights
     for check in check_shortcut, check_central_views:

@@ -4,7 +4,6 @@
 import csv
 import json
 import os
-import re
 import shutil
 import sys
 import tempfile
@@ -14,6 +13,7 @@ import numpy as np
 from garments import MANY, require_garments, write_garments, write_transformer
 from services import Service, until
 from standing_grid import run
+from views_by_hand import classify
 
 AUTO = "fragtrain auto images --from vit.safetensors --input 32 --depths 1 --group (.*) --threads 1"
 AUTO += " --fit whole --frequencies natural"
@@ -83,21 +83,21 @@ def check_training():
 
 
 def check_export():
-    """The program in the manual makes the views of the trained network too."""
+    """A second implementation makes the views of the trained network too."""
     others = Path(os.environ.get("FRAG_OTHERS", "/nowhere"), "python")
     if not others.exists():
         print("SKIPPED: FRAG_OTHERS names no folder with ONNX Runtime")
         return
     sys.path.append(str(others))
+    from onnxruntime import InferenceSession
+
     run("fragtrain export model --to onnx -o model.onnx")
-    page = Path(os.environ["FRAG_SOURCE_DIR"], "docs/how-to/keeping.md").read_text()
     for name in "shirt/private0.png", "bag/private1.png":
         shutil.copy(f"new/{name}", "image.png")
-        names = {}
-        exec(re.findall("```python\n(.*?)```", page, re.DOTALL)[-1], names)
+        _, found = classify(InferenceSession("model.onnx"), "image.png")
         answer = json.loads(run("fragtrain predict model image.png --json"))["images"][0]
         logits = np.log(list(answer["probabilities"].values()))
-        assert np.ptp(logits - names["logits"][0]) < 0.1, (logits, names["logits"])
+        assert np.ptp(logits - found[0]) < 0.1, (logits, found)
 
 
 def check_kills():

@@ -1,0 +1,150 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Measures exported models in other programs, for docs/explanation/results.md.
+
+Run it with a Python that has onnxruntime, opencv-python-headless, bioimageio.core and tifffile. The
+programs are on PATH, and the files are written into the current folder.
+"""
+
+import argparse
+import json
+import os
+import subprocess
+import time
+from pathlib import Path
+
+import cv2
+import numpy as np
+import onnxruntime
+import tifffile
+from PIL import Image
+from pixels import run
+
+# Height and width.
+SIZES = (9, 12), (60, 700), (3000, 4000)
+ON_WINDOWS = """import numpy, onnxruntime
+model = onnxruntime.InferenceSession("model.onnx")
+numpy.save("windows.npy", model.run(None, {"image": numpy.load("input.npy")})[0])"""
+
+
+def as_input(pixels: np.ndarray) -> np.ndarray:
+    return np.ascontiguousarray(np.atleast_3d(pixels).transpose(2, 0, 1)[None], np.float32)
+
+
+def exported(model: Path, *options: object) -> onnxruntime.InferenceSession:
+    run("fragtrain", "export", model, "--to", "portable", "-o", "model.onnx", *options)
+    settings = onnxruntime.SessionOptions()
+    settings.intra_op_num_threads = 1
+    return onnxruntime.InferenceSession("model.onnx", settings)
+
+
+def predicted(model: Path, *more: object) -> tuple[list[dict], float]:
+    """The answers in 32 bits, and the processor time."""
+    before = sum(os.times()[2:4])
+    said = run("fragtrain", "predict", model, *more, "--precision=full", "--threads=1", "--json")
+    return json.loads(said)["images"], sum(os.times()[2:4]) - before
+
+
+def compare(model: Path, session: onnxruntime.InferenceSession, name: str, images: list) -> None:
+    files = [f"{i:03}.tif" for i in range(len(images))]
+    for file, pixels in zip(files, images, strict=True):
+        tifffile.imwrite(file, pixels)
+    expected, ours = predicted(model, *files)
+    found, times = [], []
+    for file in files:
+        found.append(session.run(None, {"image": as_input(tifffile.imread(file))}))
+        times.append(time.process_time())
+    pairs = list(zip(found, expected, strict=True))
+    apart = max(np.abs(a[0] - list(b["probabilities"].values())).max() for a, b in pairs)
+    marks = sum((a[2].item() == 1) != bool(b.get("check")) for a, b in pairs)
+    print(f"{name}, {len(files)} images: within {apart:.1e}; {marks} other marks", flush=True)
+    if name == "as they are":  # both times leave out the start and the first image
+        theirs, ours = times[-1] - times[0], ours - predicted(model, files[0])[1]
+        print(f"ONNX Runtime {theirs:.1f} s, predict {ours:.1f} s: {theirs / ours:.2f}")
+
+
+def compare_with_windows(session: onnxruntime.InferenceSession, image: np.ndarray) -> None:
+    if folder := os.environ.get("FRAG_WINDOWS"):
+        np.save("input.npy", image)
+        python = [f"{folder}/python", "-c", ON_WINDOWS]
+        subprocess.run(python, check=True, input=b"", capture_output=True)
+        apart = np.abs(np.load("windows.npy") - session.run(None, {"image": image})[0]).max()
+        print(f"Windows: within {apart:.1e}", flush=True)
+
+
+def images(model: Path, folder: Path) -> None:
+    files = sorted(one for one in folder.rglob("*.*") if one.suffix in (".png", ".jpg"))
+    real = [np.array(Image.open(one).convert("RGB")) for one in files[:: len(files) // 12][:12]]
+    session = exported(model)
+    compare(model, session, "as they are", real)
+    compare_with_windows(session, as_input(real[0]))
+    wide = np.pad(real[0], ((0, 3000), (0, 4000), (0, 0)), "symmetric")
+    compare(model, session, "other sizes", [wide[:height, :width] for height, width in SIZES])
+    deep = [one.astype(np.uint16) * 256 + one[::-1] for one in real[:2]]
+    compare(model, exported(model, "--bits", 16), "16 bits", deep)
+
+
+def compare_maps(host: str, found: list, ours: list, masks: list) -> None:
+    """Each is a list of label images. Masks number the classes in the order of their levels."""
+    levels, truth = np.unique(np.concatenate(masks, None), return_inverse=True)
+
+    def mean_iou(maps: list) -> float:
+        said = np.concatenate(maps, None)
+        pairs = ((said == one, truth == one) for one in range(len(levels)))
+        return float(np.mean([(a & b).sum() / (a | b).sum() for a, b in pairs]))
+
+    def fractions(maps: list) -> np.ndarray:
+        return np.array([np.bincount(one.ravel(), None, len(levels)) / one.size for one in maps])
+
+    apart = 100 * (fractions(found) - fractions(ours))
+    print(
+        f"{host}: mean IoU {mean_iou(found):.3f} against {mean_iou(ours):.3f}; fractions within "
+        f"{abs(apart.mean(0)).max():.2f} points, and {abs(apart).max():.2f} in single images",
+        flush=True,
+    )
+
+
+def pixels(model: Path, folder: Path) -> None:
+    """It also judges maps of QuPath, as qupath/NAME.npy with [height, width, classes]."""
+    from bioimageio import core
+
+    files = sorted((folder / "images").iterdir())
+    grey = [np.array(Image.open(one)) for one in files]
+    masks = [np.array(Image.open(folder / "masks" / one.name)) for one in files]
+    predicted(model, *files, "--map", "maps")
+    ours = [np.array(Image.open(next(Path("maps").glob(f"{f.stem}*.labels.png")))) for f in files]
+    if Path("qupath").is_dir():
+        maps = [np.load(f"qupath/{one.stem}.npy").argmax(2) for one in files]
+        compare_maps("QuPath", maps, ours, masks)
+
+    session = exported(model)
+    edge = session.get_inputs()[0].shape[3]
+    tile = as_input(np.pad(grey[0], (0, edge), "symmetric")[:edge, :edge])
+    network = cv2.dnn.readNetFromONNX("model.onnx")
+    network.setInput(tile)
+    apart = np.abs(network.forward() - session.run(None, {"image": tile})[0]).max()
+    print(f"OpenCV {cv2.__version__}: within {apart:.1e}", flush=True)
+    compare_with_windows(session, tile)
+
+    run("fragtrain", "export", model, "--to", "bioimageio", "-o", "model.zip")
+    print("bioimageio.core:", core.test_model("model.zip", weight_format="onnx").status, flush=True)
+    described = core.load_description("model.zip")
+    pipeline = core.create_prediction_pipeline(described, weights_format="onnx")
+    maps = []
+    for one in grey:
+        said = core.predict(model=pipeline, inputs={"image": as_input(one)}, blocksize_parameter=0)
+        maps.append(said.members["probabilities"].data.to_numpy()[0].argmax(0))
+    compare_maps("bioimageio.core", maps, ours, masks)
+
+
+def main() -> None:
+    parts = {"images": images, "pixels": pixels}
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("part", choices=parts)
+    parser.add_argument("model", type=Path)
+    parser.add_argument("folder", type=Path, help="test images; for pixels, images/ and masks/")
+    options = parser.parse_args()
+    parts[options.part](options.model, options.folder)
+
+
+if __name__ == "__main__":
+    main()
