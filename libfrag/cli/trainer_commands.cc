@@ -23,7 +23,7 @@ constexpr TrainerCommand kTrainerCommands[] = {
     {"probe", "Fit the last layer of a pretrained network, for few images"},
     {"embed", "Compute and keep what a pretrained network sees in each fragment"},
     {"eval", "Evaluate a run or weights file on a split and compare it with a baseline"},
-    {"export", "Export a network as TorchScript, ONNX or safetensors"},
+    {"export", "Export a model for Python, QuPath, Fiji and others"},
     {"predict", "Classify images with a run or weights file"},
     {"serve", "Keep a model open, and answer the requests of a program on standard input"},
     {"count", "Correct shares of area by points that you have named, with intervals"},

@@ -115,6 +115,7 @@ def check_wrong_inputs(module):
     for wrong, message in [
         (right.transpose(0, 2, 3, 1), "with 1 or 3 channels"),
         (right * 257, "whole numbers from 0 to 255"),
+        (np.where(right == right.max(), np.float32("nan"), right), "whole numbers"),
         (right / 255, "whole numbers from 0 to 255"),
         (np.zeros((1, 1, 2, 8193), np.float32), "1 to 8192 pixels"),
     ]:
@@ -159,10 +160,12 @@ def check_refusals(fitted):
         (with_views(TILES, group=""), "", "a group of images"),
         (changed(fitted, level=1), "--tile-map", "with --pixel-size"),
         (changed(fitted, micrometres_per_pixel=1), "--pixel-size 0.25", "leave out --pixel-size"),
-        (fitted, "--sample deep/0.tif --bits 8", "does not have 8 bits"),
+        (fitted, "--sample deep/0.tif", "does not have 8 bits"),
     ]:
         write_model(*model)
-        assert message in export(options, status=3) and not Path("model.onnx").exists()
+        assert (
+            message in export(f"{options} --bits 8", status=3) and not Path("model.onnx").exists()
+        )
     assert "must end in .zip" in export(status=2, form="bioimageio -o model")
 
 

@@ -18,7 +18,6 @@ from made_models import (  # noqa: I001
 import csv
 import json
 import os
-import subprocess
 import tempfile
 from pathlib import Path
 
@@ -50,7 +49,7 @@ def of_pixels(model=None, factor=1, smoothing=0, width=0):
 def mapped(name, model, options="", bits=8):
     """Returns the map of a tile, which it saves as tile.png."""
     write_model(*model)
-    export(options)
+    export(f"{options} --bits {bits}")
     session = session_of()
     _, channels, edge, _ = session.get_inputs()[0].shape
     pixels = np.tile(photograph("ihc"), (2, 2, 1))[:edge, :edge, :channels].squeeze()
@@ -87,12 +86,14 @@ def check_tiles(name, model):
 
 def check_hosts(model):
     write_model(*model)
-    described, text, _ = check_package()
+    described, text, _ = check_package("--bits 8")
     assert [axis.get("halo") for axis in described["outputs"][0]["axes"]] == [None, None, 64, 64]
     assert all(map(str.isidentifier, described["outputs"][0]["axes"][1]["channel_names"]))
     assert "dark &lt;b&gt;" in text and "<b>" not in text
 
-    assert "classifiers/pixel_classifiers" in export("--pixel-size 0.25", form="qupath -o a%b.json")
+    assert "classifiers/pixel_classifiers" in export(
+        "--pixel-size 0.25 --bits 8", form="qupath -o a%b.json"
+    )
     said = json.loads(Path("a%b.json").read_text())
     metadata, network = said["metadata"], said["op"]["op"]
     session = session_of(network["model"]["pathModel"].removeprefix("file:/"))
@@ -107,18 +108,10 @@ def check_hosts(model):
     write_model(*changed(model, channels="gray"))
     said = export(f"--sample {os.environ['FRAG_SKIMAGE_DATA']}/ihc.png")
     assert "It is RGB" in said
-    command = (
-        f"{os.environ['FRAG_BIN_DIR']}/fragtrain",
-        "export",
-        MODEL,
-        "--to=portable",
-        "-o",
-        "m.onnx",
-    )
-    assert b"add --bits 16" in subprocess.run(command, check=True, capture_output=True).stderr
+    assert "add --bits 8 or --bits 16" in export(status=2)
 
     write_model(*changed(model, contrast="stretch"))
-    assert "depends on the whole image" in export(status=3)
+    assert "depends on the whole image" in export("--bits 8", status=3)
 
 
 def main():

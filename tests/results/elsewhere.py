@@ -23,15 +23,16 @@ from pixels import run
 SIZES = (9, 12), (60, 700), (3000, 4000)
 ON_WINDOWS = """import numpy, onnxruntime
 model = onnxruntime.InferenceSession("model.onnx")
-numpy.save("windows.npy", model.run(None, {"image": numpy.load("input.npy")})[0])"""
+numpy.save("windows.npy", model.run(None, {"image": numpy.load("input.npy")})[0])
+print("saved", flush=True)"""
 
 
 def as_input(pixels: np.ndarray) -> np.ndarray:
     return np.ascontiguousarray(np.atleast_3d(pixels).transpose(2, 0, 1)[None], np.float32)
 
 
-def exported(model: Path, *options: object) -> onnxruntime.InferenceSession:
-    run("fragtrain", "export", model, "--to", "portable", "-o", "model.onnx", *options)
+def exported(model: Path, bits: int = 8) -> onnxruntime.InferenceSession:
+    run("fragtrain", "export", model, "--to", "portable", "-o", "model.onnx", "--bits", bits)
     settings = onnxruntime.SessionOptions()
     settings.intra_op_num_threads = 1
     return onnxruntime.InferenceSession("model.onnx", settings)
@@ -66,7 +67,10 @@ def compare_with_windows(session: onnxruntime.InferenceSession, image: np.ndarra
     if folder := os.environ.get("FRAG_WINDOWS"):
         np.save("input.npy", image)
         python = [f"{folder}/python", "-c", ON_WINDOWS]
-        subprocess.run(python, check=True, input=b"", capture_output=True)
+        pipe = subprocess.PIPE
+        with subprocess.Popen(python, stdin=pipe, stdout=pipe, stderr=pipe) as process:
+            assert process.stdout.readline().strip() == b"saved"
+            process.kill()  # under Wine, it may never close its pipes
         apart = np.abs(np.load("windows.npy") - session.run(None, {"image": image})[0]).max()
         print(f"Windows: within {apart:.1e}", flush=True)
 
@@ -80,7 +84,7 @@ def images(model: Path, folder: Path) -> None:
     wide = np.pad(real[0], ((0, 3000), (0, 4000), (0, 0)), "symmetric")
     compare(model, session, "other sizes", [wide[:height, :width] for height, width in SIZES])
     deep = [one.astype(np.uint16) * 256 + one[::-1] for one in real[:2]]
-    compare(model, exported(model, "--bits", 16), "16 bits", deep)
+    compare(model, exported(model, 16), "16 bits", deep)
 
 
 def compare_maps(host: str, found: list, ours: list, masks: list) -> None:
@@ -110,8 +114,9 @@ def pixels(model: Path, folder: Path) -> None:
     files = sorted((folder / "images").iterdir())
     grey = [np.array(Image.open(one)) for one in files]
     masks = [np.array(Image.open(folder / "masks" / one.name)) for one in files]
-    predicted(model, *files, "--map", "maps")
-    ours = [np.array(Image.open(next(Path("maps").glob(f"{f.stem}*.labels.png")))) for f in files]
+    _, seconds = predicted(model, *files, "--map", "maps")
+    seconds = (seconds - predicted(model, files[0], "--map", "maps")[1]) / (len(files) - 1)
+    ours = [np.array(Image.open(next(Path("maps").rglob(f"*{f.stem}*.labels.png")))) for f in files]
     if Path("qupath").is_dir():
         maps = [np.load(f"qupath/{one.stem}.npy").argmax(2) for one in files]
         compare_maps("QuPath", maps, ours, masks)
@@ -124,15 +129,21 @@ def pixels(model: Path, folder: Path) -> None:
     apart = np.abs(network.forward() - session.run(None, {"image": tile})[0]).max()
     print(f"OpenCV {cv2.__version__}: within {apart:.1e}", flush=True)
     compare_with_windows(session, tile)
+    began = time.process_time()
+    session.run(None, {"image": tile})
+    theirs = time.process_time() - began
+    print(f"a tile of {edge} px: {theirs:.1f} s; predict, per image: {seconds:.1f} s")
 
-    run("fragtrain", "export", model, "--to", "bioimageio", "-o", "model.zip")
+    run("fragtrain", "export", model, "--to", "bioimageio", "-o", "model.zip", "--bits", 8)
     print("bioimageio.core:", core.test_model("model.zip", weight_format="onnx").status, flush=True)
     described = core.load_description("model.zip")
-    pipeline = core.create_prediction_pipeline(described, weights_format="onnx")
     maps = []
     for one in grey:
-        said = core.predict(model=pipeline, inputs={"image": as_input(one)}, blocksize_parameter=0)
-        maps.append(said.members["probabilities"].data.to_numpy()[0].argmax(0))
+        wide = np.pad(one, [(0, max(0, edge - size)) for size in one.shape], "symmetric")
+        pipeline = core.create_prediction_pipeline(described, weights_format="onnx")
+        said = core.predict(model=pipeline, inputs={"image": as_input(wide)}, blocksize_parameter=0)
+        labels = said.members["probabilities"].data.to_numpy()[0].argmax(0)
+        maps.append(labels[: one.shape[0], : one.shape[1]])
     compare_maps("bioimageio.core", maps, ours, masks)
 
 

@@ -31,12 +31,12 @@ std::string what_it_reveals(const Portable& graph, const ExportOptions& options)
   std::vector<std::string> parts{"the names of the classes", "statistics of the levels and sizes"};
   if (graph.has_familiarity) parts.emplace_back("a summary of the features, for \"unfamiliar\"");
   const bool is_package = options.form == kBioimageio;
-  if (is_package) parts.emplace_back("the verdict, the Methods");
+  if (is_package) parts.emplace_back("the figures in its documentation");
   return "About the training images, it holds " + join(parts, ", ") +
-         ", and weights that have learned from them. It has no names or digests of images, and " +
+         ", and weights that have learned from them. It has no names or digests of images" +
          (is_package && !options.sample.empty()
-              ? "the pixels of your sample, also in margins and channels that the model ignores."
-              : "no real pixels.");
+              ? ". It contains the pixels of your sample, also those that the model ignores."
+              : ", and no real pixels.");
 }
 
 // A card records where its first weights came from, but not their licence.
@@ -44,7 +44,7 @@ std::string licence_of_encoder(const ModelCard& card, const ExportOptions& optio
   const std::vector<std::string>& names = card.seen.published;
   if (names.empty() || card.model == kFiltersAlone) {
     return options.encoder_licence.empty()
-               ? "The model records no published weights."
+               ? "The model names no pretrained encoder whose licence would apply."
                : "The licence of its encoder is " + options.encoder_licence + ".";
   }
   const auto is_dinov2 = [](const std::string& name) {
@@ -89,8 +89,14 @@ std::string export_portable(const Method& method, const Report& report,
   std::vector<std::string> lines = graph.usage;
   std::string names = file.string(), package;
   if (options.form == kBioimageio) {
+    if (graph.input.tile == 0) {
+      lines.push_back("Hosts must give it whole images of " + std::to_string(graph.input.channels) +
+                      (graph.input.channels == 1 ? " channel" : " channels") +
+                      ", so turn their tiling off. For a map, export with " +
+                      spelled("--tile-map") + ".");
+    }
     package = bioimageio_package(graph, report.title, card.classes,
-                                 documentation_of(method, report, graph.usage, terms));
+                                 documentation_of(method, report, lines, terms));
     output.write(package);
     if (graph.torchscript.empty())
       tell_note("this build lacks TorchScript, so the package has only ONNX");

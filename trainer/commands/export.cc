@@ -52,7 +52,7 @@ void add_export_options(cli::Command& command, std::string& file, ExportOptions&
   command.option("--pixel-size", options.pixel_size, "Micrometres per pixel as the model sees them")
       .value_name("SIZE")
       .range(1e-6, 1e6)
-      .default_text("what they state");
+      .default_text("as in training");
   command
       .option("--encoder-licence", options.encoder_licence,
               "Licence of the encoder, for a package's documentation")
@@ -63,8 +63,8 @@ void add_export(cli::Command& program) {
   cli::Command& command =
       cli::add_trainer_command(program, "export",
                                "fragtrain export model --to portable -o gels.onnx\n"
-                               "  fragtrain export model --to qupath -o gels.json\n"
-                               "  fragtrain export model --to bioimageio -o gels.zip");
+                               "  fragtrain export model --to qupath --bits 8 -o gels.json\n"
+                               "  fragtrain export model --to bioimageio --bits 8 -o gels.zip");
   const auto arguments = std::make_shared<ExportArguments>();
   add_weights(command, arguments->model.weights);
   add_export_options(command, arguments->file, arguments->options);

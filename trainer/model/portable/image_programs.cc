@@ -162,10 +162,12 @@ Term checked_and_cropped(const Term& raw, const Recipe& recipe, const PortableIn
               (picks ? "at least " + std::to_string(input.channels) : "1 or 3") + " channels");
   require(both(0 < least(height, width), most(height, width) < kLongestEdge + 1),
           "after the crop, each edge must have 1 to " + std::to_string(kLongestEdge) + " pixels");
-  const Term is_whole = (raw - raw.then("round")).then("abs").then("max") < 1e-3;
+  // A sum, unlike a maximum, also notices NaN in every runtime.
+  const Term fractions = (raw - raw.then("round")).then("abs").shaped({-1}).sum(0);
+  const Term is_whole = fractions.then("select.int", {0, 0}) < 1e-3;
   require(both(both(-0.5 < raw.then("min"), brightest < white + 0.5), is_whole),
           "levels must be whole numbers from 0 to " + std::to_string(white) +
-              "; for another depth, export with --bits");
+              "; do not scale them, and round them after resizing");
   return raw.part(2, top, height).part(3, left, width);
 }
 

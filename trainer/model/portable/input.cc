@@ -10,14 +10,19 @@
 namespace frag::trainer::portable {
 namespace {
 
-// A card does not record the depth of the training files, but only 16 bits have a range.
-int bits_for(const Recipe& recipe, const PortableRequest& request) {
+// A card does not record the depth of the training files, but only 16 bits have a range. A map
+// cannot check its levels, so its depth is never assumed.
+int bits_for(const Recipe& recipe, const PortableRequest& request, bool gives_map) {
   int bits = request.bits;
   if (bits == 0 && !request.sample.empty()) bits = page_of_sample(request, recipe).bits;
   if (bits == 8 && !recipe.range.empty())
-    tell_warning("the model learned from a range of 16-bit levels, which 8-bit images do not get");
+    tell_warning("the model learned from 16-bit images; stretch 8-bit ones to its range yourself");
   if (bits != 0) return bits;
   if (!recipe.range.empty()) return 16;
+  if (gives_map) {
+    throw Error(Errc::usage, "a map needs the bit depth of the images that it will get; add " +
+                                 spelled("--bits") + " 8 or " + spelled("--bits") + " 16");
+  }
   const std::string other = recipe.bits == 16 ? "8" : "16";
   tell_note("the graph is for " + std::to_string(recipe.bits) + "-bit images; if yours have " +
             other + " bits, add " + spelled("--bits") + " " + other +
@@ -60,11 +65,12 @@ std::string channels_of_input(const PortableInput& input, const ModelCard& card,
 
 }  // namespace
 
-PortableInput input_for(const ModelCard& card, const Recipe& recipe,
-                        const PortableRequest& request) {
+PortableInput input_for(const ModelCard& card, const Recipe& recipe, const PortableRequest& request,
+                        std::int64_t tile) {
   PortableInput input{.channels = card.channels,
-                      .bits = bits_for(recipe, request),
+                      .bits = bits_for(recipe, request, tile > 0),
                       .pixel_size = pixel_size_for(card, recipe, request.pixel_size)};
+  input.tile = tile;
   if (card.levels && !card.levels->coloured) input.channels = 1;
   if (!request.sample.empty() && page_of_sample(request, recipe).channels == 3) input.channels = 3;
   if (!recipe.picked.empty()) input.channels = std::ranges::max(recipe.picked) + 1;
@@ -84,7 +90,7 @@ std::vector<std::string> usage_of(const PortableInput& input, const ModelCard& c
                           : "[1, channels, height, width], with edges of up to " +
                                 text(kLongestEdge) + " px."),
       channels_of_input(input, card, recipe),
-      "Give it as a viewer shows it, with 0 for black, and cut off a microscope's data bar" +
+      "Do not adjust its contrast; 0 is black. Cut off a microscope's data bar" +
           std::string(input.tile == 0 && recipe.crop != Crop() ? " if the crop does not." : "."),
       input.pixel_size > 0
           ? "The model expects pixels of " + pixel_size_text(input.pixel_size) +
@@ -101,8 +107,7 @@ std::vector<std::string> usage_of(const PortableInput& input, const ModelCard& c
       lines.push_back("The graph crops the margins (" + crop_text(recipe.crop) + " px).");
     lines.emplace_back(
         "The outputs are \"probabilities\", \"unfamiliar\" (above 1, do not trust the class) and "
-        "\"check\" (1: check the class, 0: no need); the last two are -1 if the model cannot "
-        "tell.");
+        "\"check\" (1: check the class, 0: no need); the last two are -1 if the model lacks them.");
     return lines;
   }
   lines.push_back(

@@ -7,9 +7,9 @@
 
 namespace frag::trainer::portable {
 
-// It says what it had to assume. The tile and the margin of a map are left to the caller.
-PortableInput input_for(const ModelCard& card, const Recipe& recipe,
-                        const PortableRequest& request);
+// It says what it had to assume. `tile` is the edge of a map, whose margin is left to the caller.
+PortableInput input_for(const ModelCard& card, const Recipe& recipe, const PortableRequest& request,
+                        std::int64_t tile = 0);
 
 // Sentences about the graph's input and outputs.
 std::vector<std::string> usage_of(const PortableInput& input, const ModelCard& card,

@@ -174,8 +174,8 @@ Portable portable_map_of_tiles(Classifier& classifier, const Recipe& recipe,
                     spelled("--to") + " portable and no " + spelled("--tile-map") +
                     ", or train one with " + spelled("--tile"));
   }
-  PortableInput input = input_for(classifier.card(), recipe, request);
-  input.tile = edge * std::clamp<std::int64_t>(kUsualTile / edge, 1, kMostPerEdge);
+  const std::int64_t tile = edge * std::clamp<std::int64_t>(kUsualTile / edge, 1, kMostPerEdge);
+  const PortableInput input = input_for(classifier.card(), recipe, request, tile);
   return write_graph(
       {classifier.card(), recipe, input,
        [&](const Term& raw) {
@@ -222,8 +222,7 @@ Portable make_portable(Classifier classifier, const PortableRequest& request) {
 Portable make_portable(PixelClassifier classifier, const PortableRequest& request) {
   if (classifier.encoder) classifier.encoder->pack(Precision::full);
   const Recipe& recipe = classifier.card.recipe.value();
-  PortableInput input = input_for(classifier.card, recipe, request);
-  input.tile = tile_for_pixels(classifier);
+  PortableInput input = input_for(classifier.card, recipe, request, tile_for_pixels(classifier));
   input.margin = kMarginOfPixels;
   const auto expect = [&](const Picture& picture) {
     const PixelMap map =
