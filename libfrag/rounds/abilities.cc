@@ -35,7 +35,8 @@ std::string unsuitability(const JobSpec& job, const Abilities& worker) {
   const auto has = [&](const std::string& one) { return std::ranges::count(worker, one) > 0; };
   if (job.compute && !has(job.compute->kind)) return kOtherWork;
   if (job.hosted && !has(kReadsHosted))
-    return runs_calls(worker) ? "it needs fragd on the aggregator's machine" : kOtherWork;
+    return runs_calls(worker) ? "it needs an invitation, and fragd on the aggregator's machine"
+                              : kOtherWork;
   if (!runs_calls(worker)) return "";
   if (job.calls.is_null()) return "this job's network, precision or batches are beyond it";
   const auto may_render = [](const std::string& mirror) { return mirror.starts_with("http"); };

@@ -235,9 +235,9 @@ class Coordinator {
   JobNumbers numbers() const;
   // nullptr if none does. Valid until the state changes.
   const JobRecord* running_job() const { return state_.unfinished_job(); }
-  // The number of workers that are here, and have listed that ability.
-  std::int64_t able_workers(const std::string& ability = kReadsHosted) const {
-    return membership_.able(ability, clock_());
+  // The number of workers that are here, and have listed all of these abilities.
+  std::int64_t able_workers(const Abilities& needed = {kReadsHosted}) const {
+    return membership_.able(needed, clock_());
   }
   // JobStatus::stranded of the job that runs.
   std::string stranded() const;

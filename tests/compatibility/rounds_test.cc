@@ -5,10 +5,10 @@
 
 #include "libfrag/rounds/coordinator.h"
 #include "libfrag/weights/weights_reader.h"
+#include "server/access/token_file.h"
 #include "server/aggregator/replay.h"
 #include "server/aggregator/sqlite_store.h"
 #include "server/aggregator/state_directory.h"
-#include "server/aggregator/token_file.h"
 #include "tests/compatibility/fixtures.h"
 
 using namespace frag;

@@ -43,6 +43,7 @@ HOSTILE = [
     ("exceeds its limit", [["adaptive_avg_pool2d", "x", [MUCH, MUCH]], FLAT]),
     ("exceeds its limit", [["upsample_bicubic2d", "x", [MUCH, MUCH], False], FLAT]),
     ("exceeds its limit", [PADDED, ["reshape", "%0", [1, -1, 3]], ["attention", "%1", 1], FLAT]),
+    ("from numbers alone", [["add.Tensor", 1.0, 2.0], ["constant_pad_nd", "%0", [0, MUCH], 1]]),
     ("MiB at once", [PADDED] * 100 + [FLAT]),
     ("do not fit together", [["linear", "x", "x", "x", "x", "x"]]),
     ("a row of numbers", [["relu", "x"]]),

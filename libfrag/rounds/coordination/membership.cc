@@ -134,9 +134,10 @@ const Abilities* Membership::abilities_of(std::int64_t worker) const {
   return found == abilities_.end() ? nullptr : &found->second;
 }
 
-std::int64_t Membership::able(const std::string& ability, Millis now) const {
+std::int64_t Membership::able(const Abilities& needed, Millis now) const {
   return std::ranges::count_if(abilities_, [&](const auto& entry) {
-    return is_here(entry.first, now) && std::ranges::count(entry.second, ability) > 0;
+    const auto has = [&](const auto& one) { return std::ranges::count(entry.second, one) > 0; };
+    return is_here(entry.first, now) && std::ranges::all_of(needed, has);
   });
 }
 

@@ -67,7 +67,7 @@ class Aggregator:
         joined = persist(lambda: server.ask("POST", "/v1/workers", {"name": name}).expect_ok())
         if "token" not in joined:
             raise RefusedError(f"{server.address} is no aggregator; check the address")
-        self._session = replace(server, token=joined["token"])
+        self._server, self._session = server, replace(server, token=joined["token"])
 
     def next_offer(self, description: Json) -> Json:
         asked = time.monotonic()
@@ -78,16 +78,19 @@ class Aggregator:
 
     @contextlib.contextmanager
     def holding(self, task: Task) -> Iterator[None]:
-        """Keeps the lease with heartbeats."""
-        done = threading.Event()
+        """Keeps the lease with heartbeats. Without it, a result counts until the round closes."""
+        done, period = threading.Event(), max(0.05, task.lease["lease_s"] / 3)
+        session = replace(self._session, timeout=max(1, period))
 
         def beat() -> None:
-            while not task.why_over and not done.wait(max(0.05, task.lease["lease_s"] / 3)):
+            while not task.why_over and not done.wait(period):
                 with contextlib.suppress(WorkerError):  # the task's own requests will tell
                     body = {"trouble": task.trouble}
-                    answer = self._session.ask("POST", f"{task.path}/heartbeat", body)
-                    if answer.status in (401, 404, 409):
+                    answer = session.ask("POST", f"{task.path}/heartbeat", body)
+                    if answer.status in (401, 404):
                         task.why_over = answer.detail
+                    elif answer.status == 409 and self._has_closed(task):
+                        task.why_over = f"round {task.lease['round']} has ended"
 
         threading.Thread(target=beat, daemon=True).start()
         try:
@@ -95,6 +98,14 @@ class Aggregator:
         finally:
             task.why_over = task.why_over or "the task has ended"
             done.set()
+
+    def _has_closed(self, task: Task) -> bool:
+        return not any(
+            job["job"] == task.lease["job"]
+            and job["state"] != "finished"
+            and job["closed"] < task.lease["round"]
+            for job in self._server.briefly().ask("GET", "/v1/jobs").expect_ok()["jobs"]
+        )
 
     def give_up(self, task: Task, failure: str = "") -> None:
         query = urllib.parse.urlencode({"failure": failure[:LONGEST_REASON]})

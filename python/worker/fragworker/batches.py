@@ -49,8 +49,6 @@ class Mirrors:
 
     def of(self, lease: Json) -> list[Server]:
         if lease.get("hosted"):
-            if not self._invitation.aggregator.certificate:
-                raise RefusedError("a pip worker needs --invitation to read an owner's images")
             return [self._invitation.aggregator]
         mirrors = []
         for address in lease["mirrors"]:
@@ -61,19 +59,21 @@ class Mirrors:
         for look in ((mirror.briefly(), lease["dataset"]) for mirror in mirrors):
             # Short tasks and silent mirrors spend a fiftieth of the time on this at most.
             if (began := time.monotonic()) >= self._next_look.get(look, 0):
-                with contextlib.suppress(WorkerError):
-                    self._look(*look)
+                self.look(*look)
                 self._next_look[look] = began + 50 * (time.monotonic() - began)
         first = lease["part"] % len(mirrors)
         return mirrors[first:] + mirrors[:first]
 
-    def _look(self, mirror: Server, dataset: str) -> None:
+    def look(self, mirror: Server, dataset: str) -> None:
         """As libfrag/fetch/withdrawals.cc: without a newer version, all its datasets count."""
-        answers = [mirror.ask("GET", f"/files/dataset.json?newest={dataset}")]
-        if answers[0].status == 409:
-            for other in mirror.ask("GET", "/v1/datasets").json.get("datasets", []):
-                answers.append(mirror.ask("GET", f"/files/dataset.json?dataset={other['id']}"))
-        self.withdrawn.update(*(answer.json.get("withdrawn", []) for answer in answers))
+        with contextlib.suppress(WorkerError):
+            answers = [mirror.ask("GET", f"/files/dataset.json?newest={dataset}")]
+            if answers[0].status == 409:
+                for other in mirror.ask("GET", "/v1/datasets").json.get("datasets", []):
+                    answers.append(mirror.ask("GET", f"/files/dataset.json?dataset={other['id']}"))
+            # A new set, because the thread of an earlier task may still read the old one.
+            marks = (answer.json.get("withdrawn", []) for answer in answers)
+            self.withdrawn = self.withdrawn.union(*marks)
 
 
 class Batches:
@@ -81,8 +81,7 @@ class Batches:
 
     def __init__(self, task: Task, mirrors: Mirrors) -> None:
         self.outline: Json = {}
-        self._task, self._mirrors = task, mirrors.of(task.lease)
-        self._withdrawn = sorted(mirrors.withdrawn)
+        self._task, self._known, self._mirrors = task, mirrors, mirrors.of(task.lease)
         self._queue: queue.SimpleQueue[Batch | Exception | None] = queue.SimpleQueue()
         self._next = self._bytes_read = 0  # only the thread changes these
         self._bytes_taken = 0
@@ -120,6 +119,8 @@ class Batches:
                 self._read_answer(mirror)
             except WorkerError as error:
                 errors.append(error)
+                if isinstance(error, WithdrawnError):  # a stale copy must then refuse too
+                    self._known.look(mirror.briefly(), self._task.lease["dataset"])
                 continue
             self._mirrors = [mirror, *(other for other in self._mirrors if other != mirror)]
             self._task.trouble = ""
@@ -130,7 +131,8 @@ class Batches:
     def _read_answer(self, mirror: Server) -> None:
         request = {"lease": self._task.lease, "input": self._task.calls["input"]}
         path = f"/v1/batches?dataset={self._task.lease['dataset']}&skip={self._next}"
-        with mirror.open("POST", path, {**request, "withdrawn": self._withdrawn}) as response:
+        withdrawn = sorted(self._known.withdrawn)
+        with mirror.open("POST", path, {**request, "withdrawn": withdrawn}) as response:
             if response.status != 200:
                 raise self._refusal(Answer.read(mirror.address, response))
             try:

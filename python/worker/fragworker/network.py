@@ -161,7 +161,10 @@ class Network:
         """Runs the calls on shapes without numbers, which takes no memory."""
 
         def watch(values: dict[str, Any]) -> None:
-            size = sum(4 * one.numel() for one in values.values() if isinstance(one, Tensor))
+            tensors = [one for one in values.values() if isinstance(one, Tensor)]
+            if not all(one.is_meta for one in tensors):  # later calls on it would take memory
+                raise _refusal("a call makes a tensor from numbers alone")
+            size = sum(4 * one.numel() for one in tensors)
             if size > self._memory:
                 raise _refusal(f"it needs more than {size >> 20} MiB at once; see --memory")
 
@@ -173,5 +176,5 @@ class Network:
             raise
         except Exception as error:  # torch has many kinds for wrong arguments
             raise _refusal(f"its calls do not fit together: {str(error)[:200]}") from error
-        if not result.is_meta or result.dim() != 2 or len(result) != len(x):
+        if result.dim() != 2 or len(result) != len(x):
             raise _refusal("it does not give a row of numbers for each image")

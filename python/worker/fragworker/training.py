@@ -59,6 +59,8 @@ class Trainer:
         }
         for state in self._states.values():
             optimiser.load_state_dict(copy.deepcopy(state))
+        if local.get("state") == "worker" and lease["accepted"] and not self._states:
+            log.info("the optimizer's state was lost with the last process, and starts from zero")
 
         epoch = Epoch()
         for batch in batches:

@@ -22,7 +22,7 @@ from .weights import Weights, fetch_weights, write_result
 log = logging.getLogger(__name__)
 
 ABILITIES = [
-    *("calls", f"format={FORMAT}", "hosted", "features"),
+    *("calls", f"format={FORMAT}", "features"),
     *(f"operator={name}" for name in OPERATORS),
     *training.ABILITIES,
 ]
@@ -38,6 +38,8 @@ class Worker:
         self._aggregator = Aggregator(invitation.aggregator, options.name)
         log.info("joined %s, with %s", invitation.aggregator.address, self.device_name)
         self._mirrors = Mirrors(invitation)
+        # Only the address in an invitation leads to the mirror of owners' copies.
+        self._abilities = ABILITIES + (["hosted"] if invitation.aggregator.certificate else [])
         self._trainer = training.Trainer()
         self._weights: Weights | None = None
         self._network: Network | None = None
@@ -45,7 +47,8 @@ class Worker:
 
     def serve(self) -> None:
         """After an error, call give_up()."""
-        description = {"can": ABILITIES, "system": name_of_system(), "device": self.device_name}
+        system = name_of_system()
+        description = {"can": self._abilities, "system": system, "device": self.device_name}
         while (offer := self._aggregator.next_offer(description))["state"] != "finished":
             if offer["state"] != "task":
                 continue
