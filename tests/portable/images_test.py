@@ -148,6 +148,37 @@ def check_manual_and_package(auto):
         check_wrong_inputs(module)
 
 
+def check_what_users_are_told(fitted):
+    """Each is what the graph leaves to its user, so the file itself must say it."""
+    right = as_input(photograph("ihc")[:60, :70])
+    for recipe, options, sentence in [
+        ({"page": 1}, "", "give page 1"),
+        ({"range": "100:3000"}, "--bits 8", "Stretch the 16-bit levels 100:3000"),
+        ({"crop": CROP, "micrometres_per_pixel": 0.5}, "", "yourself, and then scale"),
+    ]:
+        write_model(*changed(fitted, **recipe))
+        export(options)
+        assert sentence in session_of().get_modelmeta().custom_metadata_map["usage"]
+    scaled = session_of().run(None, {"image": right})[0]
+    write_model(*fitted)
+    export("--forget-sources")
+    assert np.array_equal(scaled, session_of().run(None, {"image": right})[0])
+
+    assert "no pretrained encoder" in check_package()[1]
+    run(f"fragtrain export {MODEL} --to safetensors --forget-sources -o forgetful.safetensors")
+    os.replace("forgetful.safetensors", MODEL)
+    assert "add --encoder-licence" in export(form="bioimageio -o model.zip")
+    assert "whose licence is MIT" in check_package("--encoder-licence MIT")[1]
+
+    write_model(*changed(fitted, channels=[3, 1]))
+    export()
+    try:
+        said = session_of().run(None, {"image": np.zeros((1, 60, 5, 70), np.float32)})
+    except Exception as error:  # ONNX Runtime's kinds have no common base
+        said = error
+    assert "with at least 4 channels" in str(said), said
+
+
 def check_refusals(fitted):
     os.remove("model.onnx")
     for model, options, message in [
@@ -156,6 +187,7 @@ def check_refusals(fitted):
         (changed(fitted, field="round"), "", "round field"),
         (changed(fitted, min_detail=3), "", "add --tile-map"),
         (changed(fitted, contrast="stretch"), "--tile-map", "depends on the whole image"),
+        (changed(with_views(TILES), resize=[70, 50]), "--tile-map", "resizing the whole image"),
         (changed(fitted, fit="whole", angles="0"), "--tile-map", "only whole images"),
         (with_views(TILES, group=""), "", "a group of images"),
         (changed(fitted, level=1), "--tile-map", "with --pixel-size"),
@@ -179,6 +211,7 @@ def main():
             write_model(*model)
             compare(name, folder, images[folder])
         check_manual_and_package(auto)
+        check_what_users_are_told(fitted)
         check_refusals(fitted)
 
 

@@ -25,7 +25,7 @@ import cv2
 import numpy as np
 from PIL import Image
 
-LIMIT = 0.005
+LIMIT, LIMIT_OF_OPENCV = 0.005, 0.001
 CLASSES = ["dark <b>", "gr\u00fcn", "2 phases", "d"]
 
 
@@ -61,7 +61,7 @@ def mapped(name, model, options="", bits=8):
     network.setInput(as_input(pixels))
     difference = np.abs(network.forward() - found).max()
     print(f"{name}: OpenCV {cv2.__version__} differs by {difference:.1e}", flush=True)
-    assert difference < LIMIT
+    assert difference < LIMIT_OF_OPENCV
     return found[0]
 
 
@@ -100,6 +100,8 @@ def check_hosts(model):
     edge = session.get_inputs()[0].shape[3]
     assert edge == network["inputWidth"] == metadata["inputWidth"] + 2 * network["padding"]["x1"]
     assert [one["name"] for one in metadata["outputChannels"]] == CLASSES
+    assert [one["color"] & 0xFFFFFF for one in metadata["outputChannels"]][:2] == [0xE69F00, 0x56B4E9]
+    assert said["op"]["colorTransforms"] == [{"combineType": "MEAN"}]
     assert metadata["inputResolution"]["pixelWidth"] == {"value": 0.25, "unit": "\u00b5m"}
     stated = session.get_modelmeta().custom_metadata_map
     keys = "pixel_size", "bits", "largest_edge", "margin"
@@ -128,6 +130,7 @@ def main():
         run("fragtrain fit gels.frag --input 36 --epochs 3 --count 90 --threads 1 -o fitted")
         check_tiles("fragments", read_model(f"fitted/{MODEL}"))
         check_tiles("views", with_views({"tile": 20, "most": 16}))
+        assert "one answer for each square" in export("--bits 8", form="qupath -o tiles.json")
         check_hosts(filters)
 
 

@@ -42,7 +42,8 @@ std::string what_it_reveals(const Portable& graph, const ExportOptions& options)
 // A card records where its first weights came from, but not their licence.
 std::string licence_of_encoder(const ModelCard& card, const ExportOptions& options) {
   const std::vector<std::string>& names = card.seen.published;
-  if (names.empty() || card.model == kFiltersAlone) {
+  const bool is_unknown = card.seen == decltype(card.seen)();  // as after --forget-sources
+  if (card.model == kFiltersAlone || (names.empty() && !is_unknown)) {
     return options.encoder_licence.empty()
                ? "The model names no pretrained encoder whose licence would apply."
                : "The licence of its encoder is " + options.encoder_licence + ".";
@@ -51,8 +52,10 @@ std::string licence_of_encoder(const ModelCard& card, const ExportOptions& optio
     return name.starts_with("facebook/dinov2-");
   };
   std::string licence = options.encoder_licence;
-  if (licence.empty() && std::ranges::all_of(names, is_dinov2)) licence = "Apache-2.0";
-  const std::string holds = "It contains weights from " + join(names, ", ");
+  if (licence.empty() && !is_unknown && std::ranges::all_of(names, is_dinov2))
+    licence = "Apache-2.0";
+  const std::string holds = is_unknown ? "It may contain weights of a pretrained encoder"
+                                       : "It contains weights from " + join(names, ", ");
   if (!licence.empty()) return holds + ", whose licence is " + licence + ".";
   if (options.form == kBioimageio)
     tell_warning("the package does not state the licence of its encoder; add " +

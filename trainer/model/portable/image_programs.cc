@@ -147,7 +147,7 @@ Term mark_by_verdict(const ModelCard& card, const Term& probabilities) {
 // Arrays carry neither their bit depth nor the order of their axes, so the usual mistakes would
 // give confident answers.
 Term checked_and_cropped(const Term& raw, const Recipe& recipe, const PortableInput& input) {
-  const auto [left, top, right, bottom] = recipe.crop;
+  const auto [left, top, right, bottom] = input.crop;
   const Term channels = raw.size(1), width = raw.size(3) - (left + right);
   const Term brightest = raw.then("max");
   const int white = (1 << input.bits) - 1;
@@ -156,8 +156,11 @@ Term checked_and_cropped(const Term& raw, const Recipe& recipe, const PortableIn
     height = raw.steps().checked(height, holds, message);
   };
   const bool picks = !recipe.picked.empty();
+  // More channels than rows or columns mean that the axes are in another order.
+  const Term plausible = most(least(raw.size(2), raw.size(3)), input.channels);
   require(both(equals(raw.size(0), 1),
-               picks ? input.channels - 1 < channels : equals((channels - 1) * (channels - 3), 0)),
+               picks ? both(input.channels - 1 < channels, channels < plausible + 1)
+                     : equals((channels - 1) * (channels - 3), 0)),
           "give one image as [1, channels, height, width], with " +
               (picks ? "at least " + std::to_string(input.channels) : "1 or 3") + " channels");
   require(both(0 < least(height, width), most(height, width) < kLongestEdge + 1),

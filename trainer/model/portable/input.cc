@@ -12,7 +12,8 @@ namespace {
 
 // A card does not record the depth of the training files, but only 16 bits have a range. A map
 // cannot check its levels, so its depth is never assumed.
-int bits_for(const Recipe& recipe, const PortableRequest& request, bool gives_map) {
+int bits_for(const ModelCard& card, const Recipe& recipe, const PortableRequest& request,
+             bool gives_map) {
   int bits = request.bits;
   if (bits == 0 && !request.sample.empty()) bits = page_of_sample(request, recipe).bits;
   if (bits == 8 && !recipe.range.empty())
@@ -23,11 +24,11 @@ int bits_for(const Recipe& recipe, const PortableRequest& request, bool gives_ma
     throw Error(Errc::usage, "a map needs the bit depth of the images that it will get; add " +
                                  spelled("--bits") + " 8 or " + spelled("--bits") + " 16");
   }
-  const std::string other = recipe.bits == 16 ? "8" : "16";
-  tell_note("the graph is for " + std::to_string(recipe.bits) + "-bit images; if yours have " +
+  const std::string other = card.bits == 16 ? "8" : "16";
+  tell_note("the graph is for " + std::to_string(card.bits) + "-bit images; if yours have " +
             other + " bits, add " + spelled("--bits") + " " + other +
             ", or its answers will be wrong");
-  return static_cast<int>(recipe.bits);
+  return card.bits;
 }
 
 double pixel_size_for(const ModelCard& card, const Recipe& recipe, double stated) {
@@ -68,13 +69,15 @@ std::string channels_of_input(const PortableInput& input, const ModelCard& card,
 PortableInput input_for(const ModelCard& card, const Recipe& recipe, const PortableRequest& request,
                         std::int64_t tile) {
   PortableInput input{.channels = card.channels,
-                      .bits = bits_for(recipe, request, tile > 0),
+                      .bits = bits_for(card, recipe, request, tile > 0),
                       .pixel_size = pixel_size_for(card, recipe, request.pixel_size)};
   input.tile = tile;
   if (card.levels && !card.levels->coloured) input.channels = 1;
   if (!request.sample.empty() && page_of_sample(request, recipe).channels == 3) input.channels = 3;
   if (!recipe.picked.empty()) input.channels = std::ranges::max(recipe.picked) + 1;
-  const auto [left, top, right, bottom] = recipe.crop;
+  // Margins count the pixels of a file, which a scaled image no longer has.
+  if (tile == 0 && recipe.micrometres_per_pixel == 0) input.crop = recipe.crop;
+  const auto [left, top, right, bottom] = input.crop;
   input.least = {left + right + 1, top + bottom + 1};
   return input;
 }
@@ -90,21 +93,30 @@ std::vector<std::string> usage_of(const PortableInput& input, const ModelCard& c
                           : "[1, channels, height, width], with edges of up to " +
                                 text(kLongestEdge) + " px."),
       channels_of_input(input, card, recipe),
-      "Do not adjust its contrast; 0 is black. Cut off a microscope's data bar" +
-          std::string(input.tile == 0 && recipe.crop != Crop() ? " if the crop does not." : "."),
+      (input.bits == 8 && !recipe.range.empty()
+           ? "Stretch the 16-bit levels " + range_text(recipe.range) + " to 0:255 first."
+           : "Do not adjust its contrast; 0 is black.") +
+          " Cut off a microscope's data bar" +
+          (input.crop != Crop() ? " if the crop does not." : "."),
       input.pixel_size > 0
           ? "The model expects pixels of " + pixel_size_text(input.pixel_size) +
                 "; the graph does not scale them."
           : "The pixel size of the training images is unknown; give images of their magnification" +
                 (recipe.level > 0 ? ", at level " + text(recipe.level) + "." : ".")};
+  if (recipe.page)
+    lines.push_back("Of a file with pages, give page " + text(*recipe.page) + ", counted from 0.");
   if (input.tile == 0) {
     if (const ViewPlan& plan = card.views; !plan.empty()) {
       lines.push_back("In training, the shorter edge had " + text(plan.least_edge) +
                       (plan.most_edge > plan.least_edge ? " to " + text(plan.most_edge) : "") +
                       " px.");
     }
-    if (recipe.crop != Crop())
-      lines.push_back("The graph crops the margins (" + crop_text(recipe.crop) + " px).");
+    const std::string margins = "the margins (" + crop_text(recipe.crop) + " px)";
+    if (input.crop != recipe.crop) {
+      lines.push_back("Cut off " + margins + " yourself, and then scale the image.");
+    } else if (input.crop != Crop()) {
+      lines.push_back("The graph crops " + margins + ".");
+    }
     lines.emplace_back(
         "The outputs are \"probabilities\", \"unfamiliar\" (above 1, do not trust the class) and "
         "\"check\" (1: check the class, 0: no need); the last two are -1 if the model lacks them.");

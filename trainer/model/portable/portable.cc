@@ -24,7 +24,7 @@ using Answering = std::function<std::vector<Term>(const Term& raw)>;
 
 constexpr std::array kOutputNames{"probabilities", "unfamiliar", "check"};
 // Rounding a level the other way moves a probability by about 0.001.
-constexpr double kLargestDifference = 0.02;
+constexpr double kLargestDifference = 0.005, kLargestDifferenceOfScore = 0.02;
 // Twice the widest blur. Tiles less both margins remain multiples of the coarsest octave.
 constexpr std::int64_t kMarginOfPixels = 64;
 
@@ -66,7 +66,7 @@ double require_agreement(const std::vector<at::Tensor>& found,
   for (std::size_t i = 0; i < expected.size(); ++i) {
     differences.push_back(
         found.at(i).sub(expected[i]).abs().div(expected[i].clamp_min(1)).max().item<double>());
-    if (differences[i] <= kLargestDifference) continue;
+    if (differences[i] <= (i == 0 ? kLargestDifference : kLargestDifferenceOfScore)) continue;
     throw Error(Errc::internal, std::string("the graph's output ") + kOutputNames.at(i) +
                                     " differs from the model's by " +
                                     format_fixed(differences[i], 3) +

@@ -32,6 +32,7 @@ struct PortableInput {
   // Of a graph that gives a map: its only height and width, and how much of each side of the map
   // lacks context. Both are 0 for a graph that classifies an image.
   std::int64_t tile = 0, margin = 0;
+  Crop crop{};            // the margins that the graph cuts off
   PixelSize least{1, 1};  // of an image, so that the crop leaves a pixel
 };
 

@@ -31,7 +31,7 @@ at::Tensor synthetic_levels(const PortableInput& input, const ModelCard& card,
   constexpr std::int64_t kLeastSynthetic = 128, kMostSynthetic = 2048;
   const std::int64_t edge = std::clamp<std::int64_t>(
       card.views.empty() ? card.fragment * 3 / 2 : card.views.least_edge, 48, kMostSynthetic);
-  const Crop& crop = recipe.crop;
+  const Crop& crop = input.crop;
   const std::int64_t height = input.tile > 0 ? input.tile : edge + crop.top + crop.bottom;
   const std::int64_t width = input.tile > 0 ? input.tile : edge * 4 / 3 + crop.left + crop.right;
   const auto gel = [&](std::uint32_t seed) {
@@ -54,10 +54,15 @@ at::Tensor synthetic_levels(const PortableInput& input, const ModelCard& card,
   return at::cat(channels).round();
 }
 
+std::uint32_t page_number(const ImageFile& file, const Recipe& recipe) {
+  return file.pages() > 1 ? static_cast<std::uint32_t>(recipe.page.value_or(0)) : 0;
+}
+
 at::Tensor levels_of_file(const PortableInput& input, const PortableRequest& request,
                           const Recipe& recipe) {
   const ImageFile file = ImageFile::from_path(request.sample);
-  const PageInfo page = file.info(0, recipe.picked);
+  const std::uint32_t number = page_number(file, recipe);
+  const PageInfo page = file.info(number, recipe.picked);
   const std::int64_t most = input.tile > 0 ? input.tile : kLongestEdge;
   const PageLevel& all = page.levels.front();
   const std::int64_t width = std::min(all.width, most), height = std::min(all.height, most);
@@ -65,12 +70,12 @@ at::Tensor levels_of_file(const PortableInput& input, const PortableRequest& req
   ReadOptions options{.bits = input.bits};
   if (recipe.picked.empty()) {
     options.gray = input.channels == 1;
-    return levels_in(file.read_region(0, options, middle)).expand({input.channels, -1, -1});
+    return levels_in(file.read_region(number, options, middle)).expand({input.channels, -1, -1});
   }
   std::vector<at::Tensor> channels;
   while (std::ssize(channels) < input.channels) {
     options.picked = {static_cast<std::uint8_t>(channels.size())};
-    channels.push_back(levels_in(file.read_region(0, options, middle)));
+    channels.push_back(levels_in(file.read_region(number, options, middle)));
   }
   return at::cat(channels);
 }
@@ -79,7 +84,8 @@ at::Tensor levels_of_file(const PortableInput& input, const PortableRequest& req
 
 PageInfo page_of_sample(const PortableRequest& request, const Recipe& recipe) {
   try {
-    return ImageFile::from_path(request.sample).info(0, recipe.picked);
+    const ImageFile file = ImageFile::from_path(request.sample);
+    return file.info(page_number(file, recipe), recipe.picked);
   } catch (const Error& error) {
     throw Error(error.code(), "the sample " + request.sample.string() + ": " + error.what());
   }
@@ -119,8 +125,8 @@ Picture picture_of_sample(const at::Tensor& levels, const PortableInput& input,
   recipe.micrometres_per_pixel = 0;
   recipe.level = 0;
   recipe.channel_files.clear();
+  recipe.crop = input.crop;
   if (input.tile > 0) {
-    recipe.crop = {};
     recipe.field = FieldOfView::all;
     recipe.min_detail = recipe.min_foreground = 0;
   }
