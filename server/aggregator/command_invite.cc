@@ -13,9 +13,9 @@
 #include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
 #include "libfrag/http/invitation.h"
+#include "server/access/token_file.h"
 #include "server/aggregator/sites/centre.h"
 #include "server/aggregator/state_directory.h"
-#include "server/aggregator/token_file.h"
 #include "server/aggregator/worker_wheel.h"
 
 namespace frag::aggregator {

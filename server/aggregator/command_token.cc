@@ -8,9 +8,9 @@
 
 #include "libfrag/base/error.h"
 #include "libfrag/base/events.h"
+#include "server/access/token_file.h"
 #include "server/aggregator/rights.h"
 #include "server/aggregator/state_directory.h"
-#include "server/aggregator/token_file.h"
 
 namespace frag::aggregator {
 namespace {

@@ -14,6 +14,8 @@
 #include "libfrag/base/stop.h"
 #include "libfrag/cli/program.h"
 #include "libfrag/http/server/server.h"
+#include "server/access/tls_front.h"
+#include "server/access/token_file.h"
 #include "server/aggregator/command_invite.h"
 #include "server/aggregator/command_replay.h"
 #include "server/aggregator/command_token.h"
@@ -21,8 +23,6 @@
 #include "server/aggregator/own_mirror.h"
 #include "server/aggregator/service.h"
 #include "server/aggregator/sites/centre.h"
-#include "server/aggregator/sites/tls_front.h"
-#include "server/aggregator/token_file.h"
 #include "server/listen.h"
 
 namespace frag::aggregator {

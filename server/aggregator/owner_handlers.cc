@@ -52,14 +52,14 @@ std::vector<std::int64_t> Service::jobs_on(const CopyName& copy) const {
 Response Service::owner_status(Request& request) {
   const std::string owner = invited_owner(request);
   return Response::json(coordinate([&](rounds::Coordinator& c) {
-    const std::int64_t pip = has_own_mirror_ ? c.able_workers(rounds::kRunsCalls) : 0;
+    const std::int64_t pip = c.able_workers({rounds::kRunsCalls, rounds::kReadsHosted});
     return Json{
         {"owner", owner},
         {"quota", options_.quota},
         {"used", bytes_of_owner(owner)},
         {"copies", hosted_.bytes_of(owner)},
-        {"workers", std::max<std::int64_t>(0, c.able_workers() - pip)},
-        {"pip_workers", c.able_workers(rounds::kRunsCalls)},
+        {"workers", c.able_workers() - pip},
+        {"pip_workers", has_own_mirror_ ? pip : c.able_workers({rounds::kRunsCalls})},
         {"renders", has_own_mirror_.load()},
         {"resting", std::ranges::count(c.grid_workers(), "resting", &rounds::GridWorker::state)}};
   }));

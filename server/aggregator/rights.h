@@ -6,7 +6,7 @@
 #include <optional>
 
 #include "libfrag/rounds/store.h"
-#include "server/aggregator/token_file.h"
+#include "server/access/token_file.h"
 
 namespace frag::aggregator {
 

@@ -28,7 +28,7 @@
 #include "libfrag/rounds/aggregate.h"
 #include "libfrag/rounds/coordinator.h"
 #include "libfrag/weights/safetensors.h"
-#include "server/aggregator/authorizer.h"
+#include "server/access/authorizer.h"
 #include "server/aggregator/disk_reserve.h"
 #include "server/aggregator/hosted_data.h"
 #include "server/aggregator/job_files.h"

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // The aggregator's token file.
-#include "server/aggregator/token_file.h"
+#include "server/access/token_file.h"
 #include "tests/fuzz/fuzz.h"
 
 FRAG_FUZZ(bytes) {

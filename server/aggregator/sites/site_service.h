@@ -13,7 +13,7 @@
 
 #include "libfrag/http/server/router.h"
 #include "libfrag/secure_aggregation/board.h"
-#include "server/aggregator/authorizer.h"
+#include "server/access/authorizer.h"
 #include "server/aggregator/upload_slots.h"
 #include "server/aggregator/vitals.h"
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "server/aggregator/authorizer.h"
+#include "server/access/authorizer.h"
 
 #include <sys/resource.h>
 #include <sys/stat.h>

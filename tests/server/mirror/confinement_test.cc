@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "server/mirror/confinement.h"
+#include "server/confinement.h"
 
 #include <sys/wait.h>
 #include <unistd.h>

@@ -6,7 +6,7 @@
 #include <catch2/catch.hpp>
 #include <future>
 
-#include "server/aggregator/token_file.h"
+#include "server/access/token_file.h"
 #include "tests/libfrag/secure_aggregation/scene.h"
 #include "tests/server/aggregator/test_service.h"
 #include "trainer/distributed/client/sites/asker.h"
@@ -24,8 +24,8 @@ constexpr std::size_t kAsked = 1000;
 class Centre {
  public:
   Centre() {
-    for (const char* site : {"a", "b", "c", "stranger"}) invite(site, aggregator::kSite);
-    invite(sums::kLead, aggregator::kSubmit);
+    for (const char* site : {"a", "b", "c", "stranger"}) invite(site, kSite);
+    invite(sums::kLead, kSubmit);
   }
 
   SitesLink link(const std::string& name) const {
@@ -54,7 +54,7 @@ class Centre {
   std::map<std::string, std::string> tokens;
 
  private:
-  void invite(const std::string& name, aggregator::Role role) {
+  void invite(const std::string& name, Role role) {
     tokens[name] = add_token(aggregator::token_file_in(service.state()), name, role);
   }
 };
@@ -108,7 +108,7 @@ TEST_CASE("an invitation opens only its own site's requests") {
   CHECK_THROWS_WITH(centre.link("a").send_part(sum.substr(sum.rfind('/') + 1), "short"),
                     Contains("8,008 bytes"));
 
-  aggregator::revoke_token(aggregator::token_file_in(centre.service.state()), "a");
+  revoke_token(aggregator::token_file_in(centre.service.state()), "a");
   CHECK_THROWS_WITH(centre.link("a").status(), Contains("revoked"));
 }
 

@@ -10,7 +10,7 @@
 #include "libfrag/base/child_process.h"
 #include "libfrag/base/file_lock.h"
 #include "libfrag/http/invitation.h"
-#include "server/aggregator/token_file.h"
+#include "server/access/token_file.h"
 #include "tests/libfrag/secure_aggregation/scene.h"
 #include "trainer/distributed/client/sites/attendant.h"
 
@@ -33,10 +33,10 @@ class FaultyRun {
     for (std::size_t i = 0; i < count; ++i) {
       const std::string site = "s" + std::to_string(i);
       terms.sites.push_back(site);
-      tokens_[site] = add_token(state_ / "tokens.json", site, aggregator::kSite);
+      tokens_[site] = add_token(state_ / "tokens.json", site, kSite);
       lost_in_[site] = random_.below(10) < 3 ? static_cast<Stage>(random_.below(4)) : Stage::done;
     }
-    tokens_[sums::kLead] = add_token(state_ / "tokens.json", sums::kLead, aggregator::kSubmit);
+    tokens_[sums::kLead] = add_token(state_ / "tokens.json", sums::kLead, kSubmit);
     terms.secure = true;
     terms.quorum = std::max(sums::kLeastSecureSites, terms.threshold());
     terms.wait_s = 0.1;

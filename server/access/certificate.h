@@ -5,7 +5,7 @@
 
 #include <string>
 
-namespace frag::aggregator {
+namespace frag {
 
 // Both in PEM.
 struct Certificate {
@@ -16,4 +16,4 @@ struct Certificate {
 // OpenSSL fails.
 Certificate make_certificate(const std::string& host);
 
-}  // namespace frag::aggregator
+}  // namespace frag

@@ -16,16 +16,17 @@
 
 #include "libfrag/base/json.h"
 
-namespace frag::aggregator {
+namespace frag {
 
-// What a token allows. Bit flags. All roles but kSite may read, and make up kAnyRole.
+// What a token allows. Bit flags. All roles but kSite and kMember may read, and make up kAnyRole.
 enum Role : unsigned {
   kWorker = 1,
   kEvaluate = 2,
   kSubmit = 4,
   kRead = 8,
   kSite = 16,
-  kOperate = 32
+  kOperate = 32,
+  kMember = 64  // of a laboratory's workbench; it allows nothing at an aggregator
 };
 using Roles = unsigned;
 inline constexpr Roles kAnyRole = kWorker | kEvaluate | kSubmit | kRead | kOperate;
@@ -64,4 +65,4 @@ void start_token_file(const std::filesystem::path& file);
 // Errc::not_found if no token has this name.
 void revoke_token(const std::filesystem::path& file, const std::string& name);
 
-}  // namespace frag::aggregator
+}  // namespace frag

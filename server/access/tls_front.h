@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// nginx in front of this aggregator, for TLS. It serves as the same user, or as `nobody` if that is
+// nginx in front of a server, for TLS. It serves as the same user, or as `nobody` if that is
 // root, and ends with this object or its thread.
 #pragma once
 
@@ -9,17 +9,18 @@
 #include <string>
 
 #include "libfrag/base/child_process.h"
-#include "server/aggregator/sites/centre.h"
+#include "server/access/public_address.h"
 
-namespace frag::aggregator {
+namespace frag {
 
 // Errc::not_found, with the way to install it.
 std::string find_nginx();
 
 // On 127.0.0.1.
 struct InnerPorts {
-  int aggregator = 0;
-  int mirror = 0;  // 0: there is none
+  int server = 0;
+  int mirror = 0;              // 0: there is none
+  bool is_for_people = false;  // a request without TLS is sent on to the address with it
 };
 
 class TlsFront {
@@ -37,4 +38,4 @@ class TlsFront {
   std::optional<ChildProcess> nginx_;
 };
 
-}  // namespace frag::aggregator
+}  // namespace frag

@@ -1,19 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "server/aggregator/authorizer.h"
+#include "server/access/authorizer.h"
 
 #include <sys/stat.h>
 
 #include <algorithm>
-#include <cstdio>
 #include <utility>
 
 #include "libfrag/base/digest.h"
 #include "libfrag/base/error.h"
+#include "libfrag/base/events.h"
 #include "libfrag/base/signature.h"
 #include "libfrag/base/text.h"
 #include "libfrag/http/bearer.h"
 
-namespace frag::aggregator {
+namespace frag {
 namespace {
 
 using http::HttpError;
@@ -84,7 +84,7 @@ void Authorizer::refresh() {
     trouble_.clear();
   } catch (const Error& error) {
     if (trouble_ != error.what())
-      std::fprintf(stderr, "fragagg: %s; the previous tokens stay valid\n", error.what());
+      tell_status(error.what() + std::string("; the previous tokens stay valid"));
     trouble_ = error.what();
   }
 }
@@ -182,4 +182,4 @@ std::string Authorizer::client_of(const Request& request) {
   return behind(request) ? sha256_hex(request.bearer_token()) : request.remote;
 }
 
-}  // namespace frag::aggregator
+}  // namespace frag

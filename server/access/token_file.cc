@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "server/aggregator/token_file.h"
+#include "server/access/token_file.h"
 
 #include <sys/stat.h>
 #include <unistd.h>
@@ -17,18 +17,19 @@
 #include "libfrag/base/file_lock.h"
 #include "libfrag/base/text.h"
 
-namespace frag::aggregator {
+namespace frag {
 namespace {
 
 constexpr std::uint64_t kMostTokenBytes = std::uint64_t{1} << 22;
 constexpr std::size_t kMostNameLetters = 64;
 constexpr std::size_t kTokenBytes = 24;
-constexpr std::array<std::pair<const char*, Role>, 6> kRoleWords{{{"worker", kWorker},
+constexpr std::array<std::pair<const char*, Role>, 7> kRoleWords{{{"worker", kWorker},
                                                                   {"evaluate", kEvaluate},
                                                                   {"submit", kSubmit},
                                                                   {"read", kRead},
                                                                   {"site", kSite},
-                                                                  {"operate", kOperate}}};
+                                                                  {"operate", kOperate},
+                                                                  {"member", kMember}}};
 
 std::string role_words() {
   std::vector<std::string> words;
@@ -211,4 +212,4 @@ void revoke_token(const std::filesystem::path& file, const std::string& name) {
   write_tokens(file, tokens);
 }
 
-}  // namespace frag::aggregator
+}  // namespace frag

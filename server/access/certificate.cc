@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "server/aggregator/sites/certificate.h"
+#include "server/access/certificate.h"
 
 #include <arpa/inet.h>
 #include <openssl/evp.h>
@@ -11,7 +11,7 @@
 #include "libfrag/base/digest.h"
 #include "libfrag/base/error.h"
 
-namespace frag::aggregator {
+namespace frag {
 namespace {
 
 void require_openssl(bool worked) {
@@ -69,4 +69,4 @@ Certificate make_certificate(const std::string& host) {
           })};
 }
 
-}  // namespace frag::aggregator
+}  // namespace frag

@@ -22,9 +22,9 @@
 #include <vector>
 
 #include "libfrag/http/message.h"
-#include "server/aggregator/token_file.h"
+#include "server/access/token_file.h"
 
-namespace frag::aggregator {
+namespace frag {
 
 // HttpError 401 for a session that is unknown or has ended.
 http::HttpError no_session();
@@ -96,4 +96,4 @@ class Authorizer {
   std::vector<std::string> digests_;  // of tokens_, in the same order
 };
 
-}  // namespace frag::aggregator
+}  // namespace frag

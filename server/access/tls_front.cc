@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "server/aggregator/sites/tls_front.h"
+#include "server/access/tls_front.h"
 
 #include <grp.h>
 #include <pwd.h>
@@ -14,12 +14,12 @@
 #include "libfrag/base/text.h"
 #include "libfrag/http/server/server.h"
 
-namespace frag::aggregator {
+namespace frag {
 namespace {
 
 // Paths are relative to its folder. server/aggregator/nginx.conf explains the settings of the
 // proxy. It must not buffer in files, since the user `nobody` cannot enter that folder.
-constexpr const char* kNginxStart = R"(# Written by fragagg centre at each start.
+constexpr const char* kNginxStart = R"(# Written at each start.
 daemon off;
 pid nginx.pid;
 error_log stderr notice;
@@ -46,7 +46,6 @@ http {
     proxy_buffers 4 256k;
     client_body_buffer_size 256k;
     proxy_read_timeout 120s;
-    error_page 497 = @plain;
     location @plain {
       default_type application/problem+json;
       return 400 '{"status": 400, "detail": "this port needs https; give --invitation FILE"}';
@@ -62,7 +61,7 @@ std::string nginx_user() {
     return std::string("user ") + user->pw_name + " " + its_group->gr_name + ";\n";
   throw Error(Errc::usage,
               "nginx must not serve as root, and the user \"nobody\" or its group does not exist; "
-              "create them, or run fragagg centre as an ordinary user");
+              "create them, or run this as an ordinary user");
 }
 
 // Without -e, which 1.18 lacks, nginx may first complain about its built-in log. That is harmless.
@@ -89,8 +88,10 @@ std::string nginx_settings(const PublicAddress& address, InnerPorts inner) {
     return "    location " + paths + " { proxy_pass http://127.0.0.1:" + std::to_string(to) +
            "; }\n";
   };
+  text += inner.is_for_people ? "    error_page 497 =302 https://" + address.text() + "/;\n"
+                              : "    error_page 497 = @plain;\n";
   if (inner.mirror != 0) text += pass("= /v1/batches", inner.mirror);
-  return text + pass("/", inner.aggregator) + "  }\n}\n" + nginx_user();
+  return text + pass("/", inner.server) + "  }\n}\n" + nginx_user();
 }
 
 }  // namespace
@@ -101,7 +102,7 @@ std::string find_nginx() {
     if (file.is_absolute() && ::access(file.c_str(), X_OK) == 0) return file;
   }
   throw Error(Errc::not_found,
-              "nginx is not installed, and fragagg needs it for TLS; install the Debian package "
+              "nginx is not installed, and TLS needs it; install the Debian package "
               "nginx-light, or nginx from conda-forge");
 }
 
@@ -140,4 +141,4 @@ void TlsFront::require_running() {
   throw Error(Errc::unavailable, text + (said.empty() ? "" : ". It says: " + said));
 }
 
-}  // namespace frag::aggregator
+}  // namespace frag
