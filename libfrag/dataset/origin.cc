@@ -22,7 +22,7 @@ constexpr std::size_t kPixelKeyDigits = 12;
 bool is_of_fragments(const RecipeKey& key) {
   const std::string_view name = key.name;
   return name != "labels" && name != "group" && name != "split" && name != "seed" &&
-         name != "exclude" && name != "links";
+         name != "exclude" && name != "links" && name != "pixel_size";
 }
 
 std::optional<std::uint64_t> parse_key(std::string_view digits) {
@@ -62,6 +62,7 @@ Recipe recipe_of_fragments(Recipe recipe) {
   recipe.seed = plain.seed;
   recipe.exclude = plain.exclude;
   recipe.links = plain.links;
+  recipe.pixel_size = plain.pixel_size;  // new images may have another
   recipe.about = plain.about;
   return recipe;
 }

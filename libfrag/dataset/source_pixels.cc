@@ -153,7 +153,7 @@ void lay_out_source(const ImageFile& file, const Recipe& recipe, Source& row, St
     if (scale <= 0)
       throw Error(Errc::bad_input,
                   "the file has no pixel size, which micrometres_per_pixel in the recipe needs; "
-                  "add it as column mpp of a label table");
+                  "give it with --pixel-size, or as column mpp of a label table");
     const double own = scale * level.downsample;
     row.width = scaled(box.width, own, recipe.micrometres_per_pixel);
     row.height = scaled(box.height, own, recipe.micrometres_per_pixel);

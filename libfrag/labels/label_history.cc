@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "libfrag/labels/label_history.h"
 
+#include <algorithm>
+
 #include "libfrag/base/error.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
@@ -9,10 +11,10 @@
 namespace frag {
 
 void check_how(const std::string& how, const std::string& what) {
-  if (how.empty() || how == kChosenImage || how == kAcceptedProposal || how == kRandomSample)
-    return;
-  throw Error(Errc::bad_input,
-              what + ": " + is_none_of(how, {kChosenImage, kAcceptedProposal, kRandomSample}));
+  const std::vector<std::string> known{kChosenImage, kAcceptedProposal, kRandomSample,
+                                       kReviewedPrediction};
+  if (how.empty() || std::ranges::count(known, how) > 0) return;
+  throw Error(Errc::bad_input, what + ": " + is_none_of(how, known));
 }
 
 LabelHistory read_label_history(const std::filesystem::path& file) {

@@ -16,6 +16,8 @@ namespace frag {
 inline constexpr const char* kChosenImage = "chosen";  // by a model, or by a person's eye
 inline constexpr const char* kAcceptedProposal = "accepted";
 inline constexpr const char* kRandomSample = "sample";  // labelled without seeing a proposal
+// A prediction that a person has confirmed or corrected. It is learned, but never tested.
+inline constexpr const char* kReviewedPrediction = "reviewed";
 
 struct PastLabel {
   std::string class_name;  // empty: the image is left out
@@ -29,8 +31,9 @@ struct PastLabel {
 using LabelHistory = std::map<std::string, PastLabel, std::less<>>;
 
 // The columns that say how labels came about, and nothing about the images.
-inline constexpr std::array kHistoryColumns{"first",  "how",     "skip",  "content", "proposed",
-                                            "margin", "cluster", "map_x", "map_y",   "was"};
+inline constexpr std::array kHistoryColumns{"first",    "how",    "skip",       "content",
+                                            "proposed", "margin", "cluster",    "map_x",
+                                            "map_y",    "was",    "labelled_by"};
 
 // From the columns path and class, and any `first`, `how` and `skip`. A row without a class counts
 // only if it has `first` or `skip`, and one without a path never does.

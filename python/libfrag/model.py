@@ -244,7 +244,7 @@ class Model:
             probabilities=np.array(one["probabilities"]),
             unfamiliar=np.nan if one["unfamiliar"] is None else one["unfamiliar"],
             check=one["check"],
-            fractions=np.array(one["shares"]) if one["shares"] else None,
+            fractions=np.array(one["shares"], float) if one["shares"] else None,
             features=np.frombuffer(features, np.float32) if features else None,
             map=np.frombuffer(labels, np.int32).reshape(size) if labels else None,
             probability_map=np.frombuffer(planes, np.float32).reshape(*size, -1)

@@ -73,6 +73,8 @@ void ImagePrediction::check_options() const {
   const auto refuse_if = [](bool is_wrong, const std::string& why) {
     if (is_wrong) throw Error(Errc::usage, why);
   };
+  refuse_if(!given.leave_out.empty(),
+            spelled("--leave-out") + " is for classifiers of pixels; " + name + " is none");
   refuse_if(!given.groups_table.empty() || !given.points_table.empty(),
             spelled("--by-group") + " and " + spelled("--points") +
                 " are for classifiers of `fragtrain auto --per pixel`; " + name + " is none");

@@ -32,7 +32,8 @@ class PixelPrediction final : public PredictRun {
       : PredictRun(classifier.card, input, options, true),
         name_(name),
         classifier_(classifier),
-        group_rule_(input.places, options.group, !options.group.empty()) {
+        group_rule_(input.places, options.group, !options.group.empty()),
+        counted_(classifier.card.classes, options.leave_out) {
     if (options.fragments_table.empty() && options.angles == "0" && options.views == 1 &&
         options.invitation.empty() && options.outline_form != "tiles")
       return;
@@ -49,7 +50,7 @@ class PixelPrediction final : public PredictRun {
   std::string begin() override {
     const PredictOptions& given = options();
     if (!given.points_table.empty())
-      points_.emplace(given.points_table, classifier_, given.points, given.seed);
+      points_.emplace(given.points_table, classifier_, given.points, given.seed, given.leave_out);
     if (!given.groups_table.empty()) by_group_.emplace(given.groups_table);
     return with_cell(ClassAreas::header({"image", "group"}, classes()), "unfamiliar");
   }
@@ -66,7 +67,7 @@ class PixelPrediction final : public PredictRun {
     if (points_ && all_.images() > 0) write_points(*points_);
     std::vector<std::string> shares;
     for (const double share : all_.shares())
-      shares.push_back(classes()[shares.size()] + " " + format_fixed(100 * share, 1) + " %");
+      shares.push_back(classes()[shares.size()] + " " + share_text(share));
     result().summary = count_of(all_.images(), "image") + ": " + join(shares, ", ");
     warn_of_unfamiliar("shares", "image");
     return {{"groups", std::move(groups)}, {"unfamiliar_batch", result().unfamiliar_batch}};
@@ -117,14 +118,14 @@ class PixelPrediction final : public PredictRun {
 
   void record(const Picture& picture, const std::string& group, const PixelMap& map) {
     PictureFiles::Written written;
-    if (files() != nullptr) written = files()->write(picture, map, classifier_);
+    if (files() != nullptr) written = files()->write(picture, map, classifier_, counted_);
     remark_on(picture, written);
     if (points_) points_->add(picture, map);
     const double size = picture.footprint.value_or(Footprint()).micrometres_per_pixel;
-    ClassAreas own;
+    ClassAreas own(counted_);
     own.add(map.pixels, size);
     all_.add(map.pixels, size);
-    if (!group.empty()) groups_[group].add(map.pixels, size);
+    if (!group.empty()) groups_.try_emplace(group, counted_).first->second.add(map.pixels, size);
     Prediction made = prediction_of(picture, map);
     made.group = group;
     made.shares = own.shares();
@@ -202,7 +203,7 @@ class PixelPrediction final : public PredictRun {
     }
     const bool lacks_class =
         std::ranges::count(verdict.warnings, "partial", &VerdictWarning::kind) > 0;
-    if (lacks_class || (verdict.images > 0 && verdict.complete == 0)) {
+    if (counted_.has_all() && (lacks_class || (verdict.images > 0 && verdict.complete == 0))) {
       tell_remark(
           {"its labels covered only a part of the images, but these shares are fractions of "
            "the whole image: all that is not one of " +
@@ -216,7 +217,7 @@ class PixelPrediction final : public PredictRun {
     const std::string table = options().points_table.string();
     constexpr double kNoticeable = 0.001;
     if (!std::ranges::equal(all_.shares(), all_.shares_of_pixels(),
-                            [](double a, double b) { return std::abs(a - b) < kNoticeable; })) {
+                            [](double a, double b) { return !(std::abs(a - b) >= kNoticeable); })) {
       tell_remark(
           {"the images differ in pixel size, and the count gives shares of their "
            "pixels; for shares of area, count each magnification by itself",
@@ -230,9 +231,10 @@ class PixelPrediction final : public PredictRun {
   const std::string& name_;
   PixelClassifier& classifier_;
   const PictureGroups group_rule_;
+  const CountedClasses counted_;
   std::optional<PointDraw> points_;
   std::optional<AtomicFile> by_group_;
-  ClassAreas all_;
+  ClassAreas all_{counted_};
   std::map<std::string, ClassAreas> groups_;
 };
 

@@ -80,7 +80,8 @@ AutoRequest auto_request(const TrainOptions& options) {
       .has_time = options.minutes || !options.invitation.empty(),
       .invitation = options.invitation,
       .history = options.history,
-      .per_image = options.per == "image"};
+      .per_image = options.per == "image",
+      .title = options.title};
   request.minutes = options.minutes.value_or(request.minutes);
   request.encoder = {.from = options.from,
                      .model = options.model,

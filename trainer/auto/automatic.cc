@@ -203,7 +203,7 @@ class AutoRun {
   }
 
   Report report_of(const ModelCard& card) const {
-    return {.title = request_.model.string(),
+    return {.title = request_.title.empty() ? request_.model.string() : request_.title,
             .card = card,
             .record = {.choices = to_json(choices_in(told_)), .day = day_of(std::time(nullptr))},
             .warnings = remarks()};

@@ -31,6 +31,7 @@ struct AutoRequest {
   std::filesystem::path invitation = {};  // to the grid that computes; empty: none
   std::filesystem::path history = {};     // of the labels; empty: it is unknown
   bool per_image = false;                 // the user has asked for that
+  std::string title = {};                 // of the report; empty: `model`
 };
 
 struct MadeClassifier {

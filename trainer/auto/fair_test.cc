@@ -140,14 +140,26 @@ void FairTest::add_first_labels(FairVerdict& judged, double share) const {
 
 FairVerdict FairTest::judge(const Trial& all, ItemRows rows) const {
   const double share = static_cast<double>(rows.size()) / static_cast<double>(all.truth.size());
+  const auto is_reviewed = [&](std::uint32_t row) {
+    return past_of(all.sources[row]).how == kReviewedPrediction;
+  };
+  const bool has_others = !std::ranges::all_of(rows, is_reviewed);
+  if (has_others) std::erase_if(rows, is_reviewed);
   FairVerdict judged = judge_sample(all, std::move(rows));
   if (history_.empty()) return judged;
+  if (!has_others) {
+    judged.verdict.warnings.push_back(
+        {"chosen",
+         "This is no fair test: all tested labels were given after seeing a prediction. Label "
+         "further images without seeing one."});
+  }
   add_first_labels(judged, share);
   LabelOrigins origins = judged.verdict.label_origins.value_or(LabelOrigins());
   origins.all = all.sources.size();
   for (const std::uint32_t source : all.sources)
     origins.accepted += past_of(source).how == kAcceptedProposal ? 1 : 0;
-  if (judged.verdict.on_random_sample || origins.accepted > 0)
+  if (has_others) origins.reviewed = rows_where(all_rows(all.sources.size()), is_reviewed).size();
+  if (judged.verdict.on_random_sample || origins.accepted + origins.reviewed > 0)
     judged.verdict.label_origins = origins;
   return judged;
 }

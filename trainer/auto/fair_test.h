@@ -37,6 +37,7 @@ class FairTest {
 
   // Judges those rows of `all`. If some images were chosen, it judges only the random sample, or
   // else warns. A class that the sample lacks is tested on all its labels but accepted proposals.
+  // Reviewed predictions are tested only if there is nothing else, with a warning.
   FairVerdict judge(const Trial& all, ItemRows rows) const;
 
  private:

@@ -119,6 +119,9 @@ void add_auto(cli::Command& program) {
                "Use no encoder, and train the model fast from random weights; for pixels, use "
                "filters alone");
   command.flag("--frozen", options.frozen, "Never tune the encoder; all time goes to its views");
+  command.option("--title", options.title, "Title of the report")
+      .value_name("TEXT")
+      .default_text("the model's folder");
   command.flag("--force", options.force, "Replace the classifier in the folder");
   command.flag("--skip-bad", arguments->skip_bad, "Exit with 0 although images were left out");
   command.flag("--verbose", arguments->verbose,

@@ -33,11 +33,14 @@ void add_labels(cli::Command& command, RecipeKeys& keys) {
         {"values", "The classes of these masks, as in matrix=0,pore=255"},
         {"rest", "The class of all that these outlines or values leave over"},
         {"blank", "Leave out masks and slices that have only this value, such as 0, or none"},
-        {"group", "Regular expression whose capture in an image's path names its group"}}) {
+        {"group", "Regular expression whose capture in an image's path names its group"},
+        {"pixel-size", "Pixel size of these images in micrometres, whatever they state"}}) {
     command
         .on(
             std::string("--") + key,
-            [&keys, name = key](const std::string& text) { keys.emplace_back(name, text); }, help)
+            [&keys, name = key == std::string_view("pixel-size") ? "pixel_size" : key](
+                const std::string& text) { keys.emplace_back(name, text); },
+            help)
         .value_name("TEXT");
   }
 }

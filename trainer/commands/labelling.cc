@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // `fragtrain sort` and `fragtrain paint`, which answer once or stay for more questions.
+#include <algorithm>
 #include <cstdio>
 #include <memory>
 
+#include "libfrag/base/digest.h"
 #include "libfrag/base/events.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
@@ -21,7 +23,7 @@ namespace {
 struct LabellingArguments {
   LabellingRequest request;
   std::string labels;
-  std::string shown;
+  std::string shown, place;
   double minutes = 10;
   bool serves = false;
   bool json = false;
@@ -43,6 +45,26 @@ void serve_lines(const std::function<Json(const std::string&)>& answer) {
   }
 }
 
+// A person may have typed classes into the table of the last run. `mark` has its digest.
+void keep_typed_classes(const std::filesystem::path& table, const std::filesystem::path& mark,
+                        const LabelHistory& given) {
+  if (!exists(table) || (exists(mark) && read_file(mark) == xxh3_128_hex(read_file(table)))) return;
+  const auto is_given = [&](const auto& row) {
+    const auto found = given.find(row.first);
+    return found != given.end() && found->second.class_name == row.second.class_name;
+  };
+  try {
+    if (std::ranges::all_of(read_label_history(table), is_given)) return;
+  } catch (const Error&) {  // it may hold a person's work all the same
+  }
+  std::filesystem::path kept;
+  for (int number = 1; kept.empty() || exists(kept); ++number)
+    kept = table.parent_path() / ("typed-" + std::to_string(number) + ".csv");
+  rename_durable(table, kept);
+  tell_warning(table.string() + " had classes that --labels lacks, so it is kept as " +
+               kept.string() + "; to use them, give that as --labels");
+}
+
 void run_sort(const LabellingArguments& arguments) {
   const auto history = [&] {
     return arguments.labels.empty() ? LabelHistory() : read_label_history(arguments.labels);
@@ -52,7 +74,11 @@ void run_sort(const LabellingArguments& arguments) {
   const std::filesystem::path table = arguments.request.folder / "proposals.csv";
   const auto sorted = [&](const LabelHistory& labels) {
     Sorting sorting = sorter.sort(labels);
-    write_file_atomic(table, sorting_csv(sorting, sorter.layout()));
+    const std::filesystem::path mark = arguments.request.folder / ".proposals.digest";
+    keep_typed_classes(table, mark, labels);
+    const std::string text = sorting_csv(sorting, sorter.layout());
+    write_file_atomic(table, text);
+    write_file_atomic(mark, xxh3_128_hex(text));
     return sorting;
   };
   const auto as_json = [&](const std::string& /*line*/) {
@@ -72,6 +98,15 @@ void run_sort(const LabellingArguments& arguments) {
   std::printf("%stable    %s\n", format_sorting(sorting, sorter.layout()).c_str(), table.c_str());
 }
 
+// "X,Y", or nothing.
+std::optional<Point> place_in(const std::string& text) {
+  if (text.empty()) return std::nullopt;
+  const std::vector<std::string> parts = split_text(text, ',');
+  const auto x = parse_number(parts.front()), y = parse_number(parts.back());
+  if (parts.size() == 2 && x && y) return Point{*x, *y};
+  throw Error(Errc::usage, in_quotes(text) + " is no place; give X,Y in pixels, as in 4000,2500");
+}
+
 void run_paint(const LabellingArguments& arguments) {
   if (arguments.shown.empty() != arguments.serves)
     throw Error(Errc::usage, "name an image with --show, or give --serve");
@@ -82,14 +117,18 @@ void run_paint(const LabellingArguments& arguments) {
   request.encoder.depths = "none";
   Painter painter(request, arguments.labels);
   const std::filesystem::path file = request.folder / "preview.png";
-  const auto answer = [&](const std::string& name) {
-    const Preview preview = painter.preview(name);
+  const auto answer = [&](const std::string& line) {
+    const std::size_t tab = std::min(line.rfind('\t'), line.size());
+    const std::string name = line.substr(0, tab);
+    const Preview preview =
+        painter.preview(name, place_in(tab < line.size() ? line.substr(tab + 1) : arguments.place));
     const bool has_classes = !preview.values.empty();
     has_classes ? write_file_atomic(file, encode_png(preview.values))
                 : void(std::filesystem::remove(file));
     return Json{{"image", name},
                 {"preview", has_classes ? Json(file.string()) : Json()},
-                {"box", preview.box}};
+                {"box", preview.box},
+                {"used", preview.used}};
   };
   if (arguments.serves) return serve_lines(answer);
   const Json json = answer(arguments.shown);
@@ -150,6 +189,11 @@ void add_paint(cli::Command& program) {
       .required();
   command.option("--show", arguments->shown, "Image whose classes go to preview.png")
       .value_name("NAME");
+  command
+      .option("--at", arguments->place,
+              "Of an image with over 16 megapixels, show the part around this pixel")
+      .value_name("X,Y")
+      .default_text("its middle");
   command.flag("--from-scratch", arguments->request.from_scratch,
                "Use no encoder, but filters alone");
   command.main_options({"--output", "--labels", "--show", "--from-scratch", "--serve"});

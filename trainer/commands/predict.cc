@@ -104,6 +104,12 @@ void add_predict_options(cli::Command& command, PredictOptions& options) {
       .range(1, 10000)
       .needs(points);
   command.option("--seed", options.seed, "Seed of these points").needs(points);
+  command
+      .option("--leave-out", options.leave_out,
+              "For a classifier of pixels: class that does not count in the shares, such as glass; "
+              "may be repeated")
+      .value_name("CLASS")
+      .one_value_each();
   command.flag("--as-cut", options.as_cut,
                "Classify the fragments of datasets as they are, even if training cut differently");
   add_views(command, options.views);

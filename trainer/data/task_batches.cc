@@ -130,13 +130,18 @@ class FeatureBatches : public TaskBatches {
   FeatureBatches(const Json& entries, InputShape shape, BatchSource source)
       : source_(std::move(source)), shape_(shape) {
     if (!entries.is_array() || entries.empty()) refuse_entry();
+    const auto add = [this](const Row& row) {
+      if (rows_.size() < kMostFragmentsOfRenderedTask) return rows_.push_back(row);
+      throw Error(Errc::bad_input, "the part has more fragments than a mirror renders, which is " +
+                                       format_count(kMostFragmentsOfRenderedTask));
+    };
     for (const Json& entry : entries) {
       if (is_of_fragments(entry)) {
-        for (const FragmentId id : fragments_in(entry, source_.catalog)) rows_.push_back({id, {}});
+        for (const FragmentId id : fragments_in(entry, source_.catalog)) add({id, {}});
         continue;
       }
       for (const std::uint64_t tile : views_.emplace_back(views_in(entry, source_.catalog)).tiles)
-        rows_.push_back({tile, views_.size() - 1});
+        add({tile, views_.size() - 1});
     }
   }
 

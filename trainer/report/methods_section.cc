@@ -233,10 +233,17 @@ class Methods {
             "; the other " + format_count(origins->all - std::min(origins->all, verdict.items)) +
             " labelled images were left out of the test.");
       }
-      sentences_.push_back("Of the " + count_of(origins->all, "label") + ", " +
-                           format_count(origins->accepted) +
-                           " were proposals of a model that a person had accepted" +
-                           (verdict.on_random_sample ? "; none of those was tested." : "."));
+      const std::string of_all = "Of the " + count_of(origins->all, "label") + ", ";
+      if (verdict.on_random_sample || origins->accepted > 0) {
+        sentences_.push_back(of_all + format_count(origins->accepted) +
+                             " were proposals of a model that a person had accepted" +
+                             (verdict.on_random_sample ? "; none of those was tested." : "."));
+      }
+      if (origins->reviewed > 0) {
+        sentences_.push_back(of_all + format_count(origins->reviewed) +
+                             " were predictions that a person had confirmed or corrected; these "
+                             "were used for training, but not for the test.");
+      }
     }
     if (const std::optional<FirstLabels>& first = verdict.first_labels) {
       sentences_.push_back("After a model had been seen, labels were changed for " +

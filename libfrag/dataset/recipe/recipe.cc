@@ -69,6 +69,10 @@ void check_pixels(const Recipe& recipe) {
     out_of_range("micrometres_per_pixel", format_fixed(recipe.micrometres_per_pixel, 3),
                  "it must be above 0, or 0 to leave sources unscaled");
   }
+  if (!(recipe.pixel_size >= 0 && recipe.pixel_size <= 1e6)) {
+    out_of_range("pixel_size", format_fixed(recipe.pixel_size, 3),
+                 "it must be above 0, or 0 to take what each file states");
+  }
   if (recipe.resize) {
     check_range("resize", recipe.resize->width, 1, kMaxTile);
     check_range("resize", recipe.resize->height, 1, kMaxTile);

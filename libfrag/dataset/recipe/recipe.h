@@ -93,6 +93,7 @@ struct Recipe {
   std::optional<std::int64_t> page;
   std::int64_t level = 0;  // of a pyramid; 0 is full resolution
   Crop crop;
+  double pixel_size = 0;             // of the files in micrometres; 0: as each states it
   double micrometres_per_pixel = 0;  // resolution to scale sources to; 0: unscaled
   std::optional<PixelSize> resize;   // only with fit `whole`
   Channels channels = Channels::keep;

@@ -416,6 +416,10 @@ constexpr RecipeKey kKeys[] = {
         "exclude", "Regular expression for the paths of files that are no sources, as in _mask"),
     optional_key<&Recipe::links>(
         "links", "Links to folders to follow: top (directly in the image folder) or all"),
+    optional_key<&Recipe::pixel_size>(
+        "pixel_size",
+        "Pixel size of the files in micrometres, whatever they state; a table's column mpp "
+        "overrules it (0: as each file states it)"),
 };
 
 const RecipeKey& key_named(const std::string& name) {

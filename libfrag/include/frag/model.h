@@ -103,6 +103,8 @@ struct PredictOptions {
   std::uint64_t seed = 1;  // of the points
   // Gets each line of the table as soon as it is known, beginning with the header.
   std::function<void(const std::string& line)> on_line{};
+  // For a classifier of pixels: classes such as glass, whose area does not count in the shares.
+  std::vector<std::string> leave_out{};
 };
 
 // A larger image gets no map in memory, but a warning. A map of probabilities may have four times
@@ -149,7 +151,7 @@ struct Predictions {
 using RecipeKeys = std::vector<std::pair<std::string, std::string>>;
 
 struct EvaluateOptions {
-  RecipeKeys labels{};  // for a folder of images: labels, columns, values, rest and group
+  RecipeKeys labels{};  // for a folder: labels, columns, values, rest, group and pixel_size
   std::string split = "test";
   std::optional<std::uint64_t> count{};  // of fragments; absent: up to 3,000
   bool balanced = true;                  // else every fragment is equally likely
@@ -262,6 +264,7 @@ struct TrainOptions {
 
   // The command that a user typed, if any. A refusal prints it with the options that would help.
   std::string command{};
+  std::string title{};  // of the report; empty: `output`
 };
 
 struct TrainedModel {

@@ -212,6 +212,9 @@ SourceScan scan_for_recipe(const fs::path& images, const Recipe& recipe, Decoder
   SourceScan scan = scan_sources(images, recipe.labels,
                                  {decoder, !recipe.group.empty(), other_columns, not_groups,
                                   recipe.exclude, recipe.links == FolderLinks::all});
+  for (LabelledFile& entry : scan.files) {
+    if (entry.micrometres_per_pixel == 0) entry.micrometres_per_pixel = recipe.pixel_size;
+  }
   if (recipe.channel_files.empty()) return scan;
   return FieldJoiner(images, std::move(scan)).run(recipe.channel_files);
 }

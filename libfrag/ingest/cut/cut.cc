@@ -405,10 +405,14 @@ class Cutter {
                                          ": all of its images were withdrawn from " +
                                          options_.dataset.string());
       const std::string small = note_on_small_images(result_.skipped);
-      throw Error(Errc::bad_input,
-                  options_.images.string() + ": none of its " + std::to_string(jobs_.size()) +
-                      " images can be used; the first is " + result_.skipped.front().name + ": " +
-                      result_.skipped.front().reason + (small.empty() ? "" : "; ") + small);
+      // Files without a label come first among the skipped ones, but are not among the jobs.
+      const auto unlabelled = static_cast<std::size_t>(std::ranges::count_if(
+          scan_.left_out, [](const LeftOut& one) { return one.reason != LeftOutFor::unlisted; }));
+      const SkippedImage& first = result_.skipped[unlabelled % result_.skipped.size()];
+      throw Error(Errc::bad_input, options_.images.string() + ": none of its " +
+                                       std::to_string(jobs_.size()) +
+                                       " images can be used; the first is " + first.name + ": " +
+                                       first.reason + (small.empty() ? "" : "; ") + small);
     }
     if (old != nullptr) place_added();
     Tables tables;

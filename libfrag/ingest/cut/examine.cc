@@ -187,9 +187,12 @@ class FileExaminer {
     const PageInfo page = file_->info(row.page, row.picked);
     const bool is_v3 = file_->decoder() >= Decoder::v3;
     if (scales_disagree(entry.micrometres_per_pixel, page.micrometres_per_pixel)) {
-      remark_on_source(is_v3 ? Remark::overruled : Remark::overruling,
-                       "the table has " + scale_text(entry.micrometres_per_pixel) + ", the file " +
-                           scale_text(page.micrometres_per_pixel));
+      remark_on_source(
+          is_v3 ? Remark::overruled : Remark::overruling,
+          (entry.micrometres_per_pixel == settings_.recipe.pixel_size ? "the recipe has "
+                                                                      : "the table has ") +
+              scale_text(entry.micrometres_per_pixel) + ", the file " +
+              scale_text(page.micrometres_per_pixel));
     }
     if (page.data_bar < 0 && !entry.box && settings_.recipe.crop.bottom == 0)
       remark(Remark::unstated_bar, 1);

@@ -36,7 +36,8 @@ std::string sentence(Remark remark, std::uint64_t count) {
       return "black areas of " + count_of(count, "image") +
              " count as not scanned, and so as background";
     case Remark::overruled:
-      return "the table's mpp overrules another pixel size in " + count_of(count, "image");
+      return "the table's mpp or the recipe's pixel_size overrules another pixel size in " +
+             count_of(count, "image");
     case Remark::overruling:
       return "the table's mpp is not used for " + count_of(count, "image") +
              " with another pixel size, because an earlier version began this dataset; to use it, "

@@ -2,7 +2,6 @@
 #include "trainer/auto/labelling/painter.h"
 
 #include <algorithm>
-#include <cmath>
 #include <set>
 #include <utility>
 
@@ -15,16 +14,13 @@
 #include "libfrag/image/formats/read.h"
 #include "trainer/auto/items.h"
 #include "trainer/auto/pixels/pixel_card.h"
-#include "trainer/auto/pixels/pixel_choice.h"
 #include "trainer/model/pixels/pixel_map.h"
 #include "trainer/model/pixels/planes.h"
 
 namespace frag::trainer {
 namespace {
 
-constexpr std::int64_t kMostPaintedPixels = std::int64_t{1} << 24;
-constexpr double kMostPreviewPixels = 400'000;
-constexpr std::size_t kKeptGrids = 2, kPreviewSlice = 2048;
+constexpr std::size_t kKeptCells = 800'000, kPreviewSlice = 2048;
 constexpr std::uint64_t kPixelsOfValue = 3000;  // that a head learns from, per image
 
 PixelClassifier features_for_painting(Unlabelled& images, const LabellingRequest& request) {
@@ -71,89 +67,99 @@ std::uint32_t Painter::source_of(const std::string& name) const {
   return found->second.front();
 }
 
-Painter::Grid Painter::compute_grid(std::uint32_t source) {
-  const DatasetFolder& dataset = *images_.data.folder;
-  const Source row = dataset.catalog().sources()[source];
-  if (row.width * row.height > kMostPaintedPixels)
-    throw Error(Errc::bad_input, row.name + " has over 16 megapixels; paint on a part of it");
-  Grid grid{.source = source};
-  grid.step = static_cast<std::int64_t>(
-      std::ceil(std::sqrt(static_cast<double>(row.width * row.height) / kMostPreviewPixels)));
-  grid.columns = std::max<std::int64_t>(1, row.width / grid.step);
-  grid.rows = std::max<std::int64_t>(1, row.height / grid.step);
-  const SourcePixels stored = dataset.open_source(source);
-  const Footprint place = stored.footprint();
-  grid.box = {place.x, place.y, static_cast<double>(grid.columns * grid.step) * place.pixel_width,
-              static_cast<double>(grid.rows * grid.step) * place.pixel_height};
-  const PageInfo page = stored.file().info(row.page, dataset.catalog().recipe().picked);
-  grid.page_width = page.width;
-  grid.page_height = page.height;
-  grid.features.resize(static_cast<std::size_t>(grid.columns * grid.rows) * width());
+PaintBlocks Painter::blocks_of(std::uint32_t source) const {
+  const SourcePixels stored = images_.data.folder->open_source(source);
+  const Catalog& catalog = images_.catalog();
+  return {stored, stored.file().info(catalog.sources()[source].page, catalog.recipe().picked)};
+}
 
-  const auto pixels = read_source(dataset, source);
-  const Box all = extent_of(*pixels);
+std::vector<float> Painter::compute_features(std::uint32_t source, const Box& cells,
+                                             std::int64_t step) {
+  if (!pixels_ || open_source_ != source) {
+    pixels_.reset();
+    pixels_ = read_source(*images_.data.folder, source);
+    open_source_ = source;
+  }
+  const Box all = extent_of(*pixels_);
+  const Box wanted{cells.x * step, cells.y * step, cells.width * step, cells.height * step};
+  // Those of a slide's block lie in one tile; the tiles of any other are the whole image's.
+  const LabelImage tiles(all.width, all.height);
+  std::vector<Box> boxes;
+  for (std::size_t tile = 0; tile < tiles.tiles(); ++tile) {
+    const Box box = tiles.box_of(tile);
+    if (box.x >= wanted.x && box.x < wanted.x + wanted.width && box.y >= wanted.y &&
+        box.y < wanted.y + wanted.height)
+      boxes.push_back(box);
+  }
   std::vector<PatchMap> maps;
   if (made_.patches && made_.encoder)
-    maps.emplace_back(*made_.patches, all).prepare(*made_.encoder, *pixels, std::array{all});
-  const LabelImage tiles(all.width, all.height);
-  side_by_side(tiles.tiles(), [&](std::size_t tile) {
-    const Box box = tiles.box_of(tile);
-    const std::vector<float> planes = pixel_features(made_.filters, maps, *pixels, box);
+    maps.emplace_back(*made_.patches, all).prepare(*made_.encoder, *pixels_, boxes);
+  std::vector<float> features(static_cast<std::size_t>(cells.width * cells.height) * width());
+  side_by_side(boxes.size(), [&](std::size_t i) {
+    const Box& box = boxes[i];
+    const std::vector<float> planes = pixel_features(made_.filters, maps, *pixels_, box);
     const auto area = static_cast<std::size_t>(box.width * box.height);
-    for (std::int64_t cell = 0; cell < grid.columns * grid.rows; ++cell) {
-      const std::int64_t x = cell % grid.columns * grid.step + grid.step / 2 - box.x;
-      const std::int64_t y = cell / grid.columns * grid.step + grid.step / 2 - box.y;
+    for (std::int64_t cell = 0; cell < cells.width * cells.height; ++cell) {
+      const std::int64_t x = wanted.x + cell % cells.width * step + step / 2 - box.x;
+      const std::int64_t y = wanted.y + cell / cells.width * step + step / 2 - box.y;
       if (x < 0 || y < 0 || x >= box.width || y >= box.height) continue;
-      float* to = &grid.features[static_cast<std::size_t>(cell) * width()];
+      float* to = &features[static_cast<std::size_t>(cell) * width()];
       for (auto at = static_cast<std::size_t>(y * box.width + x); at < planes.size(); at += area)
         *to++ = planes[at];
     }
   });
-  return grid;
+  return features;
 }
 
-const Painter::Grid& Painter::grid_of(std::uint32_t source) {
-  if (const auto found = std::ranges::find(grids_, source, &Grid::source); found != grids_.end()) {
-    grids_.splice(grids_.begin(), grids_, found);
-  } else {
-    if (grids_.size() == kKeptGrids) grids_.pop_back();
-    grids_.push_front(compute_grid(source));
+const std::vector<float>& Painter::features_of(std::uint32_t source, const PaintBlocks& blocks,
+                                               std::size_t block) {
+  const auto found = std::ranges::find_if(
+      features_, [&](const Features& one) { return one.source == source && one.block == block; });
+  if (found != features_.end()) {
+    features_.splice(features_.begin(), features_, found);
+    return features_.front().numbers;
   }
-  return grids_.front();
+  const Box cells = blocks.cells_of(block);
+  auto kept = static_cast<std::size_t>(cells.width * cells.height);
+  std::erase_if(features_, [&](const Features& one) {
+    return (kept += one.numbers.size() / width()) > kKeptCells;
+  });
+  features_.push_front({source, block, compute_features(source, cells, blocks.step())});
+  return features_.front().numbers;
 }
 
-Painter::Strokes Painter::read_strokes(const std::filesystem::path& mask, const Grid& grid) const {
+void Painter::read_strokes(const std::filesystem::path& mask, std::uint32_t source,
+                           Strokes& strokes) {
+  const PaintBlocks blocks = blocks_of(source);
   const ImageFile file = ImageFile::from_path(mask);
   const PageInfo info = file.info(0);
-  if (info.channels != 1 || info.bits != 8 || info.width != grid.page_width ||
-      info.height != grid.page_height) {
-    throw Error(Errc::bad_input,
-                mask.string() + " must be grey, with 8 bits and the size of its image");
+  if (info.channels != 1 || info.bits != 8 || !blocks.fits(info.width, info.height)) {
+    throw Error(Errc::bad_input, mask.string() +
+                                     " must be grey, with 8 bits and the size of its image, or a "
+                                     "smaller one in the same proportion");
   }
-  const Image values = file.read(0, {});
-  const auto on_page = [&](std::int64_t cell, std::int64_t cells, std::size_t axis,
-                           std::int64_t end) {
-    const double share = (static_cast<double>(cell) + 0.5) / static_cast<double>(cells);
-    return std::min(end - 1,
-                    static_cast<std::int64_t>(grid.box[axis] + share * grid.box[axis + 2]));
-  };
-  std::map<std::uint8_t, std::vector<std::size_t>> cells;
-  for (std::int64_t y = 0; y < grid.rows; ++y) {
-    const std::uint8_t* line = values.row(on_page(y, grid.rows, 1, info.height));
-    for (std::int64_t x = 0; x < grid.columns; ++x) {
-      if (const std::uint8_t value = line[on_page(x, grid.columns, 0, info.width)]; value > 0)
-        cells[value].push_back(static_cast<std::size_t>(y * grid.columns + x));
+  const Image pixels = file.read(0, {});
+  for (std::size_t block = 0; block < blocks.size(); ++block) {
+    const std::string values = blocks.values_in(pixels, blocks.cells_of(block));
+    if (values.find_first_not_of('\0') == std::string::npos) {
+      strokes.blocks.erase(block);
+      continue;
     }
-  }
-  Strokes strokes;
-  for (const auto& [value, own] : cells) {
-    for (const std::uint64_t i : scattered(own.size(), kPixelsOfValue)) {
-      const float* first = &grid.features[own[i] * width()];
-      strokes.features.insert(strokes.features.end(), first, first + width());
-      strokes.values.push_back(value);
+    Sample sample{xxh3_128_hex(values), {}};
+    if (strokes.blocks[block].digest == sample.digest) continue;
+    std::map<std::uint8_t, std::vector<std::size_t>> cells;
+    for (std::size_t cell = 0; cell < values.size(); ++cell) {
+      if (values[cell] != 0) cells[static_cast<std::uint8_t>(values[cell])].push_back(cell);
     }
+    const std::span<const float> features = features_of(source, blocks, block);
+    for (const auto& [value, own] : cells) {
+      for (const std::uint64_t i : scattered(own.size(), kPixelsOfValue)) {
+        std::ranges::copy(features.subspan(own[i] * width(), width()),
+                          std::back_inserter(sample.rows[value]));
+      }
+    }
+    strokes.blocks[block] = std::move(sample);
   }
-  return strokes;
 }
 
 void Painter::update_strokes() {
@@ -165,43 +171,71 @@ void Painter::update_strokes() {
     }
     std::string digest = xxh3_128_hex(read_file(mask));
     if (strokes_[name].digest == digest) continue;
-    strokes_[name] = read_strokes(mask, grid_of(source_of(name)));
+    read_strokes(mask, source_of(name), strokes_[name]);
     strokes_[name].digest = std::move(digest);
   }
 }
 
-Preview Painter::preview(const std::string& name) {
+void Painter::add_to_sample(const Strokes& strokes, PixelSample& sample) const {
+  std::map<std::uint8_t, std::vector<const float*>> rows;
+  for (const auto& [block, own] : strokes.blocks) {
+    for (const auto& [value, numbers] : own.rows) {
+      for (std::size_t at = 0; at < numbers.size(); at += width())
+        rows[value].push_back(&numbers[at]);
+    }
+  }
+  for (const auto& [value, own] : rows) {
+    for (const std::uint64_t i : scattered(own.size(), kPixelsOfValue)) {
+      sample.rows.insert(sample.rows.end(), own[i], own[i] + width());
+      sample.labels.push_back(value);
+    }
+  }
+}
+
+Preview Painter::preview(const std::string& name, const std::optional<Point>& place) {
   const std::uint32_t source = source_of(name);
   update_strokes();
-  const Grid& grid = grid_of(source);
+  const PaintBlocks blocks = blocks_of(source);
+  const std::vector<std::size_t> shown = blocks.around(place);
+  // Also without strokes, so that the first ones get their answer at once.
+  for (const std::size_t block : shown) features_of(source, blocks, block);
+  const Box first = blocks.cells_of(shown.front()), last = blocks.cells_of(shown.back());
+  const Box cells{first.x, first.y, last.x + last.width - first.x, last.y + last.height - first.y};
+  Preview preview{{}, blocks.on_page(cells), blocks.on_page(blocks.all_cells())};
+
   PixelSample sample{.filters = made_.filters, .is_sparse = true};
   PixelCandidate candidate;
   if (made_.patches) {
     sample.patch_widths = {made_.patches->features()};
     candidate.scale = 0;
   }
-  for (const auto& [image, strokes] : strokes_) {
-    sample.rows.insert(sample.rows.end(), strokes.features.begin(), strokes.features.end());
-    sample.labels.insert(sample.labels.end(), strokes.values.begin(), strokes.values.end());
-  }
+  for (const auto& [image, strokes] : strokes_) add_to_sample(strokes, sample);
   const std::set found(sample.labels.begin(), sample.labels.end());
   const std::vector values(found.begin(), found.end());
-  if (values.size() < 2) return {{}, grid.box};
+  if (values.size() < 2) return preview;
   for (std::uint8_t& label : sample.labels)
     label = static_cast<std::uint8_t>(std::ranges::lower_bound(values, label) - values.begin());
   sample.rates.assign(values.size(), 1);
   sample.folds.resize(sample.labels.size());
   const Perceptron head = fit_candidate(sample, candidate, std::nullopt, seed_);
 
-  std::string called(static_cast<std::size_t>(grid.columns * grid.rows), '\0');
-  side_by_side((called.size() - 1) / kPreviewSlice + 1, [&](std::size_t slice) {
-    std::size_t cell = slice * kPreviewSlice;
-    const std::size_t count = std::min(kPreviewSlice, called.size() - cell);
-    for (const std::uint8_t number :
-         head.classify(std::span(grid.features).subspan(cell * width(), count * width())))
-      called[cell++] = static_cast<char>(values[number]);
-  });
-  return {Image::from_packed(called, grid.columns, grid.rows, 1), grid.box};
+  preview.values = Image(cells.width, cells.height, 1);
+  for (const std::size_t block : shown) {
+    const Box own = blocks.cells_of(block);
+    const std::span<const float> features = features_of(source, blocks, block);
+    const std::size_t all = features.size() / width();
+    side_by_side((all - 1) / kPreviewSlice + 1, [&](std::size_t slice) {
+      const std::size_t start = slice * kPreviewSlice, count = std::min(kPreviewSlice, all - start);
+      auto cell = static_cast<std::int64_t>(start);
+      for (const std::uint8_t number :
+           head.classify(features.subspan(start * width(), count * width()))) {
+        preview.values.row(own.y - cells.y + cell / own.width)[own.x - cells.x + cell % own.width] =
+            values[number];
+        ++cell;
+      }
+    });
+  }
+  return preview;
 }
 
 }  // namespace frag::trainer

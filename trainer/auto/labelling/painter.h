@@ -8,10 +8,15 @@
 #include <cstdint>
 #include <list>
 #include <map>
+#include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
+#include "libfrag/image/draw.h"
+#include "trainer/auto/labelling/paint_blocks.h"
 #include "trainer/auto/labelling/unlabelled.h"
+#include "trainer/auto/pixels/pixel_choice.h"
 #include "trainer/model/pixels/pixel_classifier.h"
 
 namespace frag::trainer {
@@ -20,7 +25,8 @@ struct Preview {
   // Grey, with the values of the strokes. Of a large image, it has every n-th pixel. Empty unless
   // the strokes have two values.
   Image values;
-  std::array<double, 4> box{};  // that it covers on the page: left, top, width and height
+  PageBox box{};   // that it covers
+  PageBox used{};  // what the crop leaves; on a slide, `box` is only a part of it
 };
 
 class Painter {
@@ -28,40 +34,47 @@ class Painter {
   // `strokes` is a pattern for masks, as in a recipe. Errors as Unlabelled.
   Painter(const LabellingRequest& request, std::string strokes);
 
-  // Reads the masks that have changed. The result follows from the images and the masks alone.
-  // Errc::not_found for an unknown image. Errc::bad_input for one with several pages or over
-  // 2^24 pixels, and for a mask that is not grey or has another size.
-  Preview preview(const std::string& name);
+  // Reads the masks that have changed. The result follows from the images and the masks alone. Of
+  // a slide, it shows the part around that pixel of the page, or else around its middle.
+  // Errc::not_found for an unknown image. Errc::bad_input for one with several pages, and for a
+  // mask that is not grey or has other proportions.
+  Preview preview(const std::string& name, const std::optional<Point>& place = {});
 
  private:
-  // The features of every `step`-th pixel in both directions.
-  struct Grid {
+  struct Features {
     std::uint32_t source = 0;
-    std::int64_t step = 1, columns = 0, rows = 0;
-    std::array<double, 4> box{};  // as in Preview
-    std::int64_t page_width = 0, page_height = 0;
-    std::vector<float> features{};  // [rows, columns, features]
+    std::size_t block = 0;
+    std::vector<float> numbers{};  // [cells of the block row by row, features]
+  };
+  // Some painted cells of a block.
+  struct Sample {
+    std::string digest;                               // of the values of all its cells
+    std::map<std::uint8_t, std::vector<float>> rows;  // their features, by value
   };
   struct Strokes {
     std::string digest;  // of their file
-    std::vector<float> features;
-    std::vector<std::uint8_t> values;
+    std::map<std::size_t, Sample> blocks;
   };
 
   std::size_t width() const;
   std::uint32_t source_of(const std::string& name) const;
-  Grid compute_grid(std::uint32_t source);
-  const Grid& grid_of(std::uint32_t source);
-  Strokes read_strokes(const std::filesystem::path& mask, const Grid& grid) const;
+  PaintBlocks blocks_of(std::uint32_t source) const;
+  std::vector<float> compute_features(std::uint32_t source, const Box& cells, std::int64_t step);
+  const std::vector<float>& features_of(std::uint32_t source, const PaintBlocks& blocks,
+                                        std::size_t block);
+  void read_strokes(const std::filesystem::path& mask, std::uint32_t source, Strokes& strokes);
   void update_strokes();
+  void add_to_sample(const Strokes& strokes, PixelSample& sample) const;
 
   const std::filesystem::path folder_;  // of the images
   const std::string pattern_;
   const std::uint64_t seed_;
   Unlabelled images_;
-  PixelClassifier made_;                    // without a head
-  std::list<Grid> grids_;                   // of the last images, the newest first
-  std::map<std::string, Strokes> strokes_;  // by image
+  PixelClassifier made_;          // without a head
+  std::list<Features> features_;  // of the last blocks, the newest first
+  std::uint32_t open_source_ = 0;
+  std::shared_ptr<const DecodedSource> pixels_;  // of that source; null at first
+  std::map<std::string, Strokes> strokes_;       // by image
 };
 
 }  // namespace frag::trainer

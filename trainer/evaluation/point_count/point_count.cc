@@ -70,6 +70,35 @@ std::vector<double> corrected_shares(std::span<const double> mapped,
   return shares;
 }
 
+// The points and intervals of some classes as one, as shares of the whole map.
+template <class IsMeant>
+CountedShare count_together(std::span<const double> mapped, std::span<const CountedPoint> points,
+                            IsMeant is_meant) {
+  double area = 0;
+  for (std::uint32_t c = 0; c < mapped.size(); ++c) area += is_meant(c) ? mapped[c] : 0;
+  std::array<PointStratum, 2> strata{{{.area = 1 - area}, {.area = area}}};
+  PointStratum all;
+  for (const CountedPoint& point : points) {
+    for (PointStratum* one : {&strata[is_meant(point.predicted) ? 1 : 0], &all}) {
+      ++one->points;
+      one->hits += point.named && is_meant(*point.named) ? 1U : 0U;
+      one->unnamed += point.named ? 0U : 1U;
+    }
+  }
+  const auto count = static_cast<double>(all.points);
+  return {.points = all.hits,
+          .interval = interval_of_strata(strata),
+          .by_points = {wilson_interval(all.rate(all.hits), count).low,
+                        wilson_interval(all.rate(all.hits + all.unnamed), count).high}};
+}
+
+// Of part / (part + rest). It takes their errors for opposite, so it holds however they are
+// related.
+Interval part_of_both(const Interval& part, const Interval& rest) {
+  return {part.low > 0 ? part.low / (part.low + rest.high) : 0,
+          rest.low > 0 ? part.high / (part.high + rest.low) : 1};
+}
+
 }  // namespace
 
 Interval exact_interval(std::uint64_t hits, std::uint64_t trials) {
@@ -77,28 +106,24 @@ Interval exact_interval(std::uint64_t hits, std::uint64_t trials) {
 }
 
 std::vector<CountedShare> count_shares(std::span<const double> mapped,
-                                       std::span<const CountedPoint> points) {
-  const std::vector<double> shares = corrected_shares(mapped, points);
-  std::vector<CountedShare> counted;
+                                       std::span<const CountedPoint> points,
+                                       const CountedClasses& counted) {
+  const std::vector<double> shares = counted.shares_of(corrected_shares(mapped, points));
+  std::vector<CountedShare> all;
   for (std::uint32_t c = 0; c < mapped.size(); ++c) {
-    std::array<PointStratum, 2> strata{{{.area = 1 - mapped[c]}, {.area = mapped[c]}}};
-    PointStratum all;
-    for (const CountedPoint& point : points) {
-      for (PointStratum* one : {&strata[point.predicted == c ? 1 : 0], &all}) {
-        ++one->points;
-        one->hits += point.named == c ? 1U : 0U;
-        one->unnamed += point.named ? 0U : 1U;
-      }
+    CountedShare& own = all.emplace_back(
+        count_together(mapped, points, [c](std::uint32_t one) { return one == c; }));
+    if (!counted.has_all()) {
+      const CountedShare rest = count_together(
+          mapped, points, [&](std::uint32_t one) { return one != c && counted.has(one); });
+      own.interval = part_of_both(own.interval, rest.interval);
+      own.by_points = part_of_both(own.by_points, rest.by_points);
     }
-    const Interval interval = interval_of_strata(strata);
-    const auto count = static_cast<double>(all.points);
-    counted.push_back({all.hits,
-                       shares[c],
-                       {std::min(interval.low, shares[c]), std::max(interval.high, shares[c])},
-                       {wilson_interval(all.rate(all.hits), count).low,
-                        wilson_interval(all.rate(all.hits + all.unnamed), count).high}});
+    own.share = shares[c];
+    own.interval = {std::min(own.interval.low, own.share), std::max(own.interval.high, own.share)};
+    if (std::isnan(own.share)) own.interval = own.by_points = {own.share, own.share};
   }
-  return counted;
+  return all;
 }
 
 }  // namespace frag::trainer

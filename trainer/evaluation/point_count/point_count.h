@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "trainer/evaluation/metrics/bootstrap.h"
+#include "trainer/evaluation/point_count/counted_classes.h"
 
 namespace frag::trainer {
 
@@ -31,7 +32,9 @@ Interval exact_interval(std::uint64_t hits, std::uint64_t trials);
 
 // `mapped` has the share of each class in the whole map; `points` are drawn evenly from it, and are
 // at least one. The shares sum to 1. An interval holds whichever classes the unnamed points have.
+// Shares and intervals are of the `counted` classes together, and NaN for the others.
 std::vector<CountedShare> count_shares(std::span<const double> mapped,
-                                       std::span<const CountedPoint> points);
+                                       std::span<const CountedPoint> points,
+                                       const CountedClasses& counted = {});
 
 }  // namespace frag::trainer

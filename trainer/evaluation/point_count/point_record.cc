@@ -20,6 +20,8 @@ Json to_json(const PointRecord& record) {
             {"seed", record.seed},
             {"images", record.images},
             {"shares", record.shares}};
+  if (!record.left_out.empty()) json["left_out"] = record.left_out;
+  if (record.square_micrometres > 0) json["um2"] = record.square_micrometres;
   for (const DrawnPoint& point : record.points) {
     json["points"].push_back(
         {{"image", point.image}, {"x", point.x}, {"y", point.y}, {"predicted", point.predicted}});
@@ -38,6 +40,8 @@ PointRecord point_record_from_json(const Json& json, const std::string& what) {
                              json_get<std::int64_t>(point, "y", what),
                              json_get<std::uint32_t>(point, "predicted", what)});
   }
+  record.left_out = json_get_or(json, "left_out", record.left_out, what);
+  record.square_micrometres = json_get_or(json, "um2", 0.0, what);
   const std::vector<double>& shares = record.shares;
   constexpr double kRounding = 1e-6;
   if (shares.size() != record.classes.size() ||

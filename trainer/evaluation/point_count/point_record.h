@@ -22,8 +22,10 @@ struct DrawnPoint {
 struct PointRecord {
   std::vector<std::string> classes;
   std::uint64_t seed = 1, images = 0;
-  std::vector<double> shares{};      // in the maps of all images together
-  std::vector<DrawnPoint> points{};  // their numbers count from 1
+  std::vector<double> shares{};         // in the maps of all images together
+  std::vector<DrawnPoint> points{};     // their numbers count from 1
+  std::vector<std::string> left_out{};  // classes that do not count in the corrected shares
+  double square_micrometres = 0;        // of all images; 0: unknown
 };
 
 // Next to the table: "points.csv" has "points.answers.json" and "points.html".

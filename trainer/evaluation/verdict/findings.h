@@ -68,6 +68,7 @@ struct FirstLabels {
 struct LabelOrigins {
   std::size_t all = 0, accepted = 0;  // the second were proposed by a model
   std::size_t added = 0;              // chosen ones that test the classes which the sample lacks
+  std::size_t reviewed = 0;           // predictions that a person confirmed or corrected
 };
 
 // Whether more images will help.

@@ -173,9 +173,10 @@ Verdict verdict_of_figures(const Json& figures, const std::vector<std::string>& 
   if (!figures.value("accuracy_without_similar", Json()).is_null())
     verdict.accuracy_without_similar = read.share(figures, "accuracy_without_similar");
   if (const Json origins = figures.value("label_origins", Json()); !origins.is_null()) {
-    verdict.label_origins = {read.get<std::size_t>(origins, "all"),
-                             read.get<std::size_t>(origins, "accepted"),
-                             read.get<std::size_t>(origins, "added")};
+    verdict.label_origins = {
+        read.get<std::size_t>(origins, "all"), read.get<std::size_t>(origins, "accepted"),
+        read.get<std::size_t>(origins, "added"),
+        origins.contains("reviewed") ? read.get<std::size_t>(origins, "reviewed") : 0};
   }
   verdict.judges_labels = false;
   const auto of_classes = read.get<Json>(figures, "classes");

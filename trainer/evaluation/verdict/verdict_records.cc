@@ -86,7 +86,9 @@ Json first_labels_json(const std::optional<FirstLabels>& first) {
 
 Json label_origins_json(const std::optional<LabelOrigins>& origins) {
   if (!origins) return nullptr;
-  return {{"all", origins->all}, {"accepted", origins->accepted}, {"added", origins->added}};
+  Json json{{"all", origins->all}, {"accepted", origins->accepted}, {"added", origins->added}};
+  if (origins->reviewed > 0) json["reviewed"] = origins->reviewed;
+  return json;
 }
 
 Json doubts_json(const Verdict& verdict) {

@@ -56,6 +56,7 @@ EstimateWords words_for(const Verdict& verdict, const Estimate& accuracy, const 
   const std::string omitted = omitted_text(verdict),
                     end = omitted.empty() ? "." : ", without " + omitted + ".";
   const std::size_t added = verdict.label_origins ? verdict.label_origins->added : 0;
+  const std::size_t reviewed = verdict.label_origins ? verdict.label_origins->reviewed : 0;
   return {
       verdict.on_seen_items
           ? "The balanced accuracy is " + value + ", but not on new " + units + end
@@ -66,7 +67,10 @@ EstimateWords words_for(const Verdict& verdict, const Estimate& accuracy, const 
           (added > 0 ? " and " + format_count(added) + " chosen ones of the classes that it lacks"
                      : "") +
           (added > 0 && !groups.empty() ? "," : "") + groups +
-          (verdict.cross_validated ? ", each held out once." : ".")};
+          (verdict.cross_validated ? ", each held out once." : ".") +
+          (reviewed > 0 ? " It has also learned from " + count_of(reviewed, "prediction") +
+                              " that a person confirmed or corrected, which cannot test it."
+                        : "")};
 }
 
 std::vector<std::string> estimate_sentences(const Verdict& verdict, const Estimate& accuracy) {

@@ -4,35 +4,45 @@
 #pragma once
 
 #include <cstdint>
+#include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "libfrag/base/json.h"
+#include "trainer/evaluation/point_count/counted_classes.h"
 
 namespace frag::trainer {
 
 class ClassAreas {
  public:
+  explicit ClassAreas(CountedClasses counted = {}) : counted_(std::move(counted)) {}
+
   // Per class, of an image. A pixel size of 0 is unknown.
   void add(const std::vector<std::uint64_t>& pixels, double micrometres_per_pixel);
 
   std::uint64_t images() const { return images_; }
   std::uint64_t all_pixels() const;
-  // Of the square micrometres if all images have a pixel size, else of the pixels.
+  // Of the square micrometres if all images have a pixel size, else of the pixels. NaN as in
+  // CountedClasses::shares_of().
   std::vector<double> shares() const;
   std::vector<double> shares_of_pixels() const;
+  // Of all classes; 0 unless all images have one and the same pixel size.
+  double square_micrometres() const;
 
-  // These follow the cells or keys in `first`. Unknown areas are empty, or null.
+  // These follow the cells or keys in `first`. Unknown shares and areas are empty, or null.
   static std::string header(std::vector<std::string> first,
                             const std::vector<std::string>& classes);
   std::string line(std::vector<std::string> first) const;
   Json json(Json first, const std::vector<std::string>& classes) const;
 
  private:
+  CountedClasses counted_;
   std::uint64_t images_ = 0;
   std::vector<std::uint64_t> pixels_;
   std::vector<double> square_micrometres_;
   bool is_measured_ = true;
+  std::set<double> pixel_sizes_;
 };
 
 }  // namespace frag::trainer

@@ -201,6 +201,20 @@ std::int64_t text_width(const Picture& picture, const std::vector<Overlay::Line>
   return width + 2 * kMargin;
 }
 
+// It is 1, 2 or 5 times a power of ten long, and at most a quarter of the image's `width`.
+void draw_scale_bar(Canvas& canvas, std::int64_t baseline, std::int64_t width, double micrometres) {
+  constexpr std::int64_t kThickness = 8;
+  const double power = std::pow(10, std::floor(std::log10(micrometres / 4)));
+  const double room = micrometres / 4 / power, length = power * (room >= 5 ? 5 : room >= 2 ? 2 : 1);
+  const std::int64_t pixels = std::llround(static_cast<double>(width) * length / micrometres);
+  const auto [unit, name] = length >= 1000 ? std::pair(1000.0, " mm")
+                            : length >= 1  ? std::pair(1.0, " \u00b5m")
+                                           : std::pair(0.001, " nm");
+  canvas.rectangle(kMargin, baseline - kThickness - 2, pixels, kThickness, kInk);
+  canvas.text(kMargin + pixels + 10, baseline,
+              shortest_text(static_cast<float>(length / unit)) + name, kInk, kTextScale);
+}
+
 }  // namespace
 
 Overlay overlay_of_classes(const Picture& picture, const PicturePrediction& prediction,
@@ -224,7 +238,7 @@ std::vector<double> area_shares(const Picture& picture, const PicturePrediction&
 }
 
 Overlay overlay_of_pixels(const PixelMap& map, const std::vector<std::string>& classes,
-                          bool is_fine) {
+                          bool is_fine, const CountedClasses& counted) {
   const std::int64_t width = map.labels.width(), height = map.labels.height();
   const std::int64_t longer = std::max(width, height);
   const std::int64_t edge =
@@ -233,13 +247,16 @@ Overlay overlay_of_pixels(const PixelMap& map, const std::vector<std::string>& c
       tint_of_classes(map.labels.resized(std::max<std::int64_t>(1, width * edge / longer),
                                          std::max<std::int64_t>(1, height * edge / longer)),
                       classes.size());
+  const std::vector<double> shares = counted.shares_of({map.pixels.begin(), map.pixels.end()});
   for (std::size_t c = 0; c < classes.size(); ++c) {
-    if (map.pixels[c] == 0) continue;
-    const double share = static_cast<double>(map.pixels[c]) / static_cast<double>(width * height);
-    overlay.legend.push_back(
-        {class_colour(c), classes[c] + "  " + format_fixed(100 * share, 1) + " %"});
+    if (map.pixels[c] > 0)
+      overlay.legend.push_back({class_colour(c), classes[c] + "  " + share_text(shares[c])});
   }
   return overlay;
+}
+
+std::string share_text(double share) {
+  return std::isnan(share) ? "left out" : format_fixed(100 * share, 1) + " %";
 }
 
 Image with_classes(const Image& image, const Image& numbers, std::size_t classes) {
@@ -254,12 +271,17 @@ Overlay overlay_of_evidence(const Picture& picture, const PicturePrediction& pre
 Image draw_map(const Picture& picture, const Overlay& overlay) {
   const std::int64_t width = overlay.colours.width(), height = overlay.colours.height();
   const Image seen = on_screen(overview_of(picture, width, height));
-  const auto rows = static_cast<std::int64_t>(overlay.legend.size()) + 1;
+  const double size = picture.footprint ? picture.footprint->micrometres_per_pixel : 0;
+  const auto rows = static_cast<std::int64_t>(overlay.legend.size()) + (size > 0 ? 2 : 1);
   Canvas canvas(std::max(width, text_width(picture, overlay.legend)),
                 height + 2 * kMargin + rows * kLine, kPaper);
   canvas.paste(laid_over(resize_area(seen, width, height), 0, 0, width, overlay), 0, 0, width,
                height);
   std::int64_t y = height + kMargin + kSwatch;
+  if (size > 0) {
+    draw_scale_bar(canvas, y, width, size * static_cast<double>(picture.tiling.width()));
+    y += kLine;
+  }
   canvas.text(kMargin, y, picture.name, kInk, kTextScale);
   for (const Overlay::Line& line : overlay.legend) {
     y += kLine;

@@ -10,6 +10,7 @@
 
 #include "libfrag/image/draw.h"
 #include "libfrag/image/image.h"
+#include "trainer/evaluation/point_count/counted_classes.h"
 #include "trainer/model/pixels/pixel_map.h"
 #include "trainer/model/predict/prediction.h"
 
@@ -43,7 +44,10 @@ std::vector<double> area_shares(const Picture& picture, const PicturePrediction&
 // Each pixel in the colour of its class. It has the size of a map, or with `is_fine` that of the
 // image, up to 4,096 pixels per edge.
 Overlay overlay_of_pixels(const PixelMap& map, const std::vector<std::string>& classes,
-                          bool is_fine);
+                          bool is_fine, const CountedClasses& counted = {});
+
+// "31.2 %", or "left out" for NaN.
+std::string share_text(double share);
 
 // `image` as RGB, with each pixel tinted by its class. Numbers from `classes` on have no class.
 Image with_classes(const Image& image, const Image& numbers, std::size_t classes);
@@ -53,7 +57,8 @@ Image with_classes(const Image& image, const Image& numbers, std::size_t classes
 Overlay overlay_of_evidence(const Picture& picture, const PicturePrediction& prediction,
                             const ModelCard& card, const ActivationMaps& maps);
 
-// RGB: the image at the size of its overlay; below it, its name and the legend.
+// RGB: the image at the size of its overlay; below it, a scale bar if its pixel size is known, its
+// name and the legend.
 Image draw_map(const Picture& picture, const Overlay& overlay);
 
 // The image at its own size, without a legend, as a pyramidal OME-TIFF.

@@ -34,7 +34,8 @@ std::filesystem::path PictureFiles::write(const Picture& picture,
 }
 
 PictureFiles::Written PictureFiles::write(const Picture& picture, const PixelMap& map,
-                                          const PixelClassifier& classifier) {
+                                          const PixelClassifier& classifier,
+                                          const CountedClasses& counted) {
   constexpr std::int64_t kMostPngPixels = std::int64_t{1} << 26;
   const std::string stem = next_stem(picture.name);
   const std::vector<std::string>& classes = classifier.card.classes;
@@ -52,7 +53,8 @@ PictureFiles::Written PictureFiles::write(const Picture& picture, const PixelMap
     written.labels = wanted_.maps / (stem + ".labels.png");
     write_label_png(written.labels, map.labels, classifier.palette());
   }
-  write_overlaid(stem + ".map", picture, overlay_of_pixels(map, classes, wanted_.ome_tiff));
+  write_overlaid(stem + ".map", picture,
+                 overlay_of_pixels(map, classes, wanted_.ome_tiff, counted));
   return written;
 }
 

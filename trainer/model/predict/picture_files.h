@@ -34,7 +34,8 @@ class PictureFiles {
   struct Written {
     std::filesystem::path labels, outlines;
   };
-  Written write(const Picture& picture, const PixelMap& map, const PixelClassifier& classifier);
+  Written write(const Picture& picture, const PixelMap& map, const PixelClassifier& classifier,
+                const CountedClasses& counted);
 
  private:
   std::string next_stem(const std::string& picture);

@@ -48,12 +48,13 @@ std::int64_t in_file(std::int64_t at, double start, double pixel) {
 }  // namespace
 
 PointDraw::PointDraw(std::filesystem::path table, const PixelClassifier& classifier,
-                     std::size_t count, std::uint64_t seed)
+                     std::size_t count, std::uint64_t seed, std::vector<std::string> left_out)
     : table_(std::move(table)),
       reach_(kPointReach * (classifier.patches ? classifier.patches->factor : 1)),
       record_{.classes = classifier.card.classes,
               .seed = seed,
-              .points = std::vector<DrawnPoint>(count)},
+              .points = std::vector<DrawnPoint>(count),
+              .left_out = std::move(left_out)},
       pictures_(count),
       random_(seed) {
   if (lower_extension(table_.string()) != ".csv")
@@ -69,9 +70,9 @@ PointDraw::PointDraw(std::filesystem::path table, const PixelClassifier& classif
 
 // A point moves to the new image with that image's share of all pixels so far.
 void PointDraw::add(const Picture& picture, const PixelMap& map) {
-  areas_.add(map.pixels, 0);
-  const std::int64_t width = map.labels.width();
   const Footprint footprint = picture.footprint.value_or(Footprint());
+  areas_.add(map.pixels, footprint.micrometres_per_pixel);
+  const std::int64_t width = map.labels.width();
   for (std::size_t i = 0; i < pictures_.size(); ++i) {
     const auto pixel = static_cast<std::int64_t>(random_.below(areas_.all_pixels()));
     if (pixel >= width * map.labels.height()) continue;
@@ -87,6 +88,7 @@ void PointDraw::add(const Picture& picture, const PixelMap& map) {
 void PointDraw::write() {
   record_.images = areas_.images();
   record_.shares = areas_.shares_of_pixels();
+  record_.square_micrometres = areas_.square_micrometres();
   const std::string name = table_.filename().string();
   std::string body = "<div class=\"sheet\">\n";
   for (std::size_t i = 0; i < pictures_.size(); ++i) {

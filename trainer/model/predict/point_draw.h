@@ -21,7 +21,7 @@ class PointDraw {
  public:
   // Errc::usage if the table exists: it may hold a person's work.
   PointDraw(std::filesystem::path table, const PixelClassifier& classifier, std::size_t count,
-            std::uint64_t seed);
+            std::uint64_t seed, std::vector<std::string> left_out);
 
   void add(const Picture& picture, const PixelMap& map);
   // Writes the table, its record and a page that shows each point. At least one image was added.
