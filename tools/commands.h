@@ -3,6 +3,9 @@
 // Each function adds one subcommand of frag to the program.
 #pragma once
 
+#include <string>
+#include <vector>
+
 #include "libfrag/cli/command.h"
 
 namespace frag {
@@ -27,5 +30,9 @@ void add_pack(cli::Command& program);
 void add_verify(cli::Command& program);
 void add_doctor(cli::Command& program);
 void add_workbench(cli::Command& program);
+void add_laboratory(cli::Command& program);
+
+// Replaces this process by frag-workbench with these arguments.
+[[noreturn]] void become_workbench(std::vector<std::string> words);
 
 }  // namespace frag

@@ -43,11 +43,13 @@ int main(int argc, char** argv) {
   frag::add_doctor(program);
   frag::add_cache(program);
   frag::add_workbench(program);
+  frag::add_laboratory(program);
   frag::cli::pass_on_trainer_commands(program, {"doctor", "report"},
                                       [] { return frag::installed_program("fragtrain"); });
   program.group_commands("to make and use a classifier",
                          {"auto", "predict", "count", "eval", "export"});
-  program.group_commands("to work by mouse, or to try it on examples", {"workbench", "synth"});
+  program.group_commands("to work by mouse, or to try it on examples",
+                         {"workbench", "laboratory", "synth"});
   program.group_commands("to make a dataset", {"plan", "cut", "update", "split", "withdraw"});
   program.group_commands("to inspect a dataset",
                          {"info", "check", "preview", "report", "diff", "verify"});

@@ -23,27 +23,31 @@ struct WorkbenchArguments {
   std::string device = "auto";
 };
 
-// Replaces this process.
 void run(const WorkbenchArguments& arguments) {
+  std::vector<std::string> words{"--port", std::to_string(arguments.port)};
+  if (!arguments.work.empty()) words.push_back("--work=" + arguments.work);
+  words.push_back("--device=" + arguments.device);
+  words.insert(words.end(), {"--", arguments.folder});
+  if (arguments.no_browser) words.emplace_back("no-browser");
+  become_workbench(std::move(words));
+}
+
+}  // namespace
+
+void become_workbench(std::vector<std::string> words) {
   const std::string program = (own_folder() / FRAG_WORKBENCH_PATH).lexically_normal();
   if (!std::filesystem::exists(program)) {
     throw Error(Errc::io, program +
                               " is missing; install frag again, which includes it. After "
                               "./quickstart, build it with: cmake --build --preset release");
   }
-  std::vector<std::string> words{"frag", "--port", std::to_string(arguments.port)};
-  if (!arguments.work.empty()) words.push_back("--work=" + arguments.work);
-  words.push_back("--device=" + arguments.device);
-  words.insert(words.end(), {"--", arguments.folder});
-  if (arguments.no_browser) words.emplace_back("no-browser");
+  words.insert(words.begin(), "frag");
   std::vector<char*> pointers;
   for (std::string& word : words) pointers.push_back(word.data());
   pointers.push_back(nullptr);
   ::execv(program.c_str(), pointers.data());
   throw_errno("start", program);
 }
-
-}  // namespace
 
 void add_workbench(cli::Command& program) {
   auto arguments = std::make_shared<WorkbenchArguments>();

@@ -6,15 +6,12 @@
 #include <unistd.h>
 
 #include <array>
-#include <condition_variable>
-#include <future>
 #include <optional>
-#include <thread>
 #include <utility>
 
-#include "libfrag/base/child_process.h"
 #include "libfrag/base/error.h"
 #include "libfrag/base/stop.h"
+#include "server/workbench/lasting_child.h"
 
 namespace frag::workbench {
 namespace {
@@ -44,20 +41,10 @@ class SocketPair {
 class Assistant::Conversation {
  public:
   Conversation(const std::vector<std::string>& command, const std::filesystem::path& folder,
-               const std::filesystem::path& log) {
-    // The process ends with the thread that starts it, and that of a request does not last.
-    std::packaged_task<void()> start([&] {
-      process_ = std::make_unique<ChildProcess>(command, folder, log, sockets_.theirs());
-    });
-    std::future<void> started = start.get_future();
-    parent_ = std::jthread([start = std::move(start)](const std::stop_token& ending) mutable {
-      start();
-      std::mutex mutex;
-      std::unique_lock lock(mutex);
-      std::condition_variable_any().wait(lock, ending, [] { return false; });
-    });
-    started.get();
-  }
+               const std::filesystem::path& log)
+      : process_([&] {
+          return std::make_unique<ChildProcess>(command, folder, log, sockets_.theirs());
+        }) {}
 
   std::optional<int> status() { return process_->status(); }
 
@@ -84,8 +71,7 @@ class Assistant::Conversation {
 
  private:
   const SocketPair sockets_;
-  std::jthread parent_;
-  std::unique_ptr<ChildProcess> process_;
+  LastingChild process_;
   std::string heard_;
 };
 
@@ -130,6 +116,11 @@ Json Assistant::ask(const AssistantPlan& plan, const std::string& line) {
   }
   json["command"] = plan.command;
   return json;
+}
+
+void Assistant::stop() {
+  const std::lock_guard lock(mutex_);
+  conversation_.reset();
 }
 
 void Assistant::stop_if_starting() {

@@ -38,6 +38,7 @@ class Assistant {
 
   // Frees the processor for other work. What it has computed is kept.
   void stop_if_starting();
+  void stop();
 
  private:
   class Conversation;

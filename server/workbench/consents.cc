@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "server/workbench/consents.h"
 
+#include <utility>
+
 #include "libfrag/base/digest.h"
 #include "libfrag/base/file.h"
+#include "libfrag/http/invitation.h"
 #include "libfrag/http/message.h"
 
 namespace frag::workbench {
@@ -12,8 +15,17 @@ constexpr const char* kInvitationFile = "invitation.json";
 
 }  // namespace
 
+Consents::Consents(bool is_shared, std::filesystem::path invitation)
+    : is_shared_(is_shared),
+      given_invitation_(std::move(invitation)),
+      address_(given_invitation_.empty() ? "" : http::read_invitation(given_invitation_).address) {}
+
 void Consents::check_module(const std::filesystem::path& folder, bool trusts) {
   if (!std::filesystem::exists(folder / kModuleFile)) return;
+  if (is_shared_)
+    throw http::HttpError(403,
+                          "this model holds a TorchScript module. That is a program, and a "
+                          "laboratory's workbench runs none");
   const FileReader module(folder / kModuleFile);
   const std::string digest = sha256_of(module, 0, module.size());
   const std::lock_guard lock(mutex_);
@@ -25,6 +37,7 @@ void Consents::check_module(const std::filesystem::path& folder, bool trusts) {
 }
 
 void Consents::take_invitation(const Json& invitation) {
+  if (is_shared_) throw http::HttpError(403, "the operator chooses the grid of a laboratory");
   const auto has_text = [&](const char* key) { return invitation.value(key, Json()).is_string(); };
   if (!invitation.is_null() &&
       !(invitation.is_object() && has_text("address") && has_text("token")))
@@ -46,6 +59,9 @@ std::string Consents::grid_address() const {
 std::filesystem::path Consents::invitation_file() const {
   const std::lock_guard lock(mutex_);
   if (secrets_) return secrets_->path() / kInvitationFile;
+  if (!given_invitation_.empty()) return given_invitation_;
+  if (is_shared_)
+    throw http::HttpError(409, "the grid is off for this project; turn it on under Project");
   throw http::HttpError(409,
                         "the grid needs your invitation; choose it under Model, and train again");
 }

@@ -19,11 +19,14 @@ inline constexpr const char* kModuleFile = "module.pt";
 
 class Consents {
  public:
+  // Members of a shared project cannot consent for its machine. It has that `invitation`, or none.
+  Consents(bool is_shared, std::filesystem::path invitation);
+
   // HttpError 412 if a TorchScript module lies in `folder`, unless the user `trusts` it now or has
-  // done so before.
+  // done so before; 403 if it is shared.
   void check_module(const std::filesystem::path& folder, bool trusts = false);
 
-  // Null forgets it. Errc::bad_input if it is no invitation to a grid.
+  // Null forgets it. Errc::bad_input if it is no invitation to a grid; HttpError 403 if shared.
   void take_invitation(const Json& invitation);
   // Empty without an invitation.
   std::string grid_address() const;
@@ -31,6 +34,8 @@ class Consents {
   std::filesystem::path invitation_file() const;
 
  private:
+  const bool is_shared_;
+  const std::filesystem::path given_invitation_;
   mutable std::mutex mutex_;
   std::set<std::string> modules_;  // digests
   std::optional<TemporaryFolder> secrets_;

@@ -42,8 +42,8 @@ CorrectionTable::CorrectionTable(Project& project, const Settings& settings)
       is_sorted_(settings.own == kOwnImages),
       origin_(is_sorted_ ? "" : origin_of_classes(rule_, folder_)),
       file_(project.work() / (is_sorted_ ? "sorted.csv" : "corrections.csv")),
-      table_(file_, {"path", "class"}, {is_sorted_ ? "how" : "labels", "first", "content", "was"}) {
-}
+      table_(file_, {"path", "class"},
+             project.with_author({is_sorted_ ? "how" : "labels", "first", "content", "was"})) {}
 
 bool CorrectionTable::holds(const Row& row) const {
   return is_sorted_ || table_.cell(row, "labels").empty() || table_.cell(row, "labels") == origin_;
@@ -68,6 +68,15 @@ Corrections CorrectionTable::classes() const {
     if (holds(row)) found[table_.cell(row, "path")] = table_.cell(row, "class");
   }
   found.erase("");
+  return found;
+}
+
+std::map<std::string, std::string> CorrectionTable::authors() const {
+  std::map<std::string, std::string> found;
+  for (const Row& row : table_.rows) {
+    if (project_.is_shared() && holds(row))
+      found[table_.cell(row, "path")] = table_.cell(row, kAuthor);
+  }
   return found;
 }
 
@@ -139,7 +148,7 @@ void CorrectionTable::follow() {
   }
 }
 
-void CorrectionTable::change(const std::vector<Change>& changes) {
+void CorrectionTable::change(const std::vector<Change>& changes, const std::string& person) {
   std::map<std::string, Row> old;
   for (const Change& one : changes) old[one.image];
   std::erase_if(table_.rows, [&](const Row& row) {
@@ -164,6 +173,7 @@ void CorrectionTable::change(const std::vector<Change>& changes) {
     table_.cell(row, "path") = one.image;
     table_.cell(row, "class") = trimmed(name).empty() ? "" : checked_class(name);
     table_.cell(row, "content") = project_.contents().of(file);
+    if (project_.is_shared()) table_.cell(row, kAuthor) = person;
     if (!is_sorted_) {
       table_.cell(row, "labels") = origin_;
     } else if (std::string& how = table_.cell(row, "how"); !one.how.empty() || how.empty()) {

@@ -33,6 +33,8 @@ class CorrectionTable {
   Corrections classes() const;
   // By the names below the folder of the settings.
   LabelHistory history() const;
+  // Who has given each, by the name below the root; empty unless the project is shared.
+  std::map<std::string, std::string> authors() const;
   // About rows that do not apply.
   std::vector<std::string> notes() const;
 
@@ -45,7 +47,7 @@ class CorrectionTable {
     std::string how = {};                   // empty: as before
   };
   // All or none. Errors as below() and checked_class().
-  void change(const std::vector<Change>& changes);
+  void change(const std::vector<Change>& changes, const std::string& person);
   void rename(const std::string& from, const std::string& to);
 
   // Notes the classes with which a model first sees the images. If earlier models have learned the

@@ -13,6 +13,7 @@
 #include "libfrag/labels/tables/table_cells.h"
 #include "server/workbench/class_table.h"
 #include "server/workbench/listing.h"
+#include "server/workbench/reviews.h"
 #include "server/workbench/strokes.h"
 
 namespace frag::workbench {
@@ -123,8 +124,8 @@ void write_history(const fs::path& file, const LabelHistory& all, const SourceSc
 
 }  // namespace
 
-Json keys_for_training(Project& project, const Settings& settings, CorrectionTable& table,
-                       bool was_seen) {
+TrainingInput input_for_training(Project& project, const Settings& settings, CorrectionTable& table,
+                                 bool was_seen) {
   const Recipe recipe = settings.recipe();
   Json keys = settings.keys;
   const fs::path sheet = project.work() / kLabelSheet;
@@ -132,15 +133,17 @@ Json keys_for_training(Project& project, const Settings& settings, CorrectionTab
   fs::remove(project.work() / kLabelHistory);
   if (settings.own == kOwnPixels) {
     keys["labels"] = labels_of_strokes(project, settings.folder);
-    return keys;
+    return {keys};
   }
-  if (recipe.labels.within_sources() || recipe.labels.from == LabelsFrom::set) return keys;
-  const fs::path images = below(project.root(), settings.folder);
-  SourceScan scan = settings.scan(images, true);
+  if (recipe.labels.within_sources() || recipe.labels.from == LabelsFrom::set) return {keys};
+  SourceScan scan = settings.scan(below(project.root(), settings.folder), true);
   Corrections seen;
   for (const LabelledFile& entry : std::span(scan.files).first(was_seen ? scan.files.size() : 0))
     seen[below_root(settings.folder, entry_name(entry))] = entry.class_name;
-  const bool is_corrected = apply_corrections(table.classes(), settings.folder, scan);
+  bool is_corrected = apply_corrections(table.classes(), settings.folder, scan);
+  LabelHistory history;
+  const fs::path images = apply_reviews(project, settings, scan, history);
+  is_corrected = is_corrected || !history.empty();
   const SourceScan with_unlabelled = scan;
   std::erase_if(scan.files, [](const LabelledFile& entry) { return entry.class_name.empty(); });
   std::set<std::string> classes;
@@ -151,9 +154,10 @@ Json keys_for_training(Project& project, const Settings& settings, CorrectionTab
   if (classes.size() < 2)
     throw Error(Errc::bad_input, std::string("a classifier needs two classes or more; ") +
                                      (settings.own.empty() ? "choose them under Images"
-                                                           : "label images under Sort"));
+                                                           : "label images under Labels"));
   table.note_first(seen);
-  write_history(project.work() / kLabelHistory, table.history(), with_unlabelled, classes);
+  history.merge(table.history());
+  write_history(project.work() / kLabelHistory, history, with_unlabelled, classes);
   // In the user's table, a listed class NA would also take the cells that mean no class.
   const bool needs_sheet =
       is_corrected || (classes.size() < all && recipe.labels.from == LabelsFrom::csv &&
@@ -168,7 +172,7 @@ Json keys_for_training(Project& project, const Settings& settings, CorrectionTab
   std::erase_if(scan.files,
                 [&](const LabelledFile& entry) { return !classes.contains(entry.class_name); });
   if (needs_sheet) require_read_as(scan.files, images, keys);
-  return keys;
+  return {keys, images == project.work() / kJoinedImages};
 }
 
 }  // namespace frag::workbench

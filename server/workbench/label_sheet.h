@@ -11,11 +11,16 @@ namespace frag::workbench {
 
 inline constexpr const char *kLabelSheet = "labels.csv", *kLabelHistory = "history.csv";
 
-// The keys of the recipe to train with. If the table has labels, it writes labels.csv and
+struct TrainingInput {
+  Json keys;               // of the recipe
+  bool is_joined = false;  // the images are in kJoinedImages
+};
+
+// If the table has labels, it writes labels.csv and
 // history.csv into the work folder, and the keys name the first. `was_seen`: a model has learned
 // the images before. Errors as scan_for_recipe(); Errc::bad_input for fewer than two classes, and
 // if the sheet would not be read as it is meant.
-Json keys_for_training(Project& project, const Settings& settings, CorrectionTable& table,
-                       bool was_seen);
+TrainingInput input_for_training(Project& project, const Settings& settings, CorrectionTable& table,
+                                 bool was_seen);
 
 }  // namespace frag::workbench

@@ -5,6 +5,7 @@
 
 #include "libfrag/base/digest.h"
 #include "libfrag/base/file.h"
+#include "libfrag/base/folder_change.h"
 #include "libfrag/base/text.h"
 #include "libfrag/dataset/recipe/recipe_toml.h"
 #include "libfrag/http/message.h"
@@ -32,12 +33,12 @@ std::string digest_of_files(const fs::path& folder) {
 }
 
 Stroke stroke_in(const Json& asked, const std::map<std::string, std::uint8_t>& values) {
-  constexpr double kLargestRadius = 512;
+  constexpr double kLargestRadius = 8192;
   Stroke stroke{.image = json_get<std::string>(asked, "image", "stroke"),
                 .radius = json_get<double>(asked, "radius", "stroke"),
                 .points = json_get<decltype(Stroke::points)>(asked, "points", "stroke")};
   if (stroke.points.empty() || stroke.radius < 0.5 || stroke.radius > kLargestRadius)
-    throw http::HttpError(400, "a stroke needs points, and a radius of 0.5 to 512");
+    throw http::HttpError(400, "a stroke needs points, and a radius of 0.5 to 8,192");
   const auto name = json_get<std::string>(asked, "class", "stroke");
   if (name.empty()) return stroke;
   if (!values.contains(name))
@@ -72,11 +73,17 @@ Json Labelling::state() {
   const std::vector<std::string> painted = follow_strokes(project_, settings.folder, stroke_notes);
   return {{"settings", to_json(settings)},
           {"colours", std::move(colours)},
-          {"sort", {{"classes", sorted}, {"labels", std::move(rows)}, {"notes", labels.notes()}}},
+          {"sort",
+           {{"classes", sorted},
+            {"labels", std::move(rows)},
+            {"authors", labels.authors()},
+            {"notes", labels.notes()}}},
           {"paint",
            {{"classes", classes.named(kOwnPixels)},
             {"values", classes.values()},
             {"painted", painted},
+            {"stamp", stamp_of_strokes(project_)},
+            {"authors", painters_of_images(project_)},
             {"notes", stroke_notes}}}};
 }
 
@@ -133,7 +140,7 @@ Json Labelling::change_class(const Json& asked) {
   return state();
 }
 
-Json Labelling::label(const Json& asked) {
+Json Labelling::label(const Json& asked, const std::string& person) {
   const Settings settings = project_.settings().with_own(kOwnImages);
   std::vector<CorrectionTable::Change> changes;
   for (const Json& one : json_get<std::vector<Json>>(asked, "labels", "labels")) {
@@ -145,12 +152,12 @@ Json Labelling::label(const Json& asked) {
   }
   CorrectionTable table(project_, settings);
   table.follow();
-  table.change(changes);
+  table.change(changes, person);
   use_own(kOwnImages);
   return state();
 }
 
-Json Labelling::paint(const Json& asked) {
+Json Labelling::paint(const Json& asked, const std::string& person) {
   const auto lock = project_.lock();
   std::vector<std::string> notes;
   follow_strokes(project_, project_.settings().folder, notes);
@@ -158,7 +165,7 @@ Json Labelling::paint(const Json& asked) {
   if (asked.contains("undo")) {
     brush_.undo(json_get<std::uint64_t>(asked, "undo", "stroke"));
   } else {
-    number = brush_.paint(stroke_in(asked, ClassTable(project_).values()));
+    number = brush_.paint(stroke_in(asked, ClassTable(project_).values()), person);
     use_own(kOwnPixels);
   }
   Json json = state();
@@ -177,8 +184,8 @@ AssistantPlan Labelling::plan(const Settings& settings, const char* name) {
                                    in_labelling(name), "--recipe", recipe_file, "--serve"};
   if (settings.from_scratch && name == std::string_view("paint")) {
     command.emplace_back("--from-scratch");
-  } else if (!settings.encoder.empty()) {
-    command.push_back("--from=" + settings.encoder);
+  } else if (std::string from = project_.encoder_option(settings); !from.empty()) {
+    command.push_back(std::move(from));
   }
   return {.command = project_.on_device(std::move(command)),
           .inputs = recipe + digest_of_files(images),
@@ -205,7 +212,12 @@ Json Labelling::sorting() {
   return sorter_.ask(asked, "");
 }
 
-Json Labelling::preview(const std::string& image) {
+Json Labelling::preview(const Json& question) {
+  std::string line = json_get<std::string>(question, "image", "preview") + "\t";
+  if (question.contains("at")) {
+    const auto [x, y] = json_get<std::array<std::int64_t, 2>>(question, "at", "preview");
+    line += std::to_string(x) + "," + std::to_string(y);
+  }
   const Settings settings = project_.settings();
   AssistantPlan asked = plan(settings, "paint");
   asked.command.insert(asked.command.end(),
@@ -215,7 +227,13 @@ Json Labelling::preview(const std::string& image) {
       answer["preview"] = "data:image/png;base64," +
                           base64(read_file(project_.work() / answer["preview"].get<std::string>()));
   };
-  return painter_.ask(asked, image);
+  return painter_.ask(asked, line);
+}
+
+void Labelling::forget_images() {
+  sorter_.stop();
+  painter_.stop();
+  remove_tree(project_.work() / kLabelling);
 }
 
 void Labelling::stop_if_starting() {

@@ -21,13 +21,15 @@ class Labelling {
   Json describe();
   // These store a change, and return all of that but the images.
   Json change_class(const Json& asked);
-  Json label(const Json& asked);
-  Json paint(const Json& asked);
+  Json label(const Json& asked, const std::string& person);
+  Json paint(const Json& asked, const std::string& person);
 
   // As Assistant::ask().
   Json sorting();
-  Json preview(const std::string& image);
+  Json preview(const Json& question);
   void stop_if_starting();
+  // Ends both commands, and removes their copies of the images.
+  void forget_images();
 
  private:
   Json state();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// frag-workbench: `frag workbench` starts it, so that the other commands of frag load no server.
+// frag-workbench: `frag workbench` and `frag laboratory` start it, so that the other commands of
+// frag load no server.
 #include <cstdlib>
 #include <iostream>
 
@@ -9,6 +10,8 @@
 #include "libfrag/base/stop.h"
 #include "libfrag/cli/program.h"
 #include "libfrag/http/server/server.h"
+#include "server/workbench/laboratory/commands.h"
+#include "server/workbench/laboratory/project_process.h"
 #include "server/workbench/workbench.h"
 
 namespace frag::workbench {
@@ -31,21 +34,37 @@ void open_in_browser(const std::string& address) {
   }
 }
 
+http::Server server_for(Workbench& workbench, int port) {
+  http::ServerOptions listen;
+  listen.port = port;
+  listen.threads = 16;
+  return {listen, [&workbench](http::Request& request) { return workbench.handle(request); }};
+}
+
+void wait_until_ended() {
+  while (!wait_for_stop(std::chrono::seconds(1))) {
+  }
+}
+
+void run_project(const std::filesystem::path& file) {
+  const ProjectStart start = project_start_from_json(read_json(file));
+  enter_project(start);
+  Workbench workbench(start.files / "images", start.token, start.files / "work", start.terms);
+  const http::Server server = server_for(workbench, 0);
+  std::cout << server.url() << std::endl;
+  wait_until_ended();
+}
+
 void run(const Options& options) {
   const std::string token = random_hex(16);
-  Workbench workbench(options.folder, token, options.work, options.device);
-  http::ServerOptions listen;
-  listen.port = options.port;
-  listen.threads = 16;
-  const http::Server server(
-      listen, [&workbench](http::Request& request) { return workbench.handle(request); });
+  Workbench workbench(options.folder, token, options.work, {.device = options.device});
+  const http::Server server = server_for(workbench, options.port);
   const std::string address = server.url() + "/#" + token;
   std::cout << "Open this address in a browser on this machine; Ctrl-C ends the workbench:\n"
             << address << "\nYour images are only read. Results go to " << workbench.work().string()
             << std::endl;
   if (!options.no_browser) open_in_browser(address);
-  while (!wait_for_stop(std::chrono::seconds(1))) {
-  }
+  wait_until_ended();
 }
 
 }  // namespace
@@ -54,14 +73,19 @@ void run(const Options& options) {
 // `frag workbench` has checked the arguments.
 int main(int argc, char** argv) {
   frag::workbench::Options options;
-  std::string how;
+  std::string how, laboratory, project;
   frag::cli::Command program("frag", "The page of frag workbench.", "frag workbench images/");
   program.option("--port", options.port, "Port to listen on");
   program.option("--work", options.work, "Folder for results");
   program.option("--device", options.device, "Device for fragtrain");
-  program.argument("folder", options.folder, "Folder with images").required();
+  program.option("--laboratory", laboratory, "The arguments of frag laboratory, as JSON");
+  program.option("--project", project, "File that describes a project of a laboratory to serve");
+  program.argument("folder", options.folder, "Folder with images");
   program.argument("how", how, "no-browser, or nothing");
   program.action([&] {
+    if (!laboratory.empty())
+      return frag::workbench::run_laboratory(frag::parse_json(laboratory, "--laboratory"));
+    if (!project.empty()) return frag::workbench::run_project(project);
     options.no_browser = !how.empty();
     frag::workbench::run(options);
   });

@@ -6,6 +6,8 @@
 #include <vector>
 
 #include "libfrag/base/file.h"
+#include "libfrag/base/folder_change.h"
+#include "libfrag/base/formats/csv_text.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
 #include "libfrag/http/message.h"
@@ -78,7 +80,6 @@ Json describe_model(const Project& project, int number) {
 }
 
 void name_model(Project& project, int number, const std::string& name) {
-  constexpr std::size_t kLongestModelName = 100;
   if (one_line(name, kLongestModelName) != name)
     throw Error(Errc::bad_input, "give the model a name of up to 100 letters, on one line");
   const auto lock = project.lock();
@@ -87,6 +88,40 @@ void name_model(Project& project, int number, const std::string& name) {
   Json made = read_json(file);
   made["name"] = name;
   write_json(file, made);
+}
+
+void remove_model(Project& project, int number) {
+  const auto lock = project.lock();
+  project.claim();
+  const fs::path folder = project.work() / model_folder(project, number);
+  fs::remove(folder / kMade);  // from now on, it is no model
+  remove_tree(folder);
+}
+
+std::string table_of_verdict(const Project& project, int number) {
+  const Json verdict = facts_of_model(project.work() / model_folder(project, number)).at("verdict");
+  if (!verdict.is_object()) throw http::HttpError(404, "this model has not been tested");
+  const bool of_pixels = verdict.value("unit", "") == "pixel";
+  using Words = std::vector<std::string>;
+  const Words plain = of_pixels ? Words{"groups", "dice", "labelled_share", "predicted_share"}
+                                : Words{"items", "groups"};
+  const Words estimated = of_pixels ? Words{"iou"} : Words{"sensitivity", "specificity", "roc_auc"};
+  const auto cell = [](const Json& value) { return value.is_null() ? "" : value.dump(); };
+  Words header{"class"};
+  for (const std::string& key : estimated)
+    header.insert(header.end(), {key, key + "_low", key + "_high"});
+  header.insert(header.end(), plain.begin(), plain.end());
+  std::string text = trainer::csv_line(header);
+  for (Json one : verdict.at("classes")) {
+    Words cells{one["name"].get<std::string>()};
+    for (const std::string& key : estimated) {
+      Json ends = one[key + "_interval"];
+      cells.insert(cells.end(), {cell(one[key]), cell(ends[0]), cell(ends[1])});
+    }
+    for (const std::string& key : plain) cells.push_back(cell(one[key]));
+    text += trainer::csv_line(cells);
+  }
+  return text;
 }
 
 }  // namespace frag::workbench

@@ -14,6 +14,7 @@ inline constexpr const char* kModels = "models";
 inline constexpr const char* kMade = "made.json";  // what a model was made from; written last
 inline constexpr const char* kModelFile = "weights.safetensors";
 inline constexpr const char *kTrainedFacts = "auto.json", *kOpenedFacts = "report.json";
+inline constexpr std::size_t kLongestModelName = 100;
 
 // Below the work folder. HttpError 404 if there is no such model.
 std::filesystem::path model_folder(const Project& project, int number);
@@ -30,6 +31,12 @@ Json list_models(const Project& project);
 Json describe_model(const Project& project, int number);
 // Errc::bad_input unless the name has up to 100 printable characters.
 void name_model(Project& project, int number, const std::string& name);
+
+// Its results stay. Errors as model_folder().
+void remove_model(Project& project, int number);
+
+// The figures of each class in its verdict, with their intervals, as CSV.
+std::string table_of_verdict(const Project& project, int number);
 
 // Rows of texts, the header first, cut to `most` columns; null without the file.
 Json rows_in(const std::filesystem::path& file, std::size_t most = SIZE_MAX);

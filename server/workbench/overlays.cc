@@ -84,7 +84,7 @@ Json fragments_in(const ShownImage& image, const std::optional<Box>& box, const 
   row.page = image.page();
   row.level = static_cast<std::uint32_t>(recipe.level);
   row.box = box;
-  lay_out_source(image.file(), recipe, row);
+  lay_out_source(image.file(), recipe, row, {recipe.pixel_size, true});
   const Footprint footprint = SourcePixels(image.file(), row, recipe).footprint();
   recipe = with_auto_choices(settings, row);
   const std::vector<Angle> angles = recipe.make_angles();

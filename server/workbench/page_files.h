@@ -11,4 +11,10 @@ namespace frag {
 
 std::vector<http::WebFile> workbench_page_files();
 
+namespace workbench {
+
+// With all of those files; the one with that name answers /.
+http::Page page_with_leaflet(std::string_view first);
+
+}  // namespace workbench
 }  // namespace frag

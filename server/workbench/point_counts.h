@@ -18,9 +18,16 @@ Json list_points(Project& project, int result);
 
 // `point` counts from 1, and an empty name takes its class back. HttpError 400 unless the name is a
 // class, "other" or "?".
-void name_point(Project& project, int result, int point, const std::string& name);
+void name_point(Project& project, int result, int point, const std::string& name,
+                const std::string& person);
 
 // As `fragtrain count --json` prints it. Errors as run_child().
 Json count_points(const Project& project, int result);
+// The table that it writes.
+std::string table_of_count(const Project& project, int result);
+
+// Copies the classes from the table in one folder to that in the other, if both have the same
+// points.
+void carry_points(const std::filesystem::path& from, const std::filesystem::path& to);
 
 }  // namespace frag::workbench

@@ -24,22 +24,33 @@ fs::path work_folder_for(const fs::path& root, const fs::path& asked) {
   return fs::exists(next_to) || (may_make && !fs::exists(inside)) ? next_to / "" : inside / "";
 }
 
-// Only fragtrain can tell whether the machine has it.
-bool names_device(const std::string& name) {
-  if (name.starts_with("cuda:"))
-    return parse_integer(name.substr(name.find(':') + 1)).value_or(-1) >= 0;
-  return name == "auto" || name == "cpu" || name == "cuda";
+// The kernel would refuse most such paths too, but not those of programs and of the grid.
+void require_own_places(const Settings& settings) {
+  if (!settings.encoder.empty())
+    throw http::HttpError(403, "the operator chooses the encoder of a laboratory");
+  const LabelRule rule = settings.recipe().labels;
+  for (const std::string& path : {rule.file, rule.mask, rule.annotations}) {
+    if (path.starts_with('/') || path.find("..") != std::string::npos)
+      throw http::HttpError(403, in_quotes(printable(path)) + " leads out of the project");
+  }
 }
 
 }  // namespace
 
-Project::Project(fs::path root, const fs::path& work, std::string device)
+void check_device(const std::string& name) {
+  if (name == "auto" || name == "cpu" || name == "cuda") return;
+  if (name.starts_with("cuda:") && parse_integer(name.substr(name.find(':') + 1)).value_or(-1) >= 0)
+    return;
+  throw Error(Errc::usage,
+              "--device " + name + ": unknown device; use auto, cpu, cuda or cuda:NUMBER");
+}
+
+Project::Project(fs::path root, const fs::path& work, Terms terms)
     : root_(std::move(root)),
       work_(work_folder_for(root_, work).parent_path()),
-      device_(std::move(device)) {
-  if (!names_device(device_))
-    throw Error(Errc::usage,
-                "--device " + device_ + ": unknown device; use auto, cpu, cuda or cuda:NUMBER");
+      terms_(std::move(terms)),
+      consents_(terms_.is_shared, terms_.invitation) {
+  check_device(terms_.device);
   const fs::path way = work_.lexically_relative(root_);
   if (std::ranges::none_of(way, [](const fs::path& part) {
         return part.string().starts_with(".") && part != ".";
@@ -54,9 +65,19 @@ Project::Project(fs::path root, const fs::path& work, std::string device)
 }
 
 std::vector<std::string> Project::on_device(std::vector<std::string> command) const {
-  if (command.front() == "fragtrain" && device_ != "auto")
-    command.insert(command.end(), {"--device", device_});
+  if (command.front() == "fragtrain" && terms_.device != "auto")
+    command.insert(command.end(), {"--device", terms_.device});
   return command;
+}
+
+std::string Project::encoder_option(const Settings& settings) const {
+  const std::string& name = is_shared() ? terms_.encoder : settings.encoder;
+  return name.empty() ? "" : "--from=" + name;
+}
+
+std::vector<std::string> Project::with_author(std::vector<std::string> columns) const {
+  if (is_shared()) columns.emplace_back(kAuthor);
+  return columns;
 }
 
 void Project::claim() {
@@ -82,6 +103,7 @@ Settings Project::settings() const {
 }
 
 void Project::save(const Settings& settings) {
+  if (is_shared()) require_own_places(settings);
   const std::lock_guard lock(mutex_);
   claim();
   write_json(work_ / kSettingsFile, to_json(settings));
@@ -94,6 +116,28 @@ fs::path below(const fs::path& folder, const std::string& name) {
     throw http::HttpError(
         400, in_quotes(printable(name)) + " is hidden, or leads out of its folder; rename it");
   return folder / name;
+}
+
+bool is_within(const fs::path& path, const fs::path& folder) {
+  return std::ranges::mismatch(folder, path).in1 == folder.end();
+}
+
+std::vector<std::string> folders_below(const fs::path& root) {
+  constexpr std::size_t kMostFolders = 500;
+  std::vector<std::string> names{"."};
+  for (std::size_t next = 0; next < names.size() && names.size() < kMostFolders; ++next) {
+    if (names[next].find('/') != std::string::npos) continue;
+    std::error_code unreadable;
+    for (const fs::directory_entry& entry :
+         fs::directory_iterator(root / names[next], unreadable)) {
+      if (!entry.is_directory(unreadable)) continue;
+      const std::string name = entry.path().filename();
+      if (name.starts_with(".") || name.ends_with(".frag") || !is_utf8(name)) continue;
+      names.push_back(next == 0 ? name : names[next] + "/" + name);
+    }
+  }
+  std::sort(names.begin() + 1, names.end());
+  return names;
 }
 
 std::vector<int> numbered_in(const fs::path& folder, const char* file) {

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The folder of a user's images, which is only read, and the work folder, which has everything that
-// the workbench keeps. docs/reference/workbench.md lists its files. Thread-safe.
+// The folder of a user's images, which is only read unless it is shared, and the work folder, which
+// has everything that the workbench keeps. docs/reference/workbench.md lists its files.
+// Thread-safe.
 #pragma once
 
 #include <filesystem>
@@ -17,22 +18,43 @@
 
 namespace frag::workbench {
 
+// The column with the names of those who have given a label.
+inline constexpr const char* kAuthor = "labelled_by";
+
+// What whoever has started the workbench has decided.
+struct Terms {
+  std::string device = "auto";
+  // It is a project of a laboratory, whose members are not trusted with this machine. They can add
+  // and remove images, and its tasks wait for their turn.
+  bool is_shared = false;
+  std::string encoder{};               // of a shared one; empty: the usual one
+  std::filesystem::path invitation{};  // of a shared one, to its grid; empty: none
+};
+
 class Project {
  public:
   // An empty `work` is ROOT.workbench, or ROOT/.workbench if the parent is not writable. It is not
   // made yet. Errc::usage if it has other files, or would count as a class, and for a `device` that
   // fragtrain does not know.
-  Project(std::filesystem::path root, const std::filesystem::path& work, std::string device);
+  Project(std::filesystem::path root, const std::filesystem::path& work, Terms terms);
 
   const std::filesystem::path& root() const { return root_; }
   const std::filesystem::path& work() const { return work_; }
+  bool is_shared() const { return terms_.is_shared; }
   // Call before writing. Makes the work folder; HttpError 409 if another workbench has it.
   void claim();
 
   // Adds --device to a command of fragtrain, unless it is the default.
   std::vector<std::string> on_device(std::vector<std::string> command) const;
 
+  // The option that names the encoder; empty for the usual one.
+  std::string encoder_option(const Settings& settings) const;
+  // With the column kAuthor, if it is shared.
+  std::vector<std::string> with_author(std::vector<std::string> columns) const;
+
   Settings settings() const;
+  // HttpError 403 if it is shared, and they name an encoder, or a file that is not among the
+  // images.
   void save(const Settings& settings);
 
   // To hold while a file of the work folder is read, changed and written.
@@ -43,15 +65,24 @@ class Project {
 
  private:
   const std::filesystem::path root_, work_;
-  const std::string device_;
+  const Terms terms_;
   std::recursive_mutex mutex_;  // guards lock_ and the writing of files
   std::optional<FileLock> lock_;
   Contents contents_;
   Consents consents_;
 };
 
+// Errc::usage if fragtrain knows no such device. Only it can tell whether the machine has it.
+void check_device(const std::string& name);
+
 // `folder`/`name`. HttpError 400 if `name` is absolute, or has a part that is hidden or "..".
 std::filesystem::path below(const std::filesystem::path& folder, const std::string& name);
+
+// Whether `path` is `folder` or lies below it. Both are canonical.
+bool is_within(const std::filesystem::path& path, const std::filesystem::path& folder);
+
+// ".", and the folders below `root` down to the second level, without what programs have written.
+std::vector<std::string> folders_below(const std::filesystem::path& root);
 
 // The numbers that name folders in `folder` that have `file` (".": all), ascending.
 std::vector<int> numbered_in(const std::filesystem::path& folder, const char* file);

@@ -7,41 +7,26 @@
 
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
+#include "libfrag/labels/file_walk.h"
 #include "server/workbench/class_table.h"
 #include "server/workbench/corrections.h"
+#include "server/workbench/exports.h"
 #include "server/workbench/listing.h"
 #include "server/workbench/model_files.h"
 #include "server/workbench/models.h"
 #include "server/workbench/point_counts.h"
 #include "server/workbench/query.h"
 #include "server/workbench/results.h"
+#include "server/workbench/reviews.h"
 #include "server/workbench/surveyed.h"
 #include "server/workbench/training.h"
 #include "server/workbench/uploads.h"
+#include "server/workbench/withdrawal.h"
 
 namespace frag::workbench {
 namespace {
 
 namespace fs = std::filesystem;
-
-// Down to the second level, without what programs have written.
-std::vector<std::string> folders_below(const fs::path& root) {
-  constexpr std::size_t kMostFolders = 500;
-  std::vector<std::string> names{"."};
-  for (std::size_t next = 0; next < names.size() && names.size() < kMostFolders; ++next) {
-    if (names[next].find('/') != std::string::npos) continue;
-    std::error_code unreadable;
-    for (const fs::directory_entry& entry :
-         fs::directory_iterator(root / names[next], unreadable)) {
-      if (!entry.is_directory(unreadable)) continue;
-      const std::string name = entry.path().filename();
-      if (name.starts_with(".") || name.ends_with(".frag") || !is_utf8(name)) continue;
-      names.push_back(next == 0 ? name : names[next] + "/" + name);
-    }
-  }
-  std::sort(names.begin() + 1, names.end());
-  return names;
-}
 
 Json project_json(Project& project, const std::string& files) {
   return {{"root", project.root().string()},
@@ -53,7 +38,10 @@ Json project_json(Project& project, const std::string& files) {
           {"results", list_results(project, "classify")},
           {"tests", list_results(project, "test")},
           {"grid", project.consents().grid_address()},
-          {"most_upload", kMostUploadBytes}};
+          {"shared", project.is_shared()},
+          {"reviews", digest_of_reviews(project)},
+          {"upload_piece", kUploadPiece},
+          {"most_upload", most_upload_bytes(project)}};
 }
 
 Json task_json(const Project& project, const Tasks& tasks) {
@@ -63,25 +51,28 @@ Json task_json(const Project& project, const Tasks& tasks) {
   return {{"task", task}};
 }
 
-void start_task(Project& project, Tasks& tasks, const Json& asked) {
-  const std::vector<std::string> kinds{"train", "open", "test", "classify"};
+void start_task(Project& project, Tasks& tasks, const Json& asked, const std::string& person) {
+  const std::vector<std::string> kinds{"train", "open", "test", "classify", "export"};
   const auto kind = json_get<std::string>(asked, "do", "task");
   if (std::ranges::count(kinds, kind) == 0) throw http::HttpError(400, is_none_of(kind, kinds));
-  tasks.start([&] {
-    const int used = highest_in_results(project, "model");
-    if (kind == "train") return prepare_training(project, asked, used);
-    return kind == "open" ? prepare_opening(project, asked, used)
-                          : prepare_applying(project, asked);
-  });
+  tasks.start(
+      [&] {
+        const int used = highest_in_results(project, "model");
+        if (kind == "train") return prepare_training(project, asked, used);
+        if (kind == "export") return prepare_export(project, asked);
+        return kind == "open" ? prepare_opening(project, asked, used)
+                              : prepare_applying(project, asked);
+      },
+      person);
 }
 
-Json take_correction(Project& project, const Json& asked) {
+Json take_correction(Project& project, const Json& asked, const std::string& person) {
   CorrectionTable::Change change{json_get<std::string>(asked, "image", "correction"), {}};
   if (!asked.contains("class") || !asked["class"].is_null())
     change.class_name = json_get<std::string>(asked, "class", "correction");
   CorrectionTable table(project, project.settings());
   table.follow();
-  table.change({change});
+  table.change({change}, person);
   return table.classes();
 }
 
@@ -96,6 +87,8 @@ Json images_json(Project& project) {
   const Corrections corrections = table.classes();
   list["corrections"] = corrections;
   for (std::string& note : table.notes()) list["notes"].push_back(std::move(note));
+  for (std::string& note : notes_on_reviews(project)) list["notes"].push_back(std::move(note));
+  list["authors"] = table.authors();
   constexpr std::size_t kMostColours = 1000;
   std::set<std::string> classes;
   for (const Json& image : list["images"]) classes.insert(image["class"].get<std::string>());
@@ -118,6 +111,7 @@ void add_json(http::Router& router, const char* method, const char* path, Answer
 
 TaskPlan plan_task(Project& project, const Task& task) {
   if (task.kind == "train") return plan_training(project, task.number);
+  if (task.kind == "export") return plan_export(project, task.number);
   return task.kind == "open" ? plan_opening(project, task.number) : plan_applying(project, task);
 }
 
@@ -125,24 +119,33 @@ void add_labelling_routes(http::Router& router, Project& project, Labelling& lab
   const auto add = [&router](auto... parts) { add_json(router, parts...); };
   using Asked = const http::Request&;
   add("GET", "/v1/labels", [&](Asked) { return labelling.describe(); });
-  add("POST", "/v1/labels", [&](Asked request) { return labelling.label(json_in(request)); });
+  add("POST", "/v1/labels",
+      [&](Asked request) { return labelling.label(json_in(request), person_in(request)); });
   add("POST", "/v1/classes",
       [&](Asked request) { return labelling.change_class(json_in(request)); });
-  add("POST", "/v1/strokes", [&](Asked request) { return labelling.paint(json_in(request)); });
+  add("POST", "/v1/strokes",
+      [&](Asked request) { return labelling.paint(json_in(request), person_in(request)); });
   add("POST", "/v1/sorting", [&](Asked) { return labelling.sorting(); });
-  add("POST", "/v1/preview", [&](Asked request) {
-    return labelling.preview(json_get<std::string>(json_in(request), "image", "preview"));
-  });
+  add("POST", "/v1/preview", [&](Asked request) { return labelling.preview(json_in(request)); });
   add("GET", "/v1/results/{number}/points",
       [&](Asked request) { return list_points(project, whole_number_in(request, "number")); });
   add("POST", "/v1/results/{number}/points", [&](Asked request) {
     const Json asked = json_in(request);
     name_point(project, whole_number_in(request, "number"), json_get<int>(asked, "point", "point"),
-               json_get<std::string>(asked, "class", "point"));
+               json_get<std::string>(asked, "class", "point"), person_in(request));
     return Json::object();
   });
   add("GET", "/v1/results/{number}/count",
       [&](Asked request) { return count_points(project, whole_number_in(request, "number")); });
+  add("GET", "/v1/results/{number}/reviews",
+      [&](Asked request) { return list_reviews(project, whole_number_in(request, "number")); });
+  add("POST", "/v1/results/{number}/reviews", [&](Asked request) {
+    const int result = whole_number_in(request, "number");
+    review_predictions(project, result,
+                       json_get<std::vector<Json>>(json_in(request), "reviews", "the request"),
+                       person_in(request));
+    return list_reviews(project, result);
+  });
 }
 
 void add_project_routes(http::Router& router, Project& project, Tasks& tasks, Labelling& labelling,
@@ -163,11 +166,12 @@ void add_project_routes(http::Router& router, Project& project, Tasks& tasks, La
     const std::filesystem::path images = below(project.root(), settings.folder);
     return Json{{"pixels", Surveyed(images, settings).about_pixels(images)}};
   });
-  add("POST", "/v1/corrections",
-      [&](Asked request) { return take_correction(project, json_in(request)); });
+  add("POST", "/v1/corrections", [&](Asked request) {
+    return take_correction(project, json_in(request), person_in(request));
+  });
   add("GET", "/v1/task", [&](Asked) { return task_json(project, tasks); });
   add("POST", "/v1/task", [&](Asked request) {
-    start_task(project, tasks, json_in(request));
+    start_task(project, tasks, json_in(request), person_in(request));
     labelling.stop_if_starting();
     return task_json(project, tasks);
   });
@@ -187,13 +191,61 @@ void add_project_routes(http::Router& router, Project& project, Tasks& tasks, La
                json_get<std::string>(json_in(request), "name", "model"));
     return list_models(project);
   });
+  add("DELETE", "/v1/models/{number}", [&](Asked request) {
+    tasks.between_tasks([&] { remove_model(project, whole_number_in(request, "number")); });
+    return Json::object();
+  });
+  add("DELETE", "/v1/results/{number}", [&](Asked request) {
+    tasks.between_tasks([&] { remove_result(project, whole_number_in(request, "number")); });
+    return Json::object();
+  });
   add("POST", "/v1/uploads", [&](Asked) {
     return Json{{"upload", begin_upload(project, highest_in_results(project, "upload"))}};
   });
   add("PUT", "/v1/uploads/{number}", [&](Asked request) {
-    project.claim();
-    receive_file(project, whole_number_in(request, "number"), text_in(request, "name"), request);
+    const fs::path folder = upload_folder(project, whole_number_in(request, "number"));
+    return Json{{"stored", receive_file(project, project.work() / folder, request)}};
+  });
+}
+
+void add_shared_routes(http::Router& router, Project& project, Tasks& tasks, Labelling& labelling) {
+  const auto add = [&router](auto... parts) { add_json(router, parts...); };
+  using Asked = const http::Request&;
+  const auto files_in = [](Asked request) {
+    return json_get<std::set<std::string>>(json_in(request), "files", "the request");
+  };
+  add("GET", "/v1/files", [&](Asked) {
+    std::vector<std::string> names = walk_folder(project.root()).files;
+    std::erase_if(names, [](const std::string& name) { return !is_utf8(name); });
+    return Json(names);
+  });
+  add("PUT", "/v1/images", [&](Asked request) {
+    return Json{{"stored", receive_file(project, project.root(), request)}};
+  });
+  add("POST", "/v1/removal", [&, files_in](Asked request) {
+    const std::set<std::string> names = files_in(request);
+    tasks.between_tasks([&] { remove_files(project, names); });
+    return Json{{"files", names.size()}};
+  });
+  add("POST", "/v1/withdrawal", [&, files_in](Asked request) {
+    const std::set<std::string> names = files_in(request);
+    if (names.empty()) throw http::HttpError(400, "name the files to withdraw");
+    Json deleted;
+    tasks.between_tasks([&] {
+      tasks.forget_last();
+      labelling.forget_images();
+      deleted = withdraw_files(project, names);
+    });
+    return deleted;
+  });
+  // The laboratory passes on no request of a member for these.
+  add("GET", "/inner/task", [&](Asked) { return tasks.describe(); });
+  add("POST", "/inner/turn", [&](Asked request) {
+    tasks.give_turn(json_get<std::int64_t>(json_in(request), "asked", "the request"));
     return Json::object();
+  });
+  add("POST", "/inner/links", [&](Asked request) {
+    return link_folder(project, json_get<std::string>(json_in(request), "folder", "the request"));
   });
 }
 

@@ -18,5 +18,7 @@ TaskPlan plan_task(Project& project, const Task& task);
 void add_project_routes(http::Router& router, Project& project, Tasks& tasks, Labelling& labelling,
                         const std::string& files);
 void add_labelling_routes(http::Router& router, Project& project, Labelling& labelling);
+// Only for a project of a laboratory.
+void add_shared_routes(http::Router& router, Project& project, Tasks& tasks, Labelling& labelling);
 
 }  // namespace frag::workbench

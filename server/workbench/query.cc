@@ -39,6 +39,17 @@ std::optional<Box> box_in(const http::Request& request, const char* name) {
              bounded(parts[3], name)};
 }
 
+std::string person_in(const http::Request& request) {
+  return request.header(kPersonHeader).value_or("");
+}
+
+std::uint64_t bytes_in(const http::Request& request, const char* name) {
+  const std::int64_t number = parse_integer(text_in(request, name)).value_or(-1);
+  if (number < 0 || number > std::int64_t{1} << 62)
+    throw http::HttpError(400, std::string(name) + " must be a number of bytes");
+  return static_cast<std::uint64_t>(number);
+}
+
 Json json_in(const http::Request& request) {
   return parse_json(http::read_body(request, 1 << 20), "the request");
 }

@@ -21,4 +21,11 @@ std::optional<Box> box_in(const http::Request& request, const char* name);
 
 Json json_in(const http::Request& request);
 
+// The header in which a laboratory names the person behind a request. Without one, it is empty.
+inline constexpr const char* kPersonHeader = "x-frag-person";
+std::string person_in(const http::Request& request);
+
+// 0 to 2^62, from the query.
+std::uint64_t bytes_in(const http::Request& request, const char* name);
+
 }  // namespace frag::workbench

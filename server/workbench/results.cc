@@ -11,6 +11,7 @@
 #include "libfrag/http/message.h"
 #include "server/workbench/models.h"
 #include "server/workbench/point_counts.h"
+#include "server/workbench/reviews.h"
 #include "server/workbench/uploads.h"
 
 namespace frag::workbench {
@@ -19,15 +20,24 @@ namespace {
 namespace fs = std::filesystem;
 using Words = std::vector<std::string>;
 
-constexpr const char* kAsked = "asked.json";
-constexpr const char* kDone = "done.json";  // written last
-
 fs::path folder_of_kind(const std::string& kind) {
   return kind == "test" ? "tests" : "results";
 }
 
-fs::path folder_of_task(const Task& task) {
-  return folder_of_kind(task.kind) / std::to_string(task.number);
+fs::path images_of_task(const Project& project, const Json& asked) {
+  fs::path images = asked.contains("upload")
+                        ? upload_folder(project, json_get<int>(asked, "upload", "task"))
+                        : below(project.root(), json_get<std::string>(asked, "folder", "task"));
+  if (fs::is_directory(project.work() / images)) return images;
+  throw http::HttpError(404, "there is no folder " + images.string());
+}
+
+// What decides the answers of a model, whichever files are written.
+void add_options_for_pixels(const Json& asked, Words& words) {
+  if (const double size = json_get_or(asked, "pixel_size", 0.0, "task"); size != 0)
+    words.push_back("--pixel-size=" + Json(size).dump());
+  for (const std::string& name : json_get_or(asked, "leave_out", Words(), "task"))
+    words.push_back("--leave-out=" + name);
 }
 
 // What suits the kind of model.
@@ -40,8 +50,8 @@ Words options_to_classify(const Json& facts, const Json& asked, const fs::path& 
   }
   words.insert(words.end(), {"--geojson", folder / "outlines", "--geojson-form", "regions"});
   if (verdict.value("unit", "") == "pixel") {
-    words.insert(words.end(),
-                 {"--points", folder / kPointTable, "--count", std::to_string(kDrawnPoints)});
+    words.insert(words.end(), {"--points", folder / kPointTable, "--count",
+                               std::to_string(kDrawnPoints), "--map", folder / kMapsOfResult});
   } else if (json_get_or(asked, "shares", true, "task")) {
     words.emplace_back("--shares");
   }
@@ -66,23 +76,33 @@ Words options_to_test(const Project& project, const fs::path& images, const fs::
 
 Words command_to_apply(Project& project, const Json& asked, const Task& task, bool trusts) {
   const fs::path model = model_folder(project, json_get<int>(asked, "model", "task"));
-  const fs::path images =
-      asked.contains("upload")
-          ? upload_folder(project, json_get<int>(asked, "upload", "task"))
-          : below(project.root(), json_get<std::string>(asked, "folder", "task"));
-  if (!fs::is_directory(project.work() / images))
-    throw http::HttpError(404, "there is no folder " + images.string());
+  const fs::path images = images_of_task(project, asked);
   project.consents().check_module(project.work() / model, trusts);
   const bool tests = task.kind == "test";
   Words words = tests ? options_to_test(project, images, folder_of_task(task))
                       : options_to_classify(facts_of_model(project.work() / model), asked,
                                             folder_of_task(task));
   words.insert(words.begin(), {"fragtrain", tests ? "report" : "predict", model, images});
+  add_options_for_pixels(asked, words);
   words.emplace_back("--json");
   return project.on_device(std::move(words));
 }
 
 }  // namespace
+
+fs::path folder_of_task(const Task& task) {
+  return folder_of_kind(task.kind) / std::to_string(task.number);
+}
+
+Words command_for_maps(Project& project, int number, const fs::path& folder) {
+  const Json asked = describe_result(project, number);
+  const fs::path model = model_folder(project, json_get<int>(asked, "model", "task"));
+  project.consents().check_module(project.work() / model);
+  Words words{"fragtrain", "predict", model,       images_of_task(project, asked),
+              "--map",     folder,    "--skip-bad"};
+  add_options_for_pixels(asked, words);
+  return project.on_device(std::move(words));
+}
 
 Task prepare_applying(Project& project, const Json& asked) {
   Task task{json_get<std::string>(asked, "do", "task")};
@@ -106,6 +126,8 @@ TaskPlan plan_applying(Project& project, const Task& task) {
             const Json found = read_json(data);
             Json done = asked;
             if (found.contains("images")) done["images"] = found["images"].size();
+            if (const int earlier = json_get_or(asked, "again", 0, "task"); earlier > 0)
+              carry_points(folder.parent_path() / std::to_string(earlier), folder);
             done["when"] = std::time(nullptr);
             write_json(folder / kDone, done);
           }};
@@ -116,8 +138,38 @@ Json list_results(const Project& project, const std::string& kind) {
   for (const int number : numbered_in(project.work() / folder_of_kind(kind), kDone)) {
     results.push_back(read_json(project.work() / folder_of_task({kind, number}) / kDone));
     results.back()["number"] = number;
+    results.back()["has_maps"] =
+        fs::exists(project.work() / folder_of_task({kind, number}) / kMapsOfResult);
   }
   return results;
+}
+
+Json describe_result(const Project& project, int number) {
+  return read_json(project.work() / result_folder(project, number) / kDone);
+}
+
+void remove_result(Project& project, int number) {
+  const auto lock = project.lock();
+  project.claim();
+  const Json upload = describe_result(project, number).value("upload", Json());
+  bool is_needed = upload.is_null() || !list_reviews(project, number).empty();
+  const fs::path folder = project.work() / result_folder(project, number);
+  fs::remove(folder / kDone);
+  remove_tree(folder);
+  for (const char* kind : {"classify", "test"}) {
+    for (const Json& other : list_results(project, kind))
+      is_needed = is_needed || other.value("upload", Json()) == upload;
+  }
+  if (!is_needed) remove_tree(project.work() / kUploads / upload.dump());
+}
+
+void remove_unfinished_results(const Project& project) {
+  for (const char* kind : {"classify", "test"}) {
+    for (const int number : numbered_in(project.work() / folder_of_kind(kind), ".")) {
+      const fs::path folder = project.work() / folder_of_task({kind, number});
+      if (!fs::exists(folder / kDone)) remove_tree(folder);
+    }
+  }
 }
 
 int highest_in_results(const Project& project, const char* key) {
@@ -135,10 +187,10 @@ fs::path result_folder(const Project& project, int number) {
   throw http::HttpError(404, "there is no result " + std::to_string(number));
 }
 
-std::vector<fs::path> outlines_of_result(const Project& project, int number) {
-  const fs::path folder = project.work() / result_folder(project, number) / "outlines";
-  if (!fs::exists(folder)) throw http::HttpError(404, "a result for groups has no outlines");
-  std::vector<fs::path> files(fs::directory_iterator(folder), {});
+std::vector<fs::path> files_of_result(const Project& project, int number, const char* folder) {
+  const fs::path path = project.work() / result_folder(project, number) / folder;
+  if (!fs::exists(path)) throw http::HttpError(404, std::string("this result has no ") + folder);
+  std::vector<fs::path> files(fs::directory_iterator(path), {});
   std::ranges::sort(files);
   return files;
 }

@@ -45,7 +45,8 @@ Settings settings_of(const Json& json, const std::string& what) {
                     .from_scratch = json_get_or(json, "from_scratch", usual.from_scratch, what),
                     .own = json_get_or(json, "own", usual.own, what),
                     .replaced = json.is_object() ? json.value("replaced", Json()) : Json(),
-                    .per = json_get_or(json, "per", usual.per, what)};
+                    .per = json_get_or(json, "per", usual.per, what),
+                    .knows_specimens = json_get_or(json, "knows_specimens", false, what)};
   const auto refuse = [&what](const char* problem) {
     throw Error(Errc::bad_input, what + ": " + problem);
   };
@@ -67,7 +68,7 @@ Json to_json(const Settings& settings) {
           {"ignored", settings.ignored}, {"minutes", settings.minutes},
           {"encoder", settings.encoder}, {"from_scratch", settings.from_scratch},
           {"own", settings.own},         {"replaced", settings.replaced},
-          {"per", settings.per}};
+          {"per", settings.per},         {"knows_specimens", settings.knows_specimens}};
 }
 
 }  // namespace frag::workbench

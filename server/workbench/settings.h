@@ -27,6 +27,7 @@ struct Settings {
   std::string own{};
   Json replaced{};    // the recipe's labels before those; null: it had none
   std::string per{};  // "group" or "pixel", as `fragtrain auto --per`; empty: image or fragment
+  bool knows_specimens = false;  // the user has answered which images belong together
 
   // The keys with the defaults of `frag cut`. Errors as parse_recipe().
   Recipe recipe() const;

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "libfrag/base/digest.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
 #include "libfrag/http/message.h"
@@ -17,11 +18,11 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr const char *kStrokes = "strokes", *kStrokeTable = "strokes.csv";
-constexpr std::int64_t kMostStrokePixels = std::int64_t{1} << 24;
+constexpr double kMostStrokePixels = 1 << 24;
 constexpr std::size_t kMostUndone = 200;
 
 NamedRows read_stroke_table(const Project& project) {
-  return {project.work() / kStrokeTable, {"path"}, {"content", "was"}};
+  return {project.work() / kStrokeTable, {"path"}, project.with_author({"content", "was"})};
 }
 
 // A mask waits there while its image is nowhere, and between two names.
@@ -43,12 +44,21 @@ PageInfo page_to_paint(const Project& project, const std::string& image) {
   const PreparedFile prepared = prepare_file(entry, recipe, kNewestDecoder);
   const ImageFile file = ImageFile::from_path(prepared.path);
   if (file.pages() > 1 && !recipe.page)
-    throw Error(Errc::bad_input,
-                image + " has several pages; choose one under Images, Fragments and pixels");
-  PageInfo info = file.info(static_cast<std::uint32_t>(recipe.page.value_or(0)), recipe.picked);
-  if (info.width * info.height <= kMostStrokePixels) return info;
-  throw Error(Errc::bad_input,
-              image + " has over 16 megapixels; paint on a part of it, or draw outlines in QuPath");
+    throw Error(Errc::bad_input, image + " has several pages; choose one under Images, Advanced");
+  return file.info(static_cast<std::uint32_t>(recipe.page.value_or(0)), recipe.picked);
+}
+
+// Training reads the labels of a larger page in cells anyway. Rounding keeps the proportion within
+// what a reader of masks allows.
+PixelSize size_of_mask(const PageInfo& page) {
+  const auto pixels = static_cast<double>(page.width * page.height);
+  const double step = std::ceil(std::sqrt(pixels / kMostStrokePixels));
+  const auto longer = static_cast<double>(std::max(page.width, page.height));
+  const double scale = std::floor(longer / step) / longer;
+  const auto scaled = [scale](std::int64_t edge) {
+    return std::max<std::int64_t>(1, std::llround(static_cast<double>(edge) * scale));
+  };
+  return {scaled(page.width), scaled(page.height)};
 }
 
 }  // namespace
@@ -130,6 +140,33 @@ std::vector<std::string> follow_strokes(Project& project, const std::string& fol
   return painted;
 }
 
+std::map<std::string, std::string> painters_of_images(const Project& project) {
+  std::map<std::string, std::string> painters;
+  if (!project.is_shared()) return painters;
+  const NamedRows table = read_stroke_table(project);
+  for (const NamedRows::Row& row : table.rows)
+    painters[table.cell(row, "path")] = table.cell(row, kAuthor);
+  return painters;
+}
+
+std::string stamp_of_strokes(Project& project) {
+  const NamedRows table = read_stroke_table(project);
+  Xxh3 digest;
+  for (const NamedRows::Row& row : table.rows) {
+    if (const std::string& image = table.cell(row, "path"); !image.empty())
+      digest.update(project.contents().of(mask_of_strokes(project, image)));
+  }
+  return digest.hex();
+}
+
+void remove_strokes(Project& project, const std::set<std::string>& images) {
+  const auto lock = project.lock();
+  for (const std::string& image : images) fs::remove(mask_of_strokes(project, image));
+  NamedRows table = read_stroke_table(project);
+  const auto leaves = [&](const auto& row) { return images.contains(table.cell(row, "path")); };
+  if (std::erase_if(table.rows, leaves) > 0) table.write(project.work() / kStrokeTable);
+}
+
 std::set<std::uint8_t> painted_values(const Project& project,
                                       const std::vector<std::string>& images) {
   std::array<bool, 256> is_used{};
@@ -145,27 +182,36 @@ std::set<std::uint8_t> painted_values(const Project& project,
   return values;
 }
 
-Image Brush::read_mask(const std::string& image) const {
-  const PageInfo page = page_to_paint(project_, image);
+Image Brush::read_mask(const std::string& image, const PageInfo& page) const {
+  const auto [width, height] = size_of_mask(page);
   const fs::path file = mask_of_strokes(project_, image);
-  if (!fs::exists(file)) return {page.width, page.height, 1};
+  if (!fs::exists(file)) return {width, height, 1};
   Image mask = ImageFile::from_path(file).read(0, {});
-  if (mask.pixel_bytes() == 1 && mask.width() == page.width && mask.height() == page.height)
-    return mask;
-  throw Error(Errc::bad_input,
-              file.string() + " must be grey, with 8 bits and the size of its image");
+  if (mask.pixel_bytes() == 1 && mask.width() == width && mask.height() == height) return mask;
+  throw Error(Errc::bad_input, file.string() + " must be grey, with 8 bits and " +
+                                   std::to_string(width) + "x" + std::to_string(height) +
+                                   " pixels");
 }
 
-void Brush::write_mask(const std::string& image, const Image& mask) {
+void Brush::write_mask(const std::string& image, const Image& mask, const std::string& person) {
   project_.claim();
   NamedRows table = read_stroke_table(project_);
-  if (std::ranges::none_of(table.rows,
-                           [&](const auto& row) { return table.cell(row, "path") == image; })) {
-    NamedRows::Row& row = table.add_row();
+  const auto found = std::ranges::find_if(
+      table.rows, [&](const auto& row) { return table.cell(row, "path") == image; });
+  bool has_changed = found == table.rows.end();
+  NamedRows::Row& row = has_changed ? table.add_row() : *found;
+  if (has_changed) {
     table.cell(row, "path") = image;
     table.cell(row, "content") = project_.contents().of(project_.root() / image);
-    table.write(project_.work() / kStrokeTable);
   }
+  if (project_.is_shared() && !person.empty()) {
+    std::string& painters = table.cell(row, kAuthor);
+    if (std::ranges::count(split_text(painters, ' '), person) == 0) {
+      painters += (painters.empty() ? "" : " ") + person;
+      has_changed = true;
+    }
+  }
+  if (has_changed) table.write(project_.work() / kStrokeTable);
   const fs::path file = mask_of_strokes(project_, image);
   make_folders(file.parent_path());
   if (mask.packed().find_first_not_of('\0') == std::string::npos) {
@@ -175,11 +221,19 @@ void Brush::write_mask(const std::string& image, const Image& mask) {
   }
 }
 
-std::uint64_t Brush::paint(const Stroke& stroke) {
+std::uint64_t Brush::paint(Stroke stroke, const std::string& person) {
+  constexpr double kHalfDiagonal = 0.71;  // a stroke with that radius leaves no gaps
   const auto lock = project_.lock();
-  Image mask = read_mask(stroke.image);
+  const PageInfo page = page_to_paint(project_, stroke.image);
+  Image mask = read_mask(stroke.image, page);
+  if (mask.width() != page.width) {
+    const double across = static_cast<double>(mask.width()) / static_cast<double>(page.width);
+    const double down = static_cast<double>(mask.height()) / static_cast<double>(page.height);
+    for (auto& [x, y] : stroke.points) x *= across, y *= down;
+    stroke.radius = std::max(kHalfDiagonal, stroke.radius * across);
+  }
   Overpainted before = draw_stroke(mask, stroke);
-  write_mask(stroke.image, mask);
+  write_mask(stroke.image, mask, person);
   if (done_.size() == kMostUndone) done_.pop_front();
   done_.push_back({++strokes_, stroke.image, stroke.value, std::move(before)});
   return strokes_;
@@ -189,7 +243,7 @@ void Brush::undo(std::uint64_t number) {
   const auto lock = project_.lock();
   const auto done = std::ranges::find(done_, number, &Done::number);
   if (done == done_.end()) throw http::HttpError(404, "this stroke is too old to undo; erase it");
-  Image mask = read_mask(done->image);
+  Image mask = read_mask(done->image, page_to_paint(project_, done->image));
   for (const auto& [at, value] : done->before) {
     const std::int64_t y = at / mask.width(), x = at % mask.width();
     if (y < mask.height() && mask.row(y)[x] == done->value) mask.row(y)[x] = value;

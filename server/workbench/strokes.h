@@ -1,18 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A person's strokes: a grey mask per image in strokes/, with 0 for no label. strokes.csv has the
-// content of each image, so that its mask follows it. Thread-safe.
+// A person's strokes: a grey mask per image in strokes/, with 0 for no label. That of a slide has
+// fewer pixels than the slide. strokes.csv has the content of each image, so that its mask follows
+// it. Thread-safe.
 #pragma once
 
 #include <array>
 #include <cstdint>
 #include <deque>
 #include <filesystem>
+#include <map>
 #include <set>
 #include <string>
 #include <vector>
 
 #include "libfrag/image/image.h"
+#include "libfrag/image/page.h"
 #include "server/workbench/project.h"
 
 namespace frag::workbench {
@@ -37,6 +40,12 @@ std::filesystem::path mask_of_strokes(const Project& project, const std::string&
 // Lets the masks follow renamed images. Returns the images below that folder that have one.
 std::vector<std::string> follow_strokes(Project& project, const std::string& folder,
                                         std::vector<std::string>& notes);
+// The names of those who have painted on each image; empty unless the project is shared.
+std::map<std::string, std::string> painters_of_images(const Project& project);
+// It changes with every stroke.
+std::string stamp_of_strokes(Project& project);
+// Removes their masks and rows.
+void remove_strokes(Project& project, const std::set<std::string>& images);
 // Those in the masks of these images.
 std::set<std::uint8_t> painted_values(const Project& project,
                                       const std::vector<std::string>& images);
@@ -47,8 +56,8 @@ class Brush {
   explicit Brush(Project& project) : project_(project) {}
 
   // Stores the mask, and returns a number for undo(). Errc::bad_input for an image with several
-  // pages, or with over 2^24 pixels.
-  std::uint64_t paint(const Stroke& stroke);
+  // pages.
+  std::uint64_t paint(Stroke stroke, const std::string& person);
   // Later strokes stay. HttpError 404 unless it is among the last 200 since the start.
   void undo(std::uint64_t number);
 
@@ -59,8 +68,8 @@ class Brush {
     std::uint8_t value = 0;
     Overpainted before;
   };
-  Image read_mask(const std::string& image) const;
-  void write_mask(const std::string& image, const Image& mask);
+  Image read_mask(const std::string& image, const PageInfo& page) const;
+  void write_mask(const std::string& image, const Image& mask, const std::string& person = "");
 
   Project& project_;
   std::deque<Done> done_;  // the project's lock guards it

@@ -22,29 +22,48 @@ Tasks::Tasks(Project& project, std::function<TaskPlan(const Task&)> plan)
     if (json_get<std::string>(state_, "state", file_) != "running") return;
     project_.claim();
     launch({json_get<std::string>(state_, "kind", file_), json_get<int>(state_, "number", file_)},
-           true);
+           true, {{"by", state_.value("by", Json(""))}, {"asked", state_.value("asked", Json(0))}});
   } catch (const Error& error) {
     tell_status(std::string("the last task is not continued: ") + error.what());
     state_ = nullptr;
   }
 }
 
-void Tasks::start(const std::function<Task()>& prepare) {
+void Tasks::start(const std::function<Task()>& prepare, const std::string& person) {
+  using std::chrono::duration_cast, std::chrono::milliseconds, std::chrono::system_clock;
+  const auto now = duration_cast<milliseconds>(system_clock::now().time_since_epoch()).count();
+  between_tasks([&] { launch(prepare(), false, {{"by", person}, {"asked", now}}); });
+}
+
+void Tasks::give_turn(std::int64_t asked) {
+  const std::lock_guard lock(mutex_);
+  if (state_.is_object() && state_.value("asked", Json()) == asked) has_turn_ = true;
+}
+
+void Tasks::forget_last() {
+  std::filesystem::remove(file_);
+  said_.clear();
+  state_ = nullptr;
+}
+
+void Tasks::between_tasks(const std::function<void()>& work) {
   const std::lock_guard lock(mutex_);
   if (state_.is_object() && state_["state"] == "running")
     throw http::HttpError(409, "another task is still running; wait for it, or stop it");
   project_.claim();
-  launch(prepare(), false);
+  work();
 }
 
-void Tasks::launch(const Task& task, bool resumed) {
+void Tasks::launch(const Task& task, bool resumed, const Json& origin) {
   TaskPlan plan = plan_(task);
-  const Json state = {{"kind", task.kind},  {"number", task.number},   {"state", "running"},
-                      {"resumed", resumed}, {"command", plan.command}, {"problem", ""}};
+  Json state = {{"kind", task.kind},  {"number", task.number},   {"state", "running"},
+                {"resumed", resumed}, {"command", plan.command}, {"problem", ""}};
+  if (project_.is_shared()) state.update(origin);
   write_json(file_, state);
   said_.clear();
   state_ = state;
   stopped_ = false;
+  has_turn_ = !project_.is_shared();
   thread_ = std::jthread([this, plan = std::move(plan)](const std::stop_token& ending) {
     try {
       run(ending, plan);
@@ -55,9 +74,16 @@ void Tasks::launch(const Task& task, bool resumed) {
 }
 
 void Tasks::run(const std::stop_token& ending, const TaskPlan& plan) {
-  ChildProcess child(guarded(plan.command, "task.lock"), project_.work(), log_, plan.data);
-  while (!child.status() && !stopped_ && !ending.stop_requested())
+  const auto goes_on = [&] {
     std::this_thread::sleep_for(std::chrono::milliseconds(50));
+    return !stopped_ && !ending.stop_requested();
+  };
+  while (!has_turn_) {
+    if (!goes_on()) return stopped_ ? end("stopped", "") : void();
+  }
+  ChildProcess child(guarded(plan.command, "task.lock"), project_.work(), log_, plan.data);
+  while (!child.status() && goes_on()) {
+  }
   child.stop();
   const int status = child.status().value_or(1);
   if (status == 0) {
@@ -87,7 +113,9 @@ void Tasks::end(const char* state, const std::string& problem) {
 Json Tasks::describe() const {
   const std::lock_guard lock(mutex_);
   Json state = state_;
-  if (state.is_object()) state.update(said_.describe());
+  if (state.is_null()) return state;
+  state.update(said_.describe());
+  if (project_.is_shared()) state["waiting"] = state["state"] == "running" && !has_turn_;
   return state;
 }
 

@@ -18,8 +18,8 @@
 namespace frag::workbench {
 
 struct Task {
-  std::string kind;  // "train", "open", "test" or "classify"
-  int number = 0;    // of the model, test or result that it makes
+  std::string kind;  // "train", "open", "test", "classify" or "export"
+  int number = 0;    // of the model, test, result or export that it makes
 };
 
 struct TaskPlan {
@@ -34,22 +34,29 @@ class Tasks {
   Tasks(Project& project, std::function<TaskPlan(const Task&)> plan);
 
   // HttpError 409 while one runs; otherwise `prepare` writes the files that the task needs.
-  void start(const std::function<Task()>& prepare);
+  void start(const std::function<Task()>& prepare, const std::string& person);
   void stop() { stopped_ = true; }
+  // Lets the task of a shared project begin, if it was asked for at that time.
+  void give_turn(std::int64_t asked);
+  // Calls `work` while none can start. HttpError 409 if one runs.
+  void between_tasks(const std::function<void()>& work);
+  // Within that: removes all traces of the last one.
+  void forget_last();
 
   // Null before the first task. Else "kind", "number", "state" (running, done, stopped or failed),
-  // "resumed", "command", "problem", and the keys of CommandLog::describe().
+  // "resumed", "command", "problem", and the keys of CommandLog::describe(). In a shared project
+  // also "by", "asked" (in milliseconds since 1970) and "waiting".
   Json describe() const;
 
  private:
-  void launch(const Task& task, bool resumed);
+  void launch(const Task& task, bool resumed, const Json& origin);
   void run(const std::stop_token& ending, const TaskPlan& plan);
   void end(const char* state, const std::string& problem);
 
   Project& project_;
   const std::function<TaskPlan(const Task&)> plan_;
   const std::filesystem::path file_, log_;
-  std::atomic<bool> stopped_ = false;
+  std::atomic<bool> stopped_ = false, has_turn_ = false;
   mutable std::mutex mutex_;  // guards all below
   mutable CommandLog said_{log_};
   Json state_;

@@ -7,17 +7,18 @@
 
 #include "libfrag/base/file.h"
 #include "libfrag/base/folder_change.h"
+#include "libfrag/base/unicode.h"
 #include "libfrag/dataset/recipe/recipe_toml.h"
 #include "server/workbench/label_sheet.h"
 #include "server/workbench/models.h"
+#include "server/workbench/reviews.h"
+#include "server/workbench/strokes.h"
 #include "server/workbench/surveyed.h"
 
 namespace frag::workbench {
 namespace {
 
 namespace fs = std::filesystem;
-
-constexpr const char* kTraining = "training";
 
 void keep_model(Project& project, int number, Json made) {
   const fs::path folder = project.work() / kModels / std::to_string(number);
@@ -53,11 +54,16 @@ Task prepare_training(Project& project, const Json& asked, int used) {
       list_models(project), [](const Json& made) { return !made.contains("file"); });
   CorrectionTable table(project, settings);
   table.follow();
-  write_file_atomic(project.work() / "recipe.toml",
-                    keys_to_toml(keys_for_training(project, surveyed.settings, table, was_seen)));
+  const TrainingInput input = input_for_training(project, surveyed.settings, table, was_seen);
+  write_file_atomic(project.work() / "recipe.toml", keys_to_toml(input.keys));
+  const std::string title = json_get_or(asked, "title", project.root().filename().string(), "task");
   write_json(project.work() / kMade, {{"settings", to_json(settings)},
                                       {"corrections", table.classes()},
                                       {"splits", surveyed.survey.learned_splits},
+                                      {"joined", input.is_joined},
+                                      {"reviews", digest_of_reviews(project)},
+                                      {"strokes", stamp_of_strokes(project)},
+                                      {"title", one_line(title, kLongestModelName)},
                                       {"grid", on_grid}});
   fs::remove(project.work() / kTraining / "curves.csv");
   return {"train", next_number_in(project.work() / kModels, kMade, used)};
@@ -66,9 +72,11 @@ Task prepare_training(Project& project, const Json& asked, int used) {
 TaskPlan plan_training(Project& project, int number) {
   Json made = read_json(project.work() / kMade);
   const Settings settings = settings_of(json_get<Json>(made, "settings", kMade), kMade);
-  std::vector<std::string> command{"fragtrain",   "auto",    below(project.root(), settings.folder),
-                                   "-o",          kTraining, "--recipe",
-                                   "recipe.toml", "--force", "--skip-bad"};
+  const fs::path images = json_get_or(made, "joined", false, kMade)
+                              ? project.work() / kJoinedImages
+                              : below(project.root(), settings.folder);
+  std::vector<std::string> command{"fragtrain", "auto",        images,    "-o",        kTraining,
+                                   "--recipe",  "recipe.toml", "--force", "--skip-bad"};
   const auto add = [&](const char* option, const std::string& value) {
     command.insert(command.end(), {option, value});
   };
@@ -81,9 +89,11 @@ TaskPlan plan_training(Project& project, int number) {
     add("--invitation", project.consents().invitation_file());
   if (settings.from_scratch) {
     command.emplace_back("--from-scratch");
-  } else if (!settings.encoder.empty()) {
-    command.push_back("--from=" + settings.encoder);
+  } else if (std::string from = project.encoder_option(settings); !from.empty()) {
+    command.push_back(std::move(from));
   }
+  if (const std::string title = json_get_or(made, "title", std::string(), kMade); !title.empty())
+    command.push_back("--title=" + title);
   command = project.on_device(std::move(command));
   made["command"] = command;
   return {command, {}, [&project, number, made] { keep_model(project, number, made); }};

@@ -1,36 +1,90 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "server/workbench/uploads.h"
 
+#include <algorithm>
+#include <chrono>
 #include <vector>
 
 #include "libfrag/base/digest.h"
 #include "libfrag/base/file.h"
+#include "libfrag/base/file_lock.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
+#include "server/workbench/query.h"
+#include "server/workbench/withdrawal.h"
 
 namespace frag::workbench {
 namespace {
 
 namespace fs = std::filesystem;
 
-constexpr const char* kUploads = "uploads";
+struct Piece {
+  std::uint64_t length = 0, offset = 0;
+  std::uint64_t size = 0;  // of its file
+  std::string digest{};    // of its file; empty: the piece is the whole file
+};
 
-std::uint64_t admitted_length(const http::Request& request, const std::string& name,
-                              const fs::path& work) {
-  constexpr std::uint64_t kReserve = std::uint64_t{256} << 20;
+Piece piece_in(const http::Request& request) {
   const auto stated = parse_integer(request.header("content-length").value_or(""));
   if (!stated || *stated < 0) throw http::HttpError(411, "an upload needs a Content-Length");
   const auto length = static_cast<std::uint64_t>(*stated);
-  if (length > kMostUploadBytes) {
-    throw http::HttpError(413, name + " has more than " + format_bytes(kMostUploadBytes) +
-                                   "; put it into a folder among your images, and choose that");
+  if (!request.param("digest")) return {.length = length, .size = length};
+  Piece piece{length, bytes_in(request, "offset"), bytes_in(request, "size"),
+              text_in(request, "digest")};
+  if (piece.digest.empty() || piece.offset + piece.length > piece.size)
+    throw http::HttpError(400, "a piece needs the digest of its file, and must end within it");
+  return piece;
+}
+
+// A browser can hash only what it holds in memory, so this is the digest of those of all pieces.
+std::string digest_of_pieces(const fs::path& path) {
+  const FileReader file(path);
+  std::string digests;
+  for (std::uint64_t at = 0; at < file.size(); at += kUploadPiece)
+    digests += sha256_of(file, at, std::min(kUploadPiece, file.size() - at));
+  return sha256_hex(digests);
+}
+
+void require_room(const Project& project, const Piece& piece, const std::string& name) {
+  constexpr std::uint64_t kReserve = std::uint64_t{256} << 20;
+  if (piece.size > most_upload_bytes(project)) {
+    throw http::HttpError(
+        413,
+        name + " has more than " + format_bytes(most_upload_bytes(project)) +
+            (project.is_shared() ? "; ask the operator to offer its folder"
+                                 : "; put it into a folder among your images, and choose that"));
   }
-  if (length + kReserve > fs::space(work).available)
-    throw http::HttpError(507, "the disk of " + work.string() + " is too full for " + name);
-  return length;
+  if (piece.size - piece.offset + kReserve > fs::space(project.work()).available)
+    throw http::HttpError(507, "the disk is too full for " + name);
+}
+
+void remove_abandoned_pieces(const fs::path& folder) {
+  const auto oldest = fs::file_time_type::clock::now() - std::chrono::weeks(1);
+  std::error_code gone;
+  for (const fs::directory_entry& entry : fs::directory_iterator(folder, gone)) {
+    if (entry.last_write_time(gone) < oldest && !gone) fs::remove(entry.path(), gone);
+  }
+}
+
+// Returns the new size of the file. What has arrived stays if the connection breaks.
+std::uint64_t append_piece(const fs::path& partial, const Piece& piece,
+                           const http::Request& request) {
+  FileWriter file(partial, piece.offset);
+  std::vector<char> buffer(std::size_t{1} << 18);
+  while (const std::size_t got = request.body ? request.body(buffer.data(), buffer.size()) : 0) {
+    if (file.size() + got > piece.offset + piece.length) break;
+    file.write({buffer.data(), got});
+  }
+  const std::uint64_t size = file.size();
+  file.close();
+  return size;
 }
 
 }  // namespace
+
+std::uint64_t most_upload_bytes(const Project& project) {
+  return std::uint64_t{project.is_shared() ? 32U : 2U} << 30;
+}
 
 int begin_upload(Project& project, int used) {
   project.claim();
@@ -49,27 +103,76 @@ fs::path upload_folder(const Project& project, int number) {
   return folder;
 }
 
-void receive_file(const Project& project, int upload, const std::string& name,
-                  const http::Request& request) {
-  const fs::path folder = project.work() / upload_folder(project, upload);
+std::uint64_t receive_file(Project& project, const fs::path& folder, const http::Request& request) {
+  const std::string name = text_in(request, "name");
   const fs::path path = below(folder, name);
   if (printable(name) != name)
     throw http::HttpError(400, in_quotes(printable(name)) + " has a control character; rename it");
-  const std::uint64_t length = admitted_length(request, name, folder);
-  if (fs::exists(path)) throw http::HttpError(409, "two files are named " + name + "; rename one");
-  // Hidden until it is complete, so that it never counts as an image.
-  const fs::path hidden = folder / ("." + random_hex(8));
-  AtomicFile file(hidden);
-  std::vector<char> buffer(std::size_t{1} << 18);
-  while (const std::size_t got = request.body ? request.body(buffer.data(), buffer.size()) : 0) {
-    file.write({buffer.data(), got});
-    if (file.size() > length) break;
+  const Piece piece = piece_in(request);
+  project.claim();
+  require_room(project, piece, name);
+  const fs::path pieces = project.work() / kPartialUploads;
+  const fs::path partial = pieces / sha256_hex(path.string() + "/" + piece.digest);
+  make_folders(pieces);
+  const auto lock =
+      FileLock::try_lock(partial.string() + ".lock", {.target = LockTarget::temporary_file});
+  if (!lock) throw http::try_later(name + " is arriving through another connection");
+  if (fs::exists(fs::symlink_status(path))) {
+    if (!piece.digest.empty() && fs::is_regular_file(path) && fs::file_size(path) == piece.size &&
+        digest_of_pieces(path) == piece.digest)
+      return piece.size;
+    throw http::HttpError(409, "two files are named " + name + "; rename one");
   }
-  if (file.size() != length)
-    throw http::HttpError(400, name + " has not arrived whole; drop it again");
+  const std::uint64_t held =
+      !piece.digest.empty() && fs::exists(partial) ? fs::file_size(partial) : 0;
+  if (held != piece.offset) return held;
+  if (held == 0) remove_abandoned_pieces(pieces);
+  const std::uint64_t stored = append_piece(partial, piece, request);
+  if (stored < piece.size && !piece.digest.empty()) return stored;
+
+  const bool is_whole =
+      stored == piece.size && (piece.digest.empty() || digest_of_pieces(partial) == piece.digest);
+  const bool is_barred = is_whole && WithdrawnFiles(project).has(partial);
+  if (!is_whole || is_barred) fs::remove(partial);
+  if (!is_whole) throw http::HttpError(400, name + " has not arrived whole; drop it again");
+  if (is_barred) throw http::HttpError(410, name + " was withdrawn from this project");
+  const auto files = project.lock();
+  if (fs::exists(fs::symlink_status(path)))
+    throw http::HttpError(409, "two files are named " + name + "; rename one");
   make_folders(path.parent_path());
-  file.commit();
-  rename_durable(hidden, path);
+  rename_durable(partial, path);
+  return stored;
+}
+
+Json link_folder(Project& project, const fs::path& outside) {
+  const std::string name = outside.filename();
+  const fs::path inside = below(project.root(), name);
+  const WithdrawnFiles withdrawn(project);
+  std::uint64_t added = 0, barred = 0, passed = 0;
+  for (auto entry =
+           fs::recursive_directory_iterator(outside, fs::directory_options::skip_permission_denied);
+       entry != fs::recursive_directory_iterator(); ++entry) {
+    if (entry->path().filename().string().starts_with('.')) {
+      entry.disable_recursion_pending();
+      continue;
+    }
+    if (fs::is_directory(entry->symlink_status())) continue;
+    std::error_code broken;
+    const fs::path file = fs::canonical(entry->path(), broken);
+    const fs::path link = inside / entry->path().lexically_relative(outside);
+    if (fs::equivalent(link, file, broken)) continue;
+    if (!is_within(file, outside) || !fs::is_regular_file(file, broken) || !may_read(file) ||
+        fs::exists(fs::symlink_status(link))) {
+      ++passed;
+    } else if (withdrawn.has(file)) {
+      ++barred;
+    } else {
+      make_folders(link.parent_path());
+      fs::create_symlink(file, link);
+      ++added;
+    }
+  }
+  return {{"folder", name}, {"added", added}, {"withdrawn", barred}, {"passed", passed}};
 }
 
 }  // namespace frag::workbench

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Images that were dropped on the page. Each drop has a folder in the work folder.
+// Files that were dropped on the page. Each drop to classify has a folder in the work folder. The
+// members of a shared project also add to its images.
 #pragma once
 
 #include <cstdint>
@@ -12,7 +13,11 @@
 
 namespace frag::workbench {
 
-inline constexpr std::uint64_t kMostUploadBytes = std::uint64_t{2} << 30;  // per file
+inline constexpr const char *kUploads = "uploads", *kPartialUploads = "partial";
+inline constexpr std::uint64_t kUploadPiece = std::uint64_t{8} << 20;
+
+// Of one file.
+std::uint64_t most_upload_bytes(const Project& project);
 
 // Returns the number of a new, empty folder, above `used`.
 int begin_upload(Project& project, int used);
@@ -20,9 +25,17 @@ int begin_upload(Project& project, int used);
 // Below the work folder. HttpError 404 if there is no such upload.
 std::filesystem::path upload_folder(const Project& project, int number);
 
-// Stores the body as the file `name`, whole or not at all. HttpError 400 as below(), 409 if the
-// file exists, 411 without a length, 413 beyond the limit, 507 if the disk is too full.
-void receive_file(const Project& project, int upload, const std::string& name,
-                  const http::Request& request);
+// Takes the body for the file that the query names below `folder`, and returns how many of its
+// bytes are stored. The file appears whole or not at all. If the query has `size`, `digest` and
+// `offset`, the body is a piece, and a file with that digest that exists counts as stored.
+//
+// HttpError 400 as below(), 409 if another file has that name, 410 if it was withdrawn, 411 without
+// a length, 413 beyond the limit, 507 if the disk is too full.
+std::uint64_t receive_file(Project& project, const std::filesystem::path& folder,
+                           const http::Request& request);
+
+// Links each file of a folder outside the project from a folder of its name among the images.
+// Returns that `folder`, and how many files were `added`, `withdrawn` before, or `passed` over.
+Json link_folder(Project& project, const std::filesystem::path& outside);
 
 }  // namespace frag::workbench

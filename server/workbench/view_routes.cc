@@ -8,10 +8,14 @@
 #include "libfrag/base/file.h"
 #include "libfrag/export/archive/zip.h"
 #include "libfrag/image/encode.h"
+#include "server/workbench/exports.h"
 #include "server/workbench/model_files.h"
+#include "server/workbench/models.h"
 #include "server/workbench/overlays.h"
+#include "server/workbench/point_counts.h"
 #include "server/workbench/query.h"
 #include "server/workbench/results.h"
+#include "server/workbench/reviews.h"
 #include "server/workbench/strokes.h"
 #include "server/workbench/uploads.h"
 
@@ -19,6 +23,8 @@ namespace frag::workbench {
 namespace {
 
 namespace fs = std::filesystem;
+
+constexpr const char* kCsvType = "text/csv; charset=utf-8";
 
 // The image that a query names: `image`, below `folder` or in an `upload`, and its `page`.
 struct AskedImage {
@@ -29,7 +35,10 @@ struct AskedImage {
                    ? project.work() / upload_folder(project, whole_number_in(request, "upload"))
                    : below(project.root(), request.param("folder").value_or("."))),
         name(text_in(request, "image")),
-        path(below(folder, name)),
+        path(below(name.starts_with(kReviewedImages) && !fs::exists(folder / kReviewedImages)
+                       ? project.work() / kJoinedImages
+                       : folder,
+                   name)),
         page(whole_number_in(request, "page", static_cast<int>(recipe.page.value_or(0)))) {}
 
   Settings settings;
@@ -46,10 +55,27 @@ http::Response jpeg_of(const Image& image) {
   return response;
 }
 
+http::Response zip_of(std::vector<fs::path> files) {
+  http::Response response = http::Response::text("", "application/zip");
+  response.stream = [files = std::move(files)](const http::Sink& sink) { write_zip(files, sink); };
+  return response;
+}
+
+// Those of a result that are images of labels, or else the others.
+http::Response maps_of(const Project& project, const http::Request& request, bool are_labels) {
+  std::vector files = files_of_result(project, whole_number_in(request, "result"), kMapsOfResult);
+  std::erase_if(files, [&](const std::string& name) {
+    return (name.ends_with(".labels.png") || name.ends_with(".labels.ome.tif")) != are_labels;
+  });
+  if (files.empty()) throw http::HttpError(404, "this kind of model draws no such images");
+  return zip_of(std::move(files));
+}
+
 Json image_json(const ShownImage& image) {
   const PageInfo& info = image.info();
   return {{"width", info.width},
           {"height", info.height},
+          {"bits", info.bits},
           {"page", image.page()},
           {"pages", image.file().pages()},
           {"micrometres_per_pixel", info.micrometres_per_pixel},
@@ -69,7 +95,7 @@ Json marks_json(const ShownImage& image, const AskedImage& asked) {
 
 http::Response work_file(const Project& project, const std::string& name) {
   static const std::map<std::string, const char*> kTypes = {
-      {".csv", "text/csv; charset=utf-8"},
+      {".csv", kCsvType},
       {".geojson", "application/geo+json"},
       {".html", "text/html; charset=utf-8"},
       {".json", "application/json"},
@@ -78,7 +104,9 @@ http::Response work_file(const Project& project, const std::string& name) {
   const auto type = kTypes.find(path.extension());
   const std::string top = name.substr(0, name.find('/'));
   const bool is_offered = top == "models" || top == "results" || top == "tests" ||
-                          name == "sorted.csv" || name == "labelling/sort/proposals.csv";
+                          name == "sorted.csv" || name == "corrections.csv" ||
+                          name == "strokes.csv" || name == kReviewTable ||
+                          name == "labelling/sort/proposals.csv";
   if (type == kTypes.end() || !is_offered)
     throw http::HttpError(404, "this is not a file of a model or a result");
   http::Response response = http::Response::text(read_file(path), type->second);
@@ -126,10 +154,20 @@ void add_view_routes(http::Router& router, const Project& project) {
         ShownImage(asked.path, asked.page, asked.recipe).thumbnail(box_in(request, "box"), kEdge));
   });
   add("outlines.zip", [&project](Asked request) {
-    Response response = Response::text("", "application/zip");
-    response.stream = [files = outlines_of_result(project, whole_number_in(request, "result"))](
-                          const http::Sink& sink) { write_zip(files, sink); };
-    return response;
+    return zip_of(files_of_result(project, whole_number_in(request, "result"), "outlines"));
+  });
+  add("labels.zip", [&project](Asked request) { return maps_of(project, request, true); });
+  add("overlays.zip", [&project](Asked request) { return maps_of(project, request, false); });
+  add("export.zip", [&project](Asked request) {
+    std::vector files = files_of_export(project, whole_number_in(request, "export"));
+    if (files.front().extension() != ".zip") return zip_of(std::move(files));
+    return Response::text(read_file(files.front()), "application/zip");
+  });
+  add("fractions.csv", [&project](Asked request) {
+    return Response::text(table_of_count(project, whole_number_in(request, "result")), kCsvType);
+  });
+  add("verdict.csv", [&project](Asked request) {
+    return Response::text(table_of_verdict(project, whole_number_in(request, "model")), kCsvType);
   });
   add("strokes.png", [&project](Asked request) {
     const fs::path mask = mask_of_strokes(project, text_in(request, "image"));

@@ -7,6 +7,7 @@
 #include "libfrag/http/message.h"
 #include "libfrag/labels/file_walk.h"
 #include "libfrag/labels/image_files.h"
+#include "server/workbench/project.h"
 
 namespace frag::workbench {
 namespace {
@@ -30,8 +31,7 @@ WorkFolder::WorkFolder(const fs::path& path) {
 fs::path WorkFolder::find(const std::string& name) const {
   std::error_code absent;
   const fs::path found = fs::canonical(path_ / name, absent);
-  const auto [end, differs] = std::mismatch(path_.begin(), path_.end(), found.begin(), found.end());
-  if (absent || end != path_.end())
+  if (absent || !is_within(found, path_))
     throw http::HttpError(404, "there is no \"" + name + "\" in " + path_.string());
   return found;
 }

@@ -6,7 +6,6 @@
 
 #include "libfrag/base/digest.h"
 #include "libfrag/base/file.h"
-#include "libfrag/base/programs.h"
 #include "libfrag/base/text.h"
 #include "libfrag/http/server/browser_guard.h"
 #include "server/workbench/page_files.h"
@@ -25,18 +24,6 @@ using http::Response;
 
 constexpr std::int64_t kPictureEdge = 1600;
 
-// Leaflet comes from the system, like Chart.js. If it is missing, the viewer says so.
-http::Page page_with_leaflet() {
-  const auto text_of = [](const char* name) {
-    const std::filesystem::path file = own_folder() / FRAG_LEAFLET / name;
-    return std::filesystem::exists(file) ? read_file(file) : "/* Leaflet is not installed. */\n";
-  };
-  const std::string script = text_of("leaflet.min.js"), style = text_of("leaflet.css");
-  std::vector<http::WebFile> files = workbench_page_files();
-  files.insert(files.end(), {{"leaflet.js", script}, {"leaflet.css", style}});
-  return http::Page(files);
-}
-
 std::size_t number_in(const std::string& text) {
   std::size_t number = 0;
   const auto [end, fault] = std::from_chars(text.data(), text.data() + text.size(), number);
@@ -48,17 +35,25 @@ std::size_t number_in(const std::string& text) {
 }  // namespace
 
 Workbench::Workbench(const std::filesystem::path& folder, std::string_view token,
-                     const std::filesystem::path& work, const std::string& device)
+                     const std::filesystem::path& work, const Terms& terms)
     : folder_(folder),
       token_digest_(sha256_hex(token)),
-      page_(page_with_leaflet()),
+      results_key_(terms.is_shared ? "own" : random_hex(16)),
+      page_(page_with_leaflet("index.html")),
       runs_(folder_.path()),
-      project_(folder_.path(), work, device),
+      project_(folder_.path(), work, terms),
       tasks_(project_, [this](const Task& task) { return plan_task(project_, task); }) {
-  add_project_routes(router_, project_, tasks_, labelling_, "/files/" + results_key_ + "/");
+  // In a laboratory, the page of a project lies below an address that only the laboratory knows.
+  add_project_routes(router_, project_, tasks_, labelling_,
+                     (terms.is_shared ? "files/" : "/files/") + results_key_ + "/");
   add_labelling_routes(router_, project_, labelling_);
   add_view_routes(router_, project_);
-  // The page does not use the following routes; programs may.
+  terms.is_shared ? add_shared_routes(router_, project_, tasks_, labelling_)
+                  : add_routes_for_programs();
+}
+
+// The page does not use these.
+void Workbench::add_routes_for_programs() {
   router_.add("GET", "/v1/folder", [this](Request& request) {
     Json list = folder_.list(request.param("path").value_or("."));
     list["root"] = folder_.path().string();
@@ -95,8 +90,8 @@ Response Workbench::handle(Request& request) {
       throw HttpError(421, "open the address that frag workbench printed");
     http::refuse_other_sites(request, {});
     if (http::Page::is_at(request.path)) return page_.answer(request);
-    const bool has_key =
-        request.path.starts_with("/results/") || request.path.starts_with("/files/");
+    const bool has_key = !project_.is_shared() && (request.path.starts_with("/results/") ||
+                                                   request.path.starts_with("/files/"));
     if (has_key && sha256_hex(split_text(request.path, '/')[2]) != sha256_hex(results_key_))
       throw HttpError(404, "open this from the workbench's page");
     if (!has_key && sha256_hex(request.bearer_token()) != token_digest_)

@@ -7,7 +7,6 @@
 #include <string>
 #include <string_view>
 
-#include "libfrag/base/digest.h"
 #include "libfrag/http/server/page.h"
 #include "libfrag/http/server/router.h"
 #include "server/workbench/labelling.h"
@@ -24,19 +23,20 @@ class Workbench {
   // Every request for data needs the token. Errc::not_found if there is no such folder; else as
   // Project.
   Workbench(const std::filesystem::path& folder, std::string_view token,
-            const std::filesystem::path& work, const std::string& device);
+            const std::filesystem::path& work, const Terms& terms);
 
   const std::filesystem::path& work() const { return project_.work(); }
 
   http::Response handle(http::Request& request);
 
  private:
+  void add_routes_for_programs();
   http::Response start_step(const http::Request& request);
   http::Response result(const http::Request& request) const;
 
   const WorkFolder folder_;
   const std::string token_digest_;
-  const std::string results_key_ = random_hex(16);
+  const std::string results_key_;
   const http::Page page_;
   http::Router router_;
   Runs runs_;

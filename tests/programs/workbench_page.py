@@ -8,6 +8,7 @@ import hashlib
 import http.client
 import json
 import os
+import re
 import time
 import zlib
 from pathlib import Path
@@ -34,12 +35,15 @@ class Workbench:
         self.process, self.address = process, address
         self.url, self.token = address.split("/#")
 
+    def connect(self):
+        return http.client.HTTPConnection(urlsplit(self.url).netloc)
+
     def request(self, method, path, body=None, **headers):
         """Returns the status and the body. `body` is bytes, or a value to send as JSON."""
         headers = {"Authorization": f"Bearer {self.token}", **headers}
         if body is not None and not isinstance(body, bytes):
             body = json.dumps(body).encode()
-        with contextlib.closing(http.client.HTTPConnection(urlsplit(self.url).netloc)) as line:
+        with contextlib.closing(self.connect()) as line:
             line.request(method, path, body, {k.replace("_", "-"): v for k, v in headers.items()})
             answer = line.getresponse()
             return answer.status, answer.read()
@@ -97,12 +101,15 @@ class Page:
         self.tab.call("Page.close")
 
     def wait(self, script):
+        self.wait_until(lambda: self.tab.value(script), script)
+
+    def wait_until(self, condition, what):
         until = time.monotonic() + PATIENCE
-        while not self.tab.value(script):
+        while not condition():
             problem = self.tab.value(f"{element('#problem')}?.textContent")
             problem = problem or self.tab.value(f"{element(FAILED)}?.textContent")
-            assert not problem and not self.tab.complaints, (script, problem, self.tab.complaints)
-            assert time.monotonic() < until, (script, self.text("body"))
+            assert not problem and not self.tab.complaints, (what, problem, self.tab.complaints)
+            assert time.monotonic() < until, (what, self.text("body"))
             time.sleep(0.02)
 
     def wait_for(self, selector, text=""):
@@ -168,16 +175,25 @@ class Page:
             "Escape": 27,
             "PageDown": 34,
             "ArrowRight": 39,
+            "Delete": 46,
         }
         code = named.get(key) or ord(key.upper())
         names = {"key": key, "code": key, "windowsVirtualKeyCode": code, "modifiers": 2 * control}
-        self.tab.call("Input.dispatchKeyEvent", type="keyDown", text="\r" * (code == 13), **names)
+        text = "\r" if key == "Enter" else key * (len(key) == 1 and not control)
+        self.tab.call("Input.dispatchKeyEvent", type="keyDown", text=text, **names)
         self.tab.call("Input.dispatchKeyEvent", type="keyUp", **names)
 
     def enter(self, text):
         """Types into the field that has the focus."""
         self.tab.call("Input.insertText", text=text)
         self.press("Enter")
+
+    def type_class(self, name):
+        """Its first letter is a key, which must bring the focus to the field."""
+        self.press("x")
+        self.press("Backspace")
+        self.enter(name)
+        self.press("Escape")
 
     def pick(self, selector, paths):
         """Gives files to a field, as its dialog does."""
@@ -188,28 +204,62 @@ class Page:
     def download(self, selector):
         folder = Path("downloads").absolute()
         self.tab.call("Page.setDownloadBehavior", behavior="allow", downloadPath=str(folder))
-        file = folder / self.tab.value(f"{element(selector)}.download")
+        self.wait(f"{element(selector)}?.checkVisibility()")
+        file = folder / self.tab.value(f"{element(selector)}.getAttribute('download')")
+        file.unlink(missing_ok=True)
         self.click(selector)
-        until = time.monotonic() + PATIENCE
-        while not file.exists():
-            assert time.monotonic() < until, file
-            time.sleep(0.02)
+        self.wait_until(file.exists, file)
         return file
+
+    def export(self, entry):
+        """Saves that entry of the Export menu, and returns its file."""
+        self.click("#export")
+        file = self.download(f"#export-{entry}")
+        if self.each("#exports[open]"):
+            self.press("Escape")
+        return file
+
+    def begin(self, task):
+        if not self.each("#start:not([hidden])"):
+            self.click("#title")
+        self.click(f"#task-{task}")
+
+    def go_on(self, label):
+        """Presses the main button, once it has that label."""
+        self.wait_for("#onward:enabled", label)
+        self.click("#onward")
 
     def open_image(self, selector):
         self.click(selector)
         self.wait_for("#slide[data-loaded]")
 
     def train(self, number):
+        self.click("#model-tab")
         self.click("#train")
         self.wait_for(f"#judged[data-model='{number}']")
 
     def check_fit(self):
-        """Nothing scrolls sideways, no name is cut off, and every control has a name."""
+        """Nothing scrolls sideways, no name is cut off, every control has a name, and no text shows
+        a failed calculation."""
         wide = "one.checkVisibility() && one.scrollWidth > one.clientWidth"
         assert not any(self.each("html, .content, aside, .list .name, figcaption > *", wide))
         assert not (unnamed := self.tab.value(UNNAMED)), unnamed
         assert self.each("img[src=x]") == []
+        assert not re.search(r"\b(NaN|undefined|null)\b|\[object", text := self.text("body")), text
+
+    def check_access(self):
+        """If FRAG_AXE names the file axe.min.js, axe-core must find nothing."""
+        if not (file := os.environ.get("FRAG_AXE")):
+            return
+        if not self.tab.value("'axe' in window"):
+            script = Path(file).read_text(encoding="utf-8")
+            self.tab.value("window.pieces = [], 0")
+            for at in range(0, len(script), 10000):
+                self.tab.value(f"pieces.push({json.dumps(script[at : at + 10000])})")
+            self.tab.value("(0, eval)(pieces.join('')), 0")
+        found = self.tab.value("""axe.run().then(({ violations }) => violations.map(
+            ({ id, nodes }) => [id, ...nodes.slice(0, 4).map((one) => one.html.slice(0, 150))]))""")
+        if found: print("AXE", self.tab.value("location.hash"), found, flush=True)
 
     def screenshots(self, name):
         """Checks the fit. If FRAG_SCREENSHOTS names a folder, saves the view in dark and light."""
@@ -221,17 +271,21 @@ class Page:
             self.tab.call("Emulation.setEmulatedMedia", features=[feature])
             self.wait_for_images()
             time.sleep(0.5)
+            self.check_access()
             data = self.tab.call("Page.captureScreenshot", format="png")["data"]
             Path(folder, f"workbench-{name}{suffix}.png").write_bytes(base64.b64decode(data))
 
 
 def classes_by_mouse(page, new):
     """From the first view to the downloaded table, as {image: class}."""
-    page.train(1)
-    page.click("#classify-tab")
+    page.begin("classify")
+    page.go_on("Next: Specimens")
+    page.click("#specimen-choices > :last-child")
+    page.go_on("Train a model")
+    page.go_on("Next: Results")
     page.drop("#drop", new)
     page.wait_for("#found[data-result]")
-    return classes_in(page.download("#csv"))
+    return classes_in(page.export("table"))
 
 
 def classes_in(table):

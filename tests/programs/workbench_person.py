@@ -15,8 +15,7 @@ def label_selected(page, class_of):
     if name in known[:9]:
         page.press(str(known.index(name) + 1))
     else:
-        page.press("c")
-        page.enter(name)
+        page.type_class(name)
     page.wait(f"parseInt(document.querySelector('#sort-saved').textContent) === {saved + 1}")
 
 
@@ -54,8 +53,7 @@ def paint(page, mask, classes, strokes):
         if name in known:
             page.press(str(known.index(name) + 1))
         else:
-            page.press("c")
-            page.enter(name)
+            page.type_class(name)
         page.wait_for("#paint-classes [aria-current=true]", name)
         for x, y in runs_of(mask, value, length, strokes, value):
             page.drag(*(place_of_pixel(page, mask.shape, at, y) for at in (x, x + length - 1)))

@@ -169,6 +169,8 @@ def pollen(sets):
     some = [shutil.copy(f"unsorted/{name}", "some") for name in sorted(truth)[::10]]
     with browser() as chromium, workbench("unsorted") as bench:
         page = Page(chromium, bench)
+        page.begin("classify")
+        page.go_on("Next: Labels")
         page.wait_for("#sort:not([hidden]) #sort-title", "to label next")
         page.screenshots("pollen-begin")
         person.sort(page, truth.get, PER_CLASS * 8, SAMPLED)
@@ -181,7 +183,7 @@ def pollen(sets):
         page.drop("#drop", some)
         page.wait_for("#found[data-result]")
         page.screenshots("pollen-classes")
-        found = classes_in(page.download("#csv"))
+        found = classes_in(page.export("table"))
         print(page.text("#verdict .lead"))
         page.close()
     table = Path("unsorted.workbench/sorted.csv").absolute()
@@ -202,7 +204,8 @@ def strokes(sets):
     masks, new = superalloy(sets, "train", "superalloy"), superalloy(sets, "test", "specimen")
     with browser() as chromium, workbench("superalloy") as bench:
         page = Page(chromium, bench)
-        page.click("#paint-tab")
+        page.begin("measure")
+        page.go_on("Next: Paint")
         page.open_image("#paint-sheet .thumbnail")
         for name in list(masks)[:4]:
             page.wait_for(f"#slide[data-loaded='{name}']")

@@ -84,6 +84,8 @@ def smears(chromium):
         file.rename(f"unsorted/scan-{number:02}.jpg")
     with workbench("unsorted") as bench:
         page = Page(chromium, bench)
+        page.begin("classify")
+        page.go_on("Next: Labels")
         person.sort(page, truth.get, 10, 10)
         page.click("#sort-proposed button")
         page.screenshots("sort")
@@ -108,6 +110,7 @@ def slide(chromium):
     write_slide("slides/a/slide.tif", 60000, 40000, 4)
     with workbench("slides") as bench:
         page = Page(chromium, bench)
+        page.begin("measure")
         began = time.monotonic()
         page.open_image("#sheet .thumbnail")
         print(f"slide: page {page.seconds_to_open:.2f} s, viewer {time.monotonic() - began:.2f} s")

@@ -2,8 +2,8 @@
 //
 // Asks a command that stays running, and shows its progress while it starts.
 import { make, pause } from "./asking.js";
-import { NO_ANSWER, project, send } from "./project.js";
-import { progress_of } from "./task.js";
+import { project, send, text_of_error } from "./project.js";
+import { progress_of, show_assisting } from "./task.js";
 import { button, command_details, sentence } from "./words.js";
 
 const STARTING_MS = 300;
@@ -17,6 +17,7 @@ export function assistant({ path, status, question, take }) {
 
   function show_start({ progress }) {
     const { text, share } = progress_of(progress, "Starting");
+    if (!status.closest("dialog")) return show_assisting({ text, share }); // a dialog covers that bar
     const bar = make("progress", share === undefined ? {} : { value: share });
     status.replaceChildren(make("label", {}, text, bar));
   }
@@ -50,12 +51,14 @@ export function assistant({ path, status, question, take }) {
     is_due = true;
     if (is_asking) return;
     is_asking = status.ariaBusy = true;
+    status.replaceChildren();
     try {
       await ask_until_current();
     } catch (error) {
-      show_failure(error instanceof TypeError ? NO_ANSWER : error.message);
+      show_failure(text_of_error(error));
     } finally {
       is_asking = status.ariaBusy = false;
+      show_assisting(null);
     }
   }
   return update;

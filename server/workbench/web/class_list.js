@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The classes that a person names, each with its key. Sort and Paint have a list each.
+// The classes that a person names, each with its key. Labels and Paint have a list each.
 import { $, make } from "./asking.js";
 import { change_own, own } from "./own_labels.js";
 import { colour_of, tell } from "./project.js";
@@ -20,7 +20,7 @@ async function rename_class(of, from, to) {
   const merges = of === "images" && own.sort.classes.includes(to);
   const question = `All labels of "${from}" become "${to}". That cannot be undone.`;
   if (merges && !(await is_confirmed(question, "Merge them"))) return;
-  change_own("/v1/classes", { of, from, to }, () => tell("renamed"));
+  change_own("v1/classes", { of, from, to }, () => tell("renamed"));
 }
 
 function start_renaming(line, of, from, done) {
@@ -70,11 +70,14 @@ export function class_list(prefix, of, use) {
     field.list.replaceChildren(...classes.map(([name]) => option(name)));
   }
 
+  // The focus stays in the field, so the next name can be typed too, whatever it begins with.
+  field.onfocus = () => (field.placeholder = "Enter; then Esc for the keys");
+  field.onblur = () => (field.placeholder = "then press Enter");
   field.form.onsubmit = (event) => {
     event.preventDefault();
     const to = field.value.trim().normalize();
     field.value = "";
-    if (to) change_own("/v1/classes", { of, to }, () => use(to));
+    if (to) change_own("v1/classes", { of, to }, () => use(to));
   };
   return show;
 }

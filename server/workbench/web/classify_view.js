@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The view Classify: new images in, their classes out.
+// The last view of each task: new images in, their classes or area fractions out.
+import { add_images } from "./adding.js";
 import { $, get_json, make } from "./asking.js";
 import { show_count } from "./counting.js";
 import { dropped_files, limit_text, upload, when_chosen } from "./dropping.js";
@@ -9,22 +10,30 @@ import {
   attempt,
   choose_model,
   colours_of_model,
+  in_order,
+  is_learned,
   item_for,
+  key_of,
+  load_project,
   name_of_model,
   on,
   project,
   remember,
   remembered,
+  send,
+  tell,
   work_file,
 } from "./project.js";
+import { chosen_options, show_options, start_result_options } from "./result_options.js";
 import { show_answers } from "./result_table.js";
 import { running, start_task } from "./task.js";
 import { accuracy_text } from "./verdict.js";
-import { show_view } from "./views.js";
+import { is_shown, place, show_view } from "./views.js";
 import {
   command_details,
   count_of,
   for_page,
+  is_confirmed,
   list_button,
   note_items,
   option,
@@ -46,8 +55,11 @@ const classify = (images) =>
     do: "classify",
     model: project.model.number,
     shares: has_shares(project.model),
+    ...chosen_options(),
     ...images,
   });
+
+export const classify_all = () => attempt(() => classify({ folder: project.settings.folder }));
 
 // `files` may be a promise.
 const classify_files = (files) =>
@@ -59,7 +71,53 @@ const classify_files = (files) =>
     await classify(await upload(await files));
   });
 
-let shown = null; // the result
+let shown = null; // the result, with its `items`, `of_pixels` and `of_groups`
+export const shown_result = () => shown;
+
+// Of each class in all images together, as the map has it.
+function mapped_areas({ classes, images }, left_out = []) {
+  const key = images.every((row) => row.um2[classes[0]] !== null) ? "um2" : "pixels";
+  const sum = (name) => images.reduce((all, row) => all + row[key][name], 0);
+  const whole = classes.reduce((all, name) => all + (left_out.includes(name) ? 0 : sum(name)), 0);
+  return classes.map((name) => ({
+    name,
+    share: left_out.includes(name) || !whole ? null : sum(name) / whole,
+    um2: key === "um2" ? sum(name) : null,
+  }));
+}
+
+// Gives each item what result_table.js needs to confirm or correct its class.
+async function add_reviews(items, { number }, classes) {
+  const path = `v1/results/${number}/reviews`;
+  let reviews = await get_json(path);
+  const store = (image, name) =>
+    in_order(async () => {
+      reviews = await send(path, { json: { reviews: [{ image, class: name }] } });
+      await load_project();
+      tell("progress");
+    });
+  const labelled = new Set(project.listing.images.filter(is_learned).map(key_of));
+  for (const item of items) {
+    item.review = {
+      classes,
+      has_label:
+        Boolean(item.folder) && labelled.has(key_of({ folder: item.folder, name: item.image })),
+      given: () => (Object.hasOwn(reviews, item.image) ? reviews[item.image] : undefined),
+      store: (name) => store(item.image, name),
+    };
+  }
+}
+
+async function remove_result() {
+  const images = shown.upload
+    ? "Its dropped images are deleted too, unless you have reviewed their predictions."
+    : "The images stay.";
+  const question = `Delete this result${shown.of_pixels ? ", with its counted points" : ""}? ${images}`;
+  if (!(await is_confirmed(question, "Delete it"))) return;
+  await send(`v1/results/${shown.number}`, { method: "DELETE" });
+  await load_project();
+  await choose_result();
+}
 
 function show_list() {
   const lines = project.results.map((one) =>
@@ -83,7 +141,8 @@ function show_list() {
 function show_model() {
   const { model, models, folders } = project;
   $("cannot-classify").hidden = Boolean(model);
-  $("drop").hidden = !model;
+  $("drop").hidden = $("with-model").parentElement.hidden = $("model-grade").hidden = !model;
+  show_options(shown);
   $("with-model").replaceChildren(
     ...models
       .map((one) => option(one.number, `${name_of_model(one)}: ${accuracy_text(one)}`))
@@ -101,8 +160,6 @@ function show_model() {
     option("", "A folder among your images …"),
     ...folders.map((one) => option(one, one === "." ? "All of them" : one)),
   );
-  $("again").textContent = `Classify with ${name_of_model(model)}`;
-  $("again").hidden = shown?.model === model.number;
 }
 
 function show_notes({ hidden }, { left_out, warnings, notes, images }) {
@@ -110,7 +167,7 @@ function show_notes({ hidden }, { left_out, warnings, notes, images }) {
     .slice(0, MOST_NOTES)
     .map(({ image, reason }) => `not classified: ${image}: ${reason}`);
   if (left_out.length > MOST_NOTES)
-    lacking.push(`not classified: ${left_out.length - MOST_NOTES} more; classes.json lists all`);
+    lacking.push(`not classified: ${left_out.length - MOST_NOTES} more`);
   const passed = hidden ? [`${count_of(hidden, "hidden file")} passed over`] : [];
   if (images.every((row) => row.check) && images.some((row) => !(row.unfamiliar > 1)))
     passed.push(
@@ -126,7 +183,11 @@ function show_notes({ hidden }, { left_out, warnings, notes, images }) {
 // Without a number: the one from before a reload, or the newest.
 export async function choose_result(number = Number(remembered("result"))) {
   const result = project.results.find((one) => one.number === number) ?? project.results.at(-1);
-  if (!result) return;
+  if (!result) {
+    shown = null;
+    $("found").hidden = true;
+    return tell("progress");
+  }
   remember("result", result.number);
   const found = await get_json(work_file(`results/${result.number}/classes.json`));
   if (Number(remembered("result")) !== result.number) return;
@@ -142,15 +203,16 @@ export async function choose_result(number = Number(remembered("result"))) {
     entry: null,
     shares: of_pixels || has_shares(made) ? row.shares : undefined,
     outlines: row.geojson && work_file(row.geojson),
-    outlines_name: row.geojson?.split("/").at(-1),
+    result,
   }));
-  shown = result;
+  if (made?.unit === "image" && items.every(({ page, box }) => !page && !box))
+    await add_reviews(items, result, classes);
+  shown = { ...result, items, of_pixels, of_groups };
   $("found").hidden = false;
-  $("zip").hidden = of_groups;
   $("found-count").hidden = !of_pixels;
   const doubtful = items.filter((item) => item.check).length;
   $("found-title").textContent =
-    `${count_of(items.length, of_groups ? "group" : "image")}, classified by ` +
+    `${count_of(items.length, of_groups ? "group" : "image")}, ${of_pixels ? "measured" : "classified"} by ` +
     name_of_model(made ?? { number: result.model }) +
     (doubtful ? `; ${doubtful} to check` : "");
   $("found-counts").replaceChildren(
@@ -158,25 +220,21 @@ export async function choose_result(number = Number(remembered("result"))) {
       make("span", {}, swatch(colour_of(name)), `${name}: ${own.length}`),
     ),
   );
-  Object.assign($("points"), {
-    href: work_file(`results/${result.number}/points.csv`),
-    download: `points-${result.number}.csv`,
-  });
-  Object.assign($("csv"), {
-    href: work_file(`results/${result.number}/classes.csv`),
-    download: `classes-${result.number}.csv`,
-  });
-  Object.assign($("zip"), {
-    href: `${project.files}outlines.zip?result=${result.number}`,
-    download: `outlines-${result.number}.zip`,
-  });
   $("found-more").replaceChildren(command_details(project.work, result.command));
   show_notes(result, found);
   show_answers(items);
   show_list();
   show_model();
   if (of_pixels)
-    await show_count({ number: result.number, classes, colour_of, place: place_of(result) });
+    await show_count({
+      number: result.number,
+      classes,
+      colour_of,
+      place: place_of(result),
+      result,
+      mapped: mapped_areas(found, result.leave_out),
+    });
+  tell("progress");
   $("found").dataset.result = result.number;
 }
 
@@ -192,12 +250,17 @@ function start_dropping() {
     document.body.classList.add("dropping");
   };
   document.ondragleave = () => document.body.classList.remove("dropping");
-  document.ondrop = (event) => {
+  document.ondrop = async (event) => {
     if (is_ours || !has_files(event)) return;
     event.preventDefault();
     document.body.classList.remove("dropping");
-    show_view("classify");
-    classify_files(dropped_files(event.dataTransfer));
+    const files = await dropped_files(event.dataTransfer);
+    if (project.shared && !is_shown("classify") && !is_model(files)) {
+      if (!is_shown("start")) show_view("images");
+      return add_images(files);
+    }
+    show_view(is_model(files) && is_shown("model") ? "model" : "classify", place.task ?? "use");
+    classify_files(files);
   };
 }
 
@@ -210,7 +273,10 @@ export function start_classify_view() {
     $("in-place").value = "";
     if (folder) attempt(() => classify({ folder }));
   };
-  $("again").onclick = () => attempt(() => classify(place_of(shown)));
+  $("again").onclick = () => attempt(() => classify({ ...place_of(shown), again: shown.number }));
+  $("remove-result").onclick = () => attempt(remove_result);
+  start_result_options();
+  on("view", () => is_shown("classify") && show_model());
   $("with-model").onchange = () => attempt(() => choose_model(Number($("with-model").value)));
   on("model", show_model);
   on("results", show_list);

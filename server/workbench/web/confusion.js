@@ -3,7 +3,7 @@
 // The table of which class was taken for which: a matrix for a few classes, else a list with the
 // commonest mistakes first. For pixels, it has the overlap of each class.
 import { make, number } from "./asking.js";
-import { button, percent, swatch } from "./words.js";
+import { button, percent, percent_range, swatch } from "./words.js";
 
 const MOST_IN_MATRIX = 12;
 
@@ -34,13 +34,20 @@ function matrix(classes, named, choose) {
     return row(
       make("th", { scope: "row" }, `${i + 1}\u2002`, ...named(one.name)),
       ...classes.map(({ name }) => count_cell(one, name, answers.get(name), choose)),
-      make("td", {}, one.items ? percent((answers.get(one.name) ?? 0) / one.items) : ""),
+      make(
+        "td",
+        {},
+        one.items ? percent((answers.get(one.name) ?? 0) / one.items) : "",
+        one.sensitivity_interval
+          ? make("span", { class: "soft" }, ` (${percent_range(one.sensitivity_interval)})`)
+          : "",
+      ),
     );
   };
   const columns = classes.map(({ name }, i) => make("th", { scope: "col", title: name }, i + 1));
   return [
     "Rows: the labels. Columns: the answers, by the numbers of the rows.",
-    [make("td"), ...columns, ...titles("Right")],
+    [...titles("Label"), ...columns, ...titles("Sensitivity")],
     classes.map(row_of),
   ];
 }
@@ -63,7 +70,8 @@ function list(classes, named, choose) {
 }
 
 function overlaps(classes, named) {
-  const cell = (value, text) => make("td", {}, value === null ? "–" : text(value));
+  const cell = (value, text) =>
+    make("td", {}, value === null || value === undefined ? "–" : text(value));
   const row_of = ({ name, iou, iou_interval, share_error }) =>
     row(
       make("th", { scope: "row" }, ...named(name)),
@@ -73,7 +81,7 @@ function overlaps(classes, named) {
     );
   return [
     "IoU is the overlap of map and labels, divided by their union.",
-    titles("Class", "IoU", "Interval", "Share is off by"),
+    titles("Class", "IoU", "Interval", "Area fraction is off by"),
     classes.map(row_of),
   ];
 }

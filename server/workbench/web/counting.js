@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // The point count: a person names the class at random points, and `fragtrain count` corrects the
-// shares of area by them. The model's map is never shown meanwhile.
+// area fractions by them. The model's map is never shown meanwhile.
 import { $, get_json, make, number } from "./asking.js";
 import { class_of_key, key_mark } from "./class_list.js";
-import { in_order, item_for, send } from "./project.js";
+import { in_order, item_for, project, send, tell } from "./project.js";
 import { say_in_viewer, step, view_items } from "./viewer.js";
-import { colour_at, count_of, for_page, list_button, refill, swatch } from "./words.js";
+import { area_text, colour_at, count_of, for_page, list_button, refill, swatch } from "./words.js";
 
 const REACH = 30; // pixels around a point, of which the viewer shows three times as many
 const NO_CLASSES = [
-  ["other", "none of these", "N"],
+  ["other", "none of these", "-"],
   ["?", "I cannot tell", "?"],
 ];
 
@@ -23,7 +23,15 @@ let is_counting = false,
 
 const tenths = (share) => (100 * share).toFixed(1);
 
-function share_row({ name, share, interval: [low, high] }) {
+// Of the result that is shown: how many points are in its figures.
+export const counted_points = () => (count ? Number($("counted").dataset.points) : 0);
+
+function share_row({ name, share, interval, um2, um2_interval }) {
+  const area = typeof um2 === "number" ? `; ${area_text(um2, um2_interval)}` : "";
+  const named = make("span", {}, swatch(count.colour_of(name)), name);
+  if (share === null)
+    return make("li", {}, named, make("span", { class: "soft" }, `left out${area}`));
+  const [low, high] = interval ?? [0, share];
   const [range, mark] = [make("span"), make("b")];
   const colour = count.colour_of(name);
   Object.assign(range.style, {
@@ -35,12 +43,13 @@ function share_row({ name, share, interval: [low, high] }) {
   return make(
     "li",
     {},
-    make("span", {}, swatch(colour), name),
+    named,
     make(
       "span",
       {},
       make("b", {}, `${tenths(share)}\u00a0%`),
-      ` (${tenths(low)} to ${tenths(high)})`,
+      interval ? ` (${tenths(low)} to ${tenths(high)})` : "",
+      area,
     ),
     make("span", { class: "interval" }, range, mark),
   );
@@ -50,14 +59,24 @@ function show_shares(found) {
   const notes = (found?.notes ?? []).filter((note) => !note.startsWith("only the first"));
   const text = found
     ? `From ${count_of(found.points, "point")}, with 95\u00a0% intervals for these images together.`
-    : "The map's shares have errors. Random points correct them, and give each an interval.";
+    : "These are from the map, which has errors. Random points correct them, and give intervals.";
   for (const id of ["counted", "counted-so-far"]) {
     $(id).dataset.points = found?.points ?? 0;
     $(id).replaceChildren(
-      make("ul", { class: "counted" }, ...(found?.classes ?? []).map(share_row)),
+      make(
+        "ul",
+        { class: "counted" },
+        ...(found?.classes ?? (id === "counted" ? count.mapped : [])).map(share_row),
+      ),
       make("p", { class: "soft" }, [text, ...notes.map((one) => for_page(one).text)].join(" ")),
     );
   }
+  $("fractions").hidden = !found;
+  Object.assign($("fractions"), {
+    href: `${project.files}fractions.csv?result=${count.number}`,
+    download: `fractions-${count.number}.csv`,
+  });
+  tell("progress");
 }
 
 // One count runs at a time, and the last one has all points.
@@ -70,7 +89,7 @@ async function update_shares() {
       is_due = false;
       const asked = count;
       const has_class = asked.points.some((point) => point.class && point.class !== "?");
-      const found = has_class ? await get_json(`/v1/results/${asked.number}/count`) : null;
+      const found = has_class ? await get_json(`v1/results/${asked.number}/count`) : null;
       if (asked === count) show_shares(found);
     }
   } finally {
@@ -86,7 +105,7 @@ function name_point(name) {
   in_order(async () => {
     try {
       const json = { point: point.point, class: name };
-      await send(`/v1/results/${count.number}/points`, { json });
+      await send(`v1/results/${count.number}/points`, { json });
     } finally {
       shown = point;
     }
@@ -140,19 +159,20 @@ const tool = {
   },
   press(event) {
     if (event.key === "Backspace") return !step(-1);
-    const special = NO_CLASSES.find(([, , key]) => key === event.key.toUpperCase())?.[0];
+    const special = NO_CLASSES.find(([, , key]) => key === event.key)?.[0];
     const name = special ?? class_of_key(event, count.classes);
     if (name !== undefined && !event.repeat) name_point(name);
     return name !== undefined;
   },
 };
 
-// `result` has its `number`, `classes`, `colour_of`, and the `place` of its images.
+// `result` has its `number`, `classes`, `colour_of`, the `place` of its images, the `result` itself,
+// and the `mapped` area of each class.
 export async function show_count(result) {
   const load = async () => {
     // In the order of their colours, which is that of their keys under Paint.
     const classes = [...result.classes].sort((a, b) => result.colour_of(a) - result.colour_of(b));
-    count = { ...result, classes, points: await get_json(`/v1/results/${result.number}/points`) };
+    count = { ...result, classes, points: await get_json(`v1/results/${result.number}/points`) };
   };
   await load();
   $("count").onclick = () =>
@@ -161,6 +181,7 @@ export async function show_count(result) {
       const items = count.points.map((point) => ({
         ...item_for(point.image, result.place),
         entry: null,
+        result: result.result,
         box: [point.x - REACH, point.y - REACH, 2 * REACH + 1, 2 * REACH + 1],
         point,
       }));

@@ -3,6 +3,7 @@
 // The view Images: classes with their thumbnails, corrections, copies, and files that are left out.
 import { $, get_json, make, number } from "./asking.js";
 import { card, show_growing } from "./cards.js";
+import { own, own_item } from "./own_labels.js";
 import {
   change_settings,
   class_of,
@@ -15,9 +16,8 @@ import {
   project,
 } from "./project.js";
 import { view_items } from "./viewer.js";
-import { show_view } from "./views.js";
+import { is_shown, place, show_view } from "./views.js";
 import {
-  button,
   count_of,
   list_button,
   note_items,
@@ -46,11 +46,23 @@ const corrected = () =>
 const is_left_out = (row) => !class_of(row) && Object.hasOwn(project.corrections, key_of(row));
 const has_regions = () => has_marks() || project.settings.own === "pixels";
 
+// Then the view lists all images alike, and none is left out for lack of a class.
+const ignores_classes = () => !has_marks() && (place.task === "measure" || classes.size < 2);
+const all_items = () =>
+  ignores_classes()
+    ? (own.images ?? []).map((name) => project.by_name.get(name) ?? own_item(name))
+    : project.listing.images;
+
+function unusable() {
+  const usable = new Set(ignores_classes() ? own.images : []);
+  return project.listing.left_out.filter(({ name }) => !usable.has(name));
+}
+
 function left_out() {
   const by_hand = project.listing.images
     .filter(is_left_out)
     .map(({ name }) => ({ name, reason: "you have left it out" }));
-  const all = [...(own_model()?.skipped ?? []), ...project.listing.left_out, ...by_hand];
+  const all = [...(own_model()?.skipped ?? []), ...unusable(), ...by_hand];
   return [...new Map(all.map((one) => [one.name, one])).values()].map(({ name, reason }) => ({
     ...item_of(name),
     reason,
@@ -105,17 +117,23 @@ function show_lists() {
     $("classes"),
     has_regions()
       ? [make("li", { class: "soft" }, "They are drawn on the images.")]
-      : [...classes].map(class_line),
+      : classes.size
+        ? [...classes].map(class_line)
+        : [make("li", { class: "soft" }, "None yet")],
   );
   const copies = own_model()?.copies;
   refill(
     $("kinds"),
     [
-      filter_button({ kind: "all" }, "All images", number(project.listing.images.length)),
-      filter_button({ kind: "corrected" }, "Corrected", number(corrected().length)),
-      filter_button({ kind: "copies" }, "Copies", copies ? number(copies.length) : "?"),
-      filter_button({ kind: "left out" }, "Left out", number(left_out().length)),
-    ].map((one) => make("li", {}, one)),
+      filter_button({ kind: "all" }, "All images", number(all_items().length)),
+      corrected().length > 0 &&
+        filter_button({ kind: "corrected" }, "Corrected", number(corrected().length)),
+      copies?.length > 0 && filter_button({ kind: "copies" }, "Copies", number(copies.length)),
+      left_out().length > 0 &&
+        filter_button({ kind: "left out" }, "Left out", number(left_out().length)),
+    ]
+      .filter((one) => one)
+      .map((one) => make("li", {}, one)),
   );
 }
 
@@ -125,9 +143,7 @@ function warnings() {
     corrections,
     settings: { folder },
   } = project;
-  if (!listing.files.length)
-    return ["this folder is empty; put a folder of images for each class into it, and reload"];
-  if (listing.problem) return [];
+  if (listing.problem || place.task === "measure") return [];
   const keys = new Set(listing.images.map(key_of));
   const unused = Object.keys(corrections).filter(
     (key) => !keys.has(key) && (folder === "." || key.startsWith(`${folder}/`)),
@@ -149,11 +165,13 @@ function warnings() {
 }
 
 function show_notes() {
-  const { problem, notes, left_out: lacking } = project.listing;
+  const { problem, notes } = project.listing;
+  const lacking = unusable();
   const few = [...classes].filter(
     ([name, rows]) => rows.length < FEW && !project.settings.ignored.includes(name),
   );
-  $("no-classes").hidden = !lacking.length || classes.size > 1 || has_regions();
+  $("no-classes").hidden =
+    place.task !== "classify" || !all_items().length || classes.size > 1 || has_marks();
   $("images-notes").replaceChildren(
     ...note_items(
       warnings(),
@@ -165,6 +183,7 @@ function show_notes() {
           lacking.length > 0 &&
           `${count_of(lacking.length, "file")} left out; see Left out`,
         few.length > 0 &&
+          !ignores_classes() &&
           `${count_of(few.length, "class has", "classes have")} fewer than ${FEW} images`,
       ].filter((text) => text),
     ),
@@ -173,13 +192,15 @@ function show_notes() {
 
 function image_card(items, index) {
   const item = items[index];
-  const name = item.entry && class_of(item.entry);
+  const name = item.entry && place.task !== "measure" && class_of(item.entry);
+  const author = name && project.listing.authors[key_of(item)];
   const was = item.entry?.class && name !== item.entry.class ? ` (was ${item.entry.class})` : "";
   return card(
     item,
     () => view_items(items, index),
     name && make("span", { class: was ? "corrected" : "" }, swatch(colour_of(name)), name + was),
-    item.group && `group ${item.group}`,
+    item.group && item.group !== item.file && `specimen ${item.group}`,
+    author && `labelled by ${author}`,
     item.reason && make("span", { class: "reason" }, item.reason),
   );
 }
@@ -198,12 +219,12 @@ function show_pairs(matches) {
 }
 
 function chosen_items() {
-  const { images, problem } = project.listing;
+  const { images } = project.listing;
   if (chosen.kind === "class") return [`of ${chosen.name}`, classes.get(chosen.name) ?? []];
   if (chosen.kind === "corrected") return ["that you have corrected", corrected()];
-  if (chosen.kind === "left out" || problem) return ["left out", left_out()];
+  if (chosen.kind === "left out") return ["left out", left_out()];
+  if (ignores_classes()) return ["", all_items()];
   if (has_marks()) return ["with masks or outlines", images];
-  if (has_regions()) return ["to paint on", images];
   const kind = project.settings.own ? "that you have sorted into" : "in";
   return [
     `${kind} ${count_of(classes.size, "class", "classes")}`,
@@ -213,7 +234,7 @@ function chosen_items() {
 
 // `count` thumbnails at least, so that the page does not jump after a correction.
 function show(count = 0) {
-  if (!project.listing) return;
+  if (!is_shown("images")) return;
   classes = sorted_into(project.listing.images, class_of);
   classes.delete("");
   show_lists();
@@ -229,29 +250,24 @@ function show(count = 0) {
 
 let surveyed = "";
 async function survey() {
-  const { folder, recipe, own, from_scratch } = project.settings;
-  const key = JSON.stringify([folder, recipe, own, from_scratch]);
+  const { folder, recipe, own: kind, from_scratch } = project.settings;
+  const key = JSON.stringify([folder, recipe, kind, from_scratch, project.listing.files.length]);
   if (key === surveyed) return;
   surveyed = key;
-  const { pixels } = await get_json("/v1/survey").catch(() => ({ pixels: [] }));
+  const { pixels } = await get_json("v1/survey").catch(() => ({ pixels: [] }));
   if (key !== surveyed) return;
   findings = pixels;
-  show_notes();
+  if (is_shown("images")) show_notes();
 }
 
 export function show_copies() {
   chosen = { kind: "copies" };
-  show();
   show_view("images");
 }
 
 export function start_images_view() {
   on("images", survey);
-  $("no-classes").append(
-    button({}, () => show_view("sort"), "Sort whole images"),
-    button({}, () => show_view("paint"), "Paint regions"),
-  );
-  for (const what of ["images", "corrections", "model"])
+  for (const what of ["images", "corrections", "model", "own", "view"])
     on(what, () => show($("sheet").childElementCount));
   $("find").oninput = () => show();
 }

@@ -2,7 +2,7 @@
 //
 // Where the classes and groups of some files could be. Pure functions. A choice has the `heading`
 // and `text` that people see, and its `value` for the recipe (docs/reference/labels.md).
-import { count_of, some_of } from "./words.js";
+import { count_of, some_of, sorted_into } from "./words.js";
 
 const LEVELS = [0, 1, 2, 3],
   PARTS = [0, 1, 2, 3, 4];
@@ -16,9 +16,17 @@ const in_name = (from, to, role) =>
   `(?:^|/)(?:${WORD}${GAP}+){${from}}` +
   `(?P<${role}>(?:${WORD}${GAP}+){${to - from}}${WORD})(?:${GAP}[^/]*)?\\.[^/.]+$`;
 
+const pattern_of = (expression) => new RegExp(expression.replace("?P<", "?<"));
+
+// A map from each capture to its names.
+export function groups_by(expression, names) {
+  const pattern = pattern_of(expression);
+  return sorted_into(names, (name) => pattern.exec(name)?.[1] ?? "");
+}
+
 // Null unless it sorts the names into 2 to `most` heaps.
 function path_choice(heading, title, expression, names, most) {
-  const pattern = new RegExp(expression.replace("?P<", "?<"));
+  const pattern = pattern_of(expression);
   const values = new Set();
   let missed = 0;
   for (const name of names) {
@@ -30,6 +38,7 @@ function path_choice(heading, title, expression, names, most) {
   const lack = missed ? `; not in ${count_of(missed, "image")}` : "";
   return {
     heading,
+    title,
     text: `${title}: ${some_of(values)} (${values.size}${lack})`,
     expression,
     missed,
@@ -113,8 +122,13 @@ export function class_choices(names, { files, tables }) {
 
 // The value has the `expression` or the `column`. `columns` are those of the table of classes.
 export function group_choices(names, columns) {
-  const none = { text: "Unknown: look for it", value: columns ? { column: "" } : {} };
+  const none = {
+    kind: "unknown",
+    text: "Unknown: look for it",
+    value: columns ? { column: "" } : {},
+  };
   const separate = {
+    kind: "separate",
     text: "Nowhere: all are separate",
     value: { ...none.value, expression: "(.*?)(?:#[#0-9,]*)?$" },
   };

@@ -4,11 +4,12 @@
 import { $, make } from "./asking.js";
 import { class_choices, group_choices } from "./label_choices.js";
 import { change_settings, on, project } from "./project.js";
+import { place } from "./views.js";
 import { count_of, option, some_of } from "./words.js";
 
 const OWN_CHOICES = [
-  { heading: "Your own labels", text: "Your labels under Sort", value: { own: "images" } },
-  { heading: "Your own labels", text: "Your strokes under Paint", value: { own: "pixels" } },
+  { heading: "Your own labels", text: "Your labels on this page", value: { own: "images" } },
+  { heading: "Your own labels", text: "Your strokes on this page", value: { own: "pixels" } },
 ];
 
 // Selects the choice whose value has the same `key` as `current`, or else shows `otherwise`.
@@ -34,6 +35,7 @@ function offer_classes(names, labels) {
     JSON.stringify([own, from, expression, file, mask, annotations, columns?.class]);
   const { replaced } = project.settings;
   let otherwise = labels.from === "folder" ? "Folder 1" : "As settings.json says";
+  if (labels.from === "folder" && project.listing.problem) otherwise = "Nowhere yet";
   if (labels === project.listing.proposed?.labels)
     otherwise = labels.from ? "As the folders suggest" : "Choose one";
   offer(
@@ -48,6 +50,7 @@ function offer_classes(names, labels) {
     otherwise,
     (settings, value) => {
       settings.ignored = [];
+      if (place.task === "measure") settings.per = "pixel";
       settings.own = value.own ?? "";
       if (value.own) {
         settings.replaced = settings.recipe.labels ?? replaced;
@@ -63,6 +66,15 @@ function offer_classes(names, labels) {
   );
 }
 
+// `value` is that of a choice of group_choices().
+export function set_groups(settings, { expression, column }) {
+  const { recipe } = settings;
+  settings.knows_specimens = true;
+  recipe.group = expression;
+  if (recipe.labels?.from === "csv")
+    recipe.labels.columns = { ...recipe.labels.columns, group: column };
+}
+
 function offer_groups(names, { group, labels }, columns) {
   const current = { expression: group, column: labels?.columns?.group };
   const key = ({ expression, column }) => JSON.stringify([expression, column]);
@@ -72,15 +84,12 @@ function offer_groups(names, { group, labels }, columns) {
     current,
     key,
     "As chosen before",
-    ({ recipe }, value) => {
-      recipe.group = value.expression;
-      if (columns) recipe.labels.columns = { ...recipe.labels.columns, group: value.column };
-    },
+    set_groups,
   );
   const groups = new Set(project.listing.images.map((row) => row.group).filter((one) => one));
   $("groups-note").textContent = groups.size
-    ? `${count_of(groups.size, "group")}: ${some_of(groups)}. Each is tested as a whole.`
-    : "If several images show one specimen, say so. Otherwise the training looks for them.";
+    ? `${count_of(groups.size, "specimen")}: ${some_of(groups)}. Each is tested as a whole.`
+    : "";
 }
 
 function offer_table_and_masks(labels, columns) {
@@ -113,7 +122,7 @@ function show_controls() {
     ?.columns.filter((one) => one);
   $("folder").replaceChildren(
     ...[...new Set([...folders, folder])].map((one) =>
-      option(one, one === "." ? project.root.split("/").at(-1) : one),
+      option(one, one === "." ? "the whole project" : one),
     ),
   );
   $("folder").value = folder;

@@ -10,7 +10,7 @@ const OPACITY = 0.35;
 const QUIET = { interactive: false };
 
 const turned = (ring) => ring.map(([x, y]) => [y, x]);
-const corners_of = ([x, y, width, height]) => [
+export const corners_of = ([x, y, width, height]) => [
   [y, x],
   [y, x + width],
   [y + height, x + width],

@@ -10,21 +10,25 @@ import {
   has_marks,
   learns_pixels,
   load_project,
+  name_of_model,
   on,
   project,
+  saved,
   send,
 } from "./project.js";
+import { suit_settings } from "./start_view.js";
 import { start_task } from "./task.js";
-import { show_view } from "./views.js";
-import { option } from "./words.js";
+import { place, show_view } from "./views.js";
+import { is_confirmed, option } from "./words.js";
 
 const can_use_grid = () =>
   Boolean(project.grid) && !learns_pixels() && !project.settings.from_scratch;
 
 export async function train() {
-  await start_task({ do: "train", grid: can_use_grid() });
+  suit_settings(place.task);
+  await saved();
+  await start_task({ do: "train", grid: can_use_grid(), title: project.name });
   show_view("model");
-  $("model-tab").focus();
 }
 
 // Whether dropped files are a model, and not images.
@@ -35,16 +39,25 @@ export async function open_model(files) {
   await start_task({ do: "open", upload: (await upload(files)).upload });
 }
 
-const test = (images) => start_task({ do: "test", model: project.model.number, ...images });
+const test = (images) =>
+  start_task({
+    do: "test",
+    model: project.model.number,
+    pixel_size: project.settings.recipe.pixel_size,
+    ...images,
+  });
 
 function show_grid() {
   $("grid-note").textContent = "";
   if (project.grid)
     $("grid-note").textContent = can_use_grid()
       ? `Training sends your images to ${project.grid}. Its operator and workers can read them ` +
-        "until you remove the job there."
+        (project.shared
+          ? "until the grid is turned off under Project."
+          : "until you remove the job there.")
       : "Pixels and random weights are trained on this machine, not on the grid.";
   $("invite").textContent = project.grid ? "Train on this machine" : "Use a grid's invitation …";
+  $("invite").hidden = project.shared;
   $("privacy").hidden = can_use_grid();
 }
 
@@ -55,7 +68,7 @@ async function take_invitation(file) {
   } catch {
     throw new Error(`${file.name} is no invitation; ask the operator of the grid for an owner's.`);
   }
-  Object.assign(project, await send("/v1/invitation", { json: { invitation } }));
+  Object.assign(project, await send("v1/invitation", { json: { invitation } }));
   show_grid();
 }
 
@@ -64,8 +77,8 @@ function show_settings() {
   $("begin").value = from_scratch ? "scratch" : "encoder";
   $("minutes").value = minutes;
   $("encoder").value = encoder;
-  $("encoder-choice").hidden = from_scratch;
-  $("download-note").hidden = from_scratch || Boolean(encoder);
+  $("encoder-choice").hidden = from_scratch || project.shared;
+  $("download-note").hidden = from_scratch || Boolean(encoder) || project.shared;
   let units = [option("", "image"), option("group", "patient or specimen")];
   if (has_marks()) units = [option("", "fragment"), option("pixel")];
   $("per").replaceChildren(...(own === "pixels" ? [option("", "pixel")] : units));
@@ -78,7 +91,7 @@ function save_settings() {
     from_scratch: $("begin").value === "scratch",
     minutes: Number($("minutes").value),
     encoder: $("encoder").value.trim(),
-    per: $("per").value,
+    per: place.task === "measure" ? project.settings.per : $("per").value,
   };
   change_settings((settings) => Object.assign(settings, values));
 }
@@ -93,12 +106,24 @@ function show_folders() {
 
 async function rename() {
   const { number } = project.model;
-  await send(`/v1/models/${number}`, { json: { name: $("model-name").value.trim() } });
+  await send(`v1/models/${number}`, { json: { name: $("model-name").value.trim() } });
+  await load_project();
+  await choose_model();
+}
+
+async function remove() {
+  if (
+    !(await is_confirmed(`Delete ${name_of_model(project.model)}? Its results stay.`, "Delete it"))
+  )
+    return;
+  await send(`v1/models/${project.model.number}`, { method: "DELETE" });
   await load_project();
   await choose_model();
 }
 
 export function start_model_actions() {
+  $("train").onclick = () => attempt(train);
+  $("remove-model").onclick = () => attempt(remove);
   on("images", show_settings);
   on("images", show_folders);
   for (const id of ["begin", "minutes", "encoder", "per"]) $(id).onchange = save_settings;

@@ -7,6 +7,7 @@ import { show_confusion } from "./confusion.js";
 import { curves_of } from "./curves.js";
 import { feature_map } from "./feature_map.js";
 import { show_copies } from "./images_view.js";
+import { own } from "./own_labels.js";
 import {
   attempt,
   choose_model,
@@ -16,9 +17,11 @@ import {
   name_of_model,
   on,
   project,
+  without_paths,
   work_file,
 } from "./project.js";
 import { show_sample } from "./sort_view.js";
+import { running } from "./task.js";
 import { accuracy_text, show_verdict } from "./verdict.js";
 import { view_items } from "./viewer.js";
 import { command_details, count_of, list_button, refill, time_text } from "./words.js";
@@ -65,8 +68,9 @@ function show_own_verdict(model) {
 }
 
 // How many images were added, removed or given another class since the model was made.
-function changed_images({ items, skipped, unit }) {
+function changed_images({ items: all, skipped, unit }) {
   if (unit !== "image") return 0;
+  const items = all.filter(({ source }) => !source.startsWith("reviewed predictions/"));
   const known = new Set([
     ...items.map(({ entry }) => entry?.name),
     ...skipped.map(({ name }) => name),
@@ -74,21 +78,26 @@ function changed_images({ items, skipped, unit }) {
   const added = project.listing.images.filter(
     (row) => is_learned(row) && !known.has(row.name) && !known.has(row.file),
   );
-  return (
-    added.length + items.filter((item) => !item.entry || class_of(item.entry) !== item.class).length
-  );
+  // An image without a label of its own was learned as a reviewed prediction.
+  const is_changed = ({ entry, class: name }) =>
+    !entry || (class_of(entry) !== name && !(project.reviews && !is_learned(entry)));
+  return added.length + items.filter(is_changed).length;
 }
 
-function show_staleness() {
+// Empty unless training again would learn something else.
+export function staleness() {
   const { model, settings } = project;
-  if (!model || model.file) return $("stale").replaceChildren();
+  if (!model || model.file || !project.listing) return "";
+  const key_of = (one) => JSON.stringify({ ...one, knows_specimens: undefined });
+  const since = " since this model was made.";
+  if (key_of(settings) !== key_of(model.settings)) return `The settings have changed${since}`;
+  if (model.unit === "pixel" && model.strokes && model.strokes !== own.paint?.stamp)
+    return `The strokes have changed${since}`;
+  if (model.unit === "image" && (model.reviews ?? "") !== project.reviews)
+    return `Predictions were reviewed${since}`;
   const changed = changed_images(model);
-  const what =
-    JSON.stringify(settings) !== JSON.stringify(model.settings)
-      ? "The settings have changed"
-      : changed && `${count_of(changed, "label or name has", "labels or names have")} changed`;
-  $("stale").textContent = what
-    ? `${what} since this model was made. Train again to use that; your files stay as they are.`
+  return changed
+    ? `${count_of(changed, "label or name has", "labels or names have")} changed${since}`
     : "";
 }
 
@@ -137,25 +146,13 @@ function choose(title, items) {
 }
 
 function show_more(model) {
-  const { number, choices, command, held_out } = model;
-  const link = (href, text, attributes) =>
-    make("a", { class: "button", href, ...attributes }, text);
-  const file = (name) => work_file(`models/${number}/${name}`);
+  const { number, choices, command } = model;
   const lines = choices.map(({ topic, chosen, reason }) =>
-    make("li", {}, `${topic}: ${chosen}; ${reason}`),
+    make("li", {}, without_paths(`${topic}: ${chosen}; ${reason}`)),
   );
   $("model-name").value = model.name ?? "";
   $("model-name").placeholder = name_of_model({ number });
-  $("model-files").replaceChildren(
-    link(file("report.html"), "Open its report", { target: "_blank" }),
-    held_out
-      ? link(file("held-out.csv"), "Download the test", { download: `test-${number}.csv` })
-      : "",
-    link(`${project.files}model.safetensors?model=${number}`, "Download the model", {
-      id: "model-file",
-      download: `${(model.name || `model-${number}`).replaceAll(/[<>:"/\\|?*]/g, "_")}.safetensors`,
-    }),
-  );
+  $("open-report").href = work_file(`models/${number}/report.html`);
   $("model-more").replaceChildren(
     lines.length
       ? make(
@@ -189,7 +186,7 @@ async function test_section({ number, folder, when, command }, { colour_of }) {
       make("a", report, "Open the report"),
     ),
     box,
-    make("div", { class: "wide" }, table),
+    make("div", { class: "wide", tabindex: 0 }, table),
     command_details(project.work, command),
   );
 }
@@ -197,8 +194,8 @@ async function test_section({ number, folder, when, command }, { colour_of }) {
 // Those of the chosen model; it scrolls to the one with that number.
 export async function show_tests(number) {
   const { model, tests } = project;
-  const own = tests.filter((test) => test.model === model.number).reverse();
-  const sections = await Promise.all(own.map((test) => test_section(test, model)));
+  const some = tests.filter((test) => test.model === model?.number).reverse();
+  const sections = await Promise.all(some.map((test) => test_section(test, model)));
   if (model !== project.model) return;
   $("tests").replaceChildren(...sections);
   $("tests").querySelector(`[data-test="${number}"]`)?.scrollIntoView();
@@ -217,6 +214,7 @@ function show_model() {
   const { model } = project;
   show_list();
   $("judged").hidden = !model;
+  $("no-model").hidden = Boolean(model) || running() === "train";
   if (!model) return;
   const { items, verdict } = model;
   const choose_cell = (title, name, answer) =>
@@ -225,9 +223,10 @@ function show_model() {
       items.filter((item) => item.class === name && item.predicted === answer),
     );
   show_own_verdict(model);
-  show_staleness();
   $("model-curves").replaceChildren(...curves_of(model.curves));
   $("map-caution").hidden = !model.curves;
+  $("confusion-title").textContent =
+    model.unit === "pixel" ? "Overlap of each class" : "Confusion matrix";
   show_confusion($("confusion"), verdict, model.colour_of, items.length ? choose_cell : null);
   $("model-map").hidden = $("model-images").hidden = !items.length;
   if (items.length) show_map(model);
@@ -242,6 +241,5 @@ export function start_model_view() {
   on("models", show_list);
   on("model", show_model);
   on("images", () => project.model && show_doubts());
-  for (const what of ["images", "corrections"]) on(what, show_staleness);
   $("show-doubts").onclick = show_doubts;
 }

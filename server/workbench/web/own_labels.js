@@ -1,9 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The classes, labels and strokes that a person gives under Sort and Paint. The page shows only
+// The classes, labels and strokes that a person gives under Labels and Paint. The page shows only
 // what the server has stored.
 import { get_json } from "./asking.js";
-import { in_order, load_images, on, project, send, take_colours, tell } from "./project.js";
+import {
+  given_classes,
+  has_marks,
+  in_order,
+  load_images,
+  on,
+  project,
+  send,
+  take_colours,
+  tell,
+} from "./project.js";
 import { is_shown } from "./views.js";
 
 // As GET /v1/labels answers; also `labels` as a map by name.
@@ -13,13 +23,14 @@ let is_listing_stale = false;
 
 function take({ settings, colours, ...rest }) {
   Object.assign(own, rest, { labels: new Map(rest.sort.labels.map((row) => [row.name, row])) });
-  is_listing_stale = true;
+  is_listing_stale ||=
+    !rest.images || JSON.stringify(settings) !== JSON.stringify(project.settings);
   project.settings = settings; // a first label changes where the classes are
   take_colours(colours);
   tell("own");
 }
 
-export const load_own = () => in_order(async () => take(await get_json("/v1/labels")));
+export const load_own = () => in_order(async () => take(await get_json("v1/labels")));
 
 // `then` gets the answer, once the change is stored.
 export const change_own = (path, json, then = () => {}) =>
@@ -34,10 +45,19 @@ export const own_item = (name) => ({ name, file: name, folder: project.settings.
 // Empty unless labels of that kind would replace the classes that are used now.
 export function note_on_replacing(kind) {
   const { settings, listing } = project;
-  if (settings.own === kind || (!settings.own && listing.problem)) return "";
-  return "Training will use what you label here, until you choose other classes under Images.";
+  if (!listing || settings.own || (kind === "pixels" ? !has_marks() : given_classes().size < 2))
+    return "";
+  return (
+    "Your images already have labels, so you can skip this step. " +
+    "If you label here, the training uses that instead."
+  );
 }
 
+let folder = null; // of the images that `own` lists
+on("images", () => {
+  if (folder !== null && folder !== project.settings.folder) load_own();
+  ({ folder } = project.settings);
+});
 on("view", () => {
   if (is_shown("sort") || is_shown("paint")) return load_own();
   if (is_listing_stale) in_order(load_images);

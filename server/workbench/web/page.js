@@ -1,73 +1,101 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The page of the workbench: five views of one project.
-import "./access.js";
+// The page of the workbench: three tasks, whose steps are views of one project.
+import { change_session, is_in_laboratory } from "./access.js";
+import { start_adding } from "./adding.js";
 import { $ } from "./asking.js";
 import { choose_result, start_classify_view } from "./classify_view.js";
+import { start_export_menu, take_export } from "./export_menu.js";
+import { first_open_view, start_guide } from "./guide.js";
+import { start_help } from "./help.js";
 import { start_images_view } from "./images_view.js";
 import { start_label_controls } from "./label_controls.js";
-import { start_model_actions, train } from "./model_actions.js";
+import { start_model_actions } from "./model_actions.js";
 import { show_tests, start_model_view } from "./model_view.js";
+import { load_own } from "./own_labels.js";
 import { start_paint_view } from "./paint_view.js";
-import {
-  attempt,
-  choose_model,
-  load_images,
-  load_project,
-  project,
-  remembered,
-} from "./project.js";
+import { attempt, choose_model, load_images, load_project, on, project, tell } from "./project.js";
+import { start_project_view } from "./project_view.js";
+import { start_scaling } from "./scaling.js";
 import { start_sort_view } from "./sort_view.js";
+import { start_specimens_view } from "./specimens_view.js";
+import { start_start_view } from "./start_view.js";
 import { running, start_watching } from "./task.js";
 import { start_viewer } from "./viewer.js";
-import { show_view, start_tabs } from "./views.js";
+import { follow_address, show_view } from "./views.js";
 
 async function show_done({ kind, number }) {
   await load_project();
   if (kind === "classify") return choose_result(number);
   if (kind === "test") return show_tests(number);
+  if (kind === "export") {
+    take_export(number);
+    return choose_result();
+  }
   await load_images();
+  await load_own();
   await choose_model(number);
 }
 
-// A folder of loose images, without a table, begins under Sort.
-function first_view() {
-  const { listing, settings, models } = project;
-  const busy = { classify: "classify" }[running()] ?? (running() && "model");
-  const loose = listing.left_out.filter(({ name }) => !name.includes("/")).length;
-  const is_bare =
-    2 * loose > listing.files.length && !listing.tables.length && !settings.recipe.labels;
-  const own = { images: "sort", pixels: "paint" }[settings.own];
-  return busy ?? own ?? (is_bare && !models.length ? "sort" : "images");
+async function load_all() {
+  await load_project();
+  await load_images();
+  await choose_model();
+  await choose_result();
+}
+
+// A project that is under way opens where it was left, and a new one at the start.
+function show_first_view() {
+  const { settings, models } = project;
+  const newest = models.at(-1);
+  let task = { images: "classify", pixels: "measure" }[settings.own];
+  if (newest) task = newest.file ? "use" : newest.unit === "pixel" ? "measure" : "classify";
+  if (running() === "train") show_view("model", task ?? "classify");
+  else show_view(task ? first_open_view(task) : "start", task);
+}
+
+function show_name() {
+  project.name ??= project.root.split("/").at(-1);
+  $("title").textContent = project.name;
+  document.title = `${project.name}: libfrag`;
 }
 
 async function start() {
-  start_tabs();
-  start_viewer();
-  start_label_controls();
-  start_images_view();
-  start_sort_view();
-  start_paint_view();
-  start_model_view();
-  start_model_actions();
-  start_classify_view();
-  $("train").onclick = () => attempt(train);
-  await load_project();
-  $("title").textContent = project.root.split("/").at(-1);
-  $("title").title = `Images: ${project.root}\nResults: ${project.work}`;
-  document.title = `${$("title").textContent}: workbench`;
-  await start_watching(show_done);
-  await load_project(); // a task may have ended between the two requests
-  try {
-    await load_images();
-  } finally {
-    $("main").hidden = false;
+  for (const start_part of [
+    start_viewer,
+    start_label_controls,
+    start_start_view,
+    start_images_view,
+    start_scaling,
+    start_sort_view,
+    start_paint_view,
+    start_specimens_view,
+    start_model_view,
+    start_model_actions,
+    start_classify_view,
+    start_export_menu,
+    start_help,
+    start_guide,
+  ])
+    start_part();
+  on("name", show_name);
+  if (is_in_laboratory) {
+    Object.assign($("product"), { href: "/", title: "Go to all your projects" });
+    await change_session();
+    await start_project_view(load_all);
+    await start_adding();
   }
-  show_view(remembered("view") ?? first_view());
-  $("load").textContent = "";
-  await choose_model();
-  await choose_result();
-  show_view(remembered("view"));
+  await load_project();
+  tell("name");
+  await start_watching(show_done);
+  try {
+    await load_own();
+    await load_all(); // a task may have ended since the first request
+  } finally {
+    $("main").hidden = !project.listing;
+    if (project.listing && !follow_address()) show_first_view();
+    $("load").textContent = "";
+  }
 }
 
 attempt(start);

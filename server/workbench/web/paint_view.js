@@ -12,6 +12,9 @@ import { count_of, note_items } from "./words.js";
 let painting,
   shown = ""; // what the sheet was made from
 
+const strokes_text = (authors) =>
+  `has strokes${authors ? ` by ${authors.replaceAll(" ", ", ")}` : ""}`;
+
 function show() {
   if (!own.images || $("viewer").open) return;
   const painted = new Set(own.paint.painted);
@@ -20,7 +23,9 @@ function show() {
     card(
       item,
       () => view_items(items, i, painting),
-      painted.has(key_of(item)) ? make("span", { class: "corrected" }, "has strokes") : "",
+      painted.has(key_of(item))
+        ? make("span", { class: "corrected" }, strokes_text(own.paint.authors[key_of(item)]))
+        : "",
     );
   $("paint-title").textContent =
     `${count_of(items.length, "image")}; strokes are saved on ${painted.size}`;
@@ -30,7 +35,12 @@ function show() {
       [note_on_replacing("pixels")].filter((text) => text),
     ),
   );
-  const key = JSON.stringify([project.settings.folder, own.images, own.paint.painted]);
+  const key = JSON.stringify([
+    project.settings.folder,
+    own.images,
+    own.paint.painted,
+    own.paint.authors,
+  ]);
   if (key === shown) return;
   shown = key;
   show_growing($("paint-sheet"), items, card_of, $("paint-sheet").childElementCount);

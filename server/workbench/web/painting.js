@@ -5,25 +5,29 @@
 import { $ } from "./asking.js";
 import { assistant } from "./assistant.js";
 import { class_list, class_of_key } from "./class_list.js";
-import { cell_layer, outside_of } from "./layers.js";
+import { cell_layer, corners_of, outside_of } from "./layers.js";
 import { change_own, own } from "./own_labels.js";
-import { colour_of, key_of, on, project, saved } from "./project.js";
+import { change_settings, colour_of, key_of, on, project, saved } from "./project.js";
 import { say_in_viewer } from "./viewer.js";
-import { colour_at } from "./words.js";
+import { colour_at, is_letter, option, presses_button, scale_text } from "./words.js";
 
 const ERASER = "",
   MOVER = null;
+const MOST_PIXELS = 2 ** 24, // a larger image is a slide
+  LARGEST_BRUSH = 100;
 
 let map = null,
   shown = null; // as in viewer.js, while an image is being painted
 let brush; // a class, ERASER or MOVER; undefined until there is a class
 let drawn = null; // the line under the pointer, and its `points`
 let moved_from = null;
+let focus = null; // on a slide, the overlay lies around this [x, y]
 let show_classes, ask, outline;
-const layers = {}, // "strokes", "preview" and "frame"
+const layers = {}, // "strokes", "preview", "frame" and "box"
   newest = {}, // the number of each one's last request
   strokes = []; // the `number` and `image` of those that this tab can undo
 
+const is_slide = () => shown.info.width * shown.info.height > MOST_PIXELS;
 const radius = () => Number($("brush-size").value) / 2;
 const own_strokes = () => strokes.filter(({ image }) => shown && image === key_of(shown.item));
 
@@ -61,12 +65,64 @@ function show_frame(box) {
   layers.frame = outside_of(box, shown.info).addTo(map);
 }
 
-async function show_preview({ preview, box }, { image }) {
+// Its choices halve the magnification, which needs the size of a pixel. The brush grows with them.
+function show_magnification() {
+  const { pixel_size, micrometres_per_pixel: chosen } = project.settings.recipe;
+  const { width, height, micrometres_per_pixel: stated } = shown.info;
+  const size = pixel_size || stated;
+  $("magnification-choice").hidden = !is_slide();
+  $("magnification").disabled = !size;
+  const sizes = size ? [2, 4, 8, 16].map((factor) => [factor * size, `1/${factor}: `]) : [];
+  if (chosen && !sizes.some(([one]) => one === chosen)) sizes.push([chosen, ""]);
+  $("magnification").replaceChildren(
+    option("", size ? `Full: ${scale_text(size)}` : "Full; for others, set the scale"),
+    ...sizes.map(([one, name]) => option(one, name + scale_text(one))),
+  );
+  $("magnification").value = chosen || "";
+  const coarser = Math.max(
+    size && chosen ? chosen / size : 1,
+    Math.sqrt((width * height) / MOST_PIXELS),
+  );
+  const largest = LARGEST_BRUSH * (is_slide() ? Math.min(100, Math.ceil(coarser)) : 1);
+  const part = Number($("brush-size").value) / Number($("brush-size").max);
+  Object.assign($("brush-size"), { max: largest, value: Math.round(part * largest) });
+}
+
+async function set_magnification() {
+  const size = Number($("magnification").value) || undefined;
+  await change_settings(({ recipe }) => void (recipe.micrometres_per_pixel = size));
+  if (shown) show_magnification();
+  show_tools();
+  $("slide").focus();
+  ask();
+}
+
+function follow_view() {
+  const { lat, lng } = map.getCenter();
+  focus = [lng, lat];
+  if (is_slide()) ask();
+}
+
+async function show_preview({ preview, box, used }, { image }) {
   if (image !== shown?.item.name) return;
   const options = { opacity: Number($("opacity").value), zIndex: 1 };
-  show_frame(box);
+  const is_part = box[2] * box[3] < used[2] * used[3];
+  show_frame(used);
+  layers.box?.remove();
+  layers.box = is_part
+    ? L.polygon(corners_of(box), {
+        interactive: false,
+        color: "#ffd23f",
+        dashArray: "6 4",
+        fill: false,
+      }).addTo(map)
+    : null;
   await show_layer("preview", preview, box, options);
-  $("paint-hint").textContent = preview ? "" : "The overlay begins with strokes of two classes.";
+  $("paint-hint").textContent = [
+    preview ? "" : "The overlay begins with strokes of two classes.",
+    is_part ? "It covers the dashed box, which follows your view and your strokes." : "",
+    is_part ? "A lower magnification makes the box larger." : "",
+  ].join(" ");
   $("painting").dataset.overlay = preview ? newest.preview : "";
 }
 
@@ -89,7 +145,7 @@ function show_tools() {
 function take_brush(name) {
   brush = name;
   show_tools();
-  $("slide").focus();
+  if (document.activeElement !== $("paint-new")) $("slide").focus();
 }
 
 // --- The pointer ---------------------------------------------------------------------------------
@@ -97,6 +153,7 @@ function take_brush(name) {
 function begin(event) {
   if (!shown || event.target.closest(".leaflet-control")) return;
   $("slide").setPointerCapture(event.pointerId);
+  $("slide").focus();
   if (event.button !== 0 || typeof brush !== "string") return void (moved_from = event);
   const style = {
     interactive: false,
@@ -126,8 +183,9 @@ async function end() {
   const { line, ...stroke } = drawn,
     { item } = shown;
   drawn = null;
+  focus = stroke.points[stroke.points.length >> 1];
   const json = { ...stroke, image: key_of(item), radius: radius() };
-  await change_own("/v1/strokes", json, ({ stroke: number }) => {
+  await change_own("v1/strokes", json, ({ stroke: number }) => {
     strokes.push({ number, image: json.image });
     show_tools();
   });
@@ -143,7 +201,7 @@ async function undo() {
   const last = own_strokes().at(-1);
   if (!last) return;
   strokes.splice(strokes.indexOf(last), 1);
-  await change_own("/v1/strokes", { undo: last.number });
+  await change_own("v1/strokes", { undo: last.number });
   if (shown) await show_strokes().catch(say_in_viewer);
 }
 
@@ -162,15 +220,15 @@ function switch_overlay() {
 }
 
 function press(event) {
+  if (is_letter(event)) return void $("paint-new").focus();
+  if (presses_button(event)) return false;
   const name = class_of_key(event, own.paint.classes);
   const commands =
     (event.ctrlKey || event.metaKey) && !event.altKey
       ? { z: undo }
       : {
-          e: () => take_brush(ERASER),
-          m: () => take_brush(MOVER),
-          c: () => $("paint-new").focus(),
-          o: switch_overlay,
+          delete: () => take_brush(ERASER),
+          " ": switch_overlay,
           "[": () => resize(-1),
           "]": () => resize(1),
         };
@@ -187,7 +245,10 @@ function enter(of_viewer, image) {
   $("paint-hint").textContent = own.paint.classes.length
     ? "Computing the features of this image …"
     : "Name a class, and draw on the image. Then do so for the next class.";
+  show_magnification();
   show_tools();
+  map.on("moveend", follow_view);
+  focus = null;
   ask();
   return show_strokes();
 }
@@ -196,6 +257,7 @@ function leave() {
   if (!shown) return;
   for (const layer of [...Object.values(layers), outline, drawn?.line]) layer?.remove();
   for (const handler of [map.dragging, map.doubleClickZoom]) handler.enable();
+  map.off("moveend", follow_view);
   shown = drawn = moved_from = null;
   show_tools();
 }
@@ -204,9 +266,9 @@ function leave() {
 export function start_painting() {
   show_classes = class_list("paint", "pixels", take_brush);
   ask = assistant({
-    path: "/v1/preview",
+    path: "v1/preview",
     status: $("paint-status"),
-    question: () => shown && { image: shown.item.name },
+    question: () => shown && { image: shown.item.name, at: focus?.map(Math.round) },
     take: show_preview,
   });
   on("own", () => {
@@ -220,6 +282,12 @@ export function start_painting() {
   $("eraser").onclick = () => take_brush(ERASER);
   $("mover").onclick = () => take_brush(MOVER);
   $("undo-stroke").onclick = undo;
+  $("magnification").onchange = set_magnification;
+  $("paint-new").onkeydown = (event) => {
+    if (event.key !== "Escape") return;
+    event.preventDefault(); // it would close the viewer
+    $("slide").focus();
+  };
   $("brush-size").oninput = $("opacity").oninput = show_tools;
   return { id: "painting", enter, leave, press };
 }

@@ -1,19 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // What the server knows of the project. Views change it here, and listen for changes.
+import { is_in_laboratory } from "./access.js";
 import { get_json, say_problem, token } from "./asking.js";
 
 // As GET /v1/project answers; also `listing`, its images `by_name`, and the chosen `model`.
 export const project = { listing: null, by_name: new Map(), model: null };
 
-// "images", "corrections", "own", "renamed", "models", "model", "results" or "view".
+// "images", "corrections", "own", "renamed", "models", "model", "results", "view", "name", "task",
+// "queue", or "progress" for any other change of what a step lacks.
 const changes = new EventTarget();
 export const on = (what, listener) => changes.addEventListener(what, () => listener());
 export const tell = (what) => changes.dispatchEvent(new Event(what));
 
 // What a reload must not lose, but the project need not keep.
-export const remember = (key, value) => sessionStorage.setItem(key, value);
-export const remembered = (key) => sessionStorage.getItem(key);
+export const remember = (key, value) => sessionStorage.setItem(location.pathname + key, value);
+export const remembered = (key) => sessionStorage.getItem(location.pathname + key);
 
 export async function send(path, { method = "POST", json = {}, body, signal } = {}) {
   const headers = { Authorization: `Bearer ${token}` };
@@ -24,14 +26,39 @@ export async function send(path, { method = "POST", json = {}, body, signal } = 
     signal,
     body: body ?? JSON.stringify(json),
   });
-  const answer = await response.json();
+  const answer = await response.json().catch(() => null); // a proxy answers with a page
+  if (answer === null && response.status === 413)
+    throw new Error("The server's proxy refuses so much at once; tell the operator.");
+  if (answer === null) throw new TypeError(`status ${response.status}`);
   if (!response.ok) throw Object.assign(new Error(answer.detail), { status: response.status });
   return answer;
 }
 
-export const NO_ANSWER =
-  "The workbench does not answer. If it has ended, start it again and open " +
-  "its new address; nothing is lost.";
+const NO_ANSWER = is_in_laboratory
+  ? "The server does not answer. Try again in a moment; all that was shown as saved is kept."
+  : "The workbench does not answer. If it has ended, start it again and open " +
+    "its new address; nothing is lost.";
+
+// Commands name files by their paths on the server, which mean nothing to a person.
+export function without_paths(text) {
+  const { root, work } = project;
+  if (!root) return text;
+  const folders = [`${work}/joined`, work, root];
+  const named = folders.reduce((rest, folder) => rest.replaceAll(`${folder}/`, ""), text);
+  return folders
+    .reduce((rest, folder) => rest.replaceAll(folder, "the project"), named)
+    .replaceAll(/(\.\.\/)+\S*?(?=strokes\/|labels\.csv)|\buploads\/\d+\//g, "");
+}
+
+// The name of a file at the start keeps its letters.
+export const capitalised = (text) =>
+  (/^[a-z]+[ ,]/.test(text) ? text[0].toUpperCase() : text.charAt(0)) + text.slice(1);
+
+// What to tell a person about an error of a request.
+export function text_of_error(error) {
+  const is_silent = error instanceof TypeError || /: status 50[234]$/.test(error.message);
+  return is_silent ? NO_ANSWER : capitalised(without_paths(error.message));
+}
 
 // Runs what the user has asked for; its error replaces that of the one before.
 export async function attempt(work) {
@@ -40,13 +67,13 @@ export async function attempt(work) {
     await work();
   } catch (error) {
     if (error.name === "AbortError") return;
-    say_problem("action", error instanceof TypeError ? NO_ANSWER : error.message);
+    say_problem("action", text_of_error(error));
     if (error instanceof TypeError) console.error(error);
   }
 }
 
 export async function load_project() {
-  Object.assign(project, await get_json("/v1/project"));
+  Object.assign(project, await get_json("v1/project"));
   tell("models");
   tell("results");
 }
@@ -69,7 +96,7 @@ export const name_of_model = ({ name, number }) => name || `Model ${number}`;
 // If it can be corrected, `entry` is the row of the listing that gives its class.
 
 export async function load_images() {
-  const listing = await get_json("/v1/images");
+  const listing = await get_json("v1/images");
   const { folder } = project.settings;
   for (const row of listing.images)
     Object.assign(row, { folder, file: row.file ?? row.name, entry: row });
@@ -118,7 +145,7 @@ export const change_settings = (change) =>
     const json = structuredClone(project.settings);
     change(json);
     try {
-      project.settings = await send("/v1/settings", { json });
+      project.settings = await send("v1/settings", { json });
     } finally {
       await load_images();
     }
@@ -138,6 +165,9 @@ export function class_of(entry) {
   return Object.hasOwn(project.corrections, key) ? project.corrections[key] : entry.class;
 }
 
+// The names of the classes that the images have, with their corrections.
+export const given_classes = () => new Set(project.listing.images.filter(is_learned).map(class_of));
+
 export const is_learned = (entry) =>
   class_of(entry) !== "" && !project.settings.ignored.includes(class_of(entry));
 
@@ -147,7 +177,8 @@ export const correct = (entry, name) =>
     const is_needless = name && name === entry.class && !project.models.length;
     const json = { image: key_of(entry), class: is_needless ? null : name };
     try {
-      project.corrections = await send("/v1/corrections", { json });
+      project.corrections = await send("v1/corrections", { json });
+      delete project.listing.authors[json.image];
     } finally {
       tell("corrections");
     }
@@ -181,9 +212,12 @@ function items_of({ map, held_out }, { settings: { folder }, corrections }) {
 // Without a number: the one from before a reload, or the newest.
 export async function choose_model(number = Number(remembered("model"))) {
   const made = project.models.find((one) => one.number === number) ?? project.models.at(-1);
-  if (!made) return tell("model");
+  if (!made) {
+    project.model = null;
+    return tell("model");
+  }
   remember("model", made.number);
-  const model = await get_json(`/v1/models/${made.number}`);
+  const model = await get_json(`v1/models/${made.number}`);
   if (Number(remembered("model")) !== made.number) return;
   // Classes without a tick, and images that the user has left out or not painted, are no faults.
   const is_unpainted = (reason) =>

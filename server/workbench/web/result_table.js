@@ -5,7 +5,7 @@
 import { $, make } from "./asking.js";
 import { show_growing, thumbnail } from "./cards.js";
 import { view_items } from "./viewer.js";
-import { button, colour_at, percent, refill, swatch } from "./words.js";
+import { area_text, button, colour_at, option, percent, refill, swatch } from "./words.js";
 
 const collator = new Intl.Collator("en", { numeric: true });
 
@@ -18,6 +18,35 @@ const shares_of = (item) =>
     .filter(([, share]) => share > 0)
     .sort((a, b) => b[1] - a[1]);
 
+function share_text({ um2 }, name, share) {
+  return percent(share) + (typeof um2?.[name] === "number" ? ` (${area_text(um2[name])})` : "");
+}
+
+// An item's `review` has the `classes` to choose from, its `given` one with who gave it, and store().
+function review_control(item) {
+  const { classes, given, store, has_label } = item.review;
+  if (has_label) return make("span", { class: "soft" }, "it has a label already");
+  const text_of = (name) => (name === item.class ? `Confirmed: ${name}` : `Corrected: ${name}`);
+  const select = make(
+    "select",
+    { "aria-label": `Your class for ${item.name}` },
+    option("", "Not reviewed"),
+    ...classes.map((name) => option(name, text_of(name))),
+  );
+  const confirm = button({ title: `Confirm ${item.class}` }, () => take(item.class), "Confirm");
+  const author = make("span", { class: "soft" });
+  function show() {
+    const { class: name = "", by } = given() ?? {};
+    select.value = name;
+    confirm.disabled = Boolean(name);
+    author.textContent = by ? `by ${by}` : "";
+  }
+  const take = (name) => store(name || null).then(show);
+  select.onchange = () => take(select.value);
+  show();
+  return make("span", { class: "buttons review" }, confirm, select, author);
+}
+
 function area_cell(item) {
   const shares = shares_of(item);
   const parts = shares.map(([name, share]) => {
@@ -25,8 +54,11 @@ function area_cell(item) {
     Object.assign(part.style, { flex: share, background: colour_at(item.colour_of(name)) });
     return part;
   });
-  const named = shares.slice(0, 3).map(([name, share]) => `${name} ${percent(share)}`);
-  const text = named.join(", ") + (shares.length > named.length ? ", …" : "");
+  const named = shares
+    .slice(0, 3)
+    .map(([name, share]) => `${name} ${share_text(item, name, share)}`);
+  const text =
+    named.join(", ") + (shares.length > named.length ? ", …" : "") || "all of it is left out";
   return make("td", {}, make("span", { class: "shares" }, ...parts), text);
 }
 
@@ -57,14 +89,24 @@ const COLUMNS = [
     (item) => item.probability,
     (item) => make("td", {}, percent(item.probability)),
   ],
-  ["Area in the map", "shares", (item) => Object.values(item.shares)[0], area_cell],
+  [
+    "Area fractions in the map",
+    "shares",
+    (item) => Object.values(item.shares).find((one) => one !== null) ?? 0,
+    area_cell,
+  ],
+  [
+    "Your review",
+    "review",
+    (item) => item.review.given()?.class ?? "",
+    (item) => make("td", {}, review_control(item)),
+  ],
 ];
 
 function about(item) {
   const line = ([name, share]) =>
-    make("li", {}, swatch(item.colour_of(name)), `${name}: ${percent(share)}`);
+    make("li", {}, swatch(item.colour_of(name)), `${name}: ${share_text(item, name, share)}`);
   const probability = () => `, with a probability of ${percent(item.probability)}`;
-  const download = { href: item.outlines, download: item.outlines_name };
   return [
     item.class && make("p", {}, make("b", {}, item.class), probability()),
     is_unfamiliar(item) &&
@@ -75,19 +117,22 @@ function about(item) {
         { class: "soft" },
         "The map judges each part alone, so less surely than the image.",
       ),
-    item.shares && make("h2", {}, "Share of its area"),
+    item.shares && make("h2", {}, "Area fractions"),
     item.shares && make("ul", { class: "list" }, ...shares_of(item).map(line)),
-    make("p", {}, make("a", download, "Download for QuPath")),
+    item.review && make("p", {}, review_control(item)),
   ].filter((part) => part);
 }
 
 function row_of(items, index, columns) {
   const item = items[index];
-  const open = () =>
+  const open = () => {
+    const show_reviews = () => show_answers(items, $("answers").tBodies[0].childElementCount);
+    if (item.review) $("viewer").addEventListener("close", show_reviews, { once: true });
     view_items(
       items.map((one) => ({ ...one, about: () => about(one) })),
       index,
     );
+  };
   return make(
     "tr",
     {},
@@ -97,7 +142,7 @@ function row_of(items, index, columns) {
 }
 
 // Items as the viewer takes them, with the keys of `fragtrain predict --json`.
-export function show_answers(items) {
+export function show_answers(items, count = undefined) {
   const columns = COLUMNS.filter(([, key]) => items[0]?.[key] !== undefined);
   const named = (wanted) => columns.find(([title]) => title === wanted);
   const chosen = named(order?.title);
@@ -118,8 +163,18 @@ export function show_answers(items) {
       button({}, sort, is_of_groups ? "Patient or specimen" : title),
     );
   });
-  refill($("answers").createTHead(), [make("tr", {}, make("td"), ...titles)]);
-  show_growing($("answers").tBodies[0] ?? $("answers").createTBody(), sorted, (_, i) =>
-    row_of(sorted, i, columns),
+  refill($("answers").createTHead(), [
+    make(
+      "tr",
+      {},
+      make("th", { scope: "col" }, make("span", { class: "skip" }, "Picture")),
+      ...titles,
+    ),
+  ]);
+  show_growing(
+    $("answers").tBodies[0] ?? $("answers").createTBody(),
+    sorted,
+    (_, i) => row_of(sorted, i, columns),
+    count,
   );
 }

@@ -1,24 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The view Sort: a person labels whole images, and `fragtrain sort` offers the next ones and
+// The view Labels: a person labels whole images, and `fragtrain sort` offers the next ones and
 // proposes the rest. Images of the random sample show only in their own list, one at a time.
 import { $, make, number } from "./asking.js";
 import { assistant } from "./assistant.js";
 import { class_list, class_of_key } from "./class_list.js";
 import { feature_map } from "./feature_map.js";
 import { change_own, note_on_replacing, own, own_item } from "./own_labels.js";
-import { colour_of, key_of, on, project, work_file } from "./project.js";
+import { colour_of, key_of, on, project, tell } from "./project.js";
 import { selectable_sheet } from "./selection.js";
 import { view_items } from "./viewer.js";
 import { is_shown, show_view } from "./views.js";
 import {
   command_details,
   count_of,
+  is_letter,
   is_typing,
   list_button,
   note_items,
   percent,
   percent_range,
+  presses_button,
   refresh,
   some_of,
   sorted_into,
@@ -138,7 +140,9 @@ function lines_of(item) {
     proposed = proposal_of(item);
   const line = (kind, name, text) =>
     make("span", { class: kind, title: text }, name ? swatch(colour_of(name)) : "", text);
-  if (label) return [line("labelled", label.class, label.class || "left out")];
+  const author = own.sort.authors[key_of(item)];
+  if (label)
+    return [line("labelled", label.class, label.class || "left out"), author && `by ${author}`];
   return [proposed ? line("proposed", proposed, `${proposed}?`) : "no label"];
 }
 
@@ -187,16 +191,14 @@ function show(keeps) {
   show_classes(own.sort.classes.map((name) => [name, number(counts.get(name)?.length ?? 0)]));
   show_notes();
   $("sort-saved").textContent = `${count_of(own.labels.size, "label")} saved`;
-  $("sort-tables").hidden = !own.labels.size;
-  $("sort-table").href = work_file("sorted.csv");
-  $("sort-proposals").href = work_file("labelling/sort/proposals.csv");
+  own.has_proposals = Boolean(sorting && own.labels.size);
   $("sort-work").hidden = !sorting;
   if (!sorting) return;
   const [title, hint, items] = chosen_list();
   $("sort-title").textContent = `${count_of(items.length, "image")} ${title}`;
   $("sort-hint").textContent = own.sort.classes.length
     ? hint
-    : "Type a class for the selected image on the left, and press Enter. Later, its key labels.";
+    : "Type a class for the selected image on the left, and press Enter.";
   $("sort-sheet").dataset.list = chosen.kind;
   const class_in = (item) => label_of(item)?.class || proposal_of(item) || "";
   map.show(
@@ -211,6 +213,7 @@ function show(keeps) {
   sheet.show(items, lines_of, keeps);
   show_lists();
   show_test();
+  tell("progress");
 }
 
 // --- Labelling -----------------------------------------------------------------------------------
@@ -236,7 +239,7 @@ async function store(rows) {
   let stored = 0;
   for (let first = 0; first === stored && first < rows.length; first += AT_ONCE) {
     const labels = rows.slice(first, first + AT_ONCE);
-    await change_own("/v1/labels", { labels }, () => (stored += labels.length));
+    await change_own("v1/labels", { labels }, () => (stored += labels.length));
   }
   return stored === rows.length;
 }
@@ -260,7 +263,7 @@ function label(name_of, how = "chosen") {
     const is_stored = await store(rows);
     if (is_stored) undone.push(before);
     show_actions();
-    sheet.focus();
+    if (document.activeElement !== $("sort-new")) sheet.focus(); // its next name may be under way
     return is_stored;
   });
 }
@@ -276,21 +279,29 @@ const undo = () =>
   });
 
 function press(event) {
-  if (!is_shown("sort") || !sorting || $("viewer").open || is_typing(event)) return;
+  if (!is_shown("sort") || !sorting || document.querySelector("dialog[open]")) return;
+  if (event.target === $("sort-new") && event.key === "Escape") return sheet.focus();
+  if (is_typing(event) || presses_button(event)) return;
+  if (is_letter(event)) return $("sort-new").focus();
   const name = class_of_key(event, own.sort.classes);
   const commands =
-    event.ctrlKey || event.metaKey
-      ? { a: sheet.all, z: undo }
-      : { a: accept, x: leave_out, c: () => $("sort-new").focus() };
+    event.ctrlKey || event.metaKey ? { a: sheet.all, z: undo } : { " ": accept, delete: leave_out };
   const command = name === undefined ? commands[event.key.toLowerCase()] : () => label(() => name);
   if (!command) return;
   event.preventDefault();
   if (!event.repeat) command();
 }
 
+// How many images of the random sample are `left`, whether it `is_open`, and whether others wait.
+export const sample_state = () => ({
+  left: sorting ? unlabelled(at(sorting.sample)).length : 0,
+  has_next: Boolean(sorting) && unlabelled(at(sorting.next)).length > 0,
+  is_open: chosen.kind === "sample",
+});
+
 export function show_sample() {
-  chosen = { kind: "sample" };
   show_view("sort");
+  choose({ kind: "sample" });
 }
 
 export function start_sort_view() {
@@ -303,14 +314,14 @@ export function start_sort_view() {
   });
   show_classes = class_list("sort", "images", (name) => label(() => name));
   ask = assistant({
-    path: "/v1/sorting",
+    path: "v1/sorting",
     status: $("sort-status"),
-    question: () => (is_shown("sort") ? {} : null),
+    question: () => (is_shown("sort") && own.images?.length ? {} : null),
     take: take_sorting,
   });
   on("own", () => {
     is_current = false;
-    if (sorting?.items[0].folder !== project.settings.folder) sorting = null;
+    if (sorting?.items[0]?.folder !== project.settings.folder) sorting = null;
     show(true);
     ask();
   });

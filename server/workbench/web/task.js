@@ -3,8 +3,10 @@
 // Starts the one task that runs at a time, and shows its progress, its output and how it has ended.
 import { $, get_json, make, pause, say_problem } from "./asking.js";
 import { curves_of } from "./curves.js";
-import { NO_ANSWER, attempt, project, saved, send } from "./project.js";
-import { command_details, is_confirmed, sentence } from "./words.js";
+import { attempt, on, project, saved, send, tell, text_of_error } from "./project.js";
+import { TASK_NAMES as NAMES, time_left } from "./queue.js";
+import { is_shown, place } from "./views.js";
+import { button, command_details, count_of, is_confirmed, sentence } from "./words.js";
 
 const BUSY_MS = 300,
   IDLE_MS = 2000;
@@ -20,30 +22,25 @@ const PHASES = {
   predict: "Classifying",
   components: "Looking at the images",
 };
-const NAMES = { train: "Training", open: "Opening", test: "Testing", classify: "Classifying" };
-// The kinds of task that each panel shows.
-const PANELS = { train: ["train", "open"], test: ["test"], classify: ["classify", "open"] };
 
 let task = null,
   known = false,
   asked = 0;
 let copying = null; // an AbortController, while files are uploaded
 let when_done = () => {};
+let assisting = null; // the `text` and `share` of a command that starts for sorting
+let dismissed = "";
 
 export const running = () => (task?.state === "running" ? task.kind : null);
 
 function show_busy(text, share) {
   $("busy").hidden = !text;
-  $("train").hidden = $("drop").disabled = $("again").disabled = Boolean(text);
+  $("stop").hidden = !running() && !copying;
+  for (const id of ["train", "drop", "again"]) $(id).disabled = Boolean(copying || running());
+  $("adding").disabled = Boolean(copying);
   $("busy-text").textContent = text;
   if (share === undefined) $("busy-bar").removeAttribute("value");
   else $("busy-bar").value = share;
-}
-
-function time_left(seconds) {
-  if (seconds === null) return "";
-  if (seconds < 100) return `, about ${5 * Math.max(1, Math.round(seconds / 5))} s left`;
-  return `, about ${Math.round(seconds / 60)} min left`;
 }
 
 // The `text` and `share` for an event of progress, which may be null. `name` stands for any phase.
@@ -56,8 +53,24 @@ export function progress_of(event, name) {
   return { text: doing + counts + time_left(seconds_left), share: fraction ?? undefined };
 }
 
+// The page has one bar, so a command that starts in the background borrows it. Null frees it.
+export function show_assisting(progress) {
+  assisting = progress;
+  show_progress();
+}
+
+function queue_text() {
+  const queue = project.queue ?? [];
+  const own = queue.findIndex((one) => location.pathname === `/projects/${one.project}/`);
+  const ahead = queue.slice(0, Math.max(0, own));
+  if (!ahead.length) return " …";
+  return `, after ${count_of(ahead.length, "task")} of ${[...new Set(ahead.map(({ by }) => by))].join(", ")}`;
+}
+
 function show_progress() {
-  if (!running()) return show_busy("");
+  if (copying) return;
+  if (!running()) return show_busy(assisting?.text ?? "", assisting?.share);
+  if (task.waiting) return show_busy(`${NAMES[task.kind]} waits for its turn${queue_text()}`, 0);
   const { text, share } = progress_of(task.progress, NAMES[task.kind]);
   show_busy(text, share);
 }
@@ -84,24 +97,39 @@ function state_line() {
 
 // The details stay the same element while a task runs, so that they stay open.
 function show_panel() {
-  for (const [name, kinds] of Object.entries(PANELS)) {
-    const panel = $(`${name}-task`);
-    const is_here = kinds.includes(task?.kind) && task.state !== "done";
-    const key = is_here ? JSON.stringify([task.command, task.state, task.problem]) : "";
-    panel.className = "notice";
-    if (panel.dataset.key !== key) {
-      panel.dataset.key = key;
-      panel.replaceChildren(
-        ...(key
-          ? [state_line(), make("div"), command_details(project.work, task.command, make("pre"))]
-          : []),
-      );
-    }
-    if (!key) continue;
-    panel.children[1].replaceChildren(...curves_of(task.curves));
-    panel.lastChild.lastChild.textContent = task.output;
-  }
+  const panel = $("task-note");
+  const key =
+    task && task.state !== "done" ? JSON.stringify([task.command, task.state, task.problem]) : "";
+  const is_relevant = running() ? is_shown("model") && running() === "train" : Boolean(place.view);
+  panel.hidden = !key || key === dismissed || !is_relevant;
   $("no-model").hidden = project.models.length > 0 || running() === "train";
+  if (panel.dataset.key !== key) {
+    panel.dataset.key = key;
+    const dismiss = () => {
+      dismissed = key;
+      show_panel();
+    };
+    const first =
+      key &&
+      make(
+        "div",
+        { class: "heading" },
+        state_line(),
+        running() ? "" : button({}, dismiss, "Dismiss"),
+      );
+    panel.replaceChildren(
+      ...(key
+        ? [
+            first,
+            make("div"),
+            command_details(project.work, task.command, make("pre", { tabindex: 0 })),
+          ]
+        : []),
+    );
+  }
+  if (!key) return;
+  panel.children[1].replaceChildren(...curves_of(task.curves));
+  panel.querySelector("pre + pre")?.replaceChildren(task.output);
 }
 
 // An answer that arrives after a later one is dropped.
@@ -109,23 +137,28 @@ async function take(request) {
   const number = ++asked;
   const { task: now } = await request;
   if (number !== asked) return;
-  const summary = (one) => `${one?.kind} ${one?.number} ${one?.state}`;
+  const summary = (one) => `${one?.kind} ${one?.number} ${one?.state} ${one?.asked}`;
   const has_ended = known && now?.state === "done" && summary(now) !== summary(task);
   [task, known] = [now, true];
   if (has_ended) await when_done(now);
-  if (!copying) show_progress();
+  show_progress();
   show_panel();
+  tell("task");
 }
 
 let wake = () => {};
-export async function start_task(json) {
+// `begun` gets the task before anything else hears of it.
+export async function start_task(json, begun = () => {}) {
   await saved();
   try {
-    await take(send("/v1/task", { json }));
+    const answer = await send("v1/task", { json });
+    begun(answer.task);
+    dismissed = "";
+    await take(answer);
   } catch (error) {
     if (error.status !== NEEDS_TRUST) throw error;
     if (await is_confirmed(`${sentence(error.message)}.`, "I trust it; run it"))
-      await start_task({ ...json, trust: true });
+      await start_task({ ...json, trust: true }, begun);
   }
   wake();
 }
@@ -148,10 +181,14 @@ async function watch() {
       new Promise((resolve) => (wake = resolve)),
     ]);
     try {
-      await take(get_json("/v1/task"));
+      if (project.shared && (task?.waiting || is_shown("project"))) {
+        project.queue = await get_json("v1/queue");
+        tell("queue");
+      }
+      await take(get_json("v1/task"));
       say_problem("task", "");
     } catch (error) {
-      say_problem("task", error instanceof TypeError ? NO_ANSWER : error.message);
+      say_problem("task", text_of_error(error));
     }
   }
 }
@@ -159,7 +196,11 @@ async function watch() {
 // `done` is called with each task that succeeds from now on.
 export async function start_watching(done) {
   when_done = done;
-  $("stop").onclick = () => (copying ? copying.abort() : attempt(() => send("/v1/task/stop")));
-  await take(get_json("/v1/task"));
+  on("view", () => {
+    show_panel();
+    wake();
+  });
+  $("stop").onclick = () => (copying ? copying.abort() : attempt(() => send("v1/task/stop")));
+  await take(get_json("v1/task"));
   watch();
 }

@@ -32,15 +32,18 @@ function figure_of(verdict) {
 function basis_of(verdict) {
   const { unit, items, images, groups, chance, estimated, summary } = verdict;
   if (unit === "pixel" ? !images : !estimated) return for_page(summary.join(" ")).text;
-  const added = verdict.label_origins?.added ?? 0;
+  const { added = 0, reviewed = 0 } = verdict.label_origins ?? {};
   const tested = unit === "pixel" ? count_of(images, "image") : count_of(items - added, unit);
   const { found_groups: found, unknown_specimens: unknown } = verdict;
   return [
     `Tested on ${verdict.on_random_sample ? "a random sample of " : ""}${tested}`,
     added > 0 ? ` and ${added} chosen ones of the classes that it lacks` : "",
-    groups < (items ?? images) ? ` in ${count_of(groups, "group")}` : "",
+    groups < (items ?? images) ? ` of ${count_of(groups, "specimen")}` : "",
     found && !unknown ? ", which were found by their looks and names" : "",
     unit === "pixel" ? "." : `. Guessing scores ${percent(chance)}.`,
+    reviewed > 0
+      ? ` It has also learned from ${count_of(reviewed, "reviewed prediction")}, which cannot test it.`
+      : "",
   ].join("");
 }
 
@@ -105,7 +108,7 @@ function causes_of({ verdict, warnings = [], notes = [] }, actions) {
     causes.push([
       "Which images show the same specimen? With similar images held out together, it scores " +
         `${percent(verdict.accuracy_without_similar)}. That is a caution, not an estimate.`,
-      actions && cure_at("Say which", "#group-from"),
+      actions && ["Say which", () => show_view("specimens")],
     ]);
   const untested = verdict.estimated ? verdict.classes.filter((one) => one.recall === null) : [];
   if (untested.length)
@@ -117,8 +120,7 @@ function causes_of({ verdict, warnings = [], notes = [] }, actions) {
     ]);
   if (verdict.unit === "pixel" && !verdict.complete_images)
     causes.push([
-      "Strokes cannot test the shares of area. Classify images, and count points on them.",
-      ["Classify", () => show_view("classify")],
+      "Strokes cannot test the area fractions. A point count in the last step gives their intervals.",
     ]);
   return causes.filter(([text]) => text);
 }
@@ -140,7 +142,7 @@ export function show_verdict(box, found, actions = null, asides = []) {
     make(
       "p",
       {},
-      make("b", {}, verdict.headline.replace("; read the warnings", "")),
+      make("b", {}, for_page(verdict.headline.replace("; read the warnings", "")).text),
       " ",
       basis_of(verdict),
     ),

@@ -7,7 +7,7 @@ import { class_chooser } from "./cards.js";
 import { start_cropping } from "./cropping.js";
 import { add_marks, start_fragments } from "./layers.js";
 import { start_overview } from "./overview.js";
-import { address, has_marks, on } from "./project.js";
+import { address, has_marks, on, project } from "./project.js";
 import { is_typing, sentence } from "./words.js";
 
 const MOST_ZOOM = 3;
@@ -26,11 +26,13 @@ export function say_in_viewer(error) {
 
 function show_scale() {
   if (!shown) return $("scale").replaceChildren();
-  const size = shown.info.micrometres_per_pixel;
+  const { item, info } = shown;
+  const size = (item.result ?? project.settings.recipe).pixel_size || info.micrometres_per_pixel;
   const per_screen_pixel = (size || 1) / 2 ** map.getZoom();
   const power = 10 ** Math.floor(Math.log10(160 * per_screen_pixel));
   const length = [5, 2, 1].map((step) => step * power).find((one) => one <= 160 * per_screen_pixel);
-  $("scale").textContent = `${number(length)} ${size ? "µm" : "px"}`;
+  $("scale").textContent =
+    `${length.toLocaleString("en", { maximumSignificantDigits: 1 })} ${size ? "µm" : "px"}`;
   $("scale").style.width = `${length / per_screen_pixel}px`;
 }
 
@@ -147,6 +149,7 @@ export function step(by) {
 // With a tool, the image is plain. A tool may have the `id` of its panel, enter(map, shown),
 // leave(), close(), and press(event), which returns whether it has used the key.
 export function view_items(all, first, with_tool = null) {
+  tool?.leave?.();
   [items, index, tool] = [all, first, with_tool];
   $("viewer").showModal();
   step(0);
@@ -171,6 +174,7 @@ export function start_viewer() {
   $("close").onclick = () => $("viewer").close();
   $("page").onchange = () => show({ ...items[index], page: $("page").value }).catch(say_in_viewer);
   $("viewer").onclose = () => {
+    if ($("viewer").open) return; // it was opened again before this event came
     requests.abort();
     tool?.leave?.();
     tool?.close?.();

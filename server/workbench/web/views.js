@@ -1,40 +1,88 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The tabs of the page.
+// The three tasks, the views that are their steps, and the address of each, so that Back works.
 import { $ } from "./asking.js";
-import { project, remember, tell } from "./project.js";
+import { tell } from "./project.js";
 
-const VIEWS = ["images", "sort", "paint", "model", "classify"];
+export const TASKS = {
+  classify: {
+    name: "Classify images",
+    about: "Teach a model to give each image a class, such as a grade or a species.",
+    steps: {
+      images: "Images",
+      sort: "Labels",
+      specimens: "Specimens",
+      model: "Model",
+      classify: "Results",
+    },
+  },
+  measure: {
+    name: "Measure areas",
+    about: "Paint a few strokes on each phase or tissue, and get area fractions with intervals.",
+    steps: {
+      images: "Images",
+      paint: "Paint",
+      specimens: "Specimens",
+      model: "Model",
+      classify: "Area fractions",
+    },
+  },
+  use: {
+    name: "Use a model",
+    about: "Apply a model of yours, or the file of a colleague, to new images.",
+    steps: { model: "Model", classify: "Results" },
+  },
+};
+const VIEWS = ["start", "images", "sort", "paint", "specimens", "model", "classify", "project"];
 
-export const is_shown = (name) => !$("main").hidden && !$(name).hidden;
+// The `task` is null on the start screen and under Project.
+export const place = { task: null, view: null };
 
-export function show_view(name) {
-  remember("view", name);
-  for (const view of VIEWS) {
-    $(view).hidden = view !== name;
-    $(`${view}-tab`).setAttribute("aria-selected", view === name);
-    $(`${view}-tab`).tabIndex = view === name ? 0 : -1;
-  }
-  $("train").classList.toggle("primary", name !== "classify" || !project.model);
+export const is_shown = (name) => place.view === name;
+
+const address_of = ({ task, view }) => `#/${task ? `${task}/` : ""}${view === "start" ? "" : view}`;
+
+function enter(task, view) {
+  Object.assign(place, { task, view });
+  for (const name of VIEWS) $(name).hidden = name !== view;
+  for (const part of document.querySelectorAll("[data-for]"))
+    part.hidden = !part.dataset.for.split(" ").includes(task);
   tell("view");
+}
+
+// A view that the task lacks is shown in the first task that has it.
+export function show_view(view, task = place.task) {
+  const has_it = (name) => Object.hasOwn(TASKS[name]?.steps ?? {}, view);
+  const wanted = { task: [task, ...Object.keys(TASKS)].find(has_it) ?? null, view };
+  if (address_of(wanted) !== location.hash)
+    history[place.view ? "pushState" : "replaceState"](null, "", address_of(wanted));
+  enter(wanted.task, view);
 }
 
 // Brings a control to the front, wherever it is.
 export function show_control(selector) {
   const control = document.querySelector(selector);
-  show_view(control.closest("[role=tabpanel]").id);
+  show_view(control.closest("main > section").id);
   control.closest("details")?.setAttribute("open", "");
   control.focus();
 }
 
-export function start_tabs() {
-  VIEWS.forEach((view, i) => {
-    $(`${view}-tab`).onclick = () => show_view(view);
-    $(`${view}-tab`).onkeydown = ({ key }) => {
-      const next = VIEWS[i + { ArrowLeft: -1, ArrowRight: 1 }[key]];
-      if (!next) return;
-      show_view(next);
-      $(`${next}-tab`).focus();
-    };
-  });
+// Returns whether the page's address names a view.
+export function follow_address() {
+  const [first, second] = location.hash.slice(2).split("/");
+  if (Object.hasOwn(TASKS, first) && Object.hasOwn(TASKS[first].steps, second))
+    enter(first, second);
+  else if (location.hash === "#/") enter(null, "start");
+  else if (first === "project" && !$("project-tab").hidden) enter(null, "project");
+  else return false;
+  return true;
 }
+
+// While a dialog is open, Back only closes it.
+addEventListener("popstate", () => {
+  if (!place.view || /^#\w/.test(location.hash)) return;
+  const dialogs = document.querySelectorAll("dialog[open]");
+  if (!dialogs.length) return void (follow_address() || show_view("start"));
+  for (const dialog of dialogs) dialog.close();
+  history.pushState(null, "", address_of(place));
+});

@@ -2,6 +2,7 @@
 //
 // Small texts and elements that all views use. Users' text always becomes a text node.
 import { $, make, number, quoted } from "./asking.js";
+import { capitalised, project, without_paths } from "./project.js";
 
 // As class_colour() in libfrag/image/draw.cc; further hues are a golden angle apart.
 const COLOURS = ["#e69f00", "#56b4e9", "#009e73", "#f0e442", "#0072b2", "#d55e00", "#cc79a7"];
@@ -20,37 +21,57 @@ export function count_of(count, thing, things = `${thing}s`) {
 
 // Rounding gives 0 and 100 only to what is exactly that.
 export function percent(share) {
+  if (!Number.isFinite(share)) return "–";
   if (share > 0.995 && share < 1) return "> 99\u00a0%";
   return share > 0 && share < 0.005 ? "< 1\u00a0%" : `${Math.round(100 * share)}\u00a0%`;
 }
 
+const rounded = (value, digits = 3) =>
+  value.toLocaleString("en", { maximumSignificantDigits: digits });
+
+export const scale_text = (size) => `${rounded(size, 5)}\u00a0µm per pixel`;
+
+// An area in square micrometres, with the `ends` of its interval if it has one.
+export function area_text(area, ends = null) {
+  const [unit, name] = area >= 1e5 ? [1e6, "mm²"] : [1, "µm²"];
+  const range = ends ? ` (${ends.map((end) => rounded(end / unit)).join(" to ")})` : "";
+  return `${rounded(area / unit)}\u00a0${name}${range}`;
+}
+
 // The controls that stand for options and keys which the commands' messages name.
 const CONTROLS = [
-  [/--contrast/, "Fragments and pixels, Contrast", "[data-key=contrast]"],
-  [/--channels|channels = /, "Fragments and pixels, Channels", "[data-key=channels]"],
-  [/--tile|a tile of/, "Fragments and pixels, Edge of a fragment", "[data-key=tile]"],
-  [/--micrometres/, "Fragments and pixels, Pixel size", "[data-key=micrometres_per_pixel]"],
-  [/key page/, "Fragments and pixels, Page", "[data-key=page]"],
-  [/--group|group=|--independent/, "The patient or specimen is in", "#group-from"],
-  [/--labels|--columns/, "The class is in", "#class-from"],
-  [/--crop/, "any image, Crop all images", "#sheet .thumbnail"],
+  [/--contrast/, "Images, Advanced, Contrast", "[data-key=contrast]"],
+  [/--channels|channels = /, "Images, Advanced, Channels", "[data-key=channels]"],
+  [/--tile|a tile of/, "Images, Advanced, Edge of a fragment", "[data-key=tile]"],
+  [/--pixel-size/, "Scale", "#set-scale"],
+  [/--micrometres/, "Images, Advanced, Resample", "[data-key=micrometres_per_pixel]"],
+  [/key page/, "Images, Advanced, Page", "[data-key=page]"],
+  [/--group|group=|--independent/, "Specimens", "#specimen-choices"],
+  [/--labels|--columns/, "Images, The class is in", "#class-from"],
+  [/--crop/, "Images, any image, Crop all images", "#sheet .thumbnail"],
 ];
 const control_for = (text) => CONTROLS.find(([pattern]) => pattern.test(text)) ?? [];
 
-// The name of a file at the start keeps its letters.
-const capitalised = (text) =>
-  (/^[a-z]+[ ,]/.test(text) ? text[0].toUpperCase() : text.charAt(0)) + text.slice(1);
+const is_for_page = (part) => !/(^|\s)--[a-z]|\bfrag(train)? [a-z]/.test(part);
 
-// A message of a command, for this page.
+// The commands and their tables say "share" for an area fraction.
+const in_plain_words = (text) =>
+  without_paths(text)
+    .replaceAll(/\bshares(?: of area)?\b(?! an? )/g, "area fractions")
+    .replaceAll(/\bShares(?: of area)?\b/g, "Area fractions")
+    .replaceAll("micrometres_per_pixel in the recipe", "resampling");
+
+// A message of a command, for this page. Advice for a command line gives way to the control's name.
 export function sentence(text) {
   const [, control] = control_for(text);
-  return capitalised(text) + (control ? ` (on this page: Images, ${control})` : "");
+  const parts = in_plain_words(text).split("; ");
+  const kept = parts.filter((part, i) => i === 0 || is_for_page(part)).join("; ");
+  return capitalised(kept) + (control ? ` (see ${control})` : "");
 }
 
 // The same without its advice for a command line; also the `selector` of the control for that.
 export function for_page(message) {
-  const is_for_page = (part) => !/(^|\s)--[a-z]|\bfrag(train)? [a-z]/.test(part);
-  const text = message
+  const text = in_plain_words(message)
     .replaceAll(/: fragtrain [a-z -]+\.$/g, ".")
     .split(/(?<=\.) (?=[A-Z])/)
     .map((one) => one.split("; ").filter(is_for_page).join("; "))
@@ -61,7 +82,8 @@ export function for_page(message) {
 }
 
 // "72 to 91 %"
-export const percent_range = ([low, high]) => `${Math.round(100 * low)} to ${percent(high)}`;
+export const percent_range = (ends) =>
+  ends ? `${Math.round(100 * ends[0])} to ${percent(ends[1])}` : "no interval";
 
 export const time_text = (seconds) =>
   new Date(1000 * seconds).toLocaleString("en-GB", {
@@ -74,6 +96,10 @@ export const time_text = (seconds) =>
 // "a, b, c, …"
 export const some_of = (values) =>
   [...values].slice(0, 3).join(", ") + ((values.size ?? values.length) > 3 ? ", …" : "");
+
+// Up to `count` items from all parts of the list.
+export const spread = (list, count) =>
+  list.filter((_, i) => i % Math.max(1, Math.floor(list.length / count)) === 0).slice(0, count);
 
 // A map from each key to its items, sorted by key.
 export function sorted_into(items, key_of) {
@@ -118,17 +144,18 @@ export function refresh(parent, children) {
     if (child.isEqualNode(old[i])) return;
     const had_focus = old[i].contains(document.activeElement);
     old[i].replaceWith(child);
-    if (had_focus) child.querySelector("button").focus();
+    if (had_focus) (child.querySelector("button") ?? child).focus();
   });
 }
 
 export const option = (value, text = value) => make("option", { value }, text);
 
 // Asks in a dialog; `yes` is the text of the button that agrees.
-export function is_confirmed(question, yes) {
+export function is_confirmed(question, yes, no = "Cancel") {
   const dialog = $("confirm");
   $("confirm-text").textContent = question;
   dialog.querySelector("[value=yes]").textContent = yes;
+  dialog.querySelector("[value='']").textContent = no;
   for (const answer of dialog.querySelectorAll("button"))
     answer.onclick = () => dialog.close(answer.value);
   dialog.returnValue = "";
@@ -140,6 +167,14 @@ export function is_confirmed(question, yes) {
 export const is_typing = ({ target }) =>
   target.matches("input:not([type=range], [type=checkbox]), select, #confirm *");
 
+// A letter is never a command, because a person may have begun to type a class.
+export const is_letter = ({ key, ctrlKey, metaKey }) =>
+  /^\p{L}$/u.test(key) && !ctrlKey && !metaKey;
+
+// Space still presses a button that has the focus, unless that is an image.
+export const presses_button = ({ key, target }) =>
+  key === " " && target.matches("button:not(.thumbnail), summary");
+
 export function note_items(warnings, notes = []) {
   return [
     ...warnings.map((text) => make("li", { class: "bad" }, sentence(text))),
@@ -148,6 +183,7 @@ export function note_items(warnings, notes = []) {
 }
 
 export function command_details(work, command, ...more) {
+  if (project.shared) return make("div"); // its members have no command line
   const lines = `cd ${quoted(work)}\n${command.map(quoted).join(" ")}`;
   return make("details", {}, make("summary", {}, "The command"), make("pre", {}, lines), ...more);
 }

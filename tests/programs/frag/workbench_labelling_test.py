@@ -50,7 +50,7 @@ def check_undo_and_accepting(page):
     proposed = page.each("#sort-sheet .thumbnail", "one.title")
     assert not set(proposed) & {row["path"] for row in before}
     page.press("a", control=True)
-    page.press("a")
+    page.press(" ")
     page.wait_for("#sort-saved", f"{len(before) + len(proposed)} labels")
     added = rows_of("flat.workbench/sorted.csv")[len(before) :]
     assert {row["path"]: row["how"] for row in added} == dict.fromkeys(proposed, "accepted")
@@ -80,6 +80,8 @@ def check_sorting(chromium):
     with workbench("flat") as bench:
         bench.ask("/v1/settings", {"encoder": "../encoder"})
         page = Page(chromium, bench)
+        page.begin("classify")
+        page.go_on("Next: Labels")
         page.wait_for("#sort:not([hidden]) #sort-title", "to label next")
         page.screenshots("sort-begin")
         for _ in range(16):
@@ -101,11 +103,10 @@ def check_sorting(chromium):
         page.click("#classify-tab")
         page.choose("#in-place", "All of them")
         page.wait_for("#found[data-result]")
-        found = classes_in(page.download("#csv"))
+        found = classes_in(page.export("table"))
         assert found == check_commands_agree(bench)
         assert sum(found[name].lstrip("'") == one for name, one in truth.items()) > 0.7 * len(truth)
-        page.click("#model-tab")
-        shutil.move(page.download("#model-file"), "sent.safetensors")
+        shutil.move(page.export("weights"), "sent.safetensors")
         page.close()
         made = bench.ask("/v1/project")["models"][1]
     assert contents_of("flat") == before
@@ -120,7 +121,7 @@ def check_colleague(chromium, made, found):
     Path("empty").mkdir()
     with workbench("empty") as bench:
         page = Page(chromium, bench)
-        page.drop("#images", ["sent.safetensors"])
+        page.drop("#start", ["sent.safetensors"])
         page.wait_for("#with-model", MARKUP)
         page.wait_for("#model-grade", "balanced accuracy")
         opened = bench.ask("/v1/project")["models"][0]
@@ -144,7 +145,7 @@ def check_module(chromium):
     with workbench("empty") as bench:
         page = Page(chromium, bench, failing="/v1/task")
         for answer, models in ("", 1), ("yes", 2):
-            page.drop("#images-tab", ["sent.safetensors", "module.pt"])
+            page.drop("#model-tab", ["sent.safetensors", "module.pt"])
             page.wait_for("#confirm[open]", "TorchScript")
             page.screenshots("trust")
             page.click(f"#confirm button[value='{answer}']")
@@ -179,7 +180,7 @@ def check_brush(page, mask):
     assert np.mean(strokes[strokes > 0] == mask[strokes > 0] + 1) > 0.95
     before = file.read_bytes()
     y, x = np.argwhere(strokes)[-1].tolist()
-    page.press("e")
+    page.press("Delete")
     page.drag(*[person.place_of_pixel(page, mask.shape, x, y)] * 2)
     until(lambda: file.read_bytes() != before, "the erased mask")
     assert cv2.imread(str(file), cv2.IMREAD_UNCHANGED)[y, x] == 0
@@ -232,7 +233,8 @@ def painting(chromium):
     with workbench("grains") as bench:
         bench.ask("/v1/settings", {"from_scratch": True, "encoder": "../encoder"})
         page = Page(chromium, bench)
-        page.click("#paint-tab")
+        page.begin("measure")
+        page.go_on("Next: Paint")
         page.open_image("#paint-sheet .thumbnail")
         for name in list(masks)[:3]:
             page.wait_for(f"#slide[data-loaded='{name}']")

@@ -28,9 +28,23 @@ def synth(folder, per_class, seed):
 
 
 def check_views_fit(page):
-    for view in "images", "model", "classify":
+    views = "images", "specimens", "model", "classify"
+    for view in views:
         page.click(f"#{view}-tab")
-        page.check_fit()
+        page.screenshots(view)
+        page.click("#help")
+        page.screenshots(f"{view}-help")
+        page.press("Escape")
+    for view in reversed(views[:-1]):
+        page.tab.value("history.back()")
+        page.wait_for(f"#{view}:not([hidden])")
+    page.click("#export")
+    page.wait_for("#exports[open]")
+    page.screenshots("export")
+    page.tab.value("history.back()")
+    page.wait_for("body:has(#images:not([hidden])) #exports:not([open])")
+    page.click("#title")
+    page.screenshots("start")
 
 
 def check_classes(page):
@@ -38,11 +52,11 @@ def check_classes(page):
     Path("new").mkdir()
     new = [file.rename(f"new/=ü{file.name}") for file in synth("drawn", 2, 9)]
     found = classes_by_mouse(page, new)
-    assert page.clicks <= 6
+    assert page.clicks <= 8
     program("fragtrain", "auto", "images", "-o", "by-hand", "--from", "encoder", "--skip-bad")
     program("fragtrain", "predict", "by-hand", "new", "-o", "by-hand.csv")
     assert found == classes_in("by-hand.csv") and sorted(found) == [f"'{file.name}" for file in new]
-    with zipfile.ZipFile(page.download("#zip")) as outlines:
+    with zipfile.ZipFile(page.export("outlines")) as outlines:
         assert outlines.namelist() == [f"{file.name}.geojson" for file in new]
         assert json.loads(outlines.read(outlines.namelist()[0]))["features"]
     checks = [text.startswith("yes") for text in page.each("#answers tbody th + td")]
@@ -80,9 +94,9 @@ def check_correction(page, bench):
     assert len(page.each("#chosen figure")) == count
     name = page.each("#chosen .thumbnail", "one.title")[-1]
     page.choose("#chosen figure:last-child select", "network")
-    page.wait_for("#stale", "1 label or name has changed")
+    page.wait_for("#missing", "1 label or name has changed")
     page.train(2)
-    assert page.text("#stale") == "" and len(page.each("#models button")) == 2
+    assert "changed" not in page.text("#missing") and len(page.each("#models button")) == 2
     labels = [{row[0]: row[3] for row in bench.ask(f"/v1/models/{n}")["held_out"]} for n in (1, 2)]
     assert labels[1] == labels[0] | {name: "network"} != labels[0]
     assert "with the first labels: 1 label changed" in page.text("#verdict")
@@ -134,17 +148,19 @@ def check_noise_and_kill(chromium):
     with workbench("noise") as bench:
         bench.ask("/v1/settings", {"from_scratch": True, "minutes": 0.4})
         page = Page(chromium, bench)
+        page.begin("classify")
+        page.click("#model-tab")
         page.click("#train")
         page.click("#stop")
-        page.wait_for("#train-task", "was stopped")
+        page.wait_for("#task-note", "was stopped")
         page.click("#train")
-        page.wait_for("#train-task .curve")
+        page.wait_for("#task-note .curve")
         page.screenshots("training")
         page.close()
         bench.process.kill()
     with workbench("noise") as bench:
         page = Page(chromium, bench)
-        page.wait_for("#model:not([hidden]) #train-task", "was interrupted")
+        page.wait_for("#task-note:not([hidden])", "was interrupted")
         page.wait_for("#judged[data-model='1']")
         assert page.each("#verdict", "one.dataset.grade") == ["chance"]
         assert len(page.each("#model-curves polyline")) == 8
@@ -168,7 +184,9 @@ def check_names_and_tables(chromium):
     Path("flat/table.csv").write_text(rows)
     with workbench("flat") as bench:
         page = Page(chromium, bench)
-        assert "where the classes are" in page.text("#no-classes")
+        assert page.text("#start-title") == "Your 90 images"
+        page.begin("classify")
+        assert "no classes yet" in page.text("#no-classes") and "left out" not in page.text("#images")
         page.choose("#class-from", "Word 2: cells, fibres, network (3)")
         page.wait_for("#images-title", "90 images in 3 classes")
         assert len(page.each("#sheet figure")) == 60
@@ -224,6 +242,7 @@ def check_marks(chromium):
         file.with_suffix(".geojson").write_text(json.dumps(outlines))
     with workbench("marked") as bench:
         page = Page(chromium, bench)
+        page.begin("classify")
         for choice, classes in (
             ("…/NAME.geojson", [MARKUP, "left"]),
             ("…/NAME_mask", ["marked", "other"]),

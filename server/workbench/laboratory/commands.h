@@ -1,0 +1,13 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// What `frag laboratory` and its subcommands do, with the arguments that it has checked.
+#pragma once
+
+#include "libfrag/base/json.h"
+
+namespace frag::workbench {
+
+// `asked` has "do", which is "serve", "invite", "revoke" or "list", and the keys of that command.
+void run_laboratory(const Json& asked);
+
+}  // namespace frag::workbench

@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "server/workbench/laboratory/project_process.h"
+
+#include <unistd.h>
+
+#include <algorithm>
+#include <cstdlib>
+#include <span>
+
+#include "libfrag/base/environment.h"
+#include "libfrag/base/error.h"
+#include "libfrag/base/file.h"
+#include "libfrag/base/folder_change.h"
+#include "libfrag/base/programs.h"
+#include "libfrag/base/text.h"
+#include "server/confinement.h"
+
+namespace frag::workbench {
+namespace {
+
+namespace fs = std::filesystem;
+
+// A wheel's programs find their libraries in other packages of the same environment.
+void add_installation(const fs::path& folder, std::vector<fs::path>& places) {
+  places.push_back(folder);
+  for (const char* name : {"lib", "lib64", "libexec", "share/libfrag", "share/javascript"})
+    places.push_back(folder.parent_path() / name);
+  for (fs::path above = folder; above.has_relative_path(); above = above.parent_path()) {
+    if (above.filename() == "site-packages") places.push_back(above);
+  }
+}
+
+// Entries of the folder whose names begin like that.
+void add_entries(const fs::path& folder, std::string_view start, std::vector<fs::path>& places) {
+  std::error_code absent;
+  for (const fs::directory_entry& entry : fs::directory_iterator(folder, absent)) {
+    if (entry.path().filename().string().starts_with(start)) places.push_back(entry.path());
+  }
+}
+
+// The operator's credentials, and the places of the operator's caches.
+void remove_operators_variables() {
+  std::vector<std::string> names{"FRAG_TOKEN",    "FRAG_MIRROR_TOKENS", "FRAG_CERT",
+                                 "FRAG_KEY",      "HF_HUB_CACHE",       "HUGGINGFACE_HUB_CACHE",
+                                 "HF_TOKEN_PATH", "XDG_CONFIG_HOME"};
+  for (char** entry = environ; *entry != nullptr; ++entry) {
+    const std::string_view text = *entry;
+    if (text.starts_with("AWS_")) names.emplace_back(text.substr(0, text.find('=')));
+  }
+  for (const std::string& name : names) ::unsetenv(name.c_str());
+}
+
+}  // namespace
+
+Json to_json(const ProjectStart& start) {
+  return {{"files", start.files},           {"encoders", start.encoders},
+          {"token", start.token},           {"device", start.terms.device},
+          {"encoder", start.terms.encoder}, {"invitation", start.terms.invitation},
+          {"readable", start.readable},     {"programs", start.programs}};
+}
+
+ProjectStart project_start_from_json(const Json& json) {
+  return {.files = json.at("files").get<fs::path>(),
+          .encoders = json.at("encoders").get<fs::path>(),
+          .token = json.at("token"),
+          .terms = {.device = json.at("device"),
+                    .is_shared = true,
+                    .encoder = json.at("encoder"),
+                    .invitation = json.at("invitation").get<fs::path>()},
+          .readable = json.at("readable").get<std::vector<fs::path>>(),
+          .programs = json.at("programs").get<std::vector<fs::path>>()};
+}
+
+std::vector<fs::path> places_of_programs() {
+  std::vector<fs::path> places = folders_of_libraries();
+  places.insert(places.end(), {"/usr", "/bin", "/sbin", "/lib", "/lib64", own_folder()});
+  add_installation(fs::canonical(installed_program("fragtrain")).parent_path(), places);
+  for (const std::string& folder : split_text(environment("PATH"), ':')) {
+    for (const char* program : {"flock", "setpriv", "java", "bfconvert"}) {
+      if (const fs::path file = fs::path(folder) / program; file.is_absolute() && fs::exists(file))
+        add_installation(fs::canonical(file).parent_path(), places);
+    }
+  }
+  return places;
+}
+
+void enter_project(const ProjectStart& start) {
+  const fs::path home = start.files / "home", temporary = home / "tmp";
+  remove_tree(temporary);  // a killed command may have left images there
+  for (const fs::path& folder : {start.files / "images", temporary, start.encoders})
+    make_folders(folder);
+  remove_operators_variables();
+  for (const auto& [name, folder] : {std::pair{"HOME", home},
+                                     {"TMPDIR", temporary},
+                                     {"XDG_CACHE_HOME", home / "cache"},
+                                     {"XDG_STATE_HOME", home / "state"},
+                                     {"HF_HOME", start.encoders}})
+    ::setenv(name, folder.c_str(), 1);
+
+  AllowedPlaces places{
+      .writable = {start.files, start.encoders, "/dev/null", "/dev/dri", "/dev/kfd"},
+      .readable = start.readable,
+      .programs = start.programs};
+  add_entries("/dev", "nvidia", places.writable);
+  places.readable.insert(places.readable.end(), {"/dev/urandom", "/dev/random", "/dev/zero",
+                                                 "/proc", "/sys", "/var/cache/fontconfig"});
+  for (const char* name :
+       {"ld.so.cache", "hosts", "host.conf", "resolv.conf", "nsswitch.conf", "gai.conf",
+        "localtime", "fonts", "ssl/certs", "ssl/openssl.cnf", "pki/ca-trust", "pki/tls/certs"})
+    places.readable.push_back(fs::path("/etc") / name);
+  add_entries("/etc", "java", places.readable);
+  for (const char* name :
+       {"SSL_CERT_FILE", "SSL_CERT_DIR", "CURL_CA_BUNDLE", "REQUESTS_CA_BUNDLE", "FRAG_BIOFORMATS"})
+    places.readable.emplace_back(environment(name));
+  if (!confine(places)) throw Error(Errc::refused, "this kernel cannot confine a project");
+}
+
+}  // namespace frag::workbench

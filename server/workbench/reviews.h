@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Predictions that a person has confirmed or corrected, in reviewed.csv. The next training learns
+// from them, but does not test on them.
+#pragma once
+
+#include <filesystem>
+#include <string>
+#include <vector>
+
+#include "libfrag/labels/label_history.h"
+#include "server/workbench/project.h"
+
+namespace frag::workbench {
+
+inline constexpr const char* kReviewTable = "reviewed.csv";
+// A table of labels cannot name files outside its folder. So for training, this folder of the work
+// folder links to all images, and its subfolder kReviewedImages to the reviewed ones.
+inline constexpr const char *kJoinedImages = "joined", *kReviewedImages = "reviewed predictions";
+
+// By the names of a result's images: the `class` that a person has given, and `by` whom.
+Json list_reviews(Project& project, int result);
+// `reviews` is a list of {"image", "class"}; a class of null takes one back. All or none. HttpError
+// 400 unless the result is for whole files, and has these images and classes.
+void review_predictions(Project& project, int result, const Json& reviews,
+                        const std::string& person);
+// Changes whenever the reviews do; empty if there are none.
+std::string digest_of_reviews(Project& project);
+// About those whose file is gone or has changed.
+std::vector<std::string> notes_on_reviews(Project& project);
+void remove_reviews_without_file(Project& project);
+
+// Gives their classes to the entries that have none to learn, and adds entries for other images.
+// Returns the folder in which the names of `scan` then lie, and adds the reviews to `history`.
+std::filesystem::path apply_reviews(Project& project, const Settings& settings, SourceScan& scan,
+                                    LabelHistory& history);
+
+}  // namespace frag::workbench

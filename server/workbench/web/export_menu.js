@@ -1,0 +1,199 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The Export menu: all that can be saved of the result, the model and the labels that are shown.
+import { $, get_json, make } from "./asking.js";
+import { shown_result } from "./classify_view.js";
+import { counted_points } from "./counting.js";
+import { own, own_item } from "./own_labels.js";
+import { address, attempt, name_of_model, project, work_file } from "./project.js";
+import { start_task } from "./task.js";
+import { button } from "./words.js";
+
+let awaited = null; // the `number` of the export that this tab has asked for, and its `link`
+
+const file_name = (text) => text.replaceAll(/[<>:"/\\|?*]/g, "_");
+
+// An entry has an `id`, a `title`, and the `href` and `name` of its file, or else why it `lacks`
+// one. If it has a `task`, that must make the file first, and `href` takes the task's number.
+function element_of({ id, title, about, href, name, task, lacks }) {
+  const text = [make("b", {}, title), make("span", { class: "soft" }, lacks || about)];
+  const run = () =>
+    attempt(async () => {
+      $("exports").close();
+      const json = { do: "export", bits: Number($("export-bits").value), ...task };
+      const link = (number) => make("a", { href: href(number), download: name });
+      await start_task(json, ({ number }) => (awaited = { number, link: link(number) }));
+    });
+  const attributes = { id: `export-${id}` };
+  if (lacks) return make("li", {}, button({ ...attributes, disabled: "" }, null, ...text));
+  if (task) return make("li", {}, button({ ...attributes, download: name }, run, ...text));
+  return make("li", {}, make("a", { ...attributes, href, download: name }, ...text));
+}
+
+function entries_of_result(result) {
+  if (!result)
+    return [{ id: "table", title: "Tables and images", lacks: "Use a model on images first." }];
+  const { number, of_pixels, of_groups, has_maps } = result;
+  const query = `?result=${number}`;
+  const maps = (kind) => ({
+    name: `${kind}-${number}.zip`,
+    href: has_maps
+      ? `${project.files}${kind}.zip${query}`
+      : () => `${project.files}${kind}.zip${query}`,
+    task: !has_maps && { form: "maps", result: number },
+  });
+  return [
+    {
+      id: "table",
+      title: of_pixels ? "Area fractions of each image" : "Classes and probabilities",
+      about: "A CSV table, with a row for each.",
+      href: work_file(`results/${number}/classes.csv`),
+      name: `${of_pixels ? "areas" : "classes"}-${number}.csv`,
+    },
+    of_pixels && {
+      id: "fractions",
+      title: "Area fractions with intervals",
+      about: "A CSV table, corrected by your points.",
+      href: `${project.files}fractions.csv${query}`,
+      name: `fractions-${number}.csv`,
+      lacks: !counted_points() && "Count points first.",
+    },
+    of_pixels && {
+      id: "labels",
+      title: "Label images",
+      about: "The class of each pixel, for ImageJ.",
+      ...maps("labels"),
+    },
+    !of_groups && {
+      id: "overlays",
+      title: "Overlays",
+      about: "With a legend, and a scale bar if the scale is known.",
+      ...maps("overlays"),
+    },
+    !of_groups && {
+      id: "outlines",
+      title: "Outlines for QuPath",
+      about: "A GeoJSON file for each image.",
+      href: `${project.files}outlines.zip${query}`,
+      name: `outlines-${number}.zip`,
+    },
+    of_pixels && {
+      id: "points",
+      title: "The counted points",
+      about: "Their places, and the classes that were given.",
+      href: work_file(`results/${number}/points.csv`),
+      name: `points-${number}.csv`,
+    },
+  ];
+}
+
+function entries_of_labels() {
+  const table = (id, title, path) => ({
+    id,
+    title,
+    about:
+      project.shared && id !== "proposals"
+        ? "A CSV table that says who gave each."
+        : "A CSV table.",
+    href: work_file(path),
+    name: path.split("/").at(-1),
+  });
+  const has_corrections =
+    project.settings.own !== "images" && Object.keys(project.corrections).length > 0;
+  return [
+    own.labels.size > 0 && table("sorted", "Your labels", "sorted.csv"),
+    own.has_proposals && table("proposals", "Labels and proposals", "labelling/sort/proposals.csv"),
+    has_corrections && table("corrections", "Corrected labels", "corrections.csv"),
+    project.reviews && table("reviewed", "Reviewed predictions", "reviewed.csv"),
+  ];
+}
+
+function entries_of_model(model) {
+  if (!model)
+    return [{ id: "report", title: "Report and files", lacks: "Train or open a model first." }];
+  const { number, verdict, held_out, unit } = model;
+  const stem = file_name(model.name || `model-${number}`);
+  const for_host = (form, title, about) => ({
+    id: form,
+    title,
+    about,
+    href: (made) => `${project.files}export.zip?export=${made}`,
+    name: `${stem}-${form}.zip`,
+    task: { form, model: number },
+    lacks: unit === "group" && form !== "qupath" && "A model of patients cannot go into one graph.",
+  });
+  return [
+    {
+      id: "report",
+      title: "Report",
+      about: "One page with the test and the Methods.",
+      href: work_file(`models/${number}/report.html`),
+      name: `${stem}.html`,
+    },
+    verdict && {
+      id: "verdict",
+      title: "Test results with intervals",
+      about:
+        unit === "pixel" ? "The IoU of each class." : "Sensitivity and specificity of each class.",
+      href: `${project.files}verdict.csv?model=${number}`,
+      name: `${stem}-test.csv`,
+    },
+    held_out && {
+      id: "held-out",
+      title: "Answers in the test",
+      about: "A CSV table, with a row for each.",
+      href: work_file(`models/${number}/held-out.csv`),
+      name: `${stem}-answers.csv`,
+    },
+    {
+      id: "weights",
+      title: "For a colleague's workbench",
+      about: "One file, with the verdict.",
+      href: `${project.files}model.safetensors?model=${number}`,
+      name: `${stem}.safetensors`,
+    },
+    for_host("qupath", "For QuPath", "A pixel classifier; README.txt says where it goes."),
+    for_host("bioimageio", "For Fiji and ilastik", "A package of bioimage.io."),
+    for_host("portable", "For Python", "An ONNX file that takes raw images."),
+  ];
+}
+
+function section(title, entries) {
+  const items = entries.filter((entry) => entry).map(element_of);
+  return items.length ? [make("h3", {}, title), make("ul", { class: "exports" }, ...items)] : [];
+}
+
+async function open_menu() {
+  const { model } = project;
+  const first = shown_result()?.items[0] ?? (own.images?.length && own_item(own.images[0]));
+  if (model && first && !shown_result()?.of_groups) {
+    const { bits } = await get_json(address("image", first)).catch(() => ({}));
+    if (bits) $("export-bits").value = bits === 16 ? 16 : 8;
+  }
+  $("export-lists").replaceChildren(
+    make(
+      "div",
+      {},
+      ...section("Results", entries_of_result(shown_result())),
+      ...section("Labels", entries_of_labels()),
+    ),
+    make(
+      "div",
+      {},
+      ...section(model ? name_of_model(model) : "Model", entries_of_model(model)),
+      $("bits-choice"),
+    ),
+  );
+  $("bits-choice").hidden = !model;
+  $("exports").showModal();
+}
+
+// Call when the export with that number has succeeded.
+export function take_export(number) {
+  if (awaited?.number === number) awaited.link.click();
+  awaited = null;
+}
+
+export function start_export_menu() {
+  $("export").onclick = () => attempt(open_menu);
+}

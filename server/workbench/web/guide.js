@@ -1,0 +1,182 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Leads through a task: its numbered steps, what each still lacks, and the main button.
+import { $, make } from "./asking.js";
+import { classify_all, shown_result } from "./classify_view.js";
+import { counted_points } from "./counting.js";
+import { train } from "./model_actions.js";
+import { staleness } from "./model_view.js";
+import { own } from "./own_labels.js";
+import { attempt, choose_model, given_classes, has_marks, on, project } from "./project.js";
+import { sample_state, show_sample } from "./sort_view.js";
+import { running } from "./task.js";
+import { TASKS, is_shown, place, show_view } from "./views.js";
+import { button, count_of, refill, some_of, sorted_into } from "./words.js";
+
+const LEAST_LABELS = 3, // of a class
+  LEAST_PAINTED = 3;
+
+const press = (id) => () => $(id).click();
+const suits = ({ unit }) =>
+  place.task === "use" || (unit === "pixel") === (place.task === "measure");
+
+// Each of these returns nothing if its step is done. Otherwise it has the `text` that says what is
+// missing. With `is_advice`, one can go on without it. `action` is the label and the work of a
+// button that helps.
+
+function lack_of_images() {
+  if (own.images?.length || project.listing.images.length) return undefined;
+  if (project.shared)
+    return { text: "Add your images first.", action: ["Add images", press("add-folder")] };
+  return { text: "This folder has no images. Put some into it, and reload the page." };
+}
+
+function lack_of_labels() {
+  if (!project.settings.own && (has_marks() || given_classes().size > 1)) return undefined;
+  const labelled = [...own.labels.values()].filter((label) => label.class);
+  const counts = sorted_into(labelled, (label) => label.class);
+  if (counts.size < 2) return { text: "Label images of two classes or more." };
+  const rare = [...counts].filter(([, some]) => some.length < LEAST_LABELS).map(([name]) => name);
+  const { left, is_open, has_next } = sample_state();
+  if (rare.length && has_next && !is_open)
+    return {
+      text: `Label more images of ${some_of(rare)}; about eight each are good.`,
+      is_advice: true,
+    };
+  if (!left) return undefined;
+  const text = `To judge every class, label ${count_of(left, "more image")} of the random sample.`;
+  return { text, is_advice: true, action: !is_open && ["Label the random sample", show_sample] };
+}
+
+function lack_of_strokes() {
+  if (!project.settings.own && has_marks()) return undefined;
+  const { classes = [], painted = [] } = own.paint ?? {};
+  const open = () => $("paint-sheet").querySelector(".thumbnail")?.click();
+  if (classes.length < 2 || !painted.length)
+    return { text: "Paint strokes of two classes or more.", action: ["Open an image", open] };
+  const left = Math.min(LEAST_PAINTED, own.images.length) - painted.length;
+  if (left <= 0) return undefined;
+  return { text: `To test the model, paint on ${count_of(left, "more image")}.`, is_advice: true };
+}
+
+function lack_of_specimens() {
+  const { knows_specimens, recipe } = project.settings;
+  const is_known = knows_specimens || recipe.group || project.models.some(({ file }) => !file);
+  return is_known || own.images?.length === 1
+    ? undefined
+    : { text: "Say which images belong together." };
+}
+
+function lack_of_model() {
+  if (["train", "open"].includes(running())) return { text: "Wait for the model." };
+  const { model } = project;
+  if (place.task === "use")
+    return model
+      ? undefined
+      : { text: "Open a model first.", action: ["Open a model's file", press("open-model")] };
+  if (!model || !suits(model))
+    return { text: "There is no model yet.", action: ["Train a model", () => attempt(train)] };
+  if (!staleness()) return undefined;
+  return { text: staleness(), is_advice: true, action: ["Train again", () => attempt(train)] };
+}
+
+function lack_of_results() {
+  if (running() === "classify") return { text: "Wait for the results." };
+  const result = shown_result();
+  if (!result || result.model !== project.model?.number) {
+    const action =
+      place.task === "measure" && own.images?.length
+        ? ["Measure all images", classify_all]
+        : ["Choose images", press("pick-files")];
+    return { text: "This model has not been used yet.", action };
+  }
+  if (project.model.unit !== "pixel" || counted_points()) return undefined;
+  return {
+    text: "The area fractions have no intervals yet.",
+    action: ["Count points", press("count")],
+  };
+}
+
+const LACKS = {
+  images: lack_of_images,
+  sort: lack_of_labels,
+  paint: lack_of_strokes,
+  specimens: lack_of_specimens,
+  model: lack_of_model,
+  classify: lack_of_results,
+};
+
+// Where a person left off in a task that is under way.
+export function first_open_view(task) {
+  const views = Object.keys(TASKS[task].steps);
+  if (project.models.length) return project.results.length ? "classify" : "model";
+  return views.find((view) => ["sort", "paint"].includes(view)) ?? views[0];
+}
+
+// The `text` next to the main button, and its `action`; none if the person must do something else.
+function way_onward(steps, lacks) {
+  const views = Object.keys(steps),
+    here = views.indexOf(place.view);
+  const go = (view, verb) => [`${verb}: ${steps[view]}`, () => show_view(view)];
+  const blocks = (view) => lacks[view] && !lacks[view].is_advice;
+  // A model makes the steps before it needless.
+  const earlier = views.slice(0, here).find(blocks);
+  if (earlier && (blocks("model") || here < views.indexOf("model")) && !running())
+    return { text: lacks[earlier].text, action: go(earlier, "Back to") };
+  const lack = lacks[place.view];
+  if (is_shown("classify") && blocks("model")) return lacks.model;
+  if (lack && (lack.action || !lack.is_advice)) return lack;
+  if (is_shown("classify") && lacks.model?.action) return lacks.model;
+  const later = views.slice(here + 1),
+    next = later.find((view) => lacks[view]) ?? later.at(-1);
+  if (!next) return { action: ["Export", press("export")] };
+  const trains = next === "model" && lacks.model.action;
+  return { text: lack?.text, action: trains || go(next, "Next") };
+}
+
+function step_item([view, name], number, lack) {
+  const attributes = { id: `${view}-tab` };
+  if (is_shown(view)) attributes["aria-current"] = "step";
+  const mark = make("span", { class: "mark" }, `${number}`);
+  const done = lack ? "" : make("span", { role: "img", "aria-label": "done" }, " ✓");
+  return make(
+    "li",
+    {},
+    button(attributes, () => show_view(view), mark, name, done),
+  );
+}
+
+let shown_steps = "";
+function show_way() {
+  $("way").hidden = !place.task;
+  if (!place.task) return;
+  const { name, steps } = TASKS[place.task];
+  const lacks = Object.fromEntries(Object.keys(steps).map((view) => [view, LACKS[view]()]));
+  const { text = "", action } = way_onward(steps, lacks);
+  $("task-name").textContent = name;
+  $("missing").textContent = text;
+  $("onward").disabled = !action;
+  [$("onward").textContent, $("onward").onclick] = action || ["Next", null];
+  // They stay the same elements if they can, so that a click under way is not lost.
+  const key = JSON.stringify([place, Object.values(lacks).map(Boolean)]);
+  if (key === shown_steps) return;
+  shown_steps = key;
+  refill(
+    $("steps").lastChild,
+    Object.entries(steps).map((step, i) => step_item(step, i + 1, lacks[step[0]])),
+  );
+}
+
+let last_task = null;
+function choose_suitable_model() {
+  if (!place.task || place.task === last_task) return;
+  last_task = place.task;
+  const newest = project.models.findLast(suits);
+  if (newest && project.model && !suits(project.model)) attempt(() => choose_model(newest.number));
+}
+
+export function start_guide() {
+  on("view", choose_suitable_model);
+  for (const what of ["view", "images", "corrections", "own", "model", "progress", "task"])
+    on(what, show_way);
+}

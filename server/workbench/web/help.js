@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// What Help says about each view.
+import { $, make } from "./asking.js";
+import { project } from "./project.js";
+import { place } from "./views.js";
+
+// A title, and paragraphs with an empty line between them.
+const OF_PIXELS = {
+  model: `Model
+
+    The training compares the maps of images that it has held out with your strokes. IoU is the area
+    that a class has in both, divided by the area that it has in either: 1 is perfect, and below 0.5
+    is poor.
+
+    If the map is wrong somewhere, add strokes there under Paint, and train again. Strokes cannot
+    tell whether the area fractions are right; the point count in the last step does.`,
+  classify: `Area fractions
+
+    Choose the images of one specimen. The model gives each pixel a class, and the table has the
+    area fraction of each class. With a scale, it also has the areas. A thumbnail opens the map.
+
+    A map has errors. To correct them, press Count points, and name the class at random points.
+    The 95 % intervals then hold however poor the model is, and more points make them narrower. They
+    describe these images, not other specimens.
+
+    To leave glass or another class out of the fractions, remove its tick on the left, and press
+    Repeat. Your points are kept.`,
+};
+
+const TEXTS = {
+  start: `Start
+
+    Choose what you want to do. Each task has numbered steps, and the blue button at the top always
+    leads to the next one. Every label is saved at once, so you can close the page at any time.
+
+    The name of the project, at the top, brings you back here.`,
+  images: `Images
+
+    Check that your images are all here; a click opens one. If each class has a folder of its own,
+    the classes are already found. On the left, you can also take them from the file names, a table,
+    masks or outlines.
+
+    Set the scale to get areas in µm² and scale bars. If a data bar or a label is in all images, open
+    one and press Drag what to keep, or the model may learn from it.`,
+  sort: `Labels
+
+    Type a class for the selected image, and press Enter. Each class then has a number key; press
+    Escape to leave the field and use the keys. Space accepts a proposal, Delete leaves an image out,
+    and Ctrl+Z takes the last step back.
+
+    Give each class about eight labels. Then label the random sample, whose images come without a
+    proposal. Only these can test the model fairly. The sample grows until every class can be
+    judged.`,
+  paint: `Paint
+
+    Open an image, type a class, and draw a few strokes on it. From the second class on, an overlay
+    shows what the strokes teach. Add strokes on its mistakes, up to the edges between classes, and
+    on three images or more.
+
+    The number keys choose the class, and Delete takes the eraser. Space hides the overlay, [ and ]
+    change the brush, and the right button moves the image. On a slide, the overlay covers a box that
+    follows your view.`,
+  specimens: `Specimens
+
+    A model that has learned from one image of a patient recognises the other images of that patient
+    too easily. Its test would then promise too much.
+
+    Choose the answer in which each row shows one patient, slide or sample. You are asked once, and
+    can change the answer here.`,
+  model: `Model
+
+    Every image is tested by a model that has not learned from its specimen. The balanced accuracy is
+    the mean sensitivity of the classes. The figures in brackets are 95 % intervals.
+
+    The confusion matrix has a row for each true class, and a column for each answer. A count opens
+    its images. Correct only labels that you know to be wrong, because following the model makes its
+    test look better than it is.`,
+  classify: `Results
+
+    Drop new images here. Those that need a check come first. Do not trust the class of an image that
+    is unlike the training images.
+
+    You can confirm or correct each prediction. The next training learns from these images, but is
+    not tested on them, because you have seen the prediction. Export saves the table.`,
+  project: `Project
+
+    Only the members can see this project. Tasks of all projects wait in one queue, and run one at a
+    time.
+
+    A withdrawal deletes a patient's files, their labels and features, and the models and results
+    that may contain them. The same files are refused from then on. Tables that name the patient
+    stay, and so does all that anybody has downloaded.`,
+};
+
+export function start_help() {
+  $("help").onclick = () => {
+    const of_pixels =
+      place.task === "measure" || (place.task === "use" && project.model?.unit === "pixel");
+    const [title, ...texts] = (
+      (of_pixels && OF_PIXELS[place.view]) ||
+      TEXTS[place.view ?? "start"]
+    ).split("\n\n");
+    $("help-title").textContent = `Help: ${title}`;
+    $("help-text").replaceChildren(...texts.map((text) => make("p", {}, text)));
+    $("helping").showModal();
+  };
+}
