@@ -192,6 +192,16 @@ if(FRAG_TRAINER)
     SCRIPT frag/workbench_keeping_test.py)
   frag_script_test("frag workbench keeps to its limits, and reads slides in parts" FULL
     SCRIPT frag/workbench_requests_test.py)
+  frag_script_test("frag laboratory keeps projects apart" RELEASE_ONLY
+    SCRIPT frag/laboratory_test.py ARGS walls)
+  frag_script_test("frag laboratory keeps uploads and tasks, and withdraws patients" RELEASE_ONLY
+    SCRIPT frag/laboratory_test.py ARGS keeping)
+  frag_script_test("frag laboratory leads from a link to a table and a report" RELEASE_ONLY
+    SCRIPT frag/laboratory_page_test.py ARGS images)
+  frag_script_test("frag laboratory leads from a slide to area fractions" FULL
+    SCRIPT frag/laboratory_page_test.py ARGS slide)
+  frag_script_test("frag laboratory loses nothing of two people when it is killed" FULL
+    SCRIPT frag/laboratory_page_test.py ARGS kills)
   frag_script_test("fragtrain up runs a job on one machine" RELEASE_ONLY
     SCRIPT fragtrain/up_test.py)
   frag_script_test("a worker copes with lost leases and failed tasks" RELEASE_ONLY

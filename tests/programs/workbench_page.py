@@ -20,7 +20,7 @@ from chromium import open_tab
 
 from programs import BIN, server
 
-PATIENCE = 200  # seconds
+PATIENCE = 70  # seconds
 MARKUP = "<img src=x onerror=alert(1)>"
 UNNAMED = """[...document.querySelectorAll('input, select, button, a')]
     .filter((one) => one.checkVisibility() && !one.labels?.length && !one.textContent.trim())

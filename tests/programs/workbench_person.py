@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """A person who knows the truth, and labels, paints and counts on the workbench's page."""
 
+from urllib.parse import parse_qs
+
 import numpy as np
 
 SELECTED = "#sort-sheet [aria-pressed=true]"
@@ -71,3 +73,13 @@ def count(page, points, class_at):
         page.wait_for(f"#counting[data-point='{point['point']:.0f}']")
         page.press(str(known.index(class_at(point)) + 1))
     page.wait_for(f"#counted-so-far[data-points='{points[-1]['point']:.0f}']")
+
+
+def place_on_slide(page, x, y):
+    """While the viewer shows tiles of one level."""
+    tiles = page.each("#slide .leaflet-tile-container:last-child .leaflet-tile", """(
+        { ...one.getBoundingClientRect().toJSON(), query: new URL(one.src).search })""")
+    query = {key: value[0] for key, value in parse_qs(tiles[0]["query"][1:]).items()}
+    scale = tiles[0]["width"] / (512 << int(query["halvings"]))
+    left, top = (tiles[0][a] - int(query[b]) * tiles[0]["width"] for a, b in (("x", "column"), ("y", "row")))
+    return {"x": left + x * scale, "y": top + y * scale}

@@ -21,8 +21,8 @@ fs::path existing_path(const std::string& path, const char* option) {
 }  // namespace
 
 LaboratoryOptions::LaboratoryOptions(const Json& json)
-    : state(
-          fs::weakly_canonical(fs::absolute(json.at("state").get<fs::path>() / "")).parent_path()),
+    : state((fs::weakly_canonical(fs::absolute(json.at("state").get<fs::path>())) / "")
+                .parent_path()),
       address(json.at("address")),
       device(json.at("device")),
       encoder(json.at("encoder")),

@@ -101,6 +101,8 @@ function show_panel() {
   const key =
     task && task.state !== "done" ? JSON.stringify([task.command, task.state, task.problem]) : "";
   const is_relevant = running() ? is_shown("model") && running() === "train" : Boolean(place.view);
+  const frame = place.view && ($(place.view).querySelector(".content") ?? $(place.view));
+  if (frame && panel.parentElement !== frame) frame.prepend(panel);
   panel.hidden = !key || key === dismissed || !is_relevant;
   $("no-model").hidden = project.models.length > 0 || running() === "train";
   if (panel.dataset.key !== key) {

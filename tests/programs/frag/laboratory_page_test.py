@@ -1,0 +1,61 @@
+# SPDX-License-Identifier: Apache-2.0
+"""frag laboratory in Chromium, over TLS. FRAG_SCREENSHOTS names a folder for screenshots.
+
+laboratory_page_test.py images   a link, a dropped folder, labels, a model, a table and a report
+laboratory_page_test.py slide    a scale, strokes, area fractions without glass, and exports
+laboratory_page_test.py kills    two people label and train while the server is killed twice
+"""
+
+import json
+import os
+import sys
+import tempfile
+from pathlib import Path
+
+import cv2
+import laboratory_tasks as tasks
+import numpy as np
+from laboratory import Laboratory
+from site_jobs import train_encoder
+
+from programs import program
+
+
+def flat_folder(folder, per_class, seed):
+    """The names of the files begin with their classes."""
+    program("frag", "synth", f"drawn-{seed}", "--size", "160x128", "--per-class", per_class, "--seed", seed)
+    Path(folder).mkdir()
+    return [file.rename(Path(folder, file.name)) for file in sorted(Path(f"drawn-{seed}").glob("*/*.png"))]
+
+
+def class_of(name):
+    return Path(name).name.split("-")[0]
+
+
+def images(lab):
+    flat_folder("dropped", 20, 1)
+    new = flat_folder("new", 2, 2)
+    found = tasks.classify(lab, lab.invite("anna"), "dropped", class_of, new, 12, 12)
+    assert sorted(found) == [file.name for file in new]
+
+
+def slide(lab):
+    random = np.random.default_rng(1)
+    colours = {"glass": (240, 240, 240), "stroma": (230, 150, 190), "tumour": (110, 60, 150)}
+    textures = {name: random.integers(-9, 9, (64, 64, 1)) + one for name, one in colours.items()}
+    shape = 3584, 5120
+    strokes, class_at = tasks.write_mosaic("slides/a.tif", textures, shape)
+    rows, _ = tasks.measure(lab, lab.invite("anna"), "slides", shape, strokes, class_at, 40)
+    print(rows, list(Path().glob("qupath/**/*")), list(Path().glob("labels/*")), list(Path().glob("overlays/*")))
+    import shutil; shutil.copytree(".", "/tmp/w/slide-out", dirs_exist_ok=True, symlinks=True, ignore=shutil.ignore_patterns("lab"))
+
+
+def kills(lab):
+    flat_folder("flat", 12, 1)
+    assert tasks.crowd(lab, [lab.invite("anna"), lab.invite("ben")], "flat", class_of, 10) == 20
+
+
+with tempfile.TemporaryDirectory() as work, Laboratory() as laboratory:
+    os.chdir(work)
+    train_encoder()
+    {"images": images, "slide": slide, "kills": kills}[sys.argv[1]](laboratory.open("--encoder encoder"))
