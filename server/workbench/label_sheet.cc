@@ -98,8 +98,9 @@ void require_read_as(const std::vector<LabelledFile>& meant, const fs::path& ima
 
 Json labels_of_strokes(Project& project, const std::string& folder) {
   std::vector<std::string> notes;
-  const std::set<std::uint8_t> painted =
-      painted_values(project, follow_strokes(project, folder, notes));
+  const std::vector<std::string> images = follow_strokes(project, folder, notes);
+  require_masks_of_whole_pages(project, images);
+  const std::set<std::uint8_t> painted = painted_values(project, images);
   std::map<std::string, std::uint8_t> values = ClassTable(project).values();
   std::erase_if(values, [&](const auto& one) { return !painted.contains(one.second); });
   if (values.size() < 2)

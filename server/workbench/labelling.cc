@@ -13,6 +13,7 @@
 #include "libfrag/report/html.h"
 #include "server/workbench/class_table.h"
 #include "server/workbench/corrections.h"
+#include "server/workbench/reviews.h"
 
 namespace frag::workbench {
 namespace {
@@ -133,9 +134,11 @@ Json Labelling::change_class(const Json& asked) {
     remove_class(own, from);
   } else {
     ClassTable(project_).rename(own, from, checked_class(to));
-    if (own == kOwnImages)
+    if (own == kOwnImages) {
       CorrectionTable(project_, project_.settings().with_own(kOwnImages))
           .rename(from, checked_class(to));
+      rename_in_reviews(project_, from, checked_class(to));
+    }
   }
   return state();
 }

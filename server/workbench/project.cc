@@ -30,7 +30,8 @@ void require_own_places(const Settings& settings) {
     throw http::HttpError(403, "the operator chooses the encoder of a laboratory");
   const LabelRule rule = settings.recipe().labels;
   for (const std::string& path : {rule.file, rule.mask, rule.annotations}) {
-    if (path.starts_with('/') || path.find("..") != std::string::npos)
+    if (path.starts_with('/') || path.find("..") != std::string::npos ||
+        path.find("=/") != std::string::npos)
       throw http::HttpError(403, in_quotes(printable(path)) + " leads out of the project");
   }
 }

@@ -7,7 +7,6 @@
 
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
-#include "libfrag/labels/file_walk.h"
 #include "server/workbench/class_table.h"
 #include "server/workbench/corrections.h"
 #include "server/workbench/exports.h"
@@ -212,29 +211,37 @@ void add_shared_routes(http::Router& router, Project& project, Tasks& tasks, Lab
   const auto add = [&router](auto... parts) { add_json(router, parts...); };
   using Asked = const http::Request&;
   const auto files_in = [](Asked request) {
-    return json_get<std::set<std::string>>(json_in(request), "files", "the request");
+    const Json asked = json_in(request);
+    NamedFiles named;
+    named.files = json_get_or(asked, "files", named.files, "the request");
+    named.uploads = json_get_or(asked, "uploads", named.uploads, "the request");
+    if (named.files.empty() && named.uploads.empty())
+      throw http::HttpError(400, "name the files that shall leave");
+    return named;
   };
   add("GET", "/v1/files", [&](Asked) {
-    std::vector<std::string> names = walk_folder(project.root()).files;
-    std::erase_if(names, [](const std::string& name) { return !is_utf8(name); });
-    return Json(names);
+    Json all{{"files", names_below(project.root())},
+             {"uploads", names_below(project.work() / kUploads)}};
+    for (Json& names : all)
+      std::erase_if(names.get_ref<Json::array_t&>(),
+                    [](const Json& name) { return !is_utf8(name.get<std::string>()); });
+    return all;
   });
   add("PUT", "/v1/images", [&](Asked request) {
     return Json{{"stored", receive_file(project, project.root(), request)}};
   });
   add("POST", "/v1/removal", [&, files_in](Asked request) {
-    const std::set<std::string> names = files_in(request);
-    tasks.between_tasks([&] { remove_files(project, names); });
-    return Json{{"files", names.size()}};
+    const NamedFiles named = files_in(request);
+    tasks.between_tasks([&] { remove_files(project, named); });
+    return Json{{"files", named.files.size() + named.uploads.size()}};
   });
   add("POST", "/v1/withdrawal", [&, files_in](Asked request) {
-    const std::set<std::string> names = files_in(request);
-    if (names.empty()) throw http::HttpError(400, "name the files to withdraw");
+    const NamedFiles named = files_in(request);
     Json deleted;
     tasks.between_tasks([&] {
       tasks.forget_last();
       labelling.forget_images();
-      deleted = withdraw_files(project, names);
+      deleted = withdraw_files(project, named);
     });
     return deleted;
   });

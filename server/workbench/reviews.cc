@@ -10,6 +10,7 @@
 #include "libfrag/base/text.h"
 #include "libfrag/http/message.h"
 #include "libfrag/ingest/cut/group_rule.h"
+#include "server/workbench/class_table.h"
 #include "server/workbench/corrections.h"
 #include "server/workbench/results.h"
 #include "server/workbench/uploads.h"
@@ -25,7 +26,7 @@ constexpr const char* kOfRoot = "images/";
 NamedRows read_reviews(const Project& project) {
   return {project.work() / kReviewTable,
           {"place", "image", "class"},
-          project.with_author({"predicted", "content"})};
+          project.with_author({"predicted", "content", "pixel_size"})};
 }
 
 std::string place_of_result(const Project& project, int result) {
@@ -97,6 +98,9 @@ void review_predictions(Project& project, int result, const Json& reviews,
   std::map<std::string, std::string> predicted;
   for (const Json& row : found.at("images"))
     predicted[row.value("image", "")] = row.value("class", "");
+  const double pixel_size =
+      json_get_or(describe_result(project, result), "pixel_size", 0.0, "result");
+  const std::vector<std::string> named = ClassTable(project).named(kOwnImages);
   NamedRows table = read_reviews(project);
   for (const Json& review : reviews) {
     const auto image = json_get<std::string>(review, "image", "review");
@@ -109,7 +113,13 @@ void review_predictions(Project& project, int result, const Json& reviews,
     const auto name = json_get<std::string>(review, "class", "review");
     if (std::ranges::count(classes, name) == 0)
       throw http::HttpError(400, is_none_of(name, classes));
+    if (project.settings().own == kOwnImages && std::ranges::count(named, name) == 0) {
+      throw http::HttpError(409, "your labels have no class " + in_quotes(name) +
+                                     " now; train again and repeat this result, or add that class "
+                                     "under Labels");
+    }
     NamedRows::Row& row = table.add_row();
+    if (pixel_size > 0) table.cell(row, "pixel_size") = Json(pixel_size).dump();
     table.cell(row, "place") = place;
     table.cell(row, "image") = image;
     table.cell(row, "class") = name;
@@ -119,6 +129,15 @@ void review_predictions(Project& project, int result, const Json& reviews,
   }
   project.claim();
   table.write(project.work() / kReviewTable);
+}
+
+void rename_in_reviews(Project& project, const std::string& from, const std::string& to) {
+  const auto lock = project.lock();
+  NamedRows table = read_reviews(project);
+  for (NamedRows::Row& row : table.rows) {
+    if (table.cell(row, "class") == from) table.cell(row, "class") = to;
+  }
+  if (!table.rows.empty()) table.write(project.work() / kReviewTable);
 }
 
 std::string digest_of_reviews(Project& project) {
@@ -165,13 +184,17 @@ fs::path apply_reviews(Project& project, const Settings& settings, SourceScan& s
       entry.name = std::string(kReviewedImages) + "/" + path;
       entry.path = joined / entry.name;
       entry.group = group_of_review(groups, table.cell(row, "image"), entry.name);
+      if (const Json size = parse_if_json(table.cell(row, "pixel_size")); size.is_number())
+        entry.micrometres_per_pixel = size;
       entry.others.resize(scan.other_columns.size());
       if (has_splits) entry.split = "train";
       make_folders(entry.path.parent_path());
       fs::create_symlink(file, entry.path);
     } else if (!entry.class_name.empty() &&
                std::ranges::count(settings.ignored, entry.class_name) == 0) {
-      continue;  // a label that was given without a prediction is worth more
+      // Its label stays. If that was given on this page, the prediction was seen before.
+      if (!settings.own.empty()) history[entry.name] = {entry.class_name, "", kReviewedPrediction};
+      continue;
     }
     entry.class_name = table.cell(row, "class");
     history[entry.name] = {entry.class_name, "", kReviewedPrediction};

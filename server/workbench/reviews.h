@@ -24,6 +24,7 @@ Json list_reviews(Project& project, int result);
 // 400 unless the result is for whole files, and has these images and classes.
 void review_predictions(Project& project, int result, const Json& reviews,
                         const std::string& person);
+void rename_in_reviews(Project& project, const std::string& from, const std::string& to);
 // Changes whenever the reviews do; empty if there are none.
 std::string digest_of_reviews(Project& project);
 // About those whose file is gone or has changed.

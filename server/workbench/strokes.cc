@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <ctime>
 
 #include "libfrag/base/digest.h"
 #include "libfrag/base/file.h"
@@ -181,6 +182,23 @@ std::set<std::uint8_t> painted_values(const Project& project,
   }
   return values;
 }
+
+void require_masks_of_whole_pages(const Project& project, const std::vector<std::string>& images) {
+  const Crop crop = project.settings().recipe().crop;
+  if (crop == Crop()) return;
+  for (const std::string& image : images) {
+    const PageInfo page = page_to_paint(project, image);
+    const auto [width, height] = size_of_mask(page);
+    if (width == page.width - crop.left - crop.right &&
+        height == page.height - crop.top - crop.bottom)
+      throw Error(Errc::bad_input, "the crop of " + image +
+                                       " has just the size in which its strokes are stored; change "
+                                       "the crop by one pixel");
+  }
+}
+
+Brush::Brush(Project& project)
+    : project_(project), strokes_(1000 * static_cast<std::uint64_t>(std::time(nullptr))) {}
 
 Image Brush::read_mask(const std::string& image, const PageInfo& page) const {
   const auto [width, height] = size_of_mask(page);

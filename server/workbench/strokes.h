@@ -46,6 +46,9 @@ std::map<std::string, std::string> painters_of_images(const Project& project);
 std::string stamp_of_strokes(Project& project);
 // Removes their masks and rows.
 void remove_strokes(Project& project, const std::set<std::string>& images);
+// Errc::bad_input if a reader would take the smaller mask of one of these slides for that of its
+// cropped part.
+void require_masks_of_whole_pages(const Project& project, const std::vector<std::string>& images);
 // Those in the masks of these images.
 std::set<std::uint8_t> painted_values(const Project& project,
                                       const std::vector<std::string>& images);
@@ -53,7 +56,7 @@ std::set<std::uint8_t> painted_values(const Project& project,
 class Brush {
  public:
   // `project` must outlive it.
-  explicit Brush(Project& project) : project_(project) {}
+  explicit Brush(Project& project);
 
   // Stores the mask, and returns a number for undo(). Errc::bad_input for an image with several
   // pages.
@@ -73,7 +76,7 @@ class Brush {
 
   Project& project_;
   std::deque<Done> done_;  // the project's lock guards it
-  std::uint64_t strokes_ = 0;
+  std::uint64_t strokes_;  // it begins at the time, because a page can outlive this process
 };
 
 }  // namespace frag::workbench

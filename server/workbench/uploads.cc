@@ -125,9 +125,10 @@ std::uint64_t receive_file(Project& project, const fs::path& folder, const http:
   }
   const std::uint64_t held =
       !piece.digest.empty() && fs::exists(partial) ? fs::file_size(partial) : 0;
-  if (held != piece.offset) return held;
+  const bool has_all = held > 0 && held == piece.size;  // a kill came before the renaming
+  if (held != piece.offset && !has_all) return held;
   if (held == 0) remove_abandoned_pieces(pieces);
-  const std::uint64_t stored = append_piece(partial, piece, request);
+  const std::uint64_t stored = has_all ? held : append_piece(partial, piece, request);
   if (stored < piece.size && !piece.digest.empty()) return stored;
 
   const bool is_whole =

@@ -5,15 +5,18 @@
 
 #include <algorithm>
 #include <limits>
+#include <map>
 #include <vector>
 
 #include "libfrag/base/digest.h"
 #include "libfrag/base/environment.h"
+#include "libfrag/base/events.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/folder_change.h"
 #include "libfrag/base/text.h"
 #include "libfrag/dataset/user_record.h"
 #include "libfrag/fetch/copies/known_copies.h"
+#include "libfrag/http/invitation.h"
 #include "libfrag/http/message.h"
 #include "libfrag/labels/file_walk.h"
 #include "server/workbench/exports.h"
@@ -30,6 +33,8 @@ namespace {
 
 namespace fs = std::filesystem;
 
+constexpr const char* kRemovedFiles = "removed.json";
+
 fs::path dataset_of_training(const fs::path& work) {
   return work / kTraining / "dataset.frag";
 }
@@ -45,29 +50,43 @@ std::int64_t time_of_arrival(const fs::path& path) {
   return ::lstat(path.c_str(), &status) == 0 ? status.st_mtime : 0;
 }
 
-void require_files(const Project& project, const std::set<std::string>& names) {
-  for (const std::string& name : names) {
-    const fs::file_status status = fs::symlink_status(below(project.root(), name));
-    if (!fs::is_regular_file(status) && !fs::is_symlink(status))
-      throw http::HttpError(404, "the project has no file " + in_quotes(name));
-  }
+// By their marks, when removed files had first come; models may have learned them since.
+Json arrivals_of_removed(const Project& project) {
+  const fs::path file = project.work() / kRemovedFiles;
+  return fs::exists(file) ? read_json(file) : Json::object();
 }
 
-// The images among the project's files and uploads that have one of these marks.
+// A link to a folder that is no longer offered has no content.
+bool has_content(const fs::path& path) {
+  return may_read(path) && fs::exists(path);
+}
+
+std::vector<fs::path> paths_of(const Project& project, const NamedFiles& named) {
+  std::vector<fs::path> paths;
+  const auto add = [&](const fs::path& folder, const std::string& name) {
+    const fs::file_status status = fs::symlink_status(paths.emplace_back(below(folder, name)));
+    if (!fs::is_regular_file(status) && !fs::is_symlink(status))
+      throw http::HttpError(404, "the project has no file " + in_quotes(name));
+  };
+  for (const std::string& name : named.files) add(project.root(), name);
+  for (const std::string& name : named.uploads) add(project.work() / kUploads, name);
+  return paths;
+}
+
+// Finds other files with the contents of some.
 class MarkedFiles {
  public:
-  MarkedFiles(const fs::path& root, const std::set<std::string>& names) {
-    for (const std::string& name : names) {
-      if (!may_read(root / name) || !fs::exists(root / name)) continue;  // no longer offered
-      marks.insert(mark_of_file(root / name));
-      sizes_.insert(fs::file_size(root / name));
+  explicit MarkedFiles(const std::vector<fs::path>& paths) {
+    for (const fs::path& path : paths) {
+      if (!has_content(path)) continue;
+      marks.insert(mark_of_file(path));
+      sizes_.insert(fs::file_size(path));
     }
   }
 
   std::set<std::string> below(const fs::path& folder) const {
     std::set<std::string> found;
-    if (!fs::is_directory(folder)) return found;
-    for (const std::string& name : walk_folder(folder).files) {
+    for (const std::string& name : names_below(folder)) {
       std::error_code unreadable;
       if (sizes_.contains(fs::file_size(folder / name, unreadable)) && may_read(folder / name) &&
           marks.contains(mark_of_file(folder / name)))
@@ -98,6 +117,51 @@ std::set<std::string> masks_and_outlines(const Project& project,
     if (fs::is_regular_file(project.root() / other)) found.insert(other);
   }
   return found;
+}
+
+std::set<std::string> other_channels(const Project& project, const std::set<std::string>& names) {
+  const Settings settings = project.settings();
+  std::set<std::string> found;
+  if (settings.recipe().channel_files.empty()) return found;
+  const auto is_named = [&](const std::string& name) { return names.contains(name); };
+  for (const LabelledFile& entry : settings.scan(below(project.root(), settings.folder)).files) {
+    std::set<std::string> channels;
+    for (const fs::path& file : entry.channel_files)
+      channels.insert(file.lexically_relative(project.root()));
+    if (std::ranges::any_of(channels, is_named)) found.merge(channels);
+  }
+  return found;
+}
+
+// These formats keep their pixels in a folder next to the file.
+std::set<std::string> folders_of_pixels(const Project& project,
+                                        const std::set<std::string>& names) {
+  std::set<std::string> found;
+  for (const fs::path name : names) {
+    const std::string stem = name.stem(), ending = lower_extension(name.string());
+    const std::map<std::string, std::string> folders{
+        {".mrxs", stem}, {".vsi", "_" + stem + "_"}, {".oif", name.filename().string() + ".files"}};
+    if (!folders.contains(ending)) continue;
+    const fs::path folder = name.parent_path() / folders.at(ending);
+    for (const std::string& inner : names_below(project.root() / folder))
+      found.insert(folder / inner);
+  }
+  return found;
+}
+
+void delete_files(const fs::path& folder, const std::set<std::string>& names) {
+  for (const std::string& name : names) {
+    std::error_code has_others;
+    for (fs::path path = name; !path.empty() && !has_others; path = path.parent_path())
+      fs::remove(folder / path, has_others);
+    if (fs::exists(fs::symlink_status(folder / name)))
+      throw Error(Errc::io, "cannot delete " + name + ": " + has_others.message());
+  }
+}
+
+void delete_files(Project& project, const NamedFiles& named) {
+  delete_files(project.work() / kUploads, named.uploads);
+  delete_files(project.root(), named.files);
 }
 
 void remove_rows(const Project& project, const std::set<std::string>& names) {
@@ -151,38 +215,51 @@ bool WithdrawnFiles::has(const fs::path& file) const {
   return !marks_.empty() && marks_.contains(mark_of_file(file));
 }
 
-void remove_files(Project& project, const std::set<std::string>& names) {
+std::set<std::string> names_below(const fs::path& folder) {
+  std::set<std::string> names;
+  if (!fs::is_directory(folder)) return names;
+  for (std::string& name : walk_folder(folder).files) names.insert(std::move(name));
+  return names;
+}
+
+void remove_files(Project& project, const NamedFiles& named) {
   const auto lock = project.lock();
-  require_files(project, names);
-  for (const std::string& name : names) {
-    std::error_code has_others;
-    for (fs::path path = name; !path.empty() && !has_others; path = path.parent_path())
-      fs::remove(project.root() / path, has_others);
-    if (fs::exists(fs::symlink_status(project.root() / name)))
-      throw Error(Errc::io, "cannot delete " + name + ": " + has_others.message());
+  Json arrivals = arrivals_of_removed(project);
+  for (const fs::path& path : paths_of(project, named)) {
+    if (has_content(path)) arrivals.emplace(mark_of_file(path), time_of_arrival(path));
   }
+  project.claim();
+  write_json(project.work() / kRemovedFiles, arrivals);
+  delete_files(project, named);
 }
 
 // The files themselves leave last, so that a member can name them again after an interruption.
-Json withdraw_files(Project& project, std::set<std::string> names) {
+Json withdraw_files(Project& project, NamedFiles named) {
   const auto lock = project.lock();
-  require_files(project, names);
   const fs::path& work = project.work();
-  const MarkedFiles marked(project.root(), names);
+  std::set<std::string>& names = named.files;
+  names.merge(other_channels(project, names));
+  std::vector<fs::path> images = paths_of(project, named);
+  for (const std::string& name : masks_and_outlines(project, names_below(project.root())))
+    std::erase(images, project.root() / name);
+  const MarkedFiles marked(images);
   names.merge(marked.below(project.root()));
+  named.uploads.merge(marked.below(work / kUploads));
   std::int64_t arrival = std::numeric_limits<std::int64_t>::max();
-  for (const std::string& name : names)
-    arrival = std::min(arrival, time_of_arrival(project.root() / name));
-  const std::set<std::string> uploaded = marked.below(work / kUploads);
-  for (const std::string& name : uploaded)
-    arrival = std::min(arrival, time_of_arrival(work / kUploads / name));
+  for (const fs::path& path : paths_of(project, named))
+    arrival = std::min(arrival, time_of_arrival(path));
+  const Json removed = arrivals_of_removed(project);
+  for (const std::string& mark : marked.marks)
+    arrival = std::min(arrival, removed.value(mark, arrival));
   names.merge(masks_and_outlines(project, names));
+  names.merge(folders_of_pixels(project, names));
 
-  delete_copies_on_grid(work);
+  const std::vector<std::string> grids = delete_copies_on_grid(work);
   record_withdrawal(dataset_of_training(work), marked.marks, {});
-  const Json deleted{{"files", names.size() + uploaded.size()},
+  const Json deleted{{"files", names.size() + named.uploads.size()},
                      {"models", remove_models_since(project, arrival)},
-                     {"results", remove_results_with(project, names, marked, arrival)}};
+                     {"results", remove_results_with(project, names, marked, arrival)},
+                     {"left_on", grids}};
   for (const char* name :
        {kTraining, kJoinedImages, kExports, kPartialUploads, kLabelSheet, kLabelHistory, kMade})
     remove_tree(work / name);
@@ -190,17 +267,23 @@ Json withdraw_files(Project& project, std::set<std::string> names) {
   remove_tree(fs::path(environment("XDG_CACHE_HOME")) / "libfrag");  // the project's own features
   remove_rows(project, names);
   remove_strokes(project, names);
-  for (const std::string& name : uploaded) fs::remove(work / kUploads / name);
-  remove_files(project, names);
+  delete_files(project, named);
   remove_reviews_without_file(project);
   return deleted;
 }
 
-// Without its invitation, the operator no longer offers that grid.
-void delete_copies_on_grid(const fs::path& work) {
+std::vector<std::string> delete_copies_on_grid(const fs::path& work) {
+  std::vector<std::string> left;
   const fs::path dataset = dataset_of_training(work);
   for (const KnownCopy& copy : known_copies(dataset)) {
-    if (copy.address.empty() || !fs::exists(copy.invitation)) continue;
+    if (copy.address.empty()) continue;
+    if (!fs::exists(copy.invitation) ||
+        http::read_invitation(copy.invitation).address != copy.address) {
+      tell_warning("the grid at " + copy.address + " is no longer offered, and keeps the copy " +
+                   copy.id + " of a project's images; ask its operator to remove that");
+      left.push_back(copy.address);
+      continue;
+    }
     try {
       delete_copy(copy);
     } catch (const Error& error) {
@@ -211,6 +294,7 @@ void delete_copies_on_grid(const fs::path& work) {
     }
     forget_copy(dataset, copy);
   }
+  return left;
 }
 
 }  // namespace frag::workbench

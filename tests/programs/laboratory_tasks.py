@@ -100,6 +100,7 @@ def measure(lab, person, folder, shape, strokes, class_at, points, magnification
         page.drop("#adding", [folder])
         page.wait_for("#start-title", "Your 1 image")
         page.begin("measure")
+        page.wait_for("#scale-note", "states no pixel size")
         page.open_image("#set-scale")
         page.drag(*(hand.place_on_slide(page, x * shape[1], 500) for x in (0.25, 0.75)))
         page.tab.call("Input.insertText", text=str(shape[1] / 4))

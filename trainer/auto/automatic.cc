@@ -374,7 +374,9 @@ class AutoRun {
     std::vector<std::uint32_t> tested;
     for (const std::uint32_t row : held->rows) tested.push_back(items.all[row].sources.front());
     if (!FairTest(history_, catalog_).stays_fair(from_.sources, tested))
-      return decline("too little of the random sample would be left to test a tuned encoder");
+      return decline(
+          "too little of the random sample, or of the labels given without a prediction, would be "
+          "left to test a tuned encoder");
     stage_.emplace(NetworkTask{*data_.folder, std::move(items), std::move(*held),
                                request_.model / kModelTraining, request_.seed, asked,
                                request_.natural_frequencies, grid_.get(),

@@ -69,6 +69,12 @@ bool FairTest::stays_fair(std::span<const std::uint32_t> sources,
     return std::cmp_greater_equal(std::ranges::count_if(among, is_random), kLeastSample);
   };
   const auto is_chosen = [&](std::uint32_t source) { return past_of(source).is_chosen(); };
+  const auto is_blind = [&](std::uint32_t source) {
+    return past_of(source).how != kReviewedPrediction;
+  };
+  if (!std::ranges::all_of(some, is_blind) &&
+      std::cmp_less(std::ranges::count_if(some, is_blind), kLeastSample))
+    return false;
   return std::ranges::none_of(sources, is_chosen) || !has_sample(sources) || has_sample(some);
 }
 

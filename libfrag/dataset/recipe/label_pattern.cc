@@ -101,7 +101,15 @@ std::string sidecar_name(const std::string& pattern, const std::string& name) {
     out += *value;
     at = close + 1;
   }
-  return std::filesystem::path(out).lexically_normal().generic_string();
+  out = std::filesystem::path(out).lexically_normal().generic_string();
+  // Only a pattern that says so leads out of the folder; a replacement cannot piece the way
+  // together.
+  const auto is_outside = [](std::string_view path) {
+    return path.starts_with('/') || path.starts_with("../");
+  };
+  const bool says_so = pattern.starts_with('/') || pattern.find("..") != std::string::npos ||
+                       pattern.find("=/") != std::string::npos;
+  return is_outside(out) && !is_outside(name) && !says_so ? "" : out;
 }
 
 std::string pattern_problem(const std::string& pattern) {

@@ -43,7 +43,7 @@ const test = (images) =>
   start_task({
     do: "test",
     model: project.model.number,
-    pixel_size: project.settings.recipe.pixel_size,
+    pixel_size: Number($("test-pixel-size").value) || 0,
     ...images,
   });
 
@@ -76,6 +76,7 @@ function show_settings() {
   const { from_scratch, minutes, encoder, per, own } = project.settings;
   $("begin").value = from_scratch ? "scratch" : "encoder";
   $("minutes").value = minutes;
+  $("test-pixel-size").value = project.settings.recipe.pixel_size ?? "";
   $("encoder").value = encoder;
   $("encoder-choice").hidden = from_scratch || project.shared;
   $("download-note").hidden = from_scratch || Boolean(encoder) || project.shared;

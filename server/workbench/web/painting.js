@@ -90,10 +90,10 @@ function show_magnification() {
 
 async function set_magnification() {
   const size = Number($("magnification").value) || undefined;
+  $("slide").focus();
   await change_settings(({ recipe }) => void (recipe.micrometres_per_pixel = size));
   if (shown) show_magnification();
   show_tools();
-  $("slide").focus();
   ask();
 }
 

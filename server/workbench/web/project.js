@@ -139,10 +139,10 @@ let saving = Promise.resolve();
 export const saved = () => saving;
 export const in_order = (work) => (saving = saving.then(() => attempt(work)));
 
-// `change` edits a copy of the settings.
+// `change` edits the stored settings, which another member may have changed meanwhile.
 export const change_settings = (change) =>
   in_order(async () => {
-    const json = structuredClone(project.settings);
+    const json = (await get_json("v1/project")).settings;
     change(json);
     try {
       project.settings = await send("v1/settings", { json });

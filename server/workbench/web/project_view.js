@@ -3,6 +3,7 @@
 // The view Project of a laboratory: its members, space and grid, and the withdrawal of patients.
 import { $, get_json, make, number } from "./asking.js";
 import { card, show_growing } from "./cards.js";
+import { groups_by } from "./label_choices.js";
 import { load_own } from "./own_labels.js";
 import { attempt, key_of, on, project, send, tell } from "./project.js";
 import { show_queue } from "./queue.js";
@@ -11,7 +12,7 @@ import { is_shown, show_view } from "./views.js";
 import { button, count_of, is_confirmed, option, refill } from "./words.js";
 
 let sharing = null; // as GET v1/sharing answers
-let files = []; // all of the project, also outside the folder that is learned from
+let files = []; // as items: all of the project, also those that were dropped to be classified
 let reload = null;
 
 const gibibytes = (bytes) => `${number((bytes / 2 ** 30).toFixed(2))} GiB`;
@@ -85,26 +86,50 @@ async function delete_project() {
 
 // --- Files that leave ----------------------------------------------------------------------------
 
+// The rule for specimens also finds files that are not learned from.
+function is_of_group(group) {
+  const { listing, settings } = project;
+  const listed = new Set(
+    listing.images
+      .filter((row) => row.group === group)
+      .map(({ folder, file }) => key_of({ folder, name: file })),
+  );
+  const start = key_of({ folder: settings.folder, name: "" });
+  const by_rule = (name) =>
+    Boolean(settings.recipe.group) && groups_by(settings.recipe.group, [name]).has(group);
+  return ({ name, upload }) =>
+    (!upload && listed.has(name)) ||
+    by_rule(!upload && name.startsWith(start) ? name.slice(start.length) : name);
+}
+
 function leaving() {
   const [group, text] = [$("leaving-group").value, $("leaving-text").value.toLowerCase()];
-  if (!group) return text ? files.filter((name) => name.toLowerCase().includes(text)) : [];
-  const rows = project.listing.images.filter((row) => row.group === group);
-  return [...new Set(rows.map(({ folder, file }) => key_of({ folder, name: file })))];
+  if (group) return files.filter(is_of_group(group));
+  return text ? files.filter(({ name }) => name.toLowerCase().includes(text)) : [];
 }
 
 function show_leaving() {
-  const items = leaving().map((name) => ({ name, file: name, folder: "." }));
+  const items = leaving();
   $("withdraw").disabled = $("remove-files").disabled = !items.length;
   $("leaving-note").textContent = items.length
     ? `${count_of(items.length, "file")} would leave:`
     : "No file is chosen.";
   show_growing($("leaving-sheet"), items, (item, i) =>
-    card(item, () => view_items(items, i, {}), item.name.split("/").slice(0, -1).join("/")),
+    card(
+      item,
+      () => view_items(items, i, {}),
+      item.upload ? "dropped under Results" : item.name.split("/").slice(0, -1).join("/"),
+    ),
   );
 }
 
 async function load_files() {
-  files = await get_json("v1/files");
+  const names = await get_json("v1/files");
+  const uploaded = names.uploads.map((path) => /^(\d+)\/(.*)$/s.exec(path));
+  files = [
+    ...names.files.map((name) => ({ name, file: name, folder: "." })),
+    ...uploaded.map(([, upload, name]) => ({ name, file: name, upload })),
+  ];
   const groups = new Set(project.listing.images.map((row) => row.group).filter((one) => one));
   $("leaving-group").replaceChildren(
     option("", groups.size ? "Choose one" : "None are known"),
@@ -121,7 +146,10 @@ async function take_out(is_withdrawal) {
     : `Remove ${count_of(names.length, "file")}? Models keep what they have learned from them, and you can add them again.`;
   if (!(await is_confirmed(question, is_withdrawal ? "Withdraw them" : "Remove them"))) return;
   const done = await send(is_withdrawal ? "v1/withdrawal" : "v1/removal", {
-    json: { files: names },
+    json: {
+      files: names.filter(({ upload }) => !upload).map(({ name }) => name),
+      uploads: names.filter(({ upload }) => upload).map(({ upload, name }) => `${upload}/${name}`),
+    },
   });
   $("leaving-text").value = "";
   await reload();
@@ -131,7 +159,10 @@ async function take_out(is_withdrawal) {
   const more = is_withdrawal
     ? `, ${count_of(done.models, "model")} and ${count_of(done.results, "result")}`
     : "";
-  $("leaving-note").textContent = `Deleted: ${count_of(done.files, "file")}${more}.`;
+  const left = done.left_on?.length
+    ? ` The grid at ${done.left_on[0]} is no longer offered and keeps a copy; ask the operator to have it removed.`
+    : "";
+  $("leaving-note").textContent = `Deleted: ${count_of(done.files, "file")}${more}.${left}`;
 }
 
 async function load_sharing() {

@@ -12,6 +12,7 @@ import os
 import re
 import sys
 import tempfile
+import time
 from pathlib import Path
 
 import numpy as np
@@ -124,7 +125,8 @@ def check_ways_out(lab, ben, anna, image):
         {"from": "csv", "file": f"{theirs}/secret.csv"},
         {"from": "csv", "file": f"{upward}/secret.csv"},
         {"from": "csv", "file": str(Path("lab/key").absolute())},
-        {"from": "mask", "mask": f"{upward}/{image}", "values": {"0": "a"}},
+        {"from": "mask", "mask": f"{upward}/{image}", "values": {"a": 0}},
+        {"from": "geojson", "annotations": "{stem:.+=.}{stem:.+=.}/work/settings.json"},
     ):
         said = ben.request("POST", "/v1/settings", {"recipe": {"labels": labels}})[1]
         if b'"detail"' not in said:
@@ -171,13 +173,17 @@ def check_uploads(lab, person):
     content = np.random.default_rng(1).bytes(2 * PIECE + 5)
     assert stored(own.put("a/large.tif", content, 0, PIECE)) == PIECE
     lab.kill_and_start()
-    assert own.ask("/v1/files") == []
+    assert own.ask("/v1/files")["files"] == []
     assert stored(own.put("a/large.tif", content, 0, 0)) == PIECE
     assert stored(own.put("a/large.tif", content, PIECE, 2 * PIECE)) == 2 * PIECE
     assert stored(own.put("a/large.tif", content, 2 * PIECE)) == len(content)
     assert (own.folder() / "images/a/large.tif").read_bytes() == content
     assert stored(own.put("a/large.tif", content, 0, 0)) == len(content)
     assert own.put("a/large.tif", b"another")[0] == 409
+    assert stored(own.put("late.png", b"whole", 0, 2)) == 2
+    (partial,) = own.folder().glob("work/partial/*")
+    partial.write_bytes(b"whole")  # as if a kill had come just before its renaming
+    assert stored(own.put("late.png", b"whole", 2)) == 5 and "late.png" in own.ask("/v1/files")["files"]
     record = own.folder().parent / "project.json"
     record.write_text(json.dumps(json.loads(record.read_text()) | {"quota": len(content)}))
     status, answer = own.put("more.png", b"more")
@@ -231,13 +237,31 @@ def check_reviews(own):
 def check_withdrawal(own, names):
     content = Path("images", names[0]).read_bytes()
     own.put("cells/copy.png", content)
-    assert own.ask("/v1/withdrawal", {"files": names[:1]}) == {"files": 2, "models": 2, "results": 0}
+    for model in own.folder().glob("work/models/*/made.json"):
+        until(lambda file=model: time.time() > file.stat().st_mtime + 1, "a later second")
+    own.ask("/v1/removal", {"files": [names[0], "cells/copy.png"]})
+    for name in names[0], "cells/copy.png":
+        own.put(name, content)
+    deleted = own.ask("/v1/withdrawal", {"files": names[:1]})
+    assert deleted == {"files": 2, "models": 2, "results": 0, "left_on": []}
     for file in filter(Path.is_file, own.folder().rglob("*")):
         assert content not in file.read_bytes(), file
     assert not (own.folder() / "home/cache/libfrag").exists()
     assert own.put("other name.png", content)[0] == 410
+    assert own.ask("/v1/withdrawal", {"uploads": ["1/0.png"]})["results"] == 1
     model = own.train()
-    assert {row[0] for row in model["held_out"][1:]} == set(names[1:])
+    assert {row[0] for row in model["map"][1:]} == {*names[1:], "reviewed predictions/uploads/1/1.png"}
+
+
+def check_equal_masks(own, names):
+    """Those of other patients stay."""
+    for number in 0, 1:
+        own.put(f"p{number}.png", Path("images", names[number]).read_bytes())
+        own.put(f"p{number}_mask.png", Path("images", names[2]).read_bytes())
+    labels = {"from": "mask", "mask": "{stem}_mask.png", "values": {"other": 0}}
+    own.ask("/v1/settings", {"recipe": {"labels": labels}})
+    own.ask("/v1/withdrawal", {"files": ["p0.png", "p0_mask.png"]})
+    assert own.ask("/v1/files")["files"] == ["p1.png", "p1_mask.png"]
 
 
 def check_grid(grid, own):
@@ -267,6 +291,7 @@ def keeping():
         trained = check_queue(lab, anna, ben, names)
         check_reviews(trained)
         check_withdrawal(trained, names)
+        check_equal_masks(anna.new_project("Masks"), names)
         check_grid(grid, anna.new_project("On the grid"))
 
 

@@ -68,9 +68,11 @@ EstimateWords words_for(const Verdict& verdict, const Estimate& accuracy, const 
                      : "") +
           (added > 0 && !groups.empty() ? "," : "") + groups +
           (verdict.cross_validated ? ", each held out once." : ".") +
-          (reviewed > 0 ? " It has also learned from " + count_of(reviewed, "prediction") +
-                              " that a person confirmed or corrected, which cannot test it."
-                        : "")};
+          (reviewed > 0
+               ? " It has also learned from " + count_of(reviewed, "prediction") +
+                     " that a person confirmed or corrected, which cannot test it. If one of them "
+                     "shows a tested specimen under another group, the test looks too good."
+               : "")};
 }
 
 std::vector<std::string> estimate_sentences(const Verdict& verdict, const Estimate& accuracy) {

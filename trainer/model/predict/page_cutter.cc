@@ -110,7 +110,8 @@ class PageCutter {
     row.page = page_;
     row.level = static_cast<std::uint32_t>(recipe.level);
     row.box = entry_.box;
-    lay_out_source(file_, recipe, row, {entry_.micrometres_per_pixel, rules_.pixel_size > 0});
+    const bool overrules = rules_.pixel_size > 0 || file_.decoder() >= Decoder::v3;
+    lay_out_source(file_, recipe, row, {entry_.micrometres_per_pixel, overrules});
     return row;
   }
 
