@@ -192,6 +192,8 @@ if(FRAG_TRAINER)
     SCRIPT frag/workbench_keeping_test.py)
   frag_script_test("frag workbench keeps to its limits, and reads slides in parts" FULL
     SCRIPT frag/workbench_requests_test.py)
+  frag_script_test("sort keeps typed classes, and paint shows a part of a slide" RELEASE_ONLY
+    SCRIPT fragtrain/labelling_test.py)
   frag_script_test("frag laboratory keeps projects apart" RELEASE_ONLY
     SCRIPT frag/laboratory_test.py ARGS walls)
   frag_script_test("frag laboratory keeps uploads and tasks, and withdraws patients" RELEASE_ONLY

@@ -174,7 +174,8 @@ function show_notes({ hidden }, { left_out, warnings, notes, images }) {
       "the model's test was too small or too weak to call any of these answers sure; " +
         "the least sure come first",
     );
-  const plain = (texts) => texts.map((text) => for_page(text).text).filter((text) => text);
+  const plain = (texts) =>
+    texts.map((text) => for_page(text).text).filter((text) => text && !text.includes('"doubt"'));
   $("found-notes").replaceChildren(
     ...note_items([...lacking, ...plain(warnings)], [...plain(notes), ...passed]),
   );
@@ -198,6 +199,7 @@ export async function choose_result(number = Number(remembered("result"))) {
     of_groups = !found.images.some((row) => row.geojson);
   const items = found.images.map((row) => ({
     ...item_for(row.image, place_of(result)),
+    class: undefined, // a classifier of pixels gives none
     ...row,
     colour_of,
     entry: null,

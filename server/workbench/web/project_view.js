@@ -15,7 +15,10 @@ let sharing = null; // as GET v1/sharing answers
 let files = []; // as items: all of the project, also those that were dropped to be classified
 let reload = null;
 
-const gibibytes = (bytes) => `${number((bytes / 2 ** 30).toFixed(2))} GiB`;
+const size_text = (bytes) =>
+  bytes < 2 ** 30
+    ? `${Math.ceil(bytes / 2 ** 20)} MiB`
+    : `${number((bytes / 2 ** 30).toFixed(1))} GiB`;
 
 const readers_of_grid = () =>
   `The operator of the grid at ${sharing.grid}, and the owner of every computer that works for it, ` +
@@ -57,7 +60,7 @@ function show() {
     option("", others.length ? "Add a member …" : "Everybody with a link is a member"),
     ...others.map((one) => option(one)),
   );
-  $("quota-text").textContent = `${gibibytes(used)} of ${gibibytes(quota)} are used.`;
+  $("quota-text").textContent = `${size_text(used)} of ${size_text(quota)} are used.`;
   $("quota").value = Math.min(1, used / Math.max(1, quota));
   const state = agreed
     ? `${agreed} has agreed that training may use the grid.`

@@ -19,11 +19,15 @@ export function count_of(count, thing, things = `${thing}s`) {
   return `${number(count)} ${count === 1 ? thing : things}`;
 }
 
+// As the commands round.
+const whole_percent = (share) =>
+  (100 * share).toLocaleString("en", { maximumFractionDigits: 0, roundingMode: "halfEven" });
+
 // Rounding gives 0 and 100 only to what is exactly that.
 export function percent(share) {
   if (!Number.isFinite(share)) return "–";
   if (share > 0.995 && share < 1) return "> 99\u00a0%";
-  return share > 0 && share < 0.005 ? "< 1\u00a0%" : `${Math.round(100 * share)}\u00a0%`;
+  return share > 0 && share < 0.005 ? "< 1\u00a0%" : `${whole_percent(share)}\u00a0%`;
 }
 
 const rounded = (value, digits = 3) =>
@@ -83,7 +87,7 @@ export function for_page(message) {
 
 // "72 to 91 %"
 export const percent_range = (ends) =>
-  ends ? `${Math.round(100 * ends[0])} to ${percent(ends[1])}` : "no interval";
+  ends ? `${whole_percent(ends[0])} to ${percent(ends[1])}` : "no interval";
 
 export const time_text = (seconds) =>
   new Date(1000 * seconds).toLocaleString("en-GB", {

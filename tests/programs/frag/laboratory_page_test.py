@@ -15,7 +15,7 @@ from pathlib import Path
 import cv2
 import laboratory_tasks as tasks
 import numpy as np
-from laboratory import Laboratory
+from served_laboratory import Laboratory
 from site_jobs import train_encoder
 
 from programs import program
@@ -46,8 +46,14 @@ def slide(lab):
     shape = 3584, 5120
     strokes, class_at = tasks.write_mosaic("slides/a.tif", textures, shape)
     rows, _ = tasks.measure(lab, lab.invite("anna"), "slides", shape, strokes, class_at, 40)
-    print(rows, list(Path().glob("qupath/**/*")), list(Path().glob("labels/*")), list(Path().glob("overlays/*")))
-    import shutil; shutil.copytree(".", "/tmp/w/slide-out", dirs_exist_ok=True, symlinks=True, ignore=shutil.ignore_patterns("lab"))
+    glass, stroma, _ = rows
+    assert glass["share"] == "" and float(stroma["share_low"]) < 2 / 3 < float(stroma["share_high"])
+    assert float(stroma["um2_low"]) < np.prod(shape) / 2 * 0.5**2 < float(stroma["um2_high"])
+    assert cv2.imread("labels/a.tif.labels.png").shape[:2] == (448, 640)
+    assert cv2.imread("overlays/a.tif.map.png") is not None
+    metadata = json.loads(Path("qupath/model-1.json").read_text())["metadata"]
+    assert [one["name"] for one in metadata["outputChannels"]] == list(colours)
+    assert abs(metadata["inputResolution"]["pixelWidth"]["value"] - 4) < 0.04
 
 
 def kills(lab):

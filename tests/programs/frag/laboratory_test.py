@@ -16,7 +16,7 @@ import time
 from pathlib import Path
 
 import numpy as np
-from laboratory import PIECE, Laboratory
+from served_laboratory import PIECE, Laboratory
 from services import until
 from site_jobs import train_encoder
 from standing_grid import StandingGrid, jobs
@@ -141,7 +141,7 @@ def check_ways_out(lab, ben, anna, image):
         ben.request("PUT", f"/v1/uploads/{upload}?name={name}", content)
     status, answer = ben.request("POST", "/v1/task", {"do": "open", "upload": upload, "trust": True})
     assert status == 403 and b"TorchScript" in answer, answer
-    assert "already runs" in lab.command("--address", "127.0.0.1:1", status=1)
+    assert "already runs" in lab.command("--address", "127.0.0.1:1", status=7)
 
 
 def walls():
@@ -156,7 +156,7 @@ def walls():
         anna.wait_for_task()
         anna.put("secret.csv", f"path,class\n{SECRET}.png,{SECRET}\n".encode())
         check_ways_out(lab, check_outsiders(lab, anna, image), anna, image)
-        assert "--renew" in lab.command("invite", "anna", status=1)
+        assert "--renew" in lab.command("invite", "anna", status=7)
         renewed = lab.invite("anna", "--renew").within(anna.project)
         assert [one.request("GET", "/v1/project")[0] for one in (anna, renewed)] == [401, 200]
         listed = json.loads(lab.command("list", "--json"))
@@ -268,12 +268,16 @@ def check_grid(grid, own):
     own.add("images")
     assert own.request("POST", "/v1/task", {"do": "train", "grid": True})[0] == 409
     assert own.ask("/v1/sharing", {"grid": True})["grid_agreed_by"] == "anna"
+    own.ask("/v1/task", {"do": "train", "grid": True})
+    until(jobs, "a job that waits for a worker")
+    assert list(Path("grid").rglob("00000.tar"))
+    assert own.ask("/v1/sharing", {"grid": False})["grid_agreed_by"] == ""
+    assert not list(Path("grid").rglob("00000.tar"))
+    own.wait_for_task("failed")
+    own.ask("/v1/sharing", {"grid": True})
     with grid.worker("desk"):
         own.ask("/v1/task", {"do": "train", "grid": True})
         assert "leave this machine" in own.wait_for_task()["output"]
-    assert jobs() and list(Path("grid").rglob("*.frag"))
-    assert own.ask("/v1/sharing", {"grid": False})["grid_agreed_by"] == ""
-    assert not list(Path("grid").rglob("*.frag"))
     line = http.client.HTTPConnection(re.search(r"http://(127\S+\d)", grid.aggregator.log.read_text())[1])
     line.request("GET", "/v1/jobs", headers={"Authorization": f"Bearer {own.token}"})
     assert line.getresponse().status == 401

@@ -170,6 +170,28 @@ def check_first_labels():
     assert "1 label was changed and 1 image was left out" in Path("r.html").read_text()
 
 
+def check_reviews():
+    """A review follows its renamed class, keeps its scale, and makes a later label untested."""
+    names = synth("reviewed", 8)
+    with workbench("reviewed") as bench:
+        bench.ask("/v1/settings", {"encoder": "../encoder"})
+        for name in names[1:]:
+            label(bench, name, name.split("/")[0])
+        bench.train()
+        bench.ask("/v1/task", {"do": "classify", "model": 1, "folder": ".", "pixel_size": 2})
+        bench.wait_for_task()
+        review = {"reviews": [{"image": names[0], "class": "cells"}]}
+        bench.ask("/v1/results/1/reviews", review)
+        bench.ask("/v1/classes", {"of": "images", "from": "cells", "to": "foam"})
+        assert bench.request("POST", "/v1/results/1/reviews", review)[0] == 409
+        (row,) = csv.DictReader(Path("reviewed.workbench/reviewed.csv").read_text().splitlines())
+        assert (row["class"], float(row["pixel_size"])) == ("foam", 2)
+        label(bench, names[0], "foam")
+        model = bench.train()
+    assert model["classes"] == ["fibres", "foam", "network"]
+    assert {row[0] for row in model["held_out"][1:]} == set(names[1:])
+
+
 def check_bad_models():
     whole = Path("mended.workbench/models/1/weights.safetensors").read_bytes()
     header = json.dumps({"w": {"dtype": "F32", "shape": [1], "data_offsets": [0, 4]}}).encode()
@@ -227,6 +249,7 @@ with tempfile.TemporaryDirectory() as work:
     check_renamed_images()
     check_renamed_table_of_0_3_0()
     check_first_labels()
+    check_reviews()
     check_bad_models()
     check_patients()
     check_grid()

@@ -141,6 +141,43 @@ def check_count(masks):
     assert "exists" in program(*again, status=2) and table("points.csv")[0]["class"]
 
 
+def check_left_out_class(masks):
+    """The table of predict and the count both give shares of the rest, and the whole areas."""
+    predict = "fragtrain", "predict", "model", "new", "--pixel-size", 0.5
+    assert "pore" in program(*predict, "--leave-out", "glass", status=2)
+    program(*predict, "--leave-out", "pore", "-o", "rest.csv")
+    for rest, whole in zip(table("rest.csv"), table("areas.csv"), strict=True):
+        grass, gravel = (int(whole[f"pixels_{name}"]) for name in ("grass", "gravel"))
+        assert abs(float(rest["share_grass"]) - grass / (grass + gravel)) < 1e-4
+        assert (rest["share_pore"], rest["um2_pore"]) == ("", whole["um2_pore"])
+    program("fragtrain", "count", "points.csv", "--leave-out", "pore", "-o", "counted.csv")
+    truth = np.concatenate([mask.ravel() for mask in masks.values()])
+    grass, gravel, pore = table("counted.csv")
+    assert abs(float(grass["share"]) + float(gravel["share"]) - 1) < 1e-6 and pore["share"] == ""
+    assert float(grass["share_low"]) < np.mean(truth[truth != 7] == 0) < float(grass["share_high"])
+    assert float(grass["um2_low"]) < np.sum(truth == 0) / 4 < float(grass["um2_high"])
+
+
+def check_stated_pixel_size():
+    """The files state 0.25 in vain, for each command that takes a pixel size."""
+    for i in range(3):
+        image, mask = specimen(150, 110)
+        save(f"stated/masks/s{i}.png", mask)
+        Path("stated/images").mkdir(exist_ok=True)
+        tifffile.imwrite(f"stated/images/s{i}.tif", image, resolution=(4e4, 4e4, "CENTIMETER"))
+    auto("stated", "of-half", *NAMED, *FILTERS, "--pixel-size", 0.5)
+    for size, is_scaled in (0.5, False), (0.25, True):
+        maps = "--map", f"maps-{size}", "--pixel-size", size
+        program("fragtrain", "predict", "of-half", "stated/images/s0.tif", *maps)
+        (labels,) = Path(f"maps-{size}").glob("*.labels.png")
+        assert Image.open(labels).width == (75 if is_scaled else 150)
+    tested = [
+        json.loads(program("fragtrain", "eval", "of-half", "stated", "--json", *more))["verdict"]
+        for more in ((), ("--pixel-size", 0.25), ("--pixel-size", 0.5))
+    ]
+    assert tested[0]["accuracy"] == tested[1]["accuracy"] < tested[2]["accuracy"]
+
+
 def check_strokes():
     """As ilastik exports them: 0 is no label."""
 
@@ -270,7 +307,10 @@ def check_printed_commands():
 with tempfile.TemporaryDirectory() as work:
     os.chdir(work)
     check_masks()
-    check_count(check_maps())
+    mapped = check_maps()
+    check_count(mapped)
+    check_left_out_class(mapped)
+    check_stated_pixel_size()
     check_strokes()
     check_outlines()
     check_fragments()
