@@ -28,7 +28,7 @@ def persist(ask: Callable[[], T], on_trouble: Callable[[str], None] | None = Non
     until, pause, has_told = time.monotonic() + PATIENCE, 0.25, False
     while True:
         try:
-            return ask()
+            answer = ask()
         except UnavailableError as error:
             if on_trouble:
                 on_trouble(str(error))
@@ -39,6 +39,10 @@ def persist(ask: Callable[[], T], on_trouble: Callable[[str], None] | None = Non
                 has_told = True
             time.sleep(error.retry_after or pause * random.uniform(0.5, 1))
             pause = min(2 * pause, 10)
+        else:
+            if has_told:
+                log.info("the server answers again")
+            return answer
 
 
 class Task:
@@ -64,7 +68,16 @@ class Aggregator:
     """The membership of one worker, which lasts for a job and its sequels."""
 
     def __init__(self, server: Server, name: str) -> None:
-        joined = persist(lambda: server.ask("POST", "/v1/workers", {"name": name}).expect_ok())
+        def join() -> Json:
+            answer = server.ask("POST", "/v1/workers", {"name": name})
+            if answer.status == 403:
+                raise RefusedError(
+                    f"{server.address}: {answer.detail}; ask the operator for the invitation of "
+                    "desktops, which fragagg invite makes without --role"
+                )
+            return answer.expect_ok()
+
+        joined = persist(join)
         if "token" not in joined:
             raise RefusedError(f"{server.address} is no aggregator; check the address")
         self._server, self._session = server, replace(server, token=joined["token"])

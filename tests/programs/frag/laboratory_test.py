@@ -268,8 +268,10 @@ def check_grid(grid, own):
     own.add("images")
     assert own.request("POST", "/v1/task", {"do": "train", "grid": True})[0] == 409
     assert own.ask("/v1/sharing", {"grid": True})["grid_agreed_by"] == "anna"
-    own.ask("/v1/task", {"do": "train", "grid": True})
-    until(jobs, "a job that waits for a worker")
+    with grid.worker("slow", "--priority normal --throttle 0.01") as slow:
+        own.ask("/v1/task", {"do": "train", "grid": True})
+        until(jobs, "the job")
+        slow.kill()
     assert list(Path("grid").rglob("00000.tar"))
     assert own.ask("/v1/sharing", {"grid": False})["grid_agreed_by"] == ""
     assert not list(Path("grid").rglob("00000.tar"))
