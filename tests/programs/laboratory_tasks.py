@@ -71,6 +71,17 @@ def classify(lab, person, folder, class_of, new, offered, sampled):
         page.click("#project-tab")
         page.wait_for("#members", "anna")
         page.screenshots("laboratory-project")
+        other = person.new_project("Another")
+        page.tab.load(f"{person.url}/projects/{other.project}/")
+        page.wait_for("#load:empty")
+        page.begin("use")
+        page.choose("#other-models", "Sorted, Model 1")
+        page.wait_for("#judged[data-model='1']")
+        page.screenshots("laboratory-use")
+        page.go_on("Next: Results")
+        page.drop("#drop", new)
+        page.wait_for("#found[data-result]")
+        assert classes_in(page.export("table")) == found
         page.close()
     return found
 

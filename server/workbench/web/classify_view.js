@@ -27,7 +27,7 @@ import {
 import { chosen_options, show_options, start_result_options } from "./result_options.js";
 import { show_answers } from "./result_table.js";
 import { running, start_task } from "./task.js";
-import { accuracy_text } from "./verdict.js";
+import { accuracy_text, grade_text } from "./verdict.js";
 import { is_shown, place, show_view } from "./views.js";
 import {
   command_details,
@@ -150,9 +150,7 @@ function show_model() {
   );
   if (!model) return;
   $("with-model").value = model.number;
-  const { headline = "It is not known how good this classifier is.", summary = [] } =
-    model.verdict ?? {};
-  $("model-grade").textContent = for_page([headline, summary[0] ?? ""].join(" ").trim()).text;
+  $("model-grade").textContent = grade_text(model.verdict);
   $("model-grade").dataset.grade = model.grade ?? "unknown";
   $("drop-limit").textContent =
     `Files of up to ${limit_text()} are copied. Folders among your images are read in place.`;
@@ -212,7 +210,7 @@ export async function choose_result(number = Number(remembered("result"))) {
   shown = { ...result, items, of_pixels, of_groups };
   $("found").hidden = false;
   $("found-count").hidden = !of_pixels;
-  const doubtful = items.filter((item) => item.check).length;
+  const doubtful = items.filter((item) => item.check && !item.review?.has_label).length;
   $("found-title").textContent =
     `${count_of(items.length, of_groups ? "group" : "image")}, ${of_pixels ? "measured" : "classified"} by ` +
     name_of_model(made ?? { number: result.model }) +
@@ -243,6 +241,7 @@ export async function choose_result(number = Number(remembered("result"))) {
 // Files may be dropped anywhere on the page.
 function start_dropping() {
   const has_files = (event) => event.dataTransfer.types.includes("Files");
+  const loaded = new Promise((resolve) => on("loaded", resolve));
   let is_ours = false; // a thumbnail is dragged
   document.ondragstart = () => void (is_ours = true);
   document.ondragend = () => void (is_ours = false);
@@ -257,6 +256,7 @@ function start_dropping() {
     event.preventDefault();
     document.body.classList.remove("dropping");
     const files = await dropped_files(event.dataTransfer);
+    await loaded;
     if (project.shared && !is_shown("classify") && !is_model(files)) {
       if (!is_shown("start")) show_view("images");
       return add_images(files);

@@ -70,18 +70,21 @@ function list(classes, named, choose) {
 }
 
 function overlaps(classes, named) {
-  const cell = (value, text) =>
-    make("td", {}, value === null || value === undefined ? "–" : text(value));
-  const row_of = ({ name, iou, iou_interval, share_error }) =>
+  const columns = [
+    ["IoU", "iou", (value) => value.toFixed(2)],
+    ["Interval", "iou_interval", (ends) => ends.map((end) => end.toFixed(2)).join(" to ")],
+    ["Area fraction is off by", "share_error", (value) => `${(100 * value).toFixed(1)} points`],
+  ].filter(([, key]) => classes.some((one) => (one[key] ?? null) !== null));
+  const row_of = (one) =>
     row(
-      make("th", { scope: "row" }, ...named(name)),
-      cell(iou, (value) => value.toFixed(2)),
-      cell(iou_interval, (ends) => ends.map((end) => end.toFixed(2)).join(" to ")),
-      cell(share_error, (value) => `${(100 * value).toFixed(1)} points`),
+      make("th", { scope: "row" }, ...named(one.name)),
+      ...columns.map(([, key, text]) =>
+        make("td", {}, (one[key] ?? null) === null ? "–" : text(one[key])),
+      ),
     );
   return [
     "IoU is the overlap of map and labels, divided by their union.",
-    titles("Class", "IoU", "Interval", "Area fraction is off by"),
+    titles("Class", ...columns.map(([title]) => title)),
     classes.map(row_of),
   ];
 }

@@ -59,7 +59,7 @@ function show_shares(found) {
   const notes = (found?.notes ?? []).filter((note) => !note.startsWith("only the first"));
   const text = found
     ? `From ${count_of(found.points, "point")}, with 95\u00a0% intervals for these images together.`
-    : "These are from the map, which has errors. Random points correct them, and give intervals.";
+    : "The model's map has errors. Random points correct its area fractions, and give intervals.";
   for (const id of ["counted", "counted-so-far"]) {
     $(id).dataset.points = found?.points ?? 0;
     $(id).replaceChildren(

@@ -7,15 +7,14 @@ import { counted_points } from "./counting.js";
 import { own, own_item } from "./own_labels.js";
 import { address, attempt, name_of_model, project, work_file } from "./project.js";
 import { start_task } from "./task.js";
-import { button } from "./words.js";
+import { button, file_name } from "./words.js";
 
 let awaited = null; // the `number` of the export that this tab has asked for, and its `link`
 
-const file_name = (text) => text.replaceAll(/[<>:"/\\|?*]/g, "_");
-
 // An entry has an `id`, a `title`, and the `href` and `name` of its file, or else why it `lacks`
 // one. If it has a `task`, that must make the file first, and `href` takes the task's number.
-function element_of({ id, title, about, href, name, task, lacks }) {
+function element_of({ id, title, about, href, name: ending, task, lacks }) {
+  const name = file_name(`${project.name}-${ending}`);
   const text = [make("b", {}, title), make("span", { class: "soft" }, lacks || about)];
   const run = () =>
     attempt(async () => {
@@ -67,7 +66,7 @@ function entries_of_result(result) {
     !of_groups && {
       id: "overlays",
       title: "Overlays",
-      about: "With a legend, and a scale bar if the scale is known.",
+      about: "With a legend of their own colours, and a scale bar if the scale is known.",
       ...maps("overlays"),
     },
     !of_groups && {

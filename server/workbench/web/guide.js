@@ -7,7 +7,15 @@ import { counted_points } from "./counting.js";
 import { train } from "./model_actions.js";
 import { staleness } from "./model_view.js";
 import { own } from "./own_labels.js";
-import { attempt, choose_model, given_classes, has_marks, on, project } from "./project.js";
+import {
+  attempt,
+  choose_model,
+  given_classes,
+  has_marks,
+  is_learned,
+  on,
+  project,
+} from "./project.js";
 import { sample_state, show_sample } from "./sort_view.js";
 import { running } from "./task.js";
 import { TASKS, is_shown, place, show_view } from "./views.js";
@@ -84,10 +92,11 @@ function lack_of_results() {
   if (running() === "classify") return { text: "Wait for the results." };
   const result = shown_result();
   if (!result || result.model !== project.model?.number) {
-    const action =
-      place.task === "measure" && own.images?.length
-        ? ["Measure all images", classify_all]
-        : ["Choose images", press("pick-files")];
+    let action = ["Choose images", press("pick-files")];
+    if (place.task === "measure" && own.images?.length)
+      action = ["Measure all images", classify_all];
+    else if (own.images?.length > project.listing.images.filter(is_learned).length)
+      action = ["Classify all images", classify_all];
     return { text: "This model has not been used yet.", action };
   }
   if (project.model.unit !== "pixel" || counted_points()) return undefined;

@@ -34,7 +34,7 @@ const TEXTS = {
     Choose what you want to do. Each task has numbered steps, and the blue button at the top always
     leads to the next one. Every label is saved at once, so you can close the page at any time.
 
-    The name of the project, at the top, brings you back here.`,
+    Start, at the top, brings you back here.`,
   images: `Images
 
     Check that your images are all here; a click opens one. If each class has a folder of its own,

@@ -119,7 +119,13 @@ function show_lists() {
       ? [make("li", { class: "soft" }, "They are drawn on the images.")]
       : classes.size
         ? [...classes].map(class_line)
-        : [make("li", { class: "soft" }, "None yet")],
+        : [
+            make(
+              "li",
+              { class: "soft" },
+              project.settings.own ? "They are under Labels." : "None yet",
+            ),
+          ],
   );
   const copies = own_model()?.copies;
   refill(

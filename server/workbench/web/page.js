@@ -12,6 +12,7 @@ import { start_images_view } from "./images_view.js";
 import { start_label_controls } from "./label_controls.js";
 import { start_model_actions } from "./model_actions.js";
 import { show_tests, start_model_view } from "./model_view.js";
+import { start_other_projects } from "./other_projects.js";
 import { load_own } from "./own_labels.js";
 import { start_paint_view } from "./paint_view.js";
 import { attempt, choose_model, load_images, load_project, on, project, tell } from "./project.js";
@@ -50,8 +51,9 @@ function show_first_view() {
   const newest = models.at(-1);
   let task = { images: "classify", pixels: "measure" }[settings.own];
   if (newest) task = newest.file ? "use" : newest.unit === "pixel" ? "measure" : "classify";
+  show_view("start"); // so that Back stays in the project
   if (running() === "train") show_view("model", task ?? "classify");
-  else show_view(task ? first_open_view(task) : "start", task);
+  else if (task) show_view(first_open_view(task), task);
 }
 
 function show_name() {
@@ -84,6 +86,7 @@ async function start() {
     await change_session();
     await start_project_view(load_all);
     await start_adding();
+    start_other_projects();
   }
   await load_project();
   tell("name");
@@ -95,6 +98,7 @@ async function start() {
     $("main").hidden = !project.listing;
     if (project.listing && !follow_address()) show_first_view();
     $("load").textContent = "";
+    tell("loaded");
   }
 }
 

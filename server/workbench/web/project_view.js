@@ -57,7 +57,7 @@ function show() {
   refill($("members"), members.map(member_line));
   const others = people.filter((one) => !members.includes(one));
   $("add-member").replaceChildren(
-    option("", others.length ? "Add a member …" : "Everybody with a link is a member"),
+    option("", others.length ? "Add a member …" : "Nobody else has been invited yet"),
     ...others.map((one) => option(one)),
   );
   $("quota-text").textContent = `${size_text(used)} of ${size_text(quota)} are used.`;
@@ -144,8 +144,8 @@ async function load_files() {
 async function take_out(is_withdrawal) {
   const names = leaving();
   const question = is_withdrawal
-    ? `Withdraw ${count_of(names.length, "file")} for good? Their copies, labels and features are deleted too, ` +
-      "and so are all models and results that may contain them. The project refuses these files from then on."
+    ? `Withdraw ${count_of(names.length, "file")} for good? Copies, labels and features are deleted too, ` +
+      "and so are all models and results that were made since the upload. The project refuses the same files from then on."
     : `Remove ${count_of(names.length, "file")}? Models keep what they have learned from them, and you can add them again.`;
   if (!(await is_confirmed(question, is_withdrawal ? "Withdraw them" : "Remove them"))) return;
   const done = await send(is_withdrawal ? "v1/withdrawal" : "v1/removal", {

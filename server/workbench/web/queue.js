@@ -26,6 +26,6 @@ export function show_queue(box, queue) {
   box.replaceChildren(
     queue.length
       ? make("ol", {}, ...queue.map(queue_line))
-      : make("p", { class: "soft" }, "No task runs or waits."),
+      : make("p", { class: "soft" }, "No training, classification or export runs or waits."),
   );
 }

@@ -64,6 +64,7 @@ function area_cell(item) {
 
 function check_cell(item) {
   if (is_unfamiliar(item)) return make("td", { class: "bad" }, "yes: unlike the training images");
+  if (item.review?.has_label) return make("td", { class: "soft" }, "no");
   if (item.check) return make("td", {}, "yes: not sure enough");
   return make("td", { class: "soft" }, item.check === null ? "not known" : "no");
 }
@@ -74,7 +75,8 @@ const COLUMNS = [
   [
     "Check it",
     "class",
-    (item) => item.probability - 2 * is_unfamiliar(item) - Boolean(item.check),
+    (item) =>
+      item.probability - 2 * is_unfamiliar(item) - Boolean(item.check && !item.review?.has_label),
     check_cell,
   ],
   [
@@ -105,7 +107,13 @@ const COLUMNS = [
 
 function about(item) {
   const line = ([name, share]) =>
-    make("li", {}, swatch(item.colour_of(name)), `${name}: ${share_text(item, name, share)}`);
+    make(
+      "li",
+      {},
+      swatch(item.colour_of(name)),
+      `${name}: ${share === null ? "left out" : share_text(item, name, share)}`,
+    );
+  const left_out = () => Object.entries(item.shares).filter(([, share]) => share === null);
   const probability = () => `, with a probability of ${percent(item.probability)}`;
   return [
     item.class && make("p", {}, make("b", {}, item.class), probability()),
@@ -118,7 +126,7 @@ function about(item) {
         "The map judges each part alone, so less surely than the image.",
       ),
     item.shares && make("h2", {}, "Area fractions"),
-    item.shares && make("ul", { class: "list" }, ...shares_of(item).map(line)),
+    item.shares && make("ul", { class: "list" }, ...[...shares_of(item), ...left_out()].map(line)),
     item.review && make("p", {}, review_control(item)),
   ].filter((part) => part);
 }

@@ -6,7 +6,14 @@ import { $, make, number } from "./asking.js";
 import { assistant } from "./assistant.js";
 import { class_list, class_of_key } from "./class_list.js";
 import { feature_map } from "./feature_map.js";
-import { change_own, note_on_replacing, own, own_item } from "./own_labels.js";
+import {
+  SMALL_SAMPLE,
+  change_own,
+  has_small_sample,
+  note_on_replacing,
+  own,
+  own_item,
+} from "./own_labels.js";
 import { colour_of, key_of, on, project, tell } from "./project.js";
 import { selectable_sheet } from "./selection.js";
 import { view_items } from "./viewer.js";
@@ -173,7 +180,10 @@ function show_notes() {
   ];
   const given = (texts) => texts.filter((text) => text);
   $("sort-notes").replaceChildren(
-    ...note_items(given(warnings), given([note_on_replacing("images"), ...notes])),
+    ...note_items(
+      given(warnings),
+      given([note_on_replacing("images"), has_small_sample() && SMALL_SAMPLE, ...notes]),
+    ),
   );
 }
 

@@ -86,7 +86,7 @@ function show() {
     ...(table && stated.size && !settings.recipe.group ? [of_table] : []),
     ...answers_by_path(choices, names),
     {
-      title: "Each image is another specimen",
+      title: "Each is a different specimen",
       text: "No two show the same patient, slide or sample:",
       groups: new Map(names.map((name) => [name, [name]])),
       value: value_of("separate"),

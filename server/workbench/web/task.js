@@ -48,8 +48,9 @@ export function progress_of(event, name) {
   if (!event) return { text: `${name} …` };
   const { phase, done, total, unit, fraction, seconds_left } = event;
   const doing = phase ? (PHASES[phase] ?? phase[0].toUpperCase() + phase.slice(1)) : name;
-  const count = (number) => number.toLocaleString("en");
-  const counts = total ? `: ${count(done)} of ${count(total)} ${unit}` : "";
+  const count = (number) => Math.round(number).toLocaleString("en");
+  const [size, units] = unit === "bytes" ? [2 ** 20, "MiB"] : [1, unit];
+  const counts = total ? `: ${count(done / size)} of ${count(total / size)} ${units}` : "";
   return { text: doing + counts + time_left(seconds_left), share: fraction ?? undefined };
 }
 

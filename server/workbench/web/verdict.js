@@ -3,13 +3,32 @@
 // A verdict on the page: the figure with its interval, then each cause of doubt once, with a button
 // if the page can cure it. All else is one click away.
 import { make } from "./asking.js";
-import { change_settings } from "./project.js";
+import { SMALL_SAMPLE, has_small_sample } from "./own_labels.js";
+import { change_settings, project } from "./project.js";
 import { show_control, show_view } from "./views.js";
 import { button, count_of, for_page, percent, percent_range, some_of } from "./words.js";
+
+const POOR_OVERLAP = 0.5;
 
 export function accuracy_text({ balanced_accuracy: accuracy, mean_iou: overlap }) {
   if (typeof overlap === "number") return `IoU ${overlap.toFixed(2)}`;
   return typeof accuracy === "number" ? percent(accuracy) : "untested";
+}
+
+// Its interval reaches down to chance only because the test was small.
+const may_be_luck = ({ grade, balanced_accuracy: accuracy, chance }) =>
+  grade === "chance" && accuracy > (1 + chance) / 2;
+
+const headline_of = (verdict) =>
+  may_be_luck(verdict)
+    ? "It has scored well, but on too few specimens to rule out luck."
+    : for_page(verdict.headline.replace("; read the warnings", "")).text;
+
+// In a sentence or two.
+export function grade_text(verdict) {
+  if (!verdict) return "It is not known how good this classifier is.";
+  const [headline, first] = [headline_of(verdict), for_page(verdict.summary?.[0] ?? "").text];
+  return verdict.grade === "chance" ? headline : `${headline} ${first}`;
 }
 
 function figure_of(verdict) {
@@ -91,7 +110,12 @@ function cure_of(warning, actions) {
 // As [text, cure]. Without `actions`, the model was made elsewhere, so there is nothing to cure.
 function causes_of({ verdict, warnings = [], notes = [] }, actions) {
   const causes = verdict.warnings.map((warning) => {
-    const { finding, advice, text } = warning;
+    const { kind, finding, advice, text } = warning;
+    if (kind === "chosen" && actions && has_small_sample())
+      return [
+        `This is no fair test, because most labelled images were chosen. ${SMALL_SAMPLE}`,
+        cure_at("Test on another folder", "#test-folder"),
+      ];
     const told = finding ? `${finding} ${advice}` : text.replace(/^The result is no .*?\. /, "");
     return [for_page(told).text, actions && cure_of(warning, actions)];
   });
@@ -118,6 +142,13 @@ function causes_of({ verdict, warnings = [], notes = [] }, actions) {
         " not count in the figure.",
       actions && verdict.on_random_sample && ["Label more of the sample", actions.sample],
     ]);
+  const poor =
+    verdict.classes?.filter(({ iou }) => typeof iou === "number" && iou < POOR_OVERLAP) ?? [];
+  if (actions && poor.length && project.settings.own === "pixels")
+    causes.push([
+      `It finds ${some_of(poor.map(({ name }) => name))} poorly in images that it has not seen. Paint more of that, on several images.`,
+      ["Paint", () => show_view("paint")],
+    ]);
   if (verdict.unit === "pixel" && !verdict.complete_images)
     causes.push([
       "Strokes cannot test the area fractions. A point count in the last step gives their intervals.",
@@ -139,13 +170,7 @@ export function show_verdict(box, found, actions = null, asides = []) {
     .filter((text) => text);
   box.replaceChildren(
     figure_of(verdict),
-    make(
-      "p",
-      {},
-      make("b", {}, for_page(verdict.headline.replace("; read the warnings", "")).text),
-      " ",
-      basis_of(verdict),
-    ),
+    make("p", {}, make("b", {}, headline_of(verdict)), " ", basis_of(verdict)),
     first_labels_of(verdict),
     make("ul", { class: "causes" }, ...causes_of(found, actions).map(cause_line)),
     make(

@@ -63,6 +63,7 @@ const in_plain_words = (text) =>
   without_paths(text)
     .replaceAll(/\bshares(?: of area)?\b(?! an? )/g, "area fractions")
     .replaceAll(/\bShares(?: of area)?\b/g, "Area fractions")
+    .replaceAll("images of more groups", "images of more specimens")
     .replaceAll("micrometres_per_pixel in the recipe", "resampling");
 
 // A message of a command, for this page. Advice for a command line gives way to the control's name.
@@ -88,6 +89,8 @@ export function for_page(message) {
 // "72 to 91 %"
 export const percent_range = (ends) =>
   ends ? `${whole_percent(ends[0])} to ${percent(ends[1])}` : "no interval";
+
+export const file_name = (text) => text.replaceAll(/[<>:"/\\|?*]/g, "_").replace(/^\./, "_");
 
 export const time_text = (seconds) =>
   new Date(1000 * seconds).toLocaleString("en-GB", {
