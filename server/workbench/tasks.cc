@@ -25,7 +25,13 @@ Tasks::Tasks(Project& project, std::function<TaskPlan(const Task&)> plan)
            true, {{"by", state_.value("by", Json(""))}, {"asked", state_.value("asked", Json(0))}});
   } catch (const Error& error) {
     tell_status(std::string("the last task is not continued: ") + error.what());
-    state_ = nullptr;
+    if (!project_.is_shared() || !state_.contains("kind")) {
+      state_ = nullptr;
+      return;
+    }
+    // Its members do not see that log.
+    state_.update({{"state", "failed"}, {"problem", error.what()}});
+    write_json(file_, state_);
   }
 }
 
