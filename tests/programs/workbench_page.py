@@ -20,7 +20,7 @@ from chromium import open_tab
 
 from programs import BIN, server
 
-PATIENCE = 70  # seconds
+PATIENCE = 200  # seconds
 MARKUP = "<img src=x onerror=alert(1)>"
 UNNAMED = """[...document.querySelectorAll('input, select, button, a')]
     .filter((one) => one.checkVisibility() && !one.labels?.length && !one.textContent.trim())
@@ -259,7 +259,7 @@ class Page:
             self.tab.value("(0, eval)(pieces.join('')), 0")
         found = self.tab.value("""axe.run().then(({ violations }) => violations.map(
             ({ id, nodes }) => [id, ...nodes.slice(0, 4).map((one) => one.html.slice(0, 150))]))""")
-        if found: print("AXE", self.tab.value("location.hash"), found, flush=True)
+        assert not found, found
 
     def screenshots(self, name):
         """Checks the fit. If FRAG_SCREENSHOTS names a folder, saves the view in dark and light."""

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """A person who knows the truth, and labels, paints and counts on the workbench's page."""
 
-from urllib.parse import parse_qs
+from urllib.parse import parse_qsl, urlsplit
 
 import numpy as np
 
@@ -18,7 +18,9 @@ def label_selected(page, class_of):
         page.press(str(known.index(name) + 1))
     else:
         page.type_class(name)
-    page.wait(f"parseInt(document.querySelector('#sort-saved').textContent) === {saved + 1}")
+    page.wait(
+        f"parseInt(document.querySelector('#sort-saved').textContent) === {saved + 1}"
+    )
 
 
 def sort(page, class_of, offered, sampled):
@@ -58,12 +60,16 @@ def paint(page, mask, classes, strokes):
             page.type_class(name)
         page.wait_for("#paint-classes [aria-current=true]", name)
         for x, y in runs_of(mask, value, length, strokes, value):
-            page.drag(*(place_of_pixel(page, mask.shape, at, y) for at in (x, x + length - 1)))
+            page.drag(
+                *(place_of_pixel(page, mask.shape, at, y) for at in (x, x + length - 1))
+            )
     wait_for_overlay(page)
 
 
 def wait_for_overlay(page):
-    page.wait_for("#painting[data-overlay]:not([data-overlay='']) #paint-status[aria-busy=false]")
+    page.wait_for(
+        "#painting[data-overlay]:not([data-overlay='']) #paint-status[aria-busy=false]"
+    )
 
 
 def count(page, points, class_at):
@@ -77,9 +83,11 @@ def count(page, points, class_at):
 
 def place_on_slide(page, x, y):
     """While the viewer shows tiles of one level."""
-    tiles = page.each("#slide .leaflet-tile-container:last-child .leaflet-tile", """(
-        { ...one.getBoundingClientRect().toJSON(), query: new URL(one.src).search })""")
-    query = {key: value[0] for key, value in parse_qs(tiles[0]["query"][1:]).items()}
-    scale = tiles[0]["width"] / (512 << int(query["halvings"]))
-    left, top = (tiles[0][a] - int(query[b]) * tiles[0]["width"] for a, b in (("x", "column"), ("y", "row")))
-    return {"x": left + x * scale, "y": top + y * scale}
+    tiles = "#slide .leaflet-tile-container:last-child .leaflet-tile"
+    box = page.each(tiles, "one.getBoundingClientRect().toJSON()")[0]
+    query = dict(parse_qsl(urlsplit(page.each(tiles, "one.src")[0]).query))
+    scale = box["width"] / (512 << int(query["halvings"]))
+    return {
+        "x": box["x"] - int(query["column"]) * box["width"] + x * scale,
+        "y": box["y"] - int(query["row"]) * box["width"] + y * scale,
+    }

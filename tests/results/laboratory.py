@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """Measures `frag laboratory` in Chromium, for docs/explanation/speed.md.
 
-Needs DINOv2-S, and root: the server runs in a network namespace of its own, which the browsers reach
-over TLS. FRAG_SCREENSHOTS names a folder for screenshots.
+Needs DINOv2-S, and root: the server runs in a network namespace of its own, which the browsers
+reach over TLS. FRAG_SCREENSHOTS names a folder for screenshots.
 """
 
 import argparse
@@ -68,10 +68,15 @@ def flat_pollen(classes, per_class):
     """Under names that tell nothing. Returns the class of each."""
     Path("pollen").mkdir()
     folders = sorted(filter(Path.is_dir, (DATA / "pollen").iterdir()))[:classes]
-    files = [file for folder in folders for file in sorted(folder.iterdir())[:per_class]]
+    files = [
+        file for folder in folders for file in sorted(folder.iterdir())[:per_class]
+    ]
     for number, file in enumerate(files):
         shutil.copy(file, f"pollen/{number * 37 % len(files):03}.jpg")
-    return {f"{n * 37 % len(files):03}.jpg": file.parent.name for n, file in enumerate(files)}
+    return {
+        f"{n * 37 % len(files):03}.jpg": file.parent.name
+        for n, file in enumerate(files)
+    }
 
 
 def images(lab):
@@ -86,20 +91,29 @@ def images(lab):
 def slide(lab):
     section = cv2.imread(str(DATA / "formats/cmu-1-small-region.svs"))[..., ::-1]
     stained = cv2.imread(str(DATA / "formats/ihc.png"))[..., ::-1]
-    textures = {"glass": section[100:500, 1700:2050], "skin": section[2000:2700, 900:1500], "colon": stained}
+    textures = {
+        "glass": section[100:500, 1700:2050],
+        "skin": section[2000:2700, 900:1500],
+        "colon": stained,
+    }
     shape = 8192, 12288
     strokes, class_at = tasks.write_mosaic("slides/a.tif", textures, shape)
     with peak_memory(lab.server.process) as peak:
-        rows, seconds = tasks.measure(lab, lab.invite("anna"), "slides", shape, strokes, class_at, 100)
+        rows, seconds = tasks.measure(
+            lab, lab.invite("anna"), "slides", shape, strokes, class_at, 100
+        )
     print(*rows, sep="\n")
-    print(f"overlays: {median(seconds):.2f} s, at most {max(seconds):.2f} s;", seconds)
+    print(f"overlays: {median(seconds):.2f} s, at most {max(seconds):.2f} s")
     print(f"all processes of the server: at most {peak[0] / 2**30:.2f} GiB")
 
 
 def crowd(lab):
     truth = flat_pollen(3, 8)
     people = [lab.invite(f"person{number}") for number in range(5)]
-    print(tasks.crowd(lab, people, "pollen", truth.get, 15), "labels and 120 files are kept")
+    print(
+        tasks.crowd(lab, people, "pollen", truth.get, 15),
+        "labels and 120 files are kept",
+    )
 
 
 def main():
@@ -107,7 +121,11 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("part", choices=parts)
     part = parts[parser.parse_args().part]
-    with tempfile.TemporaryDirectory() as work, namespace() as within, Laboratory() as lab:
+    with (
+        tempfile.TemporaryDirectory() as work,
+        namespace() as within,
+        Laboratory() as lab,
+    ):
         os.chdir(work)
         hub = Path(os.environ.get("HF_HOME", Path.home() / ".cache/huggingface"), "hub")
         lab.open(host=HOST, before=within)  # it has no way to the hub

@@ -16,35 +16,56 @@ import time
 from pathlib import Path
 
 import numpy as np
+from programs import program
 from served_laboratory import PIECE, Laboratory
 from services import until
 from site_jobs import train_encoder
 from standing_grid import StandingGrid, jobs
 from workbench_page import contents_of
 
-from programs import program
-
 SOURCE = Path(os.environ["FRAG_SOURCE_DIR"], "server/workbench")
 SECRET = "only-for-anna"
 
 
 def synth(folder, per_class, seed=1):
-    program("frag", "synth", folder, "--size", "160x128", "--per-class", per_class, "--seed", seed)
-    return sorted(str(file.relative_to(folder)) for file in Path(folder).glob("*/*.png"))
+    program(
+        "frag",
+        "synth",
+        folder,
+        "--size",
+        "160x128",
+        "--per-class",
+        per_class,
+        "--seed",
+        seed,
+    )
+    return sorted(
+        str(file.relative_to(folder)) for file in Path(folder).glob("*/*.png")
+    )
 
 
 def every_route(image):
     """Read from the source, so that a new route cannot escape this test."""
     source = "".join(file.read_text() for file in SOURCE.rglob("*.cc"))
-    routes = set(re.findall(r'add\("(GET|POST|PUT|DELETE)", "(/(?:v1|inner|results)/[^"]*)"', source))
+    routes = set(
+        re.findall(
+            r'add\("(GET|POST|PUT|DELETE)", "(/(?:v1|inner|results)/[^"]*)"', source
+        )
+    )
     for path in re.findall(r'path == "(/v1/[^"]*)"', source):
         routes |= {("GET", path), ("POST", path)}
     query = f"?image={image}&model=1&result=1&export=1&halvings=0&column=0&row=0&name=new.png"
-    files = re.findall(r'add(?:_of_image)?\("([a-z][^"]*)"', (SOURCE / "view_routes.cc").read_text())
+    files = re.findall(
+        r'add(?:_of_image)?\("([a-z][^"]*)"', (SOURCE / "view_routes.cc").read_text()
+    )
     routes |= {("GET", f"/files/own/{path}") for path in files} | {("DELETE", "/")}
     assert len(routes) > 55, routes
     for method, path in sorted(routes):
-        yield method, re.sub(r"\{\w+\}", "1", path).replace("{path...}", "models/1/report.html") + query
+        yield (
+            method,
+            re.sub(r"\{\w+\}", "1", path).replace("{path...}", "models/1/report.html")
+            + query,
+        )
 
 
 def check_outsiders(lab, anna, image):
@@ -53,7 +74,10 @@ def check_outsiders(lab, anna, image):
     anna.ask("/v1/sharing", {"add": "gone"})
     cookie_of_gone = gone.cookie()
     thumbnail = f"/files/own/thumbnail.jpg?image={image}"
-    assert anna.request("GET", thumbnail, Authorization="", Cookie=cookie_of_gone)[0] == 200
+    assert (
+        anna.request("GET", thumbnail, Authorization="", Cookie=cookie_of_gone)[0]
+        == 200
+    )
     lab.command("revoke", "gone")
     outsiders = {
         "a stranger": (401, {"Authorization": ""}),
@@ -63,16 +87,29 @@ def check_outsiders(lab, anna, image):
         "another's member": (404, {"Authorization": f"Bearer {ben.token}"}),
         "their cookie": (None, {"Authorization": "", "Cookie": ben.cookie()}),
     }
-    body = {"do": "train", "add": "ben", "name": "taken", "files": [image], "folder": "."}
+    body = {
+        "do": "train",
+        "add": "ben",
+        "name": "taken",
+        "files": [image],
+        "folder": ".",
+    }
     before = contents_of(anna.folder().parent)
     for method, path in every_route(image):
         for who, (expected, headers) in outsiders.items():
             sent = body if method in ("POST", "PUT") else None
             status, answer = anna.request(method, path, sent, **headers)
-            assert status == (expected or (404 if "/files/" in path else 401)), (who, method, path)
+            assert status == (expected or (404 if "/files/" in path else 401)), (
+                who,
+                method,
+                path,
+            )
             assert SECRET.encode() not in answer and b"cells" not in answer
         if not path.startswith("/files/"):  # a member's cookie only reads files
-            assert anna.request(method, path, Authorization="", Cookie=anna.cookie())[0] == 401
+            assert (
+                anna.request(method, path, Authorization="", Cookie=anna.cookie())[0]
+                == 401
+            )
     assert contents_of(anna.folder().parent) == before
     assert [one["name"] for one in ben.ask("/v1/laboratory")["projects"]] == ["Another"]
     assert gone.request("POST", "/v1/projects", {"name": "new"})[0] == 401
@@ -94,7 +131,12 @@ def check_options(ben, outside):
         (403, "POST", "/v1/settings", {"encoder": "other/name"}),
         (409, "POST", "/v1/sharing", {"grid": True}),
         (400, "POST", "/v1/settings", {"folder": ".."}),
-        (400, "POST", "/v1/task", {"do": "classify", "model": 1, "folder": str(outside)}),
+        (
+            400,
+            "POST",
+            "/v1/task",
+            {"do": "classify", "model": 1, "folder": str(outside)},
+        ),
         (400, "PUT", "/v1/images?name=../work/settings.json", b"{}"),
         (400, "GET", f"/files/own/thumbnail.jpg?image={outside}/a.png", None),
         (400, "GET", f"/files/own/thumbnail.jpg?folder={outside}&image=a.png", None),
@@ -119,7 +161,9 @@ def check_ways_out(lab, ben, anna, image):
     swapped.symlink_to(theirs / image)
     assert ben.request("GET", f"/files/own/thumbnail.jpg?image={swapped}")[0] >= 400
     upward = os.path.relpath(theirs, ben.folder() / "images")
-    ben.put("rows.csv", f"path,class\n{theirs}/{image},a\n{upward}/{image},b\n".encode())
+    ben.put(
+        "rows.csv", f"path,class\n{theirs}/{image},a\n{upward}/{image},b\n".encode()
+    )
     for labels in (
         {"from": "csv", "file": "rows.csv"},
         {"from": "csv", "file": f"{theirs}/secret.csv"},
@@ -139,7 +183,9 @@ def check_ways_out(lab, ben, anna, image):
     weights = ben.request("GET", "/files/own/model.safetensors?model=1")[1]
     for name, content in ("sent.safetensors", weights), ("module.pt", b"a program"):
         ben.request("PUT", f"/v1/uploads/{upload}?name={name}", content)
-    status, answer = ben.request("POST", "/v1/task", {"do": "open", "upload": upload, "trust": True})
+    status, answer = ben.request(
+        "POST", "/v1/task", {"do": "open", "upload": upload, "trust": True}
+    )
     assert status == 403 and b"TorchScript" in answer, answer
     assert "already runs" in lab.command("--address", "127.0.0.1:1", status=7)
 
@@ -158,7 +204,10 @@ def walls():
         check_ways_out(lab, check_outsiders(lab, anna, image), anna, image)
         assert "--renew" in lab.command("invite", "anna", status=7)
         renewed = lab.invite("anna", "--renew").within(anna.project)
-        assert [one.request("GET", "/v1/project")[0] for one in (anna, renewed)] == [401, 200]
+        assert [one.request("GET", "/v1/project")[0] for one in (anna, renewed)] == [
+            401,
+            200,
+        ]
         listed = json.loads(lab.command("list", "--json"))
         assert sorted(one["name"] for one in listed["people"]) == ["anna", "ben"]
 
@@ -183,13 +232,20 @@ def check_uploads(lab, person):
     assert stored(own.put("late.png", b"whole", 0, 2)) == 2
     (partial,) = own.folder().glob("work/partial/*")
     partial.write_bytes(b"whole")  # as if a kill had come just before its renaming
-    assert stored(own.put("late.png", b"whole", 2)) == 5 and "late.png" in own.ask("/v1/files")["files"]
+    assert (
+        stored(own.put("late.png", b"whole", 2)) == 5
+        and "late.png" in own.ask("/v1/files")["files"]
+    )
     record = own.folder().parent / "project.json"
-    record.write_text(json.dumps(json.loads(record.read_text()) | {"quota": len(content)}))
+    record.write_text(
+        json.dumps(json.loads(record.read_text()) | {"quota": len(content)})
+    )
     status, answer = own.put("more.png", b"more")
     assert status == 507 and b"ask the operator" in answer
     assert own.request("DELETE", "/")[0] == 200
-    assert own.request("GET", "/v1/project")[0] == 404 and not list(Path("lab").rglob("large.tif"))
+    assert own.request("GET", "/v1/project")[0] == 404 and not list(
+        Path("lab").rglob("large.tif")
+    )
 
 
 def check_queue(lab, anna, ben, names):
@@ -206,15 +262,23 @@ def check_queue(lab, anna, ben, names):
     expected = [("anna", False, "First"), ("ben", True, None)]
 
     def queue():
-        return [(one["by"], one["waiting"], one.get("name")) for one in first.ask("/v1/queue")]
+        return [
+            (one["by"], one["waiting"], one.get("name"))
+            for one in first.ask("/v1/queue")
+        ]
 
     until(lambda: queue() == expected, "the queue")
     lab.kill_and_start()
     until(lambda: queue() == expected, "the same queue")
     first.ask("/v1/task/stop", {})
     second.wait_for_task()
-    rows = csv.DictReader(first.request("GET", "/files/own/work/corrections.csv")[1].decode().split("\n"))
-    assert {row["path"]: row["labelled_by"] for row in rows} == {names[0]: "anna", names[1]: "ben"}
+    rows = csv.DictReader(
+        first.request("GET", "/files/own/work/corrections.csv")[1].decode().split("\n")
+    )
+    assert {row["path"]: row["labelled_by"] for row in rows} == {
+        names[0]: "anna",
+        names[1]: "ben",
+    }
     return second
 
 
@@ -223,22 +287,35 @@ def check_reviews(own):
     before = own.ask("/v1/models/1")["verdict"]["items"]
     upload = own.ask("/v1/uploads", {})["upload"]
     for number, name in enumerate(synth("new", 1, seed=7)):
-        own.request("PUT", f"/v1/uploads/{upload}?name={number}.png", Path("new", name).read_bytes())
+        own.request(
+            "PUT",
+            f"/v1/uploads/{upload}?name={number}.png",
+            Path("new", name).read_bytes(),
+        )
     own.ask("/v1/task", {"do": "classify", "model": 1, "upload": upload})
     own.wait_for_task()
-    reviews = [{"image": "0.png", "class": "cells"}, {"image": "1.png", "class": "fibres"}]
-    assert own.ask("/v1/results/1/reviews", {"reviews": reviews})["0.png"]["by"] == "ben"
+    reviews = [
+        {"image": "0.png", "class": "cells"},
+        {"image": "1.png", "class": "fibres"},
+    ]
+    assert (
+        own.ask("/v1/results/1/reviews", {"reviews": reviews})["0.png"]["by"] == "ben"
+    )
     wrong = {"reviews": [{"image": "2.png", "class": "unknown"}]}
     assert own.request("POST", "/v1/results/1/reviews", wrong)[0] == 400
     verdict = own.train()["verdict"]
-    assert (verdict["items"], verdict["label_origins"]["reviewed"]) == (before, 2), verdict
+    assert (verdict["items"], verdict["label_origins"]["reviewed"]) == (before, 2), (
+        verdict
+    )
 
 
 def check_withdrawal(own, names):
     content = Path("images", names[0]).read_bytes()
     own.put("cells/copy.png", content)
     for model in own.folder().glob("work/models/*/made.json"):
-        until(lambda file=model: time.time() > file.stat().st_mtime + 1, "a later second")
+        until(
+            lambda file=model: time.time() > file.stat().st_mtime + 1, "a later second"
+        )
     own.ask("/v1/removal", {"files": [names[0], "cells/copy.png"]})
     for name in names[0], "cells/copy.png":
         own.put(name, content)
@@ -250,7 +327,10 @@ def check_withdrawal(own, names):
     assert own.put("other name.png", content)[0] == 410
     assert own.ask("/v1/withdrawal", {"uploads": ["1/0.png"]})["results"] == 1
     model = own.train()
-    assert {row[0] for row in model["map"][1:]} == {*names[1:], "reviewed predictions/uploads/1/1.png"}
+    assert {row[0] for row in model["map"][1:]} == {
+        *names[1:],
+        "reviewed predictions/uploads/1/1.png",
+    }
 
 
 def check_equal_masks(own, names):
@@ -280,11 +360,18 @@ def check_grid(grid, own):
     with grid.worker("desk"):
         own.ask("/v1/task", {"do": "train", "grid": True})
         assert "leave this machine" in own.wait_for_task()["output"]
-    line = http.client.HTTPConnection(re.search(r"http://(127\S+\d)", grid.aggregator.log.read_text())[1])
+    line = http.client.HTTPConnection(
+        re.search(r"http://(127\S+\d)", grid.aggregator.log.read_text())[1]
+    )
     line.request("GET", "/v1/jobs", headers={"Authorization": f"Bearer {own.token}"})
     assert line.getresponse().status == 401
     invitation = json.loads(Path("anna.json").read_text())
-    assert own.request("GET", "/v1/project", Authorization=f"Bearer {invitation['token']}")[0] == 401
+    assert (
+        own.request(
+            "GET", "/v1/project", Authorization=f"Bearer {invitation['token']}"
+        )[0]
+        == 401
+    )
 
 
 def keeping():
