@@ -32,37 +32,18 @@ CLASSES = ["dark <b>", "gr\u00fcn", "2 phases", "d"]
 def of_pixels(model=None, factor=1, smoothing=0, width=0):
     """A random classifier of pixels. `width` is that of the encoder's maps at depths 1 and 2."""
     tensors, card = with_views(model=model or "small")
-    tensors = {
-        name: one for name, one in tensors.items() if model and "views." not in name
-    }
+    tensors = {name: one for name, one in tensors.items() if model and "views." not in name}
     del card["views"]
-    plan = {
-        "version": 1,
-        "deviation": 40,
-        "smoothing": smoothing,
-        "labels": {},
-        "shares": [],
-    }
-    layers = {
-        "head.0": (64, 88 + 48 * bool(model)),
-        "head.1": (64, 64),
-        "head.2": (4, 64),
-    }
+    plan = {"version": 1, "deviation": 40, "smoothing": smoothing, "labels": {}, "shares": []}
+    layers = {"head.0": (64, 88 + 48 * bool(model)), "head.1": (64, 64), "head.2": (4, 64)}
     if model:
         plan |= {"factor": factor, "depths": [1, 2]}
         layers["components"] = 48, width
     random = np.random.default_rng(1)
     for name, shape in layers.items():
         weight = np.float32(random.normal(0, 1.5 * shape[1] ** -0.5, shape))
-        tensors |= {
-            f"pixels.{name}.weight": weight,
-            f"pixels.{name}.bias": weight[:, 0].copy(),
-        }
-    return tensors, card | {
-        "model": model or "filters",
-        "pixels": plan,
-        "classes": CLASSES,
-    }
+        tensors |= {f"pixels.{name}.weight": weight, f"pixels.{name}.bias": weight[:, 0].copy()}
+    return tensors, card | {"model": model or "filters", "pixels": plan, "classes": CLASSES}
 
 
 def mapped(name, model, options="", bits=8):
@@ -87,9 +68,7 @@ def mapped(name, model, options="", bits=8):
 def check_pixels(name, model, bits=8):
     found = mapped(name, model, bits=bits)
     run(f"fragtrain predict {MODEL} tile.png --map maps")
-    (labels,) = (
-        np.array(Image.open(file)) for file in Path("maps").glob("*.labels.png")
-    )
+    (labels,) = (np.array(Image.open(file)) for file in Path("maps").glob("*.labels.png"))
     assert len(np.unique(labels)) > 1
     assert (found.max(0) - np.take_along_axis(found, labels[None], 0)).max() < LIMIT
 
@@ -108,15 +87,8 @@ def check_tiles(name, model):
 def check_hosts(model):
     write_model(*model)
     described, text, _ = check_package("--bits 8")
-    assert [axis.get("halo") for axis in described["outputs"][0]["axes"]] == [
-        None,
-        None,
-        64,
-        64,
-    ]
-    assert all(
-        map(str.isidentifier, described["outputs"][0]["axes"][1]["channel_names"])
-    )
+    assert not any("halo" in axis for axis in described["outputs"][0]["axes"])
+    assert all(map(str.isidentifier, described["outputs"][0]["axes"][1]["channel_names"]))
     assert "dark &lt;b&gt;" in text and "<b>" not in text
 
     assert "classifiers/pixel_classifiers" in export(
@@ -126,21 +98,15 @@ def check_hosts(model):
     metadata, network = said["metadata"], said["op"]["op"]
     session = session_of(network["model"]["pathModel"].removeprefix("file:/"))
     edge = session.get_inputs()[0].shape[3]
-    assert (
-        edge
-        == network["inputWidth"]
-        == metadata["inputWidth"] + 2 * network["padding"]["x1"]
-    )
+    assert edge == network["inputWidth"] == metadata["inputWidth"]
+    assert set(network["padding"].values()) == {0}
     assert [one["name"] for one in metadata["outputChannels"]] == CLASSES
     assert [one["color"] & 0xFFFFFF for one in metadata["outputChannels"]][:2] == [
         0xE69F00,
         0x56B4E9,
     ]
     assert said["op"]["colorTransforms"] == [{"combineType": "MEAN"}]
-    assert metadata["inputResolution"]["pixelWidth"] == {
-        "value": 0.25,
-        "unit": "\u00b5m",
-    }
+    assert metadata["inputResolution"]["pixelWidth"] == {"value": 0.25, "unit": "\u00b5m"}
     stated = session.get_modelmeta().custom_metadata_map
     keys = "pixel_size", "bits", "largest_edge", "margin"
     assert [json.loads(stated[key]) for key in keys] == [0.25, 8, edge, 64]
@@ -159,24 +125,16 @@ def main():
         os.chdir(temporary)
         os.environ["XDG_CACHE_HOME"] = f"{temporary}/cache"
         filters = of_pixels(smoothing=1.5)
-        check_pixels(
-            "16 bits", changed(filters, channels=[0], range="100:3000"), bits=16
-        )
+        check_pixels("16 bits", changed(filters, channels=[0], range="100:3000"), bits=16)
         check_pixels("transformer", of_pixels("vit", width=192))
-        check_pixels(
-            "convolutions", of_pixels("small", factor=2, smoothing=4, width=192)
-        )
+        check_pixels("convolutions", of_pixels("small", factor=2, smoothing=4, width=192))
 
         run("frag synth gels --size 128x128 --per-class 4")
         run("frag cut gels gels.frag --tile 28 --overlap 0 --angles 0 --split 50/25/25")
-        run(
-            "fragtrain fit gels.frag --input 36 --epochs 3 --count 90 --threads 1 -o fitted"
-        )
+        run("fragtrain fit gels.frag --input 36 --epochs 3 --count 90 --threads 1 -o fitted")
         check_tiles("fragments", read_model(f"fitted/{MODEL}"))
         check_tiles("views", with_views({"tile": 20, "most": 16}))
-        assert "one answer for each square" in export(
-            "--bits 8", form="qupath -o tiles.json"
-        )
+        assert "one answer for each square" in export("--bits 8", form="qupath -o tiles.json")
         check_hosts(filters)
 
 

@@ -62,10 +62,10 @@ Json axes_of_input(const PortableInput& input) {
 Json axes_of_output(const std::vector<std::string>& channels, const Portable& graph) {
   Json axes = leading_axes(channels);
   if (graph.input.tile == 0) return axes;
+  // No halo: hosts would invent it beyond an image, which biases the map more than seams do.
   for (const char* id : {"y", "x"}) {
     axes.push_back(
         spatial_axis(id, {{"tensor_id", graph.sample.name}, {"axis_id", id}}, graph.input));
-    if (graph.input.margin > 0) axes.back()["halo"] = graph.input.margin;
   }
   return axes;
 }
@@ -138,9 +138,8 @@ QupathClassifier qupath_classifier(const Portable& graph, const std::string& nam
   }
   const Json pixel = input.pixel_size > 0 ? Json{{"value", input.pixel_size}, {"unit", "\u00b5m"}}
                                           : Json{{"value", 1}, {"unit", "px"}};
-  const std::int64_t margin = input.margin, step = input.tile - 2 * margin;
-  const Json metadata{{"inputWidth", step},
-                      {"inputHeight", step},
+  const Json metadata{{"inputWidth", input.tile},
+                      {"inputHeight", input.tile},
                       {"inputResolution",
                        {{"pixelWidth", pixel},
                         {"pixelHeight", pixel},
@@ -155,7 +154,8 @@ QupathClassifier qupath_classifier(const Portable& graph, const std::string& nam
       {"type", "op.ml.opencv-dnn"},
       {"inputWidth", input.tile},
       {"inputHeight", input.tile},
-      {"padding", {{"x1", margin}, {"x2", margin}, {"y1", margin}, {"y2", margin}}},
+      // Beyond an image, QuPath would repeat its last pixels, which looks like a smooth class.
+      {"padding", {{"x1", 0}, {"x2", 0}, {"y1", 0}, {"y2", 0}}},
       {"outputNames", Json::array()},
       {"model", {{"dnn_model", "OpenCVDnn"}, {"pathModel", "file:/" + file}, {"scale", 1}}}};
   const Json all{{"pixel_classifier_type", "OpenCVPixelClassifier"},
