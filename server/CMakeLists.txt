@@ -2,10 +2,8 @@
 #
 # The servers. None needs LibTorch.
 include(Embed)
-frag_library(server
-  USES libfrag/cli libfrag/http
-  LIBRARIES OpenSSL::Crypto
-  WITHOUT aggregator/ mirror/ workbench/)
+frag_library(server USES libfrag/cli libfrag/http WITHOUT access/ aggregator/ mirror/ workbench/)
+frag_library(server/access USES server LIBRARIES OpenSSL::Crypto)
 add_subdirectory(aggregator)
 add_subdirectory(mirror)
 add_subdirectory(workbench)

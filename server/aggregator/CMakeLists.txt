@@ -3,7 +3,7 @@
 # The service is a library, so that tests can run it in their own process.
 set(commands command_invite command_replay command_token main)
 frag_library(server/aggregator
-  USES libfrag/rounds libfrag/secure_aggregation server
+  USES libfrag/rounds libfrag/secure_aggregation server/access
   LIBRARIES SQLite::SQLite3
   DEFINITIONS ${FRAG_VERSION_MACRO}
   WITHOUT ${commands})

@@ -1,10 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
-frag_program(frag-workbench server/workbench HELPER USES libfrag/fetch libfrag/report server)
+frag_program(frag-workbench server/workbench HELPER
+  USES libfrag/fetch libfrag/report server/access)
 set(FRAG_LEAFLET /usr/share/javascript/leaflet
     CACHE STRING "Folder of Leaflet at run time; a relative one starts at the helpers' folder")
 target_compile_definitions(frag-workbench PRIVATE FRAG_LEAFLET="${FRAG_LEAFLET}")
 
-file(GLOB pages CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} web/*.css web/*.html web/*.js)
+file(GLOB pages CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR}
+  web/*.css web/*.html web/*.js)
 frag_embed(frag-workbench workbench_page_files ${pages})
 # A unit of their own, so that a change of the page compiles nothing else.
 set_source_files_properties(${CMAKE_CURRENT_BINARY_DIR}/workbench_page_files.cc

@@ -33,7 +33,7 @@ class CorrectionTable {
   Corrections classes() const;
   // By the names below the folder of the settings.
   LabelHistory history() const;
-  // Who has given each, by the name below the root; empty unless the project is shared.
+  // The author of each, by the name below the root; empty unless the project is shared.
   std::map<std::string, std::string> authors() const;
   // About rows that do not apply.
   std::vector<std::string> notes() const;

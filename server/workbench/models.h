@@ -11,7 +11,8 @@
 namespace frag::workbench {
 
 inline constexpr const char* kModels = "models";
-inline constexpr const char* kMade = "made.json";  // what a model was made from; written last
+inline constexpr const char* kTraining = "training";  // the folder of `auto`
+inline constexpr const char* kMade = "made.json";     // what a model was made from; written last
 inline constexpr const char* kModelFile = "weights.safetensors";
 inline constexpr const char *kTrainedFacts = "auto.json", *kOpenedFacts = "report.json";
 inline constexpr std::size_t kLongestModelName = 100;

@@ -10,7 +10,7 @@
 #include "libfrag/base/text.h"
 #include "libfrag/http/message.h"
 #include "libfrag/labels/tables/named_rows.h"
-#include "server/workbench/results.h"
+#include "server/workbench/result_folders.h"
 
 namespace frag::workbench {
 namespace {

@@ -21,7 +21,7 @@ namespace frag::workbench {
 // The column with the names of those who have given a label.
 inline constexpr const char* kAuthor = "labelled_by";
 
-// What whoever has started the workbench has decided.
+// What was decided when the workbench was started.
 struct Terms {
   std::string device = "auto";
   // It is a project of a laboratory, whose members are not trusted with this machine. They can add

@@ -39,7 +39,7 @@ Json project_json(Project& project, const std::string& files) {
           {"grid", project.consents().grid_address()},
           {"shared", project.is_shared()},
           {"reviews", digest_of_reviews(project)},
-          {"upload_piece", kUploadPiece},
+          {"upload_chunk", kUploadChunk},
           {"most_upload", most_upload_bytes(project)}};
 }
 

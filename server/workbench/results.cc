@@ -20,10 +20,6 @@ namespace {
 namespace fs = std::filesystem;
 using Words = std::vector<std::string>;
 
-fs::path folder_of_kind(const std::string& kind) {
-  return kind == "test" ? "tests" : "results";
-}
-
 fs::path images_of_task(const Project& project, const Json& asked) {
   fs::path images = asked.contains("upload")
                         ? upload_folder(project, json_get<int>(asked, "upload", "task"))
@@ -90,10 +86,6 @@ Words command_to_apply(Project& project, const Json& asked, const Task& task, bo
 
 }  // namespace
 
-fs::path folder_of_task(const Task& task) {
-  return folder_of_kind(task.kind) / std::to_string(task.number);
-}
-
 Words command_for_maps(Project& project, int number, const fs::path& folder) {
   const Json asked = describe_result(project, number);
   const fs::path model = model_folder(project, json_get<int>(asked, "model", "task"));
@@ -133,21 +125,6 @@ TaskPlan plan_applying(Project& project, const Task& task) {
           }};
 }
 
-Json list_results(const Project& project, const std::string& kind) {
-  Json results = Json::array();
-  for (const int number : numbered_in(project.work() / folder_of_kind(kind), kDone)) {
-    results.push_back(read_json(project.work() / folder_of_task({kind, number}) / kDone));
-    results.back()["number"] = number;
-    results.back()["has_maps"] =
-        fs::exists(project.work() / folder_of_task({kind, number}) / kMapsOfResult);
-  }
-  return results;
-}
-
-Json describe_result(const Project& project, int number) {
-  return read_json(project.work() / result_folder(project, number) / kDone);
-}
-
 void remove_result(Project& project, int number) {
   const auto lock = project.lock();
   project.claim();
@@ -161,38 +138,6 @@ void remove_result(Project& project, int number) {
       is_needed = is_needed || other.value("upload", Json()) == upload;
   }
   if (!is_needed) remove_tree(project.work() / kUploads / upload.dump());
-}
-
-void remove_unfinished_results(const Project& project) {
-  for (const char* kind : {"classify", "test"}) {
-    for (const int number : numbered_in(project.work() / folder_of_kind(kind), ".")) {
-      const fs::path folder = project.work() / folder_of_task({kind, number});
-      if (!fs::exists(folder / kDone)) remove_tree(folder);
-    }
-  }
-}
-
-int highest_in_results(const Project& project, const char* key) {
-  int highest = 0;
-  for (const char* kind : {"classify", "test"}) {
-    for (const Json& result : list_results(project, kind))
-      highest = std::max(highest, json_get_or(result, key, 0, kDone));
-  }
-  return highest;
-}
-
-fs::path result_folder(const Project& project, int number) {
-  fs::path folder = folder_of_task({"classify", number});
-  if (fs::exists(project.work() / folder / kDone)) return folder;
-  throw http::HttpError(404, "there is no result " + std::to_string(number));
-}
-
-std::vector<fs::path> files_of_result(const Project& project, int number, const char* folder) {
-  const fs::path path = project.work() / result_folder(project, number) / folder;
-  if (!fs::exists(path)) throw http::HttpError(404, std::string("this result has no ") + folder);
-  std::vector<fs::path> files(fs::directory_iterator(path), {});
-  std::ranges::sort(files);
-  return files;
 }
 
 }  // namespace frag::workbench

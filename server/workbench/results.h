@@ -1,48 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What a model has found in uploads and folders: the tasks "classify" and "test". Each run has a
-// folder of its own.
+// The tasks "classify" and "test", which apply a model to uploads and folders.
 #pragma once
 
 #include <filesystem>
 #include <vector>
 
 #include "server/workbench/project.h"
-#include "server/workbench/tasks.h"
+#include "server/workbench/result_folders.h"
 
 namespace frag::workbench {
-
-// In the folder of a task: what was asked for, and the same once it has succeeded.
-inline constexpr const char *kAsked = "asked.json", *kDone = "done.json";
-inline constexpr const char* kMapsOfResult = "maps";
-
-// Below the work folder, for the kinds "classify" and "test".
-std::filesystem::path folder_of_task(const Task& task);
 
 // `asked` has the kind of task as "do", the number of a "model", and that of an "upload" or a
 // "folder" below the root. HttpError 404 if one does not exist; errors as Consents::check_module().
 Task prepare_applying(Project& project, const Json& asked);
 TaskPlan plan_applying(Project& project, const Task& task);
 
-// What was asked for each of that kind, with its "number", "command", "when" and count of "images".
-Json list_results(const Project& project, const std::string& kind);
-// One of those of "classify". Errors as result_folder().
-Json describe_result(const Project& project, int number);
 // With its upload, unless another result or a reviewed prediction needs that.
 void remove_result(Project& project, int number);
-// Those of tasks that have failed or were stopped.
-void remove_unfinished_results(const Project& project);
-// The highest "model" or "upload" that one names. Its folder may be gone, but the number is taken.
-int highest_in_results(const Project& project, const char* key);
-
-// Of a finished classification, below the work folder. HttpError 404 if there is none.
-std::filesystem::path result_folder(const Project& project, int number);
 // The command that writes only the maps of a result, into `folder`.
 std::vector<std::string> command_for_maps(Project& project, int number,
                                           const std::filesystem::path& folder);
-
-// The files in a folder of a result, sorted. HttpError 404 if it has no such folder.
-std::vector<std::filesystem::path> files_of_result(const Project& project, int number,
-                                                   const char* folder);
 
 }  // namespace frag::workbench

@@ -12,7 +12,7 @@
 #include "libfrag/ingest/cut/group_rule.h"
 #include "server/workbench/class_table.h"
 #include "server/workbench/corrections.h"
-#include "server/workbench/results.h"
+#include "server/workbench/result_folders.h"
 #include "server/workbench/uploads.h"
 
 namespace frag::workbench {

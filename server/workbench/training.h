@@ -9,8 +9,6 @@
 
 namespace frag::workbench {
 
-inline constexpr const char* kTraining = "training";
-
 // Writes the recipe for the project's settings and labels. The model's number is above `used`.
 // Errors as input_for_training().
 Task prepare_training(Project& project, const Json& asked, int used);

@@ -11,54 +11,54 @@
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
 #include "server/workbench/query.h"
-#include "server/workbench/withdrawal.h"
+#include "server/workbench/withdrawn_files.h"
 
 namespace frag::workbench {
 namespace {
 
 namespace fs = std::filesystem;
 
-struct Piece {
+struct Chunk {
   std::uint64_t length = 0, offset = 0;
   std::uint64_t size = 0;  // of its file
-  std::string digest{};    // of its file; empty: the piece is the whole file
+  std::string digest{};    // of its file; empty: the chunk is the whole file
 };
 
-Piece piece_in(const http::Request& request) {
+Chunk chunk_in(const http::Request& request) {
   const auto stated = parse_integer(request.header("content-length").value_or(""));
   if (!stated || *stated < 0) throw http::HttpError(411, "an upload needs a Content-Length");
   const auto length = static_cast<std::uint64_t>(*stated);
   if (!request.param("digest")) return {.length = length, .size = length};
-  Piece piece{length, bytes_in(request, "offset"), bytes_in(request, "size"),
+  Chunk chunk{length, bytes_in(request, "offset"), bytes_in(request, "size"),
               text_in(request, "digest")};
-  if (piece.digest.empty() || piece.offset + piece.length > piece.size)
-    throw http::HttpError(400, "a piece needs the digest of its file, and must end within it");
-  return piece;
+  if (chunk.digest.empty() || chunk.offset + chunk.length > chunk.size)
+    throw http::HttpError(400, "a chunk needs the digest of its file, and must end within it");
+  return chunk;
 }
 
-// A browser can hash only what it holds in memory, so this is the digest of those of all pieces.
-std::string digest_of_pieces(const fs::path& path) {
+// A browser can hash only what it holds in memory, so this is the digest of those of all chunks.
+std::string digest_of_chunks(const fs::path& path) {
   const FileReader file(path);
   std::string digests;
-  for (std::uint64_t at = 0; at < file.size(); at += kUploadPiece)
-    digests += sha256_of(file, at, std::min(kUploadPiece, file.size() - at));
+  for (std::uint64_t at = 0; at < file.size(); at += kUploadChunk)
+    digests += sha256_of(file, at, std::min(kUploadChunk, file.size() - at));
   return sha256_hex(digests);
 }
 
-void require_room(const Project& project, const Piece& piece, const std::string& name) {
+void require_room(const Project& project, const Chunk& chunk, const std::string& name) {
   constexpr std::uint64_t kReserve = std::uint64_t{256} << 20;
-  if (piece.size > most_upload_bytes(project)) {
+  if (chunk.size > most_upload_bytes(project)) {
     throw http::HttpError(
         413,
         name + " has more than " + format_bytes(most_upload_bytes(project)) +
             (project.is_shared() ? "; ask the operator to offer its folder"
                                  : "; put it into a folder among your images, and choose that"));
   }
-  if (piece.size - piece.offset + kReserve > fs::space(project.work()).available)
+  if (chunk.size - chunk.offset + kReserve > fs::space(project.work()).available)
     throw http::HttpError(507, "the disk is too full for " + name);
 }
 
-void remove_abandoned_pieces(const fs::path& folder) {
+void remove_abandoned_chunks(const fs::path& folder) {
   const auto oldest = fs::file_time_type::clock::now() - std::chrono::weeks(1);
   std::error_code gone;
   for (const fs::directory_entry& entry : fs::directory_iterator(folder, gone)) {
@@ -67,12 +67,12 @@ void remove_abandoned_pieces(const fs::path& folder) {
 }
 
 // Returns the new size of the file. What has arrived stays if the connection breaks.
-std::uint64_t append_piece(const fs::path& partial, const Piece& piece,
+std::uint64_t append_chunk(const fs::path& partial, const Chunk& chunk,
                            const http::Request& request) {
-  FileWriter file(partial, piece.offset);
+  FileWriter file(partial, chunk.offset);
   std::vector<char> buffer(std::size_t{1} << 18);
   while (const std::size_t got = request.body ? request.body(buffer.data(), buffer.size()) : 0) {
-    if (file.size() + got > piece.offset + piece.length) break;
+    if (file.size() + got > chunk.offset + chunk.length) break;
     file.write({buffer.data(), got});
   }
   const std::uint64_t size = file.size();
@@ -108,31 +108,31 @@ std::uint64_t receive_file(Project& project, const fs::path& folder, const http:
   const fs::path path = below(folder, name);
   if (printable(name) != name)
     throw http::HttpError(400, in_quotes(printable(name)) + " has a control character; rename it");
-  const Piece piece = piece_in(request);
+  const Chunk chunk = chunk_in(request);
   project.claim();
-  require_room(project, piece, name);
-  const fs::path pieces = project.work() / kPartialUploads;
-  const fs::path partial = pieces / sha256_hex(path.string() + "/" + piece.digest);
-  make_folders(pieces);
+  require_room(project, chunk, name);
+  const fs::path chunks = project.work() / kPartialUploads;
+  const fs::path partial = chunks / sha256_hex(path.string() + "/" + chunk.digest);
+  make_folders(chunks);
   const auto lock =
       FileLock::try_lock(partial.string() + ".lock", {.target = LockTarget::temporary_file});
   if (!lock) throw http::try_later(name + " is arriving through another connection");
   if (fs::exists(fs::symlink_status(path))) {
-    if (!piece.digest.empty() && fs::is_regular_file(path) && fs::file_size(path) == piece.size &&
-        digest_of_pieces(path) == piece.digest)
-      return piece.size;
+    if (!chunk.digest.empty() && fs::is_regular_file(path) && fs::file_size(path) == chunk.size &&
+        digest_of_chunks(path) == chunk.digest)
+      return chunk.size;
     throw http::HttpError(409, "two files are named " + name + "; rename one");
   }
   const std::uint64_t held =
-      !piece.digest.empty() && fs::exists(partial) ? fs::file_size(partial) : 0;
-  const bool has_all = held > 0 && held == piece.size;  // a kill came before the renaming
-  if (held != piece.offset && !has_all) return held;
-  if (held == 0) remove_abandoned_pieces(pieces);
-  const std::uint64_t stored = has_all ? held : append_piece(partial, piece, request);
-  if (stored < piece.size && !piece.digest.empty()) return stored;
+      !chunk.digest.empty() && fs::exists(partial) ? fs::file_size(partial) : 0;
+  const bool has_all = held > 0 && held == chunk.size;  // a kill came before the renaming
+  if (held != chunk.offset && !has_all) return held;
+  if (held == 0) remove_abandoned_chunks(chunks);
+  const std::uint64_t stored = has_all ? held : append_chunk(partial, chunk, request);
+  if (stored < chunk.size && !chunk.digest.empty()) return stored;
 
   const bool is_whole =
-      stored == piece.size && (piece.digest.empty() || digest_of_pieces(partial) == piece.digest);
+      stored == chunk.size && (chunk.digest.empty() || digest_of_chunks(partial) == chunk.digest);
   const bool is_barred = is_whole && WithdrawnFiles(project).has(partial);
   if (!is_whole || is_barred) fs::remove(partial);
   if (!is_whole) throw http::HttpError(400, name + " has not arrived whole; drop it again");

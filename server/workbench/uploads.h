@@ -14,7 +14,7 @@
 namespace frag::workbench {
 
 inline constexpr const char *kUploads = "uploads", *kPartialUploads = "partial";
-inline constexpr std::uint64_t kUploadPiece = std::uint64_t{8} << 20;
+inline constexpr std::uint64_t kUploadChunk = std::uint64_t{8} << 20;
 
 // Of one file.
 std::uint64_t most_upload_bytes(const Project& project);
@@ -27,7 +27,7 @@ std::filesystem::path upload_folder(const Project& project, int number);
 
 // Takes the body for the file that the query names below `folder`, and returns how many of its
 // bytes are stored. The file appears whole or not at all. If the query has `size`, `digest` and
-// `offset`, the body is a piece, and a file with that digest that exists counts as stored.
+// `offset`, the body is a chunk, and a file with that digest that exists counts as stored.
 //
 // HttpError 400 as below(), 409 if another file has that name, 410 if it was withdrawn, 411 without
 // a length, 413 beyond the limit, 507 if the disk is too full.

@@ -8,7 +8,6 @@
 #include <map>
 #include <vector>
 
-#include "libfrag/base/digest.h"
 #include "libfrag/base/environment.h"
 #include "libfrag/base/events.h"
 #include "libfrag/base/file.h"
@@ -22,11 +21,12 @@
 #include "server/workbench/exports.h"
 #include "server/workbench/label_sheet.h"
 #include "server/workbench/models.h"
-#include "server/workbench/results.h"
+#include "server/workbench/result_folders.h"
 #include "server/workbench/reviews.h"
 #include "server/workbench/strokes.h"
 #include "server/workbench/training.h"
 #include "server/workbench/uploads.h"
+#include "server/workbench/withdrawn_files.h"
 
 namespace frag::workbench {
 namespace {
@@ -34,15 +34,6 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr const char* kRemovedFiles = "removed.json";
-
-fs::path dataset_of_training(const fs::path& work) {
-  return work / kTraining / "dataset.frag";
-}
-
-std::string mark_of_file(const fs::path& path) {
-  const FileReader file(path);
-  return withdrawal_mark(sha256_of(file, 0, file.size()));
-}
 
 // When the file or the link came into the project.
 std::int64_t time_of_arrival(const fs::path& path) {
@@ -206,14 +197,6 @@ std::uint64_t remove_results_with(Project& project, const std::set<std::string>&
 }
 
 }  // namespace
-
-WithdrawnFiles::WithdrawnFiles(const Project& project)
-    : marks_(project.is_shared() ? recorded_withdrawals(dataset_of_training(project.work()))
-                                 : Marks()) {}
-
-bool WithdrawnFiles::has(const fs::path& file) const {
-  return !marks_.empty() && marks_.contains(mark_of_file(file));
-}
 
 std::set<std::string> names_below(const fs::path& folder) {
   std::set<std::string> names;

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Takes files out of a shared project. A withdrawal is kept in the same record as one of `frag
-// withdraw`, so every command of the project skips those images under any name.
+// Takes files out of a shared project.
 #pragma once
 
 #include <filesystem>
@@ -9,22 +8,9 @@
 #include <string>
 #include <vector>
 
-#include "libfrag/dataset/withdrawal_marks.h"
 #include "server/workbench/project.h"
 
 namespace frag::workbench {
-
-class WithdrawnFiles {
- public:
-  // It has none unless the project is shared: its owner can admit images again by a command.
-  explicit WithdrawnFiles(const Project& project);
-
-  // It reads the file only if anything was withdrawn.
-  bool has(const std::filesystem::path& file) const;
-
- private:
-  Marks marks_;
-};
 
 // `files` are below the root, and `uploads` are like "3/a.png".
 struct NamedFiles {

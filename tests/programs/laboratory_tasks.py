@@ -13,9 +13,10 @@ import cv2
 import numpy as np
 import tifffile
 import workbench_person as hand
-from programs import program
 from services import until
 from workbench_page import Page, classes_in, contents_of
+
+from programs import program
 
 
 def open_project(chromium, person, name, failing=None):
@@ -34,16 +35,7 @@ def table_of_commands(own, images, *options):
     work, again = own.folder() / "work", Path(f"again-{own.project}").absolute()
     command = own.ask("/v1/project")["models"][0]["command"]
     program(*[again if word == "training" else word for word in command], cwd=work)
-    program(
-        "fragtrain",
-        "predict",
-        again,
-        images,
-        "-o",
-        again / "table.csv",
-        *options,
-        cwd=work,
-    )
+    program("fragtrain", "predict", again, images, "-o", again / "table.csv", *options, cwd=work)
     return again / "table.csv"
 
 
@@ -95,7 +87,7 @@ def classify(lab, person, folder, class_of, new, offered, sampled):
 
 
 def paint_slide(page, strokes):
-    """`strokes` has a class and two points of the slide each. Returns the seconds to each overlay."""
+    """A stroke is a class and two points of the slide. Returns the seconds to each overlay."""
     seconds = []
     for name, *ends in strokes:
         known = page.each("#paint-classes .name")
@@ -108,9 +100,7 @@ def paint_slide(page, strokes):
         page.drag(*(hand.place_on_slide(page, *end) for end in ends))
         began = time.monotonic()
         if len(page.each("#paint-classes .name")) > 1:
-            page.wait(
-                f"document.querySelector('#painting').dataset.overlay !== '{shown}'"
-            )
+            page.wait(f"document.querySelector('#painting').dataset.overlay !== '{shown}'")
             hand.wait_for_overlay(page)
             seconds.append(time.monotonic() - began)
     return seconds
@@ -161,13 +151,7 @@ def measure(lab, person, folder, shape, strokes, class_at, points):
         page.close()
     options = f"--pixel-size={size}", "--leave-out=glass"
     assert table == table_of_commands(own, f"../images/{folder}", *options).read_text()
-    program(
-        "fragtrain",
-        "count",
-        own.folder() / "work/results/1/points.csv",
-        "-o",
-        "count.csv",
-    )
+    program("fragtrain", "count", own.folder() / "work/results/1/points.csv", "-o", "count.csv")
     assert rows == list(csv.DictReader(Path("count.csv").read_text().splitlines()))
     return rows, seconds
 
@@ -193,15 +177,9 @@ def write_mosaic(path, textures, shape):
                 metadata=None,
                 subfiletype=int(level > 0),
             )
-            pixels = cv2.resize(
-                pixels, None, fx=0.25, fy=0.25, interpolation=cv2.INTER_AREA
-            )
+            pixels = cv2.resize(pixels, None, fx=0.25, fy=0.25, interpolation=cv2.INTER_AREA)
     strokes = [
-        (
-            names[kind],
-            ((i + 0.5) * band, y * height),
-            ((i + 0.5) * band, (y + 0.1) * height),
-        )
+        (names[kind], ((i + 0.5) * band, y * height), ((i + 0.5) * band, (y + 0.1) * height))
         for y in (0.2, 0.7)
         for i, kind in enumerate(order[:6])
     ]
@@ -212,9 +190,7 @@ class Colleague:
     """Uploads, labels and trains, and reloads the page if the server was away."""
 
     def __init__(self, chromium, person, folder):
-        self.page, self.own = open_project(
-            chromium, person, "One of several", failing="."
-        )
+        self.page, self.own = open_project(chromium, person, "One of several", failing=".")
         self.folder, self.saved = folder, {}
 
     def persist(self, step):
@@ -241,9 +217,7 @@ class Colleague:
 
     def work(self, class_of, count):
         self.page.drop("#adding", [self.folder])
-        until(
-            lambda: "files are stored" in self.page.text("#adding-note"), "the upload"
-        )
+        until(lambda: "files are stored" in self.page.text("#adding-note"), "the upload")
         self.persist(lambda: self.page.begin("classify"))
         while len(self.saved) < count:
             self.persist(lambda: self.label_one(class_of))
@@ -260,22 +234,14 @@ class Colleague:
 def crowd(lab, people, folder, class_of, count):
     """The server is killed while files arrive, and again once the first training has begun."""
     with ExitStack() as browsers, ThreadPoolExecutor() as threads:
-        everyone = [
-            Colleague(browsers.enter_context(lab.browser()), one, folder)
-            for one in people
-        ]
+        everyone = [Colleague(browsers.enter_context(lab.browser()), one, folder) for one in people]
         working = [threads.submit(one.work, class_of, count) for one in everyone]
 
         def kill_when(condition):
-            until(
-                lambda: condition() or any(one.done() for one in working),
-                "the time to kill",
-            )
+            until(lambda: condition() or any(one.done() for one in working), "the time to kill")
             lab.kill_and_start()
 
-        kill_when(
-            lambda: any(list(one.own.folder().glob("images/*/*")) for one in everyone)
-        )
+        kill_when(lambda: any(list(one.own.folder().glob("images/*/*")) for one in everyone))
         kill_when(lambda: everyone[0].own.ask("/v1/queue"))
         for one, done in zip(everyone, working, strict=True):
             done.result()

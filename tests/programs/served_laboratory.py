@@ -21,7 +21,7 @@ from workbench_page import Workbench
 
 from programs import BIN, program
 
-PIECE = 8 << 20
+CHUNK = 8 << 20
 
 
 def skip(reason):
@@ -34,8 +34,8 @@ def openssl(line):
 
 
 def digest_of(content):
-    pieces = (content[at : at + PIECE] for at in range(0, len(content), PIECE))
-    digests = "".join(hashlib.sha256(piece).hexdigest() for piece in pieces)
+    chunks = (content[at : at + CHUNK] for at in range(0, len(content), CHUNK))
+    digests = "".join(hashlib.sha256(chunk).hexdigest() for chunk in chunks)
     return hashlib.sha256(digests.encode()).hexdigest()
 
 

@@ -253,10 +253,10 @@ class Page:
             return
         if not self.tab.value("'axe' in window"):
             script = Path(file).read_text(encoding="utf-8")
-            self.tab.value("window.pieces = [], 0")
+            self.tab.value("window.chunks = [], 0")
             for at in range(0, len(script), 10000):
-                self.tab.value(f"pieces.push({json.dumps(script[at : at + 10000])})")
-            self.tab.value("(0, eval)(pieces.join('')), 0")
+                self.tab.value(f"chunks.push({json.dumps(script[at : at + 10000])})")
+            self.tab.value("(0, eval)(chunks.join('')), 0")
         found = self.tab.value("""axe.run().then(({ violations }) => violations.map(
             ({ id, nodes }) => [id, ...nodes.slice(0, 4).map((one) => one.html.slice(0, 150))]))""")
         assert not found, found

@@ -18,9 +18,7 @@ def label_selected(page, class_of):
         page.press(str(known.index(name) + 1))
     else:
         page.type_class(name)
-    page.wait(
-        f"parseInt(document.querySelector('#sort-saved').textContent) === {saved + 1}"
-    )
+    page.wait(f"parseInt(document.querySelector('#sort-saved').textContent) === {saved + 1}")
 
 
 def sort(page, class_of, offered, sampled):
@@ -60,16 +58,12 @@ def paint(page, mask, classes, strokes):
             page.type_class(name)
         page.wait_for("#paint-classes [aria-current=true]", name)
         for x, y in runs_of(mask, value, length, strokes, value):
-            page.drag(
-                *(place_of_pixel(page, mask.shape, at, y) for at in (x, x + length - 1))
-            )
+            page.drag(*(place_of_pixel(page, mask.shape, at, y) for at in (x, x + length - 1)))
     wait_for_overlay(page)
 
 
 def wait_for_overlay(page):
-    page.wait_for(
-        "#painting[data-overlay]:not([data-overlay='']) #paint-status[aria-busy=false]"
-    )
+    page.wait_for("#painting[data-overlay]:not([data-overlay='']) #paint-status[aria-busy=false]")
 
 
 def count(page, points, class_at):

@@ -68,15 +68,10 @@ def flat_pollen(classes, per_class):
     """Under names that tell nothing. Returns the class of each."""
     Path("pollen").mkdir()
     folders = sorted(filter(Path.is_dir, (DATA / "pollen").iterdir()))[:classes]
-    files = [
-        file for folder in folders for file in sorted(folder.iterdir())[:per_class]
-    ]
+    files = [file for folder in folders for file in sorted(folder.iterdir())[:per_class]]
     for number, file in enumerate(files):
         shutil.copy(file, f"pollen/{number * 37 % len(files):03}.jpg")
-    return {
-        f"{n * 37 % len(files):03}.jpg": file.parent.name
-        for n, file in enumerate(files)
-    }
+    return {f"{n * 37 % len(files):03}.jpg": file.parent.name for n, file in enumerate(files)}
 
 
 def images(lab):
@@ -110,10 +105,7 @@ def slide(lab):
 def crowd(lab):
     truth = flat_pollen(3, 8)
     people = [lab.invite(f"person{number}") for number in range(5)]
-    print(
-        tasks.crowd(lab, people, "pollen", truth.get, 15),
-        "labels and 120 files are kept",
-    )
+    print(tasks.crowd(lab, people, "pollen", truth.get, 15), "labels and 120 files are kept")
 
 
 def main():
@@ -121,11 +113,7 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("part", choices=parts)
     part = parts[parser.parse_args().part]
-    with (
-        tempfile.TemporaryDirectory() as work,
-        namespace() as within,
-        Laboratory() as lab,
-    ):
+    with tempfile.TemporaryDirectory() as work, namespace() as within, Laboratory() as lab:
         os.chdir(work)
         hub = Path(os.environ.get("HF_HOME", Path.home() / ".cache/huggingface"), "hub")
         lab.open(host=HOST, before=within)  # it has no way to the hub

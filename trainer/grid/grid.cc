@@ -127,7 +127,8 @@ std::int64_t Grid::workers() {
                   (resting > 0 ? " (" + std::to_string(resting) +
                                      " resting; fragtrain status --grid says why)"
                                : "") +
-                  ", so it waits. Start fragtrain worker or python -m fragworker with the workers' invitation, or leave out --invitation to compute here");
+                  ", so it waits. Start fragtrain worker or python -m fragworker with the "
+                  "workers' invitation, or leave out --invitation to compute here");
     }
     if (wait_for_stop(present == 0 ? kLookAtJobEvery : kGatherFor)) throw_if_stopped();
     before = std::exchange(present, count());

@@ -102,8 +102,7 @@ std::string sidecar_name(const std::string& pattern, const std::string& name) {
     at = close + 1;
   }
   out = std::filesystem::path(out).lexically_normal().generic_string();
-  // Only a pattern that says so leads out of the folder; a replacement cannot piece the way
-  // together.
+  // Only a pattern that says so leads out of the folder; replacements cannot add up to "..".
   const auto is_outside = [](std::string_view path) {
     return path.starts_with('/') || path.starts_with("../");
   };

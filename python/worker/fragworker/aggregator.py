@@ -91,7 +91,7 @@ class Aggregator:
 
     @contextlib.contextmanager
     def holding(self, task: Task) -> Iterator[None]:
-        """Keeps the lease with heartbeats. Without it, a result counts until the round closes."""
+        """Keeps the lease with heartbeats. If it is lost, a result counts until the round ends."""
         done, period = threading.Event(), max(0.05, task.lease["lease_s"] / 3)
         session = replace(self._session, timeout=max(1, period))
 

@@ -134,7 +134,7 @@ void invite_person(const fs::path& state, const std::string& name, bool renews) 
 void revoke_person(const fs::path& state, const std::string& name) {
   const std::vector<Token> known = read_tokens(state / kPeopleFile).value_or(std::vector<Token>());
   if (std::ranges::count(known, name, &Token::name) == 0)
-    throw Error(Errc::not_found, name + " has no link; frag laboratory list shows who has one");
+    throw Error(Errc::not_found, name + " has no link; frag laboratory list shows all links");
   revoke_token(state / kPeopleFile, name);
   std::cout << "The link of " << name
             << " no longer works. Their projects stay, and a new link of that name opens them.\n";

@@ -56,7 +56,7 @@ class HostedProject {
 
   // The task that runs or waits, as Tasks::describe(); null if there is none.
   Json open_task();
-  // Frees the memory of a project that nobody has used for a while.
+  // Frees the memory of a project that has not been used for a while.
   void end_if_idle();
   // Deletes its copies on the grid. Errors as delete_copies_on_grid().
   void leave_grid();

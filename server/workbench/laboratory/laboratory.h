@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Answers the people of a laboratory. It knows who they are and whose projects are whose, and
+// Answers the people of a laboratory. It knows their links and the members of each project, and
 // passes all else on to the process of a project. It decodes no image. Thread-safe.
 #pragma once
 

@@ -12,7 +12,7 @@
 namespace frag::workbench {
 namespace {
 
-// A damaged record locks out its own members, and nobody else.
+// A damaged record locks out only its own members.
 bool is_member(const HostedProject& project, const std::string& person) {
   try {
     return project.record().members.contains(person);

@@ -25,7 +25,8 @@ async function take_in(was_empty, tops) {
   const set_folder = (name) => change_settings((settings) => void (settings.folder = name));
   const is_outside = folder !== "." && tops.some((top) => top !== folder.split("/")[0]);
   const question =
-    `So far, the model learns from the folder ${folder}. Shall it learn from all folders instead? ` +
+    `So far, the model learns from the folder ${folder}. Shall it learn from all ` +
+    `folders instead? ` +
     "If not, the new files can still be classified.";
   if (was_empty && tops.length === 1 && project.folders.includes(tops[0]))
     await set_folder(tops[0]);
@@ -82,7 +83,8 @@ async function add_offered(folder) {
     `${count_of(done.added, "file is", "files are")} added. They stay where they are.`,
     done.withdrawn > 0 && `${count_of(done.withdrawn, "file")} had been withdrawn.`,
     done.passed > 0 &&
-      `${count_of(done.passed, "file")} passed over: unreadable, linked from elsewhere, or with the name of another.`,
+      `${count_of(done.passed, "file")} passed over: unreadable, linked from elsewhere, ` +
+        `or with the name of another.`,
   );
   await take_in(was_empty, [done.folder]);
 }

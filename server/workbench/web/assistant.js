@@ -17,7 +17,8 @@ export function assistant({ path, status, question, take }) {
 
   function show_start({ progress }) {
     const { text, share } = progress_of(progress, "Starting");
-    if (!status.closest("dialog")) return show_assisting({ text, share }); // a dialog covers that bar
+    // A dialog covers the page's own bar.
+    if (!status.closest("dialog")) return show_assisting({ text, share });
     const bar = make("progress", share === undefined ? {} : { value: share });
     status.replaceChildren(make("label", {}, text, bar));
   }

@@ -112,7 +112,8 @@ async function remove_result() {
   const images = shown.upload
     ? "Its dropped images are deleted too, unless you have reviewed their predictions."
     : "The images stay.";
-  const question = `Delete this result${shown.of_pixels ? ", with its counted points" : ""}? ${images}`;
+  const question =
+    `Delete this ` + `result${shown.of_pixels ? ", with its counted points" : ""}? ${images}`;
   if (!(await is_confirmed(question, "Delete it"))) return;
   await send(`v1/results/${shown.number}`, { method: "DELETE" });
   await load_project();
@@ -212,7 +213,8 @@ export async function choose_result(number = Number(remembered("result"))) {
   $("found-count").hidden = !of_pixels;
   const doubtful = items.filter((item) => item.check && !item.review?.has_label).length;
   $("found-title").textContent =
-    `${count_of(items.length, of_groups ? "group" : "image")}, ${of_pixels ? "measured" : "classified"} by ` +
+    `${count_of(items.length, of_groups ? "group" : "image")}, ` +
+    `${of_pixels ? "measured" : "classified"} by ` +
     name_of_model(made ?? { number: result.model }) +
     (doubtful ? `; ${doubtful} to check` : "");
   $("found-counts").replaceChildren(

@@ -166,8 +166,8 @@ const tool = {
   },
 };
 
-// `result` has its `number`, `classes`, `colour_of`, the `place` of its images, the `result` itself,
-// and the `mapped` area of each class.
+// `result` has its `number`, `classes`, `colour_of`, the `place` of its images, the `result`
+// itself, and the `mapped` area of each class.
 export async function show_count(result) {
   const load = async () => {
     // In the order of their colours, which is that of their keys under Paint.

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Files that are dropped or chosen, and their way to the server. They travel in pieces, so an upload
-// continues after a broken connection, or after the same files are dropped again.
+// Files that are dropped or chosen, and their way to the server. They travel in chunks, so an
+// upload continues after a broken connection, or after the same files are dropped again.
 import { pause } from "./asking.js";
 import { project, send } from "./project.js";
 import { while_copying } from "./task.js";
@@ -49,12 +49,12 @@ async function hex_digest(bytes) {
   return [...digest].map((byte) => byte.toString(16).padStart(2, "0")).join("");
 }
 
-// As digest_of_pieces() in uploads.cc.
+// As digest_of_chunks() in uploads.cc.
 async function digest_of(file, signal) {
   let digests = "";
-  for (let at = 0; at < file.size; at += project.upload_piece) {
+  for (let at = 0; at < file.size; at += project.upload_chunk) {
     signal.throwIfAborted();
-    digests += await hex_digest(await file.slice(at, at + project.upload_piece).arrayBuffer());
+    digests += await hex_digest(await file.slice(at, at + project.upload_chunk).arrayBuffer());
   }
   return hex_digest(new TextEncoder().encode(digests));
 }
@@ -86,11 +86,11 @@ async function send_file(path, { name, file }, may_exist, signal, tell) {
       send(`${path}?${query}`, { method: "PUT", body: file.slice(offset, end), signal });
     return persistently(request, signal, tell);
   };
-  // An empty piece only asks how much has arrived before.
-  let { stored } = await put(0, may_exist || size > project.upload_piece ? 0 : size);
+  // An empty chunk only asks how much has arrived before.
+  let { stored } = await put(0, may_exist || size > project.upload_chunk ? 0 : size);
   while (stored < size) {
     tell(stored);
-    ({ stored } = await put(stored, Math.min(size, stored + project.upload_piece)));
+    ({ stored } = await put(stored, Math.min(size, stored + project.upload_chunk)));
   }
 }
 

@@ -92,7 +92,7 @@ function entries_of_labels() {
     title,
     about:
       project.shared && id !== "proposals"
-        ? "A CSV table that says who gave each."
+        ? "A CSV table with the author of each."
         : "A CSV table.",
     href: work_file(path),
     name: path.split("/").at(-1),

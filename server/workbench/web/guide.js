@@ -29,7 +29,7 @@ const suits = ({ unit }) =>
   place.task === "use" || (unit === "pixel") === (place.task === "measure");
 
 // Each of these returns nothing if its step is done. Otherwise it has the `text` that says what is
-// missing. With `is_advice`, one can go on without it. `action` is the label and the work of a
+// missing. With `is_advice`, the step may be skipped. `action` is the label and the work of a
 // button that helps.
 
 function lack_of_images() {

@@ -41,13 +41,13 @@ const TEXTS = {
     the classes are already found. On the left, you can also take them from the file names, a table,
     masks or outlines.
 
-    Set the scale to get areas in µm² and scale bars. If a data bar or a label is in all images, open
-    one and press Drag what to keep, or the model may learn from it.`,
+    Set the scale to get areas in µm² and scale bars. If a data bar or a label is in all images,
+    open one and press Drag what to keep, or the model may learn from it.`,
   sort: `Labels
 
     Type a class for the selected image, and press Enter. Each class then has a number key; press
-    Escape to leave the field and use the keys. Space accepts a proposal, Delete leaves an image out,
-    and Ctrl+Z takes the last step back.
+    Escape to leave the field and use the keys. Space accepts a proposal, Delete leaves an image
+    out, and Ctrl+Z takes the last step back.
 
     Give each class about eight labels. Then label the random sample, whose images come without a
     proposal. Only these can test the model fairly. The sample grows until every class can be
@@ -59,8 +59,8 @@ const TEXTS = {
     on three images or more.
 
     The number keys choose the class, and Delete takes the eraser. Space hides the overlay, [ and ]
-    change the brush, and the right button moves the image. On a slide, the overlay covers a box that
-    follows your view.`,
+    change the brush, and the right button moves the image. On a slide, the overlay covers a box
+    that follows your view.`,
   specimens: `Specimens
 
     A model that has learned from one image of a patient recognises the other images of that patient
@@ -70,16 +70,16 @@ const TEXTS = {
     can change the answer here.`,
   model: `Model
 
-    Every image is tested by a model that has not learned from its specimen. The balanced accuracy is
-    the mean sensitivity of the classes. The figures in brackets are 95 % intervals.
+    Every image is tested by a model that has not learned from its specimen. The balanced accuracy
+    is the mean sensitivity of the classes. The figures in brackets are 95 % intervals.
 
     The confusion matrix has a row for each true class, and a column for each answer. A count opens
     its images. Correct only labels that you know to be wrong, because following the model makes its
     test look better than it is.`,
   classify: `Results
 
-    Drop new images here. Those that need a check come first. Do not trust the class of an image that
-    is unlike the training images.
+    Drop new images here. Those that need a check come first. Do not trust the class of an image
+    that is unlike the training images.
 
     You can confirm or correct each prediction. The next training learns from these images, but is
     not tested on them, because you have seen the prediction. Export saves the table.`,

@@ -46,7 +46,7 @@ const corrected = () =>
 const is_left_out = (row) => !class_of(row) && Object.hasOwn(project.corrections, key_of(row));
 const has_regions = () => has_marks() || project.settings.own === "pixels";
 
-// Then the view lists all images alike, and none is left out for lack of a class.
+// Then the view lists all images equally, and none is left out for lack of a class.
 const ignores_classes = () => !has_marks() && (place.task === "measure" || classes.size < 2);
 const all_items = () =>
   ignores_classes()

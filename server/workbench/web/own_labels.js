@@ -43,7 +43,8 @@ export const change_own = (path, json, then = () => {}) =>
 // As fair_test.cc and random_sample() have it.
 export const has_small_sample = () => own.images?.length < 80;
 export const SMALL_SAMPLE =
-  "A fair test needs a random sample of 20 images, which takes 80 images in all. Add images, or test the model on other labelled ones.";
+  "A fair test needs a random sample of 20 images, which takes 80 images in all. Add " +
+  "images, or test the model on other labelled ones.";
 
 export const own_item = (name) => ({ name, file: name, folder: project.settings.folder });
 

@@ -45,7 +45,7 @@ async function load_all() {
   await choose_result();
 }
 
-// A project that is under way opens where it was left, and a new one at the start.
+// A project that is under way opens at its current step, and a new one at the start.
 function show_first_view() {
   const { settings, models } = project;
   const newest = models.at(-1);

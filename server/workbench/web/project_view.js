@@ -21,7 +21,8 @@ const size_text = (bytes) =>
     : `${number((bytes / 2 ** 30).toFixed(1))} GiB`;
 
 const readers_of_grid = () =>
-  `The operator of the grid at ${sharing.grid}, and the owner of every computer that works for it, ` +
+  `The operator of the grid at ${sharing.grid}, and the owner of every computer that ` +
+  `works for it, ` +
   "can then read the images and the models, but not the names of the files.";
 
 const change = (json) =>
@@ -57,7 +58,7 @@ function show() {
   refill($("members"), members.map(member_line));
   const others = people.filter((one) => !members.includes(one));
   $("add-member").replaceChildren(
-    option("", others.length ? "Add a member …" : "Nobody else has been invited yet"),
+    option("", others.length ? "Add a member …" : "No other person has been invited yet"),
     ...others.map((one) => option(one)),
   );
   $("quota-text").textContent = `${size_text(used)} of ${size_text(quota)} are used.`;
@@ -74,7 +75,8 @@ function show() {
 
 async function switch_grid() {
   if (sharing.grid_agreed_by) return change({ grid: false });
-  const question = `Training will send a copy of this project's images to the grid. ${readers_of_grid()}`;
+  const question =
+    `Training will send a copy of this project's images to the grid. ` + `${readers_of_grid()}`;
   if (await is_confirmed(question, "I agree")) change({ grid: true });
 }
 
@@ -144,9 +146,12 @@ async function load_files() {
 async function take_out(is_withdrawal) {
   const names = leaving();
   const question = is_withdrawal
-    ? `Withdraw ${count_of(names.length, "file")} for good? Copies, labels and features are deleted too, ` +
-      "and so are all models and results that were made since the upload. The project refuses the same files from then on."
-    : `Remove ${count_of(names.length, "file")}? Models keep what they have learned from them, and you can add them again.`;
+    ? `Withdraw ${count_of(names.length, "file")} for good? Copies, labels and features ` +
+      `are deleted too, ` +
+      "and so are all models and results that were made since the upload. The project " +
+      "refuses the same files from then on."
+    : `Remove ${count_of(names.length, "file")}? Models keep what they have learned ` +
+      `from them, and you can add them again.`;
   if (!(await is_confirmed(question, is_withdrawal ? "Withdraw them" : "Remove them"))) return;
   const done = await send(is_withdrawal ? "v1/withdrawal" : "v1/removal", {
     json: {
@@ -163,7 +168,8 @@ async function take_out(is_withdrawal) {
     ? `, ${count_of(done.models, "model")} and ${count_of(done.results, "result")}`
     : "";
   const left = done.left_on?.length
-    ? ` The grid at ${done.left_on[0]} is no longer offered and keeps a copy; ask the operator to have it removed.`
+    ? ` The grid at ${done.left_on[0]} is no longer offered and keeps a copy; ask the ` +
+      `operator to have it removed.`
     : "";
   $("leaving-note").textContent = `Deleted: ${count_of(done.files, "file")}${more}.${left}`;
 }

@@ -22,7 +22,8 @@ function share_text({ um2 }, name, share) {
   return percent(share) + (typeof um2?.[name] === "number" ? ` (${area_text(um2[name])})` : "");
 }
 
-// An item's `review` has the `classes` to choose from, its `given` one with who gave it, and store().
+// An item's `review` has the `classes` to choose from, its `given` one with its author, and
+// store().
 function review_control(item) {
   const { classes, given, store, has_label } = item.review;
   if (has_label) return make("span", { class: "soft" }, "it has a label already");

@@ -56,8 +56,12 @@ function answers_by_path(choices, names) {
     .filter(({ groups }) => !seen.has(key_of(groups)) && seen.add(key_of(groups)))
     .slice(0, MOST_ANSWERS)
     .map(({ heading, title, groups, value }) => ({
-      title: `${count_of(groups.size, "specimen")}, by ${heading === "Folders" ? "folder" : "file name"}`,
-      text: `Those with the same ${title.toLowerCase()} of the ${heading === "Folders" ? "path" : "name"} belong together:`,
+      title:
+        `${count_of(groups.size, "specimen")}, by ` +
+        `${heading === "Folders" ? "folder" : "file name"}`,
+      text:
+        `Those with the same ${title.toLowerCase()} of the ` +
+        `${heading === "Folders" ? "path" : "name"} belong together:`,
       groups,
       value,
     }));
@@ -93,7 +97,9 @@ function show() {
     },
     {
       title: "I do not know",
-      text: "The training looks for images that belong together, by their looks and names. Its verdict is then more cautious.",
+      text:
+        "The training looks for images that belong together, by their looks and " +
+        "names. Its verdict is then more cautious.",
       value: value_of("unknown"),
     },
   ];

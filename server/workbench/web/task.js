@@ -65,7 +65,8 @@ function queue_text() {
   const own = queue.findIndex((one) => location.pathname === `/projects/${one.project}/`);
   const ahead = queue.slice(0, Math.max(0, own));
   if (!ahead.length) return " …";
-  return `, after ${count_of(ahead.length, "task")} of ${[...new Set(ahead.map(({ by }) => by))].join(", ")}`;
+  const people = [...new Set(ahead.map(({ by }) => by))];
+  return `, after ${count_of(ahead.length, "task")} of ${people.join(", ")}`;
 }
 
 function show_progress() {

@@ -61,7 +61,8 @@ function basis_of(verdict) {
     found && !unknown ? ", which were found by their looks and names" : "",
     unit === "pixel" ? "." : `. Guessing scores ${percent(chance)}.`,
     reviewed > 0
-      ? ` It has also learned from ${count_of(reviewed, "reviewed prediction")}, which cannot test it.`
+      ? ` It has also learned from ${count_of(reviewed, "reviewed prediction")}, which ` +
+        `cannot test it.`
       : "",
   ].join("");
 }
@@ -146,12 +147,14 @@ function causes_of({ verdict, warnings = [], notes = [] }, actions) {
     verdict.classes?.filter(({ iou }) => typeof iou === "number" && iou < POOR_OVERLAP) ?? [];
   if (actions && poor.length && project.settings.own === "pixels")
     causes.push([
-      `It finds ${some_of(poor.map(({ name }) => name))} poorly in images that it has not seen. Paint more of that, on several images.`,
+      `It finds ${some_of(poor.map(({ name }) => name))} poorly in images that it has ` +
+        `not seen. Paint more of that, on several images.`,
       ["Paint", () => show_view("paint")],
     ]);
   if (verdict.unit === "pixel" && !verdict.complete_images)
     causes.push([
-      "Strokes cannot test the area fractions. A point count in the last step gives their intervals.",
+      "Strokes cannot test the area fractions. A point count in the last step gives " +
+        "their intervals.",
     ]);
   return causes.filter(([text]) => text);
 }

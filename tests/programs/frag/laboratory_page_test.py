@@ -15,9 +15,10 @@ from pathlib import Path
 import cv2
 import laboratory_tasks as tasks
 import numpy as np
-from programs import program
 from served_laboratory import Laboratory
 from site_jobs import train_encoder
+
+from programs import program
 
 
 def flat_folder(folder, per_class, seed):
@@ -53,28 +54,14 @@ def images(lab):
 
 def slide(lab):
     random = np.random.default_rng(1)
-    colours = {
-        "glass": (240, 240, 240),
-        "stroma": (230, 150, 190),
-        "tumour": (110, 60, 150),
-    }
-    textures = {
-        name: random.integers(-9, 9, (64, 64, 1)) + one for name, one in colours.items()
-    }
+    colours = {"glass": (240, 240, 240), "stroma": (230, 150, 190), "tumour": (110, 60, 150)}
+    textures = {name: random.integers(-9, 9, (64, 64, 1)) + one for name, one in colours.items()}
     shape = 3584, 5120
     strokes, class_at = tasks.write_mosaic("slides/a.tif", textures, shape)
-    rows, _ = tasks.measure(
-        lab, lab.invite("anna"), "slides", shape, strokes, class_at, 40
-    )
+    rows, _ = tasks.measure(lab, lab.invite("anna"), "slides", shape, strokes, class_at, 40)
     glass, stroma, _ = rows
-    assert glass["share"] == "" and float(stroma["share_low"]) < 2 / 3 < float(
-        stroma["share_high"]
-    )
-    assert (
-        float(stroma["um2_low"])
-        < np.prod(shape) / 2 * 0.5**2
-        < float(stroma["um2_high"])
-    )
+    assert glass["share"] == "" and float(stroma["share_low"]) < 2 / 3 < float(stroma["share_high"])
+    assert float(stroma["um2_low"]) < np.prod(shape) / 2 * 0.5**2 < float(stroma["um2_high"])
     assert cv2.imread("labels/a.tif.labels.png").shape[:2] == (448, 640)
     assert cv2.imread("overlays/a.tif.map.png") is not None
     metadata = json.loads(Path("qupath/model-1.json").read_text())["metadata"]
@@ -84,10 +71,7 @@ def slide(lab):
 
 def kills(lab):
     flat_folder("flat", 12, 1)
-    assert (
-        tasks.crowd(lab, [lab.invite("anna"), lab.invite("ben")], "flat", class_of, 10)
-        == 20
-    )
+    assert tasks.crowd(lab, [lab.invite("anna"), lab.invite("ben")], "flat", class_of, 10) == 20
 
 
 with tempfile.TemporaryDirectory() as work, Laboratory() as laboratory:

@@ -16,41 +16,28 @@ import time
 from pathlib import Path
 
 import numpy as np
-from programs import program
-from served_laboratory import PIECE, Laboratory
+from served_laboratory import CHUNK, Laboratory
 from services import until
 from site_jobs import train_encoder
 from standing_grid import StandingGrid, jobs
 from workbench_page import contents_of
+
+from programs import program
 
 SOURCE = Path(os.environ["FRAG_SOURCE_DIR"], "server/workbench")
 SECRET = "only-for-anna"
 
 
 def synth(folder, per_class, seed=1):
-    program(
-        "frag",
-        "synth",
-        folder,
-        "--size",
-        "160x128",
-        "--per-class",
-        per_class,
-        "--seed",
-        seed,
-    )
-    return sorted(
-        str(file.relative_to(folder)) for file in Path(folder).glob("*/*.png")
-    )
+    program("frag", "synth", folder, "--size", "160x128", "--per-class", per_class, "--seed", seed)
+    return sorted(str(file.relative_to(folder)) for file in Path(folder).glob("*/*.png"))
 
 
 def every_route(image):
     """Read from the source, so that a new route cannot escape this test."""
     source = "".join(file.read_text() for file in SOURCE.rglob("*.cc"))
     routes = set(
-        re.findall(
-            r'add\("(GET|POST|PUT|DELETE)", "(/(?:v1|inner|results)/[^"]*)"', source
-        )
+        re.findall(r'add\("(GET|POST|PUT|DELETE)", "(/(?:v1|inner|results)/[^"]*)"', source)
     )
     for path in re.findall(r'path == "(/v1/[^"]*)"', source):
         routes |= {("GET", path), ("POST", path)}
@@ -63,8 +50,7 @@ def every_route(image):
     for method, path in sorted(routes):
         yield (
             method,
-            re.sub(r"\{\w+\}", "1", path).replace("{path...}", "models/1/report.html")
-            + query,
+            re.sub(r"\{\w+\}", "1", path).replace("{path...}", "models/1/report.html") + query,
         )
 
 
@@ -74,10 +60,7 @@ def check_outsiders(lab, anna, image):
     anna.ask("/v1/sharing", {"add": "gone"})
     cookie_of_gone = gone.cookie()
     thumbnail = f"/files/own/thumbnail.jpg?image={image}"
-    assert (
-        anna.request("GET", thumbnail, Authorization="", Cookie=cookie_of_gone)[0]
-        == 200
-    )
+    assert anna.request("GET", thumbnail, Authorization="", Cookie=cookie_of_gone)[0] == 200
     lab.command("revoke", "gone")
     outsiders = {
         "a stranger": (401, {"Authorization": ""}),
@@ -87,29 +70,16 @@ def check_outsiders(lab, anna, image):
         "another's member": (404, {"Authorization": f"Bearer {ben.token}"}),
         "their cookie": (None, {"Authorization": "", "Cookie": ben.cookie()}),
     }
-    body = {
-        "do": "train",
-        "add": "ben",
-        "name": "taken",
-        "files": [image],
-        "folder": ".",
-    }
+    body = {"do": "train", "add": "ben", "name": "taken", "files": [image], "folder": "."}
     before = contents_of(anna.folder().parent)
     for method, path in every_route(image):
         for who, (expected, headers) in outsiders.items():
             sent = body if method in ("POST", "PUT") else None
             status, answer = anna.request(method, path, sent, **headers)
-            assert status == (expected or (404 if "/files/" in path else 401)), (
-                who,
-                method,
-                path,
-            )
+            assert status == (expected or (404 if "/files/" in path else 401)), (who, method, path)
             assert SECRET.encode() not in answer and b"cells" not in answer
         if not path.startswith("/files/"):  # a member's cookie only reads files
-            assert (
-                anna.request(method, path, Authorization="", Cookie=anna.cookie())[0]
-                == 401
-            )
+            assert anna.request(method, path, Authorization="", Cookie=anna.cookie())[0] == 401
     assert contents_of(anna.folder().parent) == before
     assert [one["name"] for one in ben.ask("/v1/laboratory")["projects"]] == ["Another"]
     assert gone.request("POST", "/v1/projects", {"name": "new"})[0] == 401
@@ -131,12 +101,7 @@ def check_options(ben, outside):
         (403, "POST", "/v1/settings", {"encoder": "other/name"}),
         (409, "POST", "/v1/sharing", {"grid": True}),
         (400, "POST", "/v1/settings", {"folder": ".."}),
-        (
-            400,
-            "POST",
-            "/v1/task",
-            {"do": "classify", "model": 1, "folder": str(outside)},
-        ),
+        (400, "POST", "/v1/task", {"do": "classify", "model": 1, "folder": str(outside)}),
         (400, "PUT", "/v1/images?name=../work/settings.json", b"{}"),
         (400, "GET", f"/files/own/thumbnail.jpg?image={outside}/a.png", None),
         (400, "GET", f"/files/own/thumbnail.jpg?folder={outside}&image=a.png", None),
@@ -161,9 +126,7 @@ def check_ways_out(lab, ben, anna, image):
     swapped.symlink_to(theirs / image)
     assert ben.request("GET", f"/files/own/thumbnail.jpg?image={swapped}")[0] >= 400
     upward = os.path.relpath(theirs, ben.folder() / "images")
-    ben.put(
-        "rows.csv", f"path,class\n{theirs}/{image},a\n{upward}/{image},b\n".encode()
-    )
+    ben.put("rows.csv", f"path,class\n{theirs}/{image},a\n{upward}/{image},b\n".encode())
     for labels in (
         {"from": "csv", "file": "rows.csv"},
         {"from": "csv", "file": f"{theirs}/secret.csv"},
@@ -204,10 +167,7 @@ def walls():
         check_ways_out(lab, check_outsiders(lab, anna, image), anna, image)
         assert "--renew" in lab.command("invite", "anna", status=7)
         renewed = lab.invite("anna", "--renew").within(anna.project)
-        assert [one.request("GET", "/v1/project")[0] for one in (anna, renewed)] == [
-            401,
-            200,
-        ]
+        assert [one.request("GET", "/v1/project")[0] for one in (anna, renewed)] == [401, 200]
         listed = json.loads(lab.command("list", "--json"))
         assert sorted(one["name"] for one in listed["people"]) == ["anna", "ben"]
 
@@ -219,13 +179,13 @@ def stored(answer):
 
 def check_uploads(lab, person):
     own = person.new_project("Uploads")
-    content = np.random.default_rng(1).bytes(2 * PIECE + 5)
-    assert stored(own.put("a/large.tif", content, 0, PIECE)) == PIECE
+    content = np.random.default_rng(1).bytes(2 * CHUNK + 5)
+    assert stored(own.put("a/large.tif", content, 0, CHUNK)) == CHUNK
     lab.kill_and_start()
     assert own.ask("/v1/files")["files"] == []
-    assert stored(own.put("a/large.tif", content, 0, 0)) == PIECE
-    assert stored(own.put("a/large.tif", content, PIECE, 2 * PIECE)) == 2 * PIECE
-    assert stored(own.put("a/large.tif", content, 2 * PIECE)) == len(content)
+    assert stored(own.put("a/large.tif", content, 0, 0)) == CHUNK
+    assert stored(own.put("a/large.tif", content, CHUNK, 2 * CHUNK)) == 2 * CHUNK
+    assert stored(own.put("a/large.tif", content, 2 * CHUNK)) == len(content)
     assert (own.folder() / "images/a/large.tif").read_bytes() == content
     assert stored(own.put("a/large.tif", content, 0, 0)) == len(content)
     assert own.put("a/large.tif", b"another")[0] == 409
@@ -237,15 +197,11 @@ def check_uploads(lab, person):
         and "late.png" in own.ask("/v1/files")["files"]
     )
     record = own.folder().parent / "project.json"
-    record.write_text(
-        json.dumps(json.loads(record.read_text()) | {"quota": len(content)})
-    )
+    record.write_text(json.dumps(json.loads(record.read_text()) | {"quota": len(content)}))
     status, answer = own.put("more.png", b"more")
     assert status == 507 and b"ask the operator" in answer
     assert own.request("DELETE", "/")[0] == 200
-    assert own.request("GET", "/v1/project")[0] == 404 and not list(
-        Path("lab").rglob("large.tif")
-    )
+    assert own.request("GET", "/v1/project")[0] == 404 and not list(Path("lab").rglob("large.tif"))
 
 
 def check_queue(lab, anna, ben, names):
@@ -262,10 +218,7 @@ def check_queue(lab, anna, ben, names):
     expected = [("anna", False, "First"), ("ben", True, None)]
 
     def queue():
-        return [
-            (one["by"], one["waiting"], one.get("name"))
-            for one in first.ask("/v1/queue")
-        ]
+        return [(one["by"], one["waiting"], one.get("name")) for one in first.ask("/v1/queue")]
 
     until(lambda: queue() == expected, "the queue")
     lab.kill_and_start()
@@ -275,10 +228,7 @@ def check_queue(lab, anna, ben, names):
     rows = csv.DictReader(
         first.request("GET", "/files/own/work/corrections.csv")[1].decode().split("\n")
     )
-    assert {row["path"]: row["labelled_by"] for row in rows} == {
-        names[0]: "anna",
-        names[1]: "ben",
-    }
+    assert {row["path"]: row["labelled_by"] for row in rows} == {names[0]: "anna", names[1]: "ben"}
     return second
 
 
@@ -288,34 +238,23 @@ def check_reviews(own):
     upload = own.ask("/v1/uploads", {})["upload"]
     for number, name in enumerate(synth("new", 1, seed=7)):
         own.request(
-            "PUT",
-            f"/v1/uploads/{upload}?name={number}.png",
-            Path("new", name).read_bytes(),
+            "PUT", f"/v1/uploads/{upload}?name={number}.png", Path("new", name).read_bytes()
         )
     own.ask("/v1/task", {"do": "classify", "model": 1, "upload": upload})
     own.wait_for_task()
-    reviews = [
-        {"image": "0.png", "class": "cells"},
-        {"image": "1.png", "class": "fibres"},
-    ]
-    assert (
-        own.ask("/v1/results/1/reviews", {"reviews": reviews})["0.png"]["by"] == "ben"
-    )
+    reviews = [{"image": "0.png", "class": "cells"}, {"image": "1.png", "class": "fibres"}]
+    assert own.ask("/v1/results/1/reviews", {"reviews": reviews})["0.png"]["by"] == "ben"
     wrong = {"reviews": [{"image": "2.png", "class": "unknown"}]}
     assert own.request("POST", "/v1/results/1/reviews", wrong)[0] == 400
     verdict = own.train()["verdict"]
-    assert (verdict["items"], verdict["label_origins"]["reviewed"]) == (before, 2), (
-        verdict
-    )
+    assert (verdict["items"], verdict["label_origins"]["reviewed"]) == (before, 2), verdict
 
 
 def check_withdrawal(own, names):
     content = Path("images", names[0]).read_bytes()
     own.put("cells/copy.png", content)
     for model in own.folder().glob("work/models/*/made.json"):
-        until(
-            lambda file=model: time.time() > file.stat().st_mtime + 1, "a later second"
-        )
+        until(lambda file=model: time.time() > file.stat().st_mtime + 1, "a later second")
     own.ask("/v1/removal", {"files": [names[0], "cells/copy.png"]})
     for name in names[0], "cells/copy.png":
         own.put(name, content)
@@ -367,10 +306,7 @@ def check_grid(grid, own):
     assert line.getresponse().status == 401
     invitation = json.loads(Path("anna.json").read_text())
     assert (
-        own.request(
-            "GET", "/v1/project", Authorization=f"Bearer {invitation['token']}"
-        )[0]
-        == 401
+        own.request("GET", "/v1/project", Authorization=f"Bearer {invitation['token']}")[0] == 401
     )
 
 

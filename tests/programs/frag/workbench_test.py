@@ -16,30 +16,14 @@ from pathlib import Path
 import cv2
 import numpy as np
 from chromium import browser
-from programs import program
 from site_jobs import train_encoder
-from workbench_page import (
-    MARKUP,
-    Page,
-    classes_by_mouse,
-    classes_in,
-    contents_of,
-    workbench,
-)
+from workbench_page import MARKUP, Page, classes_by_mouse, classes_in, contents_of, workbench
+
+from programs import program
 
 
 def synth(folder, per_class, seed):
-    program(
-        "frag",
-        "synth",
-        folder,
-        "--size",
-        "160x128",
-        "--per-class",
-        per_class,
-        "--seed",
-        seed,
-    )
+    program("frag", "synth", folder, "--size", "160x128", "--per-class", per_class, "--seed", seed)
     return sorted(Path(folder).glob("*/*.png"))
 
 
@@ -69,27 +53,14 @@ def check_classes(page):
     new = [file.rename(f"new/=ü{file.name}") for file in synth("drawn", 2, 9)]
     found = classes_by_mouse(page, new)
     assert page.clicks <= 8
-    program(
-        "fragtrain",
-        "auto",
-        "images",
-        "-o",
-        "by-hand",
-        "--from",
-        "encoder",
-        "--skip-bad",
-    )
+    program("fragtrain", "auto", "images", "-o", "by-hand", "--from", "encoder", "--skip-bad")
     program("fragtrain", "predict", "by-hand", "new", "-o", "by-hand.csv")
-    assert found == classes_in("by-hand.csv") and sorted(found) == [
-        f"'{file.name}" for file in new
-    ]
+    assert found == classes_in("by-hand.csv") and sorted(found) == [f"'{file.name}" for file in new]
     with zipfile.ZipFile(page.export("outlines")) as outlines:
         assert outlines.namelist() == [f"{file.name}.geojson" for file in new]
         assert json.loads(outlines.read(outlines.namelist()[0]))["features"]
     checks = [text.startswith("yes") for text in page.each("#answers tbody th + td")]
-    assert checks == sorted(checks, reverse=True) and "Area" not in page.text(
-        "#answers thead"
-    )
+    assert checks == sorted(checks, reverse=True) and "Area" not in page.text("#answers thead")
     page.click("#answers thead th:nth-child(2) button")
     assert page.each("#answers tbody th") == [file.name for file in new]
     page.open_image("#answers .thumbnail")
@@ -103,9 +74,7 @@ def check_classes(page):
 def check_copies_and_damage(page, bench):
     page.click("#images-tab")
     page.click("[data-kind='copies']")
-    assert [
-        one.split("/")[-1] for one in page.each(".copies .thumbnail", "one.title")
-    ] == [
+    assert [one.split("/")[-1] for one in page.each(".copies .thumbnail", "one.title")] == [
         f"{MARKUP}.png",
         "first.png",
     ]
@@ -127,20 +96,12 @@ def check_correction(page, bench):
     page.choose("#chosen figure:last-child select", "network")
     page.wait_for("#missing", "1 label or name has changed")
     page.train(2)
-    assert (
-        "changed" not in page.text("#missing") and len(page.each("#models button")) == 2
-    )
-    labels = [
-        {row[0]: row[3] for row in bench.ask(f"/v1/models/{n}")["held_out"]}
-        for n in (1, 2)
-    ]
+    assert "changed" not in page.text("#missing") and len(page.each("#models button")) == 2
+    labels = [{row[0]: row[3] for row in bench.ask(f"/v1/models/{n}")["held_out"]} for n in (1, 2)]
     assert labels[1] == labels[0] | {name: "network"} != labels[0]
     assert "with the first labels: 1 label changed" in page.text("#verdict")
     page.drag(page.place("#map", 0.005, 0.01), page.place("#map", 0.995, 0.99))
-    assert (
-        page.text("#chosen-title")
-        == f"{len(labels[1]) - 1} images in the box on the map"
-    )
+    assert page.text("#chosen-title") == f"{len(labels[1]) - 1} images in the box on the map"
     page.tab.load()
     page.wait_for("#model:not([hidden]) #judged[data-model='2']")
     page.wait_for("#found[data-result='2']")
@@ -183,10 +144,7 @@ def check_noise_and_kill(chromium):
     random = np.random.default_rng(1)
     for number in range(24):
         Path(f"noise/{number % 2}").mkdir(parents=True, exist_ok=True)
-        cv2.imwrite(
-            f"noise/{number % 2}/{number}.png",
-            random.integers(0, 256, (64, 64), np.uint8),
-        )
+        cv2.imwrite(f"noise/{number % 2}/{number}.png", random.integers(0, 256, (64, 64), np.uint8))
     with workbench("noise") as bench:
         bench.ask("/v1/settings", {"from_scratch": True, "minutes": 0.4})
         page = Page(chromium, bench)
@@ -228,9 +186,9 @@ def check_names_and_tables(chromium):
         page = Page(chromium, bench)
         assert page.text("#start-title") == "Your 90 images"
         page.begin("classify")
-        assert "no classes yet" in page.text(
-            "#no-classes"
-        ) and "left out" not in page.text("#images")
+        assert "no classes yet" in page.text("#no-classes") and "left out" not in page.text(
+            "#images"
+        )
         page.choose("#class-from", "Word 2: cells, fibres, network (3)")
         page.wait_for("#images-title", "90 images in 3 classes")
         assert len(page.each("#sheet figure")) == 60
@@ -264,9 +222,7 @@ def check_fragments_and_crop(page, bench):
     page.wait_for("#fragments-note", "of about 32 px")
     page.screenshots("crop")
     page.click(".leaflet-control-zoom-in")
-    page.wait(
-        "document.querySelector('#overview:not([hidden]) img')?.naturalWidth === 160"
-    )
+    page.wait("document.querySelector('#overview:not([hidden]) img')?.naturalWidth === 160")
 
 
 def square(name, left):
@@ -282,10 +238,7 @@ def square(name, left):
 def check_marks(chromium):
     mask = np.zeros((128, 160), np.uint8)
     mask[:, :80] = 255
-    outlines = {
-        "type": "FeatureCollection",
-        "features": [square("left", 0), square(MARKUP, 80)],
-    }
+    outlines = {"type": "FeatureCollection", "features": [square("left", 0), square(MARKUP, 80)]}
     for file in synth("marked", 1, 3):
         cv2.imwrite(str(file.with_name(f"{file.stem}_mask.png")), mask)
         file.with_suffix(".geojson").write_text(json.dumps(outlines))
@@ -306,10 +259,7 @@ def check_marks(chromium):
             assert page.each("#marks-legend > span") == classes
             page.screenshots(classes[1])
             page.click("#close")
-        bench.ask(
-            "/v1/settings",
-            bench.ask("/v1/project")["settings"] | {"encoder": "../encoder"},
-        )
+        bench.ask("/v1/settings", bench.ask("/v1/project")["settings"] | {"encoder": "../encoder"})
         page.train(1)
         page.click("#confusion button")
         assert "fragment" in page.text("#chosen-title")
@@ -324,14 +274,9 @@ def check_survey(chromium):
         page = Page(chromium, bench)
         page.wait_for("#class-from", "As the folders suggest")
         page.close()
-        bench.ask(
-            "/v1/settings",
-            {"encoder": "../encoder", "ignored": [trained[0].parent.name]},
-        )
+        bench.ask("/v1/settings", {"encoder": "../encoder", "ignored": [trained[0].parent.name]})
         bench.train()
-    record = json.loads(
-        next(Path("divided.workbench").glob("*/1/auto.json")).read_text()
-    )
+    record = json.loads(next(Path("divided.workbench").glob("*/1/auto.json")).read_text())
     assert record["verdict"]["items"] == len(trained) - 3
 
 

@@ -12,7 +12,7 @@ namespace frag::trainer {
 class CountedClasses {
  public:
   CountedClasses() = default;  // all
-  // Errc::usage for a name that is none of `classes`, and if no class remains.
+  // Errc::usage for a name that is not one of `classes`, and if no class remains.
   CountedClasses(const std::vector<std::string>& classes, const std::vector<std::string>& left_out);
 
   bool has_all() const { return left_out_.empty(); }

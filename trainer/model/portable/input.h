@@ -3,7 +3,11 @@
 // Which images a portable graph takes, and how its user is told so.
 #pragma once
 
-#include "trainer/model/portable/portable.h"
+#include <string>
+#include <vector>
+
+#include "trainer/model/classifier.h"
+#include "trainer/model/portable/request.h"
 
 namespace frag::trainer::portable {
 

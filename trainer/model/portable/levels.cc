@@ -91,7 +91,7 @@ class AxisResizing {
     return weights / weights.sum(0);
   }
 
-  // The weights of the neighbour before each new pixel (side 0), or after it.
+  // The weights of the neighbour before each new pixel (for 0), or after it.
   Term linear(int side) const {
     const Term place = (after_ * 2 + 1) * from_ + to_;
     const Term share = (place % (to_ * 2)).real() / (to_ * 2).real();

@@ -3,7 +3,9 @@
 // What each kind of classifier computes from raw levels, [1, channels, height, width].
 #pragma once
 
-#include "trainer/model/portable/portable.h"
+#include "trainer/model/classifier.h"
+#include "trainer/model/pixels/pixel_classifier.h"
+#include "trainer/model/portable/request.h"
 #include "trainer/model/portable/steps.h"
 
 namespace frag::trainer::portable {

@@ -5,7 +5,8 @@
 
 #include <ATen/core/Tensor.h>
 
-#include "trainer/model/portable/portable.h"
+#include "trainer/model/classifier.h"
+#include "trainer/model/portable/request.h"
 #include "trainer/model/predict/picture.h"
 
 namespace frag::trainer::portable {

@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "trainer/model/portable/portable.h"
+#include "trainer/model/portable/request.h"
 
 namespace frag::trainer::portable {
 
