@@ -100,7 +100,10 @@ void review_predictions(Project& project, int result, const Json& reviews,
     predicted[row.value("image", "")] = row.value("class", "");
   const double pixel_size =
       json_get_or(describe_result(project, result), "pixel_size", 0.0, "result");
-  const std::vector<std::string> named = ClassTable(project).named(kOwnImages);
+  std::vector<std::string> named = ClassTable(project).named(kOwnImages);
+  for (const auto& [image, name] :
+       CorrectionTable(project, project.settings().with_own(kOwnImages)).classes())
+    named.push_back(name);
   NamedRows table = read_reviews(project);
   for (const Json& review : reviews) {
     const auto image = json_get<std::string>(review, "image", "review");
