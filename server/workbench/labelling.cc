@@ -226,11 +226,18 @@ Json Labelling::preview(const Json& question) {
   asked.command.insert(asked.command.end(),
                        {"--labels", pattern_of_strokes(project_, settings.folder)});
   asked.after_answer = [&](Json& answer) {
+    const auto used = answer.value("used", std::array<double, 4>{});
+    if (used[2] * used[3] > kMostStrokePixels) has_shown_slide_ = true;
     if (!answer["preview"].is_null())
       answer["preview"] = "data:image/png;base64," +
                           base64(read_file(project_.work() / answer["preview"].get<std::string>()));
   };
   return painter_.ask(asked, line);
+}
+
+void Labelling::make_room() {
+  stop_if_starting();
+  if (has_shown_slide_.exchange(false)) painter_.stop();
 }
 
 void Labelling::forget_images() {

@@ -4,6 +4,7 @@
 // meanwhile. docs/reference/workbench.md has the keys of the requests. Thread-safe.
 #pragma once
 
+#include <atomic>
 #include <string>
 
 #include "server/workbench/assistant.h"
@@ -28,6 +29,8 @@ class Labelling {
   Json sorting();
   Json preview(const Json& question);
   void stop_if_starting();
+  // Before a task. It also ends a painter that holds the features of a slide, about a gigabyte.
+  void make_room();
   // Ends both commands, and removes their copies of the images.
   void forget_images();
 
@@ -40,6 +43,7 @@ class Labelling {
   Project& project_;
   Brush brush_;
   Assistant sorter_, painter_;
+  std::atomic<bool> has_shown_slide_ = false;
 };
 
 }  // namespace frag::workbench

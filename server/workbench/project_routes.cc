@@ -171,7 +171,7 @@ void add_project_routes(http::Router& router, Project& project, Tasks& tasks, La
   add("GET", "/v1/task", [&](Asked) { return task_json(project, tasks); });
   add("POST", "/v1/task", [&](Asked request) {
     start_task(project, tasks, json_in(request), person_in(request));
-    labelling.stop_if_starting();
+    labelling.make_room();
     return task_json(project, tasks);
   });
   add("POST", "/v1/task/stop", [&](Asked) {

@@ -19,7 +19,6 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr const char *kStrokes = "strokes", *kStrokeTable = "strokes.csv";
-constexpr double kMostStrokePixels = 1 << 24;
 constexpr std::size_t kMostUndone = 200;
 
 NamedRows read_stroke_table(const Project& project) {

@@ -20,6 +20,8 @@
 
 namespace frag::workbench {
 
+inline constexpr double kMostStrokePixels = 1 << 24;  // a larger image is a slide
+
 struct Stroke {
   std::string image;                          // below the root
   std::uint8_t value = 0;                     // 0 erases

@@ -126,6 +126,13 @@ def measure(lab, person, folder, shape, strokes, class_at, points):
         page.go_on("Next: Paint")
         page.open_image("#paint-sheet .thumbnail")
         page.choose("#magnification", "1/8")
+        began = time.monotonic()
+        page.wait_until(
+            lambda: "micrometres_per_pixel" in own.ask("/v1/project")["settings"]["recipe"],
+            "its magnification",
+        )
+        own.when_ready("/v1/preview", {"image": "a.tif"})
+        print(f"the slide is ready for strokes after {time.monotonic() - began:.0f} s", flush=True)
         seconds = paint_slide(page, strokes)
         page.screenshots("slide-paint")
         page.press("Escape")

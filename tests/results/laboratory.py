@@ -50,14 +50,15 @@ def namespace():
 
 @contextmanager
 def peak_memory(process):
-    """Yields a list whose item is the most that the process and all below it have held together."""
+    """Yields a list whose item is the most that the process and all below it have held together,
+    with each shared page counted once."""
     peak, ended = [0], threading.Event()
 
     def watch():
-        while not ended.wait(0.2):
+        while not ended.wait(1):
             with suppress(psutil.NoSuchProcess):
                 below = psutil.Process(process.pid).children(recursive=True)
-                peak[0] = max(peak[0], sum(one.memory_info().rss for one in below))
+                peak[0] = max(peak[0], sum(one.memory_full_info().pss for one in below))
 
     threading.Thread(target=watch, daemon=True).start()
     yield peak

@@ -52,11 +52,18 @@ async function show_layer(kind, source, box, options) {
   layers[kind] = layer?.addTo(map);
 }
 
-function show_strokes() {
-  const { item, info } = shown;
+// Reading the mask of a slide takes long, so new strokes stay lines until it must be read again.
+const lines = [];
+const fit_to_zoom = (line) => line.setStyle({ weight: line.options.pixels * 2 ** map.getZoom() });
+const fit_lines = () => lines.forEach(fit_to_zoom);
+
+async function show_strokes() {
+  const { item, info } = shown,
+    stored = lines.length;
   const query = new URLSearchParams({ image: key_of(item), at: performance.now() });
   const source = `${project.files}strokes.png?${query}`;
-  return show_layer("strokes", source, [0, 0, info.width, info.height], { zIndex: 2 });
+  await show_layer("strokes", source, [0, 0, info.width, info.height], { zIndex: 2 });
+  for (const line of lines.splice(0, stored)) line.remove();
 }
 
 // What the crop takes away is dark.
@@ -158,9 +165,9 @@ function begin(event) {
   const style = {
     interactive: false,
     color: brush ? colour_at(colour_of(brush)) : "#fff",
-    weight: 2 * radius() * 2 ** map.getZoom(),
+    pixels: 2 * radius(),
   };
-  drawn = { line: L.polyline([], style).addTo(map), points: [], class: brush };
+  drawn = { line: fit_to_zoom(L.polyline([], style)).addTo(map), points: [], class: brush };
   move(event);
 }
 
@@ -185,10 +192,14 @@ async function end() {
   drawn = null;
   focus = stroke.points[stroke.points.length >> 1];
   const json = { ...stroke, image: key_of(item), radius: radius() };
+  let is_stored = false;
   await change_own("v1/strokes", json, ({ stroke: number }) => {
+    is_stored = true;
     strokes.push({ number, image: json.image });
     show_tools();
   });
+  if (is_stored && shown?.item === item && is_slide() && stroke.class !== ERASER)
+    return void lines.push(line);
   if (shown) await show_strokes().catch(say_in_viewer);
   line.remove();
 }
@@ -247,7 +258,7 @@ function enter(of_viewer, image) {
     : "Name a class, and draw on the image. Then do so for the next class.";
   show_magnification();
   show_tools();
-  map.on("moveend", follow_view);
+  map.on({ moveend: follow_view, zoomend: fit_lines });
   focus = null;
   ask();
   return show_strokes();
@@ -255,9 +266,10 @@ function enter(of_viewer, image) {
 
 function leave() {
   if (!shown) return;
-  for (const layer of [...Object.values(layers), outline, drawn?.line]) layer?.remove();
+  for (const layer of [...Object.values(layers), ...lines.splice(0), outline, drawn?.line])
+    layer?.remove();
   for (const handler of [map.dragging, map.doubleClickZoom]) handler.enable();
-  map.off("moveend", follow_view);
+  map.off({ moveend: follow_view, zoomend: fit_lines });
   shown = drawn = moved_from = null;
   show_tools();
 }
