@@ -39,6 +39,8 @@ def show_views(page):
     page.click("#close")
     page.click("[data-kind='copies']")
     page.screenshots("copies")
+    page.click("#title")
+    page.screenshots("start")
 
 
 def pollen(chromium):

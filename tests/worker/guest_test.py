@@ -117,7 +117,8 @@ def check_login():
     shutil.copy("desks.json", "sent.json")
     said = fragworker(f"--invitation sent.json --hours {NOT_TODAY} --name night --start-at-login")
     os.remove("sent.json")
-    folder, unit = said.split()[-1], Path("config/systemd/user/fragworker.service")
+    folder = said.partition("its log are in ")[2].split()[0]
+    unit = Path("config/systemd/user/fragworker.service")
     if WINDOWS:
         assert f"pythonw.exe -m fragworker --saved {folder}" in python("-c", READ_ENTRY)
     else:

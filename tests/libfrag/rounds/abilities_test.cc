@@ -8,7 +8,7 @@
 namespace frag::rounds {
 namespace {
 
-const Abilities kPlainCalls{kRunsCalls, "format=1", "operator=relu", "wire=fp32"};
+const Abilities kPlainCalls{kRunsCalls, "format=1", "operator=relu", "wire=fp32", "local.momentum"};
 
 JobSpec job_with_calls(const char* changes = "{}") {
   Json json = to_json(testing::job_of(2, 1, 1));
