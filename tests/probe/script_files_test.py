@@ -12,7 +12,7 @@ TORCHSCRIPT = re.compile(r"torch/csrc/jit|torch/(script|jit|torch|all)\.h|\bjit:
 def left_out() -> set[str]:
     text = (ROOT / "cmake/FragBackend.cmake").read_text(encoding="utf-8")
     branch = text.partition("elseif(FRAG_TORCHSCRIPT)")[2].partition("else()")[2]
-    lists = re.findall(r"FRAG_(\w+)_WITHOUT (.+)\)", branch)
+    lists = re.findall(r"FRAG_(\w+)_WITHOUT ([^)]+)\)", branch)
     return {f"trainer/{top.lower()}/{name}.cc" for top, names in lists for name in names.split()}
 
 
