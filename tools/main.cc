@@ -14,7 +14,8 @@ int main(int argc, char** argv) {
   frag::cli::Command program(
       "frag",
       "Make a classifier from images, and use it. Make datasets of overlapping, rotated fragments "
-      "(tiles, patches); check, export and share them.",
+      "(tiles, patches); check, export and share them. It also runs the commands of fragtrain, so "
+      "frag auto is fragtrain auto.",
       "frag auto images/ -o model && frag predict model new-images/\n"
       "  frag cut images/ gels.frag && frag preview gels.frag -o gels.png");
   int threads = 0;

@@ -44,6 +44,8 @@ std::string about_command(const CommandSpec& command, const Names& left) {
              (meant ? "did you mean " + *meant + "?" : list);
     }
     if (argument.starts_with("-") || parse_integer(argument)) continue;
+    if (command.title == "fragtrain" && holds({"workbench", "laboratory", "cut"}, argument))
+      return "unknown command \"" + argument + "\"; use frag " + argument;
     const auto meant = nearest(argument, words);
     return "unknown command \"" + argument + "\"; " +
            (meant ? "did you mean " + *meant + "? The" : "the") + list.substr(3);
