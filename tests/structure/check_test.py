@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""./check and .ci/run choose the tests of a change, show progress, and list skips.
+"""./check and .ci/run choose tests, show progress, and list skips; ./release resumes.
 
 Runs copies of them, with the real CMake and git, in a small project that needs no packages.
 """
@@ -68,7 +68,7 @@ def make_project():
         Path(name).write_text(text)
         if text.startswith("#!"):
             Path(name).chmod(0o755)
-    for name in ("check", "quickstart", "CMakePresets.json"):
+    for name in ("check", "quickstart", "release", "CMakePresets.json"):
         shutil.copy(SOURCE / name, name)
     for name in (".ci", "conda", "scripts/check"):
         shutil.copytree(SOURCE / name, name)
@@ -219,6 +219,49 @@ def test_other_systems():
     assert "no such folder" in run("../quickstart", "docs", cwd="libfrag", status=4, **bare)
 
 
+def test_release():
+    """Packages leave only after every stage has passed, and the stages that test them after their
+    build. Here each stage is a script that notes its name."""
+    if os.geteuid() != 0 or "bookworm" not in Path("/etc/os-release").read_text():
+        assert "; run it " in run("./release", status=2)
+        return
+    note = 'echo $stage >>"$NOTES"; ! echo "$FAILING" | grep -qx $stage'
+    make = "mkdir -p build/packages; touch build/packages/linux.whl build/packages/a.deb"
+    Path("tests/packages").mkdir()
+    for name, start in {
+        ".ci/run": "stage=$2",
+        "package": f"{make}; stage=debs; [ $# = 0 ] || stage=wheels",
+        "tests/packages/pip_test.sh": "stage=use-wheels",
+        "tests/packages/packages_test.sh": "stage=use-debs",
+    }.items():
+        Path(name).write_text(f"#!/bin/sh\n{start}; {note}\n")
+        Path(name).chmod(0o755)
+    change("tests/packages/licenses_test.py")
+    change("tests/packages/wheel_test.py")
+
+    notes, sums = Path("build/notes").absolute(), Path("build/packages/SHA256SUMS")
+    places = {"NOTES": str(notes), "XDG_CACHE_HOME": os.path.abspath("build/cache")}
+    checks = "lint site tests long tsan asan torch windows"
+    for options, failing, status, stages in [
+        ("--resume", "", 2, ""),
+        ("--only", "", 2, ""),
+        ("--only lint,lnit", "", 2, ""),
+        ("--only use-debs", "", 1, ""),
+        ("--only debs,site", "", 0, "site debs"),
+        ("", "long\nwheels", 1, f"{checks} wheels debs use-debs"),
+        ("--resume", "long", 1, "long wheels use-wheels"),
+        ("--from debs", "long", 1, "long debs use-debs"),
+        ("--from check", "long", 1, f"{checks} wheels use-wheels debs use-debs"),
+        ("--only long,wheels", "", 0, "long wheels"),
+        ("--resume", "", 0, "use-wheels"),
+    ]:
+        assert not sums.exists(), options
+        notes.write_text("")
+        said = run("./release", *options.split(), status=status, FAILING=failing, **places)
+        assert notes.read_text().split() == stages.split(), (options, said)
+    assert sums.exists() and "but not in one run" in said, said
+
+
 def test_archives():
     configure = ["cmake", "-G", "Ninja", "-S", "conda", "-B", "build/libraries"]
     configure.append(f"-DFRAG_ARCHIVES={Path.cwd()}")
@@ -236,3 +279,4 @@ with tempfile.TemporaryDirectory() as folder:
     test_skips()
     test_other_systems()
     test_archives()
+    test_release()
