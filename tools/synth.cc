@@ -20,7 +20,7 @@ void run(SynthArguments& arguments) {
   std::tie(arguments.set.width, arguments.set.height) = parse_size(arguments.size);
   write_synth_set(arguments.set);
   std::cout << arguments.set.folder.string() << ": " << arguments.set.classes << " classes of "
-            << arguments.set.per_class << " images, " << arguments.size << " pixels\n";
+            << count_of(arguments.set.per_class, "image") << ", " << arguments.size << " pixels\n";
 }
 
 }  // namespace
