@@ -35,7 +35,7 @@ Evaluation evaluate(Trial trial, SeenCounts seen, std::uint64_t seed);
 // Tells the notes and the warnings as events.
 void tell_remarks(const Evaluation& evaluation);
 
-// docs/reference/evaluation.md describes the keys and the lines. The lines lack the verdict.
+// docs/reference/outputs.md lists the keys. The lines lack the verdict.
 Json to_json(const Evaluation& evaluation, const ModelCard& card);
 std::string format_evaluation(const Evaluation& evaluation, const ModelCard& card);
 

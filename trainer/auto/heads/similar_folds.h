@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // A cautious test for images whose specimens are unknown: similar ones are held out
-// together. docs/reference/evaluation.md says what it shows. Equal thread counts give equal bits.
+// together. docs/reference/survey.md says what it shows. Equal thread counts give equal bits.
 #pragma once
 
 #include <cstdint>

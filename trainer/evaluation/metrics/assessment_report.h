@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Measures as JSON and as text. docs/reference/evaluation.md describes every key and every line.
+// Measures as JSON and as text. docs/reference/outputs.md lists the keys.
 #pragma once
 
 #include <optional>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // What held-out predictions mean, for people who make images. Pure functions;
-// docs/reference/evaluation.md states the rules and the keys.
+// docs/reference/evaluation.md states the rules, and outputs.md lists the keys.
 #pragma once
 
 #include <cstdint>
