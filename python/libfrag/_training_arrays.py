@@ -111,7 +111,14 @@ class LabelledArrays:
             return {text: int(text) for text in texts} if all(
                 map(str.isdecimal, texts)
             ) else {}, texts
-        names = {name: name for name in numbers} | {str(n): name for name, n in numbers.items()}
+        # A name such as "1" may be the number of another class, so all labels are read in one way.
+        by_name = {name: name for name in numbers}
+        names = {str(number): name for name, number in numbers.items()}
+        are_texts = all(isinstance(one, str) for one in labels)
+        if set(texts) <= set(by_name) and (are_texts or not set(texts) <= set(names)):
+            names = by_name
+        elif all(names.get(name, name) == name for name in by_name):
+            names |= by_name
         if strange := set(texts) - set(names):
             raise Error(f"classes has no name for the label {min(strange)}", "usage")
         return numbers, [names[text] for text in texts]

@@ -88,7 +88,8 @@ def auto(
     groups: with arrays, the specimen or patient of each. With a folder, a table as for --groups.
     classes: with arrays, the names for the numbers in `labels`: a list, or numbers by name. The
         model's classes have the order of these numbers.
-    pixel_size, channel_axis, value_range: of arrays, as for Model.predict().
+    pixel_size: micrometres per pixel, of all images.
+    channel_axis, value_range: of arrays, as for Model.predict().
     trainer, on_event: as for Model. By default, events are printed.
     options: the others of `fragtrain auto`, such as per="group", verbose=True or threads=4.
     """
@@ -97,18 +98,18 @@ def auto(
     if is_array(images):
         raise Error("give the images as a list of arrays, such as list(array)", "usage")
     listed: list[Any] = _texts(images) if isinstance(images, (str, os.PathLike)) else list(images)
-    of_arrays = classes, channel_axis, value_range, pixel_size
     with contextlib.ExitStack() as stack:
         if listed and all(map(is_array, listed)):
             folder = pathlib.Path(model, "arrays")
+            of_arrays = classes, channel_axis, value_range, pixel_size
             arrays = LabelledArrays(listed, labels, groups, *of_arrays)
             given = stack.enter_context(arrays.written(folder, force=force)) | given
             listed = [folder / "images"]
-        elif any(one is not None for one in of_arrays):
-            problem = "classes, pixel_size, channel_axis and value_range are for arrays"
+        elif any(one is not None for one in (classes, channel_axis, value_range)):
+            problem = "classes, channel_axis and value_range are for arrays"
             raise Error(f"{problem}; leave them out", "usage")
         else:
-            given |= {"labels": labels, "groups": groups}
+            given |= {"labels": labels, "groups": groups, "pixel_size": pixel_size}
         arguments = [*_texts(listed), *_fragtrain.options(given), *(["--force"] if force else [])]
         details = bool(options.get("verbose"))
         listener = on_event or stack.enter_context(Printer(details=details))

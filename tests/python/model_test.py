@@ -21,6 +21,7 @@ from html_page import parse
 from PIL import Image
 
 import libfrag
+from libfrag._training_arrays import LabelledArrays
 from programs import BIN, program
 
 STORED = Path(os.environ["FRAG_SOURCE_DIR"], "tests/compatibility/0.4.0/stored.tar.xz")
@@ -225,6 +226,30 @@ class WithModels(unittest.TestCase):
         np.testing.assert_allclose(scaled.probabilities[0], one.probabilities, atol=1e-3)
         self.assertEqual(scaled.maps[0].shape, (64, 80))
         self.assertIn("12 arrays", self.refusal(libfrag.auto, arrays, "other", labels=[0, 1]))
+
+    def test_names_of_classes_may_be_digits(self):
+        def written(labels, classes):
+            arrays = LabelledArrays([stripes(0, 0)] * 3, labels, None, classes, None, None, None)
+            with arrays.written(Path("grades"), force=True):
+                return "".join(row[-1] for row in Path("grades/labels.csv").read_text().split()[1:])
+
+        for labels, classes, expected in [
+            (["1", "2", "3"], "123", "123"),
+            (np.array(["1", "2", "2"]), "123", "122"),
+            ([1, 2, 3], "123", "123"),
+            ([0, 1, 2], "123", "123"),
+            (["0", "1", "1"], "10", "011"),
+            ([0, 1, 1], "10", "100"),
+            (["0", "b", 1], "ab", "abb"),
+        ]:
+            self.assertEqual(written(labels, list(classes)), expected, labels)
+        self.assertIn("the label 3", self.refusal(written, [0, 2, 3], list("123")))
+
+    def test_auto_takes_the_pixel_size_of_a_folder(self):
+        program("frag", "synth", "gels", "--size", "128x128", "--per-class", 2)
+        made = libfrag.auto("gels", "sized", pixel_size=0.5, encoder="encoder", **QUIET)
+        recipe = json.loads(Path(made.dataset, "dataset.json").read_text())["recipe"]
+        self.assertEqual(recipe["pixel_size"], 0.5)
 
     def test_auto_learns_pixels_from_masks(self):
         images = [np.hstack([stripes(j, i + 9 * j, 1) for j in (0, 1)])[:, :, 0] for i in range(2)]
