@@ -180,8 +180,8 @@ void refuse_beyond_sums(const TomlValue& file) {
 void slow_down_for_depths(const TomlValue& file, const Study& study, TrainSpec& local) {
   constexpr double kShare = 0.1;
   const TomlEntry* given = file.find("local");
-  if (!study.pretrained || (given != nullptr && given->value.find("learning_rate") != nullptr))
-    return;
+  const auto is_given = [&](const char* key) { return given && given->value.find(key); };
+  if (!study.pretrained || is_given("learning_rate") || is_given("lr")) return;
   const std::optional<ModelCard>& card = study.pretrained->card;
   if (card && !card->depths.empty() && card->classes == study.task.classes)
     local.learning_rate *= kShare;

@@ -116,6 +116,7 @@ TEST_CASE("rounds keep a last layer with depths, at a lower rate unless the job 
   Study study = study_with(keys);
   CHECK(rate_of(study) == Approx(model_info("small").learning_rate / 100));
   CHECK(rate_of(study_with(keys + "local.learning_rate = 0.5")) == 0.5);
+  CHECK(rate_of(study_with(keys + "local.lr = 0.5")) == 0.5);
   complete_task(study.task, starting_weights(study));
   CHECK(to_json(study.task)["version"] == 3);
 }
