@@ -42,6 +42,7 @@ void warn_of_leaks(const std::vector<std::string>& places, const Catalog& catalo
     return leak.first_split != evaluation.split && leak.second_split != evaluation.split;
   });
   if (audit->findings.empty()) return;
+  evaluation.verdict.has_flawed_data = true;
   const Finding& first = audit->findings.front();
   evaluation.warnings.push_back(
       "the split " + evaluation.split + " has " + count_of(audit->findings.size(), "leak") +

@@ -129,16 +129,17 @@ def check_without_dataset(folder):
 def check_leak(folder):
     """A smaller copy of a training image is in the test."""
     leaky = folder / "leaky"
-    program("frag", "synth", leaky / "train", "--size", "200x150", "--per-class", 1, "--seed", 7)
-    program("frag", "synth", leaky / "test", "--size", "200x150", "--per-class", 1, "--seed", 8)
+    program("frag", "synth", leaky / "train", "--size", "200x150", "--per-class", 2, "--seed", 7)
+    program("frag", "synth", leaky / "test", "--size", "200x150", "--per-class", 6, "--seed", 8)
     first = next((leaky / "train/cells").iterdir())
     Image.open(first).resize((180, 135)).save(leaky / "test/cells/copy.png")
     labels = "--labels", "(?P<split>[^/]+)/(?P<class>[^/]+)/"
     program("frag", "cut", leaky, folder / "leaky.frag", "--tile", 64, "--angles", 0, *labels)
-    short = "--epochs", 1, "--count", 6
+    short = "--epochs", 12, "--batch", 8, "--threads", 1
     program("fragtrain", "fit", folder / "leaky.frag", *short, "-o", leaky / "run")
     words = words_of(report(folder, leaky / "run", folder / "leaky.frag"))
     assert "the split test has 1 leak" in words.split("Classes")[0], words
+    assert "This result may mislead" in words, words
 
 
 def check_refusals(folder):
