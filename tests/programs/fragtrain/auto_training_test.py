@@ -40,7 +40,7 @@ def check_without_training():
     assert "method" not in chosen("heads")
     assert not Path("heads/auto-training").exists()
     run(f"{AUTO.replace('images', 'new')} -o few --minutes 5")
-    assert "500 images" in chosen("few")["training"]["reason"]
+    assert "needs 400 images or tiles" in chosen("few")["training"]["reason"]
 
 
 def check_default_time():
