@@ -8,6 +8,7 @@
 #include "libfrag/base/error.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/json.h"
+#include "libfrag/base/own_folder.h"
 #include "libfrag/export/pack_manifest.h"
 
 namespace frag {
@@ -94,14 +95,14 @@ class FolderOutput : public FetchOutput {
                                     {"format", name_of(wanted.format)}}
                                    .dump(1) +
                                "\n";
-    std::error_code absent;
-    if (fs::exists(folder) && !fs::is_empty(folder, absent) &&
-        (!fs::exists(folder / kSample) || read_file(folder / kSample) != sample)) {
+    if (is_foreign_folder(folder, kSample) ||
+        (fs::exists(folder / kSample) && read_file(folder / kSample) != sample)) {
       throw Error(Errc::usage,
                   folder.string() + ": contains something else; choose another folder");
     }
-    for (const std::string& name : class_folders_) make_folders(folder / name);
+    make_folders(folder);
     write_file_atomic(folder / kSample, sample);
+    for (const std::string& name : class_folders_) make_folders(folder / name);
     if (fs::exists(folder / kLines)) fs::rename(folder / kLines, lines_part_);
     if (fs::exists(lines_part_)) look_at_lines();
     lines_.emplace(lines_part_, kept_);

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "libfrag/base/file.h"
+#include "libfrag/base/own_folder.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
 #include "libfrag/http/message.h"
@@ -61,7 +62,7 @@ Project::Project(fs::path root, const fs::path& work, Terms terms)
         work_.string() +
             " is among the images, and would count as a class; give --work a folder elsewhere");
   }
-  if (fs::exists(work_) && !fs::is_empty(work_) && !fs::exists(work_ / kSettingsFile))
+  if (is_foreign_folder(work_, kSettingsFile))
     throw Error(Errc::usage, work_.string() + " has other files; give --work a new folder");
 }
 

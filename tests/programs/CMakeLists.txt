@@ -192,6 +192,8 @@ if(FRAG_TRAINER)
     SCRIPT frag/workbench_requests_test.py)
   frag_script_test("sort keeps typed classes, and paint shows a part of a slide" RELEASE_ONLY
     SCRIPT fragtrain/labelling_test.py)
+  frag_script_test("commands know their own folders, also after an early kill" RELEASE_ONLY
+    SCRIPT frag/own_folders_test.py)
   frag_script_test("frag laboratory keeps projects apart" RELEASE_ONLY
     SCRIPT frag/laboratory_test.py ARGS walls)
   frag_script_test("frag laboratory keeps uploads and tasks, and withdraws patients" RELEASE_ONLY

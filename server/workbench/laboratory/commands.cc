@@ -14,6 +14,7 @@
 #include "libfrag/base/file_lock.h"
 #include "libfrag/base/folder_change.h"
 #include "libfrag/base/formats/text_table.h"
+#include "libfrag/base/own_folder.h"
 #include "libfrag/base/stop.h"
 #include "libfrag/base/text.h"
 #include "libfrag/http/invitation.h"
@@ -49,7 +50,7 @@ void require_safe_place(const LaboratoryOptions& options) {
                                  ", so --state must not lie in it; choose another folder");
   }
   const fs::path& state = options.state;
-  if (fs::exists(state) && !fs::is_empty(state) && !fs::exists(state / kLaboratoryFile))
+  if (is_foreign_folder(state, kLaboratoryFile))
     throw Error(Errc::usage, state.string() + " has other files; give --state a new folder");
   if (::geteuid() == 0)
     tell_warning("people's files are decoded as root; better run this as a user of its own");

@@ -6,6 +6,7 @@
 
 #include "libfrag/base/events.h"
 #include "libfrag/base/file.h"
+#include "libfrag/base/own_folder.h"
 #include "libfrag/base/text.h"
 #include "libfrag/export/threads.h"
 #include "libfrag/labels/label_history.h"
@@ -27,7 +28,7 @@ void check_labelling_folders(const LabellingRequest& request) {
   const fs::path& folder = request.folder;
   if (!fs::is_directory(request.images))
     refuse(request.images, " is not a folder; give one of images");
-  if (fs::exists(folder) && !fs::is_empty(folder) && !fs::exists(folder / kUnlabelledTable))
+  if (is_foreign_folder(folder, kUnlabelledTable))
     refuse(folder, " has other files; give -o a new folder");
 }
 
