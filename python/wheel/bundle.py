@@ -54,6 +54,18 @@ def add_scripts():
         shutil.copy(f"/usr/share/javascript/{file}", programs / "share" / name)
 
 
+def add_font():
+    """For the text in maps and previews, on a system without fonts."""
+    (programs,) = pathlib.Path().glob("libfrag_*/bin")
+    fonts = programs.with_name("fonts")
+    fonts.mkdir()
+    shutil.copy("/usr/share/fonts/truetype/dejavu/DejaVuSans.ttf", fonts)
+    (fonts / "fonts.conf").write_text(
+        '<fontconfig><dir prefix="relative">.</dir>'
+        '<cachedir prefix="xdg">fontconfig</cachedir></fontconfig>\n'
+    )
+
+
 def main():
     folder, libraries, *wheels = (pathlib.Path(word).resolve() for word in sys.argv[1:])
     folder.mkdir(parents=True, exist_ok=True)
@@ -68,6 +80,7 @@ def main():
             (repaired,) = pathlib.Path(between).iterdir()
             with InWheel(repaired, repaired) as unpacked:
                 add_scripts()
+                add_font()
                 add_notices(unpacked, libraries)
             print(f"{repaired.name}: {repaired.stat().st_size >> 20} MB")
             shutil.move(repaired, folder / repaired.name)

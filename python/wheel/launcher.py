@@ -22,9 +22,13 @@ def start(program: str, arguments: list[str]) -> None:
     """Replaces this process."""
     if program == "fragtrain":
         _put_first("LD_LIBRARY_PATH", _libraries_of_torch())
+    here = os.path.dirname(__file__)
+    fonts = os.path.join(here, "fonts", "fonts.conf")
+    if os.path.exists(fonts) and not os.path.exists("/etc/fonts/fonts.conf"):
+        os.environ.setdefault("FONTCONFIG_FILE", fonts)
     for ignored_by_python in (signal.SIGPIPE, signal.SIGXFSZ):
         signal.signal(ignored_by_python, signal.SIG_DFL)
-    os.execv(os.path.join(os.path.dirname(__file__), "bin", program), [program, *arguments])
+    os.execv(os.path.join(here, "bin", program), [program, *arguments])
 
 
 def _put_first(variable: str, folder: str) -> None:

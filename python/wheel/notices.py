@@ -18,7 +18,7 @@ HEADERS = {"libcli11-dev": "BSD-3-Clause", "nlohmann-json3-dev": "MIT"}
 SCRIPTS = {"libjs-chart.js": "MIT", "libjs-leaflet": "BSD-2-Clause"}
 PREFACE = """\
 libfrag is under Apache-2.0: see LICENSE. This wheel also contains code of others: shared libraries,
-headers that were compiled into the programs, and JavaScript if it serves pages.
+headers that were compiled into the programs, a font, and JavaScript if it serves pages.
 
 libraries.csv lists each with its licence, its source package, the version, and the address of that
 source. For Debian's, `apt-get source SOURCE=VERSION` gets it too. The folder with the name of the
@@ -30,7 +30,8 @@ build-libraries, which is here too and shows all changes and options. The others
 builds. auditwheel has stripped and renamed all of them. They are separate files in the folder
 *.libs, and you may replace them with your own builds.
 
-This software is based in part on the work of the Independent JPEG Group.
+This software is based in part on the work of the Independent JPEG Group, and on that of the
+FreeType Team (https://freetype.org).
 """
 
 
@@ -93,6 +94,7 @@ def parts_of(wheel: Path, rebuilt: Path) -> Iterator[tuple[str, str, str, Source
             yield name, known[name], "library", source
     for package, terms in HEADERS.items():
         yield package, terms, "headers", of_package(package)
+    yield "DejaVuSans", "Bitstream-Vera", "font", of_package("fonts-dejavu-core")
     if (wheel / "libfrag_train").exists():
         yield "torch", "BSD-3-Clause", "headers", of_distribution("torch", "pytorch/pytorch")
         return
