@@ -74,7 +74,12 @@ ProjectStart project_start_from_json(const Json& json) {
 std::vector<fs::path> places_of_programs() {
   std::vector<fs::path> places = folders_of_libraries();
   places.insert(places.end(), {"/usr", "/bin", "/sbin", "/lib", "/lib64", own_folder()});
-  add_installation(fs::canonical(installed_program("fragtrain")).parent_path(), places);
+  const fs::path trainer = fs::canonical(installed_program("fragtrain")).parent_path();
+  add_installation(trainer, places);
+  if (fs::exists(trainer / "python3")) {  // a wheel's command is a script for that interpreter
+    places.push_back(trainer.parent_path() / "pyvenv.cfg");
+    add_installation(fs::canonical(trainer / "python3").parent_path(), places);
+  }
   for (const std::string& folder : split_text(environment("PATH"), ':')) {
     for (const char* program : {"flock", "setpriv", "java", "bfconvert"}) {
       if (const fs::path file = fs::path(folder) / program; file.is_absolute() && fs::exists(file))
