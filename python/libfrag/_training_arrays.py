@@ -42,7 +42,7 @@ class LabelledArrays:
 
         It stays if an array is so large that the model's dataset uses its file in place.
         """
-        if folder.exists() and not (folder / _MARK).exists():
+        if (folder.is_file() or any(folder.glob("*"))) and not (folder / _MARK).exists():
             raise Error(f"{folder} is in the way of the arrays; choose another model", "usage")
         if folder.exists() and (folder.parent / "weights.safetensors").exists() and not force:
             raise Error(f"{folder.parent} holds a classifier; force=True replaces it", "usage")
@@ -111,14 +111,15 @@ class LabelledArrays:
             return {text: int(text) for text in texts} if all(
                 map(str.isdecimal, texts)
             ) else {}, texts
-        # A name such as "1" may be the number of another class, so all labels are read in one way.
         by_name = {name: name for name in numbers}
         names = {str(number): name for name, number in numbers.items()}
-        are_texts = all(isinstance(one, str) for one in labels)
-        if set(texts) <= set(by_name) and (are_texts or not set(texts) <= set(names)):
-            names = by_name
-        elif all(names.get(name, name) == name for name in by_name):
+        if all(names.get(name, name) == name for name in by_name):
             names |= by_name
+        elif all(isinstance(one, str) for one in labels):
+            names = by_name
+        elif set(texts) <= set(by_name) and not isinstance(self.classes, Mapping):
+            problem = "the labels could be the names of the classes, or their places in the list"
+            raise Error(f"{problem}; give labels as strings, or classes as a dict", "usage")
         if strange := set(texts) - set(names):
             raise Error(f"classes has no name for the label {min(strange)}", "usage")
         return numbers, [names[text] for text in texts]

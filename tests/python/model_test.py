@@ -236,13 +236,13 @@ class WithModels(unittest.TestCase):
         for labels, classes, expected in [
             (["1", "2", "3"], "123", "123"),
             (np.array(["1", "2", "2"]), "123", "122"),
-            ([1, 2, 3], "123", "123"),
             ([0, 1, 2], "123", "123"),
             (["0", "1", "1"], "10", "011"),
-            ([0, 1, 1], "10", "100"),
             (["0", "b", 1], "ab", "abb"),
         ]:
             self.assertEqual(written(labels, list(classes)), expected, labels)
+        self.assertEqual(written([0, 1, 1], {"1": 0, "0": 1}), "100")
+        self.assertIn("could be the names", self.refusal(written, [1, 2, 2], [1, 2, 3]))
         self.assertIn("the label 3", self.refusal(written, [0, 2, 3], list("123")))
 
     def test_auto_takes_the_pixel_size_of_a_folder(self):
