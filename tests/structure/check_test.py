@@ -242,7 +242,8 @@ def test_release():
     notes, sums = Path("build/notes").absolute(), Path("build/packages/SHA256SUMS")
     places = {"NOTES": str(notes), "XDG_CACHE_HOME": os.path.abspath("build/cache")}
     checks = "lint site tests long tsan asan torch windows"
-    for options, failing, status, stages in [
+    # A row may end with a file that is changed before its run.
+    for options, failing, status, stages, *files in [
         ("--resume", "", 2, ""),
         ("--only", "", 2, ""),
         ("--only lint,lnit", "", 2, ""),
@@ -250,6 +251,8 @@ def test_release():
         ("--only debs,site", "", 0, "site debs"),
         ("", "long\nwheels", 1, f"{checks} wheels debs use-debs"),
         ("--resume", "long", 1, "long wheels use-wheels"),
+        ("--resume", "long", 1, "long", "tests/long.sh"),
+        ("--resume", "long", 1, "long wheels use-wheels debs use-debs", "libfrag/low/low.h"),
         ("--from debs", "long", 1, "long debs use-debs"),
         ("--from check", "long", 1, f"{checks} wheels use-wheels debs use-debs"),
         ("--only long,wheels", "", 0, "long wheels"),
@@ -257,6 +260,8 @@ def test_release():
     ]:
         assert not sums.exists(), options
         notes.write_text("")
+        for file in files:
+            change(file)
         said = run("./release", *options.split(), status=status, FAILING=failing, **places)
         assert notes.read_text().split() == stages.split(), (options, said)
     assert sums.exists() and "but not in one run" in said, said
