@@ -6,6 +6,7 @@ trainer.
 """
 
 import os
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -15,7 +16,9 @@ from pathlib import Path
 
 sys.path.append(str(Path(__file__).parents[1] / "programs"))
 
+from PIL import Image
 from safetensors_file import read_safetensors
+from served_laboratory import Laboratory
 
 import libfrag
 from programs import BIN, fragd, program
@@ -48,9 +51,27 @@ class Commands(unittest.TestCase):
         self.assertEqual(len(libfrag.predict("run", "images")), 9)
 
     def test_exports_need_nothing_else(self):
-        for form in ("onnx", "safetensors"):
+        for form in ("onnx", "portable", "safetensors"):
             program("fragtrain", "export", "run", "--to", form, "-o", form)
             self.assertGreater(os.path.getsize(form), 10_000)
+
+    def test_pictures_have_text_even_if_the_system_has_no_font(self):
+        """The legend of a map is as wide as its letters. Those that no font has are equal boxes."""
+        widths = []
+        for letter in "iW":
+            image = shutil.copy(next(Path("images").glob("*/*")), f"{letter * 200}.png")
+            program("fragtrain", "predict", "run", image, "--map", letter)
+            with Image.open(next(Path(letter).glob("*.map.png"))) as picture:
+                widths.append(picture.width)
+        self.assertLess(1.5 * widths[0], widths[1])
+        preview = [f"{BIN}/frag", "preview", "gels.frag", "-o", "preview.png"]
+        self.assertEqual(subprocess.run(preview, capture_output=True, check=True).stderr, b"")
+
+    def test_a_confined_project_of_a_laboratory_starts_the_trainer(self):
+        with Laboratory() as laboratory:
+            project = laboratory.open("--encoder run").invite("anna").new_project("Gels")
+            project.add("images")
+            self.assertEqual(len(project.train()["classes"]), 3)
 
     def test_pages_have_their_charts(self):
         with (

@@ -28,6 +28,10 @@ cmake -S . -B build -DCMAKE_PREFIX_PATH="$work/usr"
 cmake --build build
 usr/bin/frag synth images --size 320x240 --per-class 4
 build/example images gels.frag
+block c++ >main.cc
+sed -i s/frag::frag/frag::model/ CMakeLists.txt
+cmake --build build
+build/example images model images
 
 # Once a dependency has brought the last three, apt never removes them.
 "$here/bare_root.sh" "$release" man-db,adduser,mount,tzdata \

@@ -9,14 +9,14 @@
 #       from build/packages, as a user of a bare Debian (default: trixie). Needs root, mmdebstrap,
 #       and wheels for that release's Python: ./package --wheel python3.13
 #   tests/packages/pip_test.sh git
-#       from the last commit, compiled on this machine, which needs curl and jq
+#       from the last commit, compiled on this machine, which needs curl, jq and nginx
 set -euo pipefail
 source=$(realpath "$(dirname "$0")/../..")
 
 # use PIP_ARGUMENTS...: runs in an empty folder; `source` has the documents and this script.
 use() {
   python3 -m venv env
-  env/bin/pip install --progress-bar off --no-compile "$@" timm
+  env/bin/pip install --progress-bar off --no-compile "$@" tifffile timm
   env/bin/frag doctor
   export FRAG_BIN_DIR=$PWD/env/bin FRAG_SOURCE_DIR=$source
   export XDG_CACHE_HOME=$PWD/cache HF_HUB_OFFLINE=0
@@ -38,14 +38,15 @@ case ${1:-} in
     use "git+file://$source" "git+file://$source#subdirectory=trainer"
     ;;
   wheels)
-    "$source/tests/packages/bare_root.sh" "${2:-trixie}" python3-venv,jq \
+    "$source/tests/packages/bare_root.sh" "${2:-trixie}" python3-venv,jq,nginx \
       "as-user /opt/source/tests/packages/pip_test.sh user" "$source"/build/packages/*.whl
     ;;
   user)
     export PIP_NO_CACHE_DIR=1
     cd "$work"
     python=$(python3 -c 'import sys; print("cp%d%d" % sys.version_info[:2])')
-    use /packages/libfrag{-*-"$python",_train}-*.whl
+    use /packages/libfrag{-*-"$python",_train,_worker}-*.whl
+    env/bin/fragworker --help
     ;;
   *) sed -n '4,/^set /s/^# \{0,1\}//p' "$0" >&2; exit 2 ;;
 esac
