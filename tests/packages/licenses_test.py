@@ -34,7 +34,7 @@ def check_part(row, texts):
     text = "".join(text for name, text in texts.items() if name.startswith(row["source"] + "/"))
     assert "copyright" in text.lower(), row
     for common in set(re.findall(r"/usr/share/(common-licenses/[\w.-]*\w)", text)):
-        text += texts[common]
+        text += texts.get(common) or texts[common.removesuffix(".0")]  # Pango's names GPL-2 so
     text += texts.get(f"common-licenses/{row['license']}", "")  # some notices only name it
     assert TERMS.get(row["license"], "") in " ".join(text.lower().split()), row
     if row["form"] == "rebuilt library":
