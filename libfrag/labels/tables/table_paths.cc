@@ -8,6 +8,7 @@
 #include <array>
 #include <filesystem>
 #include <map>
+#include <set>
 
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
@@ -76,6 +77,34 @@ class LooseNames {
   }
 
   std::array<std::map<std::string, std::vector<std::string_view>>, kWays> files_;
+};
+
+// A spreadsheet turns 001 into 1, and leaves 100 as it is. The numbers that still name an image
+// tell how many digits the others had.
+class StrippedNumbers {
+ public:
+  StrippedNumbers(const std::vector<LabelRow*>& rows, const LooseNames& names) : names_(names) {
+    for (const LabelRow* row : rows) {
+      if (!is_number(row->path) || names.ending_in(row->path).empty()) continue;
+      if (whole_.empty() || row->path.size() < digits_) digits_ = row->path.size();
+      whole_.insert(row->path);
+    }
+  }
+
+  LooseNames::Found images_of(const std::string& path) const {
+    if (!is_number(path) || path.size() >= digits_) return {};
+    const std::string padded = std::string(digits_ - path.size(), '0') + path;
+    return whole_.contains(padded) ? LooseNames::Found() : names_.ending_in(padded);
+  }
+
+ private:
+  static bool is_number(const std::string& path) {
+    return path.find_first_not_of("0123456789") == std::string::npos;
+  }
+
+  const LooseNames& names_;
+  std::set<std::string> whole_;
+  std::size_t digits_ = 0;
 };
 
 // Gives open rows their images, one way of searching after the other.
@@ -191,6 +220,7 @@ std::string complete_paths(std::vector<LabelRow>& rows, const std::string& name,
   }
   const std::size_t all = open.size();
   const bool has_exact = std::find(listed.begin(), listed.end(), true) != listed.end();
+  const StrippedNumbers numbers(open, names);
   PathCompleter paths(std::move(open), name);
   const auto none_fits = [&] { return !has_exact && paths.open() == all; };
   const std::filesystem::path folder = std::filesystem::path(table).parent_path();
@@ -214,6 +244,7 @@ std::string complete_paths(std::vector<LabelRow>& rows, const std::string& name,
     const std::string unmarked = as_before_upload(row.path);
     return found.empty() && unmarked != row.path ? names.ending_in(unmarked) : found;
   });
+  paths.search([&](const LabelRow& row) { return numbers.images_of(row.path); });
   return paths.note();
 }
 

@@ -254,6 +254,20 @@ TEST_CASE("a name without extension or folder means the one image that has it") 
   CHECK_THROWS_WITH(read("e,x\n"), Catch::Contains("l.csv:2: \"e\" can mean e.png or e.tif"));
 }
 
+TEST_CASE("a number may have lost the leading zeros of its image's name") {
+  CHECK(read_among("d/001.bmp d/010.bmp d/100.bmp", "path,class\n1,x\n10,y\n100,z\n") ==
+        "d/001.bmp x |d/010.bmp y |d/100.bmp z ");
+  CHECK(read_among("01.bmp 10.bmp 100.bmp", "path,class\n100,z\n10,y\n1,x\n") ==
+        "01.bmp x |10.bmp y |100.bmp z ");
+  CHECK(read_among("001.bmp 002.bmp", "path,class\n1,x\n2,y\n") == "001.bmp x 1|002.bmp y 2");
+}
+
+TEST_CASE("a number gets no leading zeros if it can mean something else") {
+  CHECK(read_among("001.bmp 1.bmp 100.bmp", "path,class\n1,x\n100,y\n") == "1.bmp x |100.bmp y ");
+  CHECK(read_among("001.bmp", "path,class\n001,x\n1,y\n") == "001.bmp x |1 y ");
+  CHECK(read_among("1/02.bmp 2/01.bmp", "path,class\n1,x\n2,y\n") == "1/02.bmp x 1|2/01.bmp y 2");
+}
+
 TEST_CASE("a dataset of an earlier decoder reads its table literally") {
   const TableContext old{.decoder = Decoder::v2};
   const auto table = parse_label_table("path,class,patient\na,NA,P1\nb,1.0,P1\n", "l.csv", {}, old);
