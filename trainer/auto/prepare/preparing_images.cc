@@ -170,6 +170,8 @@ void require_two_classes_in(const Survey& survey, const LabelRule& rule) {
   for (const LabelledFile& file : survey.scan.files) classes.insert(file.class_name);
   std::vector<std::string> hints = survey.scan.notes;
   std::erase_if(hints, is_note_on_one_class);
+  if (std::string note = note_on_unlisted(survey.scan); !note.empty())
+    hints.push_back(std::move(note));
   require_two_classes({classes.begin(), classes.end()}, rule, hints);
 }
 

@@ -319,4 +319,8 @@ TEST_CASE("input that cannot give a classifier is refused with the way out") {
   test::write_image_set(dir / "two", 2, 2, 64, 64);
   for (const char* inside : {"two", "two/", "two/class1", "two/class1/"})
     CHECK_THAT(refusal({{dir / "two"}}, dir / inside), Contains("contains images"));
+  fs::copy(fs::directory_iterator(dir / "two/class0")->path(), dir / "two/listed.png");
+  test::write_text(dir / "two/labels.csv", "path,class\nlisted.png,a\n");
+  CHECK_THAT(refusal({.places = {dir / "two"}, .keys = {{"labels", "labels.csv"}}}, model),
+             Contains("two classes") && Contains("no class to 4 images"));
 }
