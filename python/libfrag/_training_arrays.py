@@ -103,6 +103,15 @@ class LabelledArrays:
         listed = () if self.classes is None else self.classes
         return {str(name): number for number, name in enumerate(listed)}
 
+    def _refuse_ambiguous(self, values: set[str], what: str, cure: str) -> None:
+        """With the classes [1, 2, 3], the value 1 could mean the first class or the second."""
+        numbers = self._numbers()
+        if isinstance(self.classes, Mapping) or not values <= set(numbers):
+            return
+        if any(str(numbers[value]) != value for value in values):
+            problem = f"the {what} could be the names of the classes, or their places in the list"
+            raise Error(f"{problem}; give {cure}", "usage")
+
     def _names(self, labels: Sequence[Any]) -> tuple[dict[str, int], list[str]]:
         """The numbers of the classes, if the labels are numbers, and the class of each image."""
         texts = [_text(one, "labels") for one in labels]
@@ -117,9 +126,8 @@ class LabelledArrays:
             names |= by_name
         elif all(isinstance(one, str) for one in labels):
             names = by_name
-        elif set(texts) <= set(by_name) and not isinstance(self.classes, Mapping):
-            problem = "the labels could be the names of the classes, or their places in the list"
-            raise Error(f"{problem}; give labels as strings, or classes as a dict", "usage")
+        else:
+            self._refuse_ambiguous(set(texts), "labels", "labels as strings, or classes as a dict")
         if strange := set(texts) - set(names):
             raise Error(f"classes has no name for the label {min(strange)}", "usage")
         return numbers, [names[text] for text in texts]
@@ -133,10 +141,12 @@ class LabelledArrays:
                 problem = f"mask {i} has the shape {mask.shape} and the type {mask.dtype}"
                 raise Error(f"{problem}; give whole numbers in the shape {shape}", "usage")
             found.update(map(int, np.unique(mask)))
-        numbers = self._numbers() or {str(value): value for value in sorted(found) if value >= 0}
+        values = {str(value): value for value in sorted(found) if value >= 0}
+        self._refuse_ambiguous(set(values), "values of the masks", "classes as a dict")
+        numbers = self._numbers() or values
         if not all(0 <= number < _MOST_MASK_VALUE for number in numbers.values()):
             raise Error("classes in masks are numbers from 0 to 65534; -1 is no label", "usage")
-        if strange := {value for value in found if value >= 0} - set(numbers.values()):
+        if strange := set(values.values()) - set(numbers.values()):
             problem = f"classes has no name for the value {min(strange)} of the masks"
             raise Error(f"{problem}; name it, or set those pixels to -1 for no label", "usage")
         return numbers

@@ -242,8 +242,20 @@ class WithModels(unittest.TestCase):
         ]:
             self.assertEqual(written(labels, list(classes)), expected, labels)
         self.assertEqual(written([0, 1, 1], {"1": 0, "0": 1}), "100")
-        self.assertIn("could be the names", self.refusal(written, [1, 2, 2], [1, 2, 3]))
         self.assertIn("the label 3", self.refusal(written, [0, 2, 3], list("123")))
+
+    def test_numbers_that_could_be_names_are_refused_in_labels_and_in_masks(self):
+        image = stripes(0, 0)
+
+        def write(labels, classes):
+            arrays = LabelledArrays([image] * 2, labels, None, classes, None, None, None)
+            with arrays.written(Path("grades"), force=True):
+                pass
+
+        for given in [1, 2], [np.full(image.shape[:2], one) for one in (1, 2)]:
+            self.assertIn("could be the names", self.refusal(write, given, [1, 2, 3]))
+            for classes in [0, 1, 2], list("abc"), {"2": 1, "1": 2}:
+                write(given, classes)
 
     def test_auto_takes_the_pixel_size_of_a_folder(self):
         program("frag", "synth", "gels", "--size", "128x128", "--per-class", 2)
