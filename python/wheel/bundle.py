@@ -55,14 +55,14 @@ def add_scripts():
 
 
 def add_font():
-    """For the text in maps and previews, on a system without fonts."""
+    """For the text in maps and previews. It adds to the system's fonts, if there are any."""
     (programs,) = pathlib.Path().glob("libfrag_*/bin")
     fonts = programs.with_name("fonts")
     fonts.mkdir()
     shutil.copy("/usr/share/fonts/truetype/dejavu/DejaVuSans.ttf", fonts)
     (fonts / "fonts.conf").write_text(
-        '<fontconfig><dir prefix="relative">.</dir>'
-        '<cachedir prefix="xdg">fontconfig</cachedir></fontconfig>\n'
+        '<fontconfig><include ignore_missing="yes">/etc/fonts/fonts.conf</include>'
+        '<dir prefix="relative">.</dir><cachedir prefix="xdg">fontconfig</cachedir></fontconfig>\n'
     )
 
 

@@ -24,7 +24,7 @@ def start(program: str, arguments: list[str]) -> None:
         _put_first("LD_LIBRARY_PATH", _libraries_of_torch())
     here = os.path.dirname(__file__)
     fonts = os.path.join(here, "fonts", "fonts.conf")
-    if os.path.exists(fonts) and not os.path.exists("/etc/fonts/fonts.conf"):
+    if os.path.exists(fonts):
         os.environ.setdefault("FONTCONFIG_FILE", fonts)
     for ignored_by_python in (signal.SIGPIPE, signal.SIGXFSZ):
         signal.signal(ignored_by_python, signal.SIG_DFL)
