@@ -72,7 +72,13 @@ ProjectStart project_start_from_json(const Json& json) {
 }
 
 std::vector<fs::path> places_of_programs() {
-  std::vector<fs::path> places = folders_of_libraries();
+  std::vector<fs::path> places;
+  for (const fs::path& folder : folders_of_libraries()) {
+    places.push_back(folder);
+    // An environment of conda keeps its fonts next to its libraries.
+    for (const char* name : {"etc/fonts", "fonts", "share/fontconfig", "var/cache/fontconfig"})
+      places.push_back(folder.parent_path() / name);
+  }
   places.insert(places.end(), {"/usr", "/bin", "/sbin", "/lib", "/lib64", own_folder()});
   const fs::path trainer = fs::canonical(installed_program("fragtrain")).parent_path();
   add_installation(trainer, places);
