@@ -242,14 +242,15 @@ def test_release():
     notes, sums = Path("build/notes").absolute(), Path("build/packages/SHA256SUMS")
     places = {"NOTES": str(notes), "XDG_CACHE_HOME": os.path.abspath("build/cache")}
     checks = "lint site tests long tsan asan torch windows"
-    # A row may end with a file that is changed before its run.
+    # A row may end with a file that is changed before its run. A run that forgot the further
+    # interpreter would build all packages again.
     for options, failing, status, stages, *files in [
         ("--resume", "", 2, ""),
         ("--only", "", 2, ""),
         ("--only lint,lnit", "", 2, ""),
         ("--only use-debs", "", 1, ""),
         ("--only debs,site", "", 0, "site debs"),
-        ("", "long\nwheels", 1, f"{checks} wheels debs use-debs"),
+        ("python3", "long\nwheels", 1, f"{checks} wheels debs use-debs"),
         ("--resume", "long", 1, "long wheels use-wheels"),
         ("--resume", "long", 1, "long", "tests/long.sh"),
         ("--resume", "long", 1, "long wheels use-wheels debs use-debs", "libfrag/low/low.h"),
