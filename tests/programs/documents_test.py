@@ -49,6 +49,9 @@ def run_commands(document, folder):
         elif "-o model --invitation" in script:  # so does a grid
             script = ENCODER + script.replace("-o model --inv", "-o model --from encoder --inv")
     if "-m fragworker" in script:  # from the sources, and in spite of other tests or a battery
+        if not all(map(importlib.util.find_spec, ("psutil", "xxhash"))):
+            print("SKIPPED: this Python lacks psutil or xxhash, which the pip worker needs")
+            sys.exit(77)
         worker = f"PYTHONPATH={shlex.quote(SOURCE)}/python/worker python3 -m fragworker"
         script = script.replace("python -m fragworker", worker)
         eager = r"\g<0> --threads 1 --priority normal --on-battery"

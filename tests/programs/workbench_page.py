@@ -320,5 +320,6 @@ def write_slide(path, width, height, levels):
                 photometric="rgb",
                 metadata=None,
                 subfiletype=int(level > 0),
-                resolution=(4e4 / 4**level, 4e4 / 4**level, "CENTIMETER"),
+                resolution=(4e4 / 4**level, 4e4 / 4**level),
+                resolutionunit="CENTIMETER",
             )

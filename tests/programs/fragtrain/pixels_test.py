@@ -167,7 +167,9 @@ def check_stated_pixel_size():
         image, mask = specimen(150, 110)
         save(f"stated/masks/s{i}.png", mask)
         Path("stated/images").mkdir(exist_ok=True)
-        tifffile.imwrite(f"stated/images/s{i}.tif", image, resolution=(4e4, 4e4, "CENTIMETER"))
+        tifffile.imwrite(
+            f"stated/images/s{i}.tif", image, resolution=(4e4, 4e4), resolutionunit="CENTIMETER"
+        )
     auto("stated", "of-half", *NAMED, *FILTERS, "--pixel-size", 0.5)
     for size, is_scaled in (0.5, False), (0.25, True):
         maps = "--map", f"maps-{size}", "--pixel-size", size
