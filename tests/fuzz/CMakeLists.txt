@@ -8,7 +8,7 @@ add_custom_target(fuzzers)
 # the same build runs the tests, which that would slow down.
 foreach(library libfrag_base libfrag_dataset libfrag_export libfrag_http libfrag_image
                 libfrag_labels libfrag_rounds libfrag_secure_aggregation libfrag_settings
-                libfrag_weights server_aggregator trainer_data trainer_distributed trainer_encoders
+                libfrag_weights server_access trainer_data trainer_distributed trainer_encoders
                 trainer_federated libfrag_base_O3 libfrag_dataset_O3 libfrag_labels_O3
                 libfrag_rounds_O3 trainer_encoders_O3)
   target_compile_options(${library} PRIVATE -fsanitize=fuzzer-no-link)
@@ -44,7 +44,7 @@ frag_fuzzer(request USES libfrag/http libfrag/settings)
 frag_fuzzer(aws_file USES libfrag/http)
 frag_fuzzer(stated_wait USES libfrag/http)
 frag_fuzzer(access USES libfrag/http trainer/distributed)
-frag_fuzzer(tokens USES server/aggregator)
+frag_fuzzer(tokens USES server/access)
 frag_fuzzer(sums USES trainer/federated)
 frag_fuzzer(idx USES libfrag/image)
 frag_fuzzer(cifar USES libfrag/image)
