@@ -94,6 +94,9 @@ chmod 0 open/images/cells/cells-000.png
 cp -r images/cells open/images/closed; chmod 0 open/images/closed
 unprivileged=()
 [[ $(id -u) != 0 ]] || unprivileged=(setpriv --reuid 65534 --regid 65534 --clear-groups)
+# That user may be unable to read the checkout, which has LeakSanitizer's suppressions.
+install -m 644 "$FRAG_SOURCE_DIR/tests/lsan.supp" .
+unprivileged+=(env "LSAN_OPTIONS=suppressions=$work/lsan.supp")
 expect 8 "${unprivileged[@]}" "$work/frag.copy" cut open/images open/d --tile 64 --angles 0
 says "left out cells/cells-000.png: no permission to read it"
 says "left out closed/: no permission"
