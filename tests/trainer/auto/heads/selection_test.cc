@@ -263,8 +263,8 @@ TEST_CASE("a head keeps its answers next to one that reads more depths") {
       outputs_of(fit_member(set, narrow, all_of(set)), set.scales[1], {10, 30}, 3);
   const ViewOutputs wide =
       apply_head(fit_members(set, both, all_of(set))[1], set.scales[1].views(3));
-  CHECK_THAT(wide.logits, Catch::Approx(alone.logits).margin(1e-3F));
-  CHECK_THAT(wide.attention, Catch::Approx(alone.attention).margin(1e-3F));
+  CHECK_THAT(wide.logits, Catch::Matchers::Approx(alone.logits).margin(1e-3F));
+  CHECK_THAT(wide.attention, Catch::Matchers::Approx(alone.attention).margin(1e-3F));
 }
 
 TEST_CASE("with many items, natural frequencies trade the rare class for right answers") {

@@ -61,7 +61,7 @@ TEST_CASE("a feature space gives the head of all features, also beyond its compo
   std::vector<float> wanted;
   for (std::size_t i = 0; i < items; ++i) head.apply(bags.mean(i), wanted);
   for (float& score : wanted) score -= 1.0F / kClasses;
-  CHECK_THAT(scores, Catch::Approx(wanted).margin(0.01F));
+  CHECK_THAT(scores, Catch::Matchers::Approx(wanted).margin(0.01F));
 
   const Clusters clusters = space.clusters(6, 1);
   std::set<std::pair<std::uint32_t, std::uint32_t>> pairs;

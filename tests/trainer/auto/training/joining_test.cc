@@ -65,7 +65,7 @@ TEST_CASE("a network that neglects a rare class is corrected") {
 TEST_CASE("the rarity of a class is counted in the rows that have trained") {
   const Labels labels{4, {0, 0, 0, 0, 1, 1, 2, 3}, false};
   CHECK_THAT(rarities_in(labels, all_rows(7)),
-             Catch::Approx(std::vector{0.0F, std::log(2.0F), std::log(4.0F), 0.0F}));
+             Catch::Matchers::Approx(std::vector{0.0F, std::log(2.0F), std::log(4.0F), 0.0F}));
 }
 
 TEST_CASE("a network that guesses is nearly always dropped") {

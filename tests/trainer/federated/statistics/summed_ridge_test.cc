@@ -125,7 +125,8 @@ TEST_CASE("early depths of noise are dropped, unless the job names them") {
   REQUIRE(ridge.last_depth_only);
   Moments last({.classes = 3, .scales = 1, .width = 6, .folds = 5});
   for (const Example& one : all) last.add(std::span(one.features).last(6), one.label, one.fold);
-  CHECK_THAT(ridge.heads[0].weight, Catch::Approx(fit_summed_ridge(last, {}).heads[0].weight));
+  CHECK_THAT(ridge.heads[0].weight,
+             Catch::Matchers::Approx(fit_summed_ridge(last, {}).heads[0].weight));
 }
 
 TEST_CASE("a rare class counts as much as a frequent one, and an absent one never wins") {

@@ -57,7 +57,7 @@ TEST_CASE("OpenCV reads networks with depths, whose files lack the later layers"
     for (std::size_t i = 0; i < weight.size(); ++i) weight[i] = static_cast<float>(i % 7);
     network.set_head(weight, std::vector<float>(3));
     const std::string file = to_onnx({Network(network.numbers(), "copy")});
-    CHECK_THAT(by_opencv(file, set), Catch::Approx(network.logits(set)).epsilon(1e-4F));
+    CHECK_THAT(by_opencv(file, set), Catch::Matchers::Approx(network.logits(set)).epsilon(1e-4F));
     sizes.push_back(file.size());
   }
   CHECK(sizes[1] < sizes[0] / 10);
@@ -71,5 +71,5 @@ TEST_CASE("OpenCV scales each colour of each fragment of a batch") {
   card.mean = {60, 100, 140};
   card.deviation = {30, 50, 70};
   CHECK_THAT(by_opencv(to_onnx({Network(card, 1)}), set),
-             Catch::Approx(Network(card, 1).logits(set)).margin(1e-4F));
+             Catch::Matchers::Approx(Network(card, 1).logits(set)).margin(1e-4F));
 }
