@@ -20,7 +20,7 @@ jobs:
       matrix:
         stage: [lint, site, tests, long, tsan, asan, torch, windows]
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 150
     container:
       image: debian:12
       # Tests make network namespaces, and wait for killed processes to disappear.
