@@ -59,6 +59,8 @@ frag_script_test("folders include only the folders that they use" RELEASE_ONLY
   SCRIPT ../structure/structure_test.py READS_SOURCES)
 frag_script_test("every file of tests is run" RELEASE_ONLY
   SCRIPT ../structure/listed_test.py READS_SOURCES)
+frag_script_test("the tests use names that both versions of Catch2 have" RELEASE_ONLY
+  SCRIPT ../structure/catch_names_test.py READS_SOURCES)
 frag_script_test("pages and comments have 100 columns and whole links" RELEASE_ONLY
   SCRIPT ../structure/prose_test.py READS_SOURCES)
 frag_script_test("Debian packages name the same version and libraries as the build" RELEASE_ONLY
