@@ -72,6 +72,9 @@ serve() {
 
 free_port() { "$FRAG_PYTHON" "$helpers/ports.py"; }
 
+# For a configuration of nginx. As root, that of conda-forge would need a group that Debian lacks.
+nginx_user() { ((EUID != 0)) || echo "user root root;"; }
+
 # A small dataset of three classes with four images each; the images are in NAME.images.
 small_dataset() { # NAME [SEED]
   frag synth "$1.images" --size 320x240 --per-class 4 --seed "${2:-1}" >synth.out

@@ -92,11 +92,9 @@ cp "$(command -v frag)" frag.copy; chmod 755 "$work" frag.copy
 mkdir -m 777 open; cp -r images open/images; chmod -R a+rX open
 chmod 0 open/images/cells/cells-000.png
 cp -r images/cells open/images/closed; chmod 0 open/images/closed
-unprivileged=()
-[[ $(id -u) != 0 ]] || unprivileged=(setpriv --reuid 65534 --regid 65534 --clear-groups)
-# That user may be unable to read the checkout, which has LeakSanitizer's suppressions.
-install -m 644 "$FRAG_SOURCE_DIR/tests/lsan.supp" .
-unprivileged+=(env "LSAN_OPTIONS=suppressions=$work/lsan.supp")
+# Another user could not read what frag needs from root's home, such as conda's libraries.
+unprivileged=() rights=-dac_override,-dac_read_search
+[[ $(id -u) != 0 ]] || unprivileged=(setpriv "--bounding-set=$rights" "--inh-caps=$rights")
 expect 8 "${unprivileged[@]}" "$work/frag.copy" cut open/images open/d --tile 64 --angles 0
 says "left out cells/cells-000.png: no permission to read it"
 says "left out closed/: no permission"

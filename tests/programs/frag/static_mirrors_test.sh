@@ -20,6 +20,7 @@ chmod -R a+rX root
 http=$(free_port)
 cat >nginx.conf <<CONF
 daemon off; master_process off; pid $work/nginx.pid; error_log $work/nginx.err;
+$(nginx_user)
 events { worker_connections 64; }
 http {
   access_log $work/nginx.log;

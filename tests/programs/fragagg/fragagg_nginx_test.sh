@@ -22,6 +22,7 @@ sed -e "s/127\.0\.0\.1:8090/127.0.0.1:$backend/" -e "s/listen 443 ssl/listen 127
 cat >nginx.conf <<END
 pid $work/nginx.pid;
 error_log $work/error.log;
+$(nginx_user)
 events {}
 http {
   access_log off;
