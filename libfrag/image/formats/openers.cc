@@ -44,13 +44,14 @@ Format::Opened open_tiff_part(const Format& format, const FilePart& part) {
 }
 
 Format::Opened open_pnm(const Format& format, HeldFile file) {
-  if (file.decoder >= Decoder::v2) {
-    if (std::optional<std::string> separated = separate_pbm_digits(file.bytes)) {
-      const auto held = std::make_shared<const std::string>(*std::move(separated));
-      file.bytes = *held;
-      file.owner = held;
-    }
-  }
+  const auto replace_with = [&file](std::optional<std::string> mended) {
+    if (!mended) return;
+    const auto held = std::make_shared<const std::string>(*std::move(mended));
+    file.bytes = *held;
+    file.owner = held;
+  };
+  replace_with(end_pnm_header_line(file.bytes));
+  if (file.decoder >= Decoder::v2) replace_with(separate_pbm_digits(file.bytes));
   return open_vips(format, std::move(file));
 }
 

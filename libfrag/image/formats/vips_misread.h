@@ -17,6 +17,11 @@ namespace frag {
 // is not a plain PBM file or has all its blanks.
 std::optional<std::string> separate_pbm_digits(std::string_view file);
 
+// libvips 8.18 skips the pixels that share a line with the header of a PNM file; 8.14 reads them.
+// Returns `file` with a line feed in place of the blank that ends its header. std::nullopt if only
+// blanks follow in that line.
+std::optional<std::string> end_pnm_header_line(std::string_view file);
+
 // libvips reads wrong pixels or uninitialised memory from a JPEG 2000 file whose image area has an
 // offset, or whose first component is subsampled: Errc::bad_input with a remedy. If only later
 // components are subsampled, it reads them correctly. `file` is a whole JP2 file or codestream.

@@ -51,6 +51,26 @@ TEST_CASE("only adjacent pixels of a plain PBM file are separated") {
     CHECK_FALSE(separate_pbm_digits(start));
 }
 
+TEST_CASE("the pixels of a PNM file may begin in the line of its header") {
+  const std::pair<std::string, std::string> files[] = {
+      {"P1 2 1", "0 1\n"}, {"P2 2 2 255", "1 2\n3 4\n"}, {"P3\n# a b\n1 1\n255", "1 2 3\n"},
+      {"P4 8 1", "a"},     {"P5 2 2 255", "a\nbc"},      {"P6 1 1 255", " ab"}};
+  for (const auto& [header, pixels] : files) {
+    const std::string usual = header + '\n' + pixels;
+    CAPTURE(usual);
+    CHECK_FALSE(end_pnm_header_line(usual));
+    for (const char blank : {' ', '\t', '\r'}) {
+      const std::string file = header + blank + pixels;
+      CHECK(end_pnm_header_line(file) == usual);
+      CHECK(decode_image(file).packed() == decode_image(usual).packed());
+    }
+    for (std::size_t size = 0; size <= header.size(); ++size)
+      CHECK_FALSE(end_pnm_header_line(header.substr(0, size)));
+  }
+  CHECK_FALSE(end_pnm_header_line("P2 2 1 255 \r\n1 2"));
+  CHECK_FALSE(end_pnm_header_line("P2 2 1#a b c\n255#d e\n1 2"));
+}
+
 TEST_CASE("a JPEG 2000 file whose image area has an offset is refused with a remedy") {
   std::string file = saved(vips_of(noise_image(96, 64, 1, 1)), ".jp2[lossless]");
   file.replace(codestream_at(file) + 16, 4, big_endian(30));
