@@ -80,30 +80,36 @@ class LooseNames {
 };
 
 // A spreadsheet turns 001 into 1, and leaves 100 as it is. The numbers that still name an image
-// tell how many digits the others had.
+// tell how many digits the others had, and in which folders their images are.
 class StrippedNumbers {
  public:
-  StrippedNumbers(const std::vector<LabelRow*>& rows, const LooseNames& names) : names_(names) {
-    for (const LabelRow* row : rows) {
-      if (!is_number(row->path) || names.ending_in(row->path).empty()) continue;
-      if (whole_.empty() || row->path.size() < digits_) digits_ = row->path.size();
-      whole_.insert(row->path);
-    }
+  void learn(const std::string& path, LooseNames::Found found) {
+    if (!is_number(path) || found.size() != 1) return;
+    if (whole_.empty() || path.size() < digits_) digits_ = path.size();
+    whole_.insert(path);
+    folders_.insert(folder_of(found[0]));
   }
 
-  LooseNames::Found images_of(const std::string& path) const {
+  // One image, or none.
+  LooseNames::Found image_of(const std::string& path, const LooseNames& names) const {
     if (!is_number(path) || path.size() >= digits_) return {};
     const std::string padded = std::string(digits_ - path.size(), '0') + path;
-    return whole_.contains(padded) ? LooseNames::Found() : names_.ending_in(padded);
+    const LooseNames::Found found = names.ending_in(padded);
+    const auto fits = [&](std::string_view image) { return folders_.contains(folder_of(image)); };
+    if (whole_.contains(padded) || std::ranges::count_if(found, fits) != 1) return {};
+    return {std::ranges::find_if(found, fits), 1};
   }
 
  private:
   static bool is_number(const std::string& path) {
     return path.find_first_not_of("0123456789") == std::string::npos;
   }
+  static std::string_view folder_of(std::string_view image) {
+    return image.substr(0, image.rfind('/') + 1);
+  }
 
-  const LooseNames& names_;
   std::set<std::string> whole_;
+  std::set<std::string_view> folders_;
   std::size_t digits_ = 0;
 };
 
@@ -220,7 +226,7 @@ std::string complete_paths(std::vector<LabelRow>& rows, const std::string& name,
   }
   const std::size_t all = open.size();
   const bool has_exact = std::find(listed.begin(), listed.end(), true) != listed.end();
-  const StrippedNumbers numbers(open, names);
+  StrippedNumbers numbers;
   PathCompleter paths(std::move(open), name);
   const auto none_fits = [&] { return !has_exact && paths.open() == all; };
   const std::filesystem::path folder = std::filesystem::path(table).parent_path();
@@ -228,7 +234,9 @@ std::string complete_paths(std::vector<LabelRow>& rows, const std::string& name,
     LooseNames::Found found = names.at(row.path);
     if (found.empty()) found = names.at((folder / row.path).lexically_normal().string());
     const bool is_missing = has_exact && row.path.find('/') != std::string::npos;
-    return found.empty() && !is_missing ? names.ending_in(row.path) : found;
+    if (found.empty() && !is_missing) found = names.ending_in(row.path);
+    numbers.learn(row.path, found);
+    return found;
   });
   // If other rows fit better, these name missing files, and must not get their namesakes.
   const bool is_from_above = none_fits();
@@ -244,7 +252,7 @@ std::string complete_paths(std::vector<LabelRow>& rows, const std::string& name,
     const std::string unmarked = as_before_upload(row.path);
     return found.empty() && unmarked != row.path ? names.ending_in(unmarked) : found;
   });
-  paths.search([&](const LabelRow& row) { return numbers.images_of(row.path); });
+  paths.search([&](const LabelRow& row) { return numbers.image_of(row.path, names); });
   return paths.note();
 }
 

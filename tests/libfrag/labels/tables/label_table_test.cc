@@ -260,12 +260,20 @@ TEST_CASE("a number may have lost the leading zeros of its image's name") {
   CHECK(read_among("01.bmp 10.bmp 100.bmp", "path,class\n100,z\n10,y\n1,x\n") ==
         "01.bmp x |10.bmp y |100.bmp z ");
   CHECK(read_among("001.bmp 002.bmp", "path,class\n1,x\n2,y\n") == "001.bmp x 1|002.bmp y 2");
+  LabelRule rule;
+  rule.file = "b/l.csv";
+  CHECK(read_among("a/01.bmp a/10.bmp b/01.bmp b/10.bmp", "path,class\n1,x\n10,y\n", rule) ==
+        "b/01.bmp x |b/10.bmp y ");
 }
 
 TEST_CASE("a number gets no leading zeros if it can mean something else") {
   CHECK(read_among("001.bmp 1.bmp 100.bmp", "path,class\n1,x\n100,y\n") == "1.bmp x |100.bmp y ");
   CHECK(read_among("001.bmp", "path,class\n001,x\n1,y\n") == "001.bmp x |1 y ");
   CHECK(read_among("1/02.bmp 2/01.bmp", "path,class\n1,x\n2,y\n") == "1/02.bmp x 1|2/01.bmp y 2");
+  CHECK(read_among("other/01.bmp scans/10.bmp", "path,class\n1,x\n10,y\n") ==
+        "1 x |scans/10.bmp y ");
+  CHECK(read_among("1/02.bmp 2/10.bmp 3/10.bmp", "path,class\n1,x\n2,y\n3,y\n10,z\n") ==
+        "1/02.bmp x 1|2/10.bmp y 2|3/10.bmp y 3");
 }
 
 TEST_CASE("a dataset of an earlier decoder reads its table literally") {
