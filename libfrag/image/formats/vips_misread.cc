@@ -20,8 +20,8 @@ std::string_view after_word(std::string_view text) {
     if (!text.starts_with('#')) break;
     text.remove_prefix(std::min(text.find('\n'), text.size()));
   }
-  const std::string_view word = text.substr(0, text.find_first_of(kBlanks));
-  return text.substr(std::min(word.find('#'), word.size()));
+  text.remove_prefix(std::min(text.find_first_of(kBlanks), text.size()));
+  return text;
 }
 
 bool are_pixels(char left, char right) {
@@ -74,7 +74,7 @@ std::optional<std::string> separate_pbm_digits(std::string_view file) {
 std::optional<std::string> end_pnm_header_line(std::string_view file) {
   std::string_view rest = after_word(after_word(after_word(file)));  // kind, width and height
   if (!file.starts_with("P1") && !file.starts_with("P4")) rest = after_word(rest);  // white
-  if (rest.empty() || rest.starts_with('#')) return std::nullopt;
+  if (rest.empty()) return std::nullopt;
   const std::size_t next = rest.find_first_not_of(" \t\r");
   if (next != std::string_view::npos && rest[next] == '\n') return std::nullopt;
   std::string ended(file);

@@ -54,7 +54,7 @@ TEST_CASE("only adjacent pixels of a plain PBM file are separated") {
 TEST_CASE("the pixels of a PNM file may begin in the line of its header") {
   const std::pair<std::string, std::string> files[] = {
       {"P1 2 1", "0 1\n"}, {"P2 2 2 255", "1 2\n3 4\n"}, {"P3\n# a b\n1 1\n255", "1 2 3\n"},
-      {"P4 8 1", "a"},     {"P5 2 2 255", "a\nbc"},      {"P6 1 1 255", " ab"}};
+      {"P4 8 1", "a"},     {"P5 2 2 255", "#\nbc"},      {"P6 1 1 255", " ab"}};
   for (const auto& [header, pixels] : files) {
     const std::string usual = header + '\n' + pixels;
     CAPTURE(usual);
@@ -68,7 +68,9 @@ TEST_CASE("the pixels of a PNM file may begin in the line of its header") {
       CHECK_FALSE(end_pnm_header_line(header.substr(0, size)));
   }
   CHECK_FALSE(end_pnm_header_line("P2 2 1 255 \r\n1 2"));
-  CHECK_FALSE(end_pnm_header_line("P2 2 1#a b c\n255#d e\n1 2"));
+  // For libvips, a comment that touches a number is a part of it.
+  CHECK_FALSE(end_pnm_header_line("P5 2 2#c 255\na bc"));
+  CHECK_FALSE(separate_pbm_digits("P1 2 1#c10\n0 1\n"));
 }
 
 TEST_CASE("a JPEG 2000 file whose image area has an offset is refused with a remedy") {
