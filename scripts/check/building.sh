@@ -28,7 +28,7 @@ install_packages() {
   if [[ $packages == debian ]]; then
     step "Installing Debian's packages" "$builds/packages.log" "$root/install-packages" "$@"
   else
-    echo "The packages of conda-forge are used. (Debian's need root on Debian 12 or 13.)"
+    echo "This build uses conda-forge's packages. To install Debian's, be root on Debian 12 or 13."
     echo "The first run downloads 0.8 GB, and fills 4 GB in ${XDG_CACHE_HOME:-~/.cache}/libfrag."
     step "Installing conda-forge's packages" "$builds/packages.log" with_packages true
   fi
