@@ -59,7 +59,12 @@ def perform(job: Job) -> Outcome:
 
 
 def portable(text: str | Path) -> str:
-    return str(text).replace(str(CACHE), "<cache>").replace(str(ROOT), "<root>")
+    """The text without the paths of this checkout and the cache. Either may lie in the other."""
+    names = {str(CACHE): "<cache>", str(ROOT): "<root>"}
+    text = str(text)
+    for folder in sorted(names, key=len, reverse=True):
+        text = text.replace(folder, names[folder])
+    return text
 
 
 def digest(path: Path) -> str:
