@@ -217,6 +217,7 @@ def main():
         os.chdir(folder / "first")
         make_base()
         old_and_moved_files_pass()
+        another_clone_uses_the_cache(folder / "cache/libfrag/release/source")
         another_clone_uses_the_cache(folder / "second clone")
         named_old_files_are_checked()
         the_cache_hides_no_edit()
