@@ -15,7 +15,7 @@
 #include "trainer/auto/test_images.h"
 #include "trainer/fit/run_folder.h"
 #include "trainer/model/export/export.h"
-#include "trainer/report/leak_warning.h"
+#include "trainer/model/predict/leak_warning.h"
 
 namespace frag::trainer {
 namespace {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "trainer/report/leak_warning.h"
+#include "trainer/model/predict/leak_warning.h"
 
 #include <filesystem>
 #include <optional>
