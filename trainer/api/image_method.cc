@@ -15,7 +15,6 @@
 #include "trainer/auto/test_images.h"
 #include "trainer/fit/run_folder.h"
 #include "trainer/model/export/export.h"
-#include "trainer/model/predict/leak_warning.h"
 
 namespace frag::trainer {
 namespace {
@@ -59,8 +58,9 @@ struct ImageTrial {
              const EvaluateOptions& options, const EvaluationRequest& request)
       : places(given, classifier.card(), options.labels, request),
         access(open_access(places.places())),
-        measured(measure(classifier, *access, request)) {
-    places.add_warnings(measured);
+        measured(measure(classifier, *access, request)),
+        joules(energy.take()) {
+    places.add_warnings(classifier.card(), access->catalog(), measured);
     for (const std::string& note : access->notes()) tell_status(note);
     warn_of_unused({{"--balance", !options.balanced && !classifier.card().views.empty()}},
                    "this classifier is measured on all images of the split");
@@ -72,6 +72,7 @@ struct ImageTrial {
   const std::unique_ptr<Access> access;
   EnergyMeter energy;
   Measurement measured;
+  const std::optional<double> joules;  // of the measuring alone
 };
 
 class ImageMethod final : public Method {
@@ -102,8 +103,7 @@ class ImageMethod final : public Method {
 
   Tested evaluate(const std::vector<std::string>& places, const EvaluateOptions& options,
                   const EvaluationRequest& request) override {
-    ImageTrial trial(classifier_, places, options, request);
-    const std::optional<double> joules = trial.energy.take();
+    const ImageTrial trial(classifier_, places, options, request);
     const Measurement& measured = trial.measured;
     tell_remarks(measured);
     const bool of_fragments = measured.trial.unit == "fragment";
@@ -111,9 +111,9 @@ class ImageMethod final : public Method {
                   to_json(measured, card()),
                   trial_csv(measured.trial, measured.verdict,
                             of_fragments ? FirstColumns::of_fragments : FirstColumns::of_images)};
-    if (joules) {
-      tested.json["joules"] = *joules;
-      tested.measures += "energy: " + format_fixed(*joules, 0) + " J, by all programs\n";
+    if (trial.joules) {
+      tested.json["joules"] = *trial.joules;
+      tested.measures += "energy: " + format_fixed(*trial.joules, 0) + " J, by all programs\n";
     }
     return tested;
   }
@@ -128,9 +128,8 @@ class ImageMethod final : public Method {
       stored = stored_verdict();
       if (stored) report.verdict = &*stored;
     } else {
-      ImageTrial& tried = trial.emplace(classifier_, options.places, options.test, request);
+      const ImageTrial& tried = trial.emplace(classifier_, options.places, options.test, request);
       add_measurement(report, tried.measured, classifier_.network, tried.access->catalog());
-      warn_of_leaks(tried.places.places(), tried.access->catalog(), tried.measured);
       tell_remarks(tried.measured);
       page.warnings = tried.measured.warnings;
     }

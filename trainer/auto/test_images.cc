@@ -12,6 +12,7 @@
 #include "libfrag/export/shards/local_shards.h"
 #include "trainer/auto/prepare/choices.h"
 #include "trainer/auto/prepare/preparing.h"
+#include "trainer/model/predict/leak_warning.h"
 
 namespace frag::trainer {
 namespace {
@@ -74,9 +75,12 @@ TestPlaces::TestPlaces(std::vector<std::string> places, const ModelCard& card,
   }
 }
 
-void TestPlaces::add_warnings(Evaluation& evaluation) const {
-  if (!images_ || images_->data().skipped.empty()) return;
+void TestPlaces::add_warnings(const ModelCard& card, const Catalog& catalog,
+                              Evaluation& evaluation) const {
+  // The survey of a folder puts copies into one group, so its leaks give the warning "seen".
+  if (!images_) return warn_of_leaks(places_.front(), catalog, card, evaluation);
   const std::vector<SkippedImage>& skipped = images_->data().skipped;
+  if (skipped.empty()) return;
   evaluation.warnings.push_back("the test lacks " + count_of(skipped.size(), "image") +
                                 ", for example " + skipped.front().name + ": " +
                                 skipped.front().reason);

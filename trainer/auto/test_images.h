@@ -37,8 +37,8 @@ class TestPlaces {
 
   // For open_access().
   const std::vector<std::string>& places() const { return places_; }
-  // A warning for each image that could not be read.
-  void add_warnings(Evaluation& evaluation) const;
+  // Of images that could not be read, and of leaks. `catalog` is that of places().
+  void add_warnings(const ModelCard& card, const Catalog& catalog, Evaluation& evaluation) const;
 
  private:
   std::unique_ptr<TestImages> images_;

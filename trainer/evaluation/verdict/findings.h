@@ -90,7 +90,7 @@ struct Verdict {
   std::vector<DoubtfulLabel> doubtful;  // the most doubtful first
   std::vector<VerdictWarning> warnings;
   bool on_seen_items = false;            // training has used some, so the accuracy promises nothing
-  bool has_flawed_data = false;          // a leak, an image in two classes, or an empty class
+  bool has_flawed_data = false;          // an image in two classes, or an empty class
   bool judges_labels = true;             // else `doubtful` is empty because the items are unknown
   std::optional<Answerable> answerable;  // absent without probabilities of new items
   bool found_groups = false;             // the user has not stated them

@@ -2,7 +2,9 @@
 #include "trainer/model/predict/leak_warning.h"
 
 #include <filesystem>
+#include <functional>
 #include <optional>
+#include <set>
 
 #include "libfrag/audit/check.h"
 #include "libfrag/base/text.h"
@@ -10,6 +12,21 @@
 
 namespace frag::trainer {
 namespace {
+
+using SplitNames = std::set<std::string, std::less<>>;
+
+SplitNames other_seen_splits(const Catalog& catalog, const ModelCard& card,
+                             const std::string& tested) {
+  const SeenSources seen = seen_by(card);
+  const SeenCheck known(seen, catalog);
+  SplitNames splits;
+  for (std::uint32_t i = 0; i < catalog.sources().size(); ++i) {
+    const std::string_view split = catalog.sources().split(i);
+    if (split == tested || splits.contains(split)) continue;
+    if (known.trained(i) != Answer::no || known.validated(i)) splits.emplace(split);
+  }
+  return splits;
+}
 
 std::optional<AuditReport> quick_audit(const std::filesystem::path& place, const Catalog& catalog) {
   constexpr std::size_t kMostSources = 3000;
@@ -29,25 +46,32 @@ std::optional<AuditReport> quick_audit(const std::filesystem::path& place, const
 
 }  // namespace
 
-void warn_of_leaks(const std::vector<std::string>& places, const Catalog& catalog,
+void warn_of_leaks(const std::string& place, const Catalog& catalog, const ModelCard& card,
                    Evaluation& evaluation) {
-  if (catalog.splits().size() < 2) return;
-  std::optional<AuditReport> audit = quick_audit(places.front(), catalog);
+  const std::string& tested = evaluation.split;
+  const SplitNames seen = other_seen_splits(catalog, card, tested);
+  if (seen.empty()) return;
+  std::optional<AuditReport> audit = quick_audit(place, catalog);
   if (!audit) {
-    evaluation.notes.emplace_back(
-        "this report has not looked for copies in other splits; frag check does");
+    evaluation.notes.push_back("the split " + tested +
+                               " was not searched for changed copies of training images; to search "
+                               "it, run frag check on the dataset's folder");
     return;
   }
-  std::erase_if(audit->findings, [&](const Finding& leak) {
-    return leak.first_split != evaluation.split && leak.second_split != evaluation.split;
+  std::vector<Finding>& leaks = audit->findings;
+  std::erase_if(leaks, [&](const Finding& leak) {
+    return !(leak.first_split == tested && seen.contains(leak.second_split)) &&
+           !(leak.second_split == tested && seen.contains(leak.first_split));
   });
-  if (audit->findings.empty()) return;
-  evaluation.verdict.has_flawed_data = true;
-  const Finding& first = audit->findings.front();
+  if (leaks.empty()) return;
   evaluation.warnings.push_back(
-      "the split " + evaluation.split + " has " + count_of(audit->findings.size(), "leak") +
-      ", such as " + first.first + " and " + first.second +
+      "the split " + tested + " has " + count_of(leaks.size(), "leak") + ", such as " +
+      leaks.front().first + " and " + leaks.front().second +
       ", so these figures are too good; frag report shows the leaks and their cure");
+  evaluation.verdict.warnings.push_back(
+      {"leak",
+       "The test shares images or specimens with the training (data leakage), so the accuracy on "
+       "new images may be lower. To list these leaks, run frag check on the dataset."});
 }
 
 }  // namespace frag::trainer

@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Whether the split of an evaluation has copies of images in other splits, for a run's page.
+// Whether a tested split has changed copies of images that the model has seen. The model's own
+// record (SeenCheck) recognises only equal files and equal pixels.
 #pragma once
 
 #include <string>
-#include <vector>
 
 #include "trainer/evaluation/evaluation.h"
 
 namespace frag::trainer {
 
-// Audits a dataset in a folder, if that takes seconds, and adds a warning for its leaks. Otherwise
-// it adds a note that it has not looked.
-void warn_of_leaks(const std::vector<std::string>& places, const Catalog& catalog,
+// Warns of leaks between the split of `evaluation` and the other splits that the model has seen, or
+// may have. If `place` is no dataset folder that can be audited in seconds, it adds a note instead.
+void warn_of_leaks(const std::string& place, const Catalog& catalog, const ModelCard& card,
                    Evaluation& evaluation);
 
 }  // namespace frag::trainer

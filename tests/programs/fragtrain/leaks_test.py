@@ -1,0 +1,111 @@
+# SPDX-License-Identifier: Apache-2.0
+"""eval and report warn alike if the test has a changed copy of an image that the model has seen."""
+
+import contextlib
+import json
+import os
+import shutil
+import tempfile
+from pathlib import Path
+
+from garments import write_encoder
+from PIL import Image
+
+from programs import fragd, program
+
+EDGE = 128
+NOT_SEARCHED = "was not searched for changed copies"
+
+
+def part(texture, number):
+    """One of 16 parts of a photograph, which do not overlap."""
+    whole = Image.open(Path(os.environ["FRAG_SKIMAGE_DATA"], f"{texture}.png"))
+    left, top = EDGE * (number % 4), EDGE * (number // 4)
+    return whole.crop((left, top, left + EDGE, top + EDGE))
+
+
+def save(image, path):
+    Path(path).parent.mkdir(parents=True, exist_ok=True)
+    image.save(path)
+
+
+def write_sets():
+    """The leaky sets have a JPEG of a training image, which no digest recognises."""
+    for folder, numbers in ("clean/train", range(6)), ("clean/test", range(6, 12)):
+        for number in numbers:
+            for texture in "grass", "gravel":
+                save(part(texture, number), f"{folder}/{texture}/{number}.png")
+    for number in range(12, 16):
+        for texture in "grass", "gravel":
+            save(part(texture, number), f"others/{texture}/{number}.png")
+    shutil.copytree("clean", "leaky")
+    save(part("grass", 0), "leaky/test/grass/copy.jpg")
+    labels = "--labels", "(?P<split>[^/]+)/(?P<class>[^/]+)/"
+    for name in "clean", "leaky":
+        program("frag", "cut", name, f"{name}.frag", "--tile", 32, "--angles", 0, *labels)
+    program("frag", "cut", "others", "others.frag", "--tile", 32, "--angles", 0, "--split", "train")
+
+
+def write_masked_sets():
+    def write(folder, name, image):
+        save(image, f"{folder}/images/{name}")
+        mask = image.point(lambda level: 255 * (level > 110))
+        save(mask, f"{folder}/masks/{Path(name).stem}.png")
+
+    for number in range(6):
+        write(f"masked/{'train' if number < 3 else 'test'}", f"{number}.png", part("grass", number))
+    shutil.copytree("masked", "leaky-masked")
+    write("leaky-masked/test", "copy.jpg", part("grass", 0))
+
+
+def train():
+    short = "--epochs", 1, "--count", 60, "--threads", 1
+    program("fragtrain", "fit", "clean.frag", "-o", "fragments", *short)
+    program("fragtrain", "fit", "others.frag", "-o", "stranger", *short)
+    forgetting = "--to", "safetensors", "--forget-sources", "-o", "forgetful.safetensors"
+    program("fragtrain", "export", "fragments", *forgetting)
+    write_encoder()
+    program("fragtrain", "auto", "clean/train", "-o", "views", "--from", "encoder", "--frozen")
+    program("fragtrain", "auto", "masked/train", "-o", "pixels", "--from-scratch", "--independent")
+
+
+def check(model, place, kinds, is_searched):
+    tested = json.loads(program("fragtrain", "eval", model, place, "--json"))
+    reported = json.loads(program("fragtrain", "report", model, place, "--json", "-o", "r.html"))
+    verdict, row = tested["verdict"], (model, place)
+    assert reported["verdict"] == verdict, row
+    assert {one["kind"] for one in verdict["warnings"]} & {"leak", "seen"} == kinds, (row, verdict)
+    assert not kinds or verdict["grade"] != "good", (row, verdict)
+    for answer in tested, reported:
+        named = [one for one in answer.get("warnings", []) if "1 leak" in one and "copy.jpg" in one]
+        assert len(named) == ("leak" in kinds), (row, answer["warnings"])
+    assert any(NOT_SEARCHED in note for note in tested.get("notes", [])) != is_searched, row
+    page = Path("r.html").read_text()
+    assert ("The test shared images or specimens" in page) == ("leak" in kinds), row
+
+
+def main():
+    write_sets()
+    write_masked_sets()
+    train()
+    with fragd("leaky.frag") as (_, mirror):
+        for model, place, kinds, is_searched in (
+            ("fragments", "clean.frag", set(), True),
+            ("fragments", "leaky.frag", {"leak"}, True),
+            ("fragments", "leaky", {"seen"}, True),
+            ("fragments", mirror, set(), False),
+            ("views", "clean", set(), True),
+            ("views", "leaky.frag", {"leak"}, True),
+            ("views", "leaky", {"seen"}, True),
+            ("pixels", "masked", set(), True),
+            ("pixels", "leaky-masked", {"seen"}, True),
+            ("forgetful.safetensors", "leaky.frag", {"leak", "seen"}, True),
+            # Copies in a split that the model has never seen do not flatter it.
+            ("stranger", "leaky.frag", set(), True),
+            ("stranger", mirror, set(), True),
+        ):
+            check(model, place, kinds, is_searched)
+
+
+with tempfile.TemporaryDirectory() as temporary, contextlib.chdir(temporary):
+    main()
