@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "trainer/evaluation/warnings.h"
 
+#include <map>
 #include <set>
 
 #include "libfrag/base/text.h"
@@ -67,6 +68,10 @@ std::vector<std::string> seen_warnings(const SeenCounts& seen) {
                        " validated the training and chose its epoch or calibration, so scores are "
                        "too good; measure on another split");
   }
+  if (seen.related > 0) {
+    warnings.push_back("training has used copies or specimens of " + of_all(seen.related) +
+                       ", such as " + seen.related_pair + ", so this is not a test of new images");
+  }
   return warnings;
 }
 
@@ -79,21 +84,26 @@ SeenCounts count_seen(const std::vector<std::uint32_t>& sources, const ModelCard
   SeenCounts counts{.doubt = check.doubt(), .only_files = check.compares_only_files()};
   const std::set measured(sources.begin(), sources.end());
   const SourceTable& table = catalog.sources();
-  std::set<std::string> groups, trained_groups;
+  std::set<std::string> groups;
+  std::map<std::string, std::uint32_t> seen_member;  // of those groups, if it is not measured
   for (const std::uint32_t source : measured) groups.emplace(table.group(source));
   for (std::uint32_t i = 0; i < table.size(); ++i) {
     const std::string group(table.group(i));
-    if (!measured.contains(i) && groups.contains(group) && check.trained(i) == Answer::yes)
-      trained_groups.insert(group);
+    if (measured.contains(i) || !groups.contains(group)) continue;
+    if (check.trained(i) == Answer::yes || check.validated(i)) seen_member.emplace(group, i);
   }
   for (const std::uint32_t source : measured) {
     const Answer trained = check.trained(source);
     counts.trained += trained == Answer::yes ? 1 : 0;
     counts.cannot_tell += trained == Answer::cannot_tell ? 1 : 0;
     counts.not_trained += trained == Answer::no ? 1 : 0;
-    counts.related +=
-        trained == Answer::no ? trained_groups.count(std::string(table.group(source))) : 0;
     counts.validated += trained != Answer::yes && check.validated(source) ? 1 : 0;
+    const auto member = seen_member.find(std::string(table.group(source)));
+    if (trained != Answer::no || check.validated(source) || member == seen_member.end()) continue;
+    if (++counts.related == 1) {
+      counts.related_pair =
+          std::string(table.name(source)) + " and " + std::string(table.name(member->second));
+    }
   }
   return counts;
 }

@@ -18,7 +18,8 @@ struct SeenCounts {
   std::uint64_t validated = 0;  // of those that it was not trained on
   std::string doubt{};          // the reason for `cannot_tell`
   bool only_files = false;      // copies in another format count as not trained
-  std::uint64_t related = 0;    // not trained, but in one group with a source that was
+  std::uint64_t related = 0;    // not trained, but in one group with a source that was seen
+  std::string related_pair{};   // one of those, and that source: "a.jpg and a.png"
 
   std::uint64_t all() const { return trained + cannot_tell + not_trained; }
 };

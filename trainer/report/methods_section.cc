@@ -323,7 +323,8 @@ class Methods {
     if (std::ranges::count(verdict.warnings, std::string("seen"), &VerdictWarning::kind) > 0)
       sentences_.emplace_back("Training had used some of these images, or may have.");
     if (std::ranges::count(verdict.warnings, std::string("leak"), &VerdictWarning::kind) > 0)
-      sentences_.emplace_back("The test shared images or specimens with the training.");
+      sentences_.emplace_back(
+          "The test shared images or specimens with the training, or may have.");
     const std::string omitted = omitted_text(verdict);
     sentences_.push_back(
         "The balanced accuracy is the mean sensitivity of the classes" +

@@ -30,18 +30,24 @@ def save(image, path):
 
 
 def write_sets():
-    """The leaky sets have a JPEG of a training image, which no digest recognises."""
-    for folder, numbers in ("clean/train", range(6)), ("clean/test", range(6, 12)):
+    """Each set but the clean one has a JPEG of another image, which no digest recognises."""
+    for folder, numbers in {
+        "clean/train": range(5),
+        "clean/val": range(5, 7),
+        "clean/test": range(7, 12),
+        "others": range(12, 16),
+    }.items():
         for number in numbers:
             for texture in "grass", "gravel":
                 save(part(texture, number), f"{folder}/{texture}/{number}.png")
-    for number in range(12, 16):
-        for texture in "grass", "gravel":
-            save(part(texture, number), f"others/{texture}/{number}.png")
-    shutil.copytree("clean", "leaky")
-    save(part("grass", 0), "leaky/test/grass/copy.jpg")
+    for name, original in {"leaky": 0, "small": 0, "from-val": 5, "grown": 12}.items():
+        shutil.copytree("clean", name)
+        save(part("grass", original), f"{name}/test/grass/copy.jpg")
+    save(part("grass", 12), "grown/train/grass/12.png")
+    for path in list(Path("small/test").glob("*/?.png")):
+        path.unlink()
     labels = "--labels", "(?P<split>[^/]+)/(?P<class>[^/]+)/"
-    for name in "clean", "leaky":
+    for name in "clean", "leaky", "small", "from-val", "grown":
         program("frag", "cut", name, f"{name}.frag", "--tile", 32, "--angles", 0, *labels)
     program("frag", "cut", "others", "others.frag", "--tile", 32, "--angles", 0, "--split", "train")
 
@@ -77,8 +83,8 @@ def check(model, place, kinds, is_searched):
     assert {one["kind"] for one in verdict["warnings"]} & {"leak", "seen"} == kinds, (row, verdict)
     assert not kinds or verdict["grade"] != "good", (row, verdict)
     for answer in tested, reported:
-        named = [one for one in answer.get("warnings", []) if "1 leak" in one and "copy.jpg" in one]
-        assert len(named) == ("leak" in kinds), (row, answer["warnings"])
+        named = [one for one in answer.get("warnings", []) if "copy.jpg" in one]
+        assert len(named) == (bool(kinds) and model != "pixels"), (row, answer["warnings"])
     assert any(NOT_SEARCHED in note for note in tested.get("notes", [])) != is_searched, row
     page = Path("r.html").read_text()
     assert ("The test shared images or specimens" in page) == ("leak" in kinds), row
@@ -93,6 +99,8 @@ def main():
             ("fragments", "clean.frag", set(), True),
             ("fragments", "leaky.frag", {"leak"}, True),
             ("fragments", "leaky", {"seen"}, True),
+            ("fragments", "from-val.frag", {"leak"}, True),
+            ("fragments", "from-val", {"seen"}, True),
             ("fragments", mirror, set(), False),
             ("views", "clean", set(), True),
             ("views", "leaky.frag", {"leak"}, True),
@@ -100,11 +108,17 @@ def main():
             ("pixels", "masked", set(), True),
             ("pixels", "leaky-masked", {"seen"}, True),
             ("forgetful.safetensors", "leaky.frag", {"leak", "seen"}, True),
-            # Copies in a split that the model has never seen do not flatter it.
+            # Copies of images that the model has never seen do not flatter it.
+            ("fragments", "grown.frag", set(), True),
+            ("fragments", "grown", set(), True),
             ("stranger", "leaky.frag", set(), True),
             ("stranger", mirror, set(), True),
         ):
             check(model, place, kinds, is_searched)
+    for place in "small", "small.frag":
+        tested = json.loads(program("fragtrain", "eval", "fragments", place, "--json"))
+        assert tested["verdict"]["grade"] == "unknown", tested["verdict"]
+        assert any("copy.jpg" in one for one in tested["warnings"]), tested["warnings"]
 
 
 with tempfile.TemporaryDirectory() as temporary, contextlib.chdir(temporary):

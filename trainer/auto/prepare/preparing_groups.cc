@@ -80,7 +80,7 @@ bool warn_of_splits(const SourceTable& sources, const std::vector<SourcePair>& p
     if (sources.split(one) == sources.split(other)) continue;
     tell_warning("the dataset has " + what + " in different splits, for example " +
                  std::string(sources.name(one)) + " and " + std::string(sources.name(other)) +
-                 "; the folds here keep them together, " + advice);
+                 "; they count as one group here, " + advice);
     return true;
   }
   return false;

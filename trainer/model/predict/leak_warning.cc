@@ -2,30 +2,39 @@
 #include "trainer/model/predict/leak_warning.h"
 
 #include <filesystem>
-#include <functional>
 #include <optional>
 #include <set>
 
 #include "libfrag/audit/check.h"
 #include "libfrag/base/text.h"
+#include "libfrag/base/unicode.h"
 #include "libfrag/dataset/layout.h"
 
 namespace frag::trainer {
 namespace {
 
-using SplitNames = std::set<std::string, std::less<>>;
-
-SplitNames other_seen_splits(const Catalog& catalog, const ModelCard& card,
-                             const std::string& tested) {
+// The sources outside the tested split that the model has seen, or may have.
+std::vector<std::uint32_t> seen_elsewhere(const Catalog& catalog, const ModelCard& card,
+                                          const std::string& tested) {
   const SeenSources seen = seen_by(card);
   const SeenCheck known(seen, catalog);
-  SplitNames splits;
+  std::vector<std::uint32_t> sources;
   for (std::uint32_t i = 0; i < catalog.sources().size(); ++i) {
-    const std::string_view split = catalog.sources().split(i);
-    if (split == tested || splits.contains(split)) continue;
-    if (known.trained(i) != Answer::no || known.validated(i)) splits.emplace(split);
+    if (catalog.sources().split(i) == tested) continue;
+    if (known.trained(i) != Answer::no || known.validated(i)) sources.push_back(i);
   }
-  return splits;
+  return sources;
+}
+
+// The names of all sources that are in one group with any of `some`.
+std::set<std::string> names_in_groups_of(const std::vector<std::uint32_t>& some,
+                                         const SourceTable& sources) {
+  std::set<std::string> groups, names;
+  for (const std::uint32_t i : some) groups.insert(normal_form(sources.group(i)));
+  for (const Source& source : sources) {
+    if (groups.contains(normal_form(source.group))) names.insert(source.name);
+  }
+  return names;
 }
 
 std::optional<AuditReport> quick_audit(const std::filesystem::path& place, const Catalog& catalog) {
@@ -49,7 +58,7 @@ std::optional<AuditReport> quick_audit(const std::filesystem::path& place, const
 void warn_of_leaks(const std::string& place, const Catalog& catalog, const ModelCard& card,
                    Evaluation& evaluation) {
   const std::string& tested = evaluation.split;
-  const SplitNames seen = other_seen_splits(catalog, card, tested);
+  const std::vector<std::uint32_t> seen = seen_elsewhere(catalog, card, tested);
   if (seen.empty()) return;
   std::optional<AuditReport> audit = quick_audit(place, catalog);
   if (!audit) {
@@ -58,20 +67,21 @@ void warn_of_leaks(const std::string& place, const Catalog& catalog, const Model
                                "it, run frag check on the dataset's folder");
     return;
   }
+  const std::set<std::string> known = names_in_groups_of(seen, catalog.sources());
   std::vector<Finding>& leaks = audit->findings;
   std::erase_if(leaks, [&](const Finding& leak) {
-    return !(leak.first_split == tested && seen.contains(leak.second_split)) &&
-           !(leak.second_split == tested && seen.contains(leak.first_split));
+    return !(leak.first_split == tested && known.contains(leak.second)) &&
+           !(leak.second_split == tested && known.contains(leak.first));
   });
   if (leaks.empty()) return;
-  evaluation.warnings.push_back(
-      "the split " + tested + " has " + count_of(leaks.size(), "leak") + ", such as " +
-      leaks.front().first + " and " + leaks.front().second +
-      ", so these figures are too good; frag report shows the leaks and their cure");
+  evaluation.warnings.push_back("the split " + tested + " has " + count_of(leaks.size(), "leak") +
+                                ", such as " + leaks.front().first + " and " +
+                                leaks.front().second +
+                                ", so these figures may be too good; frag check lists the leaks");
   evaluation.verdict.warnings.push_back(
       {"leak",
-       "The test shares images or specimens with the training (data leakage), so the accuracy on "
-       "new images may be lower. To list these leaks, run frag check on the dataset."});
+       "The test has copies or specimens of images that training may have used (data leakage). The "
+       "accuracy on new images may be lower. To list the leaks, run frag check on the dataset."});
 }
 
 }  // namespace frag::trainer

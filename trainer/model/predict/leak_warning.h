@@ -10,8 +10,8 @@
 
 namespace frag::trainer {
 
-// Warns of leaks between the split of `evaluation` and the other splits that the model has seen, or
-// may have. If `place` is no dataset folder that can be audited in seconds, it adds a note instead.
+// Warns of leaks between the split of `evaluation` and groups that the model has seen, or may
+// have. If `place` is no dataset folder that can be audited in seconds, it adds a note instead.
 void warn_of_leaks(const std::string& place, const Catalog& catalog, const ModelCard& card,
                    Evaluation& evaluation);
 
