@@ -144,7 +144,7 @@ if(FRAG_TRAINER)
     SCRIPT fragtrain/predict_test.py)
   frag_script_test("fragtrain report writes one page with the numbers of eval" RELEASE_ONLY
     SCRIPT fragtrain/run_report_test.py)
-  frag_script_test("eval and report find the same leaks, for every kind of model" RELEASE_ONLY
+  frag_script_test("eval and report find the same leaks, for every kind of model" FULL
     SCRIPT fragtrain/leaks_test.py)
   frag_script_test("fragtrain sweep trains every run once, even after kills" FULL
     SCRIPT fragtrain/sweep_test.py)

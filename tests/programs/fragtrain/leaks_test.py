@@ -14,14 +14,16 @@ from PIL import Image
 from programs import fragd, program
 
 EDGE = 128
+# Not scikit-image's grass and gravel: they have cloned patches, which the survey finds.
+PHOTOGRAPHS = {"tissue": "ihc.png", "stars": "hubble_deep_field.jpg"}
 NOT_SEARCHED = "was not searched for changed copies"
 
 
-def part(texture, number):
+def part(label, number):
     """One of 16 parts of a photograph, which do not overlap."""
-    whole = Image.open(Path(os.environ["FRAG_SKIMAGE_DATA"], f"{texture}.png"))
+    whole = Image.open(Path(os.environ["FRAG_SKIMAGE_DATA"], PHOTOGRAPHS[label]))
     left, top = EDGE * (number % 4), EDGE * (number // 4)
-    return whole.crop((left, top, left + EDGE, top + EDGE))
+    return whole.crop((left, top, left + EDGE, top + EDGE)).convert("L")
 
 
 def save(image, path):
@@ -38,12 +40,12 @@ def write_sets():
         "others": range(12, 16),
     }.items():
         for number in numbers:
-            for texture in "grass", "gravel":
-                save(part(texture, number), f"{folder}/{texture}/{number}.png")
+            for label in PHOTOGRAPHS:
+                save(part(label, number), f"{folder}/{label}/{number}.png")
     for name, original in {"leaky": 0, "small": 0, "from-val": 5, "grown": 12}.items():
         shutil.copytree("clean", name)
-        save(part("grass", original), f"{name}/test/grass/copy.jpg")
-    save(part("grass", 12), "grown/train/grass/12.png")
+        save(part("tissue", original), f"{name}/test/tissue/copy.jpg")
+    save(part("tissue", 12), "grown/train/tissue/12.png")
     for path in list(Path("small/test").glob("*/?.png")):
         path.unlink()
     labels = "--labels", "(?P<split>[^/]+)/(?P<class>[^/]+)/"
@@ -59,9 +61,10 @@ def write_masked_sets():
         save(mask, f"{folder}/masks/{Path(name).stem}.png")
 
     for number in range(6):
-        write(f"masked/{'train' if number < 3 else 'test'}", f"{number}.png", part("grass", number))
+        split = "train" if number < 3 else "test"
+        write(f"masked/{split}", f"{number}.png", part("tissue", number))
     shutil.copytree("masked", "leaky-masked")
-    write("leaky-masked/test", "copy.jpg", part("grass", 0))
+    write("leaky-masked/test", "copy.jpg", part("tissue", 0))
 
 
 def train():
