@@ -180,7 +180,9 @@ void run(const CheckArguments& arguments) {
         Errc::finding,
         arguments.dataset + ": " + verdict_of(report) + "; to keep copies together, " +
             (arguments.groups.empty() ? "write their groups with --groups groups.csv and " : "") +
-            "run frag split " + arguments.dataset + " --groups " + file);
+            "run frag split " + arguments.dataset + " --groups " + file +
+            ", which divides all images anew, and train again; to keep the splits and your model, "
+            "take these images out of the test");
   }
 }
 

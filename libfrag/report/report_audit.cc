@@ -62,8 +62,7 @@ std::string cure(const DatasetFolder& folder, const AuditReport& audit) {
       html_text(shell_word((path.has_filename() ? path : path.parent_path()).filename()));
   const bool only_groups = audit.count(FindingKind::group) == audit.findings.size();
   return "<p>A test on this split would look too good. To cure it, split again, so that images "
-         "that "
-         "belong together stay together:</p>\n<pre><code>" +
+         "that belong together stay together, and then train again:</p>\n<pre><code>" +
          (only_groups ? "frag split " + name
                       : "frag check " + name + " --groups groups.csv\nfrag split " + name +
                             " --groups groups.csv") +

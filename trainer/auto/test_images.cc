@@ -77,6 +77,8 @@ TestPlaces::TestPlaces(std::vector<std::string> places, const ModelCard& card,
 
 void TestPlaces::add_warnings(const ModelCard& card, const Catalog& catalog,
                               Evaluation& evaluation) const {
+  for (std::string& note : notes_on_missing_originals(catalog, card))
+    evaluation.notes.push_back(std::move(note));
   // The survey of a folder puts copies into one group, so its leaks give the warning "seen".
   if (!images_) return warn_of_leaks(places_.front(), catalog, card, evaluation);
   const std::vector<SkippedImage>& skipped = images_->data().skipped;

@@ -70,7 +70,8 @@ std::vector<std::string> seen_warnings(const SeenCounts& seen) {
   }
   if (seen.related > 0) {
     warnings.push_back("training has used copies or specimens of " + of_all(seen.related) +
-                       ", such as " + seen.related_pair + ", so this is not a test of new images");
+                       ", such as " + seen.related_pair +
+                       ", so these figures may be too good; take such images out of the test");
   }
   return warnings;
 }

@@ -158,7 +158,7 @@ void SurveyedCut::group_sources(const CutRequest& request, CutResult& result) co
     if (!refines(parts, partition_by(parts.size(), split_of)))
       notes.emplace_back(
           "the stated splits divide some of these groups, so a test will promise too much; frag "
-          "split divides the dataset again");
+          "split with --split 70/15/15 divides the dataset again");
     result.id = regroup(folder, groups.united, true);
     return;
   }

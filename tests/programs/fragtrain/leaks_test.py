@@ -5,13 +5,14 @@ import contextlib
 import json
 import os
 import shutil
+import subprocess
 import tempfile
 from pathlib import Path
 
 from garments import write_encoder
 from PIL import Image
 
-from programs import fragd, program
+from programs import BIN, fragd, program
 
 EDGE = 128
 # Not scikit-image's grass and gravel: they have cloned patches, which the survey finds.
@@ -118,6 +119,16 @@ def main():
             ("stranger", mirror, set(), True),
         ):
             check(model, place, kinds, is_searched)
+    for model, place, lacks_originals in (
+        ("fragments", "leaky/test", True),
+        ("stranger", "leaky.frag", True),
+        ("pixels", "leaky-masked/test", True),
+        ("fragments", "clean.frag", False),
+        ("pixels", "masked", False),
+    ):
+        command = Path(BIN, "fragtrain"), "eval", model, place
+        told = subprocess.run(command, capture_output=True, text=True, check=True).stderr
+        assert ("the training images are not here" in told) == lacks_originals, (model, place, told)
     for place in "small", "small.frag":
         tested = json.loads(program("fragtrain", "eval", "fragments", place, "--json"))
         assert tested["verdict"]["grade"] == "unknown", tested["verdict"]

@@ -3,9 +3,11 @@
 
 #include <algorithm>
 
+#include "libfrag/base/events.h"
 #include "libfrag/base/text.h"
 #include "trainer/auto/items.h"
 #include "trainer/auto/test_images.h"
+#include "trainer/model/predict/leak_warning.h"
 
 namespace frag::trainer {
 namespace {
@@ -49,6 +51,7 @@ PixelEvaluation evaluate_pixels(PixelClassifier& classifier, const std::vector<s
   const Catalog& catalog = data.folder->catalog();
   const bool has_splits = catalog.splits().size() > 1 || asked.split != usual.split;
   const LabelledImages images(data, sources_in(catalog, has_splits ? asked.split : ""));
+  tell_notes(notes_on_missing_originals(catalog, classifier.card));
   return {test_pixels(classifier, images), data.group_names, data.skipped};
 }
 

@@ -75,12 +75,16 @@ void warn_of_classes(const Catalog& catalog, const std::vector<SourcePair>& copi
 
 // `what` the pairs are, in the plural. Returns whether it has warned.
 bool warn_of_splits(const SourceTable& sources, const std::vector<SourcePair>& pairs,
-                    const std::string& what, const std::string& advice) {
+                    const std::string& what) {
+  const auto described = [&](std::uint32_t i) {
+    return std::string(sources.name(i)) + " in " + in_quotes(sources.split(i));
+  };
   for (const auto& [one, other] : pairs) {
     if (sources.split(one) == sources.split(other)) continue;
-    tell_warning("the dataset has " + what + " in different splits, for example " +
-                 std::string(sources.name(one)) + " and " + std::string(sources.name(other)) +
-                 "; they count as one group here, " + advice);
+    tell_warning("the dataset has " + what + " in different splits, for example " + described(one) +
+                 " and " + described(other) +
+                 "; they count as one group here, but a test on one of these two splits may "
+                 "promise too much");
     return true;
   }
   return false;
@@ -143,11 +147,8 @@ void find_groups(const DataRequest& request, bool keeps_splits, PreparedData& da
   tell_choice(choice_of_copies(sources, groups));
   tell_notes(doubts_about(groups.hidden));
   warn_of_classes(catalog, groups.copies);
-  if (keeps_splits &&
-      !warn_of_splits(sources, groups.copies, "copies", "and frag check lists them")) {
-    warn_of_splits(sources, pairs_of(groups.hidden.groups), "images of one group",
-                   "but a test on one of the splits will promise too much");
-  }
+  if (keeps_splits && !warn_of_splits(sources, groups.copies, "copies"))
+    warn_of_splits(sources, pairs_of(groups.hidden.groups), "images of one group");
 }
 
 void store_groups(const std::filesystem::path& file, const DataRequest& request, bool keeps_splits,

@@ -13,7 +13,7 @@
 namespace frag::trainer {
 namespace {
 
-// The sources outside the tested split that the model has seen, or may have.
+// The sources that the model has seen, or may have, except those of the split `tested`.
 std::vector<std::uint32_t> seen_elsewhere(const Catalog& catalog, const ModelCard& card,
                                           const std::string& tested) {
   const SeenSources seen = seen_by(card);
@@ -81,7 +81,15 @@ void warn_of_leaks(const std::string& place, const Catalog& catalog, const Model
   evaluation.verdict.warnings.push_back(
       {"leak",
        "The test has copies or specimens of images that training may have used (data leakage). The "
-       "accuracy on new images may be lower. To list the leaks, run frag check on the dataset."});
+       "accuracy on new images may be lower. Take such images out of the test; frag check lists "
+       "them."});
+}
+
+std::vector<std::string> notes_on_missing_originals(const Catalog& catalog, const ModelCard& card) {
+  if (!seen_elsewhere(catalog, card, "").empty()) return {};
+  return {
+      "the training images are not here, so their compressed, resized or overlapping copies cannot "
+      "be found; if there may be any, test a folder with the subfolders train and test"};
 }
 
 }  // namespace frag::trainer

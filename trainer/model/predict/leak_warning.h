@@ -5,6 +5,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "trainer/evaluation/evaluation.h"
 
@@ -14,5 +15,8 @@ namespace frag::trainer {
 // have. If `place` is no dataset folder that can be audited in seconds, it adds a note instead.
 void warn_of_leaks(const std::string& place, const Catalog& catalog, const ModelCard& card,
                    Evaluation& evaluation);
+
+// Empty unless the catalogue lacks all images that the model has seen, so no copy can be found.
+std::vector<std::string> notes_on_missing_originals(const Catalog& catalog, const ModelCard& card);
 
 }  // namespace frag::trainer
