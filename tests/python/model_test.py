@@ -137,9 +137,11 @@ class WithModels(unittest.TestCase):
         self.assertIn("predict()", self.refusal(self.views.evaluate, [TISSUE]))
         with (
             libfrag.Model("a.safetensors", threads=1) as model,
-            warnings.catch_warnings(action="error"),
+            warnings.catch_warnings(action="always", record=True) as told,
         ):
             model.evaluate("images/steel")
+        (note,) = told
+        self.assertIn("the training images are not here", str(note.message))
 
     def test_messages_name_keywords_and_become_warnings(self):
         with libfrag.Model("models/depths", threads=1) as model:
