@@ -182,7 +182,7 @@ void run(const CheckArguments& arguments) {
             (arguments.groups.empty() ? "write their groups with --groups groups.csv and " : "") +
             "run frag split " + arguments.dataset + " --groups " + file +
             ", which divides all images anew, and train again; to keep the splits and your model, "
-            "take these images out of the test");
+            "delete these test images from your folder, and run frag update with --remove");
   }
 }
 

@@ -83,7 +83,7 @@ bool warn_of_splits(const SourceTable& sources, const std::vector<SourcePair>& p
     if (sources.split(one) == sources.split(other)) continue;
     tell_warning("the dataset has " + what + " in different splits, for example " + described(one) +
                  " and " + described(other) +
-                 "; they count as one group here, but a test on one of these two splits may "
+                 "; they count as one group here, but a test on any of its splits may "
                  "promise too much");
     return true;
   }

@@ -89,7 +89,8 @@ std::vector<std::string> notes_on_missing_originals(const Catalog& catalog, cons
   if (!seen_elsewhere(catalog, card, "").empty()) return {};
   return {
       "the training images are not here, so their compressed, resized or overlapping copies cannot "
-      "be found; if there may be any, test a folder with the subfolders train and test"};
+      "be found; if there may be any, test a folder that has the training images in train/ and "
+      "these in test/"};
 }
 
 }  // namespace frag::trainer
