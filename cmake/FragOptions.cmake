@@ -26,6 +26,9 @@ add_library(frag_options INTERFACE)
 target_compile_options(frag_options INTERFACE
   -pthread -ffp-contract=off
   -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Wno-sign-conversion)
+# Debian's packages are made of these objects, so every build has Debian's hardening.
+target_compile_options(frag_options INTERFACE -fstack-protector-strong -Werror=format-security)
+target_link_options(frag_options INTERFACE LINKER:-z,relro)
 # Programs load only the libraries that they call.
 target_link_options(frag_options INTERFACE -pthread LINKER:--as-needed)
 if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
