@@ -1,15 +1,17 @@
 # SPDX-License-Identifier: Apache-2.0
 #
-# Runs the stages of ./check --full side by side.
+# Runs .ci/run. For a tag, or on demand, the stages of ./release that test run beside it.
 name: CI
 on:
   push:
     branches: [main]
+    tags: ['**']
   pull_request:
+  workflow_dispatch:
 permissions:
   contents: read
 concurrency:
-  group: ${{ github.workflow }}-${{ github.ref }}
+  group: ${{ github.workflow }}-${{ github.event_name }}-${{ github.ref }}
   cancel-in-progress: true
 
 jobs:
@@ -18,7 +20,9 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stage: [lint, site, tests, long, tsan, asan, torch, windows]
+        stage: >-
+          ${{ fromJSON((github.event_name == 'workflow_dispatch' || github.ref_type == 'tag')
+          && '["ci", "torch", "outside", "windows", "tsan", "analyze", "asan"]' || '["ci"]') }}
     runs-on: ubuntu-24.04
     timeout-minutes: 150
     container:
@@ -35,6 +39,7 @@ jobs:
           apt-get install -q -y --no-install-recommends \
             ca-certificates default-jdk-headless git maven procps python3-pip zstd
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
+          git config --global --add safe.directory "$GITHUB_WORKSPACE/.git" # ./release clones it
       - name: Randomise addresses no more than Debian 12's sanitizers allow
         if: endsWith(matrix.stage, 'san')
         run: sysctl vm.mmap_rnd_bits=28
@@ -54,12 +59,19 @@ jobs:
             /var/cache/ci/libfrag/lint-*
             /var/cache/ci/libfrag/others
           key: ${{ matrix.stage }}-${{ github.sha }}
-          restore-keys: ${{ matrix.stage }}-
-      - run: .ci/run --full ${{ matrix.stage }}
+          restore-keys: |
+            ${{ matrix.stage }}-
+            ci-
+      - run: .ci/run
+        if: matrix.stage == 'ci'
+      - run: ./release --only ${{ matrix.stage }}
+        if: matrix.stage != 'ci'
       - uses: actions/upload-artifact@v4
         if: failure()
         with:
           name: logs-${{ matrix.stage }}
           path: |
             build/*.log
-            build/fuzz/
+            /var/cache/ci/libfrag/release/logs/
+            /var/cache/ci/libfrag/release/source/build/*.log
+            /var/cache/ci/libfrag/release/source/build/fuzz/
