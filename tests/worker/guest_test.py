@@ -89,7 +89,9 @@ def check_leaving(grid):
         worker.says("but --memory is 47 MiB")
         assert "--memory" in listed("modest", "failing")["reason"]
     with PipWorker("desk") as worker:
-        assert ("Windows" if WINDOWS else "Linux") in listed("desk", "waiting")["system"]
+        # A worker is listed once it has joined, and names its system with its next request.
+        system = until(lambda: listed("desk", "waiting")["system"], "the system of desk")
+        assert ("Windows" if WINDOWS else "Linux") in system
         grid.invite("desks", "--renew")
         worker.says("joined").says("joined").computing().kill()
         worker.says("joined").kill()
