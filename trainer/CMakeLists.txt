@@ -83,11 +83,15 @@ frag_program(fragtrain-learn trainer/commands HELPER
   WITHOUT control job_watch main status
   USES trainer/api trainer/federated
   LIBRARIES frag_blas frag_gpus)
+if(FRAG_SANITIZE)
+  target_compile_definitions(fragtrain-learn PRIVATE FRAG_SANITIZED)
+endif()
 
 frag_program(fragtrain trainer/commands
   ONLY aggregator_options control job_watch main status
   USES trainer/distributed)
-add_dependencies(fragtrain fragtrain-learn)
+include(Outline)
+frag_embed_outline(fragtrain learn_outline fragtrain-learn)
 target_compile_definitions(fragtrain PRIVATE FRAG_LEARN_PATH="${learn_path}")
 
 set(units distributed/service)

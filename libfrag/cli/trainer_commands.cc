@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "libfrag/base/error.h"
+#include "libfrag/cli/outline.h"
 #include "libfrag/cli/spec.h"
 
 namespace frag::cli {
@@ -68,6 +69,11 @@ void pass_on_trainer_commands(Command& program, const std::vector<std::string>& 
     if (std::ranges::count(kept, name) == 0)
       program.command(std::string(name), summary, "").pass_on(find_program);
   }
+}
+
+void outline_trainer_commands(Command& program, const Json& outline) {
+  for (const auto& [name, member] : outline.items())
+    take_outline(add_trainer_command(program, name, member.at("example")), member);
 }
 
 void group_training_commands(Command& program) {

@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "libfrag/base/json.h"
 #include "libfrag/cli/command.h"
 
 namespace frag::cli {
@@ -23,6 +24,9 @@ Command& add_trainer_command(Command& program, const std::string& name, std::str
 // Adds all commands but those in `kept` as commands of another program; see Command::pass_on().
 void pass_on_trainer_commands(Command& program, const std::vector<std::string>& kept,
                               const std::function<std::string()>& find_program);
+
+// Adds the same commands from the outline of fragtrain-learn, for help and completion alone.
+void outline_trainer_commands(Command& program, const Json& outline);
 
 // The groups for training without auto, and on many machines.
 void group_training_commands(Command& program);

@@ -182,8 +182,9 @@ struct Installation {
           name, DispatchKey::CUDA, c10::KernelFunction::makeFromBoxedFunction<compute>(),
           c10::nullopt, nullptr, "pretend_gpu"));
     }
+    std::at_quick_exit(write_log);  // fragtrain runs no destructors at its end
   }
-  ~Installation() {
+  static void write_log() {
     if (g_convolutions[0] + g_convolutions[1] == 0) return;
     std::ofstream(setting("PRETEND_GPU_LOG"), std::ios::app)
         << R"({"convolutions": [)" << g_convolutions[0] << ", " << g_convolutions[1]

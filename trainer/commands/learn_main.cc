@@ -5,7 +5,9 @@
 #include <unistd.h>
 
 #include <cstdio>
+#include <cstdlib>
 #include <optional>
+#include <string_view>
 
 #include "libfrag/base/environment.h"
 #include "libfrag/base/error.h"
@@ -14,6 +16,7 @@
 #include "libfrag/base/shell_word.h"
 #include "libfrag/base/text.h"
 #include "libfrag/cli/connection_options.h"
+#include "libfrag/cli/outline.h"
 #include "libfrag/cli/program.h"
 #include "libfrag/export/threads.h"
 #include "trainer/api/checked_call.h"
@@ -161,5 +164,14 @@ int main(int argc, char** argv) {
   frag::trainer::add_site(program);
   frag::trainer::add_models(program);
   frag::trainer::add_doctor(program);
-  return frag::cli::run_program(program, argc, argv);
+  if (argc == 2 && std::string_view(argv[1]) == "--outline")
+    return std::puts(frag::json_text(frag::cli::outline_of(program)).c_str()) == EOF;
+  const int status = frag::cli::run_program(program, argc, argv);
+#ifndef FRAG_SANITIZED  // leaks are sought at a regular exit
+  // LibTorch's destructors would take a fifth of a second to unregister its operators. So no object
+  // with static storage may rely on its destructor.
+  std::fflush(nullptr);
+  std::quick_exit(status);
+#endif
+  return status;
 }

@@ -2,16 +2,25 @@
 //
 // fragtrain: trains, evaluates, and takes part in rounds. It runs `status` and `job` itself and
 // starts fragtrain-learn for subcommands that compute.
+#include <algorithm>
 #include <cstdio>
 #include <cstdlib>
 #include <filesystem>
 #include <string>
+#include <vector>
 
 #include "libfrag/base/error.h"
 #include "libfrag/base/programs.h"
+#include "libfrag/cli/outline.h"
 #include "libfrag/cli/program.h"
 #include "libfrag/cli/trainer_commands.h"
+#include "libfrag/http/server/page.h"
 #include "trainer/commands/commands.h"
+
+namespace frag {
+// One file, with what `fragtrain-learn --outline` printed during the build: see Outline.cmake.
+std::vector<http::WebFile> learn_outline();
+}  // namespace frag
 
 namespace frag::trainer {
 namespace {
@@ -30,6 +39,16 @@ std::string prepare_learning_program() {
   throw Error(Errc::io, "cannot start " + program + "; install fragtrain again, which includes it");
 }
 
+void add_learning_commands(cli::Command& program, const std::vector<std::string>& arguments) {
+  const Json outline =
+      cli::asks_only_for_help(arguments) ? parse_if_json(learn_outline().front().text) : Json();
+  if (outline.is_object()) {
+    cli::outline_trainer_commands(program, outline);
+  } else {
+    cli::pass_on_trainer_commands(program, {"job", "status"}, prepare_learning_program);
+  }
+}
+
 }  // namespace
 }  // namespace frag::trainer
 
@@ -40,7 +59,7 @@ int main(int argc, char** argv) {
       frag::cli::name_of_trainer(argc, argv),
       "Train classifiers on fragments, on one machine or in rounds with other workers.",
       "fragtrain auto images/ -o model && fragtrain predict model new-images/");
-  frag::cli::pass_on_trainer_commands(program, {"job", "status"}, prepare_learning_program);
+  add_learning_commands(program, {argv + std::min(argc, 1), argv + argc});
   add_control(program);
   add_status(program);
   program.group_commands("to make and use a classifier",
