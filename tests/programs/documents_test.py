@@ -25,7 +25,7 @@ SOURCE = os.environ["FRAG_SOURCE_DIR"]
 FOLDERS = (os.environ["FRAG_BIN_DIR"], os.path.dirname(sys.executable), os.environ["PATH"])
 ENVIRONMENT = dict(os.environ, PATH=":".join(FOLDERS))
 ENVIRONMENT.setdefault("HF_HUB_OFFLINE", "1")
-ENCODER = "python3 -c 'import site_jobs; site_jobs.train_encoder()' || exit\n"
+ENCODER = "python3 -c 'import samples; samples.encoder()' || exit\n"
 
 
 def read(document):

@@ -8,6 +8,11 @@ import subprocess
 BIN = os.environ["FRAG_BIN_DIR"]
 
 
+def real_starts(**variables):
+    """The environment of a process that gets signals, or is measured: see tests/preloaded/."""
+    return {name: text for name, text in os.environ.items() if "PRELOADED" not in name} | variables
+
+
 def program(name, *arguments, status=0, cwd=None):
     """Runs a program to its end and checks its exit status.
 

@@ -6,7 +6,7 @@ import pathlib
 import subprocess
 import time
 
-from programs import BIN
+from programs import BIN, real_starts
 
 
 def until(condition, what):
@@ -24,7 +24,7 @@ class Service:
     def __init__(self, name, line, **variables):
         program, *words = line.split()
         self.command, self.log = [os.path.join(BIN, program), *words], pathlib.Path(f"{name}.log")
-        self.environment = os.environ | variables
+        self.environment = real_starts(**variables)
         self.start()
 
     def start(self):

@@ -10,7 +10,7 @@ from pathlib import Path
 
 from ports import free_port
 
-from programs import BIN, program, server
+from programs import BIN, server
 
 PATIENCE = 500  # seconds
 
@@ -37,14 +37,6 @@ def link_images(folder, classes):
         for file in files:
             Path(folder, name, file.name).symlink_to(file.resolve())
     return folder
-
-
-def train_encoder():
-    """Makes the run `encoder`, from other images than any site has."""
-    program("frag", "synth", "others", "--size", "160x128", "--per-class", 4, "--seed", 5)
-    program("frag", "cut", "others", "others.frag", "--tile", 48, "--split", "50/25/25")
-    short = "--epochs", 2, "--count", 200, "--input", 32, "--threads", 1
-    program("fragtrain", "fit", "others.frag", *short, "-o", "encoder")
 
 
 class Running:

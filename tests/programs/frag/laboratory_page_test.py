@@ -15,8 +15,8 @@ from pathlib import Path
 import cv2
 import laboratory_tasks as tasks
 import numpy as np
+import samples
 from served_laboratory import Laboratory
-from site_jobs import train_encoder
 
 from programs import program
 
@@ -98,7 +98,7 @@ def kills(lab):
 
 with tempfile.TemporaryDirectory() as work, Laboratory() as laboratory:
     os.chdir(work)
-    train_encoder()
+    samples.encoder()
     {"images": images, "slide": slide, "kills": kills}[sys.argv[1]](
         laboratory.open("--encoder encoder")
     )

@@ -16,9 +16,9 @@ import time
 from pathlib import Path
 
 import numpy as np
+import samples
 from served_laboratory import CHUNK, Laboratory
 from services import until
-from site_jobs import train_encoder
 from standing_grid import StandingGrid, jobs
 from workbench_page import contents_of
 
@@ -348,5 +348,5 @@ def keeping():
 
 with tempfile.TemporaryDirectory() as work:
     os.chdir(work)
-    train_encoder()
+    samples.encoder()
     {"walls": walls, "keeping": keeping}[sys.argv[1]]()

@@ -12,8 +12,8 @@ from pathlib import Path
 
 import cv2
 import numpy as np
+import samples
 from services import until
-from site_jobs import train_encoder
 from standing_grid import StandingGrid
 from workbench_page import workbench
 
@@ -253,7 +253,7 @@ def check_grid():
 with tempfile.TemporaryDirectory() as work:
     os.chdir(work)
     os.environ["XDG_CACHE_HOME"] = f"{work}/cache"
-    train_encoder()
+    samples.encoder()
     check_kill_of_two_pages()
     check_undo_keeps_later_strokes()
     check_renamed_images()

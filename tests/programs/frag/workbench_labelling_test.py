@@ -15,10 +15,10 @@ from pathlib import Path
 
 import cv2
 import numpy as np
+import samples
 import workbench_person as person
 from chromium import browser
 from services import until
-from site_jobs import train_encoder
 from workbench_page import MARKUP, Page, classes_in, contents_of, workbench
 
 from programs import program
@@ -284,5 +284,5 @@ if shutil.which("chromium") is None:
     sys.exit(77)
 with tempfile.TemporaryDirectory() as work, browser() as address:
     os.chdir(work)
-    train_encoder()
+    samples.encoder()
     {"sorting": sorting, "painting": painting}[sys.argv[1]](address)

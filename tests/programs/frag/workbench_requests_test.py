@@ -11,7 +11,7 @@ from urllib.parse import urlencode
 
 import cv2
 import numpy as np
-from site_jobs import train_encoder
+import samples
 from workbench_page import contents_of, workbench, write_slide
 
 from programs import program
@@ -67,7 +67,7 @@ def check_uploads(bench):
 
 
 def check_work_folder():
-    for work, words in ("images/out", "would count as a class"), ("others", "has other files"):
+    for work, words in ("images/out", "would count as a class"), ("encoder", "has other files"):
         assert words in program("frag", "workbench", "images", "--work", work, status=2)
     with workbench("images") as second:
         status, answer = second.request("POST", "/v1/task", {"do": "train"})
@@ -200,7 +200,7 @@ def check_slides():
 
 with tempfile.TemporaryDirectory() as work:
     os.chdir(work)
-    train_encoder()
+    samples.encoder()
     program("frag", "synth", "images", "--size", "160x128", "--per-class", 8)
     shutil.move(min(Path("images/cells").iterdir()), "images/cells/a.png")
     with workbench("images") as running:

@@ -15,8 +15,8 @@ from pathlib import Path
 
 import cv2
 import numpy as np
+import samples
 from chromium import browser
-from site_jobs import train_encoder
 from workbench_page import MARKUP, Page, classes_by_mouse, classes_in, contents_of, workbench
 
 from programs import program
@@ -169,7 +169,7 @@ def check_noise_and_kill(chromium):
 
 
 def learning(chromium):
-    train_encoder()
+    samples.encoder()
     check_main_path(chromium)
     check_noise_and_kill(chromium)
 
@@ -281,7 +281,7 @@ def check_survey(chromium):
 
 
 def labels(chromium):
-    train_encoder()
+    samples.encoder()
     check_names_and_tables(chromium)
     check_marks(chromium)
     check_survey(chromium)

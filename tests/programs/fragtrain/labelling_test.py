@@ -8,7 +8,7 @@ from pathlib import Path
 
 import cv2
 import numpy as np
-from site_jobs import train_encoder
+import samples
 
 from programs import program
 
@@ -44,6 +44,6 @@ def check_parts_of_a_slide():
 
 with tempfile.TemporaryDirectory() as work:
     os.chdir(work)
-    train_encoder()
+    samples.encoder()
     check_typed_classes()
     check_parts_of_a_slide()

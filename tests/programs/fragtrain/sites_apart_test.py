@@ -18,7 +18,8 @@ import tempfile
 import threading
 from pathlib import Path
 
-from site_jobs import centre, start_lead, start_site, train_encoder, write_study
+import samples
+from site_jobs import centre, start_lead, start_site, write_study
 
 from programs import program, server
 
@@ -115,7 +116,7 @@ def check_other_certificate(stack, prefix):
 
 
 def main(prefix, stack):
-    train_encoder()
+    samples.encoder()
     classes = [draw(site, seed) for seed, site in enumerate(SITES, 1)][0]
     write_study(
         "study.toml", SITES, classes, 'from = "encoder"\nsecure = true\n[recipe]\ntile = 48'

@@ -7,8 +7,9 @@ import os
 import tempfile
 from pathlib import Path
 
+import samples
 from ports import free_port
-from site_jobs import start_lead, start_site, train_encoder, write_study
+from site_jobs import start_lead, start_site, write_study
 from web_proxy import Proxy, forget_network_settings, own_authority
 
 from programs import BIN, program, server
@@ -37,7 +38,7 @@ def check_refusals(stack, ports):
 
 
 def check_job(stack, ports):
-    train_encoder()
+    samples.encoder()
     classes = sorted(one.name for one in Path("north").iterdir() if one.is_dir())
     write_study("study.toml", SITES, classes, 'secure = true\nfrom = "encoder"\nrecipe.tile = 48')
     proxy = Proxy(ports, LOGIN, failures=[503])

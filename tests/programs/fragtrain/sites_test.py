@@ -14,6 +14,7 @@ import tempfile
 from contextlib import ExitStack
 from pathlib import Path
 
+import samples
 from chromium import browser, open_tab
 from site_jobs import (
     centre,
@@ -22,7 +23,6 @@ from site_jobs import (
     start_lead,
     start_site,
     tensors_of,
-    train_encoder,
     write_study,
 )
 
@@ -184,7 +184,7 @@ def check_odd_sites(classes):
 
 
 def exchange(classes):
-    train_encoder()
+    samples.encoder()
     check_equal_to_pooled(classes)
     check_second_total(classes)
     check_changed_images(classes)
@@ -255,7 +255,7 @@ def check_slow_site(classes):
 
 def check_fine_tuning(classes):
     """Rounds that learn nothing keep the head of the exchange that they begin with."""
-    train_encoder()
+    samples.encoder()
     folders = {site: site for site in SITES}
     study = write_study("head.toml", SITES, classes, f"alone = false\n{FIXED}{RECIPE}")
     run_study("tune-centre", study, "head", folders)
