@@ -3,11 +3,20 @@
 # Each folder of libfrag/, server/ and trainer/ is a library; docs/explanation/architecture.md says
 # what it does. FRAG_TRAINER=OFF builds all but fragtrain, and needs no LibTorch.
 cmake_minimum_required(VERSION 3.25)
-project(libfrag VERSION 0.5.0 LANGUAGES C CXX)
+project(libfrag VERSION 0.6.0 LANGUAGES C CXX)
 
 list(APPEND CMAKE_MODULE_PATH ${CMAKE_SOURCE_DIR}/cmake)
 if(DEFINED ENV{FRAG_CONDA})
   include(FragConda)
+endif()
+
+# CI's compiler gives no warning, so there a warning can be an error for everybody. ./quickstart and
+# ./check then need no separate builds. Other compilers have warnings that we have not seen.
+cmake_host_system_information(RESULT system QUERY DISTRIB_ID DISTRIB_VERSION_ID OS_PLATFORM)
+set(FRAG_TESTED_COMPILER OFF)
+if("${system};${CMAKE_CXX_COMPILER_ID};${CMAKE_CXX_COMPILER_VERSION}" MATCHES
+   "^debian;12;x86_64;GNU;12[.]")
+  set(FRAG_TESTED_COMPILER ON)
 endif()
 
 option(FRAG_TRAINER "Build fragtrain (needs LibTorch)" ON)
@@ -16,7 +25,7 @@ option(FRAG_TESTS "Build the tests" OFF)
 option(FRAG_BENCHMARKS "Build the benchmarks" OFF)
 option(FRAG_FUZZERS "Build the libFuzzer targets (needs clang)" OFF)
 option(FRAG_PRECOMPILE "Precompile common headers (GCC)" OFF)
-option(FRAG_WERROR "Treat warnings as errors" OFF)
+option(FRAG_WERROR "Treat warnings as errors" ${FRAG_TESTED_COMPILER})
 set(FRAG_SANITIZE "" CACHE STRING "Sanitizers, for example address,undefined or thread")
 
 if(FRAG_FUZZERS AND NOT FRAG_TRAINER)
@@ -44,7 +53,7 @@ if(SKBUILD)
 endif()
 if(FRAG_TESTS OR FRAG_BENCHMARKS OR FRAG_FUZZERS)
   enable_testing()
-  add_subdirectory(tests)
+  add_subdirectory(tests EXCLUDE_FROM_ALL)  # the target `tests` builds them
 endif()
 
 install(DIRECTORY manifests/ DESTINATION ${CMAKE_INSTALL_DATADIR}/libfrag/manifests)

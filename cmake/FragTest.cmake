@@ -1,20 +1,22 @@
 # SPDX-License-Identifier: Apache-2.0
 #
+# Every test has the label of one tier: `check`, `ci` or `release`. CONTRIBUTING.md explains them.
+# Its file is a further label, so that ./check can run the tests of a folder.
+#
 # frag_test(FOLDER [NAME name] [USES FOLDER...] [LIBRARIES ...] [UNITS PART...]
-#           [ONLY PART... | WITHOUT PART...] [RELEASE_ONLY PART...] [FULL PART...])
+#           [ONLY PART... | WITHOUT PART...] [CI PART...] [O1])
 #
 # Makes the Catch2 program NAME_test of the sources in tests/FOLDER. NAME is by default the folder's
-# own name, or trainer_NAME in trainer/. For ctest, each FILE_test.cc is one test with the label
-# NAME. (With one test per case, LibTorch would be loaded for each case.)
+# own name, or trainer_NAME in trainer/. For ctest, each FILE_test.cc is one test. (With one test
+# per case, LibTorch would be loaded for each case.) It belongs to the tier `check` and runs under
+# sanitizers too, unless CI names it as slow. Tests are not optimized, which saves a third of the
+# compiler's time. O1 is for those whose own loops would lose more.
 #
-# frag_script_test(NAME SCRIPT file [ARGS ...] [RELEASE_ONLY | FULL] [READS_SOURCES])
+# frag_script_test(NAME SCRIPT file [ARGS ...] [TIER check|ci|release] [SANITIZED | PRELOADED])
 #
-# Adds a bash or Python script that runs the built programs. With READS_SOURCES it checks the files
-# of the checkout, so ./check --changed runs it after any change.
-#
-# RELEASE_ONLY leaves a test out of sanitizer builds, where it would only cost time: documents and
-# help, comparisons with other programs, and most scripts that load LibTorch. FULL marks a long
-# test, which ./check leaves to --long and --full.
+# Adds a bash or Python script that runs the built programs, by default to the tier `ci`. SANITIZED
+# also runs it in the builds with sanitizers. PRELOADED saves the time in which each command of
+# fragtrain loads LibTorch: see tests/preloaded/README.md.
 find_package(Catch2 REQUIRED)
 # A file without test cases fails.
 if(Catch2_VERSION VERSION_LESS 3)
@@ -49,11 +51,13 @@ set(FRAG_TEST_ENVIRONMENT
 # Tests withdraw images that other tests use, so each has its own record of withdrawals.
 set(FRAG_TEST_STATE XDG_STATE_HOME=${CMAKE_BINARY_DIR}/test-state)
 
-# All Catch2 programs.
+# All Catch2 programs; and with them, the further programs that scripts need.
 add_custom_target(unit_tests)
+add_custom_target(tests)
+add_dependencies(tests unit_tests)
 
 function(frag_test path)
-  cmake_parse_arguments(ARG "" "NAME" "USES;LIBRARIES;UNITS;ONLY;WITHOUT;RELEASE_ONLY;FULL" ${ARGN})
+  cmake_parse_arguments(ARG "O1" "NAME" "USES;LIBRARIES;UNITS;ONLY;WITHOUT;CI" ${ARGN})
   set(folder ${PROJECT_SOURCE_DIR}/tests/${path})
   string(REGEX REPLACE "^(libfrag|server)/" "" name ${path})
   frag_targets_of(name ${name})
@@ -66,49 +70,60 @@ function(frag_test path)
   frag_targets_of(used ${ARG_USES})
   target_link_libraries(${name}_test PRIVATE
     frag_options ${used} ${ARG_LIBRARIES} tests_support Catch2::Catch2WithMain)
-  frag_precompile(${name}_test O1)
+  if(ARG_O1)
+    frag_precompile(${name}_test O1)
+  else()
+    frag_precompile(${name}_test O0)
+  endif()
   add_dependencies(unit_tests ${name}_test)
 
-  set(unmarked ${sources})
-  frag_take_parts(release_only unmarked ${folder} ${ARG_RELEASE_ONLY})
-  frag_take_parts(full unmarked ${folder} ${ARG_FULL})
+  set(quick ${sources})
+  frag_take_parts(slow quick ${folder} ${ARG_CI})
   list(FILTER sources INCLUDE REGEX "_test[.]cc$")
   foreach(source IN LISTS sources)
     cmake_path(GET source STEM file)
     string(REGEX REPLACE "(.*)_test$" "${name}: \\1" test ${file})
     add_test(NAME ${test}
       COMMAND ${name}_test --filenames-as-tags --warn ${FRAG_CATCH_WARNING} "[#${file}]")
-    set_tests_properties(${test} PROPERTIES
-      TIMEOUT 1500 ENVIRONMENT "${FRAG_TEST_ENVIRONMENT};${FRAG_TEST_STATE}/${name}/${file}"
-      LABELS ${name} REQUIRED_FILES ${source})  # for ./check --changed
-    foreach(label release_only full)
-      if(source IN_LIST ${label})
-        set_property(TEST ${test} APPEND PROPERTY LABELS ${label})
-      endif()
-    endforeach()
+    set(tier check sanitized)
+    if(source IN_LIST slow)
+      set(tier ci)
+    endif()
+    cmake_path(RELATIVE_PATH source BASE_DIRECTORY ${CMAKE_SOURCE_DIR})
+    set_tests_properties(${test} PROPERTIES LABELS "${tier};${source}"
+      TIMEOUT 1500 ENVIRONMENT "${FRAG_TEST_ENVIRONMENT};${FRAG_TEST_STATE}/${name}/${file}")
   endforeach()
 endfunction()
 
 function(frag_script_test name)
-  cmake_parse_arguments(ARG "RELEASE_ONLY;FULL;READS_SOURCES" "SCRIPT" "ARGS" ${ARGN})
-  cmake_path(ABSOLUTE_PATH ARG_SCRIPT OUTPUT_VARIABLE script)
-  if(script MATCHES "\\.py$")
-    set(interpreter ${FRAG_PYTHON})
-  else()
-    set(interpreter bash)
+  cmake_parse_arguments(ARG "SANITIZED;PRELOADED" "SCRIPT;TIER" "ARGS" ${ARGN})
+  if(NOT ARG_TIER)
+    set(ARG_TIER ci)
   endif()
-  add_test(NAME "script: ${name}" COMMAND ${interpreter} ${script} ${ARG_ARGS})
+  if(ARG_UNPARSED_ARGUMENTS OR NOT ARG_TIER MATCHES "^(check|ci|release)$")
+    message(FATAL_ERROR "The test \"${name}\" has unknown words; see cmake/FragTest.cmake.")
+  elseif(ARG_PRELOADED AND ARG_TIER STREQUAL check)
+    message(FATAL_ERROR "The test \"${name}\" belongs to ./check, so it must not be PRELOADED.")
+  endif()
+  cmake_path(ABSOLUTE_PATH ARG_SCRIPT NORMALIZE OUTPUT_VARIABLE script)
+  set(command bash ${script} ${ARG_ARGS})
+  if(script MATCHES "\\.py$")
+    set(command ${FRAG_PYTHON} ${script} ${ARG_ARGS})
+  endif()
+  if(ARG_PRELOADED AND TARGET preloaded_trainer)
+    list(PREPEND command
+      env LD_PRELOAD=$<TARGET_FILE:preloaded_trainer> $<TARGET_FILE:fragtrain-learn>)
+  endif()
+  add_test(NAME "script: ${name}" COMMAND ${command})
+
+  cmake_path(RELATIVE_PATH script BASE_DIRECTORY ${CMAKE_SOURCE_DIR})
+  set(labels ${ARG_TIER} ${script})
+  if(ARG_SANITIZED)
+    list(APPEND labels sanitized)
+  endif()
   string(MAKE_C_IDENTIFIER ${name} state)
-  set_tests_properties("script: ${name}" PROPERTIES
+  set_tests_properties("script: ${name}" PROPERTIES LABELS "${labels}"
     TIMEOUT 1500 ENVIRONMENT "${FRAG_TEST_ENVIRONMENT};${FRAG_TEST_STATE}/${state}"
     SKIP_RETURN_CODE 77
     COST 10)  # ctest starts them before the short unit tests, which then fill the gaps
-  if(ARG_RELEASE_ONLY)
-    set_property(TEST "script: ${name}" PROPERTY LABELS release_only)
-  elseif(ARG_FULL)
-    set_property(TEST "script: ${name}" PROPERTY LABELS full)
-  endif()
-  if(ARG_READS_SOURCES)
-    set_property(TEST "script: ${name}" APPEND PROPERTY LABELS sources)
-  endif()
 endfunction()

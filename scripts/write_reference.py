@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Writes the generated pages of docs/reference/ from the programs, docstrings and public headers.
 
-Example: scripts/write_reference.py --programs build/test/bin
+Example: scripts/write_reference.py --programs build/release/bin
 """
 
 import argparse
@@ -38,8 +38,8 @@ def main() -> None:
     parser.add_argument(
         "--programs",
         type=Path,
-        default=ROOT / "build/test/bin",
-        help="folder of the built programs (default: build/test/bin)",
+        default=ROOT / "build/release/bin",
+        help="folder of the built programs (default: build/release/bin)",
     )
     parser.add_argument(
         "--outputs",

@@ -1,9 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
 # shellcheck shell=bash
 #
-# How ./quickstart and ./check get their packages and build.
+# How ./quickstart and the three tiers of tests get their packages, build and test.
 root=$(realpath "$(dirname "${BASH_SOURCE[0]}")/../..")
 source "$root/scripts/check/steps.sh"
+export FRAG_OTHERS=${FRAG_OTHERS:-${XDG_CACHE_HOME:-$HOME/.cache}/libfrag/others}
 
 # choose_packages PART...: prints "debian" if ./install-packages can provide these parts, otherwise
 # "conda". FRAG_PACKAGES overrides that.
@@ -58,3 +59,24 @@ configure_and_build() {
 
 # build PRESET [TARGET...]
 build() { step "Building the preset $1" "$builds/$1.build.log" configure_and_build "$@"; }
+
+# run_tests TITLE NAME PRESET [CTEST ARGUMENTS...]: prints the output of failed tests, and what was
+# skipped. Fails also on a skip that CI does not allow, unless $strict is empty.
+run_tests() {
+  local log=$builds/$2.tests.log result=$builds/$2.tests.xml allowed=() status=0
+  if [[ ${strict-yes} ]]; then
+    allowed=(--allowed .ci/skips.txt)
+    [[ -d ${FRAG_TEST_DATA:-$root/../shared/data} ]] ||
+      allowed+=(--allowed .ci/skips-without-data.txt)
+  fi
+  rm -f "$result"
+  # One job more than processors, because many tests wait for servers or timers. The output is kept
+  # whole, because any of its lines may report a skip.
+  try_step "$1" "$log" with_packages ctest --preset "$3" -j $(($(job_count) + 1)) \
+    --no-tests=error --no-label-summary --output-junit "$result" \
+    --test-output-size-passed 100000000 "${@:4}" || status=1
+  sed -n '/tests passed\|No tests were found/p' "$log"
+  with_packages python3 scripts/check/summary.py "${allowed[@]}" "$result" || status=1
+  ((status == 0)) || echo "FAILED: $1; see $log"
+  return $status
+}

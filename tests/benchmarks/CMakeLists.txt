@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 #
-# Benchmarks, without pass criteria: build/test/bin/NAME_benchmark. Each prints both sides of its
+# Benchmarks, without pass criteria: build/release/bin/NAME_benchmark. Each prints both sides of its
 # comparison in one run.
 find_package(benchmark REQUIRED)
 

@@ -6,10 +6,10 @@
 #
 #   tests/benchmarks/aggregate_benchmark.sh [PARAMETERS]
 #
-# FRAG_BIN_DIR is the folder of the built programs (default: build/test/bin).
+# FRAG_BIN_DIR is the folder of the built programs (default: build/release/bin).
 set -euo pipefail
 root=$(cd "$(dirname "$0")/../.." && pwd)
-PATH=${FRAG_BIN_DIR:-$root/build/test/bin}:$PATH
+PATH=${FRAG_BIN_DIR:-$root/build/release/bin}:$PATH
 peer=$root/tests/peers/fedavg_numpy.py
 parameters=${1:-20e6}
 work=$(mktemp -d)

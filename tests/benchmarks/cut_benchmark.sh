@@ -3,7 +3,7 @@
 #
 # Images per second of frag cut, compared with plain libvips on the same files and cores.
 #
-#   tests/benchmarks/cut_benchmark.sh build/test/bin [COPIES] [THREADS]
+#   tests/benchmarks/cut_benchmark.sh build/release/bin [COPIES] [THREADS]
 #
 # Copies the images in FRAG_TEST_DATA/blood-smears COPIES times (default: 20). libvips only decodes
 # them, in THREADS processes (default: 2) of one thread each, which is its fastest setup. frag cut

@@ -6,10 +6,10 @@
 #
 #   tests/benchmarks/fetch_benchmark.sh
 #
-# FRAG_BIN_DIR is the folder of the built programs (default: build/test/bin).
+# FRAG_BIN_DIR is the folder of the built programs (default: build/release/bin).
 set -euo pipefail
 root=$(cd "$(dirname "$0")/../.." && pwd)
-PATH=${FRAG_BIN_DIR:-$root/build/test/bin}:$PATH
+PATH=${FRAG_BIN_DIR:-$root/build/release/bin}:$PATH
 peer=$root/tests/peers/serve_files.sh
 work=$(mktemp -d)
 trap 'kill $(jobs -p) 2>/dev/null || true; rm -rf "$work"' EXIT

@@ -4,7 +4,7 @@
 
 The workers wait in long polls, and the model is small. Reports only, no pass criteria.
 
-    tests/benchmarks/handout_benchmark.py build/test/bin [WORKERS [ROUNDS [PARAMETERS]]]
+    tests/benchmarks/handout_benchmark.py build/release/bin [WORKERS [ROUNDS [PARAMETERS]]]
 
 Default: 50 workers, 40 rounds, 10,000 parameters.
 """

@@ -110,7 +110,7 @@ def main():
         description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
     )
     add = parser.add_argument
-    add("bin", type=pathlib.Path, help="folder of the built programs, such as build/test/bin")
+    add("bin", type=pathlib.Path, help="folder of the built programs, such as build/release/bin")
     add("folder", nargs="?", default=".", help="folder on the disk to use (default: current)")
     add("--workers", type=int, default=15, help="parallel uploads (default: 15)")
     add("--parameters", type=int, default=60_200_000, help="per result (default: 60200000)")

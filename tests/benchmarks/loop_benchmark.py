@@ -9,7 +9,7 @@ batches of 250, `resnet18_small` with SGD in batches of 128. `fragtrain fit` rea
 loader; PyTorch has them in one tensor, and computes in channels-last order. Rows are measured in
 turn; a row is the median, without a first epoch. bfloat16 is measured if the processor has it.
 
-FRAG_BIN_DIR  folder of the built programs (default: build/test/bin)
+FRAG_BIN_DIR  folder of the built programs (default: build/release/bin)
 """
 
 import csv
@@ -22,7 +22,7 @@ import time
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-PROGRAMS = Path(os.environ.get("FRAG_BIN_DIR", ROOT / "build/test/bin"))
+PROGRAMS = Path(os.environ.get("FRAG_BIN_DIR", ROOT / "build/release/bin"))
 sys.path.insert(0, str(ROOT / "tests/probe"))
 sys.dont_write_bytecode = True
 os.sched_setaffinity(0, {max(os.sched_getaffinity(0))})

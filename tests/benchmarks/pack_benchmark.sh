@@ -9,10 +9,10 @@
 # Default: a synthetic grey micrograph of 2272x1704 pixels, and the first blood smear in
 # FRAG_TEST_DATA, in colour.
 #
-# FRAG_BIN_DIR is the folder of the built programs (default: build/test/bin).
+# FRAG_BIN_DIR is the folder of the built programs (default: build/release/bin).
 set -euo pipefail
 root=$(cd "$(dirname "$0")/../.." && pwd)
-PATH=${FRAG_BIN_DIR:-$root/build/test/bin}:$PATH
+PATH=${FRAG_BIN_DIR:-$root/build/release/bin}:$PATH
 peer=$root/tests/peers/cut_opencv.py
 data=${FRAG_TEST_DATA:-$root/../shared/data}
 work=$(mktemp -d)

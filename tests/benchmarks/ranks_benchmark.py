@@ -12,7 +12,7 @@ row is the median of all epochs except the first.
 Losses: the largest difference to one rank of one thread. The row "two threads" shows what rounding
 alone does, because threads also add in another order.
 
-FRAG_BIN_DIR  folder of the built programs (default: build/test/bin)
+FRAG_BIN_DIR  folder of the built programs (default: build/release/bin)
 """
 import csv
 import os
@@ -23,7 +23,7 @@ import tempfile
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-PROGRAMS = Path(os.environ.get("FRAG_BIN_DIR", ROOT / "build/test/bin"))
+PROGRAMS = Path(os.environ.get("FRAG_BIN_DIR", ROOT / "build/release/bin"))
 FRAGMENTS = {"small": 1280, "resnet18_small": 128}  # per epoch
 WAYS = {"one rank": (1, ""), "two ranks": (2, "--distributed"), "no exchange": (2, "")}
 INPUTS = {"small": 32, "resnet18_small": 16, "tcnn1": 32}  # pixels, for the losses

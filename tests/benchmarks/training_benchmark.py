@@ -7,7 +7,7 @@
 Rows are measured in turn; a row is the median. Use the Python whose LibTorch the programs were
 built with, because PyTorch's versions differ in speed. Both versions are printed.
 
-FRAG_BIN_DIR  folder of the built programs (default: build/test/bin)
+FRAG_BIN_DIR  folder of the built programs (default: build/release/bin)
 """
 import os
 import statistics
@@ -25,7 +25,7 @@ import torchvision
 from torch import nn
 
 ROOT = Path(__file__).resolve().parents[2]
-PROGRAMS = Path(os.environ.get("FRAG_BIN_DIR", ROOT / "build/test/bin"))
+PROGRAMS = Path(os.environ.get("FRAG_BIN_DIR", ROOT / "build/release/bin"))
 BATCH, CLASSES, TURNS = 32, 3, 5
 
 

@@ -10,7 +10,7 @@ PyTorch does not train: it fetches the weights, loads them, subtracts, and sends
 Both keep their optimizer in memory. Figures are means of 20 tasks after the first five. A
 difference of two runs is noisy, so it prints the median and the range of five alternating runs.
 
-  FRAG_BIN_DIR  folder of the built programs (default: build/test/bin)
+  FRAG_BIN_DIR  folder of the built programs (default: build/release/bin)
 """
 
 import contextlib
@@ -27,7 +27,7 @@ import warnings
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-PROGRAMS = Path(os.environ.get("FRAG_BIN_DIR", ROOT / "build/test/bin"))
+PROGRAMS = Path(os.environ.get("FRAG_BIN_DIR", ROOT / "build/release/bin"))
 sys.path.insert(0, str(ROOT / "tests/probe"))
 sys.dont_write_bytecode = True
 

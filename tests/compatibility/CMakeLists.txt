@@ -3,23 +3,23 @@
 # Reads files that earlier versions wrote. README.md describes them. They must never change.
 frag_test(compatibility ONLY datasets_test rounds_test USES libfrag/fetch server/aggregator)
 add_subdirectory(surface)
-frag_script_test("the versions and the withdrawal of 0.4.0 hold" RELEASE_ONLY
+frag_script_test("the versions and the withdrawal of 0.4.0 hold"
   SCRIPT release_0_4_0_test.py ARGS versions withdrawal)
 if(FRAG_TRAINER)
   frag_test(compatibility NAME compatibility_training ONLY training_test
     USES server/aggregator trainer/grid)
-  frag_script_test("what 0.2.0 stored opens, and its run and its job finish" RELEASE_ONLY
+  frag_script_test("what 0.2.0 stored opens, and its run and its job finish" PRELOADED
     SCRIPT release_0_2_0_test.py)
-  frag_script_test("what 0.3.0 stored gives its answers" RELEASE_ONLY
+  frag_script_test("what 0.3.0 stored gives its answers" PRELOADED
     SCRIPT release_0_3_0_test.py ARGS dataset models features workbench)
   if(FRAG_PYTHON_PACKAGE)
-    frag_script_test("Python reads the features that 0.3.0 kept" RELEASE_ONLY
+    frag_script_test("Python reads the features that 0.3.0 kept" PRELOADED
       SCRIPT release_0_3_0_test.py ARGS python)
   endif()
-  frag_script_test("the jobs that 0.3.0 began finish"
+  frag_script_test("the jobs that 0.3.0 began finish" PRELOADED
     SCRIPT release_0_3_0_test.py ARGS job exchange rounds)
-  frag_script_test("what 0.4.0 stored gives its answers"
+  frag_script_test("what 0.4.0 stored gives its answers" PRELOADED
     SCRIPT release_0_4_0_test.py ARGS models 8-bits features pixels count workbench)
-  frag_script_test("the jobs in the queue of 0.4.0 finish"
+  frag_script_test("the jobs in the queue of 0.4.0 finish" PRELOADED
     SCRIPT release_0_4_0_test.py ARGS grid)
 endif()

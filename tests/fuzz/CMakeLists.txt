@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 #
-# A libFuzzer target for each parser of untrusted data. ./check --full runs each for some seconds.
+# A libFuzzer target for each parser of untrusted data. ./release runs each for some seconds.
 # inputs/ holds the initial inputs and every crash that was found.
 add_custom_target(fuzzers)
 

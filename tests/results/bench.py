@@ -18,7 +18,7 @@ def surroundings():
     """Returns the environment of the commands. Its paths are absolute."""
     variables = dict(os.environ, OMP_WAIT_POLICY="passive")
     defaults = {
-        "FRAG_BIN_DIR": ROOT / "build/test/bin",
+        "FRAG_BIN_DIR": ROOT / "build/release/bin",
         "FRAG_TEST_DATA": ROOT.parent / "shared/data",
         "FRAG_FASHION_MNIST": "/usr/share/datasets/fashion-mnist",
     }

@@ -8,7 +8,7 @@ Prints each row as Markdown, and the commands that it runs. build/results keeps 
 row that was interrupted continues with the command that did not end. --write also names this
 machine's processor and the release below the table.
 
-FRAG_BIN_DIR        folder of the programs (default: build/test/bin)
+FRAG_BIN_DIR        folder of the programs (default: build/release/bin)
 FRAG_TEST_DATA      folder of the images (default: ../shared/data)
 FRAG_FASHION_MNIST  folder of Fashion-MNIST (default: /usr/share/datasets/fashion-mnist)
 """

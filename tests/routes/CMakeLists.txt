@@ -3,7 +3,7 @@
 # Whichever way fragments take to a training, it gets the same batches.
 add_executable(feed feed.cc)
 target_link_libraries(feed PRIVATE frag_options trainer_data)
-frag_precompile(feed O1)
+frag_precompile(feed O0)
+add_dependencies(tests feed)
 
-frag_script_test("every route gives the batches of the plainest one" RELEASE_ONLY
-  SCRIPT routes_test.py)
+frag_script_test("every route gives the batches of the plainest one" SCRIPT routes_test.py)

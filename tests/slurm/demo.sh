@@ -7,7 +7,7 @@
 #
 #   tests/slurm/demo.sh
 #
-# FRAG_BIN_DIR is the folder of the built programs (default: build/test/bin). Needs the Debian
+# FRAG_BIN_DIR is the folder of the built programs (default: build/release/bin). Needs the Debian
 # packages slurm-wlm, munge and nginx-light. Not part of ./check.
 PATH=$PATH:/usr/sbin
 for program in slurmctld slurmd sbatch munged nginx; do
@@ -15,7 +15,7 @@ for program in slurmctld slurmd sbatch munged nginx; do
     { echo "SKIPPED: $program is missing; install slurm-wlm, munge, nginx-light" >&2; exit 77; }
 done
 root=$(cd "$(dirname "$0")/../.." && pwd)
-export FRAG_BIN_DIR=${FRAG_BIN_DIR:-$root/build/test/bin}
+export FRAG_BIN_DIR=${FRAG_BIN_DIR:-$root/build/release/bin}
 source "$root/tests/programs/lib.sh"
 unset "${!SLURM_@}"
 scripts=$root/manifests/slurm

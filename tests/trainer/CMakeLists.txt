@@ -6,7 +6,7 @@ frag_test(trainer/evaluation USES trainer/evaluation)
 frag_test(trainer/distributed
   USES server/aggregator trainer/distributed
   UNITS boinc/  # its helpers have the names of others
-  FULL client/sites/faults_test)
+  CI client/sites/faults_test)
 if(NOT FRAG_TRAINER)
   return()
 endif()
@@ -16,12 +16,12 @@ frag_test(trainer/nn
   USES libfrag/rounds trainer/fit
   LIBRARIES hwy::hwy
   WITHOUT kernels/blas_test
-  FULL inference_test models_learn_test)
+  CI inference_test models_learn_test)
 if(NOT FRAG_TORCH)
   frag_test(trainer/nn NAME blas ONLY kernels/blas_test LIBRARIES frag_blas)
 endif()
 frag_test(trainer/encoders USES trainer/fit)
-frag_test(trainer/model USES trainer/fit LIBRARIES opencv_dnn FULL export/onnx_test)
+frag_test(trainer/model USES trainer/fit LIBRARIES opencv_dnn CI export/onnx_test)
 frag_test(trainer/fit USES trainer/fit)
 frag_test(trainer/report USES trainer/report)
 frag_test(trainer/grid USES trainer/grid)

@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
 #
-# Tests of python/worker/. The stage `windows` of ./check repeats the last two under Wine.
-frag_script_test("a pip worker computes only what it knows" RELEASE_ONLY SCRIPT network_test.py)
-frag_script_test("a pip worker computes every family of networks" FULL
+# Tests of python/worker/. The stage `windows` of ./release repeats the last two under Wine.
+frag_script_test("a pip worker computes only what it knows" SCRIPT network_test.py)
+frag_script_test("a pip worker computes every family of networks"
   SCRIPT families_test.py ARGS $<TARGET_FILE:probe>)
-frag_script_test("a pip worker trains as fragtrain does" FULL SCRIPT parity_test.py)
-frag_script_test("a pip worker is a good guest" RELEASE_ONLY SCRIPT guest_test.py)
-frag_script_test("a pip worker joins a grid, and outlasts kills" FULL SCRIPT grid_test.py)
+frag_script_test("a pip worker trains as fragtrain does" PRELOADED SCRIPT parity_test.py)
+frag_script_test("a pip worker is a good guest" SCRIPT guest_test.py)
+frag_script_test("a pip worker joins a grid, and outlasts kills" PRELOADED SCRIPT grid_test.py)
