@@ -12,14 +12,13 @@ import argparse
 import re
 import sys
 from collections.abc import Iterable
-from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import history
 import install
 from jobs import perform
-from linters import LINTERS, Linter, language_of
-from project import PROCESSORS, ROOT, LintError
+from linters import ANALYZER, LINTERS, Linter, language_of
+from project import ROOT, LintError
 
 RELEASE_0_2_0 = "e956ff18"
 FIXTURES = re.compile(r"tests/compatibility/\d[^/]*/|tests/fuzz/inputs/")
@@ -28,6 +27,7 @@ EPILOG = """\
 examples:
   ./lint                        check all new files, as CI does
   ./lint libfrag/base/file.cc   check one file, even an old one
+  ./lint --analyze              run the static analyzer on all new files, as ./release does
 
 Exits with 1 if there are findings, and with 2 if a linter could not run.
 """
@@ -42,6 +42,11 @@ def parse_arguments() -> argparse.Namespace:
     )
     parser.add_argument(
         "files", nargs="*", type=Path, metavar="FILE", help="files to check (default: new files)"
+    )
+    parser.add_argument(
+        "--analyze",
+        action="store_true",
+        help="run only clang's static analyzer, on the C++ files (default: all but the analyzer)",
     )
     parser.add_argument(
         "--base",
@@ -77,16 +82,13 @@ def check(linter: Linter, files: list[Path], everything: set[Path]) -> int:
     checked: set[Path] = set()
     failed: set[Path] = set()
     try:
-        jobs = linter.jobs(files, everything)
-        with ThreadPoolExecutor(PROCESSORS) as pool:
-            for job, outcome in zip(jobs, pool.map(perform, jobs), strict=True):
-                if not outcome.cached:
-                    checked.update(job.files)
-                if outcome.findings:
-                    report = outcome.findings.replace(f"{ROOT}/", "")
-                    print(report, flush=True)
-                    named = [file for file in job.files if name_of(file) in report]
-                    failed.update(named or job.files)
+        for job, findings in perform(linter.jobs(files, everything), linter.runner):
+            checked.update(job.files)
+            if findings:
+                report = findings.replace(f"{ROOT}/", "")
+                print(report, flush=True)
+                named = [file for file in job.files if name_of(file) in report]
+                failed.update(named or job.files)
     except LintError as error:
         print(f"{error}\n{summary}, NOT CHECKED: {' '.join(map(name_of, files))}")
         return NOT_CHECKED
@@ -104,7 +106,8 @@ def main() -> int:
     except LintError as error:
         print(f"lint: {error}", file=sys.stderr)
         return NOT_CHECKED
-    return max(check(linter, sorted(filter(linter.reads, files)), everything) for linter in LINTERS)
+    linters = [ANALYZER] if arguments.analyze else LINTERS
+    return max(check(linter, sorted(filter(linter.reads, files)), everything) for linter in linters)
 
 
 if __name__ == "__main__":

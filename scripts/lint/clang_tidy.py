@@ -1,38 +1,49 @@
 # SPDX-License-Identifier: Apache-2.0
 """Runs clang-tidy on sources and headers, also on those that no target compiles.
 
-Most of its time goes to the libraries' headers, so committed files are checked as one unit per
-target. A file with uncommitted changes is checked by itself, with a deeper static analysis.
+Most of its time goes to the libraries' headers. So it reads the files that have not passed yet in
+few units, with a precompiled header. A file fails only if it also fails by itself.
 """
 
-import json
-import os
 import re
-import shlex
 import tempfile
-from collections import defaultdict
+from collections import Counter
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-import history
-from jobs import Job, perform
-from project import PROCESSORS, ROOT, LintError, is_test, output_of, run
+from jobs import Job, Result, in_parallel
+from project import ROOT, output_of, run
+from sources import Source, describe, normal
+from units import flags_of, units_of
 
-COMPILER = "/usr/bin/clang++"
-# Every target, with a command for each source.
-CONFIGURE = "cmake --preset tidy"
-# Each Catch2 assertion multiplies the paths that the static analyzer would follow.
-SHALLOW_ANALYSIS = ["-Xclang", "-analyzer-config", "-Xclang", "mode=shallow"]
-SHORT_ANALYSIS = ["-Xclang", "-analyzer-config", "-Xclang", "mode=shallow,max-nodes=10000"]
+PROGRAM, COMPILER = "clang-tidy-22", "clang++-22"
+CONFIG = ROOT / ".clang-tidy"
+PRECOMPILED = ROOT / "cmake/precompiled.h"
+# Precompiling takes as long as it saves in two units.
+FEWEST_UNITS_TO_PRECOMPILE = 3
+# The analyzer's checks, without those that guess at intent or follow a C library's state.
+ANALYZER_CHECKS = (
+    "-*,clang-analyzer-*,-clang-analyzer-optin.performance.Padding,"
+    "-clang-analyzer-optin.core.EnumCastOutOfRange,-clang-analyzer-optin.taint.*,"
+    "-clang-analyzer-security.ArrayBound,-clang-analyzer-security.cert.env.InvalidPtr,"
+    "-clang-analyzer-unix.BlockInCriticalSection,-clang-analyzer-unix.Errno,"
+    "-clang-analyzer-unix.StdCLibraryFunctions,-clang-analyzer-unix.Stream"
+)
+# The default depth takes several times as long, most of all for Catch2's assertions.
+ANALYZER_DEPTH = ("-Xclang", "-analyzer-config", "-Xclang", "mode=shallow,max-nodes=10000")
 NOT_COMPILED = "The file does not compile by itself."
-DIAGNOSTIC = re.compile(r"^(?=.+:\d+:\d+: warning: )", re.MULTILINE)
+DIAGNOSTIC = re.compile(r"^(?=.+:\d+:\d+: (?:warning|error): )", re.MULTILINE)
 
 
-@dataclass
+@dataclass(kw_only=True)
 class TidyJob(Job):
+    source: Source
+    # clang-tidy and its options, without a file or the compiler's flags.
+    program: list[str]
     # The file and those of its headers that are to be checked. Templates show some faults only
     # when a source uses them.
-    reported: frozenset[Path] = frozenset()
+    reported: frozenset[Path]
 
     def findings(self) -> str:
         result = run(*self.command)
@@ -43,125 +54,128 @@ class TidyJob(Job):
         return "".join(text for text in found if place_of(text) in self.reported).strip()
 
 
-@dataclass
-class UnitJob(TidyJob):
-    """Reads the libraries' headers once for several files. Their own jobs confirm any finding."""
-
-    parts: tuple[TidyJob, ...] = ()
-
-    def findings(self) -> str:
-        report = super().findings()
-        broken = report.endswith(NOT_COMPILED)
-        places = set() if broken else set(map(place_of, DIAGNOSTIC.split(report)))
-        again = [part for part in self.parts if broken or part.reported & places]
-        return "\n".join(filter(None, (perform(part).findings for part in again)))
-
-
 def place_of(diagnostic: str) -> Path:
     return normal(re.split(r":\d+:\d+: ", diagnostic, maxsplit=1)[0])
 
 
-def normal(path: str) -> Path:
-    return Path(os.path.normpath(ROOT / path))
+def places_in(report: str, level: str = "") -> set[Path]:
+    found = DIAGNOSTIC.split(report)[1:]
+    return {place_of(text) for text in found if f": {level}" in text.partition("\n")[0]}
 
 
 def clang_tidy(files: list[Path], _everything: set[Path]) -> list[Job]:
-    compiled, targets = compiled_sources()
-    flags = {file: flags_for(file, compiled) for file in files}
-    includes = includes_of(flags)
-    config = ROOT / ".clang-tidy"
-    # --version also names the processor, and omits Debian's revision.
-    version = output_of("dpkg-query", "--show", "clang-tidy-14")
-    committed = history.committed_files()
-    jobs: list[Job] = []
-    units: dict[str, list[TidyJob]] = defaultdict(list)
-    for file in files:
-        inputs = includes[file] | {config} if file in includes else None
-        reported = frozenset(files).intersection(inputs or files) | {file}
-        context = " ".join([version, *sorted(map(str, reported))])
-        job = TidyJob([file], command_for(file, flags[file]), inputs, context, reported)
-        if file in committed and inputs and fits_a_unit(file, compiled):
-            units[targets[nearest_source(file, compiled)]].append(job)
-        else:
-            jobs.append(job)
-    return [*(unit_of(target, parts, compiled) for target, parts in units.items()), *jobs]
+    return jobs_for(files, [])
 
 
-def fits_a_unit(file: Path, compiled: dict[Path, list[str]]) -> bool:
-    # A source in no target may replace another. Highway includes a file for each instruction set.
-    return (file.suffix == ".h" or file in compiled) and "HWY_TARGET" not in file.read_text()
+def analyzer(files: list[Path], _everything: set[Path]) -> list[Job]:
+    depth = [f"--extra-arg={flag}" for flag in ANALYZER_DEPTH]
+    return jobs_for(files, [f"--checks={ANALYZER_CHECKS}", *depth])
 
 
-def command_for(file: Path, flags: list[str]) -> list[str]:
+def jobs_for(files: list[Path], options: list[str]) -> list[Job]:
     # Without --config-file, clang-tidy would use its defaults if it cannot parse ours.
-    command = ["clang-tidy-14", "--quiet", "--config-file=.clang-tidy", str(file)]
-    # After "--", clang-tidy would drop all flags of a header.
-    return [*command, *(f"--extra-arg-before={flag}" for flag in flags), "--"]
+    program = [PROGRAM, "--quiet", f"--config-file={CONFIG}", *options]
+    versions, checked = package_versions(), frozenset(files)
+    jobs: list[Job] = []
+    for source in describe(files):
+        reported = source.includes & checked
+        job = TidyJob(
+            files=[source.path],
+            command=command_for(program, source.path, source.flags),
+            inputs=source.includes | {CONFIG},
+            context=" ".join([versions, *sorted(map(str, reported))]),
+            source=source,
+            program=program,
+            reported=reported,
+        )
+        jobs.append(job)
+    return jobs
 
 
-def unit_of(target: str, parts: list[TidyJob], compiled: dict[Path, list[str]]) -> UnitJob:
-    files = [part.files[0] for part in parts]
-    # Only under this name does the analyzer enter the sources that a file includes.
-    unit = ROOT / f"build/tidy/UnifiedSource-{target}.cc"
-    unit.write_text("".join(f'#include "{file.relative_to(ROOT)}"\n' for file in files))
-    flags = [f"-I{ROOT}", *borrowed_flags(files[0], compiled), *SHORT_ANALYSIS]
-    inputs = {unit}.union(*(part.inputs or () for part in parts))
-    reported = frozenset(file for part in parts for file in part.reported)
-    context = " ".join(part.context for part in parts)
-    return UnitJob(files, command_for(unit, flags), inputs, context, reported, tuple(parts))
+def package_versions() -> str:
+    """Stands for clang-tidy and for the libraries' headers."""
+    ours = set(re.findall(r"[\w.+-]+", (ROOT / "install-packages").read_text()))
+    lines = output_of("dpkg-query", "--show", "--showformat=${Package} ${Version}\n").splitlines()
+
+    def matters(name: str) -> bool:
+        has_headers = name in ours and (name.endswith("-dev") or name == "catch2")
+        return has_headers or bool(re.fullmatch(rf"{PROGRAM}|libc6-dev|libstdc\+\+.*-dev", name))
+
+    return " ".join(line for line in lines if matters(line.split()[0]))
 
 
-def compiled_sources() -> tuple[dict[Path, list[str]], dict[Path, str]]:
-    """The compiler's flags and the target, for each source that a target lists."""
-    output_of(*CONFIGURE.split())
-    compiled, targets = {}, {}
-    for entry in json.loads((ROOT / "build/tidy/compile_commands.json").read_text()):
-        words = shlex.split(entry["command"])
-        compiled[Path(entry["file"])] = words[1 : words.index("-o")]
-        targets[Path(entry["file"])] = re.findall(r"([^/]+)\.dir/", words[words.index("-o") + 1])[0]
-    if not compiled:
-        raise LintError("the preset tidy compiles no source whose flags could be used")
-    return dict(sorted(compiled.items())), targets
-
-
-def flags_for(file: Path, compiled: dict[Path, list[str]]) -> list[str]:
-    flags = compiled.get(file) or borrowed_flags(file, compiled)
+def command_for(program: list[str], file: Path, flags: Sequence[str]) -> list[str]:
     language = "-xc++-header" if file.suffix == ".h" else "-xc++"
-    return [language, *flags, *(SHALLOW_ANALYSIS if is_test(file) else [])]
+    # After "--", clang-tidy would drop all flags of a header.
+    before = [f"--extra-arg-before={flag}" for flag in (language, *flags)]
+    return [*program, str(file), *before, "--"]
 
 
-def nearest_source(file: Path, compiled: dict[Path, list[str]]) -> Path:
-    def nearness(source: Path) -> tuple[int, bool, bool]:
-        shared = Path(os.path.commonpath([source, file]))
-        return len(shared.parts), source.parent == file.parent, source.stem == file.stem
+def in_units(jobs: list[Job]) -> Iterator[Result]:
+    job_of = {job.source: job for job in jobs if isinstance(job, TidyJob)}
+    units = units_of(list(job_of))
+    with tempfile.TemporaryDirectory() as folder:
+        headers = precompile(units, Path(folder) / "precompiled.pch")
 
-    return file if file in compiled else max(compiled, key=nearness)
+        def check(unit: list[Source]) -> list[Result]:
+            header = headers.get(dialect_of(unit), [])
+            return check_unit([job_of[source] for source in unit], header)
 
-
-def borrowed_flags(file: Path, compiled: dict[Path, list[str]]) -> list[str]:
-    """The flags of the nearest source, with the headers of every library that any target uses."""
-    libraries = {
-        flags[at + 1]
-        for flags in compiled.values()
-        for at, flag in enumerate(flags)
-        if flag == "-isystem"
-    }
-    nearest = nearest_source(file, compiled)
-    return compiled[nearest] + [f"-isystem{folder}" for folder in sorted(libraries)]
+        yield from in_parallel(check, units)
 
 
-def includes_of(flags: dict[Path, list[str]]) -> dict[Path, set[Path]]:
-    """All that each file includes. Omits a file with a missing header: clang-tidy reports it."""
-    # clang-tidy defines this macro, so includes may depend on it.
-    compiler = [COMPILER, "-D__clang_analyzer__", "-c"]
-    entries = [
-        {"directory": str(ROOT), "file": str(file), "arguments": [*compiler, *words, str(file)]}
-        for file, words in flags.items()
-    ]
-    with tempfile.NamedTemporaryFile("w", suffix=".json") as database:
-        json.dump(entries, database)
-        database.flush()
-        options = ["--format=experimental-full", f"-j={PROCESSORS}"]
-        scan = run("clang-scan-deps-14", f"--compilation-database={database.name}", *options)
-    units = json.loads(scan.stdout or "{}").get("translation-units", [])
-    return {Path(unit["input-file"]): set(map(normal, unit["file-deps"])) for unit in units}
+def dialect_of(unit: list[Source]) -> tuple[str, ...]:
+    """The flags in which a unit must agree with a precompiled header."""
+    prefixes = ("-f", "-m", "-O", "-pthread", "-std", "-D_")
+    return tuple(flag for flag in unit[0].flags if flag.startswith(prefixes))
+
+
+def precompile(units: list[list[Source]], output: Path) -> dict[tuple[str, ...], list[str]]:
+    """Precompiles the build's common headers for the usual dialect. Returns its further flags."""
+    dialect, count = Counter(map(dialect_of, units)).most_common(1)[0]
+    if count < FEWEST_UNITS_TO_PRECOMPILE or not PRECOMPILED.exists():
+        return {}
+    # -setup-static-analyzer defines a macro that clang-tidy defines too.
+    options = ["-xc++-header", "-fpch-instantiate-templates", "-Xclang", "-setup-static-analyzer"]
+    output_of(COMPILER, *options, *dialect, f"-I{ROOT}", PRECOMPILED, "-o", output)
+    return {dialect: ["-include-pch", str(output)]}
+
+
+def check_unit(jobs: list[TidyJob], header: list[str]) -> list[Result]:
+    """Divides a unit that does not compile, until the files to blame are by themselves."""
+    if not jobs or (len(jobs) == 1 and not header):
+        return [(job, job.findings()) for job in jobs]
+    flags = [*header, *flags_of([job.source for job in jobs])]
+    # Only under this name does the analyzer enter the sources that a file includes.
+    with tempfile.NamedTemporaryFile("w", prefix="UnifiedSource-", suffix=".cc") as unit:
+        unit.writelines(f'#include "{job.source.path}"\n' for job in jobs)
+        unit.flush()
+        file = Path(unit.name) if len(jobs) > 1 else jobs[0].source.path
+        result = run(*command_for(jobs[0].program, file, flags))
+    if result.returncode == 0:
+        return confirm(jobs, places_in(result.stdout))
+    if len(jobs) == 1:
+        return check_unit(jobs, [])
+    errors = places_in(result.stdout, "error")
+    blamed = [job for job in jobs if job.source.path in errors]
+    rest = [job for job in jobs if job.source.path not in errors]
+    half = len(jobs) // 2
+    parts = [*([job] for job in blamed), rest] if blamed else [jobs[:half], jobs[half:]]
+    return [result for part in parts for result in check_unit(part, header)]
+
+
+def confirm(jobs: list[TidyJob], places: set[Path]) -> list[Result]:
+    """Checks files with findings by themselves, since their neighbours may have caused those."""
+    results: list[Result] = []
+    confirmed: set[Path] = set()
+    for job in sorted(jobs, key=lambda job: job.source.path not in places):
+        suspected = job.reported & places
+        if not suspected:
+            results.append((job, ""))
+        elif job.source.path in suspected or suspected - confirmed:
+            findings = job.findings()
+            confirmed |= places_in(findings)
+            results.append((job, findings))
+        else:
+            results.append((job, None))
+    return results

@@ -47,13 +47,6 @@ def old_files(base: str) -> set[Path]:
     return {ROOT / name for name in follow(old_in(head), "--cached", head)}
 
 
-def committed_files() -> set[Path]:
-    """The files that are as in the last commit."""
-    names = set(git_fields("ls-tree", "-r", "--name-only", "HEAD"))
-    names -= set(git_fields("diff", "--name-only", "--no-renames", "HEAD", "--"))
-    return {ROOT / name for name in names}
-
-
 def follow(names: set[str], *change: str) -> set[str]:
     """What `names` are called after a change, which is given as arguments of git diff."""
     options = ["--name-status", "--diff-filter=DR", f"-M{KEPT_WITH_SAME_NAME}%", "-l0"]

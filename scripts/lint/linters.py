@@ -2,14 +2,15 @@
 """The linters: which files each one reads, how it is called, and what decides its result."""
 
 import re
+import tempfile
 from collections import defaultdict
-from collections.abc import Callable
-from dataclasses import dataclass
+from collections.abc import Callable, Iterator
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 import install
-from clang_tidy import clang_tidy
-from jobs import Job
+from clang_tidy import analyzer, clang_tidy, in_units
+from jobs import Job, Result, Runner, one_by_one, together
 from project import CONFIGS, is_test, output_of
 
 SUFFIXES = {
@@ -57,6 +58,13 @@ def mypy(files: list[Path], everything: set[Path]) -> list[Job]:
     ]
 
 
+def with_shared_cache(jobs: list[Job]) -> Iterator[Result]:
+    """Runs mypy's jobs in turn, so that only the first reads the types of the libraries."""
+    with tempfile.TemporaryDirectory() as cache:
+        for job in jobs:
+            yield job, replace(job, command=[*job.command, f"--cache-dir={cache}"]).findings()
+
+
 def eslint(files: list[Path], _everything: set[Path]) -> list[Job]:
     modules, config = install.node_modules(), CONFIGS / "eslint.config.cjs"
     program: list[str | Path] = ["env", f"NODE_PATH={modules}", modules / ".bin/eslint"]
@@ -85,6 +93,7 @@ class Linter:
     language: str
     # Takes the files to check, and all files of the checkout.
     jobs: Callable[[list[Path], set[Path]], list[Job]]
+    runner: Runner
     checks_tests: bool = True
 
     def reads(self, file: Path) -> bool:
@@ -93,9 +102,10 @@ class Linter:
 
 # The quickest come first.
 LINTERS = (
-    Linter("ruff", "Python", ruff),
-    Linter("ShellCheck", "shell", shellcheck),
-    Linter("ESLint", "JavaScript", eslint),
-    Linter("mypy", "Python", mypy, checks_tests=False),
-    Linter("clang-tidy", "C++", clang_tidy),
+    Linter("ruff", "Python", ruff, together),
+    Linter("ShellCheck", "shell", shellcheck, one_by_one),
+    Linter("ESLint", "JavaScript", eslint, together),
+    Linter("mypy", "Python", mypy, with_shared_cache, checks_tests=False),
+    Linter("clang-tidy", "C++", clang_tidy, in_units),
 )
+ANALYZER = Linter("clang-analyzer", "C++", analyzer, in_units)

@@ -24,7 +24,8 @@ def functions(word, count=20):
 OLD = {
     "CMakeLists.txt": "cmake_minimum_required(VERSION 3.25)\nproject(small CXX)\n"
     "file(GLOB sources CONFIGURE_DEPENDS src/*.cc)\nadd_library(small ${sources})\n"
-    "target_include_directories(small PRIVATE .)\n",
+    "target_include_directories(small PRIVATE .)\n"
+    "target_compile_options(small PRIVATE -Wshadow)\n",
     "src/old.cc": "int OldSource() { return 1; }\n",
     "src/old.h": "#pragma once\nusing Text = const char*;\n"
     "inline int OldHeader() { return 1; }\ninline int share(int parts) { return 6 / parts; }\n",
@@ -53,8 +54,8 @@ CLEAN = {
 FAULTY = {
     "clang-tidy": {
         "src/compiled.cc": "int BadName() { return 1; }\n",
-        "tests/in_no_target.cc": "int read() {\n  int* none = nullptr;\n  return *none;\n}\n",
-        "other/not_included.h": "#pragma once\nint BadName();\n",
+        "tests/in_no_target.cc": "int InNoTarget() { return 1; }\n",
+        "other/not_included.h": "#pragma once\nint NotIncluded();\n",
         "other/broken.cc": '#include "lost.h"\n',
     },
     "ruff": {
@@ -151,7 +152,8 @@ def each_fault_fails_by_name():
     for files in FAULTY.values():
         write(files)
     expected = {linter: set(files) for linter, files in FAULTY.items()}
-    assert failures() == expected
+    found = failures()
+    assert found == expected, found
     assert failures("src/undefined.js") == {"ESLint": {"src/undefined.js"}}, "a failure was cached"
     git("clean", "--force", "-d")
 
@@ -179,18 +181,37 @@ def the_cache_hides_no_edit():
     git("restore", ".")
 
 
-def committed_files_are_checked_as_a_unit():
-    local = "namespace {\nint local() { return 1; }\n}\nint NAME() { return local(); }\n"
-    write({"src/a.cc": local.replace("NAME", "a"), "src/b.cc": local.replace("NAME", "b")})
-    write({"src/null.cc": FAULTY["clang-tidy"]["tests/in_no_target.cc"]})
-    commit()
-    # First with two sources that do not compile as one unit.
-    for removed in ("src/b.cc", "src/null.cc"):
-        assert failures() == {"clang-tidy": {"src/null.cc"}}
-        git("rm", removed)
-    commit()
-    lint(0)
-    assert "src/new.cc" in Path("build/tidy/UnifiedSource-small.cc").read_text()
+def local_function(name):
+    return f"namespace {{\nint local() {{ return 1; }}\n}}\nint {name}() {{ return local(); }}\n"
+
+
+def neighbours_in_a_unit_change_no_verdict():
+    # These two do not compile as one unit.
+    write({"src/a.cc": local_function("a"), "src/b.cc": local_function("b")})
+    # In one unit, the parameter would shadow the variable.
+    write({"src/c.cc": "int limit = 1;\n", "src/d.cc": "int d(int limit) { return limit; }\n"})
+    write({"src/faulty.cc": "int Faulty() { return 1; }\n"})
+    assert failures(*Path("src").glob("[a-f]*.cc")) == {"clang-tidy": {"src/faulty.cc"}}
+    git("clean", "--force", "-d")
+
+
+def only_the_analyzer_follows_paths():
+    null = "int read() {\n  int* none = nullptr;\n  return *none;\n}\n"
+    write({"src/null.cc": null, "src/name.cc": "int BadName() { return 1; }\n"})
+    assert failures("src/null.cc", "src/name.cc") == {"clang-tidy": {"src/name.cc"}}
+    output = lint(1, "--analyze")
+    assert "clang-analyzer-core.NullDereference" in output, output
+    assert output.endswith("clang-analyzer: 4 files, 0 from the cache, FAILED: src/null.cc\n")
+    git("clean", "--force", "-d")
+
+
+def a_precompiled_header_hides_no_fault():
+    # Sources in no target are units by themselves, and three units get the header.
+    write({"cmake/precompiled.h": "#pragma once\nusing Count = int;\n"})
+    sources = {f"other/{name}.cc": f"int {name}() {{ return 1; }}\n" for name in ("a", "b", "Bad")}
+    write(sources)
+    assert failures(*sources) == {"clang-tidy": {"other/Bad.cc"}}
+    git("clean", "--force", "-d")
 
 
 def a_similar_file_is_new():
@@ -222,7 +243,9 @@ def main():
         named_old_files_are_checked()
         the_cache_hides_no_edit()
         each_fault_fails_by_name()
-        committed_files_are_checked_as_a_unit()
+        neighbours_in_a_unit_change_no_verdict()
+        only_the_analyzer_follows_paths()
+        a_precompiled_header_hides_no_fault()
         a_similar_file_is_new()
         missing_history_fails(folder / "shallow")
 
