@@ -36,18 +36,26 @@ wait_until() {
   fail "timeout: $*"
 }
 
-# interrupt_after SECONDS COMMAND...: sends SIGINT to the command, unless it has ended by then. Sets
-# $status; its standard error is in stopped.err.
-interrupt_after() {
-  rm -f stopped.err
-  "${@:2}" >/dev/null 2>stopped.err &
-  local interrupted=$!
-  # Until it opens that file, the child is a copy of this shell, which would clean up on a signal.
-  until [[ -e stopped.err ]]; do sleep 0.001; done
-  sleep "$1"
-  kill -INT $interrupted 2>/dev/null || true
-  status=0
-  wait $interrupted || status=$?
+# signal_at INT|KILL PATH[:LINES] COMMAND...: sends the signal as soon as the command has made the
+# path, with that many lines, and fails unless the signal ends it. Sets $out and $err.
+signal_at() {
+  local status=130
+  [[ $1 == INT ]] || status=137
+  expect $status "$FRAG_PYTHON" "$helpers/signal_at.py" "$@"
+}
+
+# held_download FILE CURL_ARGUMENTS...: downloads in the background, but stops reading after one
+# byte until FILE.held is removed. The answer must exceed the buffers of sockets. Sets $stream to
+# the process.
+held_download() {
+  touch "$1.held"
+  (curl -fs "${@:2}" | {
+    dd bs=1 count=1 status=none
+    while [[ -e $1.held ]]; do sleep 0.05; done
+    cat
+  } >"$1") &
+  stream=$!
+  wait_until test -s "$1"
 }
 
 # equal ACTUAL EXPECTED WHAT

@@ -116,23 +116,19 @@ expect 5 frag sample d --split train --count 300 -o /dev/full
 rm -rf d
 
 # an interrupted cut leaves no dataset, and the next run finishes it (more in cut_resume_test.sh)
-frag synth many --size 640x480 --per-class 40 >/dev/null
-interrupt_after 0.1 frag cut many d --angles 0
-if [[ $status != 0 ]]; then
-  equal $status 130 "the status of an interrupted cut"
-  [[ ! -e d ]] || fail "an interrupted cut left an incomplete dataset"
-fi
-rm -rf d d.part
-for delay in 0.02 0.05 0.1 0.2; do
-  frag cut many d --angles 0 >/dev/null 2>&1 & killed=$!
-  sleep $delay; kill -9 $killed 2>/dev/null || true; wait $killed 2>/dev/null || true
-  if [[ -e d ]]; then
-    (cd d && sha256sum --quiet -c SHA256SUMS) || fail "a killed cut left a damaged dataset"
-    rm -rf d
-  fi
+upright=(frag --threads 1 cut images d --tile 64 --angles 0)
+signal_at INT d.part/journal.jsonl:4 "${upright[@]}"
+[[ ! -e d ]] || fail "an interrupted cut left an incomplete dataset"
+rm -rf d.part
+signal_at KILL d "${upright[@]}"
+(cd d && sha256sum --quiet -c SHA256SUMS) || fail "a killed cut left a damaged dataset"
+rm -rf d
+for moment in d.part d.part/journal.jsonl:4 d.part/dataset.json d.part/SHA256SUMS; do
+  signal_at KILL $moment "${upright[@]}"
+  [[ ! -e d ]] || fail "a cut that was killed at $moment left a dataset"
 done
-frag cut many d --angles 0 >/dev/null
-equal "$(frag info d --json | jq .sources)" 120 "a cut after killed cuts"
+"${upright[@]}" >/dev/null
+equal "$(frag info d --json | jq .sources)" 12 "a cut after killed cuts"
 
 # errors state the limit, or the names that exist
 expect 3 frag sample d --count 999999999 --ids; says "at most"
@@ -143,5 +139,6 @@ expect 2 frag sample d --ids --policy statik; says "random, static, dynamic, hyb
 expect 2 frag sample d --ids --side test; says "add a holdout or a fold"
 expect 4 frag sample d --ids --fold 7; says "train"
 expect 4 frag sample d --ids --balance nowhere:1; says "nowhere"
-expect 6 frag sample http://127.0.0.1:1 --count 5 -o s.tar; says "127.0.0.1:1"
+serve ended fragd d --port 0; kill $pid; wait $pid
+expect 6 frag sample "$url" --count 5 -o s.tar; says "${url#http://}"
 [[ ! -e s.tar ]] || fail "a failed fetch left a file"

@@ -3,9 +3,10 @@
 # frag pack: interruptions, a full disk, several processes; frag verify on the results.
 source "$(dirname "$0")/../lib.sh"
 
-small_dataset set
-pack=(frag pack set -o out --shard-fragments 90 --format png)
-frag pack set -o whole --shard-fragments 90 --format png >/dev/null
+frag synth images --size 192x144 --per-class 4 >/dev/null
+frag cut images set --tile 64 --angles 0:330:110 --split 50/25/25 >/dev/null
+pack=(frag pack set -o out --shard-fragments 40 --format png)
+frag pack set -o whole --shard-fragments 40 --format png >/dev/null
 same() { diff -r out whole >/dev/null || fail "$1: differs from an uninterrupted export"; }
 only_complete() { # every tar under its final name is complete and has an index
   local tars=(out/*.tar)
@@ -22,40 +23,40 @@ expect 0 frag verify out; [[ $out == *intact* ]] || fail "$out"
 
 # the number of threads does not change the bytes
 rm -rf out
-frag --threads 1 pack set -o out --shard-fragments 90 --format png >/dev/null; same "one thread"
+frag --threads 1 pack set -o out --shard-fragments 40 --format png >/dev/null; same "one thread"
 
-# SIGINT at any time: status 130, no incomplete files, and the next run finishes the export
+# Before the first shard, within one, between an index and its tar, and before the manifest has it.
+moments=(pack.json train-000001.tar.part train-000002.index.jsonl train-000003.tar)
+
+# SIGINT: status 130, no incomplete files, and the next run finishes the export
 rm -rf out
-for delay in 0.03 0.06 0.1 0.15; do
-  interrupt_after $delay "${pack[@]}"
-  [[ $status == 0 || $status == 130 ]] || fail "an interrupted export: $status, $(<stopped.err)"
-  [[ $status == 0 ]] || grep -q "run the same command again" stopped.err || fail "$(<stopped.err)"
-  if [[ -d out ]]; then
-    equal "$(find out -name '*.part')" "" "incomplete files after an interruption"
-  fi
+for moment in "${moments[@]}"; do
+  signal_at INT "out/$moment" "${pack[@]}"; says "run the same command again"
+  equal "$(find out -name '*.part')" "" "incomplete files after an interruption"
   only_complete
 done
-"${pack[@]}" >/dev/null; same "after interruptions"
+expect 0 "${pack[@]}"; [[ $out == *"were already there"* ]] || fail "not resumed: $out"
+same "after interruptions"
 
-# SIGKILL at any time
+# SIGKILL
 rm -rf out
-for delay in 0.02 0.05 0.1 0.2; do
-  "${pack[@]}" >/dev/null 2>&1 & killed=$!
-  sleep $delay; kill -9 $killed 2>/dev/null || true; wait $killed 2>/dev/null || true
+for moment in "${moments[@]}"; do
+  signal_at KILL "out/$moment" "${pack[@]}"
   only_complete
 done
-"${pack[@]}" >/dev/null; same "after kills"
-for delay in 0.05 0.1 0.2; do
-  frag pack set -o folders --layout imagefolder >/dev/null 2>&1 & killed=$!
-  sleep $delay; kill -9 $killed 2>/dev/null || true; wait $killed 2>/dev/null || true
+expect 0 "${pack[@]}"; [[ $out == *"were already there"* ]] || fail "not resumed: $out"
+same "after kills"
+frag pack set -o folders-whole --layout imagefolder >/dev/null
+images=(folders-whole/train/fibres/*)
+for moment in "train.part/fibres/${images[5]##*/}" train.part/metadata.csv:2 train; do
+  signal_at KILL "folders/$moment" frag pack set -o folders --layout imagefolder
 done
 frag pack set -o folders --layout imagefolder >/dev/null
-frag pack set -o folders-whole --layout imagefolder >/dev/null
 diff -r folders folders-whole >/dev/null || fail "an image folder after kills"
 
-# a full disk: no file may grow beyond 200 KiB; with enough space, the next run finishes the export
+# a full disk: no file may grow beyond 100 KiB; with enough space, the next run finishes the export
 rm -rf out
-expect 5 bash -c 'trap "" XFSZ; ulimit -f 200; exec "$@"' - "${pack[@]}"; says "train-000000.tar"
+expect 5 bash -c 'trap "" XFSZ; ulimit -f 100; exec "$@"' - "${pack[@]}"; says "train-000000.tar"
 equal "$(find out -name '*.tar' -o -name '*.part')" "" "files after a full disk"
 expect 3 frag verify out; says "the export is unfinished"; says "run the same frag pack again"
 [[ $out == *"NOT FINISHED"* && $err != *damaged* ]] || fail "verify: $out $err"

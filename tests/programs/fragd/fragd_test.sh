@@ -65,7 +65,8 @@ equal "$(code -X POST "$a/v1/dataset")" 405 "a wrong method"
 equal "$(curl -fsS "$a/healthz")" ok "health"
 
 # a client that disconnects early, and one that stops sending, do not affect others
-curl -s --max-time 0.2 "$a/v1/sample?split=train&seed=1&format=png" -o /dev/null || true
+big="$a/v1/sample?split=train&count=4000&seed=7&repeats=1"
+curl -s "$big&format=png" | head -c 1 >/dev/null && fail "the client read the whole sample"
 exec 7<>"/dev/tcp/127.0.0.1/${a##*:}"; printf 'GET /hea' >&7
 equal "$(curl -fsS --max-time 5 "$a/healthz")" ok "health next to a slow sender"
 exec 7>&-
@@ -75,9 +76,11 @@ expect 6 fragd one --port "${a##*:}"; says "${a##*:}"
 expect 4 fragd nowhere --port 0; says "not a dataset"
 
 # SIGTERM stops cleanly, also while a client reads a sample
-curl -s --limit-rate 200K "$a/$query" -o slow.tar & slow=$!
-wait_until test -s slow.tar
-kill -TERM $a_pid; status=0; wait $a_pid || status=$?
-equal $status 0 "SIGTERM"
-wait $slow || true
+held_download slow.tar "$big"
+kill -TERM $a_pid
+drains() { [[ $(code "$a/v1/dataset") == 503 ]]; }
+wait_until drains
+rm slow.tar.held
+wait $stream || fail "SIGTERM broke a download"
+wait $a_pid || fail "SIGTERM"
 kill -TERM $b_pid; wait $b_pid || fail "SIGTERM of an idle mirror"
