@@ -36,6 +36,7 @@ endif()
 # ---- With LibTorch. Its headers are slow to compile, so only nn and model include them. ----
 
 include(FragBackend)
+include(FragUnused)
 frag_library(trainer/nn
   USES trainer/evaluation
   LIBRARIES ${TORCH_LIBRARIES} ${CMAKE_DL_LIBS} frag_dnnl frag_gloo hwy::hwy
@@ -83,6 +84,7 @@ frag_program(fragtrain-learn trainer/commands HELPER
   WITHOUT control job_watch main status
   USES trainer/api trainer/federated
   LIBRARIES frag_blas frag_gpus)
+frag_skip_unused(fragtrain-learn)
 if(FRAG_SANITIZE)
   target_compile_definitions(fragtrain-learn PRIVATE FRAG_SANITIZED)
 endif()
