@@ -11,7 +11,8 @@ file(CONFIGURE OUTPUT exports CONTENT "{ global: execv; local: *; };\n")
 add_library(preloaded_trainer MODULE trainer.cc)
 target_link_libraries(preloaded_trainer PRIVATE frag_options ${CMAKE_DL_LIBS})
 target_compile_definitions(preloaded_trainer PRIVATE FRAG_STAND_IN="$<TARGET_FILE:stand_in>")
-add_dependencies(tests preloaded_trainer stand_in)
+add_dependencies(preloaded_trainer stand_in)
+add_dependencies(tests preloaded_trainer)
 
 frag_script_test("the preloaded trainer answers as a real start does" PRELOADED
   SCRIPT preloaded_test.py)

@@ -42,7 +42,7 @@ def check_answers():
 def training(**settings):
     """Yields a process that has begun an endless training, and the name of its program."""
     with start(f"{FIT} 100000", **settings) as process:
-        assert any("epoch" in line for line in process.stdout)
+        assert any(line.startswith("epoch 2") for line in process.stdout)
         yield process, Path(f"/proc/{process.pid}/exe").readlink().name
         process.kill()
 

@@ -39,6 +39,15 @@ for program in "${programs[@]}"; do
   equal $status 5 "$program --help on a full device"
 done
 
+# fragtrain explains the commands of fragtrain-learn by itself, with the same words
+if [[ -x $FRAG_BIN_DIR/fragtrain ]]; then
+  mkdir alone && cp "$FRAG_BIN_DIR/fragtrain" alone/
+  learn=$FRAG_BIN_DIR/../libexec/libfrag/fragtrain-learn
+  for words in "fit --help" "auto -h" "help worker" "--complete export --to q"; do
+    equal "$(alone/fragtrain $words)" "$("$learn" $words)" "fragtrain $words"
+  done
+fi
+
 # help lines state the defaults
 expect 0 frag cut --help
 for default in 256 0:355:5 70/15/15 folder; do

@@ -23,7 +23,7 @@ PHASES = {"ferrite": 0, "austenite": 255}
 
 def version_of(make):
     """Changes with the programs, with this file, and with that of the function."""
-    programs = [*Path(BIN).glob("frag*"), *Path(BIN).parent.glob("libexec/libfrag/*")]
+    programs = [*Path(BIN).glob("frag*"), *Path(BIN).parent.glob("libexec/libfrag/frag*")]
     facts = sorted(f"{one} {one.stat().st_mtime_ns}" for one in programs)
     facts += [Path(file).read_text() for file in (__file__, inspect.getfile(make))]
     return hashlib.sha256("\n".join(facts).encode()).hexdigest()[:16]
@@ -102,9 +102,11 @@ def classifier():
 
 @shared("mapper")
 def mapper():
-    """The classifier of pixels that auto makes of the steel. Returns its JSON output."""
+    """The classifier of pixels that auto makes of the steel. Returns its JSON output.
+
+    It has only filters, because with an encoder auto would try five times as many heads.
+    """
     steel()
-    encoder()
     values = ",".join(f"{name}={value}" for name, value in PHASES.items())
-    words = "steel", "-o", "mapper", "--from", "encoder", "--values", values, "--threads", 1
+    words = "steel", "-o", "mapper", "--from-scratch", "--values", values, "--threads", 1
     return json.loads(program("frag", "auto", *words, "--json"))
