@@ -101,7 +101,7 @@ Json images_json(Project& project) {
 
 // Adds a route whose answer is JSON.
 template <class Answer>
-void add_json(http::Router& router, const char* method, const char* path, Answer answer) {
+void add_json(http::Router& router, const char* method, const char* path, const Answer& answer) {
   router.add(method, path,
              [answer](http::Request& request) { return http::Response::json(answer(request)); });
 }
@@ -149,7 +149,7 @@ void add_labelling_routes(http::Router& router, Project& project, Labelling& lab
 
 void add_project_routes(http::Router& router, Project& project, Tasks& tasks, Labelling& labelling,
                         const std::string& files) {
-  const auto add = [&router](auto... parts) { add_json(router, parts...); };
+  const auto add = [&router](const auto&... parts) { add_json(router, parts...); };
   using Asked = const http::Request&;
   add("GET", "/v1/project", [&project, files](Asked) { return project_json(project, files); });
   add("POST", "/v1/settings", [&](Asked request) {

@@ -119,7 +119,7 @@ def test_ci():
 def test_steps():
     """The output of a step goes to its log. Its progress is shown without a terminal too."""
     apt = ["0 upgraded, 2 newly installed", "Get:1 a", "Get:2 b", "Unpacking a", "E: disk is full"]
-    script = "#!/bin/sh\n[ $1 != --dry-run ] || exit 0\n" + "".join(f"echo {line}\n" for line in apt)
+    script = "#!/bin/sh\n[ $1 != --dry-run ] || exit 0\n" + "".join(f"echo {x}\n" for x in apt)
     Path("install-packages").write_text(script)
     said = run("./check", FRAG_PROGRESS_SECONDS="0")
     assert "Unpacking" not in said and "  1 of 2, " in said and "  3 of 3, " in said, said

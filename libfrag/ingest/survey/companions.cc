@@ -277,7 +277,7 @@ std::vector<Proposal> remove_companions(const std::filesystem::path& folder,
     };
     const auto first = std::ranges::find_if(names, matches);
     if (first == names.end()) return;
-    const std::string example = *first;
+    const std::string example = *first;  // NOLINT(performance-*): erase_if() moves the names
     proposals.push_back({"exclude", text,
                          "there are " + what + " (" +
                              count_of(std::erase_if(names, matches), "file") + ", such as " +
