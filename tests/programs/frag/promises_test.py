@@ -16,6 +16,7 @@ import shutil
 import subprocess
 import tempfile
 import uuid
+from copy import deepcopy
 from pathlib import Path
 
 import cv2
@@ -24,7 +25,8 @@ import numpy as np
 from programs import BIN, fragd, program
 
 RECIPE = "--tile", 32, "--angles", 0, "--split", "60/20/20"
-MICE = 10
+MICE, EACH = 10, 4
+IMAGES = MICE * EACH
 WAYS = {"update": ("update", "in", "d.frag"), "cut": ("cut", "in", "d.frag", *RECIPE)}
 # The path of an image, and the options that its dataset needs.
 LAYOUTS = {
@@ -39,10 +41,13 @@ LAYOUTS = {
 
 @contextlib.contextmanager
 def new_user():
-    with tempfile.TemporaryDirectory() as work, contextlib.chdir(work):
+    """Always at one path, which the copies of new_mice() name in their record of origins."""
+    os.mkdir("work")
+    with contextlib.chdir("work"):
         for kind in "STATE", "CACHE":
-            os.environ[f"XDG_{kind}_HOME"] = os.path.join(work, kind)
+            os.environ[f"XDG_{kind}_HOME"] = os.path.abspath(kind)
         yield
+    shutil.rmtree("work")
 
 
 def frag(*words):
@@ -67,14 +72,14 @@ def rows(dataset="d.frag"):
 
 
 class Mice:
-    """Ten mice with six images each, which the survey finds by their grain and brightness."""
+    """Ten mice with four images each, which the survey finds by their grain and brightness."""
 
     def __init__(self, layout="folders", seed=1, edge=64):
         self.pattern, self.options = LAYOUTS[layout]
         self.random, self.edge = np.random.default_rng(seed), edge
         self.mouse_of = {}
-        for number in range(6 * MICE):
-            self.add(number // 6)
+        for number in range(IMAGES):
+            self.add(number // EACH)
         program("frag", "cut", "in", "d.frag", *RECIPE, *self.options, "--survey")
         assert len({row["group"] for row in rows().values()}) == MICE, layout
 
@@ -107,15 +112,29 @@ class Mice:
         return next(name for name, row in rows().items() if row["split"] == split)
 
 
+SURVEYED = {}
+
+
+def new_mice(layout="folders", seed=1, edge=64):
+    """A survey takes long, so equal mice are copied."""
+    kept = f"../{layout}-{seed}-{edge}"
+    if kept in SURVEYED:
+        shutil.copytree(kept, ".", dirs_exist_ok=True)
+    else:
+        SURVEYED[kept] = Mice(layout, seed, edge)
+        shutil.copytree(".", kept)
+    return deepcopy(SURVEYED[kept])
+
+
 def check_specimens():
     for layout in LAYOUTS:
         for way, words in WAYS.items():
             with new_user():
-                mice = Mice(layout)
+                mice = new_mice(layout)
                 for mouse in [*range(MICE), 10, 10, 10, 11, 11]:
                     mice.add(mouse)
                 program("frag", *words, *(mice.options if way == "cut" else ()))
-                assert len(rows()) == 75, (layout, way)
+                assert len(rows()) == IMAGES + 15, (layout, way)
                 assert len({row["group"] for row in rows().values()}) == 12, (layout, way)
                 mice.require_whole()
 
@@ -125,7 +144,7 @@ def check_other_places():
     for way in WAYS.values():
         for pattern in "batch2/{c}/mouse_{m:02}/day2/x.png", "mouse_{m:02}_late{k}.png":
             with new_user():
-                mice = Mice()
+                mice = new_mice()
                 mice.pattern = "{c}/" + pattern.replace("x.png", "{k}.png")
                 for mouse in [*range(MICE), 10, 10]:
                     mice.add(mouse)
@@ -133,13 +152,14 @@ def check_other_places():
                 assert len({row["group"] for row in rows().values()}) == MICE + 1, pattern
                 mice.require_whole()
                 program("frag", "withdraw", "d.frag", "--group", "mouse_03")
-                assert (len(rows()), 3 in map(mice.mouse_of.get, rows())) == (65, False)
+                assert len(rows()) == IMAGES + 11 - EACH
+                assert 3 not in map(mice.mouse_of.get, rows())
 
 
 def check_other_shapes():
     """A date in front, a word behind and a missing zero leave the specimen as it is."""
     with new_user():
-        mice = Mice("wells")
+        mice = new_mice("wells")
         for pattern in "{c}/2024-05-01_P7_W{m:02}f{k}_retake2.png", "{c}/P7_w{m}f{k}.png":
             mice.pattern = pattern
             for mouse in range(MICE):
@@ -151,14 +171,14 @@ def check_other_shapes():
         assert len({row["group"] for row in rows().values()}) == MICE
         mice.require_whole()
         program("frag", "withdraw", "d.frag", "--group", "W02")
-        assert (len(rows()), copy in rows()) == (72, False)
+        assert (len(rows()), copy in rows()) == (IMAGES + 18 - EACH, False)
 
 
 def check_cutting_again():
     """The new images hide the likeness of each mouse, and are similar by their numbers."""
     with new_user():
-        mice = Mice("identifiers")
-        for number in range(12 * MICE):
+        mice = new_mice("identifiers")
+        for number in range(2 * IMAGES):
             mice.add(number % MICE, mice.random.integers(0, 60 + number * 7 % 190, (64, 64)))
         again = "cut", "in", "d.frag", *RECIPE, "--force"
         assert "found in the earlier dataset" in frag(*again, "--survey")[1]
@@ -168,9 +188,9 @@ def check_cutting_again():
 
 def check_corrected_column():
     with new_user():
-        mice = Mice("a column")
+        mice = new_mice("a column")
         program("frag", "withdraw", "d.frag", "--group", "K3", "--images", "in")
-        assert (len(rows()), 3 in map(mice.mouse_of.get, rows())) == (54, False)
+        assert (len(rows()), 3 in map(mice.mouse_of.get, rows())) == (IMAGES - EACH, False)
         tested = mice.in_split("test")
         own = mice.mouse_of[tested]
         other = next(
@@ -194,7 +214,7 @@ def check_copies():
     changes = [lambda pixels: pixels, lambda pixels: pixels[::-1] + 9, lambda p: turned(p, 17)]
     for words in WAYS.values():
         with new_user():
-            mice = Mice(edge=160)
+            mice = new_mice(edge=160)
             tested = mice.in_split("test")
             copies = [mice.add(20 + 2 * i, one(load(tested))) for i, one in enumerate(changes)]
             program("frag", *words)
@@ -209,13 +229,13 @@ def check_copies():
 def check_moves_and_companions():
     for way, words in WAYS.items():
         with new_user():
-            mice = Mice()
+            mice = new_mice()
             tested, learned = mice.in_split("test"), mice.in_split("train")
             mask = learned.replace(".png", "_mask.png")
             save(mask, np.uint8(255) * (load(learned) > load(learned).mean()))
             save(f"a/@eaDir/{Path(tested).name}/THUMB.jpg", load(tested)[::2, ::2])
             status, notes = frag(*words)
-            assert (status, len(rows()), notes.count("so they stay out")) == (0, 60, 2), notes
+            assert (status, len(rows()), notes.count("so they stay out")) == (0, IMAGES, 2), notes
             assert mask in program("frag", *WAYS["update"], "--all-images", "--dry-run")
             os.rename(f"in/{tested}", Path("in", learned).with_name("moved.png"))
             status, refusal = frag(*words)
@@ -225,7 +245,7 @@ def check_moves_and_companions():
 
 def check_unknown_rule():
     with new_user():
-        mice = Mice("a column")
+        mice = new_mice("a column")
         lines = [",".join(line.split(",")[:2]) for line in Path("in/t.csv").read_text().split()]
         name = mice.add(3)
         Path("in/t.csv").write_text("\n".join([*lines, f"{name},b"]))
@@ -237,13 +257,13 @@ def check_unknown_rule():
 def check_names_of_withdrawals():
     for words in ("--group", "mouse_03"), ("--image", "b/mouse_03"):
         with new_user():
-            Mice()
+            new_mice()
             program("frag", "withdraw", "d.frag", *words)
             assert {name.split("/")[1] for name in rows()} == {
                 f"mouse_{mouse:02}" for mouse in range(MICE) if mouse != 3
             }
     with new_user():
-        mice = Mice("a column")
+        mice = new_mice("a column")
         lines = [
             f"{one},{'ab'[own % 2]},{'xy'[own > 4]},P-{own % 5}"
             for one, own in mice.mouse_of.items()
@@ -253,7 +273,7 @@ def check_names_of_withdrawals():
         columns = "--labels", "t.csv", "--columns", "group=site+patient"
         program("frag", "cut", "in", "d.frag", "--force", *RECIPE, *columns)
         status, notes = frag("withdraw", "d.frag", "--group", "x/P-0")
-        assert (status, len(rows())) == (0, 55)
+        assert (status, len(rows())) == (0, IMAGES - EACH + 1)
         assert 'the group "x/p 00" stays' in notes, notes
 
 
@@ -270,7 +290,7 @@ READERS = [
 
 def check_record():
     with new_user():
-        gone = Mice().in_split("train")
+        gone = new_mice().in_split("train")
         shutil.copytree("d.frag", "backup")
         shutil.copytree("in", "elsewhere")
         program("frag", "cut", "in", "sibling.frag", *RECIPE, "--overlap", 0)
@@ -287,7 +307,7 @@ def check_record():
                 assert status != 0, words
                 assert refusal.endswith(f"frag withdraw {dataset}\n"), (words, refusal)
             program("frag", "withdraw", dataset)
-            assert (len(rows(dataset)), gone in rows(dataset)) == (59, False)
+            assert (len(rows(dataset)), gone in rows(dataset)) == (IMAGES - 1, False)
         assert "holds images that were" in frag("cut", "elsewhere", "third.frag", *RECIPE)[1]
         status, warning = frag("info", "other.frag")
         assert (status, "warning: other.frag holds images" in warning) == (0, True), warning
@@ -301,7 +321,7 @@ def check_record():
 def check_record_of_two():
     """Taking one image back repairs nothing else, and a copy outlives its original."""
     with new_user():
-        Mice()
+        new_mice()
         first, second = sorted(rows())[:2]
         shutil.copytree("d.frag", "backup")
         program("frag", "withdraw", "d.frag", "--image", first, "--image", second)
@@ -316,7 +336,7 @@ def check_record_of_two():
 
 def check_stale_mirror():
     with new_user():
-        gone = Mice().in_split("train")
+        gone = new_mice().in_split("train")
         shutil.copytree("d.frag", "stale.frag")
         with fragd("stale.frag") as (_, stale):
             program("frag", "withdraw", "d.frag", "--image", gone)
@@ -328,7 +348,7 @@ def check_stale_mirror():
 
 
 def run_series(seed, counts):
-    chance, mice = random.Random(seed), Mice(seed=seed % 5 + 1)
+    chance, mice = random.Random(seed), new_mice(seed=seed % 5 + 1)
     withdrawn, original_of = set(), {}
     shutil.copytree("d.frag", "backup")
     for _ in range(6):
@@ -389,4 +409,5 @@ def main():
 
 
 if __name__ == "__main__":
-    main()
+    with tempfile.TemporaryDirectory() as home, contextlib.chdir(home):
+        main()
