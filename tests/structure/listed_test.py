@@ -32,6 +32,7 @@ def named_in(file):
 
 
 tests = {file for suffix in ("cc", "py", "sh") for file in TESTS.rglob(f"*_test.{suffix}")}
-callers = [ROOT / "check", ROOT / "release", *TESTS.rglob("CMakeLists.txt"), *TESTS.rglob("*.sh")]
+callers = [ROOT / ".ci/run", ROOT / "scripts/release/stage"]
+callers += [*TESTS.rglob("CMakeLists.txt"), *TESTS.rglob("*.sh")]
 forgotten = tests - {name for file in callers for name in named_in(file)}
 assert tests and not forgotten, f"add these to a CMakeLists.txt: {sorted(map(str, forgotten))}"

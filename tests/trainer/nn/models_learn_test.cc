@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Slow trainings: large networks learn, in all their parts. They check numbers only, so ./check
-// skips them when it looks for memory errors.
+// Slow trainings: large networks learn, in all their parts. They check numbers only, so they do not
+// run under sanitizers.
 #include <catch2/catch.hpp>
 
 #include "tests/trainer/learning_sets.h"
