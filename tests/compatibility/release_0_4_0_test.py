@@ -226,9 +226,10 @@ def reopen(grid):
         now = read(f"{name}.json")
         assert only("token mirrors", now) == only("token mirrors", invitation), name
         Path(f"{name}.json").write_text(json.dumps(invitation | only("address certificate", now)))
-    copies = read("gels.frag.copies.json")
-    copies["copies"][0]["address"] = now["address"]
-    Path("gels.frag.copies.json").write_text(json.dumps(copies))
+    for path in Path().glob("*.copies.json"):
+        copies = read(path)
+        copies["copies"][0]["address"] = now["address"]
+        path.write_text(json.dumps(copies))
 
 
 def as_owner(name, path):

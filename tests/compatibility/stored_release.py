@@ -13,6 +13,9 @@ from pathlib import Path
 
 from programs import program
 
+# In an archive, this stands for the folder in which its files were written.
+PLACE = "/place-of-the-archive"
+
 
 def fragtrain(*words):
     return json.loads(program("fragtrain", *words, "--threads", 1, "--json"))
@@ -64,7 +67,26 @@ def distance(now, then, limit, place):
 def empty_folder():
     with tempfile.TemporaryDirectory() as folder, contextlib.chdir(folder):
         os.environ["XDG_CACHE_HOME"] = os.path.join(folder, "cache")
+        os.environ["XDG_STATE_HOME"] = os.path.join(folder, "cache/state")
         yield
+
+
+def stored_paths():
+    return [one for one in Path().rglob("*") if one.parts[0] != "cache"]
+
+
+def replace_place(old, new):
+    """In texts and links, since some files name others by their full paths."""
+    for path in stored_paths():
+        if path.is_symlink():
+            target = os.readlink(path)
+            path.unlink()
+            path.symlink_to(target.replace(old, new))
+        elif path.is_file() and old.encode() in (content := path.read_bytes()):
+            assert b"\0" not in content, f"{path} is no text, but names {old}"
+            before = path.stat()
+            path.write_bytes(content.replace(old.encode(), new.encode()))
+            os.utime(path, ns=(before.st_atime_ns, before.st_mtime_ns))
 
 
 def without_owner(member):
@@ -84,6 +106,7 @@ class Release:
     def answers_of(self, part):
         with empty_folder():
             shutil.unpack_archive(self.archive)
+            replace_place(PLACE, os.getcwd())
             return self.parts[part][0]()
 
     def recorded(self):
@@ -107,6 +130,7 @@ class Release:
 
     def pack(self):
         self.folder.mkdir(exist_ok=True)
+        replace_place(os.getcwd(), PLACE)
         with tarfile.open(self.archive, "w:xz") as tar:
             for name in sorted(set(os.listdir()) - {"cache"}):
                 tar.add(name, filter=without_owner)
