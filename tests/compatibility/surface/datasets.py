@@ -59,7 +59,18 @@ OTHER_RECIPES = [
     ),
     ({}, {"range": "100:4095", "dyes": "blend", "field": "round", "exclude": "_m", "links": "all"}),
     ({"labels.from": "geojson", "labels.annotations": "coco.json"}, {"labels.rest": "ground"}),
+    (
+        {"labels.from": "mask", "labels.mask": "{stem}.png", "labels.values": {"a": "1-200"}},
+        {"labels.rest": "ground", "labels.blank": 0, "pixel_size": 0.5},
+    ),
 ]
+MASKS = {
+    "ranges and sums in --values, and {number}": "{number:3}.png --values a=1-2,b=3+5,c=7-",
+    "colours and transparency in --values, and replacements": (
+        "{dir:a=b}/{stem:img=mask}.png --values a=#c00000-#ff4040,b=transparent"
+    ),
+    "a folder of masks for each image": "masks/{number}/ --values a=255",
+}
 
 
 def write_image(path, pixels, comment=b""):
@@ -120,6 +131,9 @@ def recipes(seen):
     )
     seen.form("masks", f"{PLAN} --tile 32 --labels masks/{{stem}}.png --values a=0,b=#ff0000")
     seen.form("outlines of COCO", f"{PLAN} --tile 32 --labels coco.json --rest ground")
+    masks = f"{PLAN} --tile 32 --rest ground --blank none --labels"
+    for name, options in MASKS.items():
+        seen.form(name, f"{masks} {options}")
 
 
 def bad_images(seen):
@@ -165,6 +179,8 @@ def scales(seen):
     Path("scales.csv").write_text("path,kind,mpp\n" + "".join(rows))
     line = "frag cut IMAGES=images DATASET=scales.frag --tile 32 --angles 0 --labels ../scales.csv"
     seen.form("--columns with an empty title", f"{line} --columns class=kind,group=")
+    joined = line.replace("scales.frag", "joined.frag") + " --split train"
+    seen.form("--columns with a group of two", f"{joined} --columns class=kind,group=kind+mpp")
     seen.run("frag check DATASET=scales.frag --json")
     seen.run("frag info DATASET=scales.frag --json")
 

@@ -13,8 +13,25 @@ from training import SMALL
 ANNA = "--invitation grid/invitations/anna.json"
 DESKS = "--invitation grid/invitations/desks.json"
 COPY = "1" * 64
-ABLE = {"wait_s": 20, "can": ["hosted", "features"]}
+ABLE = {"wait_s": 20, "can": ["hosted", "features"], "system": "Linux", "device": "cpu"}
 JOB = {"name": "gels", "model": "mlp", "dataset": COPY, "hosted": True}
+# What a pip worker of 0.5.0 can do.
+OPERATORS = """
+    _upsample_bicubic2d_aa adapted_linear adaptive_avg_pool2d add.Scalar add.Tensor attention
+    avg_pool2d batch_norm cat clamp_min constant_pad_nd conv2d div.Tensor dropout flatten.using_ints
+    gelu hardsigmoid hardswish layer_norm learning_batch_norm linear map_maxima max_pool2d mean.dim
+    mul.Scalar mul.Tensor ones_like permute pow.Tensor_Scalar relu relu6 reshape reshape_as
+    row_dropout silu slice.Tensor sqrt sub.Tensor transpose.int unflatten.int unsqueeze
+    upsample_bicubic2d
+""".split()
+SETTINGS = """
+    adapters augment batch batches class_weights clip epochs freeze head_rate keep_statistics
+    label_smoothing layer_decay learning_rate logit_adjustment momentum onward optimizer=adamw
+    optimizer=sgd pad precision=auto schedule state=worker step_every step_factor steps warmup
+    weight_decay
+""".split()
+CALLS = ["calls", "format=1", "wire=fp32", *(f"operator={name}" for name in OPERATORS)]
+CALLS += [f"local.{key}" for key in SETTINGS]
 COMPUTE = {
     "continued": True,
     "compute.kind": "features",
@@ -55,6 +72,15 @@ def send_copy(grid, anna):
     grid.ask("GET /v1/owner", None, anna)
 
 
+def whole_grid(seen, grid, anna, desks):
+    for name, failed in ("resting", False), ("failing", True):
+        absence = {"name": name, "reason": "test", "failed": failed, "system": "Linux"}
+        grid.ask("POST /v1/absences", absence | {"device": "cpu"}, desks)
+    wheel = Path(grid.ask("GET /v1/grid", None, anna)["wheel"].partition("#")[0]).name
+    grid.ask(f"GET /worker/{{wheel={wheel}}}")
+    seen.run(f"fragtrain status {ANNA} --grid --json", name="--grid")
+
+
 def by_requests(seen, grid):
     """The test itself is the owner and the worker. A job computes, and another waits for it."""
     anna, desks = (token_in(f"grid/invitations/{name}.json") for name in ("anna", "desks"))
@@ -62,7 +88,8 @@ def by_requests(seen, grid):
     send_copy(grid, anna)
     computing = JOB | nested(COMPUTE) | {"nodes": 1, "rounds": 1, "quorum": 1}
     for job in computing, JOB:
-        number = grid.ask("POST /v1/jobs?queue=1&owner=anna", job, anna)["job"]
+        route = f"POST /v1/jobs?queue=1&owner=anna&bytes={len(weights)}"
+        number = grid.ask(route, job, anna)["job"]
         grid.ask(f"PUT /v1/jobs/{{job={number}}}/weights", weights, anna)
     for key in "hosted", *COMPUTE:
         seen.add(f"key job: {key}")
@@ -76,8 +103,12 @@ def by_requests(seen, grid):
     task = grid.ask("POST /v1/tasks", ABLE, worker)["lease"]["task"]
     grid.ask(f"PUT /v1/tasks/{{task={task}}}/result", result_of(task), worker)
     task = grid.ask("POST /v1/tasks", ABLE, worker)["lease"]["task"]
-    for route in "results", "results/{part=0}":
-        grid.ask(f"GET /v1/jobs/{{job=1}}/{route}", None, anna)
+    identity = grid.ask("GET /v1/jobs/{job=1}", None, anna)["identity"]
+    for route in "", "/results", "/results/{part=0}":
+        grid.ask(f"GET /v1/jobs/{{job=1}}{route}?identity={identity}", None, anna)
+    grid.ask(f"GET /v1/weights/{{version=0}}?identity={identity}", None, anna)
+    grid.ask(f"POST /v1/tasks/{{task={task}}}/heartbeat", {"trouble": "test"}, worker)
+    whole_grid(seen, grid, anna, desks)
     grid.ask(f"POST /v1/tasks/{{task={task}}}/withdrawn", {"reason": "test"}, worker)
     grid.ask(f"DELETE /v1/data/{{id={COPY}}}", None, anna)
     grid.ask("DELETE /v1/jobs/{job=2}", None, anna)
@@ -98,6 +129,33 @@ def control(seen):
         seen.run(f"fragtrain job {verb} {ANNA} --job 3")
     line = f"fragtrain worker {DESKS} --once --wait 0 --threads 1"
     seen.choices(line, {"--priority": "normal idle"})
+
+
+def without_fragtrain(seen, grid):
+    """As a pip worker, which gets the network as calls, and its batches from a mirror."""
+    anna, desks = (token_in(f"grid/invitations/{name}.json") for name in ("anna", "desks"))
+    job = {"from": "kit/encoder", "sample.count": 8, "local.batch": 4, "local.adapters": 2}
+    with seen.server("fragd DATASET=kit/gels.frag --port 0") as mirror:
+        write_toml("adapters.toml", job | {"mirrors": [mirror.url]})
+        assert seen.run(f"fragtrain submit JOB=adapters.toml {ANNA}") is not None
+        seen.add("key job file: local.adapters")
+        joined = grid.ask("POST /v1/workers", {"name": "pip"}, desks)
+        worker = {"Authorization": f"Bearer {joined['token']}"}
+        lease = grid.send("POST", "/v1/tasks", ABLE | {"can": CALLS}, worker)[1]["lease"]
+        calls = lease.pop("calls")
+        for key, value in calls.items():
+            # The keys of these two are an input size and the names of tensors.
+            seen.json("calls", {key: {} if key in ("lists", "rates") else value})
+        seen.json("fragagg POST /v1/tasks with adapters", lease["local"], ".lease.local")
+        asked = {"lease": lease, "input": calls["input"], "withdrawn": []}
+        route = f"POST /v1/batches?dataset={lease['dataset']}&skip=0"
+        first, batch, _ = mirror.ask(route, asked).split(b"\n", 2)
+        seen.json("fragd POST /v1/batches first line", json.loads(first))
+        seen.json("fragd POST /v1/batches line of a batch", json.loads(batch))
+    grid.ask(f"DELETE /v1/tasks/{{task={lease['task']}}}?failure=test&cause=machine", None, worker)
+    job = f"/v1/jobs/{{job={lease['job']}}}"
+    grid.ask(f"POST {job}/bar", {"worker": "pip", "reason": "test"}, anna)
+    grid.ask(f"POST {job}/stop", {"reason": "test"}, anna)
 
 
 def commands(seen):
@@ -131,6 +189,7 @@ def jobs(seen):
         invite(seen)
         by_requests(seen, grid)
         control(seen)
+        without_fragtrain(seen, grid)
         commands(seen)
         stranded(grid)
 

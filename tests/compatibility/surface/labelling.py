@@ -115,8 +115,8 @@ def sort(seen):
 
 def paint(seen):
     line = f"fragtrain paint IMAGES=kit/bench -o painting --labels {STROKES} --threads 1"
-    seen.run(f"{line} --from-scratch --show 2.png --json")
-    serve(seen, f"{line} --from kit/encoder", ["2.png", "absent.png"])
+    seen.run(f"{line} --from-scratch --show 2.png --at 5,5 --json")
+    serve(seen, f"{line} --from kit/encoder", ["2.png\t5,5", "absent.png"])
 
 
 def label(page, token):
@@ -141,7 +141,7 @@ def label(page, token):
     stroke = {"image": "2.png", "class": "pore", "radius": 2, "points": [[5, 5], [9, 9]]}
     number = page.ask("POST /v1/strokes", stroke, token)["stroke"]
     page.ask("POST /v1/strokes", {"undo": number}, token, name="undo")
-    when_ready("/v1/preview", {"image": "2.png"})
+    when_ready("/v1/preview", {"image": "2.png", "at": [5, 5]})
     for name in "sorted.csv", "strokes.csv", "classes.csv":
         seen_as = f"frag workbench work folder {name}"
         page.observer.file(seen_as, f"kit/bench.workbench/{name}")
@@ -159,6 +159,7 @@ def apply_models(page, token, files):
     page.ask("GET /v1/results/{number=1}/points", None, token)
     page.ask("POST /v1/results/{number=1}/points", {"point": 11, "class": "pore"}, token)
     page.ask("GET /v1/results/{number=1}/count", None, token)
+    page.ask(f"GET {files}/fractions.csv?result=1")
     upload = page.ask("POST /v1/uploads", {}, token)["upload"]
     weights = Path("kit/models/depths/weights.safetensors").read_bytes()
     page.ask(f"PUT /v1/uploads/{{number={upload}}}?name=depths.safetensors", weights, token)
@@ -186,13 +187,4 @@ def workbench(seen):
         page.ask("POST /v1/task", {"do": "train", "grid": True}, token, status=409, name="no grid")
 
 
-def laboratory(seen):
-    line = "frag laboratory --state lab --address 127.0.0.1:8443 --behind-proxy --port 0"
-    with seen.server(line, said=r"(http://127[\d.]+:\d+)") as page:
-        link = seen.run("frag laboratory invite NAME=anna --state lab")
-        token = {"Authorization": "Bearer " + link.strip().partition("#")[2]}
-        page.ask("POST /v1/projects", {"name": "gels"}, token)
-        seen.run("frag laboratory list --state lab --json")
-
-
-STEPS = [unpack, auto, encoders, folders, pixels, sort, paint, workbench, laboratory]
+STEPS = [unpack, auto, encoders, folders, pixels, sort, paint, workbench]

@@ -126,7 +126,7 @@ class Observer:
         if "--json" in words:
             self.json(f"{command} {name}" if name else command, json.loads(done.stdout))
             heading = f"{command} {name}" if name == "--invitation" else command
-            if words[1] != "help":
+            if words[1] != "help" and name != "--grid":  # rounds.md has that, as GET /v1/grid
                 self.outputs.append((heading, json.loads(done.stdout)))
         return done.stdout
 

@@ -7,12 +7,18 @@ Only recording reads the help, to find candidates. So an option may be hidden or
 import os
 import re
 from collections import defaultdict
+from unittest import mock
 
 from observer import accepted, command_of, execute
 
 from programs import BIN
 
 PROGRAMS = ("frag", "fragd", "fragagg", "fragtrain", "fragboinc")
+# frag passes these commands to fragtrain, so their options are tried only there.
+OF_TRAINER = """
+    auto fit sweep probe embed eval export predict serve count sort paint models worker task boinc
+    simulate submit up lead site status job
+""".split()
 UNKNOWN_OPTION = "--no-such-option"
 # What a command with flags needs before its parser reports an unknown option.
 NEEDED = {
@@ -22,6 +28,8 @@ NEEDED = {
     "frag fetch": "a -o b",
     "frag info": "a",
     "frag check": "a",
+    "frag laboratory": "--state a --port 1",
+    "frag laboratory invite": "a --state b",
     "frag mirror": "a b",
     "frag pack": "a -o b",
     "frag sample": "a",
@@ -31,6 +39,7 @@ NEEDED = {
     "frag withdraw": "a",
     "fragagg": "--state a",
     "fragagg invite": "a --state b",
+    "fragagg token add": "a --state b",
     "fragboinc prepare": "--project a",
     "fragtrain auto": "a -o b",
     "fragtrain count": "a",
@@ -97,7 +106,8 @@ def listed(command):
                 yield f"{'flag' if is_flag else 'option'} {command} {name}"
     groups = re.findall(r"^(?:Subc|C)ommands.*:\n((?:.+\n)+)", text, re.MULTILINE)
     for name in re.findall(r"^  (\w+)", "".join(groups), re.MULTILINE):
-        yield from listed(f"{command} {name}")
+        if command != "frag" or name not in OF_TRAINER:
+            yield from listed(f"{command} {name}")
 
 
 def installed():
@@ -110,3 +120,7 @@ def observe_programs(seen):
             seen.run(f"{program} {word}")
     for command in "frag help COMMAND=cut", "fragtrain help COMMAND=auto":
         seen.run(f"{command} --json")
+    with mock.patch.dict(os.environ, FRAG_TRAINER_PATH="/bin/echo"):
+        for command in OF_TRAINER:
+            if execute(["frag", command, "word"]).stdout.split() == [command, "word"]:
+                seen.add(f"form frag {command}: runs that command of FRAG_TRAINER_PATH")

@@ -2,6 +2,7 @@
 //
 // A program written against the public headers of each release. It uses all their declarations, so
 // it stops compiling or linking if one is lost or changes. Never adapt it to a changed header.
+// released_model_api.cc has those that need LibTorch.
 #include <algorithm>
 #include <chrono>
 #include <cstddef>
@@ -21,11 +22,13 @@
 #include <utility>
 #include <vector>
 
+#include "declarations.h"
 #include "frag/batches.h"
 #include "frag/check.h"
 #include "frag/cut.h"
 #include "frag/dataset.h"
 #include "frag/error.h"
+#include "frag/events.h"
 #include "frag/fetch.h"
 #include "frag/plan.h"
 #include "frag/render.h"
@@ -36,56 +39,11 @@
 namespace {
 
 using namespace frag;
+using namespace released;
 using std::int64_t, std::uint32_t, std::uint64_t, std::optional, std::string, std::vector;
 using Path = std::filesystem::path;
 using Texts = vector<string>;
 using Pairs = vector<std::pair<string, string>>;
-
-void expect(bool holds, const string& claim) {
-  if (!holds) throw std::runtime_error("not true: " + claim);
-}
-
-// Compiles only for exactly this type. A new overload is no obstacle, and the linker must find it.
-template <typename Function>
-void has_function(Function* function) {
-  Function* const volatile kept = function;
-  expect(kept != nullptr, "a function has an address");
-}
-
-template <typename Class, typename Function>
-void has_method(Function Class::*method) {
-  Function Class::*const volatile kept = method;
-  expect(kept != nullptr, "a method has an address");
-}
-
-// Converts to T and to nothing else.
-template <typename T>
-struct Exactly {
-  template <typename Wanted>
-  requires std::is_same_v<Wanted, T>
-  operator Wanted() const { return T{}; }
-};
-
-// The struct begins with these members, in this order; new ones may follow. Positional braces
-// prove the types, and the addresses prove the order of members with equal types.
-template <typename Struct, typename... Types>
-void has_members(const string& name, Types Struct::*... members) {
-  static_assert(std::is_aggregate_v<Struct>);
-  const Struct value{Exactly<Types>{}...};
-  const vector<const void*> addresses{&(value.*members)...};
-  expect(std::ranges::is_sorted(addresses, std::less<>()), name + " keeps its members in order");
-}
-
-// Programs store enumerators as numbers, so these keep the values 0, 1, ...
-template <auto... Enumerators>
-constexpr bool counts_from_zero() {
-  int next = 0;
-  return ((static_cast<int>(Enumerators) == next++) && ...);
-}
-
-template <typename T>
-constexpr bool kMoves =
-    std::is_nothrow_move_constructible_v<T>&& std::is_nothrow_move_assignable_v<T>;
 
 static_assert(counts_from_zero<Errc::internal, Errc::usage, Errc::bad_input, Errc::not_found,
                                Errc::io, Errc::unavailable, Errc::refused, Errc::partial,
@@ -295,6 +253,27 @@ void added_in_0_4_0() {
   expect(!Q{}.survey, "by default, a survey chooses no key");
 }
 
+void added_in_0_5_0() {
+  using K = Event::Kind;
+  static_assert(counts_from_zero<K::status, K::result, K::choice, K::note, K::warning, K::left_out,
+                                 K::progress, K::error>());
+  using P = Event::Progress;
+  has_members<P, uint64_t, uint64_t, string, optional<double>, optional<double>, bool>(
+      "Event::Progress", &P::done, &P::total, &P::unit, &P::fraction, &P::seconds_left,
+      &P::has_ended);
+  using E = Event;
+  has_members<E, K, string, string, string, string, bool, P, Errc>(
+      "Event", &E::kind, &E::text, &E::subject, &E::chosen, &E::reason, &E::is_detail, &E::progress,
+      &E::code);
+  const Event event;
+  expect(event.kind == K::note && !event.is_detail && event.code == Errc::internal &&
+             event.progress.total == 0 && !event.progress.fraction && !event.progress.has_ended,
+         "the defaults of Event");
+  has_function<const char*(K)>(name_of);
+  expect(name_of(K::left_out) == string("left_out"), "the name of an event");
+  const Listener listener(std::function<void(const Event&)>([](const Event&) {}));
+}
+
 void write_images(const Path& folder) {
   std::mt19937 random(1);
   for (int number = 0; number < 8; ++number) {
@@ -394,6 +373,7 @@ int main() {
     small_functions();
     added_in_0_3_0();
     added_in_0_4_0();
+    added_in_0_5_0();
     const Path images = Path(folder) / "images", dataset = Path(folder) / "gels.frag";
     write_images(images);
     make_dataset(images, dataset);

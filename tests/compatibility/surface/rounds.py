@@ -144,7 +144,7 @@ JOB_CHOICES = {
     "sample.balance": "class none",
     "compression.wire": "fp32 fp16 dgc",
 }
-CONFIG = {"host": "127.0.0.1", "threads": 8, "uploads": 2, "rate": 50}
+CONFIG = {"host": "127.0.0.1", "threads": 8, "uploads": 2, "rate": 50, "cache": 16}
 LONG_KEYS = {
     "token-file": "tokens.txt",
     "connections-per-address": 4,
@@ -323,6 +323,7 @@ def settings(seen):
         "roles with commas",
         "fragagg token add NAME=a --state tokens --role worker,read",
     )
+    seen.run("fragagg token add NAME=a --state tokens --renew")
     seen.run("fragagg token revoke NAME=worker --state tokens")
     seen.run("fragagg token list --state tokens --json")
 

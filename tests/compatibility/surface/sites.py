@@ -25,6 +25,7 @@ COMMON = {
     "recipe.angles": "0,90",
 }
 EXCHANGE = {"views": "both", "tiles": 4, "folds": 2, "penalty": 0.5}
+OF_0_5_0 = {"input": 32}
 ROUNDS = {
     "model": "vit",
     "input": 32,
@@ -44,7 +45,7 @@ def job_keys(seen):
         done = execute(["fragtrain", "lead", "study.toml", "absent.json", "-o", "unused"])
         return "absent.json" in done.stderr
 
-    seen.keys("sites exchange", NEEDED, COMMON | EXCHANGE, accepts, named={"views"})
+    seen.keys("sites exchange", NEEDED, COMMON | EXCHANGE | OF_0_5_0, accepts, named={"views"})
     seen.keys("sites rounds", NEEDED | {"rounds": 2}, COMMON | ROUNDS, accepts, named={"rule.name"})
     for views in "auto", "whole", "tiles":
         if accepts(NEEDED | {"views": views}):

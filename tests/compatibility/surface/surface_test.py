@@ -21,7 +21,9 @@ import classifiers
 import datasets
 import grids
 import labelling
+import laboratory
 import mirrors
+import models
 import options
 import python_names
 import rounds
@@ -34,14 +36,26 @@ from reference import outputs
 HERE = Path(__file__).resolve().parent
 STEPS = [options.observe_programs]
 STEPS += datasets.STEPS + mirrors.STEPS + training.STEPS + rounds.STEPS + python_names.STEPS
-STEPS += classifiers.STEPS + sites.STEPS + versions.STEPS + labelling.STEPS + grids.STEPS
+STEPS += classifiers.STEPS + sites.STEPS + versions.STEPS + labelling.STEPS + models.STEPS
+STEPS += laboratory.STEPS + grids.STEPS
 MOST_ARGUMENTS = 20
+# Items that depend on timing or on the mistakes of a model, and that a release does not record.
+UNSTEADY = re.compile(
+    r"""
+    json\ .*:\ \S*\.(progress|seconds_left|fraction)(\.|\ (?!null))
+    | json\ frag\ laboratory\ .*\.task\.(state\ =|curves|output)
+    | json\ .*grid:\ \.workers\[\]\.state\ =\ "(working|waiting|gone)"
+    | json\ fragtrain\ serve.*(figures\.|(warnings|notes)\[\])
+    """,
+    re.VERBOSE,
+)
 
 
 def observe(candidates, recording):
     seen = Observer(recording)
     with tempfile.TemporaryDirectory() as folder, contextlib.chdir(folder):
         os.environ["XDG_CACHE_HOME"] = folder
+        os.environ["XDG_STATE_HOME"] = os.path.join(folder, "user-state")
         for name in ("FRAG_TOKEN", "FRAG_THREADS"):
             os.environ.pop(name, None)
         for step in STEPS:
@@ -108,8 +122,9 @@ def record(version):
     print_refusals(seen)
     if missing := sorted(listed - seen.items):
         sys.exit("\n  ".join(["Listed in the help but not accepted; see NEEDED:", *missing]))
-    path.write_text("".join(f"{item}\n" for item in sorted(seen.items)))
-    print(f"{path.name}: {len(seen.items)} items")
+    items = sorted(item for item in seen.items if not UNSTEADY.match(item))
+    path.write_text("".join(f"{item}\n" for item in items))
+    print(f"{path.name}: {len(items)} items")
 
 
 def test():

@@ -48,6 +48,7 @@ CHOICES_OF_0_3_0 = {
     "grid.augment": ["shift,alternate"],
 }
 CHOICES_OF_0_4_0 = {"grid.balance": ["class", "none"]}
+CHOICES_OF_0_5_0 = {"grid.augment": ["stain", "stain:0.05"]}
 FIT_OF_0_4_0 = {
     "balance": "none",
     "repeats": True,
@@ -86,7 +87,7 @@ def sweeps(seen):
     seen.file_keys("sweep", line, common | {"random.runs": 1, "random.choices.lr": [0.01]}, RANGES)
     seen.file("fragtrain sweep sweep.csv", "sweep/sweep.csv")
     line = "fragtrain sweep FILE=keys.toml -o grid --dry-run --json"
-    for choices in CHOICES, CHOICES_OF_0_3_0, CHOICES_OF_0_4_0:
+    for choices in CHOICES, CHOICES_OF_0_3_0, CHOICES_OF_0_4_0 | CHOICES_OF_0_5_0:
         needed = common | {"grid.seed": [1]}
         seen.file_keys("sweep", line, needed, choices, named=choices, name="--dry-run")
 

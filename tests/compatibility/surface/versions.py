@@ -73,7 +73,10 @@ def withdraw(seen):
     seen.run(f"{line} --group p5 --group p6 --images changing --dry-run", name="--dry-run")
     images = " ".join(f"--image {number}.pgm" for number in range(3, 8))
     seen.run(f"{line} {images}")
-    line = "frag update IMAGES=changing DATASET=changing.frag --skip-bad"
+    line = "frag withdraw DATASET=zip.frag --dry-run"
+    seen.form("--images with an archive", f"{line} --images packed.zip --group a/0.pgm")
+    seen.form("--image with a folder", f"{line} --image a")
+    line = "frag update IMAGES=changing DATASET=changing.frag --skip-bad --all-images"
     seen.form("--admit twice", f"{line} --admit 5.pgm --admit 6.pgm")
 
 
