@@ -1,13 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
 """For tests of datasets that change: small images, their rows, and kills at a chosen write."""
 
-import ctypes
 import hashlib
 import http.client
 import json
 import os
 import random
-import select
+import signal
 import struct
 import subprocess
 import tarfile
@@ -16,6 +15,8 @@ import urllib.error
 import urllib.request
 import zlib
 from pathlib import Path
+
+from signal_at import CREATED, DELETED, MOVED_TO, signal_when
 
 from programs import BIN, program
 
@@ -116,24 +117,8 @@ def kill_frag(arguments, folders, events):
 
     Folders that appear later count too. Returns whether the kill came before its end.
     """
-    moved_to, created, deleted = 0x80, 0x100, 0x200
-    libc = ctypes.CDLL(None, use_errno=True)
-    watcher = libc.inotify_init1(os.O_CLOEXEC)
-    assert watcher >= 0, os.strerror(ctypes.get_errno())
-
-    def watch():
-        for folder in folders:
-            libc.inotify_add_watch(watcher, os.fsencode(folder), moved_to | created | deleted)
-
-    watch()
     command = [os.path.join(BIN, "frag"), *map(str, arguments)]
-    with subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as process:
-        while events > 0 and process.poll() is None:
-            data = os.read(watcher, 1 << 16) if select.select([watcher], [], [], 0.01)[0] else b""
-            while data:
-                data = data[16 + struct.unpack_from("I", data, 12)[0] :]
-                events -= 1
-            watch()
-        process.kill()
-    os.close(watcher)
-    return process.returncode == -9
+    quiet = {"stdout": subprocess.DEVNULL, "stderr": subprocess.DEVNULL}
+    kinds = CREATED | MOVED_TO | DELETED
+    end = signal_when(lambda seen: seen >= events, signal.SIGKILL, command, folders, kinds, **quiet)
+    return end == -signal.SIGKILL

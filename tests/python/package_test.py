@@ -15,6 +15,7 @@ sys.dont_write_bytecode = True
 import numpy as np
 
 import libfrag
+from services import until
 from small_dataset import cut_small
 
 
@@ -98,7 +99,7 @@ class PackageTest(unittest.TestCase):
 
     def test_predicts_as_fragtrain(self):
         run, images = self.folder / "run", self.folder / "images"
-        fit = ["--input", "16", "--epochs", "1", "--count", "24", "-o", run]
+        fit = ["--input", "16", "--epochs", "1", "--count", "24", "--threads", "1", "-o", run]
         printed("fragtrain", "fit", self.gels, *fit)
         rows = printed("fragtrain", "predict", run, images).splitlines()[1:]
         predictions = libfrag.predict(run, images)
@@ -113,10 +114,21 @@ class PackageTest(unittest.TestCase):
         self.assertEqual(caught.exception.code, "not_found")
 
     def test_ctrl_c_ends_a_cut(self):
-        printed("frag", "synth", self.folder / "large", "--size", "2000x2000", "--per-class", "4")
-        threading.Timer(0.1, os.kill, (os.getpid(), signal.SIGINT)).start()
+        large, count = self.folder / "large", 2000
+        printed("frag", "synth", large, "--size", "800x800", "--per-class", "1")
+        image = min(large.glob("*/*.png"))
+        for number in range(count):  # minutes of work
+            os.link(image, image.with_name(f"{number}.png"))
+        journal = self.folder / "large.frag.part" / "journal.jsonl"
+
+        def press_during_the_cut():
+            until(lambda: journal.exists() and journal.read_text().count("\n") > 1, "an image")
+            os.kill(os.getpid(), signal.SIGINT)
+
+        threading.Thread(target=press_during_the_cut, daemon=True).start()
         with self.assertRaises(KeyboardInterrupt):
-            libfrag.cut(self.folder / "large", self.folder / "large.frag", min_detail=0.01)
+            libfrag.cut(large, self.folder / "large.frag", min_detail=0.01)
+        self.assertLess(journal.read_text().count("\n"), count)
         self.assertFalse((self.folder / "large.frag").exists())
         libfrag.plan(self.folder / "images", tile=16)  # the next call works
 

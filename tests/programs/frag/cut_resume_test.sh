@@ -4,8 +4,8 @@
 # that of an uninterrupted cut, byte for byte.
 source "$(dirname "$0")/../lib.sh"
 
-frag synth images --size 640x480 --classes 3 --per-class 12 --seed 3 >/dev/null
-recipe=(--tile 128 --angles 0:315:45 --min-detail 2 --contrast stretch --split 60/20/20)
+frag synth images --size 192x144 --classes 3 --per-class 12 --seed 3 >/dev/null
+recipe=(--tile 64 --angles 0:315:45 --min-detail 2 --contrast stretch --split 60/20/20)
 frag cut images whole "${recipe[@]}" >/dev/null
 
 # same DATASET WHAT: the dataset equals the uninterrupted one.
@@ -14,26 +14,25 @@ same() {
   [[ ! -e $1.part ]] || fail "$2: $1.part still exists"
 }
 
-# interrupt SIGNAL SECONDS: sends a cut the signal after that time; false if the cut had finished.
-interrupt() {
-  frag --threads 2 cut images d "${recipe[@]}" >cut.out 2>cut.err & local cut=$! status=0
-  sleep "$2"; kill "-$1" $cut 2>/dev/null || true
-  wait $cut 2>/dev/null || status=$?
-  if [[ $1 == INT && $status != 0 ]]; then
-    equal $status 130 "status"
-    grep -q "run the same command again" cut.err || fail "$(<cut.err)"
-  fi
-  [[ $status != 0 && ! -e d ]]
+reused() { sed -n 's/.*, \([0-9,]*\) images reused.*/\1/p' cut.out; }
+# resumes WHAT: the next run finishes the cut.
+resumes() {
+  frag cut images d "${recipe[@]}" >cut.out
+  same d "$1"
 }
 
-# two signals at random times, then a run to the end
-RANDOM=7
+# Two signals, then a run to the end. The journal has a title, and then a line for each image.
 for signal in INT KILL; do
-  for _ in 1 2 3; do
-    interrupt $signal "0.$((RANDOM % 25 + 3))" || true
-    [[ -e d ]] || interrupt $signal "0.$((RANDOM % 25 + 3))" || true
-    [[ -e d ]] || frag cut images d "${recipe[@]}" >/dev/null
-    same d "after SIG$signal"
+  for row in "2 1 6" "2 3 12" "1 18 34"; do
+    read -r threads first second <<<"$row"
+    for lines in $first $second; do
+      signal_at $signal "d.part/journal.jsonl:$lines" \
+        frag --threads "$threads" cut images d "${recipe[@]}"
+      [[ $signal == KILL ]] || says "run the same command again"
+      [[ ! -e d ]] || fail "SIG$signal left a dataset"
+    done
+    resumes "after SIG$signal"
+    (($(reused) >= second - 1)) || fail "only $(reused) images were reused after SIG$signal"
     rm -rf d
   done
 done
@@ -45,12 +44,6 @@ stop_near_end() {
   expect 5 bash -c 'trap "" XFSZ; ulimit -f '$limit'; exec "$@"' - frag cut images d "${recipe[@]}"
   [[ -s d.part/journal.jsonl ]] || fail "no journal"
 }
-# resumes WHAT: the next run finishes the cut.
-resumes() {
-  frag cut images d "${recipe[@]}" >cut.out
-  same d "$1"
-}
-reused() { sed -n 's/.*, \([0-9,]*\) images reused.*/\1/p' cut.out; }
 
 stop_near_end; cp -r d.part kept.part
 resumes "after a full disk"
@@ -89,9 +82,9 @@ same d "after changed images"
 
 # a different recipe starts over
 stop_near_end
-frag cut images d "${recipe[@]:2}" --tile 96 >cut.out
+frag cut images d "${recipe[@]:2}" --tile 48 >cut.out
 [[ -z $(reused) ]] || fail "images of a different recipe were reused"
-frag cut images other "${recipe[@]:2}" --tile 96 >/dev/null
+frag cut images other "${recipe[@]:2}" --tile 48 >/dev/null
 diff -r d other || fail "a different recipe after an interrupted cut"
 
 # --strict fails on an unreadable image that the interrupted run had left out

@@ -259,6 +259,8 @@ def main():
                 Series(seed, encoder).run()
                 os.chdir("/")
     print(json.dumps(dict(sorted(COUNTS.items()))))
+    for command in ("update", "withdraw", "mirror") if options.series >= 5 else ():
+        assert any(what.startswith(f"kills of {command}") for what in COUNTS), command
 
 
 if __name__ == "__main__":

@@ -2,6 +2,7 @@
 """frag withdraw: nothing of the images remains in a dataset or its copy, and they stay out."""
 
 import http.client
+import itertools
 import json
 import os
 import shutil
@@ -103,10 +104,13 @@ def check_the_key_forgets_the_names_even_after_a_kill():
     make("--anonymous", "--strip")
     program("frag", "split", "d", "--seed", 4)
     start = files_of(".")
-    for events in range(2, 60, 5):
+    left = set()
+    for events in itertools.count(2, 5):
         folders = [".", "d", "d/store", "d.part", "d.part/store", "d.versions"]
-        kill_frag(["withdraw", "d", "--group", "patient2x"], folders, events)
+        if not kill_frag(["withdraw", "d", "--group", "patient2x"], folders, events):
+            break
         program("frag", "verify", "d")
+        left.add(len(rows_of("d")))
         if len(rows_of("d")) == 12:
             withdraw("--group", "patient2x")
         else:
@@ -119,6 +123,8 @@ def check_the_key_forgets_the_names_even_after_a_kill():
             shutil.rmtree(path) if path.is_dir() else path.unlink()
         for path, data in start.items():
             put(path, data)
+    assert left == {12, 10}, "kills must arrive before and after the change is committed"
+    assert holders(b"patient2x") == [] and holders(b"patient3x") == ["d.key.csv"]
 
 
 def check_copies_of_an_image_and_its_name_as_a_group_leave_too():
