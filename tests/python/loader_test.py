@@ -53,10 +53,9 @@ class LoaderTest(unittest.TestCase):
         np.testing.assert_array_equal(images, expected[0])
         np.testing.assert_array_equal(labels, expected[1])
 
-    def resume(self, draws):
+    def resume(self, draws, before, after):
         """Stops at a random place, resumes, and compares what was left."""
         ranks, size = draws.randint(1, 3), draws.randint(1, 20)
-        before, after = draws.randint(0, 4), draws.randint(0, 4)
         rank = draws.randrange(ranks)
         dataset = self.dataset(rank=rank, ranks=ranks)
         dataset.epoch = draws.randrange(5)
@@ -71,11 +70,11 @@ class LoaderTest(unittest.TestCase):
         other.dataset.epoch = epoch
         self.assertSame([*begun, *rest], dataset)
 
-    def test_resumes_at_100_random_places(self):
+    def test_resumes_at_random_places_with_any_numbers_of_workers(self):
         draws = random.Random(7)
-        for number in range(100):
-            with self.subTest(number=number):
-                self.resume(draws)
+        for before, after in [*itertools.product(range(5), repeat=2), *[(0, 0)] * 25]:
+            with self.subTest(before=before, after=after):
+                self.resume(draws, before, after)
 
     def test_ranks_share_each_epoch_without_repeats(self):
         whole = self.dataset(balance="none", count=None)

@@ -5,9 +5,11 @@
     cut_formats_test.py sets     Fashion-MNIST, which has its own split
 """
 import csv
+import gzip
 import json
 import os
 import shutil
+import struct
 import subprocess
 import sys
 import tarfile
@@ -89,11 +91,23 @@ def sixteen_bits_reach_the_sample(random):
     assert info("deep16")["pixels"] == ["16-bit grey"]
 
 
+def copy_first_garments(name, count):
+    """manifests_test.py cuts the whole files."""
+    for kind, head, record in ("images-idx3", 16, 28 * 28), ("labels-idx1", 8, 1):
+        file = f"{name}-{kind}-ubyte.gz"
+        with gzip.open(f"{FASHION}/{file}") as whole, gzip.open(f"few/{file}", "wb", 1) as part:
+            data = whole.read(head + count * record)
+            part.write(data[:4] + struct.pack(">I", count) + data[8:])
+
+
 def fashion_has_its_own_split():
-    frag("cut", FASHION, "fashion", "--fit", "whole", "--angles", 0, "--labels", "set")
+    os.mkdir("few")
+    copy_first_garments("train", 1800)
+    copy_first_garments("t10k", 300)
+    frag("cut", "few", "fashion", "--fit", "whole", "--angles", 0, "--labels", "set")
     told = info("fashion")
-    assert told["sources"] == told["fragments"] == 70000
-    for split, count in (("train", 60000), ("test", 10000)):
+    assert told["sources"] == told["fragments"] == 2100
+    for split, count in (("train", 1800), ("test", 300)):
         assert sum(cell["sources"] for cell in told["splits"][split].values()) == count, split
     assert told["classes"] == [str(n) for n in range(10)]
     frag("sample", "fashion", "--split", "test", "--count", 100, "-o", "few.tar")

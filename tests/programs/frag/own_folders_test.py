@@ -5,6 +5,7 @@ import os
 import tempfile
 from pathlib import Path
 
+import samples
 from services import Service
 
 from programs import fragd, program
@@ -22,7 +23,7 @@ with tempfile.TemporaryDirectory() as work:
     os.chdir(work)
     program("frag", "synth", "images", "--size", "128x128", "--per-class", 2)
     program("frag", "cut", "images", "gels.frag", "--tile", 64, "--angles", 0)
-    program("frag", "fit", "gels.frag", "--epochs", 1, "--count", 6, "-o", "encoder")
+    samples.encoder()
     with fragd("gels.frag") as (_, mirror):
         for command, mark, greeting in COMMANDS:
             folder = Path(command.split()[0])

@@ -54,7 +54,7 @@ def raw_pixels(data, said):
 
 
 def check_shards(dataset, channels):
-    options = ["--shard-fragments", "150", "--seed", "3"]
+    options = ["--shard-fragments", "100", "--seed", "3"]
     run("pack", dataset, "-o", "shards", *options, "--format", "png")
     run("pack", dataset, "-o", "raws", *options, "--format", "raw")
     info = json.loads(run("info", dataset, "--json").stdout)
@@ -172,7 +172,7 @@ def check_flips(places):
 
 with tempfile.TemporaryDirectory() as work:
     os.chdir(work)
-    run("synth", "images", "--size", "320x240", "--per-class", "4")
+    run("synth", "images", "--size", "192x160", "--per-class", "4")
     recipe = ["--tile", "64", "--angles", "0:330:110", "--split", "50/25/25"]
     for name, channels in (("rgb", 3), ("gray", 1)):
         run("cut", "images", name, *recipe, "--channels", name)

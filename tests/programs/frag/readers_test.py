@@ -1,13 +1,14 @@
 # SPDX-License-Identifier: Apache-2.0
 """Reads frag sample's tars as WebDataset does. PNG files have the same pixels as raw ones."""
+import io
 import json
 import os
 import sys
 import tarfile
 import tempfile
 
-import cv2
 import numpy
+from PIL import Image
 
 from programs import program
 
@@ -28,7 +29,7 @@ def members(path):
 
 
 def decode(data):
-    return cv2.imdecode(numpy.frombuffer(data, numpy.uint8), cv2.IMREAD_UNCHANGED)
+    return numpy.array(Image.open(io.BytesIO(data)))
 
 
 with tempfile.TemporaryDirectory() as work:
@@ -50,8 +51,6 @@ with tempfile.TemporaryDirectory() as work:
             shape = (said["height"], said["width"]) + ((3,) if said["channels"] == 3 else ())
             pixels = numpy.frombuffer(one["raw"], numpy.uint8).reshape(shape)
             decoded, lossy = decode(two["png"]), decode(three["jpg"])
-            if said["channels"] == 3:
-                decoded, lossy = decoded[:, :, ::-1], lossy[:, :, ::-1]
             assert numpy.array_equal(decoded, pixels), key
             assert numpy.abs(lossy.astype(int) - pixels).mean() < 6, key
             for other in (two, three):

@@ -313,7 +313,7 @@ FOLDED = [
 
 with tempfile.TemporaryDirectory() as work:
     os.chdir(work)
-    frag("synth", "images", "--size", "320x240", "--per-class", "8")
+    frag("synth", "images", "--size", "192x160", "--per-class", "8")
     recipe = ["--tile", "64", "--angles", "0:330:30", "--split", "50/25/25"]
     frag("cut", "images", "set", *recipe)
     frag("cut", "images", "gaps", *recipe, "--min-detail", "20")
