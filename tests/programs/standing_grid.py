@@ -2,10 +2,13 @@
 """An aggregator with TLS in the current folder, its invitations, and workers that stay."""
 
 import contextlib
+import http.client
 import json
 import os
 import shutil
 import socket
+import ssl
+from pathlib import Path
 
 from ports import free_port
 from services import Service, until
@@ -22,9 +25,25 @@ def is_free(port):
         return probe.connect_ex(("127.0.0.1", port)) != 0
 
 
+def ask(path):
+    """What the aggregator tells Anna. Tests ask often, so this starts no program."""
+    invitation = json.loads(Path("anna.json").read_text())
+    trust = ssl.create_default_context(cadata=invitation["certificate"])
+    place = invitation["address"].removeprefix("https://")
+    with contextlib.closing(http.client.HTTPSConnection(place, context=trust)) as link:
+        link.request("GET", path, headers={"Authorization": f"Bearer {invitation['token']}"})
+        answer = link.getresponse()
+        assert answer.status == 200, (path, answer.status, answer.read())
+        return json.load(answer)
+
+
 def jobs():
-    listed = json.loads(run("fragtrain job list --invitation anna.json --json"))["jobs"]
-    return {one["job"]: one for one in listed}
+    return {one["job"]: one for one in ask("/v1/jobs")["jobs"]}
+
+
+def state_of(worker):
+    workers = ask("/v1/grid")["workers"]
+    return next((one["state"] for one in workers if one["name"] == worker), None)
 
 
 class StandingGrid(contextlib.ExitStack):

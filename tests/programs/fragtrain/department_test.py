@@ -12,6 +12,7 @@ import pathlib
 import shutil
 import tempfile
 
+from brakes import LineByLine
 from ports import free_port
 from services import Service, until
 from standing_grid import StandingGrid, jobs, run
@@ -84,14 +85,21 @@ def check_kills(grid):
     shutil.copy("more/cells/cells-000.png", "images/cells/new.png")
     run("frag cut images gels.frag")
     workers = [grid.enter_context(grid.worker(name)) for name in ("left", "right")]
-    for job, service in zip((2, 5, 3, 4), (*workers, grid.mirror, grid.aggregator), strict=True):
-        until(lambda job=job: jobs()[job]["closed"] > 0, f"a round of job {job}")
-        service.kill()
-        grid.start_aggregator() if service is grid.aggregator else service.start()
+    victims = *workers, grid.mirror, grid.aggregator
+    with LineByLine(*workers) as held:
+        for job, service in zip((2, 5, 3, 4), victims, strict=True):
+            held.run_until(lambda job=job: jobs()[job]["closed"] > 0, f"a round of job {job}")
+            assert jobs()[job]["state"] == "open" and service.runs(), jobs()[job]
+            service.kill()
+            grid.start_aggregator() if service is grid.aggregator else service.start()
+            if service in workers:
+                held.add(service)
     submit("ben")
     submit("ben")
     for job in range(2, 8):
         await_end(job)
+    listed = json.loads(run("fragtrain job list --invitation anna.json --json"))["jobs"]
+    assert {one["job"] for one in listed if one["owner"] == "ben"} == {5, 6, 7}
     return workers
 
 

@@ -7,15 +7,13 @@ reported before any training, and the table is ranked.
 import csv
 import json
 import os
-import random
-import signal
 import subprocess
 import tempfile
-import time
 from pathlib import Path
 
 os.environ["OMP_WAIT_POLICY"] = "passive"
 
+from brakes import interrupt_at, kill_at
 from programs import BIN, program
 
 FIXED = """\
@@ -50,14 +48,16 @@ class Sweeps:
         words = self.words(toml, output, *more)
         return program("fragtrain", *words, status=status, cwd=self.folder)
 
+    def command(self, toml, output, *more):
+        return [os.path.join(BIN, "fragtrain"), *self.words(toml, output, *more)]
+
     def run(self, toml, output, *more):
-        command = [os.path.join(BIN, "fragtrain"), *self.words(toml, output, *more)]
+        command = self.command(toml, output, *more)
         return subprocess.run(command, cwd=self.folder, capture_output=True, text=True)
 
     def start(self, toml, output):
-        command = [os.path.join(BIN, "fragtrain"), *self.words(toml, output)]
         pipes = {"stdout": subprocess.PIPE, "stderr": subprocess.PIPE, "text": True}
-        return subprocess.Popen(command, cwd=self.folder, **pipes)
+        return subprocess.Popen(self.command(toml, output), cwd=self.folder, **pipes)
 
     def table(self, output):
         with open(self.folder / output / "sweep.csv", newline="") as file:
@@ -75,14 +75,12 @@ class Sweeps:
 
 
 def check_runs(sweeps):
-    """The worst run equals a run of `fit`. Returns the seconds that the sweep took."""
+    """The worst run equals a run of `fit`."""
     listed = sweeps.sweep(GRID, "whole", "--dry-run").splitlines()
     assert len(listed) == RUNS, listed
     assert listed[0].endswith("lr=0.02 seed=1") and listed[3].endswith("lr=0.1 seed=2"), listed
     assert not (sweeps.folder / "whole").exists()
-    started = time.monotonic()
     said = sweeps.sweep(GRID, "whole")
-    seconds = time.monotonic() - started
     assert "run 1/4: lr=0.02 seed=1 -> val 0." in said, said
     assert "epoch" not in said.split("rank")[0], said
     rows = sweeps.table("whole")
@@ -108,35 +106,26 @@ def check_runs(sweeps):
     told = json.loads(sweeps.sweep(GRID, "whole", "--json"))
     assert [run["run"] for run in told["runs"]] == [row["run"] for row in rows], told
     assert told["runs"][0]["settings"]["seed"] in (1, 2), told
-    return seconds
 
 
-def check_kills(sweeps, whole, seconds):
-    """kill -9 after random times. Runs are resumed, and the weights are the same."""
-    chance = random.Random(3)
-    for attempt in range(40):
-        process = sweeps.start(GRID, "killed")
-        try:
-            process.wait(chance.uniform(0.05, 0.6 + 0.05 * attempt) * seconds)
-        except subprocess.TimeoutExpired:
-            process.kill()
-        said, _ = process.communicate()
-        if process.returncode == 0:
-            break
-        assert process.returncode == -signal.SIGKILL, (process.returncode, said)
-    else:
-        raise AssertionError("never came to the end")
+def check_kills(sweeps, whole):
+    """kill -9 within a run, at its end, and before its record. The weights are the same."""
+    command, folder = sweeps.command(GRID, "killed"), sweeps.folder
+    for file, times in (
+        ("run-*/checkpoint.safetensors.part", 5),
+        ("run-*/weights.safetensors.part", 1),
+        ("run-*/run.json", 3),
+        ("sweep.csv.part", 1),
+    ):
+        kill_at(command, folder, file, times, cwd=folder, stdout=subprocess.DEVNULL)
+    sweeps.sweep(GRID, "killed")
     assert sweeps.weights("killed") == whole
 
 
 def check_interrupt(sweeps, whole):
-    process = sweeps.start(GRID, "stopped")
-    while not list((sweeps.folder / "stopped").glob("run-*/checkpoint.safetensors")):
-        time.sleep(0.005)
-        assert process.poll() is None
-    process.send_signal(signal.SIGINT)
-    _, said = process.communicate()
-    assert process.returncode == 130 and "To resume:" in said, (process.returncode, said)
+    command, folder = sweeps.command(GRID, "stopped"), sweeps.folder
+    said = interrupt_at(command, folder, "run-*/checkpoint.safetensors", cwd=folder)
+    assert "To resume:" in said, said
     command = said.strip().splitlines()[-1]
     assert command.endswith("sweep stopped.toml -o stopped"), said
     words = ["bash", "-c", command]
@@ -247,12 +236,12 @@ def check_refusals(sweeps):
 def main():
     with tempfile.TemporaryDirectory() as name:
         sweeps = Sweeps(Path(name))
-        program("frag", "synth", "images", "--size", "284x213", "--per-class", 4, cwd=name)
+        program("frag", "synth", "images", "--size", "160x128", "--per-class", 4, cwd=name)
         recipe = ["--tile", 64, "--angles", "0:330:90", "--split", "50/25/25"]
         program("frag", "cut", "images", "gels.frag", *recipe, cwd=name)
-        seconds = check_runs(sweeps)
+        check_runs(sweeps)
         whole = sweeps.weights("whole")
-        check_kills(sweeps, whole, seconds)
+        check_kills(sweeps, whole)
         check_interrupt(sweeps, whole)
         check_two_at_once(sweeps, whole)
         check_failures(sweeps)
