@@ -5,6 +5,8 @@ frag_test(compatibility ONLY datasets_test rounds_test USES libfrag/fetch server
 add_subdirectory(surface)
 frag_script_test("the versions and the withdrawal of 0.4.0 hold"
   SCRIPT release_0_4_0_test.py ARGS versions withdrawal)
+frag_script_test("the record of withdrawals of 0.5.0 holds"
+  SCRIPT release_0_5_0_test.py ARGS withdrawals)
 if(FRAG_TRAINER)
   frag_test(compatibility NAME compatibility_training ONLY training_test
     USES server/aggregator trainer/grid)
@@ -22,4 +24,9 @@ if(FRAG_TRAINER)
     SCRIPT release_0_4_0_test.py ARGS models 8-bits features pixels count workbench)
   frag_script_test("the jobs in the queue of 0.4.0 finish" PRELOADED
     SCRIPT release_0_4_0_test.py ARGS grid)
+  frag_script_test("what 0.5.0 stored gives its answers" PRELOADED
+    SCRIPT release_0_5_0_test.py ARGS tuned shortcut pixels exports)
+  frag_script_test("the tuning of 0.5.0 finishes, also with its pip worker"
+    SCRIPT release_0_5_0_test.py ARGS tuning pip-worker)
+  frag_script_test("the laboratory of 0.5.0 goes on" SCRIPT release_0_5_0_test.py ARGS laboratory)
 endif()

@@ -6,11 +6,13 @@ import re
 import subprocess
 
 BIN = os.environ["FRAG_BIN_DIR"]
+PRELOADED = "FRAG_PRELOADED_TRAINER"
 
 
 def real_starts(**variables):
     """The environment of a process that gets signals, or is measured: see tests/preloaded/."""
-    return {name: text for name, text in os.environ.items() if "PRELOADED" not in name} | variables
+    hooks = (PRELOADED, "LD_PRELOAD") if PRELOADED in os.environ else ()
+    return {name: text for name, text in os.environ.items() if name not in hooks} | variables
 
 
 def program(name, *arguments, status=0, cwd=None):

@@ -179,7 +179,7 @@ def stranded(grid):
     """A job that never gets its first weights."""
     job = {"name": "gels", "model": "mlp", "dataset": COPY, "deadline_s": 1}
     grid.ask("POST /v1/jobs", job, token_in("grid/invitations/anna.json"))
-    until(lambda: grid.send("GET", "/healthz")[1]["status"] == "degraded", "a warning")
+    until(lambda: "job" in grid.send("GET", "/healthz")[1]["warnings"], "a warning")
     grid.ask("GET /healthz", name="degraded")
 
 

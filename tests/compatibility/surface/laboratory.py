@@ -1,13 +1,17 @@
 # SPDX-License-Identifier: Apache-2.0
 """Uses the laboratory, and what 0.5.0 has added to the workbench, on the files of that release."""
 
+import os
 import shutil
 import time
 from pathlib import Path
+from unittest import mock
 from urllib.parse import urlencode
 
 from served_laboratory import digest_of
 from services import until
+
+from programs import real_starts
 
 LINE = "frag laboratory --state lab --address 127.0.0.1:8443 --behind-proxy --port 0"
 
@@ -80,7 +84,8 @@ def keep_files(page, anna, project):
 
 def laboratory(seen):
     line = f"{LINE} --offer latest/images/new --encoder latest/encoder --quota 1GiB --device cpu"
-    with seen.server(line, said=r"(http://127[\d.]+:\d+)") as page:
+    confined = mock.patch.dict(os.environ, real_starts(), clear=True)
+    with confined, seen.server(line, said=r"(http://127[\d.]+:\d+)") as page:
         invite = "frag laboratory invite NAME={} --state lab"
         seen.run(invite.format("anna"))
         anna, ben = (bearer(seen.run(invite.format(one))) for one in ("anna --renew", "ben"))

@@ -46,7 +46,7 @@ def events(seen):
 
 def use(seen):
     line = "frag predict WEIGHTS=latest/models/tuned IMAGES=latest/images/new-tints --threads 1"
-    words = f"{line} -o tuned.csv --seed 2 --events".split()  # a seed has no effect here
+    words = f"{line} -o tuned.csv --events".split()
     done = execute(unmarked(words))
     assert done.returncode == 0, done.stderr
     seen.add(call_of(words))

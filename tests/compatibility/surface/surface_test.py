@@ -45,6 +45,7 @@ UNSTEADY = re.compile(
     json\ .*:\ \S*\.(progress|seconds_left|fraction)(\.|\ (?!null))
     | json\ frag\ laboratory\ .*\.task\.(state\ =|curves|output)
     | json\ .*grid:\ \.workers\[\]\.state\ =\ "(working|waiting|gone)"
+    | json\ fragagg\ GET\ /healthz:\ \.warnings\.workers
     | json\ fragtrain\ serve.*(figures\.|(warnings|notes)\[\])
     """,
     re.VERBOSE,
