@@ -19,7 +19,7 @@ from torch import nn
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "server/aggregator"))
 from fragagg_process import Fragagg, call, request
 from ports import free_port
-from programs import BIN, fragd, program
+from programs import BIN, fragd, program, real_starts
 from safetensors_file import read_safetensors
 
 # Rounding may tip a maximum, and then grows from step to step. Batch norm on small batches
@@ -50,18 +50,18 @@ seed = 1
 NUMBERS = 50_000  # at the end of the file: over half of the network
 
 
-def launch(folder, ranks, *words):
+def launch(folder, ranks, *words, env=os.environ):
     """Starts the processes of a group; {rank} in a word becomes the number of each."""
     group = {"MASTER_ADDR": "127.0.0.1", "MASTER_PORT": str(free_port()), "WORLD_SIZE": str(ranks)}
     command = [os.path.join(BIN, "fragtrain"), *words, "--distributed", "--threads", "1"]
     streams = {"stdout": subprocess.DEVNULL, "stderr": subprocess.PIPE, "text": True}
     return [subprocess.Popen([word.format(rank=rank) for word in command], cwd=folder,
-                             env=os.environ | group | {"RANK": str(rank)}, **streams)
+                             env=env | group | {"RANK": str(rank)}, **streams)
             for rank in range(ranks)]
 
 
-def start(folder, ranks, run, *words):
-    return launch(folder, ranks, "fit", "gels.frag", "-o", run, *words)
+def start(folder, ranks, run, *words, env=os.environ):
+    return launch(folder, ranks, "fit", "gels.frag", "-o", run, *words, env=env)
 
 
 def losses_of(run):
@@ -150,7 +150,7 @@ def check_worker(folder):
 def check_lost_rank(folder, rank, fault):
     run = f"lost-{rank}-{fault.name}"
     settings = ["--input", "32", "--count", "64", "--epochs", "100000"]
-    others = start(folder, 3, run, *settings)
+    others = start(folder, 3, run, *settings, env=real_starts())
     lost = others.pop(rank)
     try:
         while not (folder / run / "history.csv").exists() or len(losses_of(folder / run)) < 4:
@@ -167,7 +167,7 @@ def check_lost_rank(folder, rank, fault):
             process.kill()
             process.wait()
     epochs = len(losses_of(folder / run))
-    alone = start(folder, 1, run, *settings, "--resume")[0]
+    alone = start(folder, 1, run, *settings, "--resume", env=real_starts())[0]
     while len(losses_of(folder / run)) <= epochs:
         assert alone.poll() is None, alone.stderr.read()
         time.sleep(0.05)
@@ -178,7 +178,7 @@ def check_lost_rank(folder, rank, fault):
 def main():
     with tempfile.TemporaryDirectory() as name:
         folder = Path(name)
-        program("frag", "synth", "images", "--size", "284x213", "--per-class", 6, cwd=folder)
+        program("frag", "synth", "images", "--size", "160x128", "--per-class", 4, cwd=folder)
         recipe = ["--tile", 64, "--split", "50/25/25"]
         program("frag", "cut", "images", "gels.frag", *recipe, cwd=folder)
         with fragd(str(folder / "gels.frag")) as (_, mirror):

@@ -12,7 +12,8 @@ serve agg fragagg --state state --port "$(free_port)"; agg=$url agg_pid=$pid
 cat >job.toml <<TOML
 mirrors = ["$a", "$b"]
 nodes = 3
-rounds = 4
+rounds = 5
+input = 32
 quorum = 1.0
 deadline_s = 300
 lease_s = 3
@@ -23,7 +24,7 @@ count = 60
 seed = 1
 TOML
 
-status() { fragtrain status --aggregator "$agg" --json 2>/dev/null | jq -r "$1"; }
+status() { curl -s --noproxy '*' "$agg/v1/status" | jq -r "$1"; }
 wait_for() { # FILTER: until the job's status answers true
   for _ in $(seq 1200); do
     [[ $(status "$1") == true ]] && return 0
@@ -33,25 +34,35 @@ wait_for() { # FILTER: until the job's status answers true
 }
 
 workers=()
-for n in 1 2 3; do
-  slow=(); ((n < 3)) || slow=(--throttle 0.02)
-  words=(--aggregator "$agg" --mirror "$a" --name "w$n" --threads 1 "${slow[@]}")
-  fragtrain worker "${words[@]}" >"w$n.log" 2>&1 &
-  workers+=($!)
-done
+worker() { # NUMBER THROTTLE
+  words=(--aggregator "$agg" --mirror "$a" --name "w$1" --threads 1 --throttle "$2")
+  fragtrain worker "${words[@]}" >"w$1.log" 2>&1 &
+  workers[$1 - 1]=$!
+}
+# Stops the workers when that round has opened. They are slow, so the job is far from its end.
+hold_in_round() {
+  wait_for ".history | length >= $1"
+  kill -STOP "${workers[@]:0:2}"
+  equal "$(status '.state == "open" and (.history | length < 5)')" true "a round is still to come"
+}
 fragtrain submit job.toml --aggregator "$agg" >submit.out
 
-# the worker dies while it trains: its part must go to another
+# the worker dies while it trains, which its throttle draws out: its part must go to another
+worker 3 0.01
 wait_for '.workers | any(.name == "w3" and .state == "training")'
-sleep 0.5; kill -9 "${workers[2]}"
-wait_for '.history | length >= 2'
+kill -9 "${workers[2]}"
+worker 1 0.2
+worker 2 0.2
 
 # the mirror that every worker asks first dies
+hold_in_round 2
 kill -9 $a_pid
+kill -CONT "${workers[@]:0:2}"
 
 # the aggregator dies in the middle of a round and comes back on its port
-wait_for '.history | length >= 3'
+hold_in_round 3
 kill -9 $agg_pid; wait $agg_pid 2>/dev/null || true
+kill -CONT "${workers[@]:0:2}"
 serve agg-again fragagg --state state --port "${agg##*:}"
 equal "$url" "$agg" "the aggregator's address"
 
@@ -59,8 +70,8 @@ for n in 0 1; do
   log=w$((n + 1)).log
   wait "${workers[n]}" || fail "$log: $(tail -n 3 "$log")"
 done
-status . >final.json
-closed='.history | length == 4 and all(.taken == 3 and .state == "closed")'
+fragtrain status --aggregator "$agg" --json >final.json
+closed='.history | length == 5 and all(.taken == 3 and .state == "closed")'
 jq -e ".state == \"finished\" and ($closed)" final.json >/dev/null ||
   fail "the job's end: $(<final.json)"
 jq -e '[.history[].reissued] | add >= 1' final.json >/dev/null ||
