@@ -6,6 +6,7 @@ import sys
 from pathlib import Path
 
 import numpy as np
+import samples
 from PIL import Image
 
 from programs import program
@@ -54,6 +55,7 @@ augment = "rotate,mirror"
 """
 
 
+@samples.shared("vit.safetensors")
 def write_transformer():
     """The tiny transformer `vit.safetensors`, whose adapters have learned other garments.
 
@@ -84,7 +86,7 @@ def write_transformer():
     program("frag", "cut", "others", "others.frag", "--fit", "whole", "--split", "train")
     Path("vit.toml").write_text(PRETRAINING)
     words = "--data", "others.frag", "--threads", 1, "--weights", "vit.safetensors"
-    return program("fragtrain", "simulate", "vit.toml", *words)
+    program("fragtrain", "simulate", "vit.toml", *words)
 
 
 def write_encoder():
