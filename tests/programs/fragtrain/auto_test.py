@@ -2,21 +2,22 @@
 """fragtrain auto makes a classifier of any labels, and the other commands continue from it."""
 
 import csv
-import fcntl
 import json
 import os
 import shutil
 import signal
-import subprocess
 import tempfile
 from pathlib import Path
 
 import numpy as np
 from PIL import Image
+from timed_signal import signal_at_file
 
 from programs import BIN, fragd, program
 
 ENCODER = ["--from", "run", "--threads", "1"]
+# With stated groups, the audit does not search for overlaps, which takes long among many stripes.
+APART = ["--group", "(.*)"]
 
 
 def auto(images, model, *words):
@@ -70,7 +71,8 @@ def check_images():
 
 
 def check_options():
-    made = auto("images", "stated", "--depths", "1,2", "--frequencies", "natural")
+    words = "--depths", "1,2", "--frequencies", "natural", "--minutes", 0.01
+    made = auto("images", "stated", *words)
     chosen = {one["topic"]: one["chosen"] for one in made["choices"]}
     assert chosen["depths"] == "stages 1, 2" and "expect" in chosen, chosen
     hits = [row["class"] == row["predicted"] for row in table("stated/held-out.csv")]
@@ -240,30 +242,16 @@ def check_little():
     assert "down/0.png,down," in program("fragtrain", "predict", "little", "few")
 
 
-def interrupt_at_first_file(folder, command):
-    """Returns the status. Linux itself sends SIGINT, so it is on time on a busy machine too."""
-    folder.mkdir(parents=True)
-    watched = os.open(folder, os.O_RDONLY)
-
-    def watch():
-        fcntl.fcntl(watched, fcntl.F_SETSIG, signal.SIGINT)
-        fcntl.fcntl(watched, fcntl.F_NOTIFY, fcntl.DN_CREATE)
-
-    done = subprocess.run(command, preexec_fn=watch, pass_fds=[watched], check=False)
-    os.close(watched)
-    return done.returncode
-
-
 def check_interruption():
-    draw("many", 100, 3000)
-    auto("many", "whole", "--features", "other")
+    draw("many", 50, 3000)
+    auto("many", "whole", "--features", "other", *APART)
     files = list(Path("other").glob("*/*/*.safetensors"))
     first = min(files, key=lambda file: file.stat().st_mtime_ns).relative_to("other")
     command = [f"{BIN}/fragtrain", "auto", "many", "-o", "stopped", *ENCODER, "--features", "kept"]
-    assert interrupt_at_first_file("kept" / first.parent, command) == 130
+    assert signal_at_file(command + APART, signal.SIGINT, "kept" / first.parent) == 130
     kept = {file: file.stat().st_ino for file in Path("kept").glob("*/*/*")}
     assert 0 < len(kept) < len(files)
-    auto("many", "stopped", "--features", "kept")
+    auto("many", "stopped", "--features", "kept", *APART)
     assert kept == {file: file.stat().st_ino for file in kept}, "none is computed again"
     assert table("stopped/held-out.csv") == table("whole/held-out.csv")
 
@@ -290,16 +278,16 @@ def check_limits():
 
 
 def check_threads():
-    """With the images of check_interruption(), which fill the threads several times."""
-    Path("many/down/50-broken.png").write_bytes(b"")
+    """With the images of check_interruption(), which fill three threads twice, with a rest."""
+    Path("many/down/25-broken.png").write_bytes(b"")
     runs = []
     for threads in 1, 3:
         words = "--from", "run", "--threads", threads, "--features", f"by{threads}", "--skip-bad"
-        program("fragtrain", "auto", "many", "-o", f"threads{threads}", "--tile", 48, *words)
+        program("fragtrain", "auto", "many", "-o", f"threads{threads}", "--tile", 48, *APART, *words)
         words = "--threads", threads, "--skip-bad", "-o", "many.csv"
         program("fragtrain", "predict", f"threads{threads}", "many", *words)
         runs.append(table("many.csv") + table(f"threads{threads}/held-out.csv"))
-    assert len(runs[0]) == 2 * 200
+    assert len(runs[0]) == 2 * 100
     for one, other in zip(*runs, strict=True):
         assert abs(float(one["p_down"]) - float(other["p_down"])) < 1e-3, (one, other)
         assert one.get("image") == other.get("image")
@@ -308,8 +296,8 @@ def check_threads():
 def check_tiny_images():
     for i in range(400):
         save(stripes(i % 2, 6000 + i, (20, 16)), f"tiny/{'down' if i % 2 else 'across'}/{i}.png")
-    program("fragtrain", "fit", "first.frag", "--input", 128, "--epochs", 1, "-o", "wide")
-    words = "--from", "wide", "--independent", "--json"
+    program("fragtrain", "fit", "first.frag", "--input", 64, "--epochs", 1, "-o", "wide")
+    words = "--from", "wide", *APART, "--threads", 1, "--json"
     for model, minutes, reason in ("tried", 10, "in a trial"), ("hurried", 0.01, "no time"):
         made = json.loads(
             program("fragtrain", "auto", "tiny", "-o", model, "--minutes", minutes, *words)
@@ -317,7 +305,7 @@ def check_tiny_images():
         (said,) = (one for one in made["choices"] if one["topic"] == "input")
         assert reason in said["reason"], said
         assert said["chosen"] == f"{made['views']['scales'][0]['input']} px", made["views"]
-    assert said["chosen"] == "64 px"
+    assert said["chosen"] == "32 px"
     program("fragtrain", "predict", "hurried", "tiny/down/1.png", "--map", "tiny-maps")
     assert len(list(Path("tiny-maps").glob("*.evidence.png"))) == 1
     own = "hurried", "hurried/dataset.frag", "--split", "train", "--json"
@@ -343,7 +331,6 @@ def check_faults():
 
 
 def check_without_hub():
-    os.environ.update(HF_HUB_OFFLINE="1", HF_HOME=str(Path("no-cache").resolve()))
     words = ["auto", "images", "-o", "small", "--minutes", 0.1, "--threads", 1, "--json"]
     made = json.loads(program("fragtrain", *words))
     assert any("--from FOLDER" in warning for warning in made["warnings"]), made["warnings"]
@@ -353,11 +340,12 @@ def check_without_hub():
 
 with tempfile.TemporaryDirectory() as work:
     os.chdir(work)
-    os.environ["XDG_CACHE_HOME"] = work
+    os.environ.update(XDG_CACHE_HOME=work, HF_HUB_OFFLINE="1", HF_HOME=f"{work}/no-cache")
     draw("images", 8, 0)
     draw("new", 4, 500)
     program("frag", "cut", "images", "first.frag", "--tile", 64, "--angles", 0, "--split", "75/25")
-    program("fragtrain", "fit", "first.frag", "--epochs", 3, "--threads", 1, "-o", "run")
+    short = "--input", 32, "--epochs", 3, "--threads", 1
+    program("fragtrain", "fit", "first.frag", *short, "-o", "run")
     check_images()
     check_options()
     check_folder()

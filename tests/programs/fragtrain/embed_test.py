@@ -1,25 +1,27 @@
 # SPDX-License-Identifier: Apache-2.0
 """fragtrain embed computes each feature once, however it is divided or ended; Python reads them."""
 
+import fcntl
 import json
 import os
 import resource
 import signal
 import subprocess
 import tempfile
-import time
 import warnings
 from pathlib import Path
 
 import h5py
 import numpy as np
+import samples
 from PIL import Image
+from timed_signal import signal_at_file
 
 import libfrag
 from programs import BIN, fragd, program
 
 CUT = ["--tile", 32, "--angles", "0,30", "--split", "50/25/25"]
-EMBED = ["embed", "gels.frag", "--from", "run", "--threads", "1", "--json"]
+EMBED = ["embed", "gels.frag", "--from", "encoder", "--threads", "1", "--json"]
 
 
 def embed(folder, *words):
@@ -50,16 +52,16 @@ def check_parts(whole):
 
 
 def check_kills(whole):
-    """Each process is killed once it has written a file."""
+    """Processes are killed just after they have finished a file, and while they write one."""
     command = [f"{BIN}/fragtrain", *EMBED, "--features", "killed"]
-    for _ in range(10):
-        before = set(Path("killed").glob("*/*/*"))
-        with subprocess.Popen(command, stdout=subprocess.DEVNULL) as process:
-            while process.poll() is None and set(Path("killed").glob("*/*/*")) == before:
-                time.sleep(0.001)
-            process.kill()
+    files = sorted(Path("whole").glob("*/*/*"), key=lambda file: file.stat().st_mtime_ns)
+    for number, event in (1, fcntl.DN_RENAME), (6, fcntl.DN_RENAME), (12, fcntl.DN_CREATE):
+        folder = "killed" / files[number].parent.relative_to("whole")
+        assert signal_at_file(command, signal.SIGKILL, folder, event) == -signal.SIGKILL
+        assert 0 < len(list(Path("killed").glob("*/*/*.safetensors"))) < len(files)
+    assert list(Path("killed").rglob("*.part"))
     last = embed("killed")
-    assert last["computed"] < len(whole)
+    assert 0 < last["computed"] < len(whole)
     assert np.array_equal(kept("killed", last), whole)
     assert not list(Path("killed").rglob("*.part"))
     next(Path("killed").glob("*/*/*")).write_bytes(b"")
@@ -83,7 +85,7 @@ def check_probe():
     """It computes nothing after embed, and gives the same weights alone."""
     files = {file: file.stat().st_mtime_ns for file in Path("whole").rglob("*.safetensors")}
     for folder in ("whole", "probed"):
-        words = ["--from", "run", "--count", 90, "--threads", 1, "--features", folder]
+        words = ["--from", "encoder", "--count", 90, "--threads", 1, "--features", folder]
         program("fragtrain", "probe", "gels.frag", *words, "-o", f"{folder}.st")
     assert Path("whole.st").read_bytes() == Path("probed.st").read_bytes()
     assert files == {file: file.stat().st_mtime_ns for file in Path("whole").rglob("*.safetensors")}
@@ -91,7 +93,7 @@ def check_probe():
 
 def check_depths(whole):
     """This model's own features are the means of its last stage."""
-    features = libfrag.embed("gels.frag", "run", folder="deep", depths=[1, 2], threads=1)
+    features = libfrag.embed("gels.frag", "encoder", folder="deep", depths=[1, 2], threads=1)
     assert (features.encoder["depths"], features.width) == ([1, 2], 2 * 64 + 2 * 128)
     assert np.allclose(features[features.ids()][:, 128:256], whole, rtol=1e-4, atol=1e-5)
 
@@ -99,7 +101,7 @@ def check_depths(whole):
 def check_other_places(first):
     assert embed("whole", "--input", 24)["digest"] != first["digest"]
     with fragd("gels.frag") as (_, mirror):
-        features = libfrag.embed(mirror, "run", folder="mirrored", threads=1)
+        features = libfrag.embed(mirror, "encoder", folder="mirrored", threads=1)
         assert np.array_equal(features[features.ids()], kept("whole", first))
     image = min(Path("images").glob("*/*"))
     Image.open(image).rotate(90).save(image.with_name("0.png"))
@@ -111,7 +113,7 @@ def check_other_places(first):
 def check_hdf5():
     """The coordinates lead to the pixels of the file, although the source was cropped."""
     program("frag", "cut", "images", "cropped.frag", *CUT, "--crop", "left=7,top=3")
-    features = libfrag.embed("cropped.frag", "run", folder="whole", angles=[0], split="test")
+    features = libfrag.embed("cropped.frag", "encoder", folder="whole", angles=[0], split="test")
     assert len(features.ids(split="train")) == 0 < len(features.ids(split="test"))
     with warnings.catch_warnings(record=True) as said:
         warnings.simplefilter("always")
@@ -134,9 +136,9 @@ def main():
     os.environ["PATH"] = f"{BIN}:{os.environ['PATH']}"
     with tempfile.TemporaryDirectory() as name:
         os.chdir(name)
-        program("frag", "synth", "images", "--size", "160x160", "--per-class", 6)
+        program("frag", "synth", "images", "--size", "128x128", "--per-class", 6)
         program("frag", "cut", "images", "gels.frag", *CUT)
-        program("fragtrain", "fit", "gels.frag", "--input", 32, "--epochs", 1, "-o", "run")
+        samples.encoder()
         first = embed("whole")
         whole = kept("whole", first)
         assert whole.shape == (first["computed"], 128)
