@@ -144,8 +144,13 @@ class Tab:
             file.write(base64.b64decode(data))
 
 
+# The first window, and the pages that Chromium loads in advance, would double the cost of a start.
 OPTIONS = """--headless=new --no-sandbox --disable-gpu --disable-dev-shm-usage --no-first-run
-    --disable-background-networking --disable-component-update --remote-debugging-port=0""".split()
+    --disable-background-networking --disable-component-update --remote-debugging-port=0
+    --no-startup-window --disable-extensions""".split()
+IN_ADVANCE = """WebUIOmniboxPopup WebUIOmniboxAimPopup PreloadTopChromeWebUI
+    SpareRendererForSitePerProcess""".split()
+OPTIONS.append("--disable-features=" + ",".join(IN_ADVANCE))
 
 
 @contextlib.contextmanager
@@ -153,7 +158,7 @@ def browser(*options):
     """Starts Chromium with an empty profile. Yields HOST:PORT for `open_tab`."""
     profile = tempfile.mkdtemp()
     options = [*OPTIONS, *options, f"--user-data-dir={profile}"]
-    command = [shutil.which("chromium"), *options, "about:blank"]
+    command = [shutil.which("chromium"), *options]
     said = r"DevTools listening on ws://([^/]+)/"
     try:
         with server(*command, said=said, stream="stderr") as (_, address):
