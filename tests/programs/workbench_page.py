@@ -104,13 +104,14 @@ class Page:
         self.wait_until(lambda: self.tab.value(script), script)
 
     def wait_until(self, condition, what):
-        until = time.monotonic() + PATIENCE
+        began = time.monotonic()
         while not condition():
             problem = self.tab.value(f"{element('#problem')}?.textContent")
             problem = problem or self.tab.value(f"{element(FAILED)}?.textContent")
             assert not problem and not self.tab.complaints, (what, problem, self.tab.complaints)
-            assert time.monotonic() < until, (what, self.text("body"))
-            time.sleep(0.02)
+            waited = time.monotonic() - began
+            assert waited < PATIENCE, (what, self.text("body"))
+            time.sleep(min(0.02 + waited / 20, 0.25))  # each look costs the browser some work
 
     def wait_for(self, selector, text=""):
         self.wait(f"{element(selector)}?.textContent.includes({json.dumps(text)})")

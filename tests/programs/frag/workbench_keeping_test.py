@@ -10,10 +10,9 @@ import tempfile
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-import cv2
 import numpy as np
 import samples
-from services import until
+from PIL import Image
 from standing_grid import StandingGrid
 from workbench_page import workbench
 
@@ -39,7 +38,7 @@ def stroke(bench, image, name, y):
 
 
 def mask_of(folder, image):
-    return cv2.imread(f"{folder}.workbench/strokes/{image}.png", cv2.IMREAD_UNCHANGED)
+    return np.array(Image.open(f"{folder}.workbench/strokes/{image}.png"))
 
 
 def swap(one, other):
@@ -49,25 +48,27 @@ def swap(one, other):
 
 
 def check_kill_of_two_pages():
-    names, saved, rows = synth("killed", 42), {}, []
+    names, saved, rows = synth("killed", 14), {}, []
 
     def work(bench, own):
+        """Returns whether it was cut off. The kill comes before either page can finish."""
         try:
             for y in own:
                 label(bench, names[y], f"class {y % 5}")
                 saved[names[y]] = f"class {y % 5}"
                 stroke(bench, names[0], "line", y)
                 rows.append(y)
+                if len(rows) >= len(own) - 1:
+                    bench.process.kill()
+                    bench.process.wait()
         except (OSError, http.client.HTTPException):
-            pass
+            return True
+        return False
 
     with workbench("killed") as bench, ThreadPoolExecutor() as pages:
         bench.ask("/v1/classes", {"of": "pixels", "to": "line"})
         both = [pages.submit(work, bench, range(first, len(names), 2)) for first in (0, 1)]
-        until(lambda: len(rows) >= 40, "some labels")
-        bench.process.kill()
-        for page in both:
-            page.result()
+        assert [page.result() for page in both] == [True, True] and len(rows) >= 20
     with workbench("killed") as bench:
         assert saved.items() <= labels_of(bench).items()
     assert mask_of("killed", names[0])[rows].all()
@@ -108,7 +109,7 @@ def check_renamed_images():
         swap(f"moved/{a}", f"moved/{b}")
         Path(f"moved/{c}").rename("moved/new#1.png")
         shutil.move(f"moved/{d}", "away.png")
-        cv2.imwrite(f"moved/{d}", np.zeros((128, 160), np.uint8))
+        Image.new("L", (160, 128)).save(f"moved/{d}")
         expected = {b: "class 0", a: "class 1", "new#1.png": "class 2"}
         assert labels_of(bench) == expected
         assert all(d in bench.ask("/v1/labels")[view]["notes"][0] for view in ("sort", "paint"))

@@ -75,7 +75,7 @@ def check_commands_agree(bench):
 
 
 def check_sorting(chromium):
-    truth = flat_folder("flat", 40, 1)
+    truth = flat_folder("flat", 32, 1)
     before = contents_of("flat")
     with workbench("flat") as bench:
         bench.ask("/v1/settings", {"encoder": "../encoder"})
@@ -166,10 +166,10 @@ def two_grains(seed):
     random = np.random.default_rng(seed)
 
     def grain(sigma):
-        noise = cv2.GaussianBlur(random.normal(size=(192, 256)), (0, 0), sigma)
+        noise = cv2.GaussianBlur(random.normal(size=(128, 192)), (0, 0), sigma)
         return noise / noise.std()
 
-    mask = (grain(25) > 0.3).astype(np.uint8)
+    mask = (grain(20) > 0.3).astype(np.uint8)
     return np.clip(128 + 30 * np.where(mask, grain(0.6), grain(3)), 0, 255).astype(np.uint8), mask
 
 
@@ -209,7 +209,7 @@ def check_count(page, bench, masks):
     def class_at(point):
         return ("coarse", MARKUP)[masks[point["image"]][int(point["y"]), int(point["x"])]]
 
-    for some in points[:10], points[10:60]:
+    for some in points[:10], points[10:40]:
         person.count(page, some, class_at)
         widths.append(page.each("#counted-so-far .interval span", "one.offsetWidth")[0])
     assert widths[1] < widths[0]

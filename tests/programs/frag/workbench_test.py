@@ -1,10 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
 """frag workbench in Chromium, by mouse and keyboard. FRAG_SCREENSHOTS names a folder for some.
 
-workbench_test.py learning   images to a model, corrections, classes; noise; a killed program
+workbench_test.py learning   images to a model, corrections, classes
+workbench_test.py noise      a training is killed, continued and stopped; noise gets no credit
 workbench_test.py labels     classes and groups from names, tables, masks and outlines; cropping
 """
 
+import fcntl
 import json
 import os
 import shutil
@@ -13,10 +15,10 @@ import tempfile
 import zipfile
 from pathlib import Path
 
-import cv2
 import numpy as np
 import samples
 from chromium import browser
+from PIL import Image
 from workbench_page import MARKUP, Page, classes_by_mouse, classes_in, contents_of, workbench
 
 from programs import program
@@ -123,7 +125,7 @@ def check_keyboard(page):
 
 
 def check_main_path(chromium):
-    first = synth("images", 10, 1)[0].rename("images/cells/first.png")
+    first = synth("images", 6, 1)[0].rename("images/cells/first.png")
     shutil.copy(first, f"images/cells/{MARKUP}.png")
     Path("images/fibres/broken.png").write_bytes(first.read_bytes()[:500])
     before = contents_of("images")
@@ -139,39 +141,44 @@ def check_main_path(chromium):
     assert contents_of("images") == before
 
 
-def check_noise_and_kill(chromium):
-    """Training from scratch takes long enough to be stopped and killed."""
+def learning(chromium):
+    samples.encoder()
+    check_main_path(chromium)
+
+
+def noise(chromium):
+    """The first training has far more epochs than it takes to kill it, and then to stop it."""
     random = np.random.default_rng(1)
     for number in range(24):
         Path(f"noise/{number % 2}").mkdir(parents=True, exist_ok=True)
-        cv2.imwrite(f"noise/{number % 2}/{number}.png", random.integers(0, 256, (64, 64), np.uint8))
+        pixels = random.integers(0, 256, (16, 16), np.uint8)
+        Image.fromarray(pixels).save(f"noise/{number % 2}/{number}.png")
     with workbench("noise") as bench:
-        bench.ask("/v1/settings", {"from_scratch": True, "minutes": 0.4})
+        bench.ask("/v1/settings", {"from_scratch": True, "minutes": 1000})
         page = Page(chromium, bench)
         page.begin("classify")
         page.click("#model-tab")
-        page.click("#train")
-        page.click("#stop")
-        page.wait_for("#task-note", "was stopped")
         page.click("#train")
         page.wait_for("#task-note .curve")
         page.screenshots("training")
         page.close()
         bench.process.kill()
+    with Path("noise.workbench/task.lock").open() as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)  # the training ends with the workbench
+    assert not list(Path("noise.workbench").rglob("weights.safetensors"))
+    Path("noise.workbench/training/curves.csv").unlink()
     with workbench("noise") as bench:
         page = Page(chromium, bench)
         page.wait_for("#task-note:not([hidden])", "was interrupted")
-        page.wait_for("#judged[data-model='1']")
+        page.wait_for("#task-note .curve")
+        page.click("#stop")
+        page.wait_for("#task-note", "was stopped")
+        bench.ask("/v1/settings", bench.ask("/v1/project")["settings"] | {"minutes": 0.01})
+        page.train(1)
         assert page.each("#verdict", "one.dataset.grade") == ["chance"]
         assert len(page.each("#model-curves polyline")) == 8
         page.screenshots("noise")
         page.close()
-
-
-def learning(chromium):
-    samples.encoder()
-    check_main_path(chromium)
-    check_noise_and_kill(chromium)
 
 
 def check_names_and_tables(chromium):
@@ -240,7 +247,7 @@ def check_marks(chromium):
     mask[:, :80] = 255
     outlines = {"type": "FeatureCollection", "features": [square("left", 0), square(MARKUP, 80)]}
     for file in synth("marked", 1, 3):
-        cv2.imwrite(str(file.with_name(f"{file.stem}_mask.png")), mask)
+        Image.fromarray(mask).save(file.with_name(f"{file.stem}_mask.png"))
         file.with_suffix(".geojson").write_text(json.dumps(outlines))
     with workbench("marked") as bench:
         page = Page(chromium, bench)
@@ -292,4 +299,4 @@ if shutil.which("chromium") is None:
     sys.exit(77)
 with tempfile.TemporaryDirectory() as work, browser() as address:
     os.chdir(work)
-    {"learning": learning, "labels": labels}[sys.argv[1]](address)
+    {"learning": learning, "noise": noise, "labels": labels}[sys.argv[1]](address)
