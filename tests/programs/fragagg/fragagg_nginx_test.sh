@@ -63,14 +63,18 @@ wait $poll || fail "a long poll through nginx"
 result=$base/v1/tasks/$(jq -r .lease.task task)/result
 
 # an interrupted upload is resumed
+size=$(stat -c %s weights)
+mkfifo pipe
 curl -s --cacert cert.pem --resolve "localhost:$tls:127.0.0.1" -H "Authorization: Bearer $bearer" \
-  -T weights --limit-rate 2M "$result" >/dev/null & sending=$!
+  -T - -H "Content-Length: $size" -H Transfer-Encoding: "$result" <pipe >/dev/null & sending=$!
+exec 8>pipe; head -c 3000000 weights >&8
 has_arrived() { [[ -n $(find state/incoming -type f -size +1000k) ]]; }
 wait_until has_arrived; kill $sending; wait $sending 2>/dev/null || true
+exec 8>&-
 offset() { fetch -I "$result" | tr -d '\r' | sed -n 's/^upload-offset: //Ip'; }
 kept() { [[ $(offset) -gt 0 ]]; }
 wait_until kept
-from=$(offset) size=$(stat -c %s weights)
+from=$(offset)
 tail -c +$((from + 1)) weights >rest
 fetch -H "Content-Range: bytes $from-$((size - 1))/$size" -T rest -o resumed "$result"
 equal "$(jq -r .state resumed)" accepted "a resumed upload"

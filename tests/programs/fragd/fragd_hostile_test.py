@@ -6,7 +6,7 @@ other clients are unaffected.
 """
 import json
 import os
-import re
+import random
 import socket
 import tempfile
 import time
@@ -58,11 +58,11 @@ PATHS = [
     "/files/%2e%2e/secret.txt",
     "/files/store/../../secret.txt",
     "/files/....//secret.txt",
-    "/files//etc/passwd",
-    "/files/%2fetc%2fpasswd",
+    "/files//{folder}/secret.txt",
+    "/files/%2f{escaped}%2fsecret.txt",
     "/files/..\\secret.txt",
     "/files/dataset.json%00.txt",
-    "/files/" + "../" * 30 + "etc/passwd",
+    "/files/" + "../" * 30 + "{folder}/secret.txt",
     "/v1/sources/-1",
     "/v1/sources/99999999999999999999",
     "/v1/sources/0x1",
@@ -90,14 +90,16 @@ GARBAGE = [
     b"\r\n" * 1000,
     b"GET / HTTP/9.9\r\n\r\n",
     b"BREW /coffee HTTP/1.1\r\nHost: h\r\n\r\n",
-    os.urandom(4096),
+    random.Random(1).randbytes(4096),
     b"GET /healthz HTTP/1.1\r\nContent-Length: -1\r\n\r\n",
     b"GET / HTTP/1.1\r\nContent-Length: 9999999999999999999999\r\n\r\n",
 ]
 
 
 def check_paths(address):
-    for path in PATHS:
+    folder = os.getcwd().lstrip("/")
+    for pattern in PATHS:
+        path = pattern.format(folder=folder, escaped=urllib.parse.quote(folder, safe=""))
         check_refused(path, get(address, path))
 
 

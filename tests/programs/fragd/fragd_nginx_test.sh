@@ -61,10 +61,7 @@ expect 4 frag fetch "$base" --count 5 -o few.tar --ca-file none.pem; says none.p
 # address is refused, other addresses are not
 grep -q '^127\.0\.0\.1 .*"GET /healthz' access.log || fail "access log: $(<access.log)"
 slow="v1/sample?split=train&count=4000&seed=7&repeats=1"
-for n in 1 2; do
-  curl -s --limit-rate 100K -H 'X-Forwarded-For: 203.0.113.7' "$url/$slow" -o "slow$n" &
-done
-for n in 1 2; do wait_until test -s "slow$n"; done
+for n in 1 2; do held_download "slow$n" -H 'X-Forwarded-For: 203.0.113.7' "$url/$slow"; done
 code_for() { # ADDRESS PATH
   curl -s -o answer -D head -w '%{http_code}' -H "X-Forwarded-For: $1" "$url/$2"
 }
@@ -72,6 +69,7 @@ equal "$(code_for 203.0.113.7 v1/dataset)" 503 "a third request from one address
 grep -qi '^Retry-After: ' head || fail "503 without Retry-After"
 equal "$(code_for 203.0.113.8 v1/dataset)" 200 "a request from another address"
 equal "$(code_for 203.0.113.7 healthz)" 200 "health for the first address"
+rm slow{1,2}.held
 
 # the request limit: of many concurrent requests, some get 429 and none fails otherwise
 fetch --parallel --parallel-max 16 -o /dev/null -w '%{http_code}\n' \
@@ -80,5 +78,4 @@ grep -q '^429$' codes || fail "no request was limited: $(sort codes | uniq -c)"
 ! grep -qv '^\(200\|429\|503\)$' codes || fail "codes: $(sort codes | uniq -c)"
 
 kill -TERM $nginx_pid; wait $nginx_pid || fail "nginx: $(<nginx.err)"
-kill -9 $(jobs -p | grep -v "^$fragd_pid$") 2>/dev/null || true
 kill -TERM $fragd_pid; wait $fragd_pid || fail "SIGTERM"

@@ -87,12 +87,13 @@ kill -TERM $pid; wait $pid || fail "SIGTERM of an idle fragd"
 serve slow fragd one --port 0 --drain 300
 big="$url/v1/sample?split=train&count=4000&seed=7&repeats=1"
 curl -fsS "$big" -o whole
-curl -fsS --limit-rate 8M "$big" -o part & stream=$!
-wait_until test -s part; kill -TERM $pid
+held_download part "$big"
+kill -TERM $pid
 wait_until answers 503 readyz
 equal "$(code "$url/healthz")" 200 "health during a drain"
 equal "$(code "$url/v1/dataset")" 503 "new work during a drain"
 grep -qi '^Retry-After: ' head || fail "503 without Retry-After"
+rm part.held
 wait $stream || fail "the stream was interrupted"
 cmp whole part || fail "the stream is incomplete"
 wait $pid || fail "status after a drain"
@@ -100,18 +101,18 @@ wait $pid || fail "status after a drain"
 # a drain has a time limit, and a second signal ends it at once
 serve short fragd one --port 0 --drain 1
 big="$url/v1/sample?split=train&count=4000&seed=7&repeats=1"
-curl -s --limit-rate 2M "$big" -o cut & stream=$!
-wait_until test -s cut; kill -TERM $pid; wait $pid || fail "status after the time limit of a drain"
+held_download cut "$big"
+kill -TERM $pid; wait $pid || fail "status after the time limit of a drain"
+rm cut.held
 ! wait $stream || fail "curl accepted an incomplete stream"
 serve twice fragd one --port 0 --drain 60 --renders 1 --queue 0
 wait_until ready
 big="$url/v1/sample?split=train&count=4000&seed=7&repeats=1"
-curl -s --limit-rate 200K "$big" -o slow & stream=$!
-wait_until test -s slow
+held_download slow "$big"
 wait_until answers 200 "v1/sample?split=train&count=50&seed=1" # a slow client holds no render slot
 kill -TERM $pid; wait_until answers 503 readyz; kill -TERM $pid
 status=0; wait $pid || status=$?; equal $status 143 "a second SIGTERM"
-kill $stream; wait $stream || true
+rm slow.held; wait $stream || true
 
 # a source that does not decode to the table's pixels is reported and not served
 cp -r one bad

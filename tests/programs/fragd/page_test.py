@@ -163,7 +163,7 @@ def main():
     folder = os.path.abspath(sys.argv[1]) if len(sys.argv) > 1 else None
     with tempfile.TemporaryDirectory() as work:
         images, dataset = os.path.join(work, "images"), os.path.join(work, "a.frag")
-        program("frag", "synth", images, "--size", "800x600", "--per-class", "6")
+        program("frag", "synth", images, "--size", "480x360", "--per-class", "6")
         first = sorted(os.listdir(images))[0]
         os.rename(os.path.join(images, first), os.path.join(images, "a, <b>: 100% & c"))
         recipe = os.path.join(work, "recipe.toml")

@@ -27,7 +27,7 @@ from ports import free_port
 NODES = 3
 FIRST = [0.1, -2.5, 1e-3, 1e7, 3.0]
 KILLS = int(sys.argv[2]) if len(sys.argv) > 2 else 25
-ROUNDS = KILLS * 8 // 5  # enough rounds for most kills to happen during the job
+ROUNDS = KILLS * 8 // 5  # about as many as pass during the kills
 
 
 def as_float(value):
@@ -49,8 +49,9 @@ def average(weights, changes):
 class Worker(threading.Thread):
     """Gets tasks and sends results. Repeats every request that a kill interrupted."""
 
-    def __init__(self, port, name):
+    def __init__(self, port, name, may_finish):
         super().__init__(daemon=True)
+        self.may_finish = may_finish
         self.port, self.name, self.requests, self.failure = port, name, 0, None
 
     def insist(self, *arguments):
@@ -79,6 +80,9 @@ class Worker(threading.Thread):
                 self.do(answer["lease"], token)
 
     def do(self, lease, token):
+        # The job must outlast the kills. With an asynchronous rule, older tasks close two rounds.
+        while lease["round"] >= ROUNDS - 2 and not self.may_finish.wait(0.002):
+            self.insist("GET", "/healthz")
         status, body = self.insist("GET", "/v1/weights/%d" % lease["weights"], None, token)
         assert status == 200, (status, body)
         result = weights_file(change(numbers_of(body), lease["round"], lease["part"]))
@@ -94,7 +98,8 @@ def run_job(aggregator, rng, rounds, quorum, rule=None):
     number = call(aggregator.port, "POST", "/v1/jobs", wanted)["job"]
     call(aggregator.port, "PUT", "/v1/jobs/%d/weights" % number, weights_file(FIRST))
     first = call(aggregator.port, "GET", "/v1/jobs/%d" % number)["weights"]
-    workers = [Worker(aggregator.port, "worker%d" % i) for i in range(NODES)]
+    may_finish = threading.Event()
+    workers = [Worker(aggregator.port, "worker%d" % i, may_finish) for i in range(NODES)]
     for worker in workers:
         worker.start()
     kills = 0
@@ -108,11 +113,13 @@ def run_job(aggregator, rng, rounds, quorum, rule=None):
         aggregator.kill()
         aggregator.start()
         kills += 1
+    state = call(aggregator.port, "GET", "/v1/jobs/%d" % number)["state"]
+    may_finish.set()
     for worker in workers:
         worker.join()
         if worker.failure:
             raise worker.failure
-    print("job %d: %d kills" % (number, kills))
+    assert kills == KILLS and state != "finished", (number, kills, state)
     return first, call(aggregator.port, "GET", "/v1/jobs/%d" % number)
 
 

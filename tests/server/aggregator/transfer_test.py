@@ -70,12 +70,15 @@ def check_upload_resumes(state):
             return int(headers["upload-offset"])
 
         assert offset() == 0
-        slow_upload = ["curl", "-s", "-T", file, "--limit-rate", "2M", "-H", bearer, url]
-        sending = subprocess.Popen(slow_upload, stdout=subprocess.DEVNULL)
+        length = "-H", f"Content-Length: {size}", "-H", "Transfer-Encoding:"
+        upload = ["curl", "-s", "-T", "-", *length, "-H", bearer, url]
+        sending = subprocess.Popen(upload, stdin=subprocess.PIPE, stdout=subprocess.DEVNULL)
+        sending.stdin.write(file.read_bytes()[:size // 2])
+        sending.stdin.flush()
         while sum(part.stat().st_size for part in (state / "incoming").iterdir()) == 0:
             time.sleep(0.02)
         sending.kill()
-        sending.wait()
+        sending.communicate()
         while offset() == 0:
             time.sleep(0.02)
         kept = offset()
