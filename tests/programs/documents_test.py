@@ -19,13 +19,13 @@ import subprocess
 import sys
 import tempfile
 
+import samples
 from ports import free_port
 
 SOURCE = os.environ["FRAG_SOURCE_DIR"]
 FOLDERS = (os.environ["FRAG_BIN_DIR"], os.path.dirname(sys.executable), os.environ["PATH"])
 ENVIRONMENT = dict(os.environ, PATH=":".join(FOLDERS))
-ENVIRONMENT.setdefault("HF_HUB_OFFLINE", "1")
-ENCODER = "python3 -c 'import samples; samples.encoder()' || exit\n"
+IS_OFFLINE = ENVIRONMENT.setdefault("HF_HUB_OFFLINE", "1") == "1"
 
 
 def read(document):
@@ -37,17 +37,24 @@ def blocks(document, language):
     return re.findall(rf"^```{language}\n(.*?)^```", read(document), re.S | re.M)
 
 
+def with_small_encoder(program, folder):
+    """Names a small encoder where users get DINOv2-S. Only areas.md goes without, as offline."""
+    named = re.sub(r"(?m)^frag auto images .*", r"\g<0> --from encoder", program)
+    named = named.replace("secure = true", 'secure = true\nfrom = "encoder"')
+    named = re.sub(r'libfrag\.auto\("images", "model"', r'\g<0>, encoder="encoder"', named)
+    if named != program:
+        with contextlib.chdir(folder):
+            samples.encoder()
+    return named
+
+
 def run_commands(document, folder):
     """Runs the document's commands and returns their output."""
     named = [block for block in blocks(document, "python") if re.match(r"# \w+\.py\n", block)]
     files = [f"cat > {block.split()[1]} <<'END'\n{block}END" for block in named]
     script = "\n".join(["set -eu", *files, *blocks(document, "sh")])
-    if ENVIRONMENT["HF_HUB_OFFLINE"] == "1":  # without an encoder, auto trains as long as it may
-        script = re.sub(r"(?m)^frag(train)? auto (?!.*--minutes)", r"\g<0>--minutes 0.2 ", script)
-        if "fragtrain lead" in script:  # sites need an encoder, so a small one stands in
-            script = ENCODER + script.replace("secure = true", 'secure = true\nfrom = "encoder"')
-        elif "-o model --invitation" in script:  # so does a grid
-            script = ENCODER + script.replace("-o model --inv", "-o model --from encoder --inv")
+    if IS_OFFLINE:
+        script = with_small_encoder(script, folder)
     if "-m fragworker" in script:  # from the sources, and in spite of other tests or a battery
         if not all(map(importlib.util.find_spec, ("psutil", "xxhash"))):
             print("SKIPPED: this Python lacks psutil or xxhash, which the pip worker needs")
@@ -80,6 +87,8 @@ def run_commands(document, folder):
 def run_python(document, folder):
     """Runs the document's Python examples as one program."""
     program = "\n".join(blocks(document, "python"))
+    if IS_OFFLINE:
+        program = with_small_encoder(program, folder)
     command = [sys.executable, "-c", program]
     subprocess.run(command, cwd=folder, env=ENVIRONMENT, check=True, timeout=500)
 
