@@ -2,12 +2,15 @@
 """People who use a laboratory's workbench in Chromium, from their link to their files."""
 
 import csv
+import fcntl
 import os
+import shutil
 import time
 import zipfile
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, suppress
 from pathlib import Path
+from urllib.parse import quote_plus
 
 import cv2
 import numpy as np
@@ -119,7 +122,7 @@ def paint_slide(page, strokes):
     return seconds
 
 
-def measure(lab, person, folder, shape, strokes, class_at, points):
+def measure(lab, person, folder, shape, strokes, class_at, points, coarser=8):
     """A slide, its scale, strokes, area fractions without glass, and a model for QuPath. Returns
     the rows of the fractions, and the seconds from each stroke to its overlay."""
     with lab.browser() as chromium:
@@ -138,7 +141,7 @@ def measure(lab, person, folder, shape, strokes, class_at, points):
         assert abs(size - 0.5) < 0.005, size
         page.go_on("Next: Paint")
         page.open_image("#paint-sheet .thumbnail")
-        page.choose("#magnification", "1/8")
+        page.choose("#magnification", f"1/{coarser}:")
         began = time.monotonic()
         page.wait_until(
             lambda: "micrometres_per_pixel" in own.ask("/v1/project")["settings"]["recipe"],
@@ -234,13 +237,43 @@ class Colleague:
             self.page.click("#train")
         self.page.wait_for("#judged[data-model='1']")
 
-    def work(self, class_of, count):
+    def begin_upload(self):
+        """Chromium holds back the last file."""
+        last = quote_plus(max(os.listdir(self.folder)))
+        self.page.tab.call("Fetch.enable", patterns=[{"urlPattern": f"*/v1/images?*{last}*"}])
         self.page.drop("#adding", [self.folder])
+        until(lambda: any(self.own.folder().glob("images/*/*")), "the first file")
+
+    def miss_the_server(self):
+        assert len(list(self.own.folder().glob("images/*/*"))) < len(os.listdir(self.folder))
+        self.page.tab.call("Fetch.disable")
+        until(lambda: "does not answer" in self.page.text("#busy-text"), "the page's notice")
+
+    def label(self, class_of, count):
         until(lambda: "files are stored" in self.page.text("#adding-note"), "the upload")
         self.persist(lambda: self.page.begin("classify"))
         while len(self.saved) < count:
             self.persist(lambda: self.label_one(class_of))
+
+    def work(self, class_of, count):
+        self.label(class_of, count)
         self.persist(self.train)
+
+    def train_through_kill(self, lab):
+        """The training cannot end before the kill, because it waits to store its features."""
+        work, cache = self.own.folder() / "work", self.own.folder() / "home/cache"
+        with ExitStack() as locks:
+            for file in list(cache.rglob("lock")):
+                fcntl.flock(locks.enter_context(file.open()), fcntl.LOCK_EX)
+                for kept in filter(Path.is_dir, list(file.parent.iterdir())):
+                    shutil.rmtree(kept)
+            self.page.click("#model-tab")
+            self.page.click("#train")
+            until((work / "training/survey.png").exists, "the training")
+            assert not list(work.rglob("weights.safetensors"))
+            lab.kill_and_start(meanwhile=locks.close)
+        self.persist(self.train)
+        assert self.own.ask("/v1/task")["task"]["resumed"]
 
     def check_kept(self):
         labels = self.own.ask("/v1/labels")["sort"]["labels"]
@@ -251,18 +284,17 @@ class Colleague:
 
 
 def crowd(lab, people, folder, class_of, count):
-    """The server is killed while files arrive, and again once the first training has begun."""
+    """The server is killed while files arrive, and again while the first person trains."""
     with ExitStack() as browsers, ThreadPoolExecutor() as threads:
         everyone = [Colleague(browsers.enter_context(lab.browser()), one, folder) for one in people]
-        working = [threads.submit(one.work, class_of, count) for one in everyone]
-
-        def kill_when(condition):
-            until(lambda: condition() or any(one.done() for one in working), "the time to kill")
-            lab.kill_and_start()
-
-        kill_when(lambda: any(list(one.own.folder().glob("images/*/*")) for one in everyone))
-        kill_when(lambda: everyone[0].own.ask("/v1/queue"))
-        for one, done in zip(everyone, working, strict=True):
-            done.result()
+        for one in everyone:
+            one.begin_upload()
+        lab.kill_and_start(meanwhile=lambda: [one.miss_the_server() for one in everyone])
+        working = [threads.submit(one.work, class_of, count) for one in everyone[1:]]
+        everyone[0].label(class_of, count)
+        everyone[0].train_through_kill(lab)
+        for one in working:
+            one.result()
+        for one in everyone:
             one.check_kept()
     return sum(len(one.saved) for one in everyone)

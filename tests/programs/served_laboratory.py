@@ -117,9 +117,10 @@ class Laboratory(contextlib.ExitStack):
     def command(self, *words, status=0):
         return program("frag", "laboratory", *words, "--state", "lab", status=status)
 
-    def kill_and_start(self):
+    def kill_and_start(self, meanwhile=lambda: None):
         self.server.kill()
         until(lambda: is_free(self.port), "the end of nginx")
+        meanwhile()
         self.server.start()
         self.server.says("Make a link")
 

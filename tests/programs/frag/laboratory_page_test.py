@@ -46,7 +46,7 @@ def class_of(name):
 
 
 def images(lab):
-    flat_folder("dropped", 20, 1)
+    flat_folder("dropped", 16, 1)
     new = flat_folder("new", 2, 2)
     found = tasks.classify(lab, lab.invite("anna"), "dropped", class_of, new, 12, 12)
     assert sorted(found) == [file.name for file in new]
@@ -64,7 +64,7 @@ def check_colours(painted, metadata):
     for export, found in {
         "QuPath": {one["name"]: one["color"] & 0xFFFFFF for one in metadata["outputChannels"]},
         "outlines": {one["name"]: number(one["color"]) for one in classes},
-        "labels": {name: number(labels[224, 40 + 80 * i]) for i, name in enumerate(painted)},
+        "labels": {name: number(labels[112, 20 + 40 * i]) for i, name in enumerate(painted)},
     }.items():
         assert found == painted, (export, found)
     legend = cv2.imread("overlays/a.tif.map.png")[..., ::-1] @ [1 << 16, 1 << 8, 1]
@@ -78,21 +78,21 @@ def slide(lab):
     textures = {name: random.integers(-9, 9, (64, 64, 1)) + one for name, one in colours.items()}
     shape = 3584, 5120
     strokes, class_at = tasks.write_mosaic("slides/a.tif", textures, shape)
-    rows, _ = tasks.measure(lab, lab.invite("anna"), "slides", shape, strokes, class_at, 40)
+    rows, _ = tasks.measure(lab, lab.invite("anna"), "slides", shape, strokes, class_at, 40, 16)
     _, glass, stroma = rows
     assert glass["share"] == "" and float(stroma["share_low"]) < 2 / 3 < float(stroma["share_high"])
     assert float(stroma["um2_low"]) < np.prod(shape) / 2 * 0.5**2 < float(stroma["um2_high"])
-    assert cv2.imread("labels/a.tif.labels.png").shape[:2] == (448, 640)
+    assert cv2.imread("labels/a.tif.labels.png").shape[:2] == (224, 320)
     values = Path("labels/label-values.csv").read_text().split()
     assert values == ["value,class", "3,cancer", "1,glass", "2,stroma"]
     metadata = json.loads(Path("qupath/model-1.json").read_text())["metadata"]
     assert [one["name"] for one in metadata["outputChannels"]] == sorted(colours)
-    assert abs(metadata["inputResolution"]["pixelWidth"]["value"] - 4) < 0.04
+    assert abs(metadata["inputResolution"]["pixelWidth"]["value"] / 8 - 1) < 0.01
     check_colours({"glass": 0xE69F00, "stroma": 0x56B4E9, "cancer": 0x009E73}, metadata)
 
 
 def kills(lab):
-    flat_folder("flat", 12, 1)
+    flat_folder("flat", 6, 1)
     assert tasks.crowd(lab, [lab.invite("anna"), lab.invite("ben")], "flat", class_of, 10) == 20
 
 

@@ -223,7 +223,9 @@ def check_queue(lab, anna, ben, names):
     until(lambda: queue() == expected, "the queue")
     lab.kill_and_start()
     until(lambda: queue() == expected, "the same queue")
+    assert first.ask("/v1/task")["task"]["resumed"]
     first.ask("/v1/task/stop", {})
+    first.wait_for_task("stopped")
     second.wait_for_task()
     rows = csv.DictReader(
         first.request("GET", "/files/own/work/corrections.csv")[1].decode().split("\n")
