@@ -11,8 +11,8 @@ import tempfile
 from pathlib import Path
 
 import numpy as np
+import samples
 import tifffile
-from garments import write_encoder
 from PIL import Image, ImageDraw
 
 from programs import program
@@ -52,7 +52,9 @@ def write_set(folder, count, masks="masks", change=lambda mask: mask):
 
 
 def auto(folder, model, *more):
-    return json.loads(program("fragtrain", "auto", folder, "-o", model, "--json", *more))
+    """It fits one head for a single image, but at least five for several, whatever their size."""
+    words = folder, "-o", model, "--threads", 1, "--json", *more
+    return json.loads(program("fragtrain", "auto", *words))
 
 
 def table(path):
@@ -163,13 +165,11 @@ def check_left_out_class(masks):
 
 def check_stated_pixel_size():
     """The files state 0.25 in vain, for each command that takes a pixel size."""
-    for i in range(3):
-        image, mask = specimen(150, 110)
-        save(f"stated/masks/s{i}.png", mask)
-        Path("stated/images").mkdir(exist_ok=True)
-        tifffile.imwrite(
-            f"stated/images/s{i}.tif", image, resolution=(4e4, 4e4), resolutionunit="CENTIMETER"
-        )
+    image, mask = specimen(150, 110)
+    save("stated/masks/s0.png", mask)
+    Path("stated/images").mkdir()
+    stated = {"resolution": (4e4, 4e4), "resolutionunit": "CENTIMETER"}
+    tifffile.imwrite("stated/images/s0.tif", image, **stated)
     auto("stated", "of-half", *NAMED, *FILTERS, "--pixel-size", 0.5)
     for size, is_scaled in (0.5, False), (0.25, True):
         maps = "--map", f"maps-{size}", "--pixel-size", size
@@ -193,7 +193,7 @@ def check_strokes():
     asked = program("fragtrain", "auto", "drawn", "-o", "sparse", status=3)
     assert "--values class1=1,class4=4,class8=8" in asked, asked
     Path("drawn/labels").rename("drawn/strokes")
-    write_encoder()
+    samples.encoder()
     record = auto("drawn/images", "sparse", "--from", "encoder", "--independent")
     assert record["verdict"]["share_error"] is None and "untested" in record["verdict_text"]
     assert "with filters and patches" in str(record["choices"])
@@ -209,20 +209,24 @@ def check_strokes():
 
 
 def check_outlines():
-    images, annotations = [], []
-    for i in range(2):
-        corners = [20 + 30 * i, 10, 130, 30, 70, 100]
+    for folder, left in ("coco", 20), ("more-coco", 50):
+        corners = [left, 10, 130, 30, 70, 100]
         image = Image.fromarray(specimen(150, 110)[0] // 2)
         ImageDraw.Draw(image).polygon(corners, 240)
-        save(f"coco/{i}.png", np.array(image))
-        images.append({"id": i, "file_name": f"upload/{i}.png"})
-        annotations.append({"image_id": i, "category_id": 1, "segmentation": [corners]})
-    coco = {"images": images, "annotations": annotations, "categories": [{"id": 1, "name": "<b>"}]}
-    Path("coco/all.json").write_text(json.dumps(coco))
+        save(f"{folder}/0.png", np.array(image))
+        coco = {
+            "images": [{"id": 0, "file_name": "upload/0.png"}],
+            "annotations": [{"image_id": 0, "category_id": 1, "segmentation": [corners]}],
+            "categories": [{"id": 1, "name": "<b>"}],
+        }
+        Path(folder, "all.json").write_text(json.dumps(coco))
     options = "--per", "pixel", "--labels", "all.json", *FILTERS
     assert "--rest" in program("fragtrain", "auto", "coco", "-o", "outlined", *options, status=3)
-    assert auto("coco", "outlined", *options, "--rest", "ground")["verdict"]["mean_iou"] > 0.9
-    assert "<b>" not in Path("outlined/report.html").read_text()
+    auto("coco", "outlined", *options, "--rest", "ground")
+    tested = program("fragtrain", "report", "outlined", "more-coco", "--json", "-o", "tested.html")
+    assert json.loads(tested)["verdict"]["mean_iou"] > 0.9
+    for page in "outlined/report.html", "tested.html":
+        assert "<b>" not in Path(page).read_text()
     assert "mean IoU" in program("fragtrain", "eval", "outlined", "coco")
 
 
@@ -242,7 +246,8 @@ def check_fragments():
 def check_thin_and_partial():
     """No fragment is mostly pore, and the labels end with the first of two windows."""
     for i in range(2):
-        image, mask = specimen(1000, 40)
+        # The labelled part has both textures, or one image could not teach those of the other.
+        image, mask = map(np.hstack, zip(specimen(512, 40), specimen(488, 40), strict=True))
         save(f"thin/images/{i}.png", image)
         save(f"thin/masks/{i}.png", np.where(np.arange(1000) < 512, mask == 7, 255).astype("u1"))
     verdict = auto("thin", "pores", *FILTERS)["verdict"]
@@ -292,6 +297,8 @@ def check_published_layout():
     assert "mean IoU" in program("fragtrain", "eval", "painted", "paper")
     assert "found no masks" in program("fragtrain", "eval", "painted", "paper/test", status=2)
 
+    for path in "paper/train/s1.png", "paper/train_gt/gt_1.png":
+        Path(path).unlink()
     partial = auto("paper", "partial", "--values", "gravel=#ff0000,pore=#0000ff", *FILTERS)
     assert "--rest" in partial["verdict_text"]
     said = json.loads(program("fragtrain", "predict", "partial", "paper/test", "--json"))
@@ -311,6 +318,7 @@ def check_printed_commands():
 
 with tempfile.TemporaryDirectory() as work:
     os.chdir(work)
+    os.environ.update(XDG_CACHE_HOME=work, HF_HUB_OFFLINE="1")
     check_masks()
     mapped = check_maps()
     check_count(mapped)
