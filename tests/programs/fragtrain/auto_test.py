@@ -283,7 +283,8 @@ def check_threads():
     runs = []
     for threads in 1, 3:
         words = "--from", "run", "--threads", threads, "--features", f"by{threads}", "--skip-bad"
-        program("fragtrain", "auto", "many", "-o", f"threads{threads}", "--tile", 48, *APART, *words)
+        words += "--tile", 48, *APART
+        program("fragtrain", "auto", "many", "-o", f"threads{threads}", *words)
         words = "--threads", threads, "--skip-bad", "-o", "many.csv"
         program("fragtrain", "predict", f"threads{threads}", "many", *words)
         runs.append(table("many.csv") + table(f"threads{threads}/held-out.csv"))
