@@ -5,24 +5,22 @@
 """
 import json
 import os
-import random
 import re
 import shutil
-import signal
 import struct
 import subprocess
 import tempfile
-import time
 from pathlib import Path
 
 os.environ["OMP_WAIT_POLICY"] = "passive"
 
+from brakes import interrupt_at, kill_at
 from programs import fragd, program
 FRAGTRAIN = Path(os.environ["FRAG_BIN_DIR"]) / "fragtrain"
 EPOCHS = 3
 SETTINGS = {
     "--model": "mobilenet_v3_small", "--input": 32, "--optimizer": "adamw", "--epochs": EPOCHS,
-    "--count": 90, "--batch": 4, "--label-smoothing": 0.1, "--clip": 1, "--warmup": "1",
+    "--count": 12, "--batch": 4, "--label-smoothing": 0.1, "--clip": 1, "--warmup": "1",
     "--threads": 1,
 }
 
@@ -57,27 +55,24 @@ def same(run, whole):
     assert ended == expected
 
 
-def check_kills(dataset, folder, whole, seconds):
-    """kill -9 after random times, until a process finishes the run."""
-    chance = random.Random(5)
+def check_kills(dataset, folder, whole):
+    """kill -9 before the first checkpoint, within an epoch, and between the files of its end."""
     run = folder / "killed"
-    seen = set()
-    for attempt in range(60):
-        words = command(dataset, run, "--resume", "--checkpoint-every", 1)
-        process = subprocess.Popen(words, stdout=subprocess.DEVNULL)
-        try:
-            process.wait(chance.uniform(0.15, 0.6 + 0.02 * attempt) * seconds)
-        except subprocess.TimeoutExpired:
-            process.kill()
-            process.wait()
-        if (run / "checkpoint.safetensors").exists():
-            seen.add(position(run))
-        if process.returncode == 0:
-            break
-        assert process.returncode == -signal.SIGKILL, process.returncode
-    else:
-        raise AssertionError(f"never came to the end: {sorted(seen)}")
-    print("killed at", sorted(seen))
+    run.mkdir()
+    words = command(dataset, run, "--resume", "--checkpoint-every", 1)
+    seen = []
+    for file, times in (
+        ("checkpoint.safetensors.part", 1),
+        ("checkpoint.safetensors", 1),
+        ("weights.safetensors", 1),
+        ("run.json", 1),
+        ("checkpoint.safetensors.part", 3),
+    ):
+        kill_at(words, run, file, times, stdout=subprocess.DEVNULL)
+        seen.append((run / "checkpoint.safetensors").exists() and position(run))
+    print("killed at", seen)
+    assert seen == [False, (0, 1), (0, 3), (0, 3), (1, 1)], seen
+    fit(dataset, run, "--resume")
     same(run, whole)
     said = fit(dataset, run, "--resume")
     assert f"resuming after {EPOCHS} epochs" in said and "epoch 1/" not in said, said
@@ -86,13 +81,8 @@ def check_kills(dataset, folder, whole, seconds):
 def check_interrupt(dataset, folder, whole):
     run = folder / "a run's"  # a shell needs quotes for this name
     words = command(dataset, run, "--checkpoint-every", 1)
-    pipes = {"stdout": subprocess.PIPE, "stderr": subprocess.PIPE, "text": True}
-    process = subprocess.Popen(words, **pipes)
-    while not (run / "checkpoint.safetensors").exists():
-        time.sleep(0.005)
-    process.send_signal(signal.SIGINT)
-    _, said = process.communicate()
-    assert process.returncode == 130, (process.returncode, said)
+    run.mkdir()
+    said = interrupt_at(words, run, "checkpoint.safetensors")
     assert "holds the state after" in said and position(run) != (0, 0), said
     resume = said.strip().splitlines()[-1]
     assert resume.endswith(" --resume"), said
@@ -139,7 +129,7 @@ def check_differences(dataset, other, folder, whole):
 def check_not_a_number(dataset, folder):
     run = folder / "diverged"
     settings = ["--model", "small", "--optimizer", "sgd", "--clip", 0, "--lr", 1e5, "--warmup", 0]
-    more = ["--checkpoint-every", 1, "--batch", 8]
+    more = ["--checkpoint-every", 1, "--batch", 8, "--count", 90]
     message = fit(dataset, run, *settings, *more, status=3)
     named = r"\(fragments (\d+), \d+, \d+, \d+, \d+ and 3 more\)"
     found = re.search(r"not finite in epoch 1, batch (\d+) " + named, message)
@@ -164,7 +154,7 @@ def check_early_stop(dataset, folder):
 def check_folds(dataset, folder):
     """A cross-validation resumes in its current fold and does not train finished folds again."""
     program("frag", "split", dataset, "--split", "2 folds")
-    arguments = ["--folds", 2, "--epochs", 1, "--warmup", 0]
+    arguments = ["--model", "small", "--folds", 2, "--epochs", 1, "--warmup", 0]
     fit(dataset, folder / "folds", *arguments)
     shutil.copytree(folder / "folds/fold0", folder / "half/fold0")
     said = fit(dataset, folder / "half", *arguments, "--resume")
@@ -176,7 +166,7 @@ def check_folds(dataset, folder):
 def check_seen_fold(dataset, folder):
     """Weights that were trained on the held-out fold give a warning."""
     words = command(dataset, folder / "seen", "--from", folder / "folds/fold0",
-                    "--folds", 2, "--epochs", 1, "--warmup", 0, "--count", 8)
+                    "--model", "small", "--folds", 2, "--epochs", 1, "--warmup", 0, "--count", 8)
     said = subprocess.run(words, capture_output=True, text=True, check=True).stderr
     assert said.count("the first weights were trained on") == 1, said
 
@@ -190,9 +180,8 @@ def main():
         shutil.rmtree(folder / "images/network")
         program("frag", "cut", "images", "two.frag", *recipe, cwd=folder)
         dataset = folder / "gels.frag"
-        start = time.monotonic()
         fit(dataset, folder / "whole")
-        check_kills(dataset, folder, folder / "whole", time.monotonic() - start)
+        check_kills(dataset, folder, folder / "whole")
         check_interrupt(dataset, folder, folder / "whole")
         check_mirror(dataset, folder)
         check_differences(dataset, folder / "two.frag", folder, folder / "whole")
