@@ -10,7 +10,7 @@ from pathlib import Path
 
 from ports import free_port
 
-from programs import BIN, server
+from programs import BIN, real_starts, server
 
 PATIENCE = 500  # seconds
 
@@ -40,12 +40,14 @@ def link_images(folder, classes):
 
 
 class Running:
-    """fragtrain in the background; it ends with the ExitStack."""
+    """fragtrain in the background; it ends with the ExitStack. Signals need `real`."""
 
-    def __init__(self, stack, *arguments, prefix=()):
+    def __init__(self, stack, *arguments, prefix=(), real=False):
         self.out, self.log = (stack.enter_context(tempfile.TemporaryFile("a+")) for _ in range(2))
         self.command = [*prefix, os.path.join(BIN, "fragtrain"), *map(str, arguments)]
-        self.process = subprocess.Popen(self.command, stdout=self.out, stderr=self.log)
+        variables = real_starts() if real else None
+        streams = {"stdout": self.out, "stderr": self.log}
+        self.process = subprocess.Popen(self.command, env=variables, **streams)
         stack.callback(self.kill)
 
     def kill(self):
@@ -53,8 +55,9 @@ class Running:
         self.process.wait()
 
     def said(self):
-        self.log.seek(0)
-        return self.log.read()
+        # A seek would also move the place at which the process writes.
+        file = self.log.fileno()
+        return os.pread(file, os.fstat(file).st_size, 0).decode(errors="replace")
 
     def wait_until_it_says(self, text):
         while text not in self.said():
@@ -69,14 +72,14 @@ class Running:
         return self.said() if status else self.out.read()
 
 
-def start_site(stack, state, name, images, *options, prefix=()):
+def start_site(stack, state, name, images, *options, **how):
     invitation = f"{state}/invitations/{name}.json"
-    return Running(stack, "site", invitation, images, "--threads", 1, *options, prefix=prefix)
+    return Running(stack, "site", invitation, images, "--threads", 1, *options, **how)
 
 
-def start_lead(stack, state, study, model, *options, prefix=()):
+def start_lead(stack, state, study, model, *options, **how):
     arguments = "lead", study, f"{state}/lead.json", "-o", model, "--json", *options
-    return Running(stack, *arguments, prefix=prefix)
+    return Running(stack, *arguments, **how)
 
 
 def run_study(state, study, model, folders, *options):

@@ -15,6 +15,7 @@ from contextlib import ExitStack
 from pathlib import Path
 
 import samples
+from brakes import WRITES, Brake
 from chromium import browser, open_tab
 from site_jobs import (
     centre,
@@ -101,7 +102,7 @@ def check_changed_images(classes):
     study = write_study("growing.toml", SITES[:2], classes, f"{FIXED}{RECIPE}")
     with centre("growing-centre", SITES[:2]), ExitStack() as stack:
         start_lead(stack, "growing-centre", study, "grown")
-        site = start_site(stack, "growing-centre", "north", "growing")
+        site = start_site(stack, "growing-centre", "north", "growing", real=True)
         site.wait_until_it_says("features: sent")
         site.kill()
         shutil.copy(next(Path("new", classes[0]).iterdir()), f"growing/{classes[0]}/added.png")
@@ -192,30 +193,38 @@ def exchange(classes):
 
 
 def rounds_study(name, sites, classes, top):
-    local = "[local]\nbatch = 20\n[sample]\ncount = 100\n"
-    return write_study(f"{name}.toml", sites, classes, f"input = 32\n{top}\n{local}{RECIPE}")
+    local = "[local]\nbatch = 20\n[sample]\ncount = 60\n"
+    return write_study(f"{name}.toml", sites, classes, f"input = 16\n{top}\n{local}{RECIPE}")
 
 
 def check_interruptions(classes):
     """The lead and the aggregator are killed, which changes no bit of the result."""
-    plain = rounds_study("plain", SITES, classes, 'model = "fast"\nrounds = 5')
+    top = 'model = "fast"\nrounds = 4\n'
+    plain = rounds_study("plain", SITES, classes, top)
     plain = run_study("plain-centre", plain, "plain", {site: site for site in SITES})
-    assert plain["verdict"]["balanced_accuracy"] > 0.6, plain["text"]
+    print(plain["text"])
+    assert plain["verdict"]["balanced_accuracy"] > 0.6
     assert all("alone" in one for one in plain["sites"])
     assert "<h2" in Path(plain["report"]).read_text().split("Each site")[-1].split("Rounds")[0]
-    study = rounds_study("secure", SITES, classes, 'model = "fast"\nrounds = 5\nsecure = true')
+    study = rounds_study("secure", SITES, classes, top + "secure = true\nalone = false")
     with ExitStack() as stack:
         with centre("centre", SITES) as (aggregator, _):
-            lead = start_lead(stack, "centre", study, "secure")
-            sites = [start_site(stack, "centre", site, site) for site in SITES]
-            lead.wait_until_it_says("round 1: 3 of 3")
-            lead.kill()
-            assert "another job file" in start_lead(stack, "centre", "plain.toml", "secure").output(
-                2
-            )
-            lead = start_lead(stack, "centre", study, "secure")
-            sites[0].wait_until_it_says("round 3: sent")
-            aggregator.kill()
+            lead = start_lead(stack, "centre", study, "secure", real=True)
+            # No round closes without this site, so the job cannot end while it is held.
+            held = start_site(stack, "centre", SITES[0], SITES[0], real=True)
+            with Brake(held.process, f"/proc/self/fd/{held.log.fileno()}", WRITES) as brake:
+                sites = [held, *(start_site(stack, "centre", site, site) for site in SITES[1:])]
+                brake.run_until(lambda: "round 1: sent" in held.said())
+                lead.wait_until_it_says("round 1: 3 of 3")
+                lead.kill()
+                assert lead.process.returncode == -signal.SIGKILL
+                other = start_lead(stack, "centre", "plain.toml", "secure")
+                assert "another job file" in other.output(2)
+                lead = start_lead(stack, "centre", study, "secure")
+                brake.run_until(lambda: "round 3: sent" in held.said())
+                aggregator.kill()
+                aggregator.wait()
+                assert "round 4: sent" not in held.said()
         with centre("centre", SITES):
             made = json.loads(lead.output())
             assert all("Here the joint model" in site.output() for site in sites)
@@ -226,7 +235,7 @@ def check_interruptions(classes):
 def check_second_rounds(classes):
     """Another job, in which one site has another weight, would reveal that site's change."""
     top = 'model = "fast"\nrounds = 1\nsecure = true\nsample.count = 2\nlocal.batch = 2\n'
-    study = write_study("second.toml", SITES, classes, f"input = 32\n{top}{RECIPE}")
+    study = write_study("second.toml", SITES, classes, f"input = 16\n{top}{RECIPE}")
     with centre("centre", SITES), ExitStack() as stack:
         start_lead(stack, "centre", study, "second")
         assert "--again" in start_site(stack, "centre", "north", "north").output(7)
@@ -240,7 +249,7 @@ def check_slow_site(classes):
     )
     with centre("slow-centre", SITES), ExitStack() as stack:
         lead = start_lead(stack, "slow-centre", study, "slow")
-        slow = start_site(stack, "slow-centre", "east", "east")
+        slow = start_site(stack, "slow-centre", "east", "east", real=True)
         slow.wait_until_it_says("round 1: sent")
         slow.process.send_signal(signal.SIGSTOP)
         for site in SITES[:2]:
