@@ -9,22 +9,24 @@ import csv
 import json
 import os
 import shutil
-import signal
 import subprocess
 import tempfile
 from pathlib import Path
 
-from garments import MANY, require_garments, write_encoder, write_garments, write_transformer
+from brakes import Brake, LineByLine
+from garments import require_garments, write_encoder, write_garments, write_transformer
 from services import Service, until
-from standing_grid import StandingGrid, jobs, run
+from standing_grid import StandingGrid, jobs, run, state_of
 
 from programs import BIN
 
 ANNA = "--invitation anna.json"
-FEATURES = "large.frag --from encoder --input 96 --threads 1 --precision full"
+FEATURES = "large.frag --from encoder --input 32 --threads 1 --precision full"
 EMBED = f"fragtrain embed {FEATURES}"
 AUTO = "fragtrain auto images --from vit.safetensors --input 32 --depths 1 --group (.*) --threads 1"
 AUTO += " --fit whole --minutes 1.3 -o model"
+# Just enough for tuning, since each start of auto compares the images with each other.
+GARMENTS = {"shirt": 200, "trousers": 160, "sandal": 110, "bag": 50}
 SWEEP = """dataset = "large.frag"
 model = "small"
 input = 16
@@ -81,17 +83,24 @@ def check_early_withdrawal(grid):
     grid.start_aggregator()
 
 
+def held_in_a_part(worker):
+    """The Brake of a worker that has a lease, and is fetching the images for it."""
+    home = Path(worker.log.stem)
+    home.mkdir(exist_ok=True)
+    brake = Brake(worker.process, home)
+    brake.run_until(lambda: state_of(home.name) == "working")
+    return brake
+
+
 def check_features(grid):
     run(f"{EMBED} --features here")
     with Service("embed", f"{EMBED} --features there {ANNA}") as embed:
         embed.says("no worker")
-        with grid.worker("w0") as killed:
-            killed.says("features").kill()
-        with grid.worker("w1") as slow:
-            slow.says("features").process.send_signal(signal.SIGSTOP)
+        with grid.worker("w0") as killed, held_in_a_part(killed):
+            killed.kill()
+        with grid.worker("w1") as slow, held_in_a_part(slow):
             steady = [grid.enter_context(grid.worker(name)) for name in ("w2", "w3")]
             status = embed.process.wait()
-            slow.process.send_signal(signal.SIGCONT)
         assert status == 0
         embed.says("leave this machine")
     assert features_in("there") == features_in("here")
@@ -131,18 +140,22 @@ def check_sweep_with_small_inputs():
         assert {row["input"] for row in rows if row["front"] == "1"} == {"9"}
 
 
-def check_auto(grid):
+def check_auto(grid, workers):
     with Service("auto", f"{AUTO} {ANNA}") as auto:
-        until(lambda: running("features"), "a job of features")
-        auto.kill()
-        grid.aggregator.kill()
+        with LineByLine(*workers) as held:
+            features = held.run_until(lambda: running("features"), "a job of features")
+            assert features["state"] != "finished" and auto.runs()
+            auto.kill()
+            grid.aggregator.kill()
         grid.start_aggregator()
         auto.start()
         job = until(lambda: running("auto"), "the training")["job"]
-        until(lambda: jobs()[job]["closed"] > 0, "a round")
-        auto.kill()
-        auto.start()
-        grid.aggregator.kill()
+        with LineByLine(*workers) as held:
+            held.run_until(lambda: jobs()[job]["closed"] > 0, "a round")
+            assert jobs()[job]["state"] == "open" and auto.runs()
+            auto.kill()
+            auto.start()
+            grid.aggregator.kill()
         grid.start_aggregator()
         assert auto.process.wait() == 0
     assert list(jobs()) == [job], "it has found its job again, and removed the others"
@@ -184,7 +197,7 @@ def main():
     with tempfile.TemporaryDirectory() as folder, StandingGrid() as grid:
         os.chdir(folder)
         os.environ["XDG_CACHE_HOME"] = f"{folder}/cache"
-        write_garments("images", MANY)
+        write_garments("images", GARMENTS)
         write_encoder()
         write_transformer()
         run("frag synth large --size 160x128 --per-class 6")
@@ -197,7 +210,7 @@ def main():
         check_predict()
         check_sweep()
         check_sweep_with_small_inputs()
-        check_auto(grid)
+        check_auto(grid, workers)
         check_quota(grid)
         for worker in workers:
             worker.stop()
