@@ -44,12 +44,11 @@ def file_server(root):
             server.shutdown()
 
 
-def draw_images(draws, folder):
+def draw_images(draws, kind, folder):
     """Writes images of noise and returns a recipe for them.
 
     Mirrors send small images as they are, and render the fragments of large ones.
     """
-    kind = draws.choice(["whole", "small", "small", "large", "large"])
     edge, per_class = {"whole": (12, 90), "small": (40, 5), "large": (420, 4)}[kind]
     channels, depth = draws.choice([(1, np.uint8), (3, np.uint8), (1, np.uint16)])
     noise = np.random.default_rng(draws.getrandbits(32))
@@ -71,9 +70,9 @@ def draw_images(draws, folder):
 
 
 @contextlib.contextmanager
-def random_places(draws, folder):
+def random_places(draws, kind, folder):
     """Yields the recipe, and each place by its name."""
-    recipe = draw_images(draws, folder / "images")
+    recipe = draw_images(draws, kind, folder / "images")
     dataset, in_place, tars = folder / "d.frag", folder / "here.frag", folder / "tars"
     libfrag.cut(folder / "images", dataset, **recipe)
     libfrag.cut(folder / "images", in_place, storage="in_place", **recipe)

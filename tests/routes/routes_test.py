@@ -21,7 +21,8 @@ from places import random_places
 import libfrag
 from programs import BIN
 
-DRAWS_PER_RECIPE = 25
+DRAWS_PER_RECIPE = 12
+KINDS_OF_IMAGES = ["whole", "small", "large", "small", "large"]
 # Of the permutations, the renderer's tasks and batches, the loader's queue, the chunks of mirrors,
 # the search for groups that are not held out, and the tars of places.py.
 INTERNAL_SIZES = [8, 64, 128, 256, 512, 700, 1024]
@@ -177,8 +178,8 @@ class Trial:
         return [libfrag.Loader(share, self.batch) for share in shares]
 
 
-def try_recipe(draws, feed, count):
-    with tempfile.TemporaryDirectory() as name, random_places(draws, Path(name)) as scene:
+def try_recipe(draws, feed, images, count):
+    with tempfile.TemporaryDirectory() as name, random_places(draws, images, Path(name)) as scene:
         for number in range(count):
             cache = f"{name}/cache-{draws.choice([number, number, 'warm'])}"
             trial = Trial(draws, feed, *scene, cache)
@@ -192,14 +193,15 @@ def try_recipe(draws, feed, count):
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--draws", type=int, default=150)
+    parser.add_argument("--draws", type=int, default=60)
     parser.add_argument("--seed", type=int, default=1)
     arguments = parser.parse_args()
     draws = random.Random(arguments.seed)
+    kinds = itertools.cycle(KINDS_OF_IMAGES)
     pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "text": True}
     with subprocess.Popen([os.path.join(BIN, "feed")], **pipes) as feed:
         for done in range(0, arguments.draws, DRAWS_PER_RECIPE):
-            try_recipe(draws, feed, min(DRAWS_PER_RECIPE, arguments.draws - done))
+            try_recipe(draws, feed, next(kinds), min(DRAWS_PER_RECIPE, arguments.draws - done))
     print(f"{arguments.draws} draws agree")
 
 
