@@ -5,19 +5,22 @@ import csv
 import json
 import os
 import shutil
+import signal
 import sys
 import tempfile
 from pathlib import Path
 
 import numpy as np
-from garments import MANY, require_garments, write_garments, write_transformer
+from garments import require_garments, write_garments, write_transformer
+from PIL import Image
 from services import Service, until
 from standing_grid import run
 from views_by_hand import classify
 
-AUTO = "fragtrain auto images --from vit.safetensors --input 32 --depths 1 --group (.*) --threads 1"
-AUTO += " --fit whole --frequencies natural"
-TUNE = f"{AUTO} --minutes 1.3"
+OPTIONS = "--from vit.safetensors --input 32 --depths 1 --group (.*) --threads 1 --fit whole"
+AUTO = f"fragtrain auto images {OPTIONS} --frequencies natural"
+TUNE = f"{AUTO} --minutes 1"
+COUNTS = {"shirt": 270, "trousers": 190, "sandal": 110, "bag": 30}
 
 
 def table(text):
@@ -34,12 +37,30 @@ def accuracy(model):
     return sum(row["image"].startswith(row["class"]) for row in rows) / len(rows)
 
 
+def on_blanks(count):
+    """A command for images whose classes cannot be learned. The costly audit skips even images."""
+    random = np.random.default_rng(1)
+    for i in range(count):
+        pixels = np.full((16, 24), 50 + i // 256, np.uint8)  # oblong, so it has six views
+        pixels.flat[i % 256] += 1
+        path = Path(f"blank{count}", random.choice(["a", "b"]), f"{i}.png")
+        path.parent.mkdir(parents=True, exist_ok=True)
+        Image.fromarray(pixels).save(path)
+    return f"fragtrain auto blank{count} {OPTIONS}"
+
+
+def kill_while_tuning(auto, model):
+    auto.kill()
+    assert auto.process.returncode == -signal.SIGKILL
+    assert "has not finished" in Path(model, "report.html").read_text()
+
+
 def check_without_training():
     run(f"{AUTO} -o heads --minutes 0.2")
-    assert chosen("heads")["training"]["reason"].endswith("give at least --minutes 2")
+    assert chosen("heads")["training"]["reason"].endswith("give at least --minutes 1")
     assert "method" not in chosen("heads")
     assert not Path("heads/auto-training").exists()
-    run(f"{AUTO.replace('images', 'new')} -o few --minutes 5")
+    run(f"{on_blanks(220)} -o few --minutes 5")
     assert "needs 400 images or tiles" in chosen("few")["training"]["reason"]
 
 
@@ -48,12 +69,11 @@ def check_default_time():
     run(f"{AUTO} -o views")
     assert "the views come first" in chosen("views")["training"]["reason"]
     assert not Path("views/auto-training").exists()
-    write_garments("more", dict.fromkeys(MANY, 1000))
-    with Service("more", f"{AUTO.replace('images', 'more')} -o tuned") as auto:
-        auto.says("can be used now").kill()
+    with Service("more", f"{on_blanks(4000)} -o tuned") as auto:
+        kill_while_tuning(auto.says("can be used now"), "tuned")
     assert chosen("tuned")["method"]["chosen"] == "tune the encoder"
     assert chosen("tuned")["views"]["reason"] == "no others were computed"
-    run(f"{TUNE} -o frozen --frozen")
+    run(f"{on_blanks(600)} --minutes 1 -o frozen --frozen")
     assert chosen("frozen")["training"]["reason"] == "as --frozen says"
     assert not Path("frozen/auto-training").exists()
 
@@ -102,14 +122,13 @@ def check_export():
 
 def check_kills():
     with Service("auto", f"{TUNE} -o killed --force") as auto:
-        auto.says("can be used now").kill()
+        kill_while_tuning(auto.says("can be used now"), "killed")
         auto.command.remove("--force")
-        assert "has not finished" in Path("killed/report.html").read_text()
         assert abs(accuracy("killed") - accuracy("views")) < 0.05
         assert "--force" in run(f"{AUTO.replace('images', 'new')} -o killed", status=2)
         auto.start()
         until(lambda: list(Path("killed").glob("**/journal.json")), "a kept round")
-        auto.kill()
+        kill_while_tuning(auto, "killed")
         auto.start()
         assert auto.process.wait() == 0
     assert Path("killed/held-out.csv").read_text() == Path("model/held-out.csv").read_text()
@@ -128,8 +147,8 @@ def main():
     with tempfile.TemporaryDirectory() as folder:
         os.chdir(folder)
         os.environ["XDG_CACHE_HOME"] = f"{folder}/cache"
-        write_garments("images", MANY)
-        write_garments("new", {name: count // 5 for name, count in MANY.items()}, "t10k")
+        write_garments("images", COUNTS)
+        write_garments("new", {name: count // 3 for name, count in COUNTS.items()}, "t10k")
         write_transformer()
         check_without_training()
         check_default_time()
