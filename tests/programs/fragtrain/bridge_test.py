@@ -20,12 +20,15 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "server/aggregator"))
 from boinc_project import database, make_project
+from brakes import kill_at
 from fragagg_process import Fragagg, call, job, request, weights_file
 from programs import BIN, program
 
 SEED = int(sys.argv[1]) if len(sys.argv) > 1 else 1
-KILLS = int(sys.argv[2]) if len(sys.argv) > 2 else 20
+KILLS = int(sys.argv[2]) if len(sys.argv) > 2 else 12
 NODES = 4
+# At least: the bridge saves its state for each result, and writes and stages each task.
+EVENTS_OF_ROUND = 9 * NODES
 
 
 def result_of(lease):
@@ -66,14 +69,14 @@ def closed_rounds(port):
     return sum(one["state"] == "closed" for one in call(port, "GET", "/v1/status")["history"])
 
 
-def run_bridge(port, project):
+def bridge_command(port, project):
     command = [project / "bin/frag_bridge", "--aggregator", f"http://127.0.0.1:{port}"]
-    command += ["--mirror", "http://127.0.0.1:1"]
-    return subprocess.Popen([*map(str, command)], stdout=subprocess.DEVNULL)
+    return [*command, "--mirror", "http://127.0.0.1:1"]
 
 
 def main():
-    moments = random.Random(SEED)
+    # Each kill comes after that many events in the project's files, and before the job's end.
+    moments = random.Random(SEED).choices(range(1, 61), k=KILLS)
     with tempfile.TemporaryDirectory() as name:
         folder = Path(name)
         project = folder / "project"
@@ -81,19 +84,19 @@ def main():
         database(project).close()
         program("fragboinc", "prepare", "--project", project, "--installed")
         aggregator = Fragagg(folder / "rounds")
-        rounds = KILLS + 2
+        rounds = sum(moments) // EVENTS_OF_ROUND + 2
         spec = job(NODES, rounds, 1.0, lease_s=600)
         number = call(aggregator.port, "POST", "/v1/jobs", spec)["job"]
         request(aggregator.port, "PUT", f"/v1/jobs/{number}/weights", weights_file([1.0] * 5))
         hosts = Hosts(project)
         hosts.start()
-        bridge = run_bridge(aggregator.port, project)
+        command, bridge = bridge_command(aggregator.port, project), None
         try:
-            for _ in range(KILLS):
-                time.sleep(moments.uniform(0.02, 1.2))
-                bridge.kill()
-                bridge.wait()
-                bridge = run_bridge(aggregator.port, project)
+            for events in moments:
+                kill_at(command, project, "*", events, stdout=subprocess.DEVNULL)
+            print(f"{closed_rounds(aggregator.port)} of {rounds} rounds closed between the kills")
+            assert closed_rounds(aggregator.port) < rounds
+            bridge = subprocess.Popen(command, stdout=subprocess.DEVNULL)
             until = time.monotonic() + 240
             while closed_rounds(aggregator.port) < rounds:
                 assert time.monotonic() < until, call(aggregator.port, "GET", "/v1/status")
@@ -102,9 +105,11 @@ def main():
         finally:
             hosts.over.set()
             hosts.join()
-            bridge.terminate()
-            assert bridge.wait(30) == 0
+            if bridge:
+                bridge.terminate()
+                bridge.wait(30)
             aggregator.stop()
+        assert bridge.returncode == 0
         # The last number of a task counts the leases of its partition in the round.
         numbers = range(1, rounds + 1)
         expected = [f"1-{number}-{part}-1" for number in numbers for part in range(NODES)]
