@@ -12,17 +12,19 @@ from programs import BIN, program
 
 JOB = """input = 32
 nodes = 2
-rounds = {rounds}
+rounds = 2
 [sample]
 count = 40
 [evaluation.sample]
 split = "test"
 count = 20
 """
+TINY = 'model = "mlp"\ninput = 8\nnodes = 1\nsample.count = 3\n'
+ENDLESS = TINY + "rounds = 100000\n"
 
 
 def check_job(folder):
-    (folder / "short.toml").write_text(JOB.format(rounds=2), encoding="utf-8")
+    (folder / "short.toml").write_text(JOB, encoding="utf-8")
     said = program("fragtrain", "up", "short.toml", "--data", "gels.frag", cwd=folder)
     assert "2 of 2 rounds closed" in said, said
     measured = re.findall(r"^(\d) +\d +20 ", said.partition("measured after")[2], re.MULTILINE)
@@ -32,7 +34,7 @@ def check_job(folder):
 
 def check_quick_rounds(folder):
     """Versions that vanish before they are saved do no harm, and a pipe gets only the last one."""
-    job = "input = 8\nnodes = 1\nrounds = 40\nkeep_weights = 1\n[sample]\ncount = 3\n"
+    job = TINY + "rounds = 40\nkeep_weights = 1\n"
     (folder / "quick.toml").write_text(job, encoding="utf-8")
     words = ["up", "quick.toml", "--data", "gels.frag"]
     program("fragtrain", *words, cwd=folder)
@@ -42,13 +44,13 @@ def check_quick_rounds(folder):
 
 def check_output_first(folder):
     """A file that cannot be written is refused before the job trains."""
-    (folder / "endless.toml").write_text(JOB.format(rounds=100000), encoding="utf-8")
+    (folder / "endless.toml").write_text(ENDLESS, encoding="utf-8")
     words = ["up", "endless.toml", "--data", "gels.frag", "-o", "absent/w.safetensors"]
     assert "absent" in program("fragtrain", *words, cwd=folder, status=4)
 
 
 def check_stop(folder):
-    (folder / "long.toml").write_text(JOB.format(rounds=100000), encoding="utf-8")
+    (folder / "long.toml").write_text(ENDLESS, encoding="utf-8")
     command = [os.path.join(BIN, "fragtrain"), "up", "long.toml", "--data", "gels.frag"]
     with subprocess.Popen(command, cwd=folder, stdout=subprocess.PIPE, text=True) as process:
         addresses = []
