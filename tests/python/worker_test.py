@@ -3,6 +3,7 @@
 
 import contextlib
 import io
+import json
 import os
 import signal
 import subprocess
@@ -10,11 +11,13 @@ import sys
 import threading
 import time
 import unittest
+import urllib.request
 from concurrent.futures import ThreadPoolExecutor
 
 import torch
 from own_jobs import JobTest, largest_difference, training_of
 from safetensors_file import read_safetensors
+from services import until
 from torch import nn
 
 import libfrag
@@ -288,6 +291,14 @@ class Refusals(JobTest):
             os.kill(os.getpid(), signal.SIGINT)
             time.sleep(1)
 
+        def interrupt_once_listed():
+            def workers():
+                with urllib.request.urlopen(f"{self.url}/v1/grid") as answer:
+                    return json.load(answer)["workers"]
+
+            until(lambda: any(one["name"] == "idle" for one in workers()), "the idle worker")
+            os.kill(os.getpid(), signal.SIGINT)
+
         # A shell starts background jobs with SIGINT ignored.
         signal.signal(signal.SIGINT, signal.default_int_handler)
         job = self.submit(small(), lease_s=3000)
@@ -296,9 +307,10 @@ class Refusals(JobTest):
         self.worker(small()).run(unchanged)
         self.assertEqual(job.status()["state"], "finished")
         # Last, because the request that it leaves behind could still be given a lease.
+        idle = self.worker(small(), name="idle")
+        threading.Thread(target=interrupt_once_listed).start()
         with self.assertRaises(KeyboardInterrupt):
-            threading.Timer(0.5, interrupt).start()
-            self.worker(small()).run(self.fail)
+            idle.run(self.fail)
 
 
 if __name__ == "__main__":

@@ -4,11 +4,9 @@
 import contextlib
 import json
 import os
-import signal
 import subprocess
 import sys
 import tempfile
-import time
 from pathlib import Path
 
 import numpy as np
@@ -19,6 +17,7 @@ sys.path[:0] = [str(SOURCE / "tests/programs"), str(SOURCE / "tests/results")]
 
 import published  # noqa: E402
 from bench import Bench, surroundings  # noqa: E402
+from brakes import kill_at  # noqa: E402
 from ports import free_port  # noqa: E402
 
 from programs import BIN, fragd, program, server  # noqa: E402
@@ -51,12 +50,11 @@ def distance(one, other):
 
 def check_resume():
     fragtrain(f"{FIT} --epochs 4 -o whole")
-    run = started(f"{FIT} --epochs 4 --checkpoint-every 1 -o stopped")
-    while run.poll() is None and not Path("stopped/checkpoint.safetensors").exists():
-        time.sleep(0.01)
-    run.send_signal(signal.SIGKILL)
-    run.wait()
-    fragtrain(f"{FIT} --epochs 4 -o stopped --resume")
+    os.mkdir("stopped")
+    line = f"{FIT} --epochs 4 --checkpoint-every 1 -o stopped"
+    command = [f"{BIN}/fragtrain", *line.split()]
+    kill_at(command, "stopped", "checkpoint.safetensors", 2, stdout=subprocess.DEVNULL)
+    assert "resuming after 0 epochs and " in fragtrain(f"{FIT} --epochs 4 -o stopped --resume")
     weights = [Path(name, "weights.safetensors").read_bytes() for name in ("whole", "stopped")]
     assert weights[0] == weights[1]
 
