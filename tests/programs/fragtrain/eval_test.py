@@ -37,7 +37,7 @@ def prepare(folder):
     Each class has six groups of two images. Train and test share no group.
     """
     cut_grouped_gels(folder, "50/50")
-    settings = ["--epochs", 1, "--count", 90, "--threads", 1]
+    settings = ["--input", 32, "--epochs", 1, "--count", 90, "--threads", 1]
     program("fragtrain", "fit", folder / "gels.frag", "-o", folder / "run", *settings)
 
 
@@ -122,7 +122,7 @@ def check_unwritable(folder):
 
 
 def fit_folds(folder, folds, status=0):
-    settings = ["--folds", folds, "--epochs", 1, "--count", 60, "--threads", 1]
+    settings = ["--folds", folds, "--input", 16, "--epochs", 1, "--count", 60, "--threads", 1]
     words = [folder / "gels.frag", "-o", folder / "folds", *settings]
     return program("fragtrain", "fit", *words, status=status)
 

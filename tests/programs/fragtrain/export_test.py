@@ -128,9 +128,10 @@ def check_documented(folder, channels, bits, extension):
     words = ["--to", "torchscript", "-o", folder / "gels.pt"]
     program("fragtrain", "export", folder / "run", *words)
     code = code.replace("gels.pt", str(folder / "gels.pt"))
-    for image in sorted(folder.glob("images/*/*")):
-        said = json.loads(program("fragtrain", "predict", folder / "run", image, "--json"))
-        expected = said["images"][0]["probabilities"]
+    said = json.loads(program("fragtrain", "predict", folder / "run", folder / "images", "--json"))
+    assert len(said["images"]) == 8
+    for answer in said["images"]:
+        image, expected = folder / "images" / answer["image"], answer["probabilities"]
         printed, names = io.StringIO(), {}
         with contextlib.redirect_stdout(printed):
             exec(code.replace("fragment.png", str(image)), names)
@@ -234,9 +235,10 @@ def check_refusals(folder):
 
 
 def main():
+    torch.set_num_threads(1)
     with tempfile.TemporaryDirectory() as name:
         folder = Path(name)
-        program("frag", "synth", folder / "images", "--size", "284x213", "--per-class", 3)
+        program("frag", "synth", folder / "images", "--size", "128x128", "--per-class", 3)
         words = [folder / "images", folder / "gels.frag", "--tile", 64, "--split", "67/33"]
         program("frag", "cut", *words)
         check_both_forms(folder)

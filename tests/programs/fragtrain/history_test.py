@@ -3,12 +3,14 @@
 
 The learning rates follow the schedule.
 """
+import contextlib
 import csv
 import math
 import tempfile
 import time
 from pathlib import Path
 
+import samples
 from event_reader import read_events
 from programs import program
 
@@ -26,13 +28,11 @@ def expected_rate(step, steps):
 
 def main():
     started = time.time() - 1
-    with tempfile.TemporaryDirectory() as name:
+    with tempfile.TemporaryDirectory() as name, contextlib.chdir(name):
         folder = Path(name)
-        program("frag", "synth", "images", "--size", "284x213", "--per-class", 4, cwd=folder)
-        recipe = ["--tile", 64, "--angles", "0:330:90", "--split", "50/25/25"]
-        program("frag", "cut", "images", "gels.frag", *recipe, cwd=folder)
+        samples.gels()
         settings = ["--epochs", EPOCHS, "--count", 48, "--batch", 16, "--lr", RATE]
-        settings += ["--warmup", "25%"]
+        settings += ["--warmup", "25%", "--input", 16]
         words = ["gels.frag", *settings, "--threads", 1, "-o", "run"]
         program("fragtrain", "fit", *words, cwd=folder)
         version, events = read_events(folder / "run/events.out.tfevents.fragtrain", started)

@@ -9,7 +9,7 @@ import subprocess
 import tempfile
 from pathlib import Path
 
-from garments import write_encoder
+import samples
 from PIL import Image
 
 from programs import BIN, fragd, program
@@ -61,20 +61,20 @@ def write_masked_sets():
         mask = image.point(lambda level: 255 * (level > 110))
         save(mask, f"{folder}/masks/{Path(name).stem}.png")
 
-    for number in range(6):
-        split = "train" if number < 3 else "test"
+    for number in 0, 3, 4, 5:
+        split = "test" if number else "train"
         write(f"masked/{split}", f"{number}.png", part("tissue", number))
     shutil.copytree("masked", "leaky-masked")
     write("leaky-masked/test", "copy.jpg", part("tissue", 0))
 
 
 def train():
-    short = "--epochs", 1, "--count", 60, "--threads", 1
+    short = "--input", 16, "--epochs", 1, "--count", 60, "--threads", 1
     program("fragtrain", "fit", "clean.frag", "-o", "fragments", *short)
     program("fragtrain", "fit", "others.frag", "-o", "stranger", *short)
     forgetting = "--to", "safetensors", "--forget-sources", "-o", "forgetful.safetensors"
     program("fragtrain", "export", "fragments", *forgetting)
-    write_encoder()
+    samples.encoder()
     program("fragtrain", "auto", "clean/train", "-o", "views", "--from", "encoder", "--frozen")
     program("fragtrain", "auto", "masked/train", "-o", "pixels", "--from-scratch", "--independent")
 

@@ -34,10 +34,10 @@ def words_of(page):
 
 
 def prepare(folder):
-    program("frag", "synth", folder / "images", "--size", "284x213", "--per-class", 6)
+    program("frag", "synth", folder / "images", "--size", "160x128", "--per-class", 6)
     words = [folder / "images", folder / "gels.frag", "--tile", 64, "--split", "34/33/33"]
     program("frag", "cut", *words)
-    settings = ["--epochs", 3, "--count", 90, "--threads", 1]
+    settings = ["--input", 32, "--epochs", 3, "--count", 90, "--threads", 1]
     program("fragtrain", "fit", folder / "gels.frag", "-o", folder / "run", *settings)
 
 
@@ -135,7 +135,7 @@ def check_leak(folder):
     Image.open(first).resize((180, 135)).save(leaky / "test/cells/copy.png")
     labels = "--labels", "(?P<split>[^/]+)/(?P<class>[^/]+)/"
     program("frag", "cut", leaky, folder / "leaky.frag", "--tile", 64, "--angles", 0, *labels)
-    short = "--epochs", 12, "--batch", 8, "--threads", 1
+    short = "--input", 32, "--epochs", 12, "--batch", 8, "--threads", 1
     program("fragtrain", "fit", folder / "leaky.frag", *short, "-o", leaky / "run")
     words = words_of(report(folder, leaky / "run", folder / "leaky.frag"))
     assert "the split test has 1 leak" in words.split("Classes")[0], words

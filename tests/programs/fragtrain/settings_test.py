@@ -3,6 +3,7 @@
 
 The file equals a command line, options override it, and errors in it name their line.
 """
+import contextlib
 import json
 import os
 import tempfile
@@ -10,6 +11,7 @@ from pathlib import Path
 
 os.environ["OMP_WAIT_POLICY"] = "passive"
 
+import samples
 from programs import program
 
 SETTINGS = """\
@@ -79,11 +81,9 @@ def check_refusals(folder):
 
 
 def main():
-    with tempfile.TemporaryDirectory() as name:
+    with tempfile.TemporaryDirectory() as name, contextlib.chdir(name):
         folder = Path(name)
-        program("frag", "synth", "images", "--size", "284x213", "--per-class", 4, cwd=folder)
-        recipe = ["--tile", 64, "--angles", "0:330:90", "--split", "50/25/25"]
-        program("frag", "cut", "images", "gels.frag", *recipe, cwd=folder)
+        samples.gels()
         check_file(folder)
         check_refusals(folder)
 

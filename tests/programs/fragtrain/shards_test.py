@@ -10,8 +10,8 @@ from pathlib import Path
 
 os.environ["OMP_WAIT_POLICY"] = "passive"
 
-import cv2
 import numpy
+from PIL import Image
 
 from gels import cut_grouped_gels
 from programs import program
@@ -19,7 +19,7 @@ from programs import program
 
 def fit(places, run, *arguments, epochs=1, status=0):
     words = [*places, "-o", run, "--epochs", epochs, "--count", 60, "--threads", 1, *arguments]
-    return program("fragtrain", "fit", *words, status=status)
+    return program("fragtrain", "fit", *words, "--input", 16, status=status)
 
 
 def evaluate(run, *places):
@@ -80,12 +80,18 @@ def write_tar(path, samples, **form):
             tar.addfile(member, io.BytesIO(data))
 
 
+def encoded(pixels, extension):
+    file = io.BytesIO()
+    Image.fromarray(pixels).save(file, {"jpg": "JPEG", "png": "PNG"}[extension])
+    return file.getvalue()
+
+
 def images(count, extension, prefix, seed):
     """Yields `count` small images, dark ones of class 0 and bright ones of class 1, with a .cls."""
     random = numpy.random.default_rng(seed)
     for i in range(count):
         image = random.integers(0, 100, (40, 48, 3), numpy.uint8) + numpy.uint8(120 * (i % 2))
-        yield f"{prefix}{i:04d}.{extension}", cv2.imencode("." + extension, image)[1].tobytes()
+        yield f"{prefix}{i:04d}.{extension}", encoded(image, extension)
         yield f"{prefix}{i:04d}.cls", str(i % 2).encode()
 
 
@@ -99,7 +105,7 @@ def check_foreign(folder):
     write_tar(folder / "train-000001.tar", images(40, "png", long, 2), format=tarfile.GNU_FORMAT)
     write_tar(folder / "test-000000.tar", images(60, "png", "", 3))
     train = folder / "train-{000000..000001}.tar"
-    fit([train], folder / "foreign", "--input", 16, epochs=8)
+    fit([train], folder / "foreign", epochs=8)
     answer = evaluate(folder / "foreign", folder / "test-000000.tar")
     assert [one["name"] for one in answer["classes"]] == ["0", "1"], answer
     assert answer["accuracy"] > 0.9, answer
@@ -116,7 +122,7 @@ def check_damage(folder):
 
 def check_leak(folder):
     def sample(key):
-        image = cv2.imencode(".png", numpy.zeros((8, 8), numpy.uint8))[1].tobytes()
+        image = encoded(numpy.zeros((8, 8), numpy.uint8), "png")
         group = b'{"group": "patient-7"}'
         return [(key + ".png", image), (key + ".cls", b"0"), (key + ".json", group)]
     write_tar(folder / "leak-train.tar", sample("a"))

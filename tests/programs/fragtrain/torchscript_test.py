@@ -4,6 +4,7 @@
 A run keeps the module and can be evaluated, and Python loads its weights into the same module.
 Files that cannot be trained are refused with a reason.
 """
+import contextlib
 import hashlib
 import json
 import os
@@ -16,6 +17,7 @@ os.environ["OMP_WAIT_POLICY"] = "passive"
 import torch
 from torch import nn
 
+import samples
 from programs import program
 from safetensors_file import read_safetensors
 
@@ -109,11 +111,9 @@ def check_refusals(dataset, folder):
 
 
 def main():
-    with tempfile.TemporaryDirectory() as name:
+    with tempfile.TemporaryDirectory() as name, contextlib.chdir(name):
         folder = Path(name)
-        program("frag", "synth", folder / "images", "--size", "568x426", "--per-class", 3)
-        words = [folder / "images", folder / "gels.frag", "--tile", 64, "--split", "34/33/33"]
-        program("frag", "cut", *words)
+        samples.gels()
         check_training(folder / "gels.frag", folder)
         check_refusals(folder / "gels.frag", folder)
 
