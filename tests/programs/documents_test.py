@@ -63,8 +63,8 @@ def run_commands(document, folder):
         script = script.replace("python -m fragworker", worker)
         eager = r"\g<0> --threads 1 --priority normal --on-battery"
         script = re.sub("worker --invitation desktops.json", eager, script)
-    for port in ("8080", "8090", "8443"):
-        script = script.replace(port, str(free_port()))
+    ports = {port: str(free_port()) for port in ("8080", "8090", "8443", "29500")}
+    script = re.sub("|".join(ports), lambda found: ports[found[0]], script)
     # The output goes to a file: servers that outlive the shell would keep a pipe open.
     with open(os.path.join(folder, "output"), "w+") as log:
         streams = {"stdin": subprocess.DEVNULL, "stdout": log, "stderr": subprocess.STDOUT}

@@ -22,7 +22,7 @@ from PIL import Image
 
 import libfrag
 from libfrag._training_arrays import LabelledArrays
-from programs import BIN, program
+from programs import BIN, program, real_starts
 
 STORED = Path(os.environ["FRAG_SOURCE_DIR"], "tests/compatibility/0.4.0/stored.tar.xz")
 TISSUE = np.asarray(Image.open(Path(os.environ["FRAG_SKIMAGE_DATA"], "ihc.png")))[:, :, :3]
@@ -165,6 +165,8 @@ class WithModels(unittest.TestCase):
 
         image, waiting = TISSUE[:32, :40], []
         shutil.copytree("models/depths", "own")
+        self.enterContext(mock.patch.dict(os.environ, real_starts(), clear=True))
+        signal.signal(signal.SIGINT, signal.default_int_handler)  # a job of a shell may ignore it
         with libfrag.Model("own", threads=1, on_event=interrupt) as model:
             expected = model.predict(image).probabilities
             waiting.append(os.getpid())
