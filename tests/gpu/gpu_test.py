@@ -17,9 +17,8 @@ if len(sys.argv) < 2:
     print("SKIPPED: the pretended GPUs need LibTorch 1.13 and no sanitizer")
     sys.exit(77)
 
-import cv2
-import skimage.data
 import torch
+from PIL import Image
 from ports import free_port
 from safetensors_file import read_safetensors
 from torch import nn
@@ -67,9 +66,9 @@ def distance(one, other):
 def write_inputs():
     for name in ("brick", "grass", "gravel"):
         Path("images", name).mkdir(parents=True)
-        photograph = getattr(skimage.data, name)()
+        photograph = Image.open(Path(os.environ["FRAG_SKIMAGE_DATA"], f"{name}.png"))
         for at in range(0, 512, 128):
-            cv2.imwrite(f"images/{name}/{at}.png", photograph[at : at + 96, at : at + 96])
+            photograph.crop((at, at, at + 96, at + 96)).save(f"images/{name}/{at}.png")
     recipe = "--tile", EDGE, "--angles", 0, "--split", "50/25/25"
     program("frag", "cut", "images", "textures.frag", *recipe)
     torch.manual_seed(1)

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Compares the networks with torchvision's.
 
-    networks_test.py PROBE FAMILY      PROBE is the built program probe; FAMILIES lists the families
+    networks_test.py PROBE FAMILY...   PROBE is the built program probe; FAMILIES lists the families
 
 Names, shapes and distributions of the initial weights are the same. With equal weights, so are
 logits, gradients and running statistics. Networks that torchvision does not have are compared with
@@ -384,10 +384,7 @@ FAMILIES = {
 }
 
 
-def main():
-    warnings.simplefilter("ignore")
-    probe, family = sys.argv[1:]
-    torch.set_num_threads(1)
+def check_family(probe, family):
     torch.manual_seed(5)
     runs, shapes = FAMILIES[family]
     with tempfile.TemporaryDirectory() as folder:
@@ -395,6 +392,14 @@ def main():
             check_run(probe, name, channels, edge, batch, folder, family == "own-loops")
     for name in shapes:
         check_shapes(probe, name)
+
+
+def main():
+    warnings.simplefilter("ignore")
+    probe, first, *others = sys.argv[1:]
+    torch.set_num_threads(1)
+    for family in first, *others:
+        check_family(probe, family)
 
 
 main()

@@ -8,7 +8,6 @@ import urllib.error
 import urllib.request
 from pathlib import Path
 
-import cv2
 import numpy as np
 import tifffile
 
@@ -24,7 +23,8 @@ def write_images():
     random, images = np.random.default_rng(1), {}
 
     def texture(grain, brightest):
-        noise = cv2.GaussianBlur(random.normal(size=(EDGE, EDGE)), (0, 0), grain)
+        blur = np.exp(-0.5 * (np.subtract.outer(range(EDGE), range(EDGE)) / grain) ** 2)
+        noise = blur @ random.normal(size=(EDGE, EDGE)) @ blur
         return np.clip(brightest * (0.5 + 0.15 * noise / noise.std()), 0, brightest)
 
     for name, grain in (("fine", 0.7), ("coarse", 3)):
@@ -60,7 +60,7 @@ def check_formats(mirror):
 
 
 def check_training(mirror):
-    words = ["--input", TILE, "--count", 600, "--epochs", 5, "--optimizer", "adam", "--threads", 1]
+    words = ["--input", TILE, "--count", 300, "--epochs", 5, "--optimizer", "adam", "--threads", 1]
     program("fragtrain", "fit", mirror, *words, "--augment", "turns,noise,light", "-o", "run")
     accuracy = json.loads(program("fragtrain", "eval", "run", "five.frag", "--json"))["accuracy"]
     print(f"accuracy {accuracy:.3f}")
