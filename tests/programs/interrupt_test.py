@@ -1,9 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Ctrl-C at random moments of every command ends it with status 130 and leaves no broken file.
+"""Ctrl-C in the middle of every command ends it with status 130 and leaves no broken file.
 
     interrupt_test.py [--moments N] [WORDS...]
 
-WORDS choose the commands that contain one of them. Prints the longest time from Ctrl-C to the end.
+WORDS choose the commands that contain one of them. --moments adds N random later moments for each,
+at which it may have finished. Prints the longest time from Ctrl-C to the end.
 """
 import argparse
 import contextlib
@@ -21,58 +22,61 @@ import tempfile
 import time
 from pathlib import Path
 
-import cv2
+from PIL import Image
 
 sys.path.insert(0, os.path.join(os.environ["FRAG_SOURCE_DIR"], "tests/server/aggregator"))
+from brakes import OPENS, READS, SAVES, WRITES, Brake, start_stopped
 from fragagg_process import Fragagg, call, request
 from programs import BIN, fragd, program
 
 # Each runs in a new folder next to what prepare() makes. copy.frag is a copy of the dataset.
+# Before it stand its status, and the file at whose Nth use Ctrl-C comes; `said` is its output.
+# Status 0 is for those that only Ctrl-C ends, and for those that have no long work to give up.
 COMMANDS = """
-frag plan --size 2272x1704 --sources 654
-frag synth made --size 1136x852 --per-class 4
-frag cut ../images made.frag --tile 64
-frag cut ../more copy.frag
-frag split copy.frag --folds 3
-frag check ../gels.frag
-frag info ../gels.frag
-frag diff ../gels.frag copy.frag
-frag preview ../gels.frag -o made.png --angle 30
-frag report ../gels.frag -o made.html
-frag sample ../gels.frag --count 3000 --format png -o made.tar
-frag fetch MIRROR --count 3000 -o made.tar
-frag mirror MIRROR made.frag
-frag sign copy.frag --key ../lab.key
-frag pack ../gels.frag -o made --format png --shard-fragments 500
-frag verify ../gels.frag
-frag doctor
-frag workbench ../images --no-browser
-fragd ../gels.frag --port 0
-fragagg --state made --port 0
-fragtrain fit ../gels.frag -o made --epochs 6 --count 900 --input 32
-fragtrain sweep ../sweep.toml -o made
-fragtrain probe ../gels.frag --from ../run --count 3000 -o made.safetensors
-fragtrain eval ../run ../gels.frag --count 3000
-fragtrain export ../run --to torchscript -o made.pt
-fragtrain export ../run --to onnx -o made.onnx
-fragtrain predict ../run ../images -o made.csv --map maps
-fragtrain predict ../run ../images -o made.csv --map maps --map-form ome-tiff
-fragtrain report ../run ../gels.frag -o made.html
-fragtrain models
-fragtrain doctor
-fragtrain simulate ../job.toml -o made.html --weights made.safetensors
-fragtrain task ../task.json --weights ../start.safetensors -o made.safetensors
-fragtrain submit ../job.toml --aggregator IDLE --wait -o made.safetensors
-fragtrain up ../job.toml -o made.safetensors
-fragtrain job pause --aggregator AGGREGATOR --reason noon
-fragtrain status --aggregator AGGREGATOR --watch
-fragtrain worker --aggregator AGGREGATOR --name one --keep kept
+0   said 1 frag plan --size 2272x1704 --sources 654
+130 made/*/* 6 frag synth made --size 160x128 --per-class 40
+130 images/*/* 6 frag cut ../images made.frag --tile 64
+130 more/*/* 6 frag cut ../more copy.frag
+0   copy.frag/* 1 frag split copy.frag --folds 3
+130 store/* 6 frag check ../gels.frag
+0   gels.frag/* 1 frag info ../gels.frag
+0   gels.frag/* 1 frag diff ../gels.frag copy.frag
+0   store/* 2 frag preview ../gels.frag -o made.png --angle 90
+130 store/* 2 frag report ../gels.frag -o made.html
+130 made.tar* 3 frag sample ../gels.frag --count 3000 --format png -o made.tar
+130 made.tar* 3 frag fetch MIRROR --count 3000 -o made.tar
+130 *.part.lock 1 frag mirror MIRROR made.frag
+0   lab.key 1 frag sign copy.frag --key ../lab.key
+130 made/*.tar 1 frag pack ../gels.frag -o made --format png --shard-fragments 100
+130 store/* 2 frag verify ../gels.frag
+0   said 1 frag doctor
+0   said 1 frag workbench ../images --no-browser
+0   said 1 fragd ../gels.frag --port 0
+0   said 1 fragagg --state made --port 0
+130 made/history.csv 1 fragtrain fit ../gels.frag -o made --epochs 600 --count 60 --input 32
+130 run-*/history.csv 1 fragtrain sweep ../sweep.toml -o made
+130 *.safetensors.part 4 fragtrain probe ../gels.frag --from ../run --count 3000 -o made.safetensors
+130 store/* 2 fragtrain eval ../run ../gels.frag --count 1000
+0   made.pt* 1 fragtrain export ../run --to torchscript -o made.pt
+0   made.onnx* 1 fragtrain export ../run --to onnx -o made.onnx
+130 maps/* 9 fragtrain predict ../run ../images -o made.csv --map maps
+130 maps/* 9 fragtrain predict ../run ../images -o made.csv --map maps --map-form ome-tiff
+130 store/* 2 fragtrain report ../run ../gels.frag -o made.html
+0   said 1 fragtrain models
+0   said 1 fragtrain doctor
+130 *.png 6 fragtrain simulate ../job.toml -o made.html --weights made.safetensors
+130 start.* 1 fragtrain task ../task.json --weights ../start.safetensors -o made.safetensors
+130 said 1 fragtrain submit ../job.toml --aggregator IDLE --wait -o made.safetensors
+130 made.safetensors 1 fragtrain up ../job.toml -o made.safetensors
+130 said 3 fragtrain worker --aggregator AGGREGATOR --name one --keep kept
+0   said 1 fragtrain job pause --aggregator AGGREGATOR --reason noon
+0   said 1 fragtrain status --aggregator AGGREGATOR --watch
 """
-WINDOW = 4  # seconds: the last moment of a command that takes longer, or never ends
+WINDOW = 2  # seconds: the last of the random moments
 
 SWEEP = """dataset = ["../gels.frag"]
 epochs = 2
-count = 300
+count = 60
 input = 32
 [grid]
 seed = [1, 2, 3]
@@ -80,10 +84,10 @@ seed = [1, 2, 3]
 JOB = """mirrors = ["{mirror}"]
 model = "small"
 input = 32
-nodes = 3
-rounds = {rounds}
+nodes = 2
+rounds = 100000
 [sample]
-count = 600
+count = 60
 """
 
 
@@ -96,7 +100,8 @@ def check_file(path):
         ends = [one["data_offsets"][1] for name, one in tensors.items() if name != "__metadata__"]
         assert len(data) == 8 + length + max(ends), path
     elif path.suffix in (".png", ".jpg"):
-        assert cv2.imread(str(path)) is not None, path
+        with Image.open(path) as image:
+            image.load()
     elif path.suffix == ".json":
         json.loads(path.read_text())
     elif path.suffix == ".tar":
@@ -121,12 +126,11 @@ def aggregator(state):
 def prepare(folder, mirror, port):
     """Makes what the commands above read. The aggregator gets a job, and task.json is one of it."""
     program("frag", "sign", "--new-key", "lab.key", cwd=folder)
-    program("fragtrain", "fit", "gels.frag", "-o", "run", "--epochs", 1, "--count", 300, "--input",
-            32, cwd=folder)
+    program("fragtrain", "fit", "gels.frag", "-o", "run", "--epochs", 1, "--count", 30, "--input",
+            16, cwd=folder)
     (folder / "sweep.toml").write_text(SWEEP)
-    (folder / "long.toml").write_text(JOB.format(mirror=mirror, rounds=100000))
-    (folder / "job.toml").write_text(JOB.format(mirror=mirror, rounds=3))
-    program("fragtrain", "submit", "long.toml", "--aggregator", f"http://127.0.0.1:{port}",
+    (folder / "job.toml").write_text(JOB.format(mirror=mirror))
+    program("fragtrain", "submit", "job.toml", "--aggregator", f"http://127.0.0.1:{port}",
             cwd=folder)
     token = call(port, "POST", "/v1/workers", {"name": "by-hand"})["token"]
     task = call(port, "POST", "/v1/tasks", {"wait_s": 20}, token)
@@ -138,9 +142,10 @@ def prepare(folder, mirror, port):
 class Moments:
     """Interrupts one command in new folders."""
 
-    def __init__(self, line, folder, places):
-        self.line, self.folder = line, folder
-        name, *words = (places.get(word, word) for word in line.split())
+    def __init__(self, line, folder, places, mirror):
+        self.line, self.folder, self.mirror = line, folder, mirror
+        status, self.file, times, name, *words = (places.get(word, word) for word in line.split())
+        self.status, self.times = int(status), int(times)
         self.words = [os.path.join(BIN, name), *words]
 
     def start(self, place):
@@ -149,48 +154,42 @@ class Moments:
             shutil.copytree(self.folder / "gels.frag", place / "copy.frag")
         if "submit" in self.words:  # the job of the last call
             subprocess.run([self.words[0], "job", "stop", *self.words[3:5]], capture_output=True)
-        return subprocess.Popen(self.words, cwd=place, stdout=subprocess.DEVNULL,
-                                stderr=subprocess.PIPE, text=True, start_new_session=True)
+        with (self.folder / "said").open("w") as said:
+            return start_stopped(self.words, cwd=place, stdout=said, stderr=said,
+                                 start_new_session=True)
 
-    def measure(self):
-        """Returns the seconds until the command ends, at most WINDOW."""
-        began = time.monotonic()
-        process = self.start(self.folder / "whole")
-        try:
-            _, said = process.communicate(timeout=WINDOW)
-            assert process.returncode == 0, (self.line, process.returncode, said)
-        except subprocess.TimeoutExpired:
-            process.kill()
-            process.communicate()
-        shutil.rmtree(self.folder / "whole")
-        return time.monotonic() - began
-
-    def interrupt(self, moment):
-        """Presses Ctrl-C after `moment` seconds. Returns how many seconds the end took."""
+    def interrupt(self, later=None):
+        """Presses Ctrl-C at its file, or `later` seconds after it. Returns the seconds it took."""
         place = self.folder / "interrupted"
         process = self.start(place)
-        time.sleep(moment)
-        ended = process.poll() is not None
+        with Brake(process, self.folder, OPENS | READS | WRITES | SAVES) as brake:
+            brake.run_to(self.file, self.times)
+            if later is None:
+                if "mirror" in self.words:  # else the small dataset would arrive in a moment
+                    self.mirror.send_signal(signal.SIGSTOP)
+                os.killpg(process.pid, signal.SIGINT)  # as a terminal does
+        if later is not None:
+            time.sleep(later)
+            with contextlib.suppress(ProcessLookupError):
+                os.killpg(process.pid, signal.SIGINT)
         pressed = time.monotonic()
-        with contextlib.suppress(ProcessLookupError):
-            os.killpg(process.pid, signal.SIGINT)  # as a terminal does
-        _, said = process.communicate(timeout=60)
+        status = process.wait(120)
         took = time.monotonic() - pressed
+        self.mirror.send_signal(signal.SIGCONT)
+        allowed = {self.status} if later is None else {0, 130}
+        assert status in allowed, (self.line, later, status, (self.folder / "said").read_text())
         left = sorted(path for path in place.rglob("*") if path.is_file())
-        # -SIGINT: before the program handled signals; a shell also makes 130 of it
-        status = process.returncode
-        assert status in (0, 130, -signal.SIGINT), (self.line, moment, status, said)
         for path in left:
             check_file(path)
             if path.name == "dataset.json" and path.parent.suffix == ".frag":
                 program("frag", "verify", path.parent)
         shutil.rmtree(place)
-        return 0 if ended else took
+        return took
 
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--moments", type=int, default=1)
+    parser.add_argument("--moments", type=int, default=0)
     parser.add_argument("words", nargs="*")
     given = parser.parse_args()
     chance = random.Random(7)
@@ -198,22 +197,24 @@ def main():
     signal.signal(signal.SIGINT, signal.default_int_handler)
     with tempfile.TemporaryDirectory() as name:
         folder = Path(name)
+        os.environ["XDG_CACHE_HOME"] = f"{folder}/cache"
         for images, seed in ("images", 1), ("more", 2):
-            program("frag", "synth", folder / images, "--size", "852x639", "--per-class", 12,
+            program("frag", "synth", folder / images, "--size", "160x128", "--per-class", 12,
                     "--seed", seed)
-        program("frag", "cut", "images", "gels.frag", "--tile", 64, cwd=folder)
+        for image in list(folder.glob("more/*/*")):  # a dataset skips the names that it knows
+            image.rename(image.with_stem(f"new-{image.stem}"))
+        program("frag", "cut", "images", "gels.frag", "--tile", 32, "--angles", "0:270:90",
+                cwd=folder)
         with (aggregator(folder / "state") as port, aggregator(folder / "idle") as idle,
-              fragd(str(folder / "gels.frag")) as (_, mirror)):
+              fragd(str(folder / "gels.frag")) as (server, mirror)):
             prepare(folder, mirror, port)
             places = {"MIRROR": mirror, "AGGREGATOR": f"http://127.0.0.1:{port}",
                       "IDLE": f"http://127.0.0.1:{idle}"}
             for line in COMMANDS.strip().splitlines():
                 if not given.words or any(word in line for word in given.words):
-                    one = Moments(line, folder, places)
-                    seconds = one.measure()
-                    slowest = max(one.interrupt(chance.uniform(0, seconds))
-                                  for _ in range(given.moments))
-                    print(f"{slowest:.2f} s, moments up to {seconds:.1f} s: {line}", flush=True)
+                    one = Moments(line, folder, places, server)
+                    later = [chance.uniform(0, WINDOW) for _ in range(given.moments)]
+                    print(f"{max(map(one.interrupt, [None, *later])):.2f} s: {line}", flush=True)
 
 
 main()
