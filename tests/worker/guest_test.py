@@ -20,7 +20,7 @@ from fragworker.guest import Guest
 from fragworker.options import DAYS, Hours, parse_options
 from fragworker.web import Invitation, Server, read_invitation
 from services import until
-from standing_grid import StandingGrid, run
+from standing_grid import StandingGrid, ask
 
 NOT_TODAY = DAYS[(datetime.date.today().weekday() + 3) % 7]
 READ_ENTRY = f"""import winreg as r
@@ -33,7 +33,7 @@ def fragworker(line, status=0):
 
 def listed(name, state):
     def entry():
-        grid = json.loads(run("fragtrain status --invitation anna.json --grid --json"))
+        grid = ask("/v1/grid")
         return [one for one in grid["workers"] if (one["name"], one["state"]) == (name, state)]
 
     return until(entry, f"{name} {state}")[0]

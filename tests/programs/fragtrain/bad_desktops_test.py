@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Desktops that rest, fail or compute wrong numbers are named, and the owner's result is right."""
 
+import functools
 import json
 import os
 import re
@@ -12,28 +13,25 @@ from pathlib import Path
 
 from altered_worker import add_noise, altered_worker
 from services import Service, until
-from standing_grid import StandingGrid, jobs, run
+from standing_grid import StandingGrid, jobs, run, state_of
 
 ANNA = "--invitation anna.json"
 SETTINGS = "large.frag --from encoder --input 48 --threads 1 --precision full"
 
 
+@functools.cache
 def features_in(folder):
     """Probing reads every feature, and its weights show each bit."""
     run(f"fragtrain probe {SETTINGS} --features {folder} -o {folder}.safetensors")
     return Path(f"{folder}.safetensors").read_bytes()
 
 
-def listed(name):
-    workers = json.loads(run(f"fragtrain status --grid --json {ANNA}"))["workers"]
-    return next((one for one in workers if one["name"] == name), {"state": ""})
-
-
 def check_resting(grid):
     day = time.strftime("%a", time.localtime(time.time() + 3 * 86400)).lower()
     with grid.worker("night", f"--hours {day}") as night:
-        until(lambda: listed("night")["state"] == "resting", "the worker's excuse")
-        assert "--hours" in listed("night")["reason"] and "cpu" in listed("night")["device"]
+        until(lambda: state_of("night") == "resting", "the worker's excuse")
+        (listed,) = json.loads(run(f"fragtrain status --grid --json {ANNA}"))["workers"]
+        assert "--hours" in listed["reason"] and "cpu" in listed["device"]
         assert "night is resting" in run(f"fragtrain status --grid {ANNA}")
         night.process.send_signal(signal.SIGHUP)
         assert night.process.wait() == 0
@@ -69,7 +67,7 @@ def check_interrupted_run(grid):
         until(lambda: list(Path("guest").glob("*/private/*/run/*")), "the beginning of the run")
         Path("desks.json").touch()
         guest.says("joining again").says("joined")
-        until(lambda: listed("guest")["state"] == "working", "the second attempt")
+        until(lambda: state_of("guest") == "working", "the second attempt")
         assert ", taken" not in guest.log.read_text()
     (job,) = jobs()
     for verb in "stop", "remove":
@@ -111,6 +109,7 @@ def check_restore(grid):
 
 
 def main():
+    signal.signal(signal.SIGHUP, signal.SIG_DFL)  # under nohup, the workers would ignore it
     with tempfile.TemporaryDirectory() as folder, StandingGrid() as grid:
         os.chdir(folder)
         os.environ["XDG_CACHE_HOME"] = f"{folder}/cache"

@@ -179,7 +179,7 @@ def main():
     with tempfile.TemporaryDirectory() as name:
         folder = Path(name)
         program("frag", "synth", "images", "--size", "160x128", "--per-class", 4, cwd=folder)
-        recipe = ["--tile", 64, "--split", "50/25/25"]
+        recipe = ["--tile", 64, "--angles", "0:330:30", "--split", "50/25/25"]
         program("frag", "cut", "images", "gels.frag", *recipe, cwd=folder)
         with fragd(str(folder / "gels.frag")) as (_, mirror):
             (folder / "job.toml").write_text(JOB.replace("http://127.0.0.1:1", mirror))

@@ -18,6 +18,7 @@ from pathlib import Path
 from typing import NoReturn
 
 import numpy
+import samples
 from ports import free_port
 
 from programs import BIN, program
@@ -58,9 +59,11 @@ def expect_weights_of_one_process(run: str) -> None:
     assert difference < mistake / 10
 
 
+@samples.shared("images", "gels.frag", "alone", "one-fewer")
 def train_alone() -> None:
     program("frag", "synth", "images", "--size", "160x128", "--per-class", 4)
-    program("frag", "cut", "images", "gels.frag", "--tile", 64, "--split", "50/25/25")
+    recipe = "--tile", 64, "--angles", "0:270:90", "--split", "50/25/25"
+    program("frag", "cut", "images", "gels.frag", *recipe)
     program("fragtrain", *FIT, "--threads", 1, "-o", "alone")
     program("fragtrain", *STEP, "--count", 16, "--threads", 1, "-o", "one-fewer")
 
