@@ -25,6 +25,8 @@ if(unused)
     file(CREATE_LINK libfrag_empty.so ${folder}/${name} SYMBOLIC)
   endforeach()
   install(DIRECTORY ${folder} DESTINATION ${FRAG_HELPER_DIR})
+else()
+  install(DIRECTORY DESTINATION ${FRAG_HELPER_DIR}/unused)  # debian/fragtrain.install names it
 endif()
 
 function(frag_skip_unused target)
@@ -33,8 +35,9 @@ function(frag_skip_unused target)
   endif()
   get_target_property(home ${target} RUNTIME_OUTPUT_DIRECTORY)
   file(RELATIVE_PATH path ${home} ${CMAKE_BINARY_DIR}/${FRAG_HELPER_DIR}/unused)
-  set_property(TARGET ${target} APPEND PROPERTY BUILD_RPATH $ORIGIN/${path})
   set_property(TARGET ${target} APPEND PROPERTY INSTALL_RPATH $ORIGIN/${path})
+  # A separate path for the build would end in an empty entry, which means the user's folder.
+  set_property(TARGET ${target} PROPERTY BUILD_WITH_INSTALL_RPATH ON)
   # Unlike RUNPATH, the older RPATH also holds for the libraries of libraries.
   target_link_options(${target} PRIVATE LINKER:--disable-new-dtags)
   add_dependencies(${target} frag_empty)

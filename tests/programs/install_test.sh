@@ -36,6 +36,13 @@ expect 5 usr/bin/frag workbench; says "frag-workbench is missing; install frag a
 if [[ -x usr/bin/fragtrain ]]; then
   usr/bin/fragtrain models --json | jq -e 'length > 5' >/dev/null ||
     fail "fragtrain does not start fragtrain-learn"
+  if [[ -e usr/libexec/libfrag/unused/libfrag_empty.so ]]; then
+    for prefix in "$work/usr" "$FRAG_BIN_DIR/.."; do
+      found=$(LD_DEBUG=libs ldd "$prefix/libexec/libfrag/fragtrain-learn" 2>&1)
+      [[ $found != *libgdal* ]] || fail "$prefix: libraries that LibTorch only names are loaded"
+      [[ $found != *"trying file=lib"* ]] || fail "$prefix: libraries come from the user's folder"
+    done
+  fi
   rm usr/libexec/libfrag/fragtrain-learn
   usr/bin/fragtrain --help >/dev/null || fail "fragtrain --help needs fragtrain-learn"
   expect 5 usr/bin/fragtrain models; says "usr/libexec/libfrag/fragtrain-learn"
