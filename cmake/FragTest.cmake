@@ -12,7 +12,7 @@
 # sanitizers too, unless CI names it as slow. Tests are not optimized, which saves a third of the
 # compiler's time. O1 is for those whose own loops would lose more.
 #
-# frag_script_test(NAME SCRIPT file [ARGS ...] [TIER check|ci|release] [SANITIZED | PRELOADED])
+# frag_script_test(NAME SCRIPT file [ARGS ...] [TIER check|ci|release] [SANITIZED] [PRELOADED])
 #
 # Adds a bash or Python script that runs the built programs, by default to the tier `ci`. SANITIZED
 # also runs it in the builds with sanitizers. PRELOADED saves the time in which each command of
@@ -74,6 +74,9 @@ function(frag_test path)
     frag_precompile(${name}_test O1)
   else()
     frag_precompile(${name}_test O0)
+  endif()
+  if(FRAG_TESTED_COMPILER AND NOT FRAG_SANITIZE)  # it links five times as fast
+    target_link_options(${name}_test PRIVATE -fuse-ld=gold)
   endif()
   add_dependencies(unit_tests ${name}_test)
   if(FRAG_TRAINER AND path MATCHES "^trainer/")

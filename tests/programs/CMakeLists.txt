@@ -77,10 +77,9 @@ frag_script_test("./release orders and resumes its stages" SCRIPT ../packages/re
 frag_script_test("the workflow passes actionlint" TIER release SCRIPT ../structure/workflow_test.sh)
 
 # frag_document_test(NAME DOCUMENTS... [OPTIONS of frag_script_test()]): the commands in the
-# documents work. These tests take longest, so ctest starts them first.
+# documents work.
 function(frag_document_test name)
   frag_script_test("the commands in ${name} work" SCRIPT documents_test.py ARGS ${ARGN})
-  set_tests_properties("script: the commands in ${name} work" PROPERTIES COST 100)
 endfunction()
 frag_document_test("the pages on datasets"
   docs/operators/datasets.md docs/operators/mirrors.md docs/operators/backup.md
@@ -112,7 +111,8 @@ if(FRAG_TRAINER)
   endif()
 
   frag_script_test("Ctrl-C ends every command and leaves no broken file" SCRIPT interrupt_test.py)
-  frag_script_test("fragtrain fit resumes to the same weights" SCRIPT fragtrain/resume_test.py)
+  frag_script_test("fragtrain fit resumes to the same weights" PRELOADED
+    SCRIPT fragtrain/resume_test.py)
   frag_script_test("fragtrain fit writes the same history in two formats" PRELOADED
     SCRIPT fragtrain/history_test.py)
   frag_script_test("fragtrain fit reads its settings from a file" PRELOADED
@@ -129,8 +129,8 @@ if(FRAG_TRAINER)
     SCRIPT fragtrain/checkpoints_test.py)
   frag_script_test("vision transformers equal timm's and learn" PRELOADED
     SCRIPT fragtrain/transformer_test.py)
-  frag_script_test("a withdrawal reaches features, names models, and holds in auto" PRELOADED
-    SCRIPT fragtrain/withdrawal_test.py)
+  frag_script_test("a withdrawal reaches features, names models, and holds in auto"
+    SANITIZED PRELOADED SCRIPT fragtrain/withdrawal_test.py)
   frag_script_test("models come from the hub by name" PRELOADED SCRIPT fragtrain/hub_test.py)
   if(FRAG_PYTHON_PACKAGE)
     frag_script_test("fragtrain embed computes each feature once" PRELOADED
@@ -163,7 +163,8 @@ if(FRAG_TRAINER)
     SCRIPT fragtrain/task_test.py)
   frag_script_test("the model fast trains in runs, on ranks and in jobs" PRELOADED
     SCRIPT fragtrain/fast_test.py ARGS $<IF:$<BOOL:${FRAG_GLOO}>,ON,OFF>)
-  frag_script_test("several processes train one network" SCRIPT fragtrain/distributed_test.py)
+  frag_script_test("several processes train one network" PRELOADED
+    SCRIPT fragtrain/distributed_test.py)
   if(FRAG_GLOO)
     frag_script_test("ranks meet under torchrun" SCRIPT fragtrain/launch_test.py ARGS torchrun)
     frag_script_test("ranks meet across machines" SCRIPT fragtrain/launch_test.py ARGS machines)
@@ -176,7 +177,7 @@ if(FRAG_TRAINER)
     SCRIPT fragtrain/sites_proxy_test.py)
   frag_script_test("sites on other machines send nothing of their images"
     SCRIPT fragtrain/sites_apart_test.py)
-  frag_script_test("a task that was killed gives the same result"
+  frag_script_test("a task that was killed gives the same result" PRELOADED
     SCRIPT fragtrain/task_kill_test.py)
   frag_script_test("fragboinc loses no lease when it is killed" SCRIPT fragtrain/bridge_test.py)
   frag_script_test("fragboinc packs fragtrain with its libraries"
@@ -188,6 +189,8 @@ if(FRAG_TRAINER)
     SCRIPT fragtrain/module_job_test.py)
   frag_script_test("frag workbench leads from images to a network by clicks" TIER check
     SCRIPT frag/workbench_test.py ARGS learning)
+  frag_script_test("frag workbench continues and stops a training, and doubts noise"
+    SCRIPT frag/workbench_test.py ARGS noise)
   frag_script_test("frag workbench finds labels in names, tables, masks and outlines" PRELOADED
     SCRIPT frag/workbench_test.py ARGS labels)
   frag_script_test("frag workbench sorts images without labels, and opens models" PRELOADED
@@ -214,9 +217,9 @@ if(FRAG_TRAINER)
   frag_script_test("fragtrain up runs a job on one machine" TIER check SCRIPT fragtrain/up_test.py)
   frag_script_test("a worker copes with lost leases and failed tasks" PRELOADED
     SCRIPT fragtrain/worker_test.py)
-  frag_script_test("a department's grid stays up through kills, new tokens and a backup"
+  frag_script_test("a department's grid stays up through kills, new tokens and a backup" PRELOADED
     SCRIPT fragtrain/department_test.py)
-  frag_script_test("desktops that rest, fail or compute wrong numbers are named"
+  frag_script_test("desktops that rest, fail or compute wrong numbers are named" PRELOADED
     SCRIPT fragtrain/bad_desktops_test.py)
   frag_script_test("fragtrain auto tunes its encoder when that pays" PRELOADED
     SCRIPT fragtrain/auto_training_test.py)
@@ -233,9 +236,18 @@ if(FRAG_TRAINER)
     SCRIPT fragtrain/evaluator_test.py)
   frag_script_test("results.py writes the page of results" PRELOADED
     SCRIPT fragtrain/results_test.py)
-  set_tests_properties("script: several processes train one network"
-    "script: BOINC's clients train a job"
-    "script: Ctrl-C ends every command and leaves no broken file"
-    "script: fragtrain export writes networks that Python loads"
-    "script: fragtrain sweep trains every run once, even after kills" PROPERTIES COST 90)
+  # ctest starts the longest tests first, so that no core is idle at the end.
+  set_tests_properties("script: fragtrain auto tunes its encoder when that pays"
+    "script: a grid computes for embed, predict, sweep and auto"
+    "script: fragtrain learns, maps and counts pixels"
+    "script: frag laboratory leads from a slide to area fractions"
+    "script: frag workbench leads from strokes to shares with intervals"
+    "script: frag workbench sorts images without labels, and opens models"
+    "script: several processes train one network"
+    "script: sites train in rounds despite interruptions"
+    "script: BOINC's clients train a job" PROPERTIES COST 200)
+  if(FRAG_PYTHON_PACKAGE)
+    set_tests_properties("script: fragtrain auto makes a classifier that other commands take"
+      "script: every kind of model goes through every command" PROPERTIES COST 200)
+  endif()
 endif()

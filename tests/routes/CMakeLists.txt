@@ -7,3 +7,5 @@ frag_precompile(feed O0)
 add_dependencies(tests feed)
 
 frag_script_test("every route gives the batches of the plainest one" SCRIPT routes_test.py)
+set_tests_properties("script: every route gives the batches of the plainest one"
+  PROPERTIES COST 200)

@@ -24,4 +24,6 @@ endif()
 if(FRAG_TRAINER AND FRAG_PYTHON_PACKAGE)
   frag_script_test("no released option, key, column, route or name is lost" PRELOADED
     SCRIPT surface_test.py)
+  set_tests_properties("script: no released option, key, column, route or name is lost"
+    PROPERTIES COST 300)
 endif()
