@@ -21,7 +21,7 @@ from services import until
 from programs import real_starts
 
 # From <sys/inotify.h>.
-READS, WRITES, CLOSES, OPENS, RENAMES, CREATES = 0x1, 0x2, 0x8, 0x20, 0x80, 0x100
+READS, WRITES, CLOSES, OPENS, RENAMES, CREATES, DELETES = 0x1, 0x2, 0x8, 0x20, 0x80, 0x100, 0x200
 # A file that is replaced atomically gives three: one of the empty NAME.part, and two of NAME.
 SAVES = CREATES | CLOSES | RENAMES
 EVENT = struct.Struct("iIII")
@@ -150,3 +150,22 @@ def interrupt_at(command, folder, pattern, times=1, **options):
     said = process.communicate()[1]
     assert process.returncode == 130, (process.returncode, said)
     return said
+
+
+def signal_at_file(command, number, folder, event=fcntl.DN_CREATE):
+    """Runs a command, to which the kernel sends the signal itself at the first such event there.
+
+    Unlike a Brake, that also catches a thread other than the main one. Returns the status.
+    """
+    folder.mkdir(parents=True, exist_ok=True)
+    watched = os.open(folder, os.O_RDONLY)
+
+    def watch():
+        fcntl.fcntl(watched, fcntl.F_SETSIG, number)
+        fcntl.fcntl(watched, fcntl.F_NOTIFY, event)
+
+    done = subprocess.run(
+        command, env=real_starts(), preexec_fn=watch, pass_fds=[watched], check=False
+    )
+    os.close(watched)
+    return done.returncode

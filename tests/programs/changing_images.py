@@ -16,7 +16,7 @@ import urllib.request
 import zlib
 from pathlib import Path
 
-from signal_at import CREATED, DELETED, MOVED_TO, signal_when
+from brakes import CREATES, DELETES, RENAMES, Brake, has_stopped, start_stopped
 
 from programs import BIN, program
 
@@ -119,6 +119,15 @@ def kill_frag(arguments, folders, events):
     """
     command = [os.path.join(BIN, "frag"), *map(str, arguments)]
     quiet = {"stdout": subprocess.DEVNULL, "stderr": subprocess.DEVNULL}
-    kinds = CREATED | MOVED_TO | DELETED
-    end = signal_when(lambda seen: seen >= events, signal.SIGKILL, command, folders, kinds, **quiet)
-    return end == -signal.SIGKILL
+    places = [Path(folder).absolute() for folder in folders]
+    common = Path(os.path.commonpath(places))
+    above = next(path for path in (common, *common.parents) if path.exists())
+    process = start_stopped(command, **quiet)
+    with process, Brake(process, above, CREATES | RENAMES | DELETES) as brake:
+        while events > 0:
+            brake.go()
+            if not has_stopped(process):
+                return False
+            events -= sum(file.parent in places for file in brake.touched())
+        process.kill()
+    return process.returncode == -signal.SIGKILL

@@ -10,8 +10,8 @@ import tempfile
 from pathlib import Path
 
 import numpy as np
+from brakes import signal_at_file
 from PIL import Image
-from timed_signal import signal_at_file
 
 from programs import BIN, fragd, program
 

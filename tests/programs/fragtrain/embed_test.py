@@ -14,8 +14,8 @@ from pathlib import Path
 import h5py
 import numpy as np
 import samples
+from brakes import signal_at_file
 from PIL import Image
-from timed_signal import signal_at_file
 
 import libfrag
 from programs import BIN, fragd, program
