@@ -10,21 +10,18 @@ frag_script_test("rules match numpy" SCRIPT rules_test.py ARGS $<TARGET_FILE:pro
 frag_script_test("measures match numpy" SCRIPT measures_test.py ARGS $<TARGET_FILE:probe>)
 frag_script_test("optimizers match PyTorch" SCRIPT optimizers_test.py ARGS $<TARGET_FILE:probe>)
 
-function(frag_network_test family tier)
-  frag_script_test("${family}: networks match torchvision" TIER ${tier}
-    SCRIPT networks_test.py ARGS $<TARGET_FILE:probe> ${family})
+function(frag_network_test size tier)
+  frag_script_test("${size} networks match torchvision" TIER ${tier}
+    SCRIPT networks_test.py ARGS $<TARGET_FILE:probe> ${ARGN})
   # Deep networks amplify rounding, so the reference must have the same version of LibTorch.
   if(FRAG_TORCH)
-    set_tests_properties("script: ${family}: networks match torchvision" PROPERTIES
+    set_tests_properties("script: ${size} networks match torchvision" PROPERTIES
       ENVIRONMENT_MODIFICATION PYTHONPATH=path_list_prepend:${FRAG_TORCH}/..)
   endif()
 endfunction()
-foreach(family small own-loops tcnn resnet mobilenet)
-  frag_network_test(${family} ci)
-endforeach()
-foreach(family alexnet vgg11 vgg resnet152 inception efficientnet convnext)
-  frag_network_test(${family} release)
-endforeach()
+frag_network_test(small ci small own-loops tcnn resnet mobilenet)
+frag_network_test(wide release alexnet vgg11 vgg)
+frag_network_test(deep release resnet152 inception efficientnet convnext)
 
 frag_script_test("exported networks give equal logits in Python"
   SCRIPT export_test.py ARGS $<TARGET_FILE:probe> small:1:64:1 small:3:20:1 mlp:3:28:1 tcnn1:1:64:1)
@@ -37,7 +34,7 @@ frag_script_test("exported large networks give equal logits in Python" TIER rele
 add_executable(views_probe views.cc)
 target_link_libraries(views_probe PRIVATE frag_options trainer_fit)
 frag_precompile(views_probe O0)
-frag_script_test("exported classifiers with views give equal logits in Python"
+frag_script_test("exported classifiers with views give equal logits in Python" PRELOADED
   SCRIPT views_test.py ARGS $<TARGET_FILE:views_probe>)
 
 # These two keep FRAG_TORCHSCRIPT=OFF working without a second build.

@@ -11,7 +11,7 @@ import re
 import sys
 
 MAX_COLUMNS = 100
-SKIPPED_FOLDERS = {".git", "build", "quickstart-run", "__pycache__"}
+SKIPPED_FOLDERS = {".git", "build", "quickstart-run", "__pycache__", ".ruff_cache"}
 # Written by programs, or copied to the byte.
 SKIPPED = re.compile(r"tests/compatibility/\d|tests/fuzz/inputs/|LICENSE$|.*\.(png|jpg|svg|dcm)$")
 GENERATED = "<!-- Written by "
