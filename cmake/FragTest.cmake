@@ -4,13 +4,13 @@
 # Its file is a further label, so that ./check can run the tests of a folder.
 #
 # frag_test(FOLDER [NAME name] [USES FOLDER...] [LIBRARIES ...] [UNITS PART...]
-#           [ONLY PART... | WITHOUT PART...] [CI PART...] [O1])
+#           [ONLY PART... | WITHOUT PART...] [CI PART...])
 #
 # Makes the Catch2 program NAME_test of the sources in tests/FOLDER. NAME is by default the folder's
 # own name, or trainer_NAME in trainer/. For ctest, each FILE_test.cc is one test. (With one test
 # per case, LibTorch would be loaded for each case.) It belongs to the tier `check` and runs under
 # sanitizers too, unless CI names it as slow. Tests are not optimized, which saves a third of the
-# compiler's time. O1 is for those whose own loops would lose more.
+# compiler's time.
 #
 # frag_script_test(NAME SCRIPT file [ARGS ...] [TIER check|ci|release] [SANITIZED] [PRELOADED])
 #
@@ -57,7 +57,7 @@ add_custom_target(tests)
 add_dependencies(tests unit_tests)
 
 function(frag_test path)
-  cmake_parse_arguments(ARG "O1" "NAME" "USES;LIBRARIES;UNITS;ONLY;WITHOUT;CI" ${ARGN})
+  cmake_parse_arguments(ARG "" "NAME" "USES;LIBRARIES;UNITS;ONLY;WITHOUT;CI" ${ARGN})
   set(folder ${PROJECT_SOURCE_DIR}/tests/${path})
   string(REGEX REPLACE "^(libfrag|server)/" "" name ${path})
   frag_targets_of(name ${name})
@@ -70,11 +70,7 @@ function(frag_test path)
   frag_targets_of(used ${ARG_USES})
   target_link_libraries(${name}_test PRIVATE
     frag_options ${used} ${ARG_LIBRARIES} tests_support Catch2::Catch2WithMain)
-  if(ARG_O1)
-    frag_precompile(${name}_test O1)
-  else()
-    frag_precompile(${name}_test O0)
-  endif()
+  frag_precompile(${name}_test O0)
   if(FRAG_TESTED_COMPILER AND NOT FRAG_SANITIZE)  # it links five times as fast
     target_link_options(${name}_test PRIVATE -fuse-ld=gold)
   endif()

@@ -9,7 +9,7 @@ frag_script_test("the record of withdrawals of 0.5.0 holds"
   SCRIPT release_0_5_0_test.py ARGS withdrawals)
 if(FRAG_TRAINER)
   frag_test(compatibility NAME compatibility_training ONLY training_test
-    USES server/aggregator trainer/grid)
+    USES server/aggregator trainer/grid CI training_test)
   frag_script_test("what 0.2.0 stored opens, and its run and its job finish" PRELOADED
     SCRIPT release_0_2_0_test.py)
   frag_script_test("what 0.3.0 stored gives its answers" PRELOADED

@@ -13,7 +13,7 @@ frag_test(libfrag/image
             PkgConfig::VIPS
   UNITS geometry/,formats/tiff_tags/)  # their helpers have the names of others
 frag_test(libfrag/similarity LIBRARIES hwy::hwy opencv_core opencv_imgproc)
-frag_test(libfrag/dataset USES libfrag/fetch CI sampling/uniformity_test)
+frag_test(libfrag/dataset USES libfrag/fetch CI sampling/uniformity_test split/balance_test)
 frag_test(libfrag/labels LIBRARIES PkgConfig::LIBARCHIVE)
 frag_test(libfrag/export LIBRARIES PkgConfig::LIBARCHIVE TBB::tbb)
 frag_test(libfrag/audit)

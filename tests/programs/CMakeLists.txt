@@ -71,7 +71,7 @@ frag_script_test("pages and comments have 100 columns and whole links" TIER chec
   SCRIPT ../structure/prose_test.py)
 frag_script_test("Debian packages name the same version and libraries as the build" TIER check
   SCRIPT ../packages/control_test.py)
-frag_script_test("C++ files have the layout of .clang-format" TIER check SCRIPT format_test.sh)
+frag_script_test("C++ files have the layout of .clang-format" SCRIPT format_test.sh)
 frag_script_test("each tier runs its tests and lists skips" SCRIPT ../structure/check_test.py)
 frag_script_test("./release orders and resumes its stages" SCRIPT ../packages/release_test.py)
 frag_script_test("the workflow passes actionlint" TIER release SCRIPT ../structure/workflow_test.sh)
@@ -87,7 +87,7 @@ frag_document_test("the pages on datasets"
   docs/reference/dataset-format.md)
 
 if(FRAG_TRAINER)
-  frag_script_test("the reference has every option, job key and variable" TIER check
+  frag_script_test("the reference has every option, job key and variable" PRELOADED
     SCRIPT ${CMAKE_SOURCE_DIR}/scripts/write_reference.py
     ARGS --check --programs ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
   foreach(kind images pixels)
