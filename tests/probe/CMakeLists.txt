@@ -7,7 +7,8 @@ target_include_directories(probe SYSTEM PRIVATE ${TORCH_INCLUDE_DIRS})
 frag_precompile(probe O0)
 
 frag_script_test("rules match numpy" SCRIPT rules_test.py ARGS $<TARGET_FILE:probe>)
-frag_script_test("measures match numpy" SCRIPT measures_test.py ARGS $<TARGET_FILE:probe>)
+frag_script_test("measures match numpy" TIER release
+  SCRIPT measures_test.py ARGS $<TARGET_FILE:probe>)
 frag_script_test("optimizers match PyTorch" SCRIPT optimizers_test.py ARGS $<TARGET_FILE:probe>)
 
 function(frag_network_test size tier)

@@ -41,7 +41,7 @@ frag_script_test("frag pack writes files that other programs read" SCRIPT frag/p
 frag_script_test("frag pack resumes after an interruption" SCRIPT frag/pack_test.sh)
 frag_script_test("recipes in manifests/ fit folders of their form" SANITIZED
   SCRIPT frag/manifests_test.py ARGS made)
-frag_script_test("recipes in manifests/ fit the real images"
+frag_script_test("recipes in manifests/ fit the real images" TIER release
   SCRIPT frag/manifests_test.py ARGS real)
 
 # ./release runs the tests that begin with "fragd" under ThreadSanitizer.
@@ -146,7 +146,8 @@ if(FRAG_TRAINER)
     frag_script_test("five channels are cut, served and learned" PRELOADED
       SCRIPT fragtrain/fluorescence_test.py)
   endif()
-  frag_script_test("weights from timm give timm's logits" PRELOADED SCRIPT fragtrain/timm_test.py)
+  frag_script_test("weights from timm give timm's logits" TIER release PRELOADED
+    SCRIPT fragtrain/timm_test.py)
   frag_script_test("fragtrain predict classifies files, folders and datasets" PRELOADED
     SCRIPT fragtrain/predict_test.py)
   frag_script_test("fragtrain report writes one page with the numbers of eval" PRELOADED
