@@ -65,9 +65,11 @@ int status_of(pid_t process) {
   Message message(words);
   const ssize_t size = ::recvmsg(link, &message.header, 0);
   if (size <= 0) std::_Exit(EXIT_SUCCESS);
+  const cmsghdr* passed = CMSG_FIRSTHDR(&message.header);
+  if (passed == nullptr) std::_Exit(EXIT_FAILURE);
   words.resize(size);
   Files files{};
-  std::memcpy(files.data(), CMSG_DATA(CMSG_FIRSTHDR(&message.header)), sizeof files);
+  std::memcpy(files.data(), CMSG_DATA(passed), sizeof files);
 
   const pid_t command = checked(::fork(), "fork");
   if (command == 0) {

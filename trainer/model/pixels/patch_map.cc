@@ -180,7 +180,7 @@ void PatchMap::apply(const Box& box, std::span<float> planes) const {
       ++cell;
     }
   }
-  const std::size_t pixels = planes.size() / width;
+  const auto pixels = static_cast<std::size_t>(box.width * box.height);
   for (std::size_t k = 0; k < width; ++k) {
     enlarge_cells(&blended[k * count], of_columns.size(), kPatchCell * factor, box,
                   planes.subspan(k * pixels, pixels));
