@@ -15,8 +15,9 @@ find_program(FRAG_BUILD_PYTHON python3 REQUIRED DOC "Python that packs the wheel
 set(worker ${PROJECT_SOURCE_DIR}/python/worker)
 set(wheel ${CMAKE_CURRENT_BINARY_DIR}/libfrag_worker-${PROJECT_VERSION}-py3-none-any.whl)
 file(GLOB modules CONFIGURE_DEPENDS ${worker}/fragworker/*.py)
+# Isolated, because a build by pip sets a PYTHONPATH that breaks other interpreters than its own.
 add_custom_command(OUTPUT ${wheel}
-  COMMAND ${FRAG_BUILD_PYTHON} ${worker}/wheel_backend.py ${CMAKE_CURRENT_BINARY_DIR}
+  COMMAND ${FRAG_BUILD_PYTHON} -I ${worker}/wheel_backend.py ${CMAKE_CURRENT_BINARY_DIR}
   DEPENDS ${worker}/wheel_backend.py ${modules} VERBATIM)
 frag_embed_files(server_aggregator worker_wheel_files ${wheel})
 set_source_files_properties(${CMAKE_CURRENT_BINARY_DIR}/worker_wheel_files.cc
