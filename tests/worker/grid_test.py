@@ -70,7 +70,7 @@ def check_jobs_on_mirrors(worker):
     with fragd("stale.frag") as (_, stale), fragd("few.frag") as (_, origin):
         mirrors = [stale, origin]
         submit(mirrors, "local.ema = 0.9")
-        until(lambda: status()["shortage"], "the shortage")
+        until(lambda: status()["shortage"] or not worker.runs(), "the shortage")
         said = "too few able workers: 0 of 1 can take this job; pip cannot, because it does not "
         assert f"{said}support local.ema" in run(f"fragtrain status {ANNA}")
         run(f"fragtrain job stop {ANNA}")
