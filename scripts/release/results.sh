@@ -13,10 +13,13 @@ passed() { [[ -e $logs/$1.result && $(<"$logs/$1.result") == passed* ]]; }
 
 row() { printf '%-12s%-9s%-12s%9s%11s\n' "$@"; }
 
-# summarize STAGE...: prints their results and times, and counts this run. Stages overlap, so the
-# elapsed time of all is that of the runs.
+# Call it when this run ends, also if it is interrupted.
+count_run() { echo $SECONDS >>"$logs/runs"; }
+
+# summarize STAGE...: prints their results and times. Stages overlap, so the elapsed time of all is
+# that of the runs, this one included.
 summarize() {
-  local stage outcome commit elapsed user system total=0
+  local stage outcome commit elapsed user system total=0 runs=()
   row stage result commit elapsed processor
   for stage; do
     [[ -e $logs/$stage.result ]] || { row "$stage" "not run"; continue; }
@@ -24,9 +27,10 @@ summarize() {
     row "$stage" "$outcome" "$commit" "$(clock "$elapsed")" "$(clock $((user + system)))"
     total=$((total + user + system))
   done
-  echo $SECONDS >>"$logs/runs"
-  row all "" "$(wc -l <"$logs/runs") run(s)" "$(clock $(($(paste -sd+ "$logs/runs"))))" \
-    "$(clock $total)"
+  [[ ! -e $logs/runs ]] || mapfile -t runs <"$logs/runs"
+  runs+=("$SECONDS")
+  elapsed=$(IFS=+ && echo "${runs[*]}")
+  row all "" "${#runs[@]} run(s)" "$(clock $((elapsed)))" "$(clock $total)"
   echo "Minutes and seconds, on $(nproc) processors:$(grep -m1 '^model name' /proc/cpuinfo |
     cut -d: -f2)"
 }

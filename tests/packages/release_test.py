@@ -166,7 +166,7 @@ class Release(unittest.TestCase):
         self.commit("scripts/release/prepare", "#!/bin/sh\necho be root; exit 2\n")
         self.assertIn("be root", self.release("", 2))
 
-    def test_a_run_excludes_others_and_its_stages_end_with_it(self) -> None:
+    def test_a_run_excludes_others_ends_its_stages_and_counts_if_interrupted(self) -> None:
         files = [self.notes / name for name in ("debs", "analyze")]
         for file in files:
             self.script(file.name, f'echo $$ >"{file}.new"; mv "{file}.new" "{file}"; sleep 300')
@@ -175,6 +175,9 @@ class Release(unittest.TestCase):
             self.assertIn("another run", self.release("--resume", 2))
             process.send_signal(signal.SIGTERM)
             await_that(lambda: all(has_ended(file.read_text().strip()) for file in files))
+        for file in files:
+            self.script(file.name, "")
+        self.assertIn("2 run(s)", self.release("--resume", 0, FRONT, BACK))
 
     def test_the_help_the_stages_and_the_workflow_have_the_same_names(self) -> None:
         def names(pattern: str, file: str) -> set[str]:
