@@ -85,6 +85,12 @@ InputShape natural_shape(const Catalog& catalog, std::int64_t edge) {
   return {.edge = edge, .channels = channels, .bits = deep ? 16 : 8};
 }
 
+const std::vector<std::string>& classes_for(const Catalog& catalog, const InputShape& shape) {
+  if (shape.window == 0) return catalog.classes();
+  catalog.require_masks();
+  return catalog.mask_classes();
+}
+
 std::string bits_note(const Catalog& catalog, const InputShape& shape) {
   const std::uint64_t deep = count_deep(catalog.sources());
   if (shape.bits == 16 && deep == 0)

@@ -18,6 +18,9 @@ struct InputShape {
   std::int64_t channels = 1;  // 1 (grey), 3 (RGB), or up to 16 dyes
   int bits = 8;               // 8 or 16
   bool pads = false;          // an oblong fragment keeps its shape, by padded_to_square()
+  // For a network of pixels: it sees a square of this many pixels of the source around the centre
+  // of a fragment, and learns its mask. 0: it sees the fragment itself.
+  std::int64_t window = 0;
 
   bool operator==(const InputShape&) const = default;
 };
@@ -34,6 +37,8 @@ Image turned_in_shape(const Image& fragment, InputShape shape, const Angle& angl
 std::int64_t natural_channels(const Catalog& catalog);
 // The shape that keeps all samples of the dataset: 16 bits if a source of its channels has them.
 InputShape natural_shape(const Catalog& catalog, std::int64_t edge);
+// Those that a network with that input learns. Errors as Catalog::require_masks() for a window.
+const std::vector<std::string>& classes_for(const Catalog& catalog, const InputShape& shape);
 // What a network with that input loses or misses in the dataset's bits, for the user; empty if they
 // agree.
 std::string bits_note(const Catalog& catalog, const InputShape& shape);

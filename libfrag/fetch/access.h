@@ -15,6 +15,7 @@
 
 #include "libfrag/base/error.h"
 #include "libfrag/dataset/catalog.h"
+#include "libfrag/dataset/renderer.h"
 #include "libfrag/dataset/sampling/sampler.h"
 #include "libfrag/dataset/source_cache.h"
 #include "libfrag/dataset/source_store.h"
@@ -51,6 +52,9 @@ struct ReadRequest {
   std::optional<std::uint64_t> free_turns{};
   // Each fragment gets its mask, at the same angle. Needs sources, as free turns do.
   bool masks = false;
+  // With masks: what the fragment shows instead of its own tile. Called from many threads at once;
+  // may be empty.
+  std::function<TileView(const Fragment& fragment)> view{};
   // Turns the rendered pixels of a fragment into the pixels that are visited. Called from many
   // threads at once; may be empty.
   std::function<Image(const Fragment& fragment, const Image& pixels)> prepare{};

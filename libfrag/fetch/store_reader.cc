@@ -85,7 +85,9 @@ void StoreReader::read(const SampleList& list, const ReadRequest& request,
       return one;
     };
   }
-  if (request.free_turns) {
+  if (request.view) {
+    stream.view = [&](const StreamPlace& at) { return request.view(started(at).fragment); };
+  } else if (request.free_turns) {
     stream.view = [&](const StreamPlace& at) {
       return free_view(catalog, *request.free_turns, in_sample(at).position, at.id);
     };

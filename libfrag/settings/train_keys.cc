@@ -231,6 +231,10 @@ std::vector<TrainKey> table() {
        .help = "For whole images of one object on a plain ground: pad them to a square with that "
                "ground instead of stretching them; rotate then fills the corners with it",
        .value_name = "BOOL"},
+      {.name = "shrink",
+       .value = integer(&S::shrink, 1, kMostShrink),
+       .help = "For the model unet: it sees the images this many times smaller, and so more of "
+               "their surroundings"},
       {.name = "freeze",
        .value = {.read = read_freeze, .write = write_freeze},
        .help =
@@ -252,7 +256,8 @@ std::vector<TrainKey> table() {
        .help = "Learning rate of each stage, as a share of that of the next one"},
       {.name = "head_rate",
        .value = number(&S::head_rate, 0.001, 1000),
-       .help = "Learning rate of the last layer, as a multiple of the usual one (up to 1000)"},
+       .help = "Learning rate of the last layer, or of the decoder of unet, as a multiple of the "
+               "usual one (up to 1000)"},
       {.name = "precision",
        .value = word(&S::precision, {std::begin(kPrecisionNames), std::end(kPrecisionNames)}),
        .help =

@@ -63,6 +63,8 @@ enum class OptimizerState {
 // All layers but the last. In files it is the word "backbone".
 inline constexpr std::int64_t kBackbone = -1;
 
+inline constexpr std::int64_t kMostShrink = 16;
+
 // An initial value is what a stored job or run without the key means, so it never changes.
 struct TrainSpec {
   std::int64_t epochs = 1;
@@ -95,6 +97,7 @@ struct TrainSpec {
   bool onward = false;
   bool pad = false;
   std::int64_t adapters = 0;  // their rank
+  std::int64_t shrink = 1;
 
   bool operator==(const TrainSpec&) const = default;
 

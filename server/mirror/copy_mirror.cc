@@ -21,11 +21,23 @@ struct CopyMirror::Copy {
   Copy(const std::string& place, const std::string& id, std::size_t cache_bytes)
       : access(open_access({place}, id, 0, folder.path())),
         renderer(access->store(), cache_bytes),
+        masks(access->store(), cache_bytes),
         sampler(access->catalog()) {}
+
+  template <class Read>
+  auto noting_failure(const Read& read) {
+    try {
+      return read();
+    } catch (const Error&) {
+      has_failed = true;
+      throw;
+    }
+  }
 
   const PrivateFolder folder;
   const std::unique_ptr<const Access> access;
   FragmentRenderer renderer;
+  MaskRenderer masks;
   const Sampler sampler;
   // A store does not ask a server again that has refused it, as after a token was revoked.
   std::atomic<bool> has_failed = false;
@@ -40,14 +52,12 @@ CopyMirror::CopyMirror(std::string aggregator, const MirrorOptions& options)
     const std::shared_ptr<Copy> copy = copy_for(request);
     const auto draw = [copy](const SampleSpec& spec) { return copy->sampler.draw(spec); };
     const auto pixels = [copy](std::uint32_t source) {
-      try {
-        return copy->renderer.pixels(source);
-      } catch (const Error&) {
-        copy->has_failed = true;
-        throw;
-      }
+      return copy->noting_failure([&] { return copy->renderer.pixels(source); });
     };
-    return batches_answer({copy->access->catalog(), draw, pixels}, gate_, request);
+    const auto mask = [copy](FragmentId id, const TileView& view) {
+      return copy->noting_failure([&] { return copy->masks.render(id, view); });
+    };
+    return batches_answer({copy->access->catalog(), draw, pixels, mask}, gate_, request);
   });
 }
 

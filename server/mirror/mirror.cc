@@ -132,7 +132,8 @@ Response Mirror::batches(const Request& request) const {
     return version->draw(spec, gate_, client);
   };
   const auto pixels = std::bind_front(&ServedDataset::pixels, version);
-  return holding(version, batches_answer({version->catalog(), draw, pixels}, gate_, request));
+  const auto mask = std::bind_front(&ServedDataset::render_mask, version);
+  return holding(version, batches_answer({version->catalog(), draw, pixels, mask}, gate_, request));
 }
 
 // Programs that follow links drop the query, so a path may name the dataset: /files/ID/PATH.

@@ -78,6 +78,17 @@ Normaliser::Normaliser(const ModelCard& card) : channels_(card.channels), bits_(
   }
 }
 
+void Normaliser::fill(const Image& pixels, float* out) const {
+  const auto fill_row = [&](const auto* from) {
+    for (std::int64_t x = 0; x < pixels.width(); ++x) {
+      for (std::int64_t c = 0; c < channels_; ++c)
+        *out++ = table_[static_cast<std::size_t>((c << bits_) + *from++)];
+    }
+  };
+  for (std::int64_t y = 0; y < pixels.height(); ++y)
+    bits_ == 16 ? fill_row(pixels.row16(y)) : fill_row(pixels.row(y));
+}
+
 void Normaliser::fill(const FragmentSet& set, std::span<const std::uint32_t> indices,
                       std::uint8_t symmetry, float* out) const {
   const std::int64_t edge = set.shape().edge;

@@ -53,6 +53,8 @@ class Normaliser {
   void fill(const std::uint8_t* pixels, std::int64_t edge, std::int64_t stride,
             std::uint8_t symmetry, float* out) const;
 
+  // Writes an image of any size, which has the card's channels and bits.
+  void fill(const Image& pixels, float* out) const;
   // Writes the fragments `indices` of `set`.
   void fill(const FragmentSet& set, std::span<const std::uint32_t> indices, std::uint8_t symmetry,
             float* out) const;

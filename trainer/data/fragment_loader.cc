@@ -12,6 +12,7 @@
 #include "libfrag/dataset/sampling/sampler.h"
 #include "libfrag/export/threads.h"
 #include "libfrag/image/label_image.h"
+#include "trainer/data/window.h"
 
 namespace frag::trainer {
 namespace {
@@ -52,13 +53,9 @@ std::vector<std::uint64_t> count_classes(const Catalog& catalog, const SampleLis
 PassAugmenter::PassAugmenter(const LoaderPlan& plan, const Pass& pass, const Catalog& catalog)
     : plan_(plan),
       pass_(pass),
-      turns_whole_(plan.augment.rotate && catalog.recipe().fit == Fit::whole) {
-  if (plan.target == Target::pixel && (turns_whole_ || plan.shape.pads)) {
-    throw Error(
-        Errc::usage,
-        "masks cannot follow whole images that are padded or rotated; cut the images into tiles");
-  }
-}
+      catalog_(catalog),
+      turns_whole_(plan.augment.rotate && catalog.recipe().fit == Fit::whole &&
+                   plan.shape.window == 0) {}
 
 std::uint64_t PassAugmenter::seed_at(std::uint64_t place) const {
   return augmentation_seed(plan_.seed, pass_.number, place);
@@ -66,6 +63,11 @@ std::uint64_t PassAugmenter::seed_at(std::uint64_t place) const {
 
 std::optional<std::uint64_t> PassAugmenter::free_turns() const {
   return plan_.augment.rotate && !turns_whole_ ? std::optional(seed_at(0)) : std::nullopt;
+}
+
+TileView PassAugmenter::window(FragmentId id, std::uint64_t place) const {
+  return window_of(catalog_, id, plan_.shape.window,
+                   plan_.augment.rotate ? std::optional(seed_at(place)) : std::nullopt);
 }
 
 Image PassAugmenter::changed(const Image& pixels, std::uint64_t place) const {
@@ -115,8 +117,8 @@ class FragmentLoader::EpochReader {
         loader_.normaliser_.add(fragment.pixels, augmenter_.symmetry(fragment.id, place), labels,
                                 fragment.id, batch_);
       };
-      plan_.target == Target::pixel ? add_with(augmenter_.changed_mask(fragment.mask, place))
-                                    : add_with(fragment.class_number);
+      plan_.shape.window > 0 ? add_with(augmenter_.changed_mask(fragment.mask, place))
+                             : add_with(fragment.class_number);
       batch_.rows.push_back(static_cast<std::int64_t>(place % batch_size_));
       advance(fragment);
     };
@@ -148,7 +150,12 @@ class FragmentLoader::EpochReader {
       request.end = positions_.size();
     }
     request.free_turns = augmenter_.free_turns();
-    request.masks = plan_.target == Target::pixel;
+    request.masks = plan_.shape.window > 0;
+    if (request.masks) {
+      request.view = [this](const Fragment& fragment) {
+        return augmenter_.window(fragment.id, place_of(fragment.number));
+      };
+    }
     request.prepare = [this](const Fragment& fragment, const Image& pixels) {
       return augmenter_.changed(pixels, place_of(fragment.number));
     };

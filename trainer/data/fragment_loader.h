@@ -62,17 +62,18 @@ struct LoaderPlan {
   // Called on the loader's thread. Defaults: a new draw of `sample`, and Access::read.
   std::function<Pass(std::int64_t epoch)> pass{};
   ReadFragments read{};
-  Target target = Target::item;
 };
 
 // What the plan does to the fragment at each place of a pass. Thread-safe.
 class PassAugmenter {
  public:
-  // `plan` and `pass` must outlive it. Errc::usage for changes that masks cannot follow.
+  // All three must outlive it.
   PassAugmenter(const LoaderPlan& plan, const Pass& pass, const Catalog& catalog);
 
   // As in ReadRequest.
   std::optional<std::uint64_t> free_turns() const;
+  // What the fragment shows, if the plan's shape has a window.
+  TileView window(FragmentId id, std::uint64_t place) const;
   // The rendered pixels in the plan's shape, with all changes but the symmetry.
   Image changed(const Image& pixels, std::uint64_t place) const;
   // The mask of those pixels, moved as they are.
@@ -84,6 +85,7 @@ class PassAugmenter {
 
   const LoaderPlan& plan_;
   const Pass& pass_;
+  const Catalog& catalog_;
   const bool turns_whole_;
 };
 

@@ -11,6 +11,8 @@
 #include "libfrag/base/progress.h"
 #include "libfrag/base/stop.h"
 #include "libfrag/base/text.h"
+#include "libfrag/image/label_image.h"
+#include "trainer/data/window.h"
 
 namespace frag::trainer {
 namespace {
@@ -87,7 +89,18 @@ void FragmentSet::add(const Image& fragment, std::uint32_t class_number, std::ui
   ids_.push_back(id);
 }
 
+void FragmentSet::add_mask(const Image& mask) {
+  const std::string numbers = resize_labels(mask, shape_.edge, shape_.edge).packed();
+  masks_.insert(masks_.end(), numbers.begin(), numbers.end());
+}
+
+std::span<const std::uint8_t> FragmentSet::mask(std::size_t i) const {
+  const auto size = static_cast<std::size_t>(shape_.edge * shape_.edge);
+  return std::span(masks_).subspan(i * size, size);
+}
+
 void FragmentSet::add(const FragmentSet& other, std::size_t i) {
+  if (!other.masks_.empty()) std::ranges::copy(other.mask(i), std::back_inserter(masks_));
   const auto moments = static_cast<std::size_t>(2 * shape_.channels);
   pixels_.insert(pixels_.end(), other.pixels(i), other.pixels(i) + stride());
   labels_.push_back(other.labels_[i]);
@@ -126,13 +139,27 @@ FragmentSet read_fragments(Access& access, const SampleSpec& spec, InputShape sh
                            const SampleList* instead) {
   FragmentSet set(shape);
   Progress progress(what, spec.count.value_or(0), "fragments");
-  access.read({.spec = spec, .instead = instead, .cancelled = cancelled}, [&](Fragment fragment) {
+  ReadRequest request{
+      .spec = spec, .instead = instead, .masks = shape.window > 0, .cancelled = cancelled};
+  if (request.masks)
+    request.view = [&](const Fragment& one) {
+      return window_of(access.catalog(), one.id, shape.window);
+    };
+  access.read(request, [&](Fragment fragment) {
     throw_if_stopped();
     set.add(fragment.pixels, fragment.class_number, fragment.source, fragment.id);
+    if (request.masks) set.add_mask(fragment.mask);
     progress.add(1);
   });
   if (set.empty()) throw Error(Errc::bad_input, describe_pool(spec) + " contains no fragments");
   return set;
+}
+
+SampleSpec sample_for(SampleSpec spec, const InputShape& shape) {
+  if (shape.window == 0) return spec;
+  if (spec.balance == Balance::by_class) spec.balance = Balance::by_masks;
+  spec.repeats = Repeats::allow;
+  return spec;
 }
 
 bool has_split(const Catalog& catalog, const std::string& split) {
@@ -148,7 +175,8 @@ std::map<std::uint32_t, std::uint64_t> fragments_by_class(const Catalog& catalog
   std::map<std::uint32_t, std::uint64_t> by_class;
   for (std::uint32_t i = 0; i < catalog.sources().size(); ++i) {
     if (!draws_from(pool, catalog.sources().split(i))) continue;
-    for (const ClassRun& run : catalog.runs(i)) {
+    for (const ClassRun& run :
+         pool.balance == Balance::by_masks ? catalog.mask_runs(i) : catalog.runs(i)) {
       if (run.count > 0) by_class[run.class_number] += run.count;
     }
   }
@@ -158,8 +186,10 @@ std::map<std::uint32_t, std::uint64_t> fragments_by_class(const Catalog& catalog
 void warn_of_absent_classes(const Catalog& catalog, const SampleSpec& pool) {
   const auto by_class = fragments_by_class(catalog, pool);
   std::vector<std::string> absent;
-  for (std::uint32_t number = 0; number < catalog.classes().size(); ++number) {
-    if (!by_class.contains(number)) absent.push_back(catalog.classes()[number]);
+  const std::vector<std::string>& classes =
+      pool.balance == Balance::by_masks ? catalog.mask_classes() : catalog.classes();
+  for (std::uint32_t number = 0; number < classes.size(); ++number) {
+    if (!by_class.contains(number)) absent.push_back(classes[number]);
   }
   if (absent.empty()) return;
   tell_warning("the network cannot learn " + join(absent, ", ") + ": " + describe_pool(pool) +
@@ -205,7 +235,9 @@ std::uint64_t largest_count(const Catalog& catalog, const SampleSpec& pool) {
     smallest = std::min(smallest, fragments);
     all += fragments;
   }
-  return pool.balance == Balance::none ? all : smallest * by_class.size();
+  const bool takes_all = pool.balance == Balance::none ||
+                         (pool.balance == Balance::by_masks && pool.repeats == Repeats::allow);
+  return takes_all ? all : smallest * by_class.size();
 }
 
 std::uint64_t usual_count(const Catalog& catalog, const SampleSpec& pool, std::uint64_t wanted) {

@@ -19,13 +19,19 @@ namespace frag::trainer {
 
 // The input shape of the card's network.
 inline InputShape shape_of(const ModelCard& card) {
-  return {.edge = card.input, .channels = card.channels, .bits = card.bits, .pads = card.pads};
+  return {.edge = card.input,
+          .channels = card.channels,
+          .bits = card.bits,
+          .pads = card.pads,
+          .window = card.input * card.shrink};
 }
 
 // That of a new network for the dataset.
-inline InputShape shape_to_train(const Catalog& catalog, std::int64_t edge, const TrainSpec& spec) {
+inline InputShape shape_to_train(const Catalog& catalog, std::int64_t edge, const TrainSpec& spec,
+                                 Target target = Target::item) {
   InputShape shape = natural_shape(catalog, edge);
   shape.pads = spec.pad;
+  if (target == Target::pixel) shape.window = edge * spec.shrink;
   return shape;
 }
 
@@ -38,6 +44,8 @@ class FragmentSet {
   void add(const Image& fragment, std::uint32_t class_number, std::uint32_t source,
            FragmentId id = 0);
 
+  // If the shape has a window, each add() is followed by the fragment's mask.
+  void add_mask(const Image& mask);
   // Fragment i of another set of the same shape.
   void add(const FragmentSet& other, std::size_t i);
 
@@ -56,6 +64,8 @@ class FragmentSet {
   const std::uint8_t* pixels(std::size_t i) const { return pixels_.data() + i * stride(); }
   // A copy of them.
   Image image(std::size_t i) const;
+  // Its mask, [edge, edge], if the shape has a window.
+  std::span<const std::uint8_t> mask(std::size_t i) const;
   // Bytes of one fragment.
   std::size_t stride() const { return values() * static_cast<std::size_t>(shape_.bits) / 8; }
   // Per fragment: class numbers, and indices into the catalog's sources.
@@ -69,6 +79,7 @@ class FragmentSet {
  private:
   InputShape shape_;
   std::vector<std::uint8_t> pixels_;  // [size, edge, edge, channels], 1 or 2 bytes each
+  std::vector<std::uint8_t> masks_;
   std::vector<std::uint32_t> labels_;
   std::vector<std::uint32_t> sources_;
   std::vector<FragmentId> ids_;
@@ -88,6 +99,15 @@ PixelStatistics pixel_statistics(const FragmentSet& set);
 FragmentSet read_fragments(Access& access, const SampleSpec& spec, InputShape shape,
                            const std::string& what, const std::function<bool()>& cancelled = {},
                            const SampleList* instead = nullptr);
+
+// The sample with which a network of that input draws the classes evenly. Windows are placed at
+// random, so they may repeat a fragment.
+SampleSpec sample_for(SampleSpec spec, const InputShape& shape);
+// How many of them show as much as that many fragments usually do.
+inline std::uint64_t count_for(std::uint64_t fragments, const InputShape& shape) {
+  constexpr std::uint64_t kFragmentsOfWindow = 5;
+  return shape.window > 0 ? fragments / kFragmentsOfWindow : fragments;
+}
 
 // Tells a warning if `pool` lacks a class, or if the first weights, which have seen
 // `earlier`, may have been trained on sources outside of it.

@@ -77,7 +77,7 @@ TaskSample SampleReader::open(const WantedSet& wanted, const ModelCard& card) {
   const Catalog& catalog = connect(wanted).catalog();
   look_for_withdrawals(wanted);
   tell_new_notes();
-  check_classes(card, catalog.classes(),
+  check_classes(card, classes_for(catalog, shape_of(card)),
                 options_.data.empty() ? "dataset " + catalog.id() : options_.data);
   const auto read_on = [this, wanted](const ReadRequest& request,
                                       const std::function<void(Fragment)>& visit) {

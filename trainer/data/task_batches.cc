@@ -21,16 +21,20 @@ namespace {
 InputShape requested_shape(const Json& json) {
   constexpr std::int64_t kMostChannels = 16;
   const Fields fields(json, "the request's input");
-  const InputShape shape{.edge = fields.integer("edge", 1, kLargestInputOfPart),
-                         .channels = fields.integer("channels", 1, kMostChannels),
-                         .bits = static_cast<int>(fields.integer("bits", 8, 16)),
-                         .pads = fields.truth("pads")};
+  const InputShape shape{
+      .edge = fields.integer("edge", 1, kLargestInputOfPart),
+      .channels = fields.integer("channels", 1, kMostChannels),
+      .bits = static_cast<int>(fields.integer("bits", 8, 16)),
+      .pads = fields.truth("pads"),
+      .window = fields.has("window") ? fields.integer("window", 1, kLargestInputOfPart) : 0};
   if (shape.bits % 8 != 0) fields.fail("bits", "must be 8 or 16");
   return shape;
 }
 
 std::uint64_t bytes_of_row(const InputShape& shape) {
-  return static_cast<std::uint64_t>(shape.edge * shape.edge * shape.channels * shape.bits / 8);
+  const std::int64_t of_mask = shape.window > 0 ? 1 : 0;
+  return static_cast<std::uint64_t>(shape.edge * shape.edge *
+                                    (shape.channels * shape.bits / 8 + of_mask));
 }
 
 std::uint64_t bytes_of_rows(const InputShape& shape, std::uint64_t rows) {
@@ -49,7 +53,7 @@ class TrainingBatches : public TaskBatches {
     const TaskPlan task = plan_task(lease);
     length_ = length_of_task(task.training, sample_.list.size());
     settings_ = settings_of_task(task, sample_.list.size());
-    check_class_weights(settings_, source_.catalog.classes());
+    check_class_weights(settings_, classes_for(source_.catalog, shape));
     plan_ = plan_of_task(source_.catalog, sample_, settings_, shape, earlier_tasks(task));
     bytes_ = bytes_of_rows(shape, usual_rows());
   }
@@ -61,7 +65,7 @@ class TrainingBatches : public TaskBatches {
     const std::vector<std::uint64_t> counts = count_classes(source_.catalog, sample_.list);
     return {{"fragments", distinct_fragments(plan_)},
             {"usual_rows", usual_rows()},
-            {"classes", source_.catalog.classes()},
+            {"classes", classes_for(source_.catalog, plan_.shape)},
             {"class_counts", counts},
             {"class_weights", class_weights_of(settings_, counts)},
             {"logit_shifts", logit_shifts(settings_.logit_adjustment, counts)}};
@@ -76,24 +80,31 @@ class TrainingBatches : public TaskBatches {
     const PassAugmenter augmenter(plan_, pass, catalog);
     const auto first = static_cast<std::uint64_t>(step * settings_.batch);
     std::vector<std::uint32_t> labels;
-    std::string pixels;
+    std::string pixels, masks;
     for (auto place = first; place < std::min(pass.end, first + usual_rows()); ++place) {
       const std::uint64_t position = pass.order.empty() ? place : pass.order[place];
       const FragmentId id = pass.list.at(position);
       const auto turns = augmenter.free_turns();
-      const auto turned = turns ? free_view(catalog, *turns, position, id) : std::nullopt;
+      std::optional<TileView> view;
+      if (plan_.shape.window > 0) {
+        view = augmenter.window(id, place);
+        append_levels(augmenter.changed_mask(source_.mask(id, *view), place),
+                      augmenter.symmetry(id, place), masks);
+      } else if (turns) {
+        view = free_view(catalog, *turns, position, id);
+      }
       const Image rendered = FragmentRenderer::render(*source_.pixels(catalog.source_of(id)),
-                                                      turned ? *turned : view_of(catalog, id));
+                                                      view ? *view : view_of(catalog, id));
       append_levels(augmenter.changed(rendered, place), augmenter.symmetry(id, place), pixels);
       labels.push_back(catalog.class_of(id).value());
     }
     out += json_text({{"rows", labels.size()},
                       {"edge", plan_.shape.edge},
-                      {"labels", labels},
+                      masks.empty() ? Json{"labels", labels} : Json{"masks", true},
                       {"epoch", epoch},
                       {"rate", learning_rate_of_step(settings_, epoch, step, pass.list.size())},
                       {"seed", seed_of_step(settings_, epoch, step)}});
-    out.append("\n").append(pixels);
+    out.append("\n").append(pixels).append(masks);
     return labels.size();
   }
 
@@ -192,7 +203,7 @@ class FeatureBatches : public TaskBatches {
 
 bool mirrors_render(const TrainSpec& local, const InputShape& shape, std::uint64_t fragments) {
   const std::uint64_t rows = std::min(static_cast<std::uint64_t>(local.batch), fragments);
-  return fragments <= kMostFragmentsOfRenderedTask &&
+  return fragments <= kMostFragmentsOfRenderedTask && shape.window <= kLargestInputOfPart &&
          rows * bytes_of_row(shape) <= kMostBytesOfRenderedBatch;
 }
 

@@ -12,6 +12,7 @@
 #include <string>
 
 #include "libfrag/dataset/fragment_shape.h"
+#include "libfrag/dataset/renderer.h"
 #include "libfrag/dataset/sampling/sampler.h"
 #include "libfrag/dataset/source_cache.h"
 #include "libfrag/settings/train_spec.h"
@@ -29,6 +30,7 @@ struct BatchSource {
   const Catalog& catalog;
   std::function<SampleList(const SampleSpec&)> draw;
   std::function<std::shared_ptr<const DecodedSource>(std::uint32_t source)> pixels;
+  std::function<Image(FragmentId id, const TileView& view)> mask;
 };
 
 class TaskBatches {

@@ -237,7 +237,7 @@ bool Grid::is_beyond_workers(const rounds::JobStatus& status) {
 }
 
 // Without `deliveries`, it is a job that trains.
-rounds::JobStatus Grid::follow(std::int64_t job, Deliveries* deliveries) {
+rounds::JobStatus Grid::follow(std::int64_t job, Deliveries* deliveries, const std::string& phase) {
   const bool computes = deliveries != nullptr;
   std::optional<Progress> progress;
   std::int64_t shown = 0;
@@ -259,7 +259,7 @@ rounds::JobStatus Grid::follow(std::int64_t job, Deliveries* deliveries) {
     const std::int64_t done = computes ? totals.taken : totals.closed;
     if (!progress) {
       shown = done;  // by an earlier command, which must not count for the rate
-      progress.emplace(computes ? name : "training",
+      progress.emplace(computes ? name : phase,
                        static_cast<std::uint64_t>((computes ? status.nodes : status.rounds) - done),
                        computes ? "parts" : "rounds");
     }
@@ -310,7 +310,8 @@ bool Grid::compute(const GridData& data, const GridWork& work, const PartTaker& 
 }
 
 std::string Grid::train(const GridData& data, const rounds::JobSpec& job,
-                        const std::string& weights) {
+                        const std::string& weights, const std::string& phase) {
+  if (trained_) computed_ = std::exchange(trained_, {});
   const std::optional<Json> before = persist([&] { return job_named(job.name); });
   if (before && before->at("state") != "awaiting_weights" && before->at("stopped") != true) {
     running_ = before->at("job").get<std::int64_t>();
@@ -318,7 +319,7 @@ std::string Grid::train(const GridData& data, const rounds::JobSpec& job,
   } else {
     submit(data, job, weights);
   }
-  const rounds::JobStatus status = follow(running_.value(), nullptr);
+  const rounds::JobStatus status = follow(running_.value(), nullptr, phase);
   trained_ = std::exchange(running_, {});
   require_not_stopped(status);
   return persist([&] { return link_.weights(status.weights); });

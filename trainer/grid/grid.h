@@ -63,8 +63,10 @@ class Grid {
   // Returns true if parts were dropped as wrong, so that another job should compute them. If no
   // worker can do the job, it says so, and this and all later calls leave the work to the caller.
   bool compute(const GridData& data, const GridWork& work, const PartTaker& taker);
-  // Follows the job of that name, or else submits it. Returns its last version.
-  std::string train(const GridData& data, const rounds::JobSpec& job, const std::string& weights);
+  // Follows the job of that name, or else submits it in place of the training before. Returns its
+  // last version. `phase` names its progress.
+  std::string train(const GridData& data, const rounds::JobSpec& job, const std::string& weights,
+                    const std::string& phase);
 
   // Removes the jobs that have computed, and with them the copies that no training has read.
   void finish();
@@ -75,7 +77,7 @@ class Grid {
   void host(const GridData& data, std::uint64_t bytes_of_job);
   void bar(std::int64_t job, const std::string& worker);
   std::int64_t submit(const GridData& data, rounds::JobSpec job, const std::string& weights);
-  rounds::JobStatus follow(std::int64_t job, Deliveries* deliveries);
+  rounds::JobStatus follow(std::int64_t job, Deliveries* deliveries, const std::string& phase = {});
   void collect(std::int64_t job, Deliveries& deliveries);
   bool is_beyond_workers(const rounds::JobStatus& status);
   template <class Ask>

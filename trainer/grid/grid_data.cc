@@ -11,13 +11,14 @@
 namespace frag::trainer {
 
 GridData::GridData(const DatasetFolder& dataset, const std::vector<CopiedSource>& sources,
-                   const CopiedFragments& fragments, const std::filesystem::path& folder)
+                   const CopiedFragments& fragments, const std::filesystem::path& folder,
+                   const CopyOptions& options)
     : original_(dataset) {
-  make_copy(dataset, sources, fragments, folder);
+  make_copy(dataset, sources, fragments, folder, options);
 }
 
 GridData::GridData(const std::vector<std::string>& places, const SourceStore& store,
-                   const std::vector<std::string>& splits)
+                   const std::vector<std::string>& splits, const CopyOptions& options)
     : original_(store) {
   if (std::ranges::all_of(places, is_mirror)) {
     mirrors_ = places;
@@ -34,16 +35,17 @@ GridData::GridData(const std::vector<std::string>& places, const SourceStore& st
     if (splits.empty() || std::ranges::count(splits, store.catalog().sources().split(i)) > 0)
       sources.push_back({i});
   }
-  make_copy(*dataset, sources, std::nullopt, {});
+  make_copy(*dataset, sources, std::nullopt, {}, options);
 }
 
 void GridData::make_copy(const DatasetFolder& dataset, const std::vector<CopiedSource>& sources,
-                         const CopiedFragments& fragments, std::filesystem::path folder) {
+                         const CopiedFragments& fragments, std::filesystem::path folder,
+                         const CopyOptions& options) {
   path_ = dataset.path();
   const bool lasts = !folder.empty();
   if (lasts) announce({folder});
   if (!lasts) folder = private_.emplace().path() / kFolderOfCopy;
-  write_nameless_copy(dataset, sources, fragments, folder);
+  write_nameless_copy(dataset, sources, fragments, folder, options);
   copy_ = std::make_unique<DatasetFolder>(folder);
   for (std::uint32_t i = 0; i < sources.size(); ++i) sources_[sources[i].source] = i;
 }

@@ -20,10 +20,11 @@ class GridData {
   // Copies these sources into `folder`, or else into one that lasts as long as this object. The
   // dataset must outlive it. Errors as write_nameless_copy().
   GridData(const DatasetFolder& dataset, const std::vector<CopiedSource>& sources,
-           const CopiedFragments& fragments, const std::filesystem::path& folder = {});
+           const CopiedFragments& fragments, const std::filesystem::path& folder = {},
+           const CopyOptions& options = {});
   // The dataset that `places` gave, or these splits of it. Errc::usage for tars.
   GridData(const std::vector<std::string>& places, const SourceStore& store,
-           const std::vector<std::string>& splits);
+           const std::vector<std::string>& splits, const CopyOptions& options = {});
 
   // What the workers see, and the numbers there of a source and a fragment of the original.
   const SourceStore& store() const { return copy_ ? *copy_ : original_; }
@@ -42,7 +43,8 @@ class GridData {
 
  private:
   void make_copy(const DatasetFolder& dataset, const std::vector<CopiedSource>& sources,
-                 const CopiedFragments& fragments, std::filesystem::path folder);
+                 const CopiedFragments& fragments, std::filesystem::path folder,
+                 const CopyOptions& options);
 
   const SourceStore& original_;
   std::filesystem::path path_;

@@ -69,6 +69,9 @@ SourceFile store_again(const DatasetFolder& dataset, std::uint32_t source, Store
 void copy_labels(Source& row, const LabelBits& from, LabelBits& to) {
   for (KeptClass& kept : row.kept)
     kept.offset = to.append(from.view(kept.offset, row.fragments).unpacked());
+  if (!row.mask) return;
+  for (MaskClass& one : row.mask->classes)
+    one.offset = to.append(from.view(one.offset, row.fragments).unpacked());
 }
 
 // A slide that is used in place may consist of several files, but a store has only one.
@@ -90,9 +93,12 @@ void require_whole_files(const Catalog& original, const std::vector<CopiedSource
 }  // namespace
 
 void write_nameless_copy(const DatasetFolder& dataset, const std::vector<CopiedSource>& sources,
-                         const CopiedFragments& fragments, const fs::path& folder) {
+                         const CopiedFragments& fragments, const fs::path& folder,
+                         const CopyOptions& options) {
   const Catalog& catalog = dataset.catalog();
   Tables tables = nameless_tables(dataset, fragments);
+  tables.mask_classes = options.mask_classes;
+  if (options.stays_here) tables.in_place = catalog.in_place();
   remove_tree(folder);
   make_folders(folder / "store");
   StoreWriter store(folder, {}, [&](const Shard& shard) { tables.shards.push_back(shard); });
@@ -103,9 +109,13 @@ void write_nameless_copy(const DatasetFolder& dataset, const std::vector<CopiedS
     throw_if_stopped();
     Source row = catalog.sources()[source];
     const auto [file, is_new] = stored.try_emplace(catalog.sources().file_number(source));
-    if (is_new) file->second = store_again(dataset, source, store);
+    if (is_new)
+      file->second = tables.in_place.empty() ? store_again(dataset, source, store) : row.file;
     row.file = file->second;
-    row.mask.reset();  // no work of a grid reads it
+    if (options.mask_classes.empty()) row.mask.reset();
+    if (row.mask)
+      store.add(dataset.read_mask_file(source), lower_extension(row.mask->file.name),
+                row.mask->file);
     row.name = "image" + std::to_string(tables.sources.size());
     const auto known = groups.try_emplace(group.empty() ? row.group : group, groups.size()).first;
     row.group = "group" + std::to_string(known->second);
@@ -121,7 +131,7 @@ void write_nameless_copy(const DatasetFolder& dataset, const std::vector<CopiedS
   store.finish();
   tables.labels->seal();
   write_metadata(folder, tables);
-  if (!catalog.in_place().empty()) require_whole_files(catalog, sources, folder);
+  if (catalog.in_place() != tables.in_place) require_whole_files(catalog, sources, folder);
 }
 
 }  // namespace frag

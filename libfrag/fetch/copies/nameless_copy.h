@@ -23,9 +23,17 @@ struct CopiedSource {
 // Upright fragments instead of those that were cut, for sources that have one class each.
 using CopiedFragments = std::optional<TilingSpec>;
 
+struct CopyOptions {
+  // The classes of the masks, in the order that they get. Empty: the masks stay behind.
+  std::vector<std::string> mask_classes = {};
+  // The copy never leaves this machine, so it may name slides that are used in place.
+  bool stays_here = false;
+};
+
 // Replaces `folder`. The sources keep the order of the list, and equal arguments give an equal id.
 // Errors as DatasetFolder::read_source(); Errc::io; Errc::interrupted.
 void write_nameless_copy(const DatasetFolder& dataset, const std::vector<CopiedSource>& sources,
-                         const CopiedFragments& fragments, const std::filesystem::path& folder);
+                         const CopiedFragments& fragments, const std::filesystem::path& folder,
+                         const CopyOptions& options = {});
 
 }  // namespace frag

@@ -54,4 +54,18 @@ std::optional<TileFrame> turned_frame(std::int64_t width, std::int64_t height, c
                    frame.height};
 }
 
+TileFrame frame_around(std::int64_t width, std::int64_t height, const SquarePlace& place,
+                       const Angle& angle) {
+  constexpr std::int64_t kHalf = kSubpixel / 2;
+  const std::int64_t edge = place.edge;
+  const auto from_centre = [&](std::int64_t wanted, std::int64_t length) {
+    const std::int64_t inset = std::min(place.inset, length / 2);
+    const std::int64_t first = std::clamp(wanted, inset, length - inset) - edge / 2;
+    return (2 * first + edge - length) * kHalf;
+  };
+  const Point centre =
+      from_source(angle, {from_centre(place.x, width), from_centre(place.y, height)});
+  return {centre.x - edge * kHalf, centre.y - edge * kHalf, edge, edge};
+}
+
 }  // namespace frag

@@ -24,4 +24,13 @@ enum class BeyondEdge {
 std::optional<TileFrame> turned_frame(std::int64_t width, std::int64_t height, const Angle& from,
                                       const TileFrame& frame, const Angle& to, BeyondEdge beyond);
 
+// A square of `edge` pixels at `angle` around the point (x, y) of the source, which first moves to
+// at least `inset` pixels from the source's edges, or else to its middle. The square may extend
+// beyond the source. At angle 0, it lies on whole pixels.
+struct SquarePlace {
+  std::int64_t x = 0, y = 0, edge = 1, inset = 0;
+};
+TileFrame frame_around(std::int64_t width, std::int64_t height, const SquarePlace& place,
+                       const Angle& angle);
+
 }  // namespace frag

@@ -256,7 +256,7 @@ struct TrainOptions {
   std::filesystem::path invitation{};
 
   bool from_scratch = false;
-  bool frozen = false;  // the encoder is never tuned
+  bool frozen = false;  // no encoder or network is trained
   std::string from{};   // the encoder; empty: DINOv2-S, which is downloaded once
   std::optional<std::string> model{};
   std::optional<std::int64_t> input{};
@@ -268,6 +268,7 @@ struct TrainOptions {
   std::string command{};
   std::string title{};              // of the report; empty: `output`
   std::filesystem::path colours{};  // a table with the columns class and colour
+  bool warm_start = false;  // a network of pixels begins with that of the last run in `output`
 };
 
 struct TrainedModel {

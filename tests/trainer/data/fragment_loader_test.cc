@@ -218,17 +218,21 @@ TEST_CASE("the labels of a batch follow their pixels through every turn and shif
   plan.sample.balance = Balance::by_masks;
   plan.sample.repeats = Repeats::allow;
   plan.shape.edge = 32;
-  plan.target = Target::pixel;
+  plan.shape.window = GENERATE(32, 64);
   const Normaliser normaliser = plain_normaliser();
   FragmentLoader loader(*access, normaliser, plan);
   loader.begin(0, 0);
-  double equal = 0;
+  double equal = 0, labelled = 0;
   while (const Batch* batch = loader.next()) {
     REQUIRE(batch->labels.size() == batch->pixels.size());
     for (std::size_t i = 0; i < batch->labels.size(); ++i) {
-      const std::int64_t label = batch->labels[i] == kUnlabelled ? 2 : batch->labels[i];
-      equal += std::lround(batch->pixels[i] / 100) == label ? 1 : 0;
+      if (batch->labels[i] == kUnlabelled) continue;  // as is all beyond the image
+      ++labelled;
+      equal += std::lround(batch->pixels[i] / 100) == batch->labels[i] ? 1 : 0;
     }
   }
-  CHECK(equal > 0.95 * 20 * 32 * 32);  // blended pixels between the levels 0 and 200 look like 100
+  CHECK(labelled / (20 * 32 * 32) == Approx(0.6).margin(0.1));
+  // Blended pixels between the levels 0 and 200 look like 100. A shift by one pixel would cost
+  // more.
+  CHECK(equal / labelled > 0.9);
 }

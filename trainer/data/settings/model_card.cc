@@ -57,6 +57,7 @@ Json to_json_for_others(const ModelCard& card) {
   if (!card.views.empty()) json["views"] = to_json(card.views);
   if (card.pixel_sizes) json["pixel_sizes"] = to_json(*card.pixel_sizes);
   if (card.pads) json["pad"] = true;
+  if (card.shrink > 0) json["shrink"] = card.shrink;
   if (card.scales_to_nearest) json["scaling"] = "nearest";
   if (!card.dyes.empty()) json["dyes"] = card.dyes;
   if (!card.colours.empty()) json["colours"] = card.colours;
@@ -73,6 +74,7 @@ Json to_json_for_others(const ModelCard& card) {
 
 Json to_json(const ModelCard& card) {
   Json json = to_json_for_others(card);
+  if (card.shrink > 0) json["labels"] = to_json(card.labels);
   if (!card.seen.trainings.empty()) json["seen"] = to_json(card.seen);
   return json;
 }
@@ -86,7 +88,7 @@ SeenSources seen_by(const ModelCard& card) {
 
 ModelCard model_card_from_json(const Json& json, const std::string& what) {
   require(json.is_object(), what, "it has no model card; it may come from another program");
-  require(!json.contains("pixels"), what,
+  require(!json.contains("pixels") || json.contains("shrink"), what,
           "it is a classifier of pixels, whose filters are no part of a network, so no other "
           "network can begin with it");
   ModelCard card;
@@ -128,6 +130,17 @@ ModelCard model_card_from_json(const Json& json, const std::string& what) {
           "key \"scaling\" names a rule that this program does not know; use a newer one");
   card.scales_to_nearest = scaling == "nearest";
   card.pads = json_get_or(json, "pad", false, what);
+  if (json.contains("shrink")) {
+    card.target = Target::pixel;
+    card.shrink = json_get<std::int64_t>(json, "shrink", what);
+    require(card.shrink >= 1 && card.shrink <= kMostShrink && card.recipe && card.views.empty() &&
+                card.classes.size() <= kMaxMapClasses,
+            what,
+            "key \"shrink\" must be from 1 to " + std::to_string(kMostShrink) +
+                ", with a recipe and at most 255 classes");
+    if (json.contains("labels"))
+      card.labels = label_rule_from_json(json["labels"], what + ": key \"labels\"");
+  }
   card.dyes = json_get_or<std::vector<std::string>>(json, "dyes", {}, what);
   require(card.dyes.empty() || (card.recipe && card.dyes.size() == card.recipe->picked.size()),
           what, "key \"dyes\" must name each picked channel");

@@ -26,6 +26,8 @@
 //   "scaling"       "nearest": other pixel sizes become the nearest trained one; absent: the median
 //   "dyes"          the names that its training files give to the picked channels
 //   "colours"       the number of each class's colour, by name; absent: the number of the class
+//   "shrink"        it gives a class to each pixel, and sees images this many times smaller
+//   "labels"        with "shrink": how the masks of its training were read
 //   "verdict"       the figures of its verdict (evaluation/verdict/verdict.h)
 // If "model" is "torchscript", also "module_sha256": the digest of the module's file. "recipe"
 // holds the keys of docs/reference/recipes.md that say how fragments are cut and from what; older
@@ -103,6 +105,9 @@ struct ModelCard {
   bool pads = false;                      // as in InputShape
   ColourNumbers colours = {};             // read it with class_colours()
   Target target = Target::item;           // it has no key, since it follows from the others
+
+  std::int64_t shrink = 0;  // at least 1 for a network of pixels, and else 0
+  LabelRule labels = {};    // for such a network
 
   bool operator==(const ModelCard&) const = default;
 };

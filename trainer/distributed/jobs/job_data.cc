@@ -53,13 +53,15 @@ FragmentSet JobData::statistics_sample(InputShape shape, const SeenSources& earl
                     .holdout_round = wanted.holdout_round,
                     .fold = wanted.fold};
   if (wanted.balance == Balance::none) sample.balance = Balance::none;
+  sample = sample_for(sample, shape);
   SampleSpec limiting = sample;
   // Otherwise one rare class would leave a last layer next to nothing to learn from.
-  if (fits_head && wanted.repeats == Repeats::allow) {
+  if ((fits_head && wanted.repeats == Repeats::allow) || shape.window > 0) {
     sample.repeats = Repeats::allow;
     limiting.balance = Balance::none;
+    limiting.repeats = Repeats::refuse;
   }
-  sample.count = std::min(kJobStatisticsCount, sampler->draw(limiting).size());
+  sample.count = std::min(count_for(kJobStatisticsCount, shape), sampler->draw(limiting).size());
   warn_about_pool(access->catalog(), sample, earlier);
   return read_fragments(*access, sample, shape, "pixel statistics");
 }

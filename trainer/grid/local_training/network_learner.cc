@@ -85,6 +85,12 @@ rounds::Measurement measure_version(const rounds::EvaluationLease& lease,
                                .accuracy = 0,
                                .loss = kLargestCrossEntropy};
   try {
+    if (network.card().target == Target::pixel) {
+      const PixelScore score = network.score_pixels(set);
+      measured.accuracy = score.accuracy;
+      measured.loss = score.cross_entropy;
+      return measured;
+    }
     const std::vector<float> numbers = network.probabilities(set);
     const Probabilities probabilities(numbers, network.card().classes.size());
     measured.accuracy = accuracy_of(set.labels(), most_probable(probabilities));

@@ -52,6 +52,18 @@ std::optional<ModuleFile> take_module(JobTable& table) {
   return module;
 }
 
+// As sample_for() does for `fit`. Without a count, a round is one pass over the fragments.
+void draw_by_masks(JobTable& table) {
+  Json& sample = table.json["sample"];
+  for (const char* key : {"weights", "dirichlet"}) {
+    if (sample.contains(key))
+      table.refuse(key, "key " + in_quotes(key) +
+                            " is for the classes of fragments; leave it out for the model unet");
+  }
+  if (!sample.contains("balance") || sample["balance"] == "class") sample["balance"] = "masks";
+  if (!sample.contains("repeats") && sample.contains("count")) sample["repeats"] = true;
+}
+
 }  // namespace
 
 JobFile parse_job_file(std::string_view toml, const std::string& name, const std::string& mirror) {
@@ -66,8 +78,9 @@ JobFile job_file_of(const TomlValue& toml, const std::string& name, const std::s
   if (!json.contains("model")) json["model"] = "small";
   std::optional<ModuleFile> module = take_module(table);
   if (json["model"].is_string()) {
-    json["local"] = with_defaults_of_model(
-        json["local"], model_info(json["model"].get<std::string>()), pretrained.has_value());
+    const ModelInfo& model = model_info(json["model"].get<std::string>());
+    json["local"] = with_defaults_of_model(json["local"], model, pretrained.has_value());
+    if (model.target == Target::pixel) draw_by_masks(table);
   }
   JobFile file{table.settings(), std::move(module), std::move(pretrained)};
   const TrainSpec& local = file.job.local;

@@ -29,7 +29,8 @@ Network first_network(const JobFile& file, const JobData& data) {
   const Catalog& catalog = data.access->catalog();
   const std::int64_t usual = file.pretrained ? input_of(*file.pretrained, file.job.model)
                                              : model_info(file.job.model).input;
-  const InputShape shape = shape_to_train(catalog, file.input.value_or(usual), file.job.local);
+  const InputShape shape = shape_to_train(catalog, file.input.value_or(usual), file.job.local,
+                                          model_info(file.job.model).target);
   if (const std::string note = bits_note(catalog, shape); !note.empty()) tell_note(note);
   const FragmentSet fragments =
       data.statistics_sample(shape, file.pretrained ? file.pretrained->seen() : SeenSources(),
