@@ -154,7 +154,10 @@ void run(const SweepArguments& arguments) {
   const SweepBag bag(arguments.folder);
   std::optional<GridData> data;
   const auto on_grid = [&](const auto& runs, const Sweep::Finished& finished) {
-    if (!data) data.emplace(first.places, access->store(), splits_read(file, first));
+    const Catalog& catalog = access->catalog();
+    const CopyOptions masks{catalog.has_masks() ? catalog.mask_classes()
+                                                : std::vector<std::string>()};
+    if (!data) data.emplace(first.places, access->store(), splits_read(file, first), masks);
     train_on_grid(*grid, *data, *access, runs, finished);
   };
   if (file.evolves()) planned.clear();

@@ -3,6 +3,7 @@
 
 #include <cmath>
 #include <numeric>
+#include <tuple>
 #include <unordered_set>
 
 #include "libfrag/base/digest.h"
@@ -22,6 +23,7 @@
 #include "trainer/encoders/refuse.h"
 #include "trainer/encoders/timm.h"
 #include "trainer/nn/models/depths_tensor.h"
+#include "trainer/nn/models/unet_shape.h"
 #include "trainer/nn/view_tensors.h"
 
 namespace frag::trainer {
@@ -100,12 +102,12 @@ std::vector<double> for_channels(std::vector<double> values, std::int64_t channe
   return std::vector<double>(wanted, mean);
 }
 
-// Whether they are convolutions of the image, for colour and for grey.
+// Whether they are convolutions of the image, for other numbers of channels.
 bool differ_in_colour(const TensorInfo& one, const TensorInfo& other) {
   if (one.shape.size() != 4 || other.shape.size() != 4) return false;
   const std::int64_t from = one.shape[1];
   const std::int64_t to = other.shape[1];
-  return ((from == 3 && to == 1) || (from == 1 && to == 3)) && one.shape[0] == other.shape[0] &&
+  return (from == 1 || from == 3) && from != to && one.shape[0] == other.shape[0] &&
          one.shape[2] == other.shape[2] && one.shape[3] == other.shape[3];
 }
 
@@ -129,11 +131,21 @@ std::vector<float> summed_colours(const std::vector<float>& weights, std::size_t
   return summed;
 }
 
-std::vector<float> spread_grey(const std::vector<float>& weights, std::size_t kernel) {
-  std::vector<float> spread(weights.size() * 3);
-  for (std::size_t i = 0; i < spread.size(); ++i)
-    spread[i] = weights[i / (3 * kernel) * kernel + i % kernel] / 3;
+// The channels take the filters of the weights' colours in turn, and together keep their sum.
+std::vector<float> spread_colours(const std::vector<float>& weights, std::size_t kernel,
+                                  std::size_t colours, std::size_t channels) {
+  std::vector<float> spread(weights.size() / colours * channels);
+  for (std::size_t i = 0; i < spread.size(); ++i) {
+    const std::size_t filter = i / kernel / channels, colour = i / kernel % channels % colours;
+    spread[i] = weights[(filter * colours + colour) * kernel + i % kernel] *
+                static_cast<float>(colours) / static_cast<float>(channels);
+  }
   return spread;
+}
+
+// Whether the weights are only the encoder of the card's network.
+bool is_encoder_for(const Pretrained& pretrained, const ModelCard& card) {
+  return card.shrink > 0 && !pretrained.maps_pixels();
 }
 
 void adopt_own(Pretrained& pretrained) {
@@ -244,7 +256,9 @@ std::string model_of(const Pretrained& pretrained, const std::optional<std::stri
 }
 
 std::int64_t input_of(const Pretrained& pretrained, const std::string& model) {
-  return pretrained.input > 0 ? pretrained.input : model_info(model).input;
+  const ModelInfo& info = model_info(model);
+  const bool fits = pretrained.maps_pixels() == (info.target == Target::pixel);
+  return pretrained.input > 0 && fits ? pretrained.input : info.input;
 }
 
 namespace {
@@ -290,13 +304,15 @@ std::vector<float> adapted_numbers(const Pretrained& pretrained, const ModelCard
   const auto kernel = static_cast<std::size_t>(wanted.shape[2] * wanted.shape[3]);
   return wanted.shape[1] == 1
              ? summed_colours(numbers, kernel, pretrained.deviation, card.deviation[0])
-             : spread_grey(numbers, kernel);
+             : spread_colours(numbers, kernel, static_cast<std::size_t>(found.shape[1]),
+                              static_cast<std::size_t>(wanted.shape[1]));
 }
 
 // Gives `network` the numbers of `pretrained`; those of the head only if they serve for `card`.
 void fill_from(const Pretrained& pretrained, const ModelCard& card, Network& network) {
   const std::set<std::string> head = head_tensors(card);
-  const bool keeps_head = pretrained.has_head_for(card);
+  const bool keeps_head = pretrained.has_head_for(card),
+             is_encoder = is_encoder_for(pretrained, card);
   const rounds::TensorLayout& theirs = pretrained.weights.layout;
   rounds::TensorLayout ours;
   std::vector<std::string> problems;
@@ -304,6 +320,7 @@ void fill_from(const Pretrained& pretrained, const ModelCard& card, Network& net
   network.fill([&](const TensorInfo& wanted) -> const TensorNumbers* {
     ours.tensors.push_back(wanted);
     if (wanted.name == kDepthsTensor || (head.contains(wanted.name) && !keeps_head)) return nullptr;
+    if (is_encoder && wanted.name.starts_with(models::kDecoder)) return nullptr;
     const TensorInfo* found = theirs.find(wanted.name);
     if (found == nullptr) {
       // Counts of batches, which some files leave out.
@@ -330,6 +347,8 @@ void fill_from(const Pretrained& pretrained, const ModelCard& card, Network& net
   for (const std::string& name : pretrained.dropped) unused.push_back(printable(name));
   for (const TensorInfo& tensor : theirs.tensors) {
     if (ours.find(tensor.name) != nullptr || tensor.name == kDepthsTensor) continue;
+    const auto is_in = [&tensor](const char* layer) { return tensor.name.starts_with(layer); };
+    if (is_encoder && std::ranges::any_of(models::kBeyondEncoder, is_in)) continue;
     if (pretrained.card || is_in_body(tensor, ours, head)) {
       problems.push_back(printable(tensor.name) + " is unknown");
     } else {
@@ -391,9 +410,10 @@ double compare_with_weights(const Pretrained& pretrained, const ModelCard& card)
 
 Network network_from(const Pretrained& pretrained, ModelCard card,
                      std::optional<std::uint64_t> seed) {
-  compare_architecture(pretrained, card.model);
+  const bool is_encoder = is_encoder_for(pretrained, card);
+  compare_architecture(pretrained, is_encoder ? models::kEncoderOfUnet : card.model);
   if (const std::int64_t theirs = std::ssize(pretrained.mean);
-      theirs != card.channels && std::max(theirs, card.channels) > 3) {
+      theirs != card.channels && std::max(theirs, is_encoder ? 1 : card.channels) > 3) {
     throw Error(Errc::usage,
                 pretrained.name + " takes " + count_of(pretrained.mean.size(), "channel") +
                     ", but the fragments have " + std::to_string(card.channels) + "; " +
@@ -406,7 +426,8 @@ Network network_from(const Pretrained& pretrained, ModelCard card,
                     ", and the model fast cannot change between grey and colour; cut the images "
                     "with the same --channels, or train without --from");
   }
-  const double gain = compare_with_weights(pretrained, card);
+  const double gain = is_encoder ? 1 : compare_with_weights(pretrained, card);
+  const PixelStatistics own{card.mean, card.deviation};
   card.mean = for_channels(pretrained.mean, card.channels);
   card.deviation = for_channels(pretrained.deviation, card.channels);
   card.norm_epsilon = pretrained.norm_epsilon;
@@ -417,6 +438,8 @@ Network network_from(const Pretrained& pretrained, ModelCard card,
   ModelCard scaled = card;
   for (double& mean : scaled.mean) mean *= gain;
   for (double& deviation : scaled.deviation) deviation *= gain;
+  // All its norms learn anew, so each channel can have the scale that suits it.
+  if (is_encoder) std::tie(scaled.mean, scaled.deviation) = std::tie(own.mean, own.deviation);
   Network network = seed ? Network(std::move(scaled), *seed) : Network::unfilled(std::move(scaled));
   fill_from(pretrained, card, network);
   return network;

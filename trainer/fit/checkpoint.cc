@@ -24,7 +24,7 @@ TrainPosition position_from_json(const Json& json, const std::string& what) {
                                .step = json_get<std::int64_t>(json, "step", what),
                                .fragments = json_get<std::int64_t>(json, "fragments", what),
                                .loss = json_get<double>(json, "loss", what),
-                               .correct = json_get<std::int64_t>(json, "correct", what),
+                               .correct = json_get<double>(json, "correct", what),
                                .seconds = json_get<double>(json, "seconds", what)};
   if (position.epoch < 0 || position.step < 0 || position.fragments < 0 || position.correct < 0) {
     throw Error(Errc::bad_input, what + ": its position is negative");

@@ -238,6 +238,12 @@ void Fit::measure(HistoryLine& line) {
   const Training::Averaged averaged(*training_);
   std::vector<float> logits;
   try {
+    if (network_->card().target == Target::pixel) {
+      const PixelScore score = network_->score_pixels(*validation_);
+      line.val_accuracy = score.accuracy;
+      line.val_loss = score.cross_entropy;
+      return;
+    }
     logits = network_->logits(*validation_);
   } catch (const Error& error) {
     if (error.code() != Errc::bad_input) throw;

@@ -33,18 +33,18 @@ std::optional<ModuleFile> module_named(const std::string& model) {
   return read_module_file(model);
 }
 
-SampleSpec drawn_as(const FitConfig& config, SampleSpec pool) {
+SampleSpec drawn_as(const FitConfig& config, SampleSpec pool, const InputShape& shape) {
   if (config.balance == "none") pool.balance = Balance::none;
   pool.seed = config.seed;
-  return pool;
+  return sample_for(pool, shape);
 }
 
 std::uint64_t count_of_epoch(const FitConfig& config, const Catalog& catalog,
-                             const SampleSpec& pool) {
+                             const SampleSpec& pool, const InputShape& shape) {
   SampleSpec all = pool;
   if (config.repeats) all.balance = Balance::none;
   // Also checks that the pool exists.
-  const std::uint64_t usual = usual_count(catalog, drawn_as(config, all), kUsualFragments);
+  const std::uint64_t usual = usual_count(catalog, drawn_as(config, all, shape), kUsualFragments);
   return config.count.value_or(usual);
 }
 
@@ -57,13 +57,15 @@ FitTask::FitTask(const FitConfig& config, Access& access, const FitPlan& plan)
       pretrained_(pretrained_for(config)),
       module_(module_named(name_of_model(config, pretrained_))),
       model_(model_info(module_ ? kTorchScript : name_of_model(config, pretrained_))),
-      settings_(train_settings(config, model_, access.catalog().classes())),
+      settings_(train_settings(
+          config, model_,
+          classes_for(access.catalog(), shape_to_train(access.catalog(), 1, {}, model_.target)))),
       shape_(shape_to_train(
           access.catalog(),
           config.input.value_or(pretrained_ ? input_of(*pretrained_, model_.name) : model_.input),
-          settings_)),
+          settings_, model_.target)),
       watch_(plan.chooses() || config.patience > 0 ? watch_of(config) : Watch::nothing),
-      count_(count_of_epoch(config, access.catalog(), plan.training)) {
+      count_(count_of_epoch(config, access.catalog(), plan.training, shape_)) {
   if (config.patience > 0 && !plan.validation) {
     throw Error(Errc::usage,
                 "--patience needs a split \"val\" to validate on, which does not train; the "
@@ -90,7 +92,7 @@ FitTask::FitTask(const FitConfig& config, Access& access, const FitPlan& plan)
 Json FitTask::identity() const {
   Json json{{"model", model_.name},
             {"dataset", access_.catalog().id()},
-            {"classes", access_.catalog().classes()},
+            {"classes", classes_for(access_.catalog(), shape_)},
             {"input", shape_.edge},
             {"split", plan_.training.fold ? describe_pool(plan_.training) : config_.split},
             {"count", count_}};
@@ -122,7 +124,7 @@ void FitTask::warn() const {
   }
   if (settings_.logit_adjustment > 0 && config_.balance != "none")
     tell_note("with equal classes, --logit-adjustment changes nothing; add --balance none");
-  warn_about_pool(access_.catalog(), plan_.training,
+  warn_about_pool(access_.catalog(), sample_for(plan_.training, shape_),
                   pretrained_ ? pretrained_->seen() : SeenSources());
 }
 
@@ -133,13 +135,13 @@ std::string FitTask::toml() const {
 
 FragmentSet FitTask::draw(SampleSpec pool, std::uint64_t most, InputShape shape,
                           const std::string& what) const {
-  pool = drawn_as(config_, pool);
-  pool.count = usual_count(access_.catalog(), pool, most);
+  pool = drawn_as(config_, pool, shape);
+  pool.count = usual_count(access_.catalog(), pool, count_for(most, shape));
   return read_fragments(access_, pool, shape, what);
 }
 
 LoaderPlan FitTask::loader_plan(InputShape shape) const {
-  LoaderPlan plan{.sample = drawn_as(config_, plan_.training),
+  LoaderPlan plan{.sample = drawn_as(config_, plan_.training, shape),
                   .epochs = settings_.epochs,
                   .batch = settings_.batch,
                   .shape = shape,
@@ -165,8 +167,8 @@ ModelSize FitTask::size() const {
   if (shape_.edge < (has_patches ? pretrained_->transformer->patch : model_.smallest_input))
     return {};
   if (!pretrained_ && !module_)
-    return model_size(model_.name, shape_.channels, std::ssize(access_.catalog().classes()),
-                      shape_.edge);
+    return model_size(model_.name, shape_.channels,
+                      std::ssize(classes_for(access_.catalog(), shape_)), shape_.edge);
   const Network network = new_network();
   return {network.parameters(), module_ ? 0 : network.operations(shape_.edge)};
 }

@@ -63,17 +63,19 @@ Json describe_lists(const ModelCard& card, Json lists) {
   for (const Json& list : lists) {
     for (const Json& call : list) operators.insert(call.front().get<std::string>());
   }
-  return {{"format", kFormatOfCalls},
-          {"operators", operators},
-          {"input",
-           {{"edge", card.input},
-            {"channels", card.channels},
-            {"bits", card.bits},
-            {"pads", card.pads}}},
-          {"unit", levels_per_unit(card.bits)},
-          {"mean", card.mean},
-          {"deviation", card.deviation},
-          {"lists", std::move(lists)}};
+  Json calls{{"format", kFormatOfCalls},
+             {"operators", operators},
+             {"input",
+              {{"edge", card.input},
+               {"channels", card.channels},
+               {"bits", card.bits},
+               {"pads", card.pads}}},
+             {"unit", levels_per_unit(card.bits)},
+             {"mean", card.mean},
+             {"deviation", card.deviation},
+             {"lists", std::move(lists)}};
+  if (card.shrink > 0) calls["input"]["window"] = shape_of(card).window;
+  return calls;
 }
 
 }  // namespace
@@ -90,7 +92,7 @@ Json Network::calls_for_features(const std::set<std::int64_t>& edges) {
 }
 
 Json Network::calls_for_training(const TrainSpec& spec) {
-  if (feature_count() == 0) return {};
+  if (feature_count() == 0 && card().shrink == 0) return {};
   models::Model& model = *impl_->model;
   const Tuning tuning(model, card(), TrainSettings{spec});
   tuning.begin(model);

@@ -31,9 +31,6 @@ namespace {
 constexpr std::size_t kLargestBatch = 64;
 constexpr std::size_t kPackedPixels = std::size_t{4} * 224 * 224;  // of a batch
 
-constexpr const char* kNotFinite =
-    "the network's outputs are not finite; its weights cannot be used";
-
 std::function<void()> g_between_batches;
 
 // Packed layers are fastest if their maps stay in the cache.

@@ -20,6 +20,7 @@
 #include "trainer/nn/models/layers.h"
 #include "trainer/nn/models/script.h"
 #include "trainer/nn/models/transformer_block.h"
+#include "trainer/nn/models/unet_shape.h"
 #include "trainer/nn/named_tensors.h"
 #include "trainer/nn/network_impl.h"
 
@@ -39,13 +40,12 @@ void require_two_classes(const ModelCard& card) {
 }
 
 // The rest of each edge would go unseen.
-void check_patches(std::int64_t input, std::int64_t patch) {
+void check_steps(std::int64_t input, std::int64_t patch, const std::string& what) {
   if (input % patch == 0) return;
   const std::int64_t less = input / patch * patch;
-  throw Error(Errc::usage, "the input size " + std::to_string(input) +
-                               " px is no multiple of this transformer's patches of " +
-                               std::to_string(patch) + " px; use " + std::to_string(less) + " or " +
-                               std::to_string(less + patch));
+  throw Error(Errc::usage, "the input size " + std::to_string(input) + " px is no multiple of " +
+                               what + " of " + std::to_string(patch) + " px; use " +
+                               std::to_string(less) + " or " + std::to_string(less + patch));
 }
 
 const models::Kind& kind_of(const ModelCard& card, const std::string& what) {
@@ -57,6 +57,13 @@ const models::Kind& kind_of(const ModelCard& card, const std::string& what) {
   const models::Kind* kind = models::find_kind(card.model);
   if (kind == nullptr)
     throw Error(Errc::bad_input, what + ": unknown model \"" + card.model + "\"");
+  if (kind->target == Target::pixel && card.shrink == 0) {
+    throw Error(Errc::usage,
+                "the model unet gives a class to each pixel, so it is no encoder of images; only "
+                "auto, fit, sweep and submit train it");
+  }
+  if (kind->target != Target::pixel && card.shrink > 0)
+    throw Error(Errc::bad_input, what + ": only the model unet has a shrink");
   const bool has_patches = card.model == kTransformer;
   const std::int64_t smallest = has_patches ? card.transformer.patch : kind->smallest_input;
   if (card.input < smallest) {
@@ -64,7 +71,8 @@ const models::Kind& kind_of(const ModelCard& card, const std::string& what) {
                                      " px is too small for " + card.model + ", which needs " +
                                      std::to_string(smallest) + " px");
   }
-  if (has_patches) check_patches(card.input, card.transformer.patch);
+  if (has_patches) check_steps(card.input, card.transformer.patch, "this transformer's patches");
+  if (card.shrink > 0) check_steps(card.input, models::kUnetStride, "this network's stride");
   return *kind;
 }
 
@@ -168,7 +176,8 @@ const std::vector<ModelInfo>& list_models() {
                       .learning_rate = kind.defaults.learning_rate,
                       .momentum = kind.defaults.momentum,
                       .weight_decay = kind.defaults.weight_decay,
-                      .settings = kind.defaults.settings});
+                      .settings = kind.defaults.settings,
+                      .target = kind.target});
     }
     return list;
   }();
@@ -405,7 +414,7 @@ std::vector<float> Network::logits(const FragmentSet& set, std::uint8_t symmetry
 std::int64_t Network::feature_count() const {
   const at::Tensor weight = impl_->model->head().weight;
   const bool alone = !impl_->model->auxiliary_head().weight.defined();
-  return weight.defined() && alone ? weight.size(1) : 0;
+  return weight.defined() && alone && card().shrink == 0 ? weight.size(1) : 0;
 }
 
 std::vector<float> Network::features(const FragmentSet& set) {

@@ -46,6 +46,7 @@ struct ModelInfo {
   double momentum = 0;
   double weight_decay = 0;
   Json settings = Json::object();  // further keys of train_keys(); the rates are for its optimizer
+  Target target = Target::item;
 };
 
 const std::vector<ModelInfo>& list_models();
@@ -89,6 +90,17 @@ class NoNumbers : public Error {
 struct ActivationMaps {
   std::int64_t edge = 0;      // 0: the model has no maps
   std::vector<float> values;  // [fragments, edge, edge], at least 0
+};
+
+// What a network of pixels makes of an image.
+struct PixelAnswers {
+  std::vector<float> probabilities;  // [classes, rows, columns]
+  std::vector<float> features;       // [kUnetFeatures, rows / kUnetCell, columns / kUnetCell]
+};
+
+// Over labelled pixels.
+struct PixelScore {
+  double accuracy = 0, cross_entropy = 0;
 };
 
 class Network {
@@ -223,6 +235,13 @@ class Network {
   // For every fragment, the evidence for one class (Selvaraju et al., "Grad-CAM", 2017); `classes`
   // holds a class number per fragment.
   ActivationMaps activation(const FragmentSet& set, std::span<const std::uint32_t> classes);
+
+  // These two are for a network of pixels, which takes none of the calls for fragments above.
+  // `image` has its channels and bits, and edges that are multiples of kUnetStride. With 2 or 8
+  // `views`, as in probabilities(). side_by_side() may call it. Throws NoNumbers as logits().
+  PixelAnswers map_pixels(const Image& image, int views = 1);
+  // Against the masks of the set.
+  PixelScore score_pixels(const FragmentSet& set);
 
   // The network as a job's `calls` (docs/reference/calls.md): view_features() for inputs of these
   // edges, or a training with these settings. Null if it has no features(), or is to compute them

@@ -15,6 +15,9 @@
 
 namespace frag::trainer {
 
+inline constexpr const char* kNotFinite =
+    "the network's outputs are not finite; its weights cannot be used";
+
 struct Network::Impl {
   ModelCard card;
   Normaliser normaliser;

@@ -13,6 +13,7 @@ namespace frag::trainer {
 
 // What their names begin with.
 inline constexpr const char* kViewTensors = "views.";
+inline constexpr const char* kPixelTensors = "pixels.";  // instead, for a classifier of pixels
 inline constexpr const char* kTrainedTensors = "views.network.";
 inline constexpr const char* kFamiliarMean = "views.familiar.mean";
 inline constexpr const char* kFamiliarScale = "views.familiar.scale";
@@ -21,13 +22,15 @@ inline constexpr const char* kFamiliarDirections = "views.familiar.directions";
 // Moves them out of `weights`. A user's module keeps its own tensors of such names.
 inline rounds::ModelWeights take_view_tensors(rounds::ModelWeights& weights,
                                               const ModelCard& card) {
-  if (card.views.empty() && weights.layout.find(kFamiliarDirections) == nullptr) return {};
+  const bool has_views = !card.views.empty() || weights.layout.find(kFamiliarDirections) != nullptr;
+  if (!has_views && card.shrink == 0) return {};
   rounds::ModelWeights network{.layout = {.tensors = {}, .card = weights.layout.card, .report = {}},
                                .numbers = {}};
   rounds::ModelWeights heads;
   for (std::size_t i = 0; i < weights.numbers.size(); ++i) {
     const rounds::TensorInfo& tensor = weights.layout.tensors[i];
-    rounds::ModelWeights& part = tensor.name.starts_with(kViewTensors) ? heads : network;
+    rounds::ModelWeights& part =
+        tensor.name.starts_with(has_views ? kViewTensors : kPixelTensors) ? heads : network;
     part.layout.tensors.push_back(tensor);
     part.numbers.push_back(std::move(weights.numbers[i]));
   }

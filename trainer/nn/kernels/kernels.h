@@ -26,6 +26,7 @@ struct Convolution {
   std::int64_t groups = 1;
   bool adds = false;
   Activation activation = Activation::none;
+  bool on_large_maps = false;  // see packed_step() in large_maps.h
 
   // Whether nothing follows the bias yet.
   bool is_linear() const { return !adds && activation == Activation::none; }

@@ -108,6 +108,10 @@ class Model : public Layer {
   // Instead of these two: [N, classes, h, w], whose means are the logits.
   virtual at::Tensor logit_maps(const at::Tensor&) { return {}; }
 
+  // For a network of pixels: forward(), which gives [N, classes, H, W], and shows `visit` the maps
+  // of its first stages. Undefined for other networks.
+  virtual at::Tensor map_pixels(const at::Tensor&, const DepthVisitor& /*visit*/) { return {}; }
+
   // The last stage that gives maps; 0 if none can be read.
   virtual std::int64_t deepest() const { return 0; }
   // Computes no further than the last of the depths, which are from 1 to deepest(). Packed layers

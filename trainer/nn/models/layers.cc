@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "libfrag/weights/adapters.h"
+#include "trainer/nn/kernels/large_maps.h"
 #include "trainer/nn/kernels/learning.h"
 #include "trainer/nn/models/joint_batch.h"
 #include "trainer/nn/models/script_body.h"
@@ -47,6 +48,10 @@ class Convolution : public Weighted {
     const auto& [kernel, stride, padding, groups, with_bias] = options_;
     if (!x.is_meta()) {
       if (at::Tensor y = forward_with(x, Follower::none); y.defined()) return y;
+      // oneDNN would first copy the maps into an order of its own, and back.
+      if (on_large_maps_ && is_training() && x.is_cpu() && kernel.rows * kernel.columns == 1 &&
+          stride == 1)
+        return at::linear(x.permute({0, 2, 3, 1}), weight.flatten(1), bias).permute({0, 3, 1, 2});
       return at::conv2d(x, weight, bias, stride, {padding.rows, padding.columns}, 1, groups);
     }
     const std::int64_t rows = places(x.size(2), kernel.rows, stride, padding.rows);
@@ -75,11 +80,15 @@ class Convolution : public Weighted {
              .bias = bias.defined() ? bias : at::zeros(weight.size(0)),
              .stride = options_.stride,
              .padding = {options_.padding.rows, options_.padding.columns},
-             .groups = options_.groups}};
+             .groups = options_.groups,
+             .on_large_maps = on_large_maps_}};
   }
+
+  void expect_large_maps() { on_large_maps_ = true; }
 
  private:
   ConvOptions options_;
+  bool on_large_maps_ = false;
 };
 
 class Linear : public Weighted {
@@ -275,21 +284,21 @@ class Residual : public Chain {
 
   at::Tensor forward(const at::Tensor& x) override {
     const at::Tensor shortcut = shortcut_ ? shortcut_->forward(x) : x;
-    if (is_packed() && last_) return (*last_)(Chain::forward(x), shortcut);
+    if (is_packed() && last_) return last_(Chain::forward(x), shortcut);
     const at::Tensor sum = Chain::forward(x).add_(shortcut);
     return after_ ? after_->forward(sum) : sum;
   }
 
   // If the body ends with a convolution, that also adds the shortcut and computes `after`.
   void pack(std::optional<at::ScalarType> type) override {
-    last_.reset();
+    last_ = nullptr;
     if (!type) return Chain::pack(type);
     std::vector<JoinedLayers> steps = joined();
     std::optional<kernels::Convolution> last = steps.back().convolution;
     if (steps.size() > 1 && last && last->is_linear()) {
       last->adds = true;
       if (!after_ || after_->join(*last)) {
-        last_.emplace(std::move(*last), *type);
+        last_ = kernels::packed_step(std::move(*last), *type);
         steps.pop_back();
       }
     }
@@ -305,7 +314,7 @@ class Residual : public Chain {
  private:
   LayerPtr shortcut_;
   LayerPtr after_;
-  std::optional<kernels::PackedConvolution> last_;
+  kernels::PackedStep last_;
 };
 
 }  // namespace
@@ -340,6 +349,12 @@ std::shared_ptr<Weighted> conv(std::int64_t in, std::int64_t out, const ConvOpti
 
 std::shared_ptr<Weighted> linear(std::int64_t in, std::int64_t out) {
   return std::make_shared<Linear>(in, out);
+}
+
+void expect_large_maps(Layer& network) {
+  for (const auto& module : network.modules()) {
+    if (auto* layer = dynamic_cast<Convolution*>(module.get())) layer->expect_large_maps();
+  }
 }
 
 void pack_layers(Layer& network, std::optional<at::ScalarType> type) {
@@ -461,8 +476,9 @@ void Chain::pack_steps(const std::vector<JoinedLayers>& steps, at::ScalarType ty
   for (const auto& [first, convolution] : steps) {
     packed_[first] = plain_[first];
     if (!convolution) continue;
-    packed_[first] = [kernel = std::make_shared<kernels::PackedConvolution>(*convolution, type)](
-                         const at::Tensor& x) { return (*kernel)(x); };
+    packed_[first] = [step = kernels::packed_step(*convolution, type)](const at::Tensor& x) {
+      return step(x, {});
+    };
   }
 }
 

@@ -103,6 +103,8 @@ void set_norm_epsilon(Layer& network, double epsilon);
 
 // Tells the batch norms in `network` what share the next batch has of a usual one.
 void set_share_of_batch(Layer& network, double share);
+// Lets the convolutions in `network` be packed for the maps of whole images.
+void expect_large_maps(Layer& network);
 // Calls pack() of every layer in `network`.
 void pack_layers(Layer& network, std::optional<at::ScalarType> type);
 

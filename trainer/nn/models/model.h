@@ -13,6 +13,7 @@
 #include <string>
 #include <vector>
 
+#include "trainer/data/settings/target.h"
 #include "trainer/data/settings/transformer_shape.h"
 #include "trainer/nn/models/layer.h"
 
@@ -56,6 +57,7 @@ struct Kind {
   // Pixels per place of its last maps, if pooling drops the odd last rows and columns. 0: the maps
   // cover the input.
   std::int64_t map_stride = 0;
+  trainer::Target target = trainer::Target::item;
 };
 
 // All kinds, in the order of the list.
@@ -97,6 +99,7 @@ std::vector<Kind> inception_kinds();     // inception.cc
 std::vector<Kind> mobilenet_kinds();     // mobilenet.cc
 std::vector<Kind> efficientnet_kinds();  // efficientnet.cc
 std::vector<Kind> convnext_kinds();      // convnext.cc
+std::vector<Kind> unet_kinds();          // unet.cc
 std::vector<Kind> transformer_kinds();   // transformer.cc
 
 }  // namespace frag::models

@@ -10,9 +10,9 @@ namespace frag::models {
 const std::vector<Kind>& kinds() {
   static const std::vector<Kind> all = [] {
     std::vector<Kind> list;
-    for (const auto family :
-         {small_kinds, tcnn_kinds, alexnet_kinds, vgg_kinds, resnet_kinds, inception_kinds,
-          mobilenet_kinds, efficientnet_kinds, convnext_kinds, transformer_kinds, fast_kinds}) {
+    for (const auto family : {small_kinds, tcnn_kinds, alexnet_kinds, vgg_kinds, resnet_kinds,
+                              inception_kinds, mobilenet_kinds, efficientnet_kinds, convnext_kinds,
+                              transformer_kinds, fast_kinds, unet_kinds}) {
       for (Kind& kind : family()) list.push_back(std::move(kind));
     }
     return list;

@@ -3,6 +3,7 @@
 // ResNet (He et al., "Deep residual learning for image recognition", 2016). A bottleneck's stride
 // is in its 3x3 convolution, as in torchvision and most published weights. Also the paper's form
 // for images of 32 pixels: 3x3 convolutions from the start and no pooling before the first stage.
+#include "trainer/nn/models/resnet.h"
 #include "trainer/nn/models/initial.h"
 #include "trainer/nn/models/model.h"
 
@@ -106,6 +107,11 @@ std::shared_ptr<Model> build_resnet(const Resnet& resnet, const Shape& shape) {
 }
 
 }  // namespace
+
+LayerPtr resnet18_stage(std::int64_t in, std::int64_t width, std::int64_t stride) {
+  return chain({resnet_block(ResnetBlock::basic, in, width, stride),
+                resnet_block(ResnetBlock::basic, width, width, 1)});
+}
 
 std::vector<Kind> resnet_kinds() {
   std::vector<Kind> list;

@@ -24,11 +24,11 @@ std::int64_t JointTraining::begin(const Batch& share, const std::vector<double>&
   return batch_.fragments;
 }
 
-void JointTraining::add_up(double& term, std::int64_t& count) {
-  std::vector<double> sums{term, static_cast<double>(count)};
+void JointTraining::add_up(double& term, double& count) {
+  std::vector<double> sums{term, count};
   group_.sum(sums);
   term = sums[0];
-  count = static_cast<std::int64_t>(sums[1]);
+  count = sums[1];
 }
 
 void JointTraining::backward(models::Model& model, const std::function<void()>& compute) {

@@ -34,7 +34,7 @@ class JointTraining {
   // The sum of the losses of this rank's fragments -> its term of the batch's mean loss.
   at::Tensor term_of(const at::Tensor& sum) const { return sum / weight_; }
   // Adds up the terms and the counts of all ranks.
-  void add_up(double& term, std::int64_t& count);
+  void add_up(double& term, double& count);
 
   // Computes gradients and adds them up over the ranks.
   void backward(models::Model& model, const std::function<void()>& compute);

@@ -23,9 +23,11 @@ struct Loss {
   at::Tensor labels_of(const Batch& batch, std::int64_t edge) const;
   // A label that adds nothing to the loss.
   std::int64_t no_label() const;
-  // The classes are the second dimension of `logits`. It is 0 for pixels without any label.
+  // The classes are the second dimension of `logits`. It is the cross entropy, and for pixels also
+  // the Dice loss; both are 0 without any label.
   at::Tensor of(const at::Tensor& logits, const at::Tensor& labels) const;
-  // The number of fragments that are right; for pixels, each counts by its share of right labels.
+  // The number of fragments that are right; for pixels, their number times the share of right
+  // labels.
   double right(const at::Tensor& logits, const at::Tensor& labels) const;
 };
 

@@ -44,6 +44,29 @@ constexpr std::size_t kNamedFragments = 5;  // fragments of a batch named in a m
                       "); try a lower learning rate");
 }
 
+// Every training passes here, so no setting is ignored because of the task.
+void check_target(const TrainSettings& settings, const ModelCard& card) {
+  if (card.target == Target::item) {
+    if (settings.shrink == 1) return;
+    throw Error(Errc::usage, "shrink is for the model unet, not for " + card.model +
+                                 "; choose the size with input");
+  }
+  for (const auto& [key, is_set] :
+       {std::pair{"mixup", settings.mixup > 0},
+        {"cutmix", settings.cutmix > 0},
+        {"pad", settings.pad},
+        {"logit_adjustment", settings.logit_adjustment > 0},
+        {"balanced class_weights", settings.class_weighting == ClassWeighting::balanced}}) {
+    if (is_set)
+      throw Error(Errc::usage, std::string("a network of pixels does not take ") + key +
+                                   ", which is for the class of a fragment; leave it out");
+  }
+  if (Group::current() != nullptr)
+    throw Error(Errc::usage,
+                "a network of pixels trains in one process; leave out --distributed, or submit a "
+                "job to several workers");
+}
+
 }  // namespace
 
 struct Training::Impl {
@@ -65,6 +88,7 @@ struct Training::Impl {
         tuning(*network.model, network.card, settings),
         optimiser(*network.model, settings, tuning.rates()) {
     check_class_weights(settings, network.card.classes);
+    check_target(settings, network.card);
     if (Group* group = Group::current()) join(*group);
     if (settings.proximal <= 0) return;
     for (const at::Tensor& parameter : network.model->parameters()) {
@@ -104,7 +128,7 @@ struct Training::Impl {
 
   struct Step {
     double loss = 0;  // mean over the batch
-    std::int64_t correct = 0;
+    double correct = 0;
   };
 
   at::Tensor loss_of(const at::Tensor& logits, const at::Tensor& targets) const {
@@ -133,8 +157,7 @@ struct Training::Impl {
     at::Tensor loss = loss_of(logits, targets);
     if (input.share < 1)
       loss = input.share * loss + (1 - input.share) * loss_of(logits, targets.flip(0));
-    Step done{.loss = loss.item<double>(),
-              .correct = std::llround(task_loss.right(logits.detach(), targets))};
+    Step done{.loss = loss.item<double>(), .correct = task_loss.right(logits.detach(), targets)};
     if (joint) joint->add_up(done.loss, done.correct);
     if (!std::isfinite(done.loss)) return done;
     if (joint) {
@@ -232,7 +255,7 @@ EpochResult Training::epoch(BatchFeed& feed, std::int64_t epoch, const AfterBatc
   }
   const auto trained = static_cast<double>(position.fragments);
   const EpochResult result{.loss = position.loss / trained,
-                           .accuracy = static_cast<double>(position.correct) / trained,
+                           .accuracy = position.correct / trained,
                            .learning_rate = rate_of(position.step - 1),
                            .seconds = position.seconds,
                            .images_per_second = trained / position.seconds,

@@ -34,7 +34,7 @@ struct TrainPosition {
   std::int64_t step = 0;       // completed steps of the current epoch
   std::int64_t fragments = 0;  // in these steps
   double loss = 0;             // sum over them
-  std::int64_t correct = 0;
+  double correct = 0;          // as Loss::right()
   double seconds = 0;
 };
 

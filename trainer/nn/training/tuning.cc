@@ -6,6 +6,7 @@
 #include "libfrag/base/error.h"
 #include "libfrag/base/text.h"
 #include "trainer/nn/models/adapters.h"
+#include "trainer/nn/models/unet_shape.h"
 
 namespace frag::trainer {
 
@@ -20,7 +21,10 @@ Tuning::Tuning(const models::Model& model, const ModelCard& card, const TrainSet
                 "layers of a TorchScript module cannot be frozen, slowed down or sped up: their "
                 "order is unknown; leave out freeze, layer_decay and head_rate");
   }
-  const std::set<std::string> head = models::head_parameters(model);
+  std::set<std::string> head = models::head_parameters(model);
+  for (const std::string& name : stages.back().parameters) {
+    if (name.starts_with(models::kDecoder)) head.insert(name);
+  }
   const auto count = static_cast<std::int64_t>(stages.size());
   if (settings.freeze >= count) {
     std::vector<std::string> names;

@@ -16,7 +16,7 @@
 using namespace frag;
 using namespace frag::trainer;
 
-TEST_CASE("the loss of pixels is that of the labelled ones, as if each were an item") {
+TEST_CASE("labelled pixels have the loss of as many items, plus their Dice loss") {
   Batch batch;
   batch.labels = {0, kUnlabelled, 2, 1, kUnlabelled, kUnlabelled, kUnlabelled, 2};
   const at::Tensor logits = at::arange(24, at::kFloat).mul(1.7).sin().view({2, 3, 2, 2});
@@ -33,6 +33,8 @@ TEST_CASE("the loss of pixels is that of the labelled ones, as if each were an i
   const at::Tensor labelled = at::tensor({0, 2, 3, 7}, at::kLong);
   loss.target = Target::item;
   const at::Tensor rows = logits.permute({0, 2, 3, 1}).reshape({8, 3}).index_select(0, labelled);
-  CHECK(loss.of(rows, labels.view(8).index_select(0, labelled)).item<double>() ==
-        Approx(of_pixels));
+  const at::Tensor own = labels.view(8).index_select(0, labelled);
+  const at::Tensor said = rows.softmax(1), truth = at::one_hot(own, 3);
+  const at::Tensor dice = said.mul(truth).sum(0).mul(2).add(1).div(said.add(truth).sum(0).add(1));
+  CHECK(loss.of(rows, own).item<double>() + 1 - dice.mean().item<double>() == Approx(of_pixels));
 }

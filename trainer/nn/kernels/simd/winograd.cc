@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <array>
 #include <cstdlib>
+#include <limits>
 #include <memory>
 #include <new>
 #include <span>
@@ -107,6 +108,11 @@ float* margin(std::int64_t channels) {
   return zeros;
 }
 
+// Few enough for the cache, but more if the filters are large, because each block reads them.
+std::int64_t tiles_per_block(const ConvolutionShape& shape) {
+  return std::clamp<std::int64_t>(shape.in * shape.out / 256, 25, 128);
+}
+
 // How the images of a batch are cut into tiles, and taken in blocks.
 class Tiles {
  public:
@@ -121,10 +127,8 @@ class Tiles {
   std::int64_t places() const { return std::int64_t{edge_ + 2} * (edge_ + 2); }
   std::int64_t per_image() const { return per_image_; }
 
-  // Few enough for the cache, but more if the filters are large, because each block reads them.
   std::int64_t images_per_block(std::int64_t threads) const {
-    const auto tiles = std::clamp<std::int64_t>(shape_.in * shape_.out / 256, 25, 128);
-    const std::int64_t wanted = std::max(threads, tiles * threads / per_image_);
+    const std::int64_t wanted = std::max(threads, tiles_per_block(shape_) * threads / per_image_);
     return parts_of(shape_.images, parts_of(shape_.images, wanted));
   }
 
@@ -223,6 +227,19 @@ const float* filters_by_input(const ConvolutionShape& shape, const float* first)
   return turned;
 }
 
+// Each matrix of `filters` becomes [in, out].
+void transform_filters(const ConvolutionShape& shape, int tile, const float* taps,
+                       const Stack& filters, const Threads& threads) {
+  for_each(threads, shape.in / kChannelStep, [&](std::int64_t step) {
+    const std::int64_t first = step * kChannelStep;
+    const float* turned = filters_by_input(shape, taps + first);
+    for (std::int64_t i = 0; i < kChannelStep; ++i) {
+      transform(Transform::filter, tile, nine_taps(turned + i * 9 * shape.out, shape.out).data(),
+                filters.row(first + i).data(), shape.out);
+    }
+  });
+}
+
 // to = from * by, at one place.
 void apply(const Stack& from, const Stack& by, const Stack& to, std::int64_t place, Product sizes) {
   sizes.a = from.matrix(place);
@@ -268,14 +285,8 @@ void convolve(const ConvolutionShape& shape, int tile, const Forward& data,
   const Stack filters(t_scratch.filters, tiles.places(), shape.in, shape.out);
   const Stack inputs(t_scratch.inputs, tiles.places(), block * tiles.per_image(), shape.in);
   const Stack outputs(t_scratch.outputs, tiles.places(), block * tiles.per_image(), shape.out);
-  for_each(threads, shape.in / kChannelStep, [&](std::int64_t step) {
-    const std::int64_t first = step * kChannelStep;
-    const float* turned = filters_by_input(shape, data.filters + first);
-    for (std::int64_t i = 0; i < kChannelStep; ++i) {
-      transform(Transform::filter, tile, nine_taps(turned + i * 9 * shape.out, shape.out).data(),
-                filters.row(first + i).data(), shape.out);
-    }
-  });
+  transform_filters(shape, tile, data.filters, filters, threads);
+
   const std::int64_t x_size = shape.rows * shape.columns * shape.given;
   const std::int64_t y_size = shape.result_rows() * shape.result_columns() * shape.out;
   for (std::int64_t first = 0; first < shape.images; first += block) {
@@ -349,6 +360,78 @@ void convolution_gradients(const ConvolutionShape& shape, int tile, const Backwa
   for_each(threads, data.of_filters ? shape.out : 0, [&](std::int64_t out) {
     transform(Transform::filter_gradient, tile, sums.row(out).data(),
               taps_of(data.of_filters, out).data(), shape.in);
+  });
+}
+
+struct FixedFilters::Impl {
+  static constexpr int kTile = 6;
+  static constexpr std::int64_t kPlaces = std::int64_t{kTile + 2} * (kTile + 2);
+
+  const ConvolutionShape shape;
+  const std::vector<float> bias;
+  const float least;
+  Scratch memory{};
+  const Stack filters{memory, kPlaces, shape.in, shape.out};
+
+  // Adds the bias to a tile of sums while they are in the cache.
+  void finish(const float* sums, const Image& image, std::int64_t top, std::int64_t left) const {
+    const std::int64_t out = shape.out;
+    const float *const offsets = bias.data(), floor = least;
+    for (std::int64_t y = top; y < std::min(top + kTile, image.rows); ++y) {
+      for (std::int64_t x = left; x < std::min(left + kTile, image.columns); ++x) {
+        const float* from = sums + ((y - top) * kTile + x - left) * out;
+        float* to = image.y + (y * image.columns + x) * out;
+        if (image.adds) {
+          for (std::int64_t c = 0; c < out; ++c)
+            to[c] = std::max(from[c] + offsets[c] + to[c], floor);
+        } else {
+          for (std::int64_t c = 0; c < out; ++c) to[c] = std::max(from[c] + offsets[c], floor);
+        }
+      }
+    }
+  }
+
+  void compute(const Image& image, std::int64_t first, std::int64_t count) const {
+    const Stack inputs(t_scratch.inputs, kPlaces, count, shape.in);
+    const Stack outputs(t_scratch.outputs, kPlaces, count, shape.out);
+    const std::int64_t across = parts_of(image.columns, kTile);
+    const auto top = [&](std::int64_t i) { return (first + i) / across * kTile; };
+    const auto left = [&](std::int64_t i) { return (first + i) % across * kTile; };
+    const Maps x{image.x, image.rows, image.columns, shape.in};
+    float* zeros = margin(shape.in);
+    for (std::int64_t i = 0; i < count; ++i) {
+      transform(Transform::input, kTile, x.square(top(i) - 1, left(i) - 1, kTile + 2, zeros).data(),
+                inputs.row(i).data(), shape.in);
+    }
+    for (std::int64_t place = 0; place < kPlaces; ++place)
+      vectors::apply(inputs, filters, outputs, place,
+                     {.rows = count, .columns = shape.out, .depth = shape.in});
+    const Maps sums{t_scratch.image.at_least(kPlaces * shape.out), kTile, kTile, shape.out};
+    const Places of_sums = sums.square(0, 0, kTile, nullptr);
+    for (std::int64_t i = 0; i < count; ++i) {
+      transform(Transform::output, kTile, outputs.row(i).data(), of_sums.data(), shape.out);
+      finish(sums.first, image, top(i), left(i));
+    }
+  }
+};
+
+FixedFilters::FixedFilters(std::int64_t in, std::int64_t out, const float* filters,
+                           const float* bias, bool rectifies)
+    : impl_(new Impl{{.in = in, .out = out, .given = in},
+                     {bias, bias + out},
+                     rectifies ? 0 : -std::numeric_limits<float>::infinity()}) {
+  transform_filters(impl_->shape, Impl::kTile, filters, impl_->filters, {});
+}
+
+FixedFilters::~FixedFilters() = default;
+
+void FixedFilters::apply(const Image& image, const Threads& threads) const {
+  const std::int64_t tiles =
+      parts_of(image.rows, Impl::kTile) * parts_of(image.columns, Impl::kTile);
+  const std::int64_t blocks = parts_of(tiles, tiles_per_block(impl_->shape));
+  for_each(threads, blocks, [&](std::int64_t block) {
+    const std::int64_t first = block * tiles / blocks;
+    impl_->compute(image, first, (block + 1) * tiles / blocks - first);
   });
 }
 

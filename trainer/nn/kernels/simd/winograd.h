@@ -9,6 +9,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 
 #include "trainer/nn/kernels/simd/threads.h"
 
@@ -45,5 +46,28 @@ struct Backward {
 };
 void convolution_gradients(const ConvolutionShape& shape, int tile, const Backward& data,
                            const Threads& threads);
+
+// For inference on large maps: the filters are transformed once, and an image is computed in runs
+// of tiles that fit the cache. Thread-safe; the bits do not depend on the number of threads.
+class FixedFilters {
+ public:
+  // `filters` is [out, 3, 3, in] and `bias` is [out]; both numbers are multiples of kChannelStep.
+  FixedFilters(std::int64_t in, std::int64_t out, const float* filters, const float* bias,
+               bool rectifies);
+  ~FixedFilters();
+
+  // y = filters * x + bias, plus what y holds if it `adds`, and then ReLU if it rectifies.
+  struct Image {
+    std::int64_t rows, columns;
+    const float* x;
+    float* y;
+    bool adds;
+  };
+  void apply(const Image& image, const Threads& threads) const;
+
+ private:
+  struct Impl;
+  std::unique_ptr<Impl> impl_;
+};
 
 }  // namespace frag::vectors

@@ -105,6 +105,33 @@ TEST_CASE("wide convolutions are right on one thread and on two") {
   plain.check(wanted, 2, frag::test::two_threads());
 }
 
+TEST_CASE("fixed filters give the convolution with its bias, shortcut and ReLU") {
+  // Odd edges, a single pixel, and several runs of tiles.
+  const Convolved plain{GENERATE(ConvolutionShape{1, 9, 14, 32, 16, 32, false},
+                                 ConvolutionShape{1, 1, 1, 16, 48, 16, false},
+                                 ConvolutionShape{1, 43, 70, 16, 16, 16, false})};
+  const bool is_residual = GENERATE(false, true);
+  const std::vector<float> bias = random_floats(plain.shape.out, 4);
+  std::vector<double> wanted = plain.y();
+  for (std::size_t i = 0; i < wanted.size(); ++i) {
+    wanted[i] += bias[i % bias.size()];
+    if (is_residual) wanted[i] = std::max(0.0, wanted[i] + plain.of_y[i]);
+  }
+  frag::test::with_every_target([&] {
+    const FixedFilters filters(plain.shape.in, plain.shape.out, plain.filters.data(), bias.data(),
+                               is_residual);
+    const auto applied = [&](const Threads& threads) {
+      std::vector<float> y = plain.of_y;
+      filters.apply({plain.shape.rows, plain.shape.columns, plain.x.data(), y.data(), is_residual},
+                    threads);
+      return y;
+    };
+    const std::vector<float> found = applied({});
+    CHECK(relative_error(found, wanted) < 3e-5);
+    CHECK((applied(frag::test::two_threads()) == found));
+  });
+}
+
 TEST_CASE("a pool does not hide a number that is not finite") {
   Convolved plain{{1, 4, 4, 16, 16, 16, true}};
   plain.x.back() = std::numeric_limits<float>::quiet_NaN();

@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// A network of pixels applied to images, and to fragments with masks.
+#include <ATen/Functions.h>
+
+#include <algorithm>
+#include <array>
+#include <cmath>
+#include <mutex>
+#include <vector>
+
+#include "libfrag/base/stop.h"
+#include "trainer/nn/models/unet_shape.h"
+#include "trainer/nn/network.h"
+#include "trainer/nn/network_impl.h"
+
+namespace frag::trainer {
+namespace {
+
+std::vector<float> finite_floats(const at::Tensor& tensor) {
+  const at::Tensor dense = tensor.to(at::kCPU, at::kFloat).contiguous();
+  if (!std::isfinite(dense.sum().item<double>())) throw NoNumbers(kNotFinite);
+  return {dense.data_ptr<float>(), dense.data_ptr<float>() + dense.numel()};
+}
+
+// Each step undoes itself, so the same steps in reverse bring the answer back.
+at::Tensor in_symmetry(at::Tensor x, int symmetry, bool back) {
+  const bool transposes = (symmetry & kTranspose) != 0;
+  if (transposes && !back) x = x.transpose(2, 3);
+  if ((symmetry & kMirrorX) != 0) x = x.flip(3);
+  if ((symmetry & kMirrorY) != 0) x = x.flip(2);
+  return transposes && back ? x.transpose(2, 3) : x;
+}
+
+}  // namespace
+
+PixelAnswers Network::map_pixels(const Image& image, int views) {
+  std::unique_lock lock(impl_->computing, std::defer_lock);
+  if (!impl_->packed) lock.lock();
+  const c10::NoGradGuard no_grad;
+  if (!at::in_parallel_region()) impl_->model->eval();
+  const at::Tensor levels = at::empty({1, image.height(), image.width(), image.channels()});
+  impl_->normaliser.fill(image, levels.data_ptr<float>());
+  const at::Tensor x = levels.permute({0, 3, 1, 2}).to(impl_->device);
+
+  std::vector<at::Tensor> features;
+  const models::DepthVisitor describe = [&](const models::AtDepth<at::Tensor>& one) {
+    const std::int64_t places = one.maps.size(2) * models::kUnetCell / image.height();
+    features.push_back(at::avg_pool2d(one.maps.to(at::kFloat), places));
+  };
+  at::Tensor sum;
+  for (int symmetry = 0; symmetry < views; ++symmetry) {
+    throw_if_stopped();
+    const at::Tensor seen =
+        in_symmetry(x, symmetry, false).contiguous(at::MemoryFormat::ChannelsLast);
+    const at::Tensor logits = impl_->model->map_pixels(seen, symmetry == 0 ? describe : nullptr);
+    const at::Tensor own = in_symmetry(logits.to(at::kFloat).softmax(1), symmetry, true);
+    sum = symmetry == 0 ? own : sum.add_(own);
+  }
+  return {finite_floats(views == 1 ? sum : sum.div_(views)), finite_floats(at::cat(features, 1))};
+}
+
+PixelScore Network::score_pixels(const FragmentSet& set) {
+  constexpr double kLeastProbability = 1e-12;
+  double labelled = 0;
+  PixelScore sums;
+  for (std::size_t i = 0; i < set.size(); ++i) {
+    const std::vector<float> planes = map_pixels(set.image(i)).probabilities;
+    const std::span<const std::uint8_t> mask = set.mask(i);
+    for (std::size_t pixel = 0; pixel < mask.size(); ++pixel) {
+      if (mask[pixel] == kUnlabelled) continue;
+      std::size_t best = pixel;
+      for (std::size_t at = pixel; at < planes.size(); at += mask.size())
+        best = planes[at] > planes[best] ? at : best;
+      const std::size_t right = mask[pixel] * mask.size() + pixel;
+      ++labelled;
+      sums.accuracy += best == right ? 1 : 0;
+      sums.cross_entropy -= std::log(std::max<double>(planes.at(right), kLeastProbability));
+    }
+  }
+  labelled = std::max(1.0, labelled);
+  return {sums.accuracy / labelled, sums.cross_entropy / labelled};
+}
+
+}  // namespace frag::trainer
