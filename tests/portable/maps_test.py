@@ -120,6 +120,20 @@ def check_hosts(model):
     assert "depends on the whole image" in export("--bits 8", status=3)
 
 
+def check_network():
+    """It sees the images at half their size, and asks hosts for a margin."""
+    for folder, pixels in ("images", photograph("ihc")), ("masks", photograph("ihc")[..., 2] // 90):
+        Path("tissue", folder).mkdir(parents=True)
+        Image.fromarray(pixels).save(f"tissue/{folder}/0.png")
+    run("frag cut tissue/images tissue.frag --tile 32 --angles 0 --split train "
+        "--labels ../masks/{stem}.png --values a=0,b=1,c=2")  # fmt: skip
+    short = "--input 32 --shrink 2 --epochs 1 --count 120 --threads 1"
+    run(f"fragtrain fit tissue.frag --model unet {short} -o unet")
+    check_pixels("network", read_model(f"unet/{MODEL}"))
+    described, _, _ = check_package("--bits 8")
+    assert [axis.get("halo") for axis in described["outputs"][0]["axes"]] == [None, None, 128, 128]
+
+
 def main():
     with tempfile.TemporaryDirectory() as temporary:
         os.chdir(temporary)
@@ -139,6 +153,7 @@ def main():
         check_tiles("views", with_views({"tile": 20, "most": 16}))
         assert "one answer for each square" in export("--bits 8", form="qupath -o tiles.json")
         check_hosts(filters)
+        check_network()
 
 
 if __name__ == "__main__":

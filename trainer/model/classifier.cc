@@ -103,6 +103,10 @@ std::string Classifier::weights(const Json& verdict) const {
 
 Classifier classifier_of(ModelCard card, rounds::ModelWeights weights, const std::string& what,
                          const ModuleFile* module) {
+  if (card.target == Target::pixel)
+    throw Error(Errc::usage, what +
+                                 " gives a class to each pixel, which this command cannot use; "
+                                 "give it to predict, eval, report, export or --from");
   const rounds::ModelWeights stored = take_view_tensors(weights, card);
   Classifier classifier{Network(std::move(card), weights, what, module)};
   classifier.heads.resize(classifier.card().views.scales.size());

@@ -101,7 +101,9 @@ std::string to_onnx(const Classifier& classifier) {
     logits = add_shortcut(graph, *card.views.shortcut, of_scales.front(), logits);
   if (card.temperature != 1) logits = graph.add("Div", {logits, graph.constant(card.temperature)});
   const onnx::Size rows = pools ? onnx::Size(std::int64_t{1}) : onnx::Size("fragments");
-  graph.output("logits", logits, static_cast<std::int64_t>(card.classes.size()), rows);
+  std::vector<onnx::Size> of_logits{rows, std::ssize(card.classes)};
+  if (card.target == Target::pixel) of_logits.insert(of_logits.end(), {card.input, card.input});
+  graph.shaped_output("logits", logits, of_logits);
   for (std::size_t i = 0; i < shares.size(); ++i) {
     if (!shares[i].empty())
       graph.output(name_of_scale("attention", i), shares[i], name_of_scale("views", i), rows);

@@ -11,6 +11,7 @@
 
 #include "libfrag/base/stop.h"
 #include "trainer/evaluation/metrics/members.h"
+#include "trainer/evaluation/metrics/spread.h"
 #include "trainer/model/heads/standardised.h"
 
 namespace frag::trainer {
@@ -43,12 +44,19 @@ Familiarity summary_of(const std::vector<std::span<const float>>& rows, std::siz
           .directions = floats_in((vectors.slice(1, -rank) / lengths).t().mm(z))};
 }
 
-// Without examples whose class is in no other fold: they would count as a new class.
+Familiarity with_limit(Familiarity summary, double limit) {
+  for (float& factor : summary.scale) factor /= static_cast<float>(std::sqrt(limit));
+  return summary;
+}
+
+// The distances of `tested` from the examples of the other folds. Without those whose class is in
+// no other fold: they would count as a new class.
 std::vector<double> held_out_distances(const Examples& examples,
-                                       std::span<const std::uint32_t> folds,
+                                       std::span<const std::uint32_t> folds, const Examples& tested,
+                                       std::span<const std::uint32_t> folds_of_tested,
                                        std::size_t most_directions) {
   std::vector<double> distances;
-  for (const auto& [fold, held] : members_of(folds)) {
+  for (const auto& [fold, held] : members_of(folds_of_tested)) {
     std::vector<std::span<const float>> others;
     std::set<std::uint32_t> known;
     for (std::size_t i = 0; i < folds.size(); ++i) {
@@ -59,8 +67,8 @@ std::vector<double> held_out_distances(const Examples& examples,
     if (std::ssize(others) < kExamplesPerDirection) continue;
     const Familiarity summary = summary_of(others, examples.width, most_directions);
     for (const std::uint32_t i : held) {
-      if (known.contains(examples.targets[i]))
-        distances.push_back(summary.distance(examples.features[i]));
+      if (known.contains(tested.targets[i]))
+        distances.push_back(summary.distance(tested.features[i]));
     }
   }
   return distances;
@@ -83,15 +91,43 @@ double Familiarity::distance(std::span<const float> features) const {
 std::optional<Familiarity> fit_familiarity(const Examples& examples,
                                            std::span<const std::uint32_t> folds,
                                            std::size_t most_directions) {
-  std::vector<double> distances = held_out_distances(examples, folds, most_directions);
+  std::vector<double> distances =
+      held_out_distances(examples, folds, examples, folds, most_directions);
   if (distances.size() < kLeastHeldOut) return std::nullopt;
   std::ranges::sort(distances);
   const double limit =
       distances[static_cast<std::size_t>(kFamiliarShare * static_cast<double>(distances.size()))];
   if (limit == 0) return std::nullopt;
-  Familiarity all = summary_of(examples.features, examples.width, most_directions);
-  for (float& factor : all.scale) factor /= static_cast<float>(std::sqrt(limit));
-  return all;
+  return with_limit(summary_of(examples.features, examples.width, most_directions), limit);
+}
+
+std::optional<Familiarity> fit_familiarity_of_means(const Examples& examples,
+                                                    std::span<const std::uint32_t> folds,
+                                                    std::span<const std::uint32_t> images) {
+  constexpr std::size_t kLeastImages = 3;
+  Examples means{.classes = 1, .width = examples.width};
+  std::vector<std::vector<float>> rows;
+  std::vector<std::uint32_t> of_means;
+  for (const auto& [image, own] : members_of(images)) {
+    std::vector<float>& mean = rows.emplace_back(examples.width);
+    for (const std::uint32_t i : own) {
+      for (std::size_t k = 0; k < mean.size(); ++k)
+        mean[k] += examples.features[i][k] / static_cast<float>(own.size());
+    }
+    of_means.push_back(folds[own.front()]);
+  }
+  means.features.assign(rows.begin(), rows.end());
+  means.targets.resize(rows.size());
+  std::vector<double> logarithms;
+  for (const double one : held_out_distances(examples, folds, means, of_means, kMostDirections)) {
+    if (one > 0) logarithms.push_back(std::log(one));
+  }
+  if (logarithms.size() < kLeastImages) return std::nullopt;
+  const auto count = static_cast<double>(logarithms.size());
+  const Spread spread = spread_of(logarithms);
+  const double reach = student_quantile(count - 1) * spread.deviation * std::sqrt(1 + 1 / count);
+  return with_limit(summary_of(examples.features, examples.width, kMostDirections),
+                    std::exp(spread.mean + reach));
 }
 
 }  // namespace frag::trainer

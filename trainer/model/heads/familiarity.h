@@ -29,4 +29,11 @@ std::optional<Familiarity> fit_familiarity(const Examples& examples,
                                            std::span<const std::uint32_t> folds,
                                            std::size_t most_directions = INT32_MAX);
 
+// The same summary for the mean of an image's examples. `images` has a number per example, and each
+// lies in one fold. One in forty new images exceeds 1, if the logarithms of their distances are
+// normal. Absent if fewer than three images can be held out.
+std::optional<Familiarity> fit_familiarity_of_means(const Examples& examples,
+                                                    std::span<const std::uint32_t> folds,
+                                                    std::span<const std::uint32_t> images);
+
 }  // namespace frag::trainer

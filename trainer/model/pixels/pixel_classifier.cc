@@ -5,12 +5,16 @@
 #include <cmath>
 #include <utility>
 
+#include "libfrag/weights/optimiser_tensors.h"
+#include "trainer/data/data_card.h"
+#include "trainer/nn/view_tensors.h"
+
 namespace frag::trainer {
 namespace {
 
 constexpr int kPixelsVersion = 1;  // of the filters, the fragments and their blending
+constexpr int kNetworkVersion = 2;
 constexpr std::int64_t kLargestFactor = 16;
-const char* const kPixelTensors = "pixels.";
 
 std::string layer_name(std::size_t number) {
   return "head." + std::to_string(number);
@@ -33,10 +37,12 @@ class PixelWeightsReader {
  public:
   PixelWeightsReader(rounds::ModelWeights weights, const std::string& what)
       : weights_(std::move(weights)), what_(what), key_(what + ": key \"pixels\"") {
-    plan_ = json_get<Json>(weights_.layout.card, "pixels", what);
+    // `fit` and jobs give a network alone.
+    plan_ = weights_.layout.card.value("pixels", Json{{"version", kNetworkVersion}});
     weights_.layout.card.erase("pixels");
-    require(json_get<int>(plan_, "version", key_) == kPixelsVersion,
-            "this program does not know its version; use a newer one");
+    require(
+        json_get<int>(plan_, "version", key_) == (is_network() ? kNetworkVersion : kPixelsVersion),
+        "this program does not know its version; use a newer one");
     for (std::size_t i = weights_.numbers.size(); i-- > 0;) {
       std::vector<rounds::TensorInfo>& tensors = weights_.layout.tensors;
       if (!tensors[i].name.starts_with(kPixelTensors)) continue;
@@ -49,6 +55,7 @@ class PixelWeightsReader {
 
   PixelClassifier read() {
     ModelCard card = model_card_from_json(weights_.layout.card, what_);
+    if (is_network()) return read_network(std::move(card));
     card.target = Target::pixel;
     PixelClassifier made{
         .card = card,
@@ -75,6 +82,18 @@ class PixelWeightsReader {
   }
 
  private:
+  bool is_network() const { return weights_.layout.card.contains("shrink"); }
+
+  PixelClassifier read_network(ModelCard card) const {
+    PixelClassifier made =
+        pixel_classifier_of(Network(std::move(card), rounds::trained_network(weights_), what_));
+    made.shares = json_get_or(plan_, "shares", made.shares, key_);
+    require(made.shares.empty() || made.shares.size() == made.card.classes.size(),
+            "a number is out of range");
+    if (plan_.contains("block")) read_familiarity(made);
+    return made;
+  }
+
   void require(bool holds, const std::string& problem) const {
     if (!holds) throw Error(Errc::bad_input, key_ + ": " + problem);
   }
@@ -97,7 +116,7 @@ class PixelWeightsReader {
   void read_familiarity(PixelClassifier& made) const {
     const auto block = json_get<std::int64_t>(plan_, "block", key_);
     require(block >= kLeastBlock && block <= kLargestBlock, "its block is out of range");
-    const auto width = static_cast<std::int64_t>(2 * made.filters.features());
+    const auto width = static_cast<std::int64_t>(2 * made.features());
     const auto read = [&](const std::string& name, const char* rank) {
       return Familiarity{
           tensor(name + ".mean", {width}), tensor(name + ".scale", {width}),
@@ -106,6 +125,9 @@ class PixelWeightsReader {
     made.familiarity = {block, read("familiar", "directions")};
     if (plan_.contains("part_directions"))
       made.familiarity->of_parts = read("familiar_parts", "part_directions");
+    if (!plan_.contains("mean_directions")) return;
+    made.familiarity->of_means = read("familiar_means", "mean_directions");
+    made.familiarity->blocks_of_mean = json_get<std::size_t>(plan_, "blocks_of_mean", key_);
   }
 
   void read_patches(PixelClassifier& made) const {
@@ -128,6 +150,11 @@ class PixelWeightsReader {
 };
 
 }  // namespace
+
+void PixelClassifier::pack(std::optional<Precision> precision) {
+  if (encoder) encoder->pack(precision);
+  if (network) network->pack(precision);
+}
 
 bool PixelClassifier::writes_masks() const {
   return std::ranges::all_of(card.classes, [&](const std::string& name) {
@@ -155,13 +182,16 @@ std::vector<PaletteEntry> PixelClassifier::palette() const {
 }
 
 std::string PixelClassifier::weights() const {
-  rounds::ModelWeights all = encoder ? encoder->numbers() : rounds::ModelWeights();
+  rounds::ModelWeights all = network   ? network->numbers()
+                             : encoder ? encoder->numbers()
+                                       : rounds::ModelWeights();
   all.layout.card = to_json(card);
   Json plan{{"version", kPixelsVersion},
             {"deviation", filters.deviation},
             {"smoothing", smoothing},
             {"labels", to_json(labels)},
             {"shares", shares}};
+  if (network) plan = {{"version", kNetworkVersion}, {"shares", shares}};
   if (patches) {
     plan["factor"] = patches->factor;
     plan["depths"] = patches->depths;
@@ -179,11 +209,27 @@ std::string PixelClassifier::weights() const {
     plan["directions"] = put_familiarity("familiar", familiarity->of_blocks);
     if (familiarity->of_parts)
       plan["part_directions"] = put_familiarity("familiar_parts", *familiarity->of_parts);
+    if (familiarity->of_means) {
+      plan["mean_directions"] = put_familiarity("familiar_means", *familiarity->of_means);
+      plan["blocks_of_mean"] = familiarity->blocks_of_mean;
+    }
   }
   all.layout.card["pixels"] = std::move(plan);
   for (std::size_t i = 0; i < head.layers.size(); ++i)
     put_layer(all, layer_name(i), head.layers[i]);
   return rounds::write_weights(all);
+}
+
+void forget_tiles(ModelCard& card) {
+  card.recipe = with_tiles_for_pixels(card.recipe.value());
+  card.fragment = card.recipe->tile = kPatchTile;
+}
+
+PixelClassifier pixel_classifier_of(Network network) {
+  PixelClassifier made{.card = network.card(), .labels = network.card().labels};
+  forget_tiles(made.card);
+  made.network = std::move(network);
+  return made;
 }
 
 PixelClassifier pixel_classifier_of(rounds::ModelWeights weights, const std::string& what) {

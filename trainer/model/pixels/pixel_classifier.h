@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A classifier of pixels, and its weights file. The card's key "pixels" marks it, and its own
-// tensors begin with "pixels." (docs/reference/pixels.md).
+// A classifier of pixels, and its weights file: a network of pixels, or else a perceptron on
+// filters and patches. The card's key "pixels" or "shrink" marks it, and its own tensors begin with
+// "pixels." (docs/reference/pixels.md).
 #pragma once
 
 #include <cstdint>
@@ -15,6 +16,7 @@
 #include "trainer/model/pixels/filters.h"
 #include "trainer/model/pixels/patch_map.h"
 #include "trainer/model/pixels/pixel_familiarity.h"
+#include "trainer/nn/models/unet_shape.h"
 
 namespace frag::trainer {
 
@@ -23,7 +25,7 @@ inline constexpr double kMostSmoothing = 4;
 
 struct PixelClassifier {
   ModelCard card;
-  FilterBank filters;
+  FilterBank filters{};
   std::optional<PatchScale> patches{};
   std::optional<Network> encoder{};  // present with `patches`
   Perceptron head{};                 // reads the filters, then the patches
@@ -32,6 +34,12 @@ struct PixelClassifier {
   std::vector<double> shares{};      // of the classes in complete training masks; may be empty
   std::optional<PixelFamiliarity> familiarity{};  // absent with too few images, and before 0.5.0
 
+  std::optional<Network> network{};  // instead of filters, patches, head and smoothing
+
+  // The number of those that describe a place, for `familiarity`.
+  std::size_t features() const { return network ? models::kUnetFeatures : filters.features(); }
+  // As Network::pack(), for whichever network it has.
+  void pack(std::optional<Precision> precision);
   // Whether the palette has the numbers or colours of the training masks. Else it counts the
   // classes.
   bool writes_masks() const;
@@ -40,6 +48,14 @@ struct PixelClassifier {
   std::string weights() const;
 };
 
+// Fragments are not classified, but a dataset's small ones would cost a slide time and memory.
+void forget_tiles(ModelCard& card);
+
+PixelClassifier pixel_classifier_of(Network network);
+// Whether the weights with that card are those of a PixelClassifier.
+inline bool classifies_pixels(const Json& card) {
+  return card.contains("pixels") || card.contains("shrink");
+}
 // Errc::bad_input begins with `what`.
 PixelClassifier pixel_classifier_of(rounds::ModelWeights weights, const std::string& what);
 

@@ -51,10 +51,9 @@ std::int64_t block_for(double pixels) {
   return block;
 }
 
-std::vector<DescribedBlock> describe_blocks(const FilterBank& filters,
-                                            std::span<const float> planes, const Box& known,
-                                            const Box& box, const Box& image, std::int64_t block,
-                                            const Image* classes) {
+std::vector<DescribedBlock> describe_blocks(std::size_t features, std::span<const float> planes,
+                                            const Box& known, const Box& box, const Box& image,
+                                            std::int64_t block, const Image* classes) {
   if (2 * box.width < std::min(block, image.width) ||
       2 * box.height < std::min(block, image.height))
     return {};
@@ -71,7 +70,7 @@ std::vector<DescribedBlock> describe_blocks(const FilterBank& filters,
                        static_cast<int>(box.width / columns), static_cast<int>(box.height / rows));
     const auto describe = [&](const cv::Mat& counted, int cells) {
       BlockPart part{.cells = cells};
-      for (std::size_t filter = 0; filter < filters.features() && cells >= kLeastCells; ++filter) {
+      for (std::size_t filter = 0; filter < features && cells >= kLeastCells; ++filter) {
         const cv::Mat plane(static_cast<int>(known.height), static_cast<int>(known.width), CV_32F,
                             const_cast<float*>(&planes[filter * size]));  // NOLINT: only read
         cv::Scalar mean, deviation;
@@ -91,6 +90,43 @@ std::vector<DescribedBlock> describe_blocks(const FilterBank& filters,
     }
   }
   return blocks;
+}
+
+std::optional<PixelFamiliarity> fit_pixel_familiarity(std::span<const FoldOfBlocks> images,
+                                                      std::size_t features, std::int64_t block) {
+  const auto fit = [&](bool with_parts) {
+    Examples examples{.classes = 1, .width = 2 * features};
+    std::vector<std::uint32_t> folds;
+    for (const FoldOfBlocks& image : images) {
+      for (const DescribedBlock& one : image.blocks) {
+        examples.features.emplace_back(one.whole.row);
+        for (const auto& [number, part] : one.without) {
+          if (with_parts && !part.row.empty()) examples.features.emplace_back(part.row);
+        }
+      }
+      folds.resize(examples.features.size(), image.fold);
+    }
+    examples.targets.resize(folds.size());
+    return fit_familiarity(examples, folds);
+  };
+  std::optional<Familiarity> known = fit(false);
+  if (!known) return std::nullopt;
+  return PixelFamiliarity{block, std::move(*known), fit(true)};
+}
+
+void fit_means(PixelFamiliarity& familiarity, std::span<const FoldOfBlocks> images) {
+  Examples examples{.classes = 1, .width = familiarity.of_blocks.mean.size()};
+  std::vector<std::uint32_t> folds, numbers;
+  for (std::uint32_t i = 0; i < images.size(); ++i) {
+    for (const DescribedBlock& one : images[i].blocks)
+      examples.features.emplace_back(one.whole.row);
+    folds.resize(examples.features.size(), images[i].fold);
+    numbers.resize(examples.features.size(), i);
+  }
+  examples.targets.resize(folds.size());
+  familiarity.of_means = fit_familiarity_of_means(examples, folds, numbers);
+  // The mean of far fewer blocks than these images have would vary more.
+  familiarity.blocks_of_mean = std::max<std::size_t>(1, folds.size() / images.size() / 2);
 }
 
 JudgedBlock::JudgedBlock(const DescribedBlock& block, const PixelFamiliarity& familiarity)

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Whether an image is like those that a classifier of pixels has learned from. Blocks of it are
-// compared by the mean and deviation of each filter. That needs only the image and its map, so it
-// serves any classifier. Values and pure functions; thread-safe.
+// compared by the mean and deviation of each feature: a filter, or a map of a network's first
+// stages. Values and pure functions; thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -11,8 +11,9 @@
 #include <span>
 #include <vector>
 
+#include "libfrag/image/geometry/box.h"
+#include "libfrag/image/image.h"
 #include "trainer/model/heads/familiarity.h"
-#include "trainer/model/pixels/filters.h"
 
 namespace frag::trainer {
 
@@ -22,6 +23,10 @@ struct PixelFamiliarity {
   std::int64_t block = kLargestBlock;  // their usual edge
   Familiarity of_blocks;
   std::optional<Familiarity> of_parts{};  // of blocks without their background; from 0.6.0 on
+  // Of the mean of an image's blocks, if it has that many. A change of the whole image shifts all
+  // blocks alike, so their mean shows it long before a single one does. Only networks have it.
+  std::optional<Familiarity> of_means{};
+  std::size_t blocks_of_mean = 0;
 };
 
 // The largest edge that makes enough blocks of this many pixels.
@@ -29,7 +34,7 @@ std::int64_t block_for(double pixels);
 
 // Some of the 8 x 8 cells of a block.
 struct BlockPart {
-  std::vector<float> row{};  // 2 * filters.features(); empty if the cells are too few to judge
+  std::vector<float> row{};  // 2 for each feature; empty if the cells are too few to judge
   int cells = 0;
 };
 
@@ -39,12 +44,23 @@ struct DescribedBlock {
   std::map<std::uint8_t, BlockPart> without{};
 };
 
-// The blocks of `box`; none if that is a narrow margin of a larger `image`. `planes` begin with the
-// filters of `known`, which includes the box. `classes` is the map of the box, if there is one.
-std::vector<DescribedBlock> describe_blocks(const FilterBank& filters,
-                                            std::span<const float> planes, const Box& known,
-                                            const Box& box, const Box& image, std::int64_t block,
-                                            const Image* classes = nullptr);
+// The blocks of `box`; none if that is a narrow margin of a larger `image`. `planes` begin with
+// that many features of `known`, which includes the box. `classes` is the map of the box, if there
+// is one.
+std::vector<DescribedBlock> describe_blocks(std::size_t features, std::span<const float> planes,
+                                            const Box& known, const Box& box, const Box& image,
+                                            std::int64_t block, const Image* classes = nullptr);
+
+// The blocks of one training image.
+struct FoldOfBlocks {
+  std::span<const DescribedBlock> blocks;
+  std::uint32_t fold = 0;
+};
+// Absent as fit_familiarity() says.
+std::optional<PixelFamiliarity> fit_pixel_familiarity(std::span<const FoldOfBlocks> images,
+                                                      std::size_t features, std::int64_t block);
+// Adds `of_means`, if the images allow it.
+void fit_means(PixelFamiliarity& familiarity, std::span<const FoldOfBlocks> images);
 
 // The distances of a block and of its parts from those of the training.
 struct JudgedBlock {

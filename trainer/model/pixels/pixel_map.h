@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "libfrag/image/label_image.h"
+#include "trainer/model/pixels/mapped_tile.h"
 #include "trainer/model/pixels/pixel_classifier.h"
 
 namespace frag::trainer {
@@ -40,7 +41,11 @@ struct PixelMap {
 
 struct PixelsWanted {
   bool probabilities = false, features = false;
+  int views = 1;  // of a network, as in Network::map_pixels()
 };
+
+// Errc::usage unless the classifier can give the mean of that many views.
+void require_views(const PixelClassifier& classifier, int views);
 
 // The map of one image in parts, each of which is a run of tiles.
 class PixelMapping {
@@ -48,7 +53,7 @@ class PixelMapping {
   // Gets the pixels of each tile, on any thread.
   using Done = std::function<void(std::uint64_t pixels)>;
 
-  // Both must outlive it.
+  // Both must outlive it, and the classifier is packed.
   PixelMapping(PixelClassifier& classifier, const DecodedSource& pixels, PixelsWanted wanted);
 
   std::size_t parts() const { return (map_.labels.tiles() + tiles_of_part_ - 1) / tiles_of_part_; }
@@ -58,7 +63,8 @@ class PixelMapping {
   PixelMap finish() &&;
 
  private:
-  void classify(std::size_t tile, const Box& known, const Done& done);
+  MappedTile by_perceptron(std::size_t tile, const Box& known) const;
+  void record(const MappedTile& tile, const Done& done);
 
   PixelClassifier& classifier_;
   const DecodedSource& pixels_;
@@ -68,7 +74,7 @@ class PixelMapping {
   const std::size_t tiles_of_part_;
   std::vector<PatchMap> patches_;
   // By tile, so that the order of the threads changes no bit.
-  std::vector<std::vector<double>> probability_sums_, feature_sums_;
+  std::vector<std::vector<double>> probability_sums_, feature_sums_, block_sums_;
   std::mutex counting_;  // guards the blocks and the map's counts of pixels
   std::vector<JudgedBlock> blocks_;
 };

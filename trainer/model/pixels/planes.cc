@@ -2,6 +2,7 @@
 #include "trainer/model/pixels/planes.h"
 
 #include <algorithm>
+#include <numeric>
 #include <opencv2/imgproc.hpp>
 
 #include "libfrag/image/mat.h"
@@ -61,6 +62,40 @@ void enlarge_cells(const float* cells, std::size_t stride, std::int64_t step, co
   large(cv::Rect(static_cast<int>(box.x - around.x * step),
                  static_cast<int>(box.y - around.y * step), to.cols, to.rows))
       .copyTo(to);
+}
+
+std::vector<double> sums_of_planes(std::span<const float> planes, const Box& known,
+                                   const Box& box) {
+  const auto count = static_cast<std::size_t>(known.width * known.height);
+  std::vector<double> sums(planes.size() / count);
+  for (std::size_t i = 0; i < sums.size(); ++i) {
+    for (std::int64_t y = box.y - known.y; y < box.y - known.y + box.height; ++y) {
+      const float* row = &planes[i * count] + y * known.width + (box.x - known.x);
+      sums[i] += std::reduce(row, row + box.width, 0.0, [](double a, double b) { return a + b; });
+    }
+  }
+  return sums;
+}
+
+Image most_probable_classes(std::span<const float> planes, const Box& box) {
+  Image classes(box.width, box.height, 1);
+  const auto width = static_cast<std::size_t>(box.width),
+             pixels = width * static_cast<std::size_t>(box.height);
+  std::vector<float> best(width);
+  for (std::int64_t y = 0; y < box.height; ++y) {
+    std::uint8_t* called = classes.row(y);
+    std::fill_n(called, width, 0);
+    const std::span<const float> rest = planes.subspan(static_cast<std::size_t>(y) * width);
+    std::copy_n(rest.begin(), width, best.begin());
+    for (std::size_t c = 1; c * pixels < planes.size(); ++c) {
+      const float* own = &rest[c * pixels];
+      for (std::size_t x = 0; x < width; ++x) {
+        called[x] = own[x] > best[x] ? static_cast<std::uint8_t>(c) : called[x];
+        best[x] = std::max(best[x], own[x]);
+      }
+    }
+  }
+  return classes;
 }
 
 }  // namespace frag::trainer

@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <span>
+#include <vector>
 
 #include "libfrag/dataset/source_cache.h"
 #include "libfrag/image/geometry/box.h"
@@ -30,5 +31,10 @@ Box cells_around(const Box& box, std::int64_t step);
 // cells_around() it, with `stride` numbers from row to row.
 void enlarge_cells(const float* cells, std::size_t stride, std::int64_t step, const Box& box,
                    std::span<float> plane);
+
+// Each plane covers `known`, and is summed over `box` within it.
+std::vector<double> sums_of_planes(std::span<const float> planes, const Box& known, const Box& box);
+// The number of the plane that is largest at each pixel of `box`, and the first of equals.
+Image most_probable_classes(std::span<const float> planes, const Box& box);
 
 }  // namespace frag::trainer

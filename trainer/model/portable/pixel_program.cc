@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The program of a PixelClassifier: pixels/filters.cc, patch_map.cc and pixel_map.cc for one tile.
-// Every linear step is a pair of constant matrices, which also mirror the tile at its edges. They
-// compute the same in all hosts, whose operators for padding and resizing do not.
+// The program of a PixelClassifier: pixels/filters.cc, patch_map.cc and pixel_map.cc, or its
+// network, for one tile. Every linear step of the first three is a pair of constant matrices, which
+// also mirror the tile at its edges. They compute the same in all hosts, whose operators for
+// padding and resizing do not.
 #include <ATen/Functions.h>
 
 #include <cmath>
@@ -195,12 +196,32 @@ Term patches_of(const Network& encoder, const PatchScale& scale, const Planes& i
   return both_ways(joined(bands, 2), steps.constant(axis.shares, {-1, tile}));
 }
 
+// Hosts agree on a softmax only along the last axis.
+Term softmax_of_planes(const Term& x) {
+  return x.then("transpose.int", {1, 3}).then("softmax.int", {3}).then("transpose.int", {1, 3});
+}
+
+// As pixels/network_tiles.cc.
+Term map_by_network(const Network& network, const Planes& image, std::int64_t tile) {
+  const ModelCard& card = network.card();
+  Steps& steps = image.levels.steps();
+  Planes seen = in_samples_of(card, image);
+  if (card.shrink > 1)
+    seen = seen.with(
+        (seen.levels.then("avg_pool2d", {Integers{card.shrink, card.shrink}}) + 0.5).then("floor"));
+  const Term probabilities = softmax_of_planes(
+      steps.logits(network.layers(), normalised_for(card, seen), tile / card.shrink));
+  if (card.shrink == 1) return probabilities;
+  return probabilities.then("upsample_bilinear2d", {Integers{tile, tile}, false});
+}
+
 }  // namespace
 
 Term classify_pixels(const PixelClassifier& classifier, const PortableInput& input,
                      const Term& raw) {
   const ModelCard& card = classifier.card;
   const Planes image = in_channels_of(card, as_source(raw, input, card.recipe.value(), card));
+  if (classifier.network) return map_by_network(*classifier.network, image, input.tile);
   std::vector<Term> features = filtered(classifier.filters, image, input.tile);
   if (classifier.patches)
     features.push_back(
@@ -208,8 +229,7 @@ Term classify_pixels(const PixelClassifier& classifier, const PortableInput& inp
   Term x = joined(std::exchange(features, {}), 1);
   for (const LinearHead& layer : classifier.head.layers)
     x = applied_to_maps(layer, &layer == classifier.head.layers.data() ? x : x.then("relu"));
-  // Hosts agree on a softmax only along the last axis.
-  x = x.then("transpose.int", {1, 3}).then("softmax.int", {3}).then("transpose.int", {1, 3});
+  x = softmax_of_planes(x);
   const double sigma = classifier.smoothing;
   if (sigma == 0) return x;
   return both_ways(

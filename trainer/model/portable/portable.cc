@@ -9,6 +9,7 @@
 #include "trainer/data/views.h"
 #include "trainer/model/export/onnx/layers.h"
 #include "trainer/model/export/program_script.h"
+#include "trainer/model/pixels/network_tiles.h"
 #include "trainer/model/pixels/pixel_map.h"
 #include "trainer/model/portable/input.h"
 #include "trainer/model/portable/programs.h"
@@ -189,6 +190,8 @@ Portable portable_map_of_tiles(Classifier& classifier, const Recipe& recipe,
 
 // Three, two or one fragments of the encoder along each edge, which overlap by a quarter.
 std::int64_t tile_for_pixels(const PixelClassifier& classifier) {
+  constexpr std::int64_t kTileOfNetwork = 512;
+  if (classifier.network) return kTileOfNetwork * classifier.card.shrink;
   const std::int64_t factor = classifier.patches ? classifier.patches->factor : 1;
   return kPatchTile * factor * (factor == 1 ? 10 : factor == 2 ? 7 : 4) / 4;
 }
@@ -220,10 +223,11 @@ Portable make_portable(Classifier classifier, const PortableRequest& request) {
 }
 
 Portable make_portable(PixelClassifier classifier, const PortableRequest& request) {
-  if (classifier.encoder) classifier.encoder->pack(Precision::full);
+  classifier.pack(Precision::full);
   const Recipe& recipe = classifier.card.recipe.value();
   PortableInput input = input_for(classifier.card, recipe, request, tile_for_pixels(classifier));
-  input.margin = kMarginOfPixels;
+  input.margin = classifier.network ? kMarginOfNetwork * classifier.card.shrink : kMarginOfPixels;
+  input.asks_for_margin = classifier.network.has_value();
   const auto expect = [&](const Picture& picture) {
     const PixelMap map = map_pixels(classifier, *picture.pixels, {.probabilities = true});
     return std::vector{

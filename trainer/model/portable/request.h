@@ -28,8 +28,9 @@ struct PortableInput {
   // Of a graph that gives a map: its only height and width, and how much of each side of the map
   // lacks context. Both are 0 for a graph that classifies an image.
   std::int64_t tile = 0, margin = 0;
-  Crop crop{};            // the margins that the graph cuts off
-  PixelSize least{1, 1};  // of an image, so that the crop leaves a pixel
+  bool asks_for_margin = false;  // hosts are told to drop it
+  Crop crop{};                   // the margins that the graph cuts off
+  PixelSize least{1, 1};         // of an image, so that the crop leaves a pixel
 };
 
 }  // namespace frag::trainer

@@ -58,11 +58,11 @@ Term Term::smallest(const Term& k) const {
   return shaped({-1}).then("kthvalue", {k.whole_argument()});
 }
 
-// Writes all layers of a network into the program, without its head.
+// Writes all layers of a network into the program, up to `head` if that is defined.
 class Steps::OfNetwork : public models::ScriptBody {
  public:
-  OfNetwork(Steps& steps, const models::Model& model, std::int64_t edge)
-      : steps_(steps), head_(model.head()), edge_(edge) {}
+  OfNetwork(Steps& steps, models::Head head, std::int64_t edge)
+      : steps_(steps), head_(std::move(head)), edge_(edge) {}
 
   const Term& term(const std::string& variable) const { return results_.at(variable); }
 
@@ -75,7 +75,7 @@ class Steps::OfNetwork : public models::ScriptBody {
   }
 
   std::string tensor(const std::string&, const at::Tensor& value) override {
-    has_reached_head_ = has_reached_head_ || value.is_same(head_.weight);
+    has_reached_head_ = has_reached_head_ || (value.defined() && value.is_same(head_.weight));
     return value.defined() && !has_reached_head_ ? steps_.weight(value) : models::kNoTensor;
   }
 
@@ -138,13 +138,18 @@ Term Steps::checked(const Term& value, const Term& holds, const std::string& mes
 }
 
 Term Steps::features(const models::Model& model, const Term& x, std::int64_t edge) {
-  OfNetwork body(*this, model, edge);
+  OfNetwork body(*this, model.head(), edge);
+  return body.term(model.script(body, x.variable()));
+}
+
+Term Steps::logits(const models::Model& model, const Term& x, std::int64_t edge) {
+  OfNetwork body(*this, {}, edge);
   return body.term(model.script(body, x.variable()));
 }
 
 std::vector<Term> Steps::maps(const models::Model& model, const Term& x, std::int64_t edge,
                               const models::Depths& depths) {
-  OfNetwork body(*this, model, edge);
+  OfNetwork body(*this, model.head(), edge);
   std::vector<Term> all;
   for (const auto& one : model.script_depths(body, x.variable(), depths))
     all.push_back(body.term(one.maps));

@@ -96,8 +96,10 @@ class Steps {
   // The whole number `value`; the program fails with that message unless `holds`.
   Term checked(const Term& value, const Term& holds, const std::string& message);
 
-  // What a network makes of normalised inputs of that edge: the input of its head, or its maps.
+  // What a network makes of normalised inputs of that edge: the input of its head, its output, or
+  // its maps.
   Term features(const models::Model& model, const Term& x, std::int64_t edge);
+  Term logits(const models::Model& model, const Term& x, std::int64_t edge);
   std::vector<Term> maps(const models::Model& model, const Term& x, std::int64_t edge,
                          const models::Depths& depths);
 

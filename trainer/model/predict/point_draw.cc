@@ -50,7 +50,9 @@ std::int64_t in_file(std::int64_t at, double start, double pixel) {
 PointDraw::PointDraw(std::filesystem::path table, const PixelClassifier& classifier,
                      std::size_t count, std::uint64_t seed, std::vector<std::string> left_out)
     : table_(std::move(table)),
-      reach_(kPointReach * (classifier.patches ? classifier.patches->factor : 1)),
+      reach_(kPointReach * (classifier.patches
+                                ? classifier.patches->factor
+                                : std::max<std::int64_t>(1, classifier.card.shrink))),
       record_{.classes = classifier.card.classes,
               .seed = seed,
               .points = std::vector<DrawnPoint>(count),

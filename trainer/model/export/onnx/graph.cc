@@ -96,6 +96,9 @@ std::string Graph::add(const char* type, const std::vector<std::string>& inputs,
     } else if (const auto* number = std::get_if<double>(&value)) {
       attribute.set_type(::onnx::AttributeProto::FLOAT);
       attribute.set_f(static_cast<float>(*number));
+    } else if (const auto* text = std::get_if<std::string>(&value)) {
+      attribute.set_type(::onnx::AttributeProto::STRING);
+      attribute.set_s(*text);
     } else {
       attribute.set_type(::onnx::AttributeProto::INTS);
       for (const std::int64_t i : std::get<std::vector<std::int64_t>>(value)) attribute.add_ints(i);

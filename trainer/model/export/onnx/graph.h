@@ -17,7 +17,7 @@ namespace frag::onnx {
 
 struct Attribute {
   const char* name;
-  std::variant<std::int64_t, double, std::vector<std::int64_t>> value;
+  std::variant<std::int64_t, double, std::vector<std::int64_t>, std::string> value;
 };
 
 // Of a dimension: a number, or the name of one that may have any size.

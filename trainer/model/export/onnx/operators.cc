@@ -137,21 +137,44 @@ at::Tensor cells_of(std::int64_t cells, std::int64_t places) {
   return shares;
 }
 
-// A pool with a given number of cells is two products with matrices. These stand on the right,
-// where OpenCV expects weights.
-std::string adaptive_mean_pool(const Call& call) {
+// Two products with the matrices that `matrix_of` gives for the lengths after and before, as
+// [after, before]. They stand on the right, where OpenCV expects weights.
+std::string by_rows_and_columns(const Call& call,
+                                at::Tensor (*matrix_of)(std::int64_t, std::int64_t)) {
   const at::Tensor& before = call.at(0).toTensor();
-  const at::Tensor& after = call.example;
-  if (after.size(2) == 1 && after.size(3) == 1) return call.add("GlobalAveragePool", {call[0]});
-  if (before.sizes() == after.sizes()) return call[0];
-  const auto pooled = [&](const std::string& x, std::int64_t dimension) {
-    const at::Tensor cells = cells_of(after.size(dimension), before.size(dimension));
-    return call.add("MatMul", {x, call.graph.constant(cells.t())});
+  const auto along = [&](const std::string& x, std::int64_t dimension) {
+    const at::Tensor matrix = matrix_of(call.example.size(dimension), before.size(dimension));
+    return call.add("MatMul", {x, call.graph.constant(matrix.t())});
   };
   const auto turned = [&](const std::string& x) {
     return call.add("Transpose", {x}, {{"perm", Numbers{0, 1, 3, 2}}});
   };
-  return turned(pooled(turned(pooled(call[0], 3)), 2));
+  return turned(along(turned(along(call[0], 3)), 2));
+}
+
+std::string adaptive_mean_pool(const Call& call) {
+  const at::Tensor& after = call.example;
+  if (after.size(2) == 1 && after.size(3) == 1) return call.add("GlobalAveragePool", {call[0]});
+  if (call.at(0).toTensor().sizes() == after.sizes()) return call[0];
+  return by_rows_and_columns(call, cells_of);
+}
+
+// Version 10 of Resize puts the corners of pixels where LibTorch has their centres.
+std::string enlarged_bilinearly(const Call& call) {
+  if (call.is_true(2)) refuse("it enlarges maps with aligned corners");
+  return by_rows_and_columns(call, [](std::int64_t after, std::int64_t before) {
+    return at::upsample_linear1d(at::eye(before).unsqueeze(0), after, false)[0].t();
+  });
+}
+
+// As a transposed convolution that only moves numbers, because hosts order DepthToSpace
+// differently.
+std::string shuffled_pixels(const Call& call) {
+  const std::int64_t factor = call.whole(1), maps = call.at(0).toTensor().size(1);
+  const Numbers square{factor, factor};
+  return call.add("ConvTranspose",
+                  {call[0], call.graph.constant(at::eye(maps).view({maps, -1, factor, factor}))},
+                  {{"kernel_shape", square}, {"strides", square}});
 }
 
 std::string mean(const Call& call) {
@@ -289,6 +312,8 @@ const std::map<std::string_view, Converter>& converters() {
       {"max_pool2d", largest},
       {"avg_pool2d", mean_pool},
       {"adaptive_avg_pool2d", adaptive_mean_pool},
+      {"upsample_bilinear2d", enlarged_bilinearly},
+      {"pixel_shuffle", shuffled_pixels},
       {"mean", mean},
       {"amax", maximum},
       {"relu", same_arguments("Relu", 1)},

@@ -75,6 +75,18 @@ std::string plain_gelu(const Call& call) {
                   {call.add("Mul", {call[0], call.add("Add", {error, number(1)})}), number(0.5)});
 }
 
+std::string resized_bilinearly(const Call& call) {
+  const auto factor = [&](std::int64_t dimension) {
+    return static_cast<float>(call.example.size(dimension)) /
+           static_cast<float>(call.at(0).toTensor().size(dimension));
+  };
+  return call.add("Resize",
+                  {call[0], call.graph.constant(at::empty({0})),
+                   call.graph.constant(at::tensor({1.0F, 1.0F, factor(2), factor(3)}))},
+                  {{"mode", std::string("linear")},
+                   {"coordinate_transformation_mode", std::string("half_pixel")}});
+}
+
 Converter with_attribute(const char* type, const char* name, std::int64_t value) {
   return [=](const Call& call) { return call.add(type, {call[0]}, {{name, value}}); };
 }
@@ -127,6 +139,7 @@ const std::map<std::string_view, Converter>& recent_converters() {
       {"kthvalue", kth_smallest},
       {"layer_norm", plain_layer_norm},
       {"gelu", plain_gelu},
+      {"upsample_bilinear2d", resized_bilinearly},
   };
   return kConverters;
 }

@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/model/pixels/network_tiles.h"
+
+#include <algorithm>
+#include <catch2/catch.hpp>
+#include <cmath>
+#include <cstddef>
+#include <cstdint>
+#include <vector>
+
+#include "libfrag/image/formats/read.h"
+#include "libfrag/image/resize.h"
+#include "tests/support/support.h"
+#include "trainer/model/pixels/pixel_map.h"
+#include "trainer/model/pixels/planes.h"
+
+using namespace frag;
+using namespace frag::trainer;
+
+namespace {
+
+Image tissue_strip(std::int64_t width, std::int64_t height) {
+  return mirrored_part({ImageFile::from_path(test::real_image("ihc.png")).read(0), {}},
+                       {0, 0, width, height});
+}
+
+Network random_unet(std::int64_t shrink) {
+  ModelCard card{.model = models::kUnet,
+                 .classes = {"a", "b", "c"},
+                 .channels = 3,
+                 .input = 32,
+                 .mean = {128, 128, 128},
+                 .deviation = {200, 200, 200}};
+  card.target = Target::pixel;
+  card.shrink = shrink;
+  return {card, 1};
+}
+
+// [pixels, classes]
+std::vector<float> mapped_in_tiles(const Image& image, std::int64_t shrink, int views = 1) {
+  PixelClassifier classifier{.card = random_unet(shrink).card(), .network = random_unet(shrink)};
+  classifier.pack(Precision::full);
+  return map_pixels(classifier, {image.clone(), {}}, {.probabilities = true, .views = views})
+      .probabilities;
+}
+
+}  // namespace
+
+TEST_CASE("packed regions with their margins give the map of the whole image", "[network_tiles]") {
+  constexpr std::size_t kWidth = 1203, kHeight = 21, kWholeWidth = 1216, kWholeHeight = 32;
+  const Image image = tissue_strip(kWidth, kHeight);
+  const std::vector<float> found = mapped_in_tiles(image, 1);
+  const std::vector<float> whole =
+      random_unet(1)
+          .map_pixels(mirrored_part({image.clone(), {}}, {0, 0, kWholeWidth, kWholeHeight}))
+          .probabilities;
+  std::size_t far = 0;
+  for (std::size_t i = 0; i < found.size(); ++i) {
+    const std::size_t y = i / 3 / kWidth, x = i / 3 % kWidth;
+    far += std::abs(found[i] - whole[(i % 3 * kWholeHeight + y) * kWholeWidth + x]) > 0.01 ? 1 : 0;
+  }
+  CHECK(found.size() == 3 * kWidth * kHeight);
+  CHECK(far <= found.size() / 1000);
+  CHECK(std::ranges::max(found) - std::ranges::min(found) > 0.2);
+}
+
+TEST_CASE("the map of a shrunk image lies on the pixels that it came from", "[network_tiles]") {
+  constexpr std::size_t kWidth = 208, kHeight = 16;  // three times that is two tiles
+  const Image image = tissue_strip(3 * kWidth, 3 * kHeight);
+  const std::vector<float> large = mapped_in_tiles(image, 3),
+                           small = mapped_in_tiles(resize_area(image, kWidth, kHeight), 1);
+  float gap = 0;
+  for (std::size_t i = 0; i < small.size(); ++i) {
+    const std::size_t y = 3 * (i / 3 / kWidth) + 1, x = 3 * (i / 3 % kWidth) + 1;
+    gap = std::max(gap, std::abs(small[i] - large[(y * 3 * kWidth + x) * 3 + i % 3]));
+  }
+  CHECK(gap < 1e-3);
+}
+
+TEST_CASE("with all views, a turned image has the turned map", "[network_tiles]") {
+  constexpr std::int64_t kWidth = 48, kHeight = 32;
+  const Image image = tissue_strip(kWidth, kHeight);
+  Image turned(kHeight, kWidth, 3);
+  for (std::int64_t i = 0; i < kWidth * kHeight; ++i)
+    std::copy_n(image.row(i / kWidth) + i % kWidth * 3, 3,
+                turned.row(kWidth - 1 - i % kWidth) + i / kWidth * 3);
+  const auto gap_with = [&](int views) {
+    const std::vector<float> one = mapped_in_tiles(image, 1, views),
+                             other = mapped_in_tiles(turned, 1, views);
+    float gap = 0;
+    for (std::size_t i = 0; i < one.size() / 3; ++i)
+      gap = std::max(gap, std::abs(one[3 * i] -
+                                   other[3 * ((kWidth - 1 - i % kWidth) * kHeight + i / kWidth)]));
+    return gap;
+  };
+  CHECK(gap_with(8) < 1e-3);
+  CHECK(gap_with(1) > 0.01);
+}

@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Applies a network of pixels to an image of any size. Neighbouring tiles are computed together,
+// with a margin and on the grid of the network's stride, so their map is that of the whole image.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <span>
+
+#include "libfrag/dataset/source_cache.h"
+#include "trainer/model/pixels/mapped_tile.h"
+#include "trainer/nn/network.h"
+
+namespace frag::trainer {
+
+// In pixels of the network's input. docs/reference/pixels.md has the measurements.
+inline constexpr std::int64_t kMarginOfNetwork = 64;
+
+struct TilesWanted {
+  int views = 1;           // as in Network::map_pixels()
+  std::int64_t block = 0;  // as in PixelFamiliarity; 0: no blocks are described
+  bool features = false;
+  std::int64_t margin = kMarginOfNetwork;  // a multiple of the stride
+};
+
+// Squares of this many tiles per edge are computed together.
+std::size_t tiles_per_region(const ModelCard& card);
+
+// The network is packed. `tiles` are numbers in a LabelImage of the image's size. It calls `visit`
+// on any thread, and uses all of them unless side_by_side() calls it.
+void map_tiles(Network& network, const DecodedSource& pixels, std::span<const std::size_t> tiles,
+               const TilesWanted& wanted, const std::function<void(MappedTile&)>& visit);
+
+}  // namespace frag::trainer
