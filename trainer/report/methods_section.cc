@@ -30,6 +30,10 @@ constexpr Work kBonawitz{
 constexpr Work kGuo{"Guo et al. 2017",
                     "Guo C, Pleiss G, Sun Y, Weinberger KQ (2017). On calibration of modern neural "
                     "networks. International Conference on Machine Learning, 1321-1330."};
+constexpr Work kHe{
+    "He et al. 2016",
+    "He K, Zhang X, Ren S, Sun J (2016). Deep residual learning for image recognition. IEEE "
+    "Conference on Computer Vision and Pattern Recognition, 770-778."};
 constexpr Work kHoerl{"Hoerl and Kennard 1970",
                       "Hoerl AE, Kennard RW (1970). Ridge regression: biased estimation for "
                       "nonorthogonal problems. Technometrics 12, 55-67."};
@@ -47,6 +51,10 @@ constexpr Work kNewcombe{
 constexpr Work kOquab{"Oquab et al. 2024",
                       "Oquab M et al. (2024). DINOv2: learning robust visual features without "
                       "supervision. Transactions on Machine Learning Research."};
+constexpr Work kRonneberger{
+    "Ronneberger et al. 2015",
+    "Ronneberger O, Fischer P, Brox T (2015). U-Net: convolutional networks for biomedical image "
+    "segmentation. Medical Image Computing and Computer-Assisted Intervention, 234-241."};
 constexpr Work kVarma{"Varma and Simon 2006",
                       "Varma S, Simon R (2006). Bias in error estimation when using "
                       "cross-validation for model selection. BMC Bioinformatics 7, 91."};
@@ -249,7 +257,20 @@ class Methods {
     }
   }
 
+  void describe_unet() {
+    const std::vector<std::string>& names = card_.seen.published;
+    sentences_.push_back(
+        "The classifier is a U-Net" + cite(kRonneberger) + " on a ResNet-18" + cite(kHe) +
+        ", which began with " +
+        (names.empty() ? "random weights." : "the weights of " + join(names, ", ") + "."));
+    sentences_.push_back(
+        "It learned from fragments of " + std::to_string(card_.input * card_.shrink) + " px" +
+        (card_.shrink > 1 ? ", shrunk by a factor of " + std::to_string(card_.shrink) : "") +
+        ", with the sum of the cross entropy and the Dice loss on their labelled pixels.");
+  }
+
   void describe_pixels() {
+    if (card_.shrink > 0) return describe_unet();
     std::string features = "Gaussian filters at 1 to 32 px";
     if (!card_.seen.published.empty() && card_.model != kFiltersAlone) {
       const std::string names = join(card_.seen.published, ", ");
@@ -270,6 +291,15 @@ class Methods {
         (verdict.cross_validated
              ? ", by cross-validation; features and smoothing were chosen without the tested fold."
              : "."));
+    if (const std::optional<LearnedOn>& more = verdict.maps->learned_on) {
+      sentences_.push_back(
+          std::string(verdict.groups > 1
+                          ? "Each group counted with the map of the network or of a simpler "
+                            "classifier, whichever the other held-out groups favoured."
+                          : "The same images had favoured the network over a simpler classifier.") +
+          " After the test, the network went on to learn from all " +
+          count_of(more->images, "image") + ".");
+    }
     const std::string omitted = of_pixels::omitted_text(verdict);
     sentences_.push_back(
         "The mean IoU is the mean over the classes of the intersection of map and labels, divided "

@@ -14,4 +14,7 @@ struct Spread {
 
 Spread spread_of(std::span<const double> values);
 
+// What Student's t exceeds with a probability of 2.5 %, for at least one degree of freedom.
+double student_quantile(double degrees);
+
 }  // namespace frag::trainer

@@ -14,6 +14,7 @@
 #include "trainer/evaluation/verdict/answerable.h"
 #include "trainer/evaluation/verdict/class_rates.h"
 #include "trainer/evaluation/verdict/estimate.h"
+#include "trainer/evaluation/verdict/trial.h"
 
 namespace frag::trainer {
 
@@ -101,6 +102,7 @@ struct MapRatings {
   std::size_t complete = 0;   // images with complete labels; without any, the rest is untested
   Rating share_error{};
   std::optional<double> guess_error{};  // of the same area fractions for every image
+  std::optional<LearnedOn> learned_on{};
 };
 
 struct Grade {

@@ -3,10 +3,13 @@
 
 #include <algorithm>
 #include <cmath>
+#include <functional>
 #include <numeric>
 #include <set>
 
 #include "libfrag/base/text.h"
+#include "trainer/evaluation/metrics/shares.h"
+#include "trainer/evaluation/metrics/spread.h"
 #include "trainer/evaluation/verdict/wording.h"
 
 namespace frag::trainer::of_pixels {
@@ -24,30 +27,83 @@ double mean_share_error(const PixelCounts& counts, std::span<const double> share
   return sum / static_cast<double>(shares.size());
 }
 
-std::vector<Rating> ratings(const std::vector<std::uint32_t>& groups,
-                            const Statistics& statistics) {
-  std::vector<std::uint32_t> places(groups.size());
-  std::iota(places.begin(), places.end(), 0);
-  std::vector<Rating> all;
-  for (const double value : statistics(places)) all.push_back({value});
-  if (std::set(groups.begin(), groups.end()).size() < kGroupsForEstimate) return all;
-  const std::vector<Interval> intervals = bootstrap_intervals(groups, kPixelSeed, statistics);
-  for (std::size_t i = 0; i < all.size(); ++i) all[i].interval = intervals[i];
+// Measures of the maps at these places of a trial, which may repeat.
+using MapStatistics =
+    std::function<std::vector<double>(const Trial&, std::span<const std::uint32_t>)>;
+using MapFilter = std::function<bool(const TestedMap&)>;
+
+// How far one group's measures lie from those of all.
+struct GroupSpread {
+  GroupSpread(const Trial& trial, const MapFilter& counts, const MapStatistics& statistics) {
+    std::vector<std::uint32_t> places, of_places;
+    for (std::uint32_t i = 0; i < trial.size(); ++i) {
+      if (!counts(trial.maps[i])) continue;
+      places.push_back(i);
+      of_places.push_back(trial.groups.empty() ? i : trial.groups[i]);
+    }
+    groups = std::set(of_places.begin(), of_places.end()).size();
+    values = statistics(trial, places);
+    reach = bootstrap_intervals(of_places, kPixelSeed, [&](std::span<const std::uint32_t> drawn) {
+      return statistics(trial, rows_at(places, 1, {drawn.begin(), drawn.end()}));
+    });
+    reach.resize(groups < 2 ? 0 : values.size());
+    // The bootstrap's variance is too small by (n - 1) / n, and that of one group is n times as
+    // large.
+    const double root =
+        static_cast<double>(groups) / std::sqrt(std::max(1.0, static_cast<double>(groups) - 1));
+    for (std::size_t i = 0; i < reach.size(); ++i) {
+      reach[i] = {std::max(0.0, values[i] - reach[i].low) * root / kNormalQuantile,
+                  std::max(0.0, reach[i].high - values[i]) * root / kNormalQuantile};
+    }
+    reach.resize(values.size());
+  }
+
+  std::size_t groups = 0;
+  std::vector<double> values;
+  std::vector<Interval> reach;  // a standard deviation downwards, and one upwards
+};
+
+// The bootstrap over groups, widened for their small number by Student's t (Hesterberg 2015).
+std::vector<Rating> ratings(const Trial& trial, const MapFilter& counts,
+                            const MapStatistics& statistics) {
+  const GroupSpread own(trial, counts, statistics);
+  const bool has_more = trial.more_groups && std::ranges::any_of(trial.more_groups->maps, counts);
+  const GroupSpread more = has_more ? GroupSpread(*trial.more_groups, counts, statistics) : own;
+  const std::size_t known = std::max(own.groups, more.groups);
+  std::vector<Rating> all(own.values.size());
+  for (std::size_t i = 0; i < all.size(); ++i) all[i].value = own.values[i];
+  if (known < kGroupsForEstimate) return all;
+  const double factor =
+      student_quantile(static_cast<double>(known - 1)) / std::sqrt(static_cast<double>(own.groups));
+  for (std::size_t i = 0; i < all.size(); ++i) {
+    all[i].interval = {
+        std::max(0.0, all[i].value - factor * std::max(own.reach[i].low, more.reach[i].low)),
+        std::min(1.0, all[i].value + factor * std::max(own.reach[i].high, more.reach[i].high))};
+  }
+  return all;
+}
+
+PixelCounts counts_of_all(const Trial& trial) {
+  PixelCounts all(trial.classes.size());
+  for (const TestedMap& map : trial.maps) all.add(map.counts);
   return all;
 }
 
 void measure_overlap(const Trial& trial, Verdict& verdict, MapRatings& maps) {
   const std::size_t classes = trial.classes.size();
-  PixelCounts all(classes);
-  for (const TestedMap& map : trial.maps) all.add(map.counts);
-  const std::vector<Rating> found = ratings(trial.groups, [&](auto places) {
-    PixelCounts sum(classes);
-    for (const std::uint32_t i : places) sum.add(trial.maps[i].counts);
-    std::vector<double> values{sum.accuracy(), sum.mean_iou()};
-    for (std::size_t c = 0; c < classes; ++c)
-      values.push_back(sum.iou(c).value_or(all.iou(c).value_or(0)));
-    return values;
-  });
+  const PixelCounts all = counts_of_all(trial);
+  const std::vector<Rating> found = ratings(
+      trial, [](const TestedMap&) { return true; },
+      [&](const Trial& of, std::span<const std::uint32_t> places) {
+        PixelCounts sum(classes);
+        for (const std::uint32_t i : places) sum.add(of.maps[i].counts);
+        std::vector<double> values{sum.accuracy(), sum.mean_iou()};
+        for (std::size_t c = 0; c < classes; ++c) {
+          const std::optional<double> iou = sum.iou(c);
+          values.push_back(iou ? *iou : counts_of_all(of).iou(c).value_or(0));
+        }
+        return values;
+      });
   maps.accuracy = found[0];
   maps.mean_iou = found[1];
   double present = 0;
@@ -67,11 +123,21 @@ void measure_overlap(const Trial& trial, Verdict& verdict, MapRatings& maps) {
   verdict.no_better_than_chance = maps.mean_iou.value <= verdict.chance;
 }
 
+double share_error_of(const Trial& trial, std::span<const std::uint32_t> places) {
+  double sum = 0;
+  for (const std::uint32_t i : places) {
+    const PixelCounts& counts = trial.maps[i].counts;
+    std::vector<double> shares(counts.classes());
+    for (std::size_t c = 0; c < shares.size(); ++c) shares[c] = counts.predicted(c) / counts.all();
+    sum += mean_share_error(counts, shares);
+  }
+  return sum / static_cast<double>(places.size());
+}
+
 void measure_shares(const Trial& trial, Verdict& verdict, MapRatings& maps) {
   const auto count =
       static_cast<double>(std::ranges::count_if(trial.maps, &TestedMap::is_complete));
-  std::vector<std::uint32_t> groups;
-  std::vector<double> errors, of_guess;
+  std::vector<double> of_guess;
   for (std::size_t i = 0; i < trial.size(); ++i) {
     if (!trial.maps[i].is_complete()) continue;
     const PixelCounts& counts = trial.maps[i].counts;
@@ -83,18 +149,14 @@ void measure_shares(const Trial& trial, Verdict& verdict, MapRatings& maps) {
       one.predicted_share += shares.back() / count;
       one.share_error += std::abs(shares.back() - labelled) / count;
     }
-    groups.push_back(trial.groups[i]);
-    errors.push_back(mean_share_error(counts, shares));
+    ++maps.complete;
     const std::vector<double> guess =
         trial.guessed_shares.empty() ? mean_shares(trial, trial.groups[i]) : trial.guessed_shares;
     if (!guess.empty()) of_guess.push_back(mean_share_error(counts, guess));
   }
-  maps.complete = errors.size();
-  if (errors.empty()) return;
-  maps.share_error = ratings(groups, [&](auto places) {
-                       double sum = 0;
-                       for (const std::uint32_t i : places) sum += errors[i];
-                       return std::vector{sum / static_cast<double>(places.size())};
+  if (maps.complete == 0) return;
+  maps.share_error = ratings(trial, &TestedMap::is_complete, [](const Trial& of, auto places) {
+                       return std::vector{share_error_of(of, places)};
                      }).front();
   if (!of_guess.empty()) maps.guess_error = std::reduce(of_guess.begin(), of_guess.end()) / count;
 }
@@ -127,6 +189,7 @@ void warn(Verdict& verdict, const MapRatings& maps) {
 void measure(const Trial& trial, Verdict& verdict) {
   if (trial.maps.empty()) return;
   MapRatings& maps = verdict.maps.emplace();
+  maps.learned_on = trial.learned_on;
   measure_overlap(trial, verdict, maps);
   measure_shares(trial, verdict, maps);
   warn(verdict, maps);

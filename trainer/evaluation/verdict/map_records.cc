@@ -44,6 +44,12 @@ Json keys(const Verdict& verdict) {
   json["guess"] = {{"mean_iou", or_null(is_tested, verdict.chance)},
                    {"accuracy", or_null(is_tested, maps.guess_accuracy)},
                    {"share_error", maps.guess_error ? Json(*maps.guess_error) : Json()}};
+  if (const std::optional<LearnedOn>& more = maps.learned_on) {
+    json["learned_on"] = {{"tested_images", more->tested_images},
+                          {"tested_fragments", more->tested_fragments},
+                          {"images", more->images},
+                          {"fragments", more->fragments}};
+  }
   for (const ClassVerdict& one : verdict.classes) {
     Json row{{"name", one.name}, {"groups", one.groups}};
     put_rating(row, "iou", one.iou);
@@ -72,6 +78,13 @@ Verdict read(const Json& figures, const std::vector<std::string>& classes,
                     .complete = json_get<std::size_t>(figures, "complete_images", what),
                     .share_error = rating("share_error"),
                     .guess_error = number_at(guess, "share_error", what)};
+    if (figures.contains("learned_on")) {
+      const auto count = [&](const char* key) {
+        return json_get<std::uint64_t>(figures["learned_on"], key, what);
+      };
+      verdict.maps->learned_on = {count("tested_images"), count("tested_fragments"),
+                                  count("images"), count("fragments")};
+    }
     verdict.no_better_than_chance = rating("mean_iou").value <= verdict.chance;
   }
   for (const Json& row : json_get<Json>(figures, "classes", what)) {

@@ -57,7 +57,7 @@ std::vector<std::string> sentences(const Verdict& verdict) {
   const MapRatings& maps = *verdict.maps;
   const std::optional<Interval>& interval = maps.mean_iou.interval;
   const std::string omitted = of_pixels::omitted_text(verdict);
-  return {
+  std::vector<std::string> all{
       "The mean IoU is " + format_fixed(maps.mean_iou.value, 3) +
           (interval ? " (95 % interval: " + overlap_range(*interval) + ")" : "") + ", and " +
           in_points(maps.accuracy.value) + " % of the " +
@@ -69,6 +69,21 @@ std::vector<std::string> sentences(const Verdict& verdict) {
       "This was measured on " + count_of(verdict.items, "image") + " in " +
           count_of(verdict.groups, "group") +
           (verdict.cross_validated ? ", each by a classifier that had not learned from it." : ".")};
+  if (const std::optional<LearnedOn>& more = maps.learned_on) {
+    all.push_back("The tested network had learned from " +
+                  count_of(more->tested_fragments, "fragment") + " of " +
+                  (more->tested_images == 1
+                       ? "one other image"
+                       : "the other " + count_of(more->tested_images, "image")) +
+                  ". The delivered one went on to " + format_count(more->fragments) +
+                  " fragments of all " + format_count(more->images) +
+                  ", so it is usually a little better, but it could not be tested again.");
+    if (verdict.groups == 1)
+      all.emplace_back(
+          "The one held-out group has also favoured the network over a simpler classifier, which "
+          "may flatter it slightly.");
+  }
+  return all;
 }
 
 std::vector<std::string> short_sentences(const Verdict& verdict) {

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -36,6 +37,13 @@ struct TestedMap {
 
   // Whether its labels cover enough of it to tell area fractions.
   bool is_complete() const { return coverage >= kCompleteShare; }
+};
+
+// The delivered network of pixels went on to learn after its test, also from the tested images.
+struct LearnedOn {
+  std::uint64_t tested_images = 0,
+                tested_fragments = 0;       // that the tested network had learned from
+  std::uint64_t images = 0, fragments = 0;  // the same for the delivered one
 };
 
 // Each vector below `classes` has one entry or row per item, or is empty if it is unknown. If the
@@ -87,6 +95,10 @@ struct Trial {
   // By class, the constant guess of the area fractions. Empty: for each image, the mean of the
   // other groups.
   std::vector<double> guessed_shares;
+  // Maps of more groups like these, by any classifier. Few groups may be alike by chance, so they
+  // are taken to vary at least as much as those.
+  std::shared_ptr<const Trial> more_groups;
+  std::optional<LearnedOn> learned_on;
 
   std::size_t size() const { return target == Target::pixel ? maps.size() : truth.size(); }
   // Its name, or else its number; empty if groups are unknown.

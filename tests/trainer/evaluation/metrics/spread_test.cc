@@ -19,3 +19,9 @@ TEST_CASE("one value has no deviation, and no values have a mean of 0") {
   CHECK(spread_of(std::vector<double>{0.5}).deviation == 0.0);
   CHECK(spread_of({}).mean == 0.0);
 }
+
+TEST_CASE("the quantiles of Student's t are those of the tables") {
+  const auto [degrees, quantile] = GENERATE(table<double, double>(
+      {{1, 12.706}, {2, 4.303}, {3, 3.182}, {5, 2.571}, {16, 2.120}, {1e6, 1.960}}));
+  CHECK(student_quantile(degrees) == Approx(quantile).margin(0.01));
+}

@@ -3,6 +3,9 @@
 
 #include <array>
 #include <catch2/catch.hpp>
+#include <memory>
+
+#include "libfrag/base/random.h"
 
 using namespace frag;
 using namespace frag::trainer;
@@ -68,4 +71,33 @@ TEST_CASE("maps get the warnings that all tasks share", "[map_measures]") {
   CHECK(verdict_of_figures(figures_of(constant), trial.classes, "it").no_better_than_chance);
   trial.is_foreign = true;
   CHECK(judge(trial).warnings.at(0).kind == "unfamiliar");
+}
+
+TEST_CASE("the interval of a few groups holds the truth as often as it says", "[map_measures]") {
+  constexpr int kTrials = 100;
+  SplitMix64 random(1);
+  int inside = 0;
+  for (int trial = 0; trial < kTrials; ++trial) {
+    std::vector<std::array<double, 4>> images(3);
+    for (auto& counts : images) {
+      const double wrong = 10 * (random.uniform() + random.uniform() + random.uniform()) / 3;
+      counts = {50 - wrong, wrong, wrong, 50 - wrong};
+    }
+    const Interval interval = judged_images(images).maps.value().accuracy.interval.value();
+    inside += interval.low <= 0.9 && 0.9 <= interval.high ? 1 : 0;
+  }
+  CHECK(inside >= 89);  // the bootstrap alone has about 75
+}
+
+TEST_CASE("a few tested groups vary at least as much as all groups do", "[map_measures]") {
+  Trial alone = trial_of_maps({{45, 5, 5, 45}});
+  CHECK_FALSE(judge(alone).maps.value().accuracy.interval);
+  alone.more_groups = std::make_shared<Trial>(
+      trial_of_maps({{50, 0, 0, 50}, {40, 10, 10, 40}, {45, 5, 5, 45}, {42, 8, 8, 42}}));
+  alone.learned_on = {3, 600, 4, 1100};
+  const Verdict verdict = judge(alone);
+  CHECK(verdict.maps.value().accuracy.value == Approx(0.9));
+  CHECK(verdict.maps.value().accuracy.interval.value().low < 0.75);
+  CHECK_THAT(format_verdict(verdict_of_figures(figures_of(verdict), alone.classes, "it")),
+             Catch::Contains("1,100"));
 }
