@@ -230,6 +230,8 @@ if(FRAG_TRAINER)
     SCRIPT fragtrain/auto_training_test.py)
   frag_script_test("fragtrain learns, maps and counts pixels" PRELOADED
     SCRIPT fragtrain/pixels_test.py)
+  frag_script_test("fragtrain trains a network of pixels" PRELOADED
+    SCRIPT fragtrain/map_network_test.py)
   frag_script_test("a grid computes for embed, predict, sweep and auto" PRELOADED
     SCRIPT fragtrain/grid_work_test.py)
   frag_script_test("a faulty worker does not spoil a job" PRELOADED
@@ -245,6 +247,7 @@ if(FRAG_TRAINER)
   set_tests_properties("script: fragtrain auto tunes its encoder when that pays"
     "script: a grid computes for embed, predict, sweep and auto"
     "script: fragtrain learns, maps and counts pixels"
+    "script: fragtrain trains a network of pixels"
     "script: frag laboratory leads from a slide to area fractions"
     "script: frag workbench leads from strokes to shares with intervals"
     "script: frag workbench sorts images without labels, and opens models"

@@ -62,10 +62,11 @@ Json axes_of_input(const PortableInput& input) {
 Json axes_of_output(const std::vector<std::string>& channels, const Portable& graph) {
   Json axes = leading_axes(channels);
   if (graph.input.tile == 0) return axes;
-  // No halo: hosts would invent it beyond an image, which biases the map more than seams do.
+  // Hosts invent a halo beyond an image, which biases a map from filters more than seams do.
   for (const char* id : {"y", "x"}) {
     axes.push_back(
         spatial_axis(id, {{"tensor_id", graph.sample.name}, {"axis_id", id}}, graph.input));
+    if (graph.input.asks_for_margin) axes.back()["halo"] = graph.input.margin;
   }
   return axes;
 }

@@ -13,6 +13,7 @@
 #include "trainer/api/portable_export.h"
 #include "trainer/api/public_verdict.h"
 #include "trainer/fit/run_folder.h"
+#include "trainer/model/pixels/pixel_classifier.h"
 #include "trainer/nn/compute.h"
 #include "trainer/report/figures.h"
 
@@ -95,8 +96,8 @@ Model::Model(const fs::path& path, const std::string& precision) {
   with_errors_of_libfrag([&] {
     const std::optional<Precision> wanted = trainer::precision_named(precision);
     rounds::ModelWeights weights = rounds::read_weights(trainer::load_weights(path));
-    const auto open = weights.layout.card.contains("pixels") ? trainer::method_of_pixels
-                                                             : trainer::method_of_images;
+    const auto open = trainer::classifies_pixels(weights.layout.card) ? trainer::method_of_pixels
+                                                                      : trainer::method_of_images;
     impl_ = std::make_unique<Impl>(
         Impl{fs::absolute(path), wanted, open(path.string(), std::move(weights), wanted)});
   });

@@ -7,6 +7,7 @@
 #include "trainer/api/method.h"
 #include "trainer/api/predictions.h"
 #include "trainer/auto/pixels/pixel_evaluation.h"
+#include "trainer/model/export/export.h"
 
 namespace frag::trainer {
 namespace {
@@ -51,8 +52,8 @@ class PixelMethod final : public Method {
   PixelMethod(const std::string& name, rounds::ModelWeights weights,
               std::optional<Precision> precision)
       : Method(name), classifier_(pixel_classifier_of(std::move(weights), name)) {
-    if (classifier_.encoder) classifier_.encoder->pack(precision);
-    warn_of_unused({{"--precision", precision && !classifier_.encoder}},
+    classifier_.pack(precision);
+    warn_of_unused({{"--precision", precision && !classifier_.encoder && !classifier_.network}},
                    name + " uses filters alone");
   }
 
@@ -69,7 +70,7 @@ class PixelMethod final : public Method {
   }
 
   ExportedFile exported(const ExportOptions& options) const override {
-    if (options.form != "safetensors") {
+    if (options.form != "safetensors" && !classifier_.network) {
       throw Error(Errc::bad_input,
                   name() +
                       " is a classifier of pixels, whose filters are no part of a network; export "
@@ -82,7 +83,14 @@ class PixelMethod final : public Method {
       own.card.sources = {};
       own.familiarity.reset();
     }
-    return {own.weights(), "images of any size"};
+    if (options.form == "safetensors") return {own.weights(), "images of any size"};
+    Network bare(own.card, own.network.value().numbers(), name());
+    const std::string edge = std::to_string(card().input),
+                      window = std::to_string(card().input * card().shrink);
+    return {options.form == "onnx" ? to_onnx({std::move(bare)}) : bare.torchscript(), edge + " px",
+            "It gives the logits of each pixel of a square of " + window + " px" +
+                (card().shrink > 1 ? ", which you shrink to " + edge + " px" : "") +
+                ". For whole images, export it as portable.\n"};
   }
 
   // Its graph has nothing of the sources that could be forgotten.

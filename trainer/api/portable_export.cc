@@ -48,11 +48,11 @@ std::string licence_of_encoder(const ModelCard& card, const ExportOptions& optio
                ? "The model names no pretrained encoder whose licence would apply."
                : "The licence of its encoder is " + options.encoder_licence + ".";
   }
-  const auto is_dinov2 = [](const std::string& name) {
-    return name.starts_with("facebook/dinov2-");
+  const auto is_apache = [](const std::string& name) {
+    return name.starts_with("facebook/dinov2-") || name.starts_with("timm/resnet18.a1_in1k");
   };
   std::string licence = options.encoder_licence;
-  if (licence.empty() && !is_unknown && std::ranges::all_of(names, is_dinov2))
+  if (licence.empty() && !is_unknown && std::ranges::all_of(names, is_apache))
     licence = "Apache-2.0";
   const std::string holds = is_unknown ? "It may contain weights of a pretrained encoder"
                                        : "It contains weights from " + join(names, ", ");

@@ -32,11 +32,12 @@ class PixelPrediction final : public PredictRun {
         classifier_(classifier),
         group_rule_(input.places, options.group, !options.group.empty()),
         counted_(classifier.card.classes, options.leave_out) {
-    if (options.fragments_table.empty() && options.angles == "0" && options.views == 1 &&
-        options.invitation.empty() && options.outline_form != "tiles")
+    require_views(classifier, options.views);
+    if (options.fragments_table.empty() && options.angles == "0" && options.invitation.empty() &&
+        options.outline_form != "tiles")
       return;
     std::vector<std::string> others;
-    for (const char* option : {"--fragments", "--angles", "--views", "--geojson-form"})
+    for (const char* option : {"--fragments", "--angles", "--geojson-form"})
       others.push_back(spelled(option));
     throw Error(Errc::usage, name + " classifies pixels, on this machine; leave out " +
                                  join(others, ", ") + " and " + spelled("--invitation"));
@@ -85,7 +86,8 @@ class PixelPrediction final : public PredictRun {
     const auto mapping = std::make_shared<PixelMapping>(
         classifier_, *picture.pixels,
         PixelsWanted{.probabilities = options().probability_map && obstacle(picture).empty(),
-                     .features = options().features});
+                     .features = options().features,
+                     .views = options().views});
     const auto all = static_cast<std::uint64_t>(picture.tiling.width() * picture.tiling.height());
     return {.parts = mapping->parts(),
             .compute =

@@ -30,15 +30,6 @@ void check_training_options(const TrainOptions& options) {
     throw Error(Errc::usage,
                 "--from names an encoder, and --from-scratch uses none; give one of them");
   }
-  if (options.from_scratch && options.frozen) {
-    throw Error(
-        Errc::usage,
-        "--frozen keeps an encoder as it is, and --from-scratch uses none; give one of them");
-  }
-  if (options.from_scratch && !options.invitation.empty()) {
-    throw Error(Errc::usage,
-                "--invitation needs an encoder; leave out --from-scratch, or use fragtrain submit");
-  }
 }
 
 // For a caller without a command line. A training that was stopped is recognised by it.
@@ -56,6 +47,7 @@ std::string command_like(const TrainOptions& options) {
     if (!value.empty()) command += std::string(" ") + option + " " + shell_word(value);
   }
   if (options.frozen) command += " --frozen";
+  if (options.warm_start) command += " --warm-start";
   return command + options_text(options.recipe, options.keys);
 }
 
@@ -82,7 +74,8 @@ AutoRequest auto_request(const TrainOptions& options) {
       .history = options.history,
       .per_image = options.per == "image",
       .title = options.title,
-      .colours = options.colours.empty() ? ColourNumbers() : read_colour_numbers(options.colours)};
+      .colours = options.colours.empty() ? ColourNumbers() : read_colour_numbers(options.colours),
+      .warm_start = options.warm_start};
   request.minutes = options.minutes.value_or(request.minutes);
   request.encoder = {.from = options.from,
                      .model = options.model,

@@ -2,6 +2,8 @@
 #include "trainer/auto/automatic.h"
 
 #include <algorithm>
+#include <cmath>
+#include <memory>
 #include <set>
 #include <utility>
 
@@ -22,6 +24,7 @@
 #include "trainer/auto/fair_test.h"
 #include "trainer/auto/from_scratch.h"
 #include "trainer/auto/item_map.h"
+#include "trainer/auto/map_network/map_stage.h"
 #include "trainer/auto/model_folder.h"
 #include "trainer/auto/pixels/fragment_shares.h"
 #include "trainer/auto/pixels/pixel_learning.h"
@@ -62,12 +65,38 @@ void tell_time(const AutoRequest& request, const Workload& work, const Recipe& r
   if (const auto choice = explain_overtime(work, needed, seconds, is_known)) tell_choice(*choice);
 }
 
-void check_options_for_pixels(const AutoRequest& request) {
-  if (request.invitation.empty() && !request.natural_frequencies && request.encoder.depths.empty())
-    return;
+// For pixels, these options concern the network.
+void check_options_for_items(const AutoRequest& request) {
+  if (request.from_scratch && request.frozen) {
+    throw Error(
+        Errc::usage,
+        "--frozen keeps an encoder as it is, and --from-scratch uses none; give one of them");
+  }
+  if (request.from_scratch && !request.invitation.empty()) {
+    throw Error(Errc::usage,
+                "--invitation needs an encoder; leave out --from-scratch, or use fragtrain submit");
+  }
+}
+
+// Whether it is `folder`, or lies within it.
+bool is_part_of(const std::filesystem::path& folder, const std::filesystem::path& file) {
+  const std::filesystem::path way = std::filesystem::relative(file, folder);
+  return std::filesystem::exists(file) && !way.empty() && *way.begin() != "..";
+}
+
+void check_options_for_pixels(const AutoRequest& request, const std::optional<Pretrained>& named) {
+  if (named && named->maps_pixels() && is_part_of(request.model, request.encoder.from))
+    throw Error(Errc::usage,
+                "the new model would replace the weights of --from before its network reads them; "
+                "name another folder with -o, or give --warm-start instead of --from");
+  if (request.frozen && !request.invitation.empty())
+    throw Error(Errc::usage,
+                "a grid trains only the network of pixels, which --frozen leaves out; give one of "
+                "--frozen and --invitation");
+  if (!request.natural_frequencies && request.encoder.depths.empty()) return;
   throw Error(Errc::usage,
-              "a classifier of pixels learns on this machine and chooses its features; leave "
-              "out --invitation, --frequencies and --depths");
+              "a classifier of pixels chooses its features, and how often it sees each class; "
+              "leave out --frequencies and --depths");
 }
 
 void warn_of_encoder_options(const EncoderRequest& given) {
@@ -86,11 +115,18 @@ DataRequest data_request(const AutoRequest& request, const std::optional<Pretrai
   data.keeps_groups = request.per_group;
   data.has_history = !request.history.empty();
   data.blends_dyes = !request.from_scratch && (!named || named->mean.size() <= 3);
+  data.keeps_dyes_of_pixels =
+      !request.frozen && (request.has_time || !named || can_begin_unet(*named));
   data.before_writing = [folder, command = data.command] { begin_model(folder, command); };
-  data.before_working = [&](const Workload& work, const Recipe& recipe) {
+  const auto is_for_pixels = std::make_shared<bool>(false);
+  data.before_working = [&, is_for_pixels](const Workload& work, const Recipe& recipe) {
+    if (!*is_for_pixels) check_options_for_items(request);
     tell_time(request, work, recipe);
   };
-  data.before_pixels = [&] { check_options_for_pixels(request); };
+  data.before_pixels = [&, is_for_pixels] {
+    *is_for_pixels = true;
+    check_options_for_pixels(request, named);
+  };
   return data;
 }
 
@@ -119,6 +155,7 @@ class AutoRun {
     show_labels();
     seen_ = seen_by_encoder();
     if (data_.per_pixel) return run_for_pixels();
+    warn_of_unused({{"--warm-start", request_.warm_start}}, "only a network of pixels has one");
     const Unit unit = choose_unit();
     check_classes_present();
     Learned learned = learn(unit);
@@ -147,7 +184,12 @@ class AutoRun {
     tell_split();
     if (data_.per_pixel) {
       const LabelledImages images(data_, from_.sources);
-      plan_pixels(pixel_task(images, encoder_for_pixels().get()));
+      const std::unique_ptr<MapStage> stage = consider_network(images);
+      double seconds =
+          plan_pixels(pixel_task(images, encoder_for_pixels(stage != nullptr).get(), stage.get()));
+      if (stage) seconds += stage->plan(seconds);
+      tell_choice({"time", "about " + format_seconds(std::round(seconds)) + " on two cores",
+                   "estimated from the number of pixels"});
     } else {
       const Unit unit = choose_unit();
       check_classes_present();
@@ -180,12 +222,21 @@ class AutoRun {
     }
   }
 
-  std::unique_ptr<Encoder> encoder_for_pixels() {
-    if (request_.from_scratch) {
-      tell_choice({"encoder", "none", "as --from-scratch says, so it uses filters alone"});
+  std::unique_ptr<Encoder> encoder_for_pixels(bool before_network) {
+    if (named_ && named_->maps_pixels() && !request_.frozen)
+      named_.reset();  // it is for the network
+    const bool has_many_channels =
+        natural_channels(catalog_) > 3 && (!named_ || named_->mean.size() <= 3);
+    if (request_.from_scratch || (has_many_channels && before_network)) {
+      tell_choice({"encoder", "none",
+                   request_.from_scratch
+                       ? "as --from-scratch says, so it uses filters alone"
+                       : "it takes at most three channels, whereas the network takes all"});
       warn_of_encoder_options(request_.encoder);
       return nullptr;
     }
+    if (has_many_channels && !request_.frozen)
+      tell_note("with --frozen, the dyes are blended into three channels for the encoder");
     EncoderRequest wanted = request_.encoder;
     wanted.depths = "none";
     std::string problem;
@@ -201,28 +252,73 @@ class AutoRun {
     return encoder;
   }
 
-  PixelTask pixel_task(const LabelledImages& images, const Encoder* encoder) const {
+  std::unique_ptr<MapStage> consider_network(const LabelledImages& images) {
     tell_choice({"unit", "one class per pixel",
                  request_.data.per_pixel ? "as --per says" : "the images have masks or outlines"});
     warn_of_unused({{"--target-accuracy", request_.target_accuracy != kUsualTargetAccuracy}},
                    "a classifier of pixels marks no answers to check");
-    return {images, encoder, request_.encoder.precision == Precision::automatic, seconds_,
-            request_.seed};
+    if (grid_) grid_->expect_features(Precision::full);
+    std::unique_ptr<MapStage> stage;
+    if (request_.frozen) {
+      tell_choice({"network", "none", "as --frozen says"});
+    } else {
+      stage = MapStage::consider({images, request_.model / kModelTraining, seconds_,
+                                  request_.has_time, request_.encoder.from,
+                                  named_ ? &*named_ : nullptr, request_.from_scratch,
+                                  request_.warm_start, request_.seed, grid_.get()});
+    }
+    warn_of_unused(
+        {{"--invitation", !stage && grid_}, {"--warm-start", !stage && request_.warm_start}},
+        "no network is trained");
+    return stage;
+  }
+
+  PixelTask pixel_task(const LabelledImages& images, const Encoder* encoder,
+                       const MapStage* stage) const {
+    return {images, encoder, request_.encoder.precision == Precision::automatic,
+            stage != nullptr ? stage->seconds_before() : seconds_, request_.seed};
   }
 
   MadeClassifier run_for_pixels() {
     const LabelledImages images(data_, from_.sources);
-    auto [classifier, test] = learn_pixels(pixel_task(images, encoder_for_pixels().get()));
+    const std::unique_ptr<MapStage> stage = consider_network(images);
+    if (stage) stage->expect();
+    PixelsLearned learned =
+        learn_pixels(pixel_task(images, encoder_for_pixels(stage != nullptr).get(), stage.get()));
     tell_choice({"device", compute_device(), reason_for_device()});
-    classifier.card.colours = colour_numbers_for(classifier.card.classes, request_.colours);
-    Report facts = report_of(classifier.card, test.trial);
-    facts.examples = test.examples;
-    MadeClassifier made = write_results(facts, test.verdict, [&own = classifier](Json figures) {
-      own.card.verdict = std::move(figures);
-      return own.weights();
-    });
-    end_training(request_.model, data_.folder->path(), false);
+    const bool trains = stage && stage->is_worth(learned);
+    if (trains) begin_training(request_.model, request_.data.command);
+    MadeClassifier made = write_model(learned, trains);
+    if (trains) {
+      tell_status(request_.model.string() +
+                  " can be used now. A network is trained to improve it; if you stop that, the "
+                  "same command continues");
+      if (grid_) tell_workers();
+      stage->plan(learned.seconds);
+      stage->run(learned);
+      made = write_model(learned, false);
+    }
+    if (grid_) grid_->finish();
+    end_training(request_.model, data_.folder->path(), trains);
     return made;
+  }
+
+  MadeClassifier write_model(PixelsLearned& learned, bool awaits_network) {
+    PixelClassifier& classifier = learned.classifier;
+    classifier.card.colours = colour_numbers_for(classifier.card.classes, request_.colours);
+    Report facts = report_of(classifier.card, learned.test.trial);
+    facts.examples = learned.test.examples;
+    if (awaits_network) {
+      facts.warnings.emplace_back(
+          "Note: the training of the network has not finished, so this report is about the "
+          "classifier before it. "
+          "If it was stopped, the same command continues it.");
+    }
+    Verdict verdict = learned.test.verdict;
+    return write_results(facts, verdict, [&classifier](Json figures) {
+      classifier.card.verdict = std::move(figures);
+      return classifier.weights();
+    });
   }
 
   Report report_of(const ModelCard& card, const Trial& trial) const {
@@ -456,14 +552,17 @@ class AutoRun {
   }
 
   void count_workers() {
-    if (!grid_) return;
+    if (grid_) seconds_ *= std::max(1.0, static_cast<double>(tell_workers()) / 2);
+  }
+
+  std::int64_t tell_workers() {
     const std::int64_t workers = grid_->workers();
-    seconds_ *= std::max(1.0, static_cast<double>(workers) / 2);
     tell_choice(
         {"grid",
          count_of(static_cast<std::uint64_t>(workers), "worker") + " at " + grid_->address(),
          workers > 1 ? "each counts as one core for --minutes"
                      : "the time is planned for two cores, so it takes longer"});
+    return workers;
   }
 
   Workload workload() const {

@@ -24,7 +24,7 @@ struct AutoRequest {
   bool per_group = false;     // a class belongs to all images of a group together
   std::string split = {};     // to learn from; empty: all
   bool from_scratch = false;  // without an encoder
-  bool frozen = false;        // the encoder is never tuned
+  bool frozen = false;        // no encoder or network is trained
   double target_accuracy = kUsualTargetAccuracy;  // as in Trial
   bool natural_frequencies = false;               // it expects classes as frequent as in training
   bool has_time = false;  // the user has given `minutes` or a grid, so tuning may take all of it
@@ -33,6 +33,7 @@ struct AutoRequest {
   bool per_image = false;                 // the user has asked for that
   std::string title = {};                 // of the report; empty: `model`
   ColourNumbers colours = {};
+  bool warm_start = false;  // a network of pixels begins with that of the last run
 };
 
 struct MadeClassifier {

@@ -81,6 +81,7 @@ void begin_model(const fs::path& model, const std::string& command) {
 }
 
 void begin_training(const fs::path& model, const std::string& command) {
+  make_folders(model / kModelTraining);
   write_file_atomic(model / kModelTraining / kTrainingCommand, digest_of_command(command));
 }
 
@@ -89,6 +90,7 @@ void end_training(const fs::path& model, const fs::path& dataset, bool has_train
   if (!fs::exists(folder)) return;
   fs::remove(folder / kTrainingCommand);
   fs::remove(folder / kTrainingFirstStage);
+  fs::remove(folder / kTrainingTestedKey);
   remove_tree(folder / kTrainingProgress);
   if (has_trained) return;
   const bool has_copy = fs::exists(folder / kFolderOfCopy);

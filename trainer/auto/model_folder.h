@@ -21,6 +21,9 @@ inline constexpr const char* kModelTraining = "auto-training";
 inline constexpr const char* kTrainingJob = "job.toml";
 inline constexpr const char* kTrainingProgress = "progress";
 inline constexpr const char* kTrainingFirstStage = "first-stage.safetensors";  // until it has ended
+inline constexpr const char* kTrainingTested = "tested.safetensors";  // for a network of pixels
+inline constexpr const char* kTrainingTestedRecord = "tested.json";
+inline constexpr const char* kTrainingTestedKey = "tested.key";  // until it has ended
 // Holds the results of the last run until those of the next one are complete.
 inline constexpr const char* kModelPrevious = "previous";
 

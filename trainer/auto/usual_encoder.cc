@@ -9,9 +9,25 @@
 namespace frag::trainer {
 namespace {
 
-constexpr const char* kUsualEncoder = "facebook/dinov2-small";
-constexpr const char* kUsualCommit = "ed25f3a31f01632728cabb09d1542f84ab7b0056";
-constexpr const char* kUsualDigest = "9cd59fdc76de6b014a6b7c7cdf7e45fa";  // as in Pretrained
+struct PinnedEncoder {
+  const char *name, *commit;
+  const char* digest;  // as in Pretrained
+
+  Pretrained checked(Pretrained pretrained) const {
+    if (pretrained.digest == digest) return pretrained;
+    throw Error(Errc::bad_input, std::string("the weights of ") + name +
+                                     " in the hub's cache have another digest than expected; "
+                                     "remove them there, or name an encoder with --from");
+  }
+  std::string place() const { return std::string(name) + "@" + commit; }
+};
+
+constexpr PinnedEncoder kUsualEncoder{"facebook/dinov2-small",
+                                      "ed25f3a31f01632728cabb09d1542f84ab7b0056",
+                                      "9cd59fdc76de6b014a6b7c7cdf7e45fa"};
+constexpr PinnedEncoder kEncoderOfMaps{"timm/resnet18.a1_in1k",
+                                       "491b427b45c94c7fb0e78b5474cc919aff584bbf",
+                                       "c88f7db97616cc1657366aba3bc62f0d"};
 
 bool is_trouble_with_hub(const Error& error) {
   return error.code() == Errc::unavailable || error.code() == Errc::not_found ||
@@ -21,12 +37,22 @@ bool is_trouble_with_hub(const Error& error) {
 }  // namespace
 
 Pretrained read_usual_encoder(EncoderRequest& request) {
-  request.from = std::string(kUsualEncoder) + "@" + kUsualCommit;
-  Pretrained pretrained = read_encoder(request);
-  if (pretrained.digest == kUsualDigest) return pretrained;
-  throw Error(Errc::bad_input, std::string("the weights of ") + kUsualEncoder +
-                                   " in the hub's cache have another digest than expected; remove "
-                                   "them there, or name an encoder with --from");
+  request.from = kUsualEncoder.place();
+  return kUsualEncoder.checked(read_encoder(request));
+}
+
+std::optional<Pretrained> read_encoder_of_maps(std::string& from, std::string& problem) {
+  try {
+    from = kEncoderOfMaps.place();
+    return kEncoderOfMaps.checked(read_pretrained(from));
+  } catch (const Error& error) {
+    if (!is_trouble_with_hub(error)) throw;
+    problem = std::string(
+                  "the Hugging Face hub does not deliver ResNet-18; download config.json and "
+                  "model.safetensors from https://huggingface.co/") +
+              kEncoderOfMaps.name + " into a folder, and add --from FOLDER";
+    return std::nullopt;
+  }
 }
 
 EncoderCosts usual_encoder_costs() {
@@ -86,7 +112,7 @@ std::unique_ptr<Encoder> open_encoder(EncoderRequest request, std::optional<Pret
                   "without an encoder, a classifier needs many more images. To bring it, "
                   "download config.json, preprocessor_config.json and model.safetensors "
                   "from https://huggingface.co/") +
-              kUsualEncoder +
+              kUsualEncoder.name +
               " into a folder, and add --from FOLDER --force. The cause: " + error.what();
     return nullptr;
   }

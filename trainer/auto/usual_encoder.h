@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The encoder of `fragtrain auto`.
+// The encoders of `fragtrain auto`.
 #pragma once
 
 #include <memory>
@@ -14,6 +14,10 @@ namespace frag::trainer {
 
 // DINOv2-S, which `request` then names. Errors as read_encoder().
 Pretrained read_usual_encoder(EncoderRequest& request);
+
+// ResNet-18, with which a network of pixels begins; `from` then names it. Absent if the hub does
+// not deliver it, and `problem` then says so, with the way out. Other errors as read_pretrained().
+std::optional<Pretrained> read_encoder_of_maps(std::string& from, std::string& problem);
 
 // Those of DINOv2-S with its usual depths, without reading it.
 EncoderCosts usual_encoder_costs();

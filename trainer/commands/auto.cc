@@ -89,7 +89,7 @@ void add_auto(cli::Command& program) {
   command
       .option("--minutes", options.minutes,
               "Time to plan for on two cores; few images take less. If it is given, what "
-              "the heads leave of it goes to tuning the encoder")
+              "the heads leave of it goes to tuning the encoder. More minutes give a better map")
       .range(0.01, 100000.0)
       .default_text("10");
   add_grid(command, options.invitation, "compute the features and train");
@@ -124,8 +124,13 @@ void add_auto(cli::Command& program) {
   add_target_accuracy(command, options.target_accuracy);
   command.flag("--from-scratch", options.from_scratch,
                "Use no encoder, and train the model fast from random weights; for pixels, use "
-               "filters alone");
-  command.flag("--frozen", options.frozen, "Never tune the encoder; all time goes to its views");
+               "filters alone, and with --minutes a network from random weights");
+  command.flag(
+      "--frozen", options.frozen,
+      "Never tune the encoder, so that all time goes to its views; for pixels, train no network");
+  command.flag(
+      "--warm-start", options.warm_start,
+      "For pixels, begin with the network of the last run in the folder, which takes less time");
   command.option("--title", options.title, "Title of the report")
       .value_name("TEXT")
       .default_text("the model's folder");

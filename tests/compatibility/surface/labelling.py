@@ -8,6 +8,7 @@ import time
 from pathlib import Path
 
 from observer import call_of, unmarked
+from phases import write_phases
 
 from programs import BIN
 
@@ -73,6 +74,9 @@ def pixels(seen):
         seen.add("choice fragtrain auto --per pixel")
     for file in "auto.json", "held-out.csv":
         seen.file(f"fragtrain auto {name} {file}", f"steel/{file}")
+    write_phases("phases", range(4))
+    line = "fragtrain auto IMAGES=phases -o network --independent --threads 1 --from-scratch"
+    seen.run(f"{line} --minutes 0.4 --json", name=name)
     model = "WEIGHTS=kit/models/patches"
     line = f"{model} DATASET=kit/images/steel --labels masks/{{stem}}.png {VALUES} --threads 1"
     seen.run(f"fragtrain eval {line} --predictions steel.csv --json", name=name)

@@ -8,6 +8,8 @@
 #include "libfrag/base/progress.h"
 #include "libfrag/base/stop.h"
 #include "libfrag/base/text.h"
+#include "trainer/auto/items.h"
+#include "trainer/auto/plan/rules.h"
 #include "trainer/model/predict/dataset_pictures.h"
 #include "trainer/model/predict/predictor.h"
 #include "trainer/model/predict/read_ahead.h"
@@ -44,6 +46,27 @@ PixelLabels LabelledImages::labels_of(std::uint32_t source, const Box& size,
   }
   mask.renumber(numbers);
   return {std::move(mask), size};
+}
+
+double LabelledImages::coverage_of(std::uint32_t source) const {
+  const SourceTable& table = catalog().sources();
+  return 1 - static_cast<double>(catalog().mask_areas(source).back()) /
+                 static_cast<double>(table.width(source) * table.height(source));
+}
+
+bool LabelledImages::are_one_group(const std::vector<std::uint32_t>& sources) const {
+  return std::ranges::all_of(sources, [&](std::uint32_t one) {
+    return data_.groups[one] == data_.groups[sources.front()];
+  });
+}
+
+std::vector<std::uint32_t> LabelledImages::folds_of(const std::vector<std::uint32_t>& sources,
+                                                    std::uint64_t seed) const {
+  const bool divides = are_one_group(sources);
+  Items items;
+  for (const std::uint32_t source : sources)
+    items.all.push_back({.sources = {source}, .group = divides ? source : data_.groups[source]});
+  return trainer::folds_of(items, kPixelFolds, seed);
 }
 
 void LabelledImages::for_each(const std::vector<std::uint32_t>& sources, const ModelCard* card,

@@ -39,6 +39,13 @@ class LabelledImages {
   PixelLabels labels_of(std::uint32_t source, const Box& size,
                         const std::vector<std::string>& classes) const;
 
+  // The share of the source's pixels that have a label.
+  double coverage_of(std::uint32_t source) const;
+  bool are_one_group(const std::vector<std::uint32_t>& sources) const;
+  // A fold for each of these sources. It keeps groups together, unless there is only one.
+  std::vector<std::uint32_t> folds_of(const std::vector<std::uint32_t>& sources,
+                                      std::uint64_t seed) const;
+
   // Calls `work` for these sources on all threads, prepared as the card says, or else as they are
   // cut. A source that cannot be read is an error.
   void for_each(const std::vector<std::uint32_t>& sources, const ModelCard* card,

@@ -32,9 +32,7 @@ ModelCard card_of_pixels(const PixelTask& task, const std::string& model, const 
   record_training(card, catalog, trained);
   card.textures.reset();
   card.target = Target::pixel;
-  // Fragments are not classified, but the dataset's small ones would cost a slide time and memory.
-  card.recipe = with_tiles_for_pixels(card.recipe.value());
-  card.fragment = card.recipe->tile = kPatchTile;
+  forget_tiles(card);
   return card;
 }
 

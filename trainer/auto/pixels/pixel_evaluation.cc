@@ -7,6 +7,7 @@
 #include "libfrag/base/text.h"
 #include "trainer/auto/items.h"
 #include "trainer/auto/test_images.h"
+#include "trainer/model/pixels/pixel_map.h"
 #include "trainer/model/predict/leak_warning.h"
 
 namespace frag::trainer {
@@ -50,10 +51,11 @@ void require_same_field(const Recipe& trained, const Recipe& given) {
 PixelEvaluation evaluate_pixels(PixelClassifier& classifier, const std::vector<std::string>& places,
                                 const std::vector<KeyText>& keys, const EvaluationRequest& asked) {
   const EvaluationRequest usual;
-  if (asked.count || asked.views != 1 || asked.as_cut || asked.balance != usual.balance ||
-      asked.seed != usual.seed || asked.target_accuracy != usual.target_accuracy) {
+  require_views(classifier, asked.views);
+  if (asked.count || asked.as_cut || asked.balance != usual.balance || asked.seed != usual.seed ||
+      asked.target_accuracy != usual.target_accuracy) {
     throw Error(Errc::usage,
-                "all labelled pixels are tested; leave out --count, --views, --as-cut, --balance, "
+                "all labelled pixels are tested; leave out --count, --as-cut, --balance, "
                 "--seed and --target-accuracy");
   }
   const TestImages test(places, classifier.card,
@@ -64,7 +66,7 @@ PixelEvaluation evaluate_pixels(PixelClassifier& classifier, const std::vector<s
   const bool has_splits = catalog.splits().size() > 1 || asked.split != usual.split;
   const LabelledImages images(data, sources_in(catalog, has_splits ? asked.split : ""));
   tell_notes(notes_on_missing_originals(catalog, classifier.card));
-  return {test_pixels(classifier, images), data.skipped};
+  return {test_pixels(classifier, images, asked.views), data.skipped};
 }
 
 }  // namespace frag::trainer

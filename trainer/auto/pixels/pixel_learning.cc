@@ -6,13 +6,11 @@
 #include <cmath>
 #include <map>
 #include <numeric>
-#include <set>
 #include <utility>
 
 #include "libfrag/base/progress.h"
 #include "libfrag/base/random.h"
 #include "libfrag/base/text.h"
-#include "trainer/auto/items.h"
 #include "trainer/auto/pixels/pixel_card.h"
 #include "trainer/auto/pixels/pixel_choice.h"
 #include "trainer/auto/pixels/windows.h"
@@ -41,7 +39,7 @@ class PixelLearner {
   explicit PixelLearner(const PixelTask& task)
       : task_(task), made_(unfitted_classifier(task, task.images.classes())) {}
 
-  void tell_plan() && {
+  double tell_plan() && {
     const double pixels = choose_windows();
     assign_folds();
     if (made_.encoder) list_scales(*made_.encoder);
@@ -51,15 +49,12 @@ class PixelLearner {
                  folds_ > 1 ? "the mean IoU in " + count_of(folds_, "fold") +
                                   " chooses them, and the smoothing"
                             : "one image leaves nothing to choose by"});
-    tell_choice({"time",
-                 "about " +
-                     format_seconds(std::round(seconds_to_choose() + pixels * seconds_of_pixel())) +
-                     " on two cores",
-                 "estimated from the number of pixels"});
+    return seconds_for(pixels);
   }
 
   PixelsLearned run() && {
-    expect_phases(choose_windows());
+    const double pixels = choose_windows();
+    expect_phases(pixels);
     assign_folds();
     if (made_.encoder) fit_scales(*made_.encoder);
     draw_sample();
@@ -75,8 +70,9 @@ class PixelLearner {
       tell_choice({"features", describe(chosen), "one image leaves nothing to choose by"});
     }
     made_.head = fit_candidate(sample_, chosen, std::nullopt, task_.seed);
+    const double seconds = seconds_for(pixels);
     finish(chosen);
-    return {std::move(made_), std::move(test_)};
+    return {std::move(made_), std::move(test_), std::move(windows_), seconds};
   }
 
  private:
@@ -84,12 +80,6 @@ class PixelLearner {
   const SourceTable& table() const { return task_.images.catalog().sources(); }
   Box extent(std::uint32_t source) const {
     return {0, 0, table().width(source), table().height(source)};
-  }
-
-  // Of the whole image, not only of its windows.
-  double coverage_of(std::uint32_t source) const {
-    return static_cast<double>(labelled_.at(source)) /
-           static_cast<double>(table().width(source) * table().height(source));
   }
 
   double seconds_of_pixel() const {
@@ -109,8 +99,11 @@ class PixelLearner {
   }
 
   double seconds_to_choose() const {
-    constexpr double kShareOfFilters = 0.2;  // of the heads that are tried
     return kSecondsToChoose * (made_.encoder ? 1 : kShareOfFilters);
+  }
+
+  double seconds_for(double pixels) const {
+    return seconds_to_choose() + pixels * seconds_of_pixel();
   }
 
   // The filters are computed once to learn, and once for the test.
@@ -124,9 +117,8 @@ class PixelLearner {
   double choose_windows() {
     std::vector<Window> all = labelled_windows(task_.images, classes());
     const double area = pixels_in(all);
-    for (const Window& window : all)
-      labelled_[window.source] += std::reduce(window.labelled.begin(), window.labelled.end());
-    const std::vector<Window> windows = some_windows(std::move(all), affordable_pixels());
+    const std::vector<Window>& windows = windows_ =
+        some_windows(std::move(all), affordable_pixels());
     std::vector<double> labelled(classes().size());
     for (const Window& window : windows) {
       images_[window.source].boxes.push_back(window.box);
@@ -155,14 +147,9 @@ class PixelLearner {
   }
 
   void assign_folds() {
-    std::set<std::uint32_t> groups;
-    for (auto& [source, image] : images_)
-      groups.insert(image.group = task_.images.data().groups[source]);
-    is_one_group_ = groups.size() == 1;
-    Items items;
-    for (const auto& [source, image] : images_)
-      items.all.push_back({.sources = {source}, .group = is_one_group_ ? source : image.group});
-    const std::vector<std::uint32_t> folds = folds_of(items, kPixelFolds, task_.seed);
+    for (auto& [source, image] : images_) image.group = task_.images.data().groups[source];
+    is_one_group_ = task_.images.are_one_group(sources_);
+    const std::vector<std::uint32_t> folds = task_.images.folds_of(sources_, task_.seed);
     for (std::size_t i = 0; i < folds.size(); ++i) images_.at(sources_[i]).fold = folds[i];
     folds_ = std::ranges::max(folds) + 1;
   }
@@ -237,25 +224,11 @@ class PixelLearner {
     }
   }
 
-  std::optional<Familiarity> familiarity_of_blocks(bool with_parts) const {
-    Examples examples{.classes = 1, .width = 2 * made_.filters.features()};
-    std::vector<std::uint32_t> folds;
-    for (const auto& [source, image] : images_) {
-      for (const DescribedBlock& block : image.blocks) {
-        examples.features.emplace_back(block.whole.row);
-        for (const auto& [number, part] : block.without) {
-          if (with_parts && !part.row.empty()) examples.features.emplace_back(part.row);
-        }
-      }
-      folds.resize(examples.features.size(), image.fold);
-    }
-    examples.targets.resize(folds.size());
-    return fit_familiarity(examples, folds);
-  }
-
   void fit_blocks() {
-    if (auto known = familiarity_of_blocks(false))
-      made_.familiarity = {block_, std::move(*known), familiarity_of_blocks(true)};
+    std::vector<FoldOfBlocks> all;
+    all.reserve(images_.size());
+    for (const auto& [source, image] : images_) all.push_back({image.blocks, image.fold});
+    made_.familiarity = fit_pixel_familiarity(all, made_.features(), block_);
   }
 
   // Tests one image with each smoothing.
@@ -276,8 +249,8 @@ class PixelLearner {
         const Image map = classes_in(box, probabilities, known, kSmoothings[i]);
         tests[i].add(*picture.pixels, box, truth, map);
         if (i > 0) continue;
-        for (DescribedBlock& block :
-             describe_blocks(made_.filters, planes, known, box, extent(source), block_, &map))
+        for (DescribedBlock& block : describe_blocks(made_.filters.features(), planes, known, box,
+                                                     extent(source), block_, &map))
           image.blocks.push_back(std::move(block));
       }
     }
@@ -304,7 +277,7 @@ class PixelLearner {
     }
     for (auto& [source, own] : tests) {
       const std::uint32_t fold = images_.at(source).fold;
-      own[best_of(smoothed, fold)].move_to(test_, coverage_of(source), fold);
+      own[best_of(smoothed, fold)].move_to(test_, task_.images.coverage_of(source), fold);
     }
     show_worst_first(test_);
     made_.smoothing = kSmoothings[best_of(smoothed)];
@@ -347,9 +320,11 @@ class PixelLearner {
   void warn_of_unlabelled_rest() {
     double labelled = 0, all = 0;
     for (const std::uint32_t source : sources_) {
-      if (coverage_of(source) >= kCompleteShare) return;
-      labelled += static_cast<double>(labelled_.at(source));
-      all += static_cast<double>(table().width(source) * table().height(source));
+      const double coverage = task_.images.coverage_of(source);
+      const auto pixels = static_cast<double>(table().width(source) * table().height(source));
+      if (coverage >= kCompleteShare) return;
+      labelled += coverage * pixels;
+      all += pixels;
     }
     if (labelled < kShareOfStrokes * all) return;
     test_.verdict.warnings.push_back(
@@ -370,14 +345,8 @@ class PixelLearner {
     test_.trial.group_names = task_.images.data().group_names;
     made_.shares = mean_shares(test_.trial);
     test_.verdict = judge(test_.trial);
-    if (tested_share_ < 1 && folds_ > 1) {
-      test_.verdict.warnings.push_back(
-          {"sampled",
-           "Only " + percent_text(tested_share_) +
-               " of the labelled parts were tested, with more of the rare classes, so "
-               "the area fractions here are not those of whole images. Give more --minutes, or "
-               "test other images with fragtrain eval."});
-    }
+    if (tested_share_ < 1 && folds_ > 1)
+      test_.verdict.warnings.push_back(warning_of_sample(tested_share_));
     warn_of_unlabelled_rest();
     if (is_one_group_ && folds_ > 1) {
       test_.verdict.warnings.push_back(
@@ -388,11 +357,11 @@ class PixelLearner {
   const PixelTask& task_;
   PixelClassifier made_;
   std::vector<PatchScale> scales_;
-  std::map<std::uint32_t, LearnedImage> images_;     // by source
-  std::vector<std::uint32_t> sources_;               // of these
-  std::map<std::uint32_t, std::uint64_t> labelled_;  // pixels, by source
-  double tested_share_ = 1;                          // of the windows that have labels
-  bool is_one_group_ = false;                        // then folds divide its images
+  std::vector<Window> windows_;
+  std::map<std::uint32_t, LearnedImage> images_;  // by source
+  std::vector<std::uint32_t> sources_;            // of these
+  double tested_share_ = 1;                       // of the windows that have labels
+  bool is_one_group_ = false;                     // then folds divide its images
   std::uint32_t folds_ = 1;
   std::int64_t block_ = kLargestBlock;
   PixelSample sample_;
@@ -401,8 +370,8 @@ class PixelLearner {
 
 }  // namespace
 
-void plan_pixels(const PixelTask& task) {
-  PixelLearner(task).tell_plan();
+double plan_pixels(const PixelTask& task) {
+  return PixelLearner(task).tell_plan();
 }
 
 PixelsLearned learn_pixels(const PixelTask& task) {

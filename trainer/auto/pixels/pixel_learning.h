@@ -9,6 +9,7 @@
 
 #include "trainer/auto/pixels/labelled_images.h"
 #include "trainer/auto/pixels/pixel_test.h"
+#include "trainer/auto/pixels/windows.h"
 #include "trainer/encoders/embedding/encoder.h"
 
 namespace frag::trainer {
@@ -24,10 +25,12 @@ struct PixelTask {
 struct PixelsLearned {
   PixelClassifier classifier;  // fitted to all images
   PixelTest test;
+  std::vector<Window> windows;  // that it has learned from, and was tested on
+  double seconds = 0;           // that were planned for it
 };
 
-// Tells what it would learn from and choose among, and learns nothing.
-void plan_pixels(const PixelTask& task);
+// Tells what it would learn from and choose among, and learns nothing. Returns its seconds.
+double plan_pixels(const PixelTask& task);
 
 // Errc::bad_input unless two classes have pixels.
 PixelsLearned learn_pixels(const PixelTask& task);

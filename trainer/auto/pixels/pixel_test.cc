@@ -9,6 +9,7 @@
 #include "libfrag/base/scattered.h"
 #include "libfrag/report/on_screen.h"
 #include "trainer/evaluation/trials.h"
+#include "trainer/evaluation/verdict/wording.h"
 #include "trainer/model/pixels/pixel_map.h"
 #include "trainer/model/pixels/planes.h"
 #include "trainer/model/predict/prediction.h"
@@ -23,8 +24,8 @@ PixelTest::PixelTest(std::vector<std::string> classes) {
 ImageTest::ImageTest(std::string name, std::uint32_t group, std::size_t classes, bool is_shown)
     : name_(std::move(name)), group_(group), map_{PixelCounts(classes)}, is_shown_(is_shown) {}
 
-void ImageTest::add(const DecodedSource& pixels, const Box& box, const Image& labels,
-                    const Image& predicted) {
+PixelCounts ImageTest::add(const DecodedSource& pixels, const Box& box, const Image& labels,
+                           const Image& predicted) {
   PixelCounts counts(map_.counts.classes());
   for (std::int64_t y = 0; y < box.height; ++y) {
     for (std::int64_t x = 0; x < box.width; ++x) {
@@ -37,7 +38,7 @@ void ImageTest::add(const DecodedSource& pixels, const Box& box, const Image& la
   for (std::size_t c = 0; c < counts.classes(); ++c)
     commonest = std::max(commonest, counts.labelled(c));
   const double variety = counts.all() - commonest;
-  if (counts.all() == 0) return;
+  if (counts.all() == 0) return counts;
   const auto example = [&] {
     return MapExample{name_, on_screen(mirrored_part(pixels, box)), labels.clone(),
                       predicted.clone()};
@@ -46,9 +47,10 @@ void ImageTest::add(const DecodedSource& pixels, const Box& box, const Image& la
     mistakes_ = mistakes;
     mistaken_ = example();
   }
-  if (!is_shown_ || variety <= variety_) return;
+  if (!is_shown_ || variety <= variety_) return counts;
   variety_ = variety;
   example_ = example();
+  return counts;
 }
 
 void ImageTest::move_to(PixelTest& test, std::optional<double> coverage,
@@ -93,12 +95,20 @@ void show_worst_first(PixelTest& test) {
   test.examples.insert(test.examples.begin(), std::move(worst));
 }
 
+VerdictWarning warning_of_sample(double share) {
+  return {"sampled",
+          "Only " + percent_text(share) +
+              " of the labelled parts were tested, with more of the rare classes, so "
+              "the area fractions here are not those of whole images. Give more --minutes, or "
+              "test other images with fragtrain eval."};
+}
+
 bool is_example(std::size_t place, std::size_t images) {
   constexpr std::uint64_t kExamples = 6;
   return std::ranges::binary_search(scattered(images, kExamples), place);
 }
 
-PixelTest test_pixels(PixelClassifier& classifier, const LabelledImages& images) {
+PixelTest test_pixels(PixelClassifier& classifier, const LabelledImages& images, int views) {
   const std::vector<std::string>& classes = classifier.card.classes;
   const std::vector<std::uint32_t>& sources = images.sources();
   std::map<std::uint32_t, ImageTest> tests;
@@ -112,7 +122,7 @@ PixelTest test_pixels(PixelClassifier& classifier, const LabelledImages& images)
   images.for_each(sources, &classifier.card, "measure", [&](const Picture& picture) {
     const std::uint32_t source = picture.source.value();
     const PixelLabels labels = images.labels_of(source, extent_of(*picture.pixels), classes);
-    const PixelMap made = map_pixels(classifier, *picture.pixels);
+    const PixelMap made = map_pixels(classifier, *picture.pixels, {.views = views});
     const LabelImage& map = made.labels;
     if (made.unfamiliar > 1) ++unfamiliar;
     for (std::size_t tile = 0; tile < map.tiles(); ++tile) {

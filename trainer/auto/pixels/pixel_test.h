@@ -32,9 +32,9 @@ class ImageTest {
   // also keeps the one with most mistakes.
   ImageTest(std::string name, std::uint32_t group, std::size_t classes, bool is_shown);
 
-  // Both have class numbers, for that box of the pixels.
-  void add(const DecodedSource& pixels, const Box& box, const Image& labels,
-           const Image& predicted);
+  // Both have class numbers, for that box of the pixels. Returns its counts.
+  PixelCounts add(const DecodedSource& pixels, const Box& box, const Image& labels,
+                  const Image& predicted);
 
   const PixelCounts& counts() const { return map_.counts; }
   void forget_mistakes() { mistaken_ = {}; }
@@ -68,10 +68,13 @@ class WorstImage {
 // Call after all move_to().
 void show_worst_first(PixelTest& test);
 
+// Only that share of the labelled windows was tested.
+VerdictWarning warning_of_sample(double share);
+
 // Whether the image at that place among this many is an example in the report.
 bool is_example(std::size_t place, std::size_t images);
 
 // Maps all of these images, as `predict` does. The verdict warns of those that training has seen.
-PixelTest test_pixels(PixelClassifier& classifier, const LabelledImages& images);
+PixelTest test_pixels(PixelClassifier& classifier, const LabelledImages& images, int views = 1);
 
 }  // namespace frag::trainer

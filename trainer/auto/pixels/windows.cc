@@ -14,6 +14,22 @@ namespace {
 
 constexpr std::size_t kWindowsOfRareClass = 5;
 
+Window counted_window(const Image& numbers, std::size_t classes) {
+  PerLabel<std::uint64_t> pixels{}, runs{};
+  for (std::int64_t y = 0; y < numbers.height(); ++y) {
+    const std::uint8_t *row = numbers.row(y), *above = y > 0 ? numbers.row(y - 1) : nullptr;
+    for (std::int64_t x = 0; x < numbers.width(); ++x) {
+      ++pixels[row[x]];
+      if (x == 0 || row[x - 1] != row[x]) ++runs[row[x]];
+      if (above == nullptr || above[x] != row[x]) ++runs[row[x]];
+    }
+  }
+  const auto count = static_cast<std::ptrdiff_t>(classes);
+  return {.box = {},
+          .labelled = {pixels.begin(), pixels.begin() + count},
+          .runs = {runs.begin(), runs.begin() + count}};
+}
+
 std::vector<Window> windows_of_source(const LabelledImages& images, std::uint32_t source,
                                       const std::vector<std::string>& classes) {
   const SourceTable& table = images.catalog().sources();
@@ -21,11 +37,10 @@ std::vector<Window> windows_of_source(const LabelledImages& images, std::uint32_
   const PixelLabels labels = images.labels_of(source, {0, 0, grid.width(), grid.height()}, classes);
   std::vector<Window> windows;
   for (std::size_t tile = 0; tile < grid.tiles(); ++tile) {
-    Window window{source, grid.box_of(tile), std::vector<std::uint64_t>(kUnlabelled + 1)};
-    for (const char number : labels.part(window.box).packed())
-      ++window.labelled[static_cast<std::uint8_t>(number)];
-    window.labelled.resize(classes.size());
-    window.labelled.shrink_to_fit();
+    Window window = counted_window(labels.part(grid.box_of(tile)), classes.size());
+    window.source = source;
+    window.box = grid.box_of(tile);
+    window.tile = tile;
     if (std::ranges::max(window.labelled) > 0) windows.push_back(std::move(window));
   }
   return windows;

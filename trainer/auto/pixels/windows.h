@@ -16,6 +16,8 @@ struct Window {
   std::uint32_t source = 0;
   Box box;
   std::vector<std::uint64_t> labelled;  // pixels per class
+  std::vector<std::uint64_t> runs{};    // per class, along rows and along columns
+  std::size_t tile = 0;                 // its number
 };
 
 // By source, then row by row.

@@ -111,17 +111,56 @@ inline constexpr double kPassesBeforeInput = 12, kMostPasses = 25;
 // More fragments of one image teach little.
 inline constexpr double kMostFragmentsOfImage = 12;
 
+// ---- Jobs
+
+// The share of the nodes that closes a round, and how much several raise the learning rate at most.
+inline constexpr double kQuorum = 0.75, kMostFaster = 1.5;
+// More would each take too few steps.
+inline constexpr std::int64_t kMostNodes = 16;
+
 // ---- A classifier of pixels
 
 // Each fold fits a head for every candidate, which takes most of the fixed time.
 inline constexpr std::size_t kPixelFolds = 5;
 // What trying the candidates takes, and the filters of one pixel.
 inline constexpr double kSecondsToChoose = 60, kSecondsOfPixel = 1e-6;
+// Without an encoder, only this share of the candidates is left.
+inline constexpr double kShareOfFilters = 0.2;
 // The fragments that the encoder sees for one pixel, at all scales.
 inline constexpr double kFragmentsOfPixel = 50e-6;
 // A test needs a few images even in a short run, and the maps of more would fill the memory.
 inline constexpr double kLeastLearnedPixels = 2e6, kMostLearnedPixels = 500e6;
 // Labels that cover less of their windows are strokes, which leave most pixels open on purpose.
 inline constexpr double kShareOfStrokes = 0.1;
+
+// ---- A network of pixels
+
+// To train on one pixel of its input, and to map one.
+inline constexpr double kSecondsOfTrainedPixel = 1.6e-6, kSecondsOfMappedPixel = 0.35e-6;
+// The classifier before it gets this share of the time, but no more seconds than these.
+inline constexpr double kShareBeforeNetwork = 0.2, kSecondsBeforeNetwork = 90;
+// From this mean IoU on, that classifier leaves too little to gain, unless the user has given time.
+inline constexpr double kIouOfEasyMaps = 0.95;
+// It stays if it is better by this much. The network still gains after its test, and maps faster.
+inline constexpr double kIouToStay = 0.01;
+// The share of the images that tests it, and the groups among them if there are enough.
+inline constexpr double kShareOfTestedMaps = 0.2;
+inline constexpr std::size_t kTestedGroups = 3;
+// The edge of its input and its batch, if the images are large enough.
+inline constexpr std::int64_t kInputOfMaps = 160, kBatchOfMaps = 6;
+// Images are shrunk as long as a line crosses the thinnest class in this many pixels on average.
+// Then an input shows several regions, and the borders still have enough pixels. Beyond the largest
+// factor, textures would vanish.
+inline constexpr double kPixelsAcrossRegion = 32;
+inline constexpr std::int64_t kMostShrinkOfMaps = 4;
+// Fewer steps do not reach the classifier. The passes over the labelled windows after which masks
+// and strokes have little more to teach.
+inline constexpr double kLeastStepsOfMaps = 100, kPassesOfMasks = 200, kPassesOfStrokes = 30;
+// The share of the steps that comes before the test, and that of the learning rate after it.
+inline constexpr double kShareBeforeTest = 0.55, kRateAfterTest = 0.7;
+// A warm start takes this share of the steps.
+inline constexpr double kShareOfWarmStart = 0.4;
+// The pixels of its input that test it, and those that describe its training images.
+inline constexpr double kMostTestedPixels = 50e6, kMostDescribedPixels = 12e6;
 
 }  // namespace frag::trainer

@@ -15,15 +15,13 @@ namespace {
 // estimates.
 constexpr std::int64_t kAdapterRank = 8;
 // For batches of kSmallestBatch on one node.
-constexpr double kRateOfAdapters = 5e-4, kRateOfWeights = 2e-4, kRateOfHead = 1e-3,
-                 kMostFaster = 1.5;
+constexpr double kRateOfAdapters = 5e-4, kRateOfWeights = 2e-4, kRateOfHead = 1e-3;
 // Of all nodes together. A larger one is for trainings that still have enough steps.
 constexpr double kSmallestBatch = 16, kLargestBatch = 64, kEnoughSteps = 1000;
 // A processor is a fifth slower on a batch of 8, so only more than two nodes get one.
-constexpr std::int64_t kSmallestBatchOfNode = 8, kMostNodes = 16;
+constexpr std::int64_t kSmallestBatchOfNode = 8;
 // A round takes about a second besides its steps. Nodes drift apart within it; one alone cannot.
 constexpr std::int64_t kStepsOfRound = 16, kStepsOfRoundAlone = 32;
-constexpr double kQuorum = 0.75;
 
 bool has_adapters(const TrainingBudget& budget) {
   return budget.encoder.model == kTransformer;
@@ -112,6 +110,13 @@ double seconds_worth_views(const TrainingBudget& budget) {
                           std::max(kFragmentsWorthViews, budget.images));
 }
 
+std::string job_text(const Json& keys, const Json& local, const Json& sample) {
+  return "# fragtrain auto trains this job. To repeat it on one machine:\n"
+         "#   fragtrain simulate job.toml --data copy.frag --weights tuned.safetensors\n" +
+         toml_lines(keys) + "\n[local]\n" + toml_lines(local) + "\n[sample]\n" +
+         toml_lines(sample) + "\n[rule]\nname = \"mean\"\n";
+}
+
 std::string plan_training(const TrainingBudget& budget, double seconds, const std::string& name) {
   const std::int64_t nodes = std::min(budget.workers, kMostNodes);
   seconds *= static_cast<double>(nodes) / static_cast<double>(budget.workers);
@@ -143,10 +148,7 @@ std::string plan_training(const TrainingBudget& budget, double seconds, const st
                     {"balance", budget.natural_frequencies ? "none" : "class"},
                     {"repeats", true},
                     {"seed", budget.seed & INT64_MAX}};
-  return "# fragtrain auto trains this job. To repeat it on one machine:\n"
-         "#   fragtrain simulate job.toml --data copy.frag --weights tuned.safetensors\n" +
-         toml_lines(job) + "\n[local]\n" + toml_lines(local_settings(budget, nodes, batch)) +
-         "\n[sample]\n" + toml_lines(sample) + "\n[rule]\nname = \"mean\"\n";
+  return job_text(job, local_settings(budget, nodes, batch), sample);
 }
 
 }  // namespace frag::trainer

@@ -181,16 +181,6 @@ void write_model_recipe(const DataRequest& request, const fs::path& model, const
 
 }  // namespace
 
-Recipe with_tiles_for_pixels(const Recipe& recipe) {
-  return with_keys(recipe, std::vector<KeyText>{{"tile", std::to_string(kLattice)},
-                                                {"overlap", "0"},
-                                                {"angles", "0"},
-                                                {"fit", "largest"},
-                                                {"anchor", "spread"},
-                                                {"min_detail", "0"},
-                                                {"min_foreground", "0"}});
-}
-
 Json skipped_json(const std::vector<SkippedImage>& skipped) {
   Json all = Json::array();
   for (const SkippedImage& image : skipped)

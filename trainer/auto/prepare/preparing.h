@@ -19,9 +19,6 @@ namespace frag::trainer {
 // and copy_dataset().
 PreparedData prepare_data(const DataRequest& request, const std::filesystem::path& model);
 
-// With small upright fragments that cover each image, whatever it shows.
-Recipe with_tiles_for_pixels(const Recipe& recipe);
-
 // {"name", "reason"} of each.
 Json skipped_json(const std::vector<SkippedImage>& skipped);
 

@@ -25,6 +25,7 @@
 #include "trainer/auto/prepare/choices.h"
 #include "trainer/auto/prepare/model_dataset.h"
 #include "trainer/auto/prepare/preparing.h"
+#include "trainer/data/data_card.h"
 
 namespace frag::trainer {
 namespace {
@@ -98,17 +99,20 @@ DataRequest with_proposals(DataRequest request, const fs::path& images, Prepared
                         {{"labels", "masks/{stem}.png"}, {"labels", "{dir}/{stem}.geojson"}}}));
   }
   survey.require_clear(request.command);
+  std::vector<KeyText> completed = request.keys;
+  for (const Proposal& proposal : survey.proposals)
+    completed.emplace_back(proposal.key, proposal.value);
+  data.per_pixel = request.per_pixel ||
+                   (request.masks == MaskSearch::without_classes &&
+                    (survey.has_other_labels || scope.labels.states("labels")) &&
+                    AskedRecipe(request.recipe, completed).provisional().labels.within_sources());
   for (const Proposal& proposal : survey.proposals) {
+    if (proposal.key == "dyes" && data.per_pixel && request.keeps_dyes_of_pixels) continue;
     tell_choice({"survey", proposal.option(), proposal.evidence});
     request.keys.emplace_back(proposal.key, proposal.value);
   }
   tell_notes(survey.notes);
   data.learned_splits = survey.learned_splits;
-  data.per_pixel =
-      request.per_pixel ||
-      (request.masks == MaskSearch::without_classes &&
-       (survey.has_other_labels || scope.labels.states("labels")) &&
-       AskedRecipe(request.recipe, request.keys).provisional().labels.within_sources());
   return request;
 }
 

@@ -44,8 +44,9 @@ struct DataRequest {
   bool independent = false;            // do not look for overlaps and hidden specimens
   std::vector<std::string> classes{};  // if they are known, they tell the survey their level
   bool surveys_layout = true, surveys_pixels = true;  // the second needs the first
-  std::string command{};     // as the user typed it, for a refusal to complete
-  bool blends_dyes = false;  // an encoder takes at most three channels
+  std::string command{};              // as the user typed it, for a refusal to complete
+  bool blends_dyes = false;           // an encoder takes at most three channels
+  bool keeps_dyes_of_pixels = false;  // but a network of pixels takes all
   // Called once, before the images are cut and grouped. Its groups are not known yet.
   std::function<void(const Workload&, const Recipe&)> before_working = [](auto&&...) {};
   // Masks that the survey finds, or that the keys name, make a classifier of pixels, unless the

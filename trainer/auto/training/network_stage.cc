@@ -3,10 +3,8 @@
 
 #include <algorithm>
 
-#include "libfrag/base/digest.h"
 #include "libfrag/base/events.h"
 #include "libfrag/base/file.h"
-#include "libfrag/base/folder_change.h"
 #include "libfrag/base/progress.h"
 #include "libfrag/base/stop.h"
 #include "libfrag/base/text.h"
@@ -17,20 +15,16 @@
 #include "trainer/auto/model_folder.h"
 #include "trainer/auto/plan/budget.h"
 #include "trainer/auto/prepare/choices.h"
+#include "trainer/auto/training/job_run.h"
 #include "trainer/auto/training/joining.h"
 #include "trainer/auto/usual_encoder.h"
 #include "trainer/data/views.h"
 #include "trainer/evaluation/verdict/trial.h"
-#include "trainer/grid/simulation/kept_simulation.h"
 
 namespace frag::trainer {
 namespace {
 
 namespace fs = std::filesystem;
-
-std::uint64_t fragments_of(const rounds::JobSpec& job) {
-  return static_cast<std::uint64_t>(job.rounds * job.nodes) * job.sample.count.value_or(0);
-}
 
 std::string describe_job(const JobFile& file, const TunedFragments& fragments) {
   const rounds::JobSpec& job = file.job;
@@ -62,16 +56,6 @@ ModelCard layers_of(const Encoder& encoder, const Catalog& catalog) {
           .mean = {},
           .deviation = {},
           .transformer = pretrained.transformer.value_or(TransformerShape())};
-}
-
-std::string train_here(const PreparedJob& job, const fs::path& copy, const fs::path& progress) {
-  SimulatedTraining work(job, {copy}, std::nullopt);
-  const FleetSettings fleet{.workers = job.job.nodes};
-  KeptSimulation simulation(progress, job, fleet, work);
-  std::int64_t kept = simulation.kept_rounds();
-  Progress bar("training", static_cast<std::uint64_t>(job.job.rounds - kept), "rounds");
-  simulation.run([&](const auto&...) { bar.add(kept-- > 0 ? 0 : 1); });
-  return work.newest_weights();
 }
 
 // Only what computing needs; the classifier's own card has the rest.
@@ -188,26 +172,8 @@ const GridData& NetworkStage::data() {
                        task_.folder / kFolderOfCopy);
 }
 
-std::string NetworkStage::job_name(const std::string& key) {
-  constexpr std::size_t kDigits = 12;
-  return "auto " + sha256_hex(data().catalog().id() + key).substr(0, kDigits);
-}
-
 bool NetworkStage::has_begun(const std::string& key) {
-  const fs::path file = task_.folder / kTrainingJob;
-  return fs::exists(file) && read_file(file).find(Json(job_name(key)).dump()) != std::string::npos;
-}
-
-// A job that has begun keeps its plan, however many workers there are now.
-fs::path NetworkStage::job_file(double seconds, const std::string& key) {
-  fs::path file = task_.folder / kTrainingJob;
-  if (has_begun(key)) return file;
-  const std::string name = job_name(key);
-  remove_tree(task_.folder / kTrainingProgress);
-  budget_.workers = uses_grid() ? task_.grid->workers() : 1;
-  if (uses_grid() && task_.grid->has_pip_workers()) budget_.may_mix = false;
-  write_file_atomic(file, plan_training(budget_, seconds, name));
-  return file;
+  return JobRun(data(), task_.folder, key, task_.grid).has_begun();
 }
 
 // Only the rounds are shared among the workers, each of which counts as one core.
@@ -227,15 +193,17 @@ void NetworkStage::tell_times(const rounds::JobSpec& job, std::int64_t input) co
   tell_status(text);
 }
 
-Network NetworkStage::train(const fs::path& file) {
-  const fs::path copy = data().copy()->path();
-  const JobFile job = read_job_file(file, copy);
-  tell_choice({"training", describe_job(job, budget_.fragments), "as " + file.string() + " says"});
+Network NetworkStage::train(double seconds, const std::string& key) {
+  const JobRun run(data(), task_.folder, key, task_.grid);
+  const JobFile job = run.planned([&](const std::string& name, std::int64_t workers) {
+    budget_.workers = workers;
+    if (uses_grid() && task_.grid->has_pip_workers()) budget_.may_mix = false;
+    return plan_training(budget_, seconds, name);
+  });
+  tell_choice(
+      {"training", describe_job(job, budget_.fragments), "as " + run.file().string() + " says"});
   tell_times(job.job, job.input.value_or(budget_.encoder.input));
-  const PreparedJob prepared = prepare_job(job, {copy});
-  return bare_network(uses_grid()
-                          ? task_.grid->train(data(), prepared.to_submit(), prepared.weights)
-                          : train_here(prepared, copy, task_.folder / kTrainingProgress));
+  return bare_network(run.train(job, "training"));
 }
 
 // Of the images that are held back.
@@ -264,7 +232,7 @@ std::vector<float> NetworkStage::logits_of(Network& network, const ViewScale& sc
 
 ItemRows NetworkStage::run(Learned& learned, double seconds, const std::string& key) {
   choose_colours(learned);
-  Network network = train(job_file(seconds, key));
+  Network network = train(seconds, key);
   network.set_precision(learned.classifier.card().precision);
   network.pack();
   ViewScale scale = budget_.fragments.scale(network.card().input);

@@ -52,10 +52,8 @@ class NetworkStage {
  private:
   bool uses_grid() const { return task_.grid != nullptr && !task_.grid->has_failed(); }
   void choose_colours(const Learned& learned);
-  std::string job_name(const std::string& key);
-  std::filesystem::path job_file(double seconds, const std::string& key);
   void tell_times(const rounds::JobSpec& job, std::int64_t input) const;
-  Network train(const std::filesystem::path& file);
+  Network train(double seconds, const std::string& key);
   std::vector<float> logits_of(Network& network, const ViewScale& scale) const;
 
   const NetworkTask task_;

@@ -1,0 +1,394 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/auto/map_network/map_stage.h"
+
+#include <algorithm>
+#include <cmath>
+#include <iterator>
+#include <limits>
+#include <set>
+#include <utility>
+
+#include "libfrag/base/digest.h"
+#include "libfrag/base/events.h"
+#include "libfrag/base/file.h"
+#include "libfrag/base/progress.h"
+#include "libfrag/base/text.h"
+#include "libfrag/dataset/origin.h"
+#include "libfrag/fetch/copies/known_copies.h"
+#include "trainer/auto/map_network/held_sources.h"
+#include "trainer/auto/map_network/network_contest.h"
+#include "trainer/auto/plan/rules.h"
+#include "trainer/auto/prepare/choices.h"
+#include "trainer/auto/training/job_run.h"
+#include "trainer/auto/usual_encoder.h"
+#include "trainer/encoders/timm.h"
+#include "trainer/evaluation/verdict/wording.h"
+#include "trainer/model/heads/bags.h"
+
+namespace frag::trainer {
+namespace {
+
+bool decline_network(const std::string& why) {
+  tell_choice({"network", "none", why});
+  return false;
+}
+
+// The first weights that the user has asked for.
+std::string start_of(const MapTask& task) {
+  if (task.named != nullptr && can_begin_unet(*task.named)) return task.named->digest;
+  return task.from_scratch ? "random" : "usual";
+}
+
+std::string place_for_job(const std::string& from) {
+  return std::filesystem::exists(from) ? std::filesystem::absolute(from).string() : from;
+}
+
+Network network_in(const std::string& weights) {
+  return {rounds::parse_weights(weights), "the trained network"};
+}
+
+// The verdict of `trial`, with the warnings of the classifier that are about the labels.
+Verdict judge_after(const Trial& trial, const Verdict& earlier, bool with_sample) {
+  Verdict verdict = judge(trial);
+  for (const VerdictWarning& one : earlier.warnings) {
+    if (one.kind == "partial" || one.kind == "one_group" || (with_sample && one.kind == "sampled"))
+      verdict.warnings.push_back(one);
+  }
+  return verdict;
+}
+
+void tell_contest(const NetworkContest& contest) {
+  std::string figures = "the classifier before it was tested on other images";
+  if (contest.ious) {
+    figures = "on the held-out pixels that both have mapped, the mean IoU is " +
+              format_fixed(contest.ious->network, 3) + " for the network and " +
+              format_fixed(contest.ious->classifier, 3) + " for the classifier before it";
+  }
+  if (!contest.classifier_stays())
+    figures += "; the choices from encoder to measure were those of that classifier";
+  tell_choice(
+      {"model", contest.classifier_stays() ? "the classifier stays" : "the network", figures});
+}
+
+void tell_test(const NetworkContest& contest) {
+  const Trial& trial = contest.test.trial;
+  std::string how = "the network had not learned from them";
+  if (!contest.with_classifier.empty()) {
+    how += "; " + join(contest.with_classifier, ", ") +
+           " count with the map of the classifier before it, since the other held-out groups "
+           "favour that one, so the verdict is cautious";
+  }
+  tell_choice({"test", count_of(trial.size(), "held-out image"), how});
+}
+
+}  // namespace
+
+bool can_begin_unet(const Pretrained& weights) {
+  if (weights.card) return weights.maps_pixels() || weights.card->model == models::kEncoderOfUnet;
+  return model_of_timm(weights.architecture) == models::kEncoderOfUnet;
+}
+
+MapStage::MapStage(const MapTask& task)
+    : task_(task),
+      key_(sha256_hex(Json{task.images.catalog().id(), task.images.data().groups,
+                           task.images.sources(), task.seconds, task.seed,
+                           task.named != nullptr ? task.named->digest : "", task.from_scratch,
+                           task.warm_start, task.grid != nullptr}
+                          .dump())),
+      start_(start_of(task)),
+      windows_(labelled_windows(task.images, task.images.classes())) {
+  for (const Window& window : windows_) {
+    if (sources_.empty() || sources_.back() != window.source) sources_.push_back(window.source);
+  }
+}
+
+std::unique_ptr<MapStage> MapStage::consider(const MapTask& task) {
+  std::unique_ptr<MapStage> stage(new MapStage(task));
+  const bool continues = stage->continues_earlier();
+  if (!continues) stage->hold_back();
+  if (stage->held_.empty()) {
+    decline_network(
+        "testing one needs whole groups that can be spared, while a third of each class's labels "
+        "remain; label more images");
+    return nullptr;
+  }
+  stage->measure_regions();
+  const double least = kSecondsToChoose * (task.from_scratch ? kShareOfFilters : 1) +
+                       stage->scale_.seconds_of_steps(kLeastStepsOfMaps);
+  if (task.seconds < least && task.grid == nullptr) {
+    decline_network("it needs --minutes " + format_fixed(std::ceil(least / 6) / 10, 1) +
+                    " or more");
+    return nullptr;
+  }
+  return continues || stage->choose_start() ? std::move(stage) : nullptr;
+}
+
+// With the tested network of a run that was stopped, or of the last one for a warm start.
+bool MapStage::continues_earlier() {
+  tested_ = read_tested_network(task_.folder);
+  if (!task_.warm_start && (!tested_ || tested_->key != key_)) {
+    tested_.reset();
+    return false;
+  }
+  std::set<std::string> present;
+  for (const std::uint32_t source : sources_)
+    present.insert(task_.images.catalog().sources()[source].pixels);
+  const char* obstacle = "the folder has no network of an earlier run";
+  if (tested_ && tested_->start != start_) {
+    obstacle = "the earlier network began with other weights (--from, --from-scratch)";
+  } else if (tested_ && !std::ranges::includes(present, tested_->learned)) {
+    obstacle = "the earlier network has learned from images that are gone or changed";
+  } else if (tested_) {
+    hold_back();
+    obstacle = "the earlier network has learned from all images that could test it";
+  }
+  if (held_.empty()) {
+    tested_.reset();
+    tell_note(std::string("there is no warm start, because ") + obstacle);
+    return false;
+  }
+  from_ = place_for_job(tested_.value().weights);
+  const Pretrained weights = read_pretrained(from_);
+  scale_ = {weights.card.value().shrink, weights.card.value().input};
+  // What it has learned from this folder's images is recorded anew.
+  seen_ = task_.named != nullptr && can_begin_unet(*task_.named)
+              ? task_.named->seen()
+              : SeenSources{weights.seen().published};
+  tell_choice({"network", "that of the last run",
+               tested_->key == key_ ? "its training was stopped" : "as --warm-start says"});
+  return true;
+}
+
+bool MapStage::choose_start() {
+  const auto begin_with = [&](const Pretrained& weights, const std::string& from) {
+    from_ = place_for_job(from);
+    seen_ = weights.seen();
+    if (weights.maps_pixels()) scale_ = {weights.card.value().shrink, weights.card.value().input};
+  };
+  if (task_.named != nullptr && can_begin_unet(*task_.named)) {
+    begin_with(*task_.named, task_.from);
+    tell_choice({"network", "a U-Net that begins with " + task_.from, "as --from says"});
+    return true;
+  }
+  std::string why = "--from-scratch allows no first weights";
+  if (task_.named != nullptr && !task_.has_time)
+    return decline_network(
+        "it cannot begin with the weights of --from; with --minutes, it begins with ResNet-18 from "
+        "the Hugging Face hub");
+  if (!task_.from_scratch) {
+    std::string from;
+    if (const std::optional<Pretrained> usual = read_encoder_of_maps(from, why)) {
+      begin_with(*usual, from);
+      tell_choice({"network", "a U-Net on ResNet-18",
+                   "its maps are more exact, and faster; --frozen leaves it out"});
+      return true;
+    }
+  }
+  if (!task_.has_time)
+    return decline_network(why + "; with --minutes, one learns from random weights");
+  tell_choice({"network", "a U-Net from random weights", why});
+  return true;
+}
+
+void MapStage::hold_back() {
+  const Catalog& catalog = task_.images.catalog();
+  std::vector<LabelledSource> all;
+  for (const Window& window : windows_) {
+    if (all.empty() || all.back().source != window.source) {
+      all.push_back(
+          {window.source, task_.images.data().groups[window.source],
+           std::vector<double>(window.labelled.size()),
+           !tested_ || !tested_->learned.contains(catalog.sources()[window.source].pixels)});
+    }
+    for (std::size_t c = 0; c < window.labelled.size(); ++c)
+      all.back().areas[c] += static_cast<double>(window.labelled[c]);
+  }
+  if (tested_ && tested_->key == key_) {
+    for (const LabelledSource& one : all) {
+      if (one.may_test) held_.push_back(one.source);
+    }
+  } else if (!all.empty()) {
+    held_ = sources_to_test(all, task_.seed);
+  }
+  training_.clear();
+  std::ranges::set_difference(sources_, held_, std::back_inserter(training_));
+}
+
+bool MapStage::is_held(std::uint32_t source) const {
+  return std::ranges::binary_search(held_, source);
+}
+
+void MapStage::measure_regions() {
+  const std::size_t classes = windows_.front().labelled.size();
+  std::vector<double> pixels(classes), runs(classes);
+  double area = 0, labelled = 0;
+  for (const Window& window : windows_) {
+    if (is_held(window.source)) continue;
+    area += static_cast<double>(window.box.width * window.box.height);
+    for (std::size_t c = 0; c < classes; ++c) {
+      pixels[c] += static_cast<double>(window.labelled[c]);
+      runs[c] += static_cast<double>(window.runs[c]);
+      labelled += static_cast<double>(window.labelled[c]);
+    }
+  }
+  const SourceTable& table = task_.images.catalog().sources();
+  std::vector<std::int64_t> edges;
+  edges.reserve(training_.size());
+  for (const std::uint32_t source : training_)
+    edges.push_back(std::min(table.width(source), table.height(source)));
+  std::ranges::sort(edges);
+  area_ = {pixels_in(windows_), std::numeric_limits<double>::infinity(), edges[edges.size() / 2],
+           labelled < kShareOfStrokes * area};
+  for (std::size_t c = 0; c < classes; ++c) {
+    if (runs[c] > 0) area_.thinnest = std::min(area_.thinnest, 2 * pixels[c] / runs[c]);
+  }
+  if (scale_.input == 0) scale_ = scale_for(area_);
+}
+
+double MapStage::seconds_before() const {
+  return std::min(kSecondsBeforeNetwork, kShareBeforeNetwork * task_.seconds);
+}
+
+void MapStage::expect() const {
+  for (const char* phase : {"features", "choose", "validate"})
+    expect_phase(phase, 0);  // they come first
+  expect_phase("training",
+               scale_.seconds_of_steps(steps_for(area_, scale_, task_.seconds - seconds_before())));
+}
+
+double MapStage::plan(double seconds_before) {
+  const double most = static_cast<double>(scale_.shrink * scale_.shrink);
+  const double to_test =
+      scale_.seconds_to_map(std::min(most * kMostTestedPixels, kShareOfTestedMaps * area_.pixels));
+  const double to_describe =
+      scale_.seconds_to_map(std::min(most * kMostDescribedPixels, area_.pixels));
+  // Each worker counts as one core.
+  const double speed =
+      task_.grid != nullptr ? std::max(1.0, static_cast<double>(task_.grid->workers()) / 2) : 1;
+  steps_ =
+      steps_for(area_, scale_, speed * (task_.seconds - seconds_before - to_test - to_describe));
+  if (task_.warm_start && tested_) steps_ = std::max(kLeastStepsOfMaps, kShareOfWarmStart * steps_);
+  tell_choice({"fragments",
+               std::to_string(scale_.input * scale_.shrink) + " px at random angles" +
+                   (scale_.shrink > 1 ? ", shrunk to " + std::to_string(scale_.input) + " px" : ""),
+               "a line crosses the labels of the thinnest class in " +
+                   format_fixed(area_.thinnest, 0) + " px on average"});
+  tell_choice({"training",
+               "about " + format_count(static_cast<std::uint64_t>(std::round(steps_ / 10) * 10)) +
+                   " steps of " + std::to_string(scale_.batch()) + " fragments",
+               "after " + percent_text(kShareBeforeTest) + " of them, " +
+                   count_of(held_.size(), "held-out image") + " of " +
+                   format_count(sources_.size()) + " test it; then it learns from all"});
+  const double to_train = scale_.seconds_of_steps(steps_) / speed;
+  expect_phase("training", kShareBeforeTest * to_train);
+  expect_phase("judge", to_test);
+  expect_phase("refining", (1 - kShareBeforeTest) * to_train);
+  expect_phase("describe", to_describe);
+  return to_train + to_test + to_describe;
+}
+
+bool MapStage::is_worth(const PixelsLearned& learned) const {
+  const Verdict& verdict = learned.test.verdict;
+  const std::optional<Rating> iou = score_of(verdict);
+  if (task_.has_time || !iou || iou->value < kIouOfEasyMaps || verdict.warns_of("sampled"))
+    return true;
+  expect_phase("training", 0);
+  return decline_network(
+      "the classifier leaves little to gain; with --minutes, one is trained all the same");
+}
+
+// Returns the network's file, and adds the fragments that it has learned from.
+std::string MapStage::train(const std::vector<std::uint32_t>& sources, MapJob job,
+                            const std::string& phase, std::uint64_t& fragments) const {
+  std::vector<CopiedSource> copied;
+  copied.reserve(sources.size());
+  for (const std::uint32_t source : sources)
+    copied.push_back({source, "train", std::to_string(task_.images.data().groups[source])});
+  const GridData data(*task_.images.data().folder, copied, std::nullopt,
+                      task_.folder / kFolderOfCopy,
+                      {task_.images.classes(), task_.grid == nullptr});
+  const JobRun run(data, task_.folder, key_ + job.from + std::to_string(fragments), task_.grid);
+  const JobFile file = run.planned([&](const std::string& name, std::int64_t workers) {
+    job.workers = workers;
+    return plan_map_job(job, name);
+  });
+  fragments += fragments_of(file.job);
+  return network_in(run.train(file, phase)).weights();
+}
+
+void MapStage::train_to_test() {
+  if (tested_ && tested_->key == key_) return expect_phase("training", 0);
+  TestedNetwork made{{}, {}, tested_ ? tested_->fragments : 0, start_, key_};
+  for (const std::uint32_t source : training_)
+    made.learned.insert(task_.images.catalog().sources()[source].pixels);
+  const MapJob job{.scale = scale_,
+                   .from = from_,
+                   .steps = kShareBeforeTest * steps_,
+                   .share_of_rate = tested_ ? kRateAfterTest : 1,
+                   .seed = task_.seed};
+  const std::string weights = train(training_, job, "training", made.fragments);
+  keep_tested_network(task_.folder, made, weights);
+  tested_ = std::move(made);
+}
+
+// The job has known only a copy of the images.
+PixelClassifier MapStage::delivered(const std::string& weights) const {
+  const Catalog& catalog = task_.images.catalog();
+  PixelClassifier made = pixel_classifier_of(network_in(weights));
+  std::vector<bool> trained(catalog.sources().size());
+  for (const std::uint32_t source : task_.images.sources()) trained[source] = true;
+  record_training(made.card, catalog, trained);
+  made.card.seen.inherit(seen_);
+  made.card.dataset = origin_of(catalog);
+  made.pack(Precision::full);
+  made.familiarity = familiarity_of(made.network.value(), task_.images, windows_, task_.seed);
+  return made;
+}
+
+void MapStage::run(PixelsLearned& learned) {
+  train_to_test();
+  const TestedNetwork& tested = tested_.value();
+  Network network = network_in(read_file(tested.weights));
+  network.pack(Precision::full);
+  std::vector<Window> held;
+  std::ranges::copy_if(windows_, std::back_inserter(held),
+                       [&](const Window& one) { return is_held(one.source); });
+  NetworkContest contest = test_network(network, task_.images, held, learned);
+  tell_contest(contest);
+
+  const auto earlier = std::make_shared<const Trial>(learned.test.trial);
+  std::set<std::string_view> names;
+  for (const std::uint32_t source : held_)
+    names.insert(task_.images.catalog().sources().name(source));
+  const ItemRows others = rows_where(all_rows(earlier->size()), [&](std::uint32_t row) {
+    return !names.contains(earlier->names[row]);
+  });
+  Trial unseen = others.empty() ? *earlier : part_of(*earlier, others);
+  if (contest.classifier_stays()) {
+    unseen.more_groups = earlier;
+    learned.test.trial = std::move(unseen);
+    learned.test.verdict = judge_after(learned.test.trial, learned.test.verdict, true);
+    return;
+  }
+
+  LearnedOn more{training_.size(), tested.fragments, sources_.size(), tested.fragments};
+  const MapJob job{.scale = scale_,
+                   .from = place_for_job(tested.weights),
+                   .steps = (1 - kShareBeforeTest) * steps_,
+                   .share_of_rate = kRateAfterTest,
+                   .seed = task_.seed + 1};
+  PixelClassifier made = delivered(train(sources_, job, "refining", more.fragments));
+  made.shares = learned.classifier.shares;
+  tell_test(contest);
+  Trial& trial = contest.test.trial;
+  trial.group_names = earlier->group_names;
+  trial.guessed_shares = mean_shares(unseen);
+  trial.more_groups = earlier;
+  trial.learned_on = more;
+  contest.test.verdict = judge_after(trial, learned.test.verdict, false);
+  if (contest.share < 1) contest.test.verdict.warnings.push_back(warning_of_sample(contest.share));
+  learned.classifier = std::move(made);
+  learned.test = std::move(contest.test);
+}
+
+}  // namespace frag::trainer

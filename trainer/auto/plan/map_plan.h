@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The jobs with which `fragtrain auto` trains a network of pixels. Pure: no clock is read.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+namespace frag::trainer {
+
+// Of the images that train.
+struct LabelledArea {
+  double pixels = 0;       // of the windows that have labels
+  double thinnest = 0;     // the least mean intercept length of a class, in pixels
+  std::int64_t edge = 0;   // the median shorter edge
+  bool is_sparse = false;  // the labels are strokes
+};
+
+// What the network sees.
+struct MapScale {
+  std::int64_t shrink = 1, input = 0;
+
+  std::int64_t batch() const;
+  // These two are in seconds of two cores; the second is for pixels of the images.
+  double seconds_of_steps(double steps) const;
+  double seconds_to_map(double pixels) const;
+};
+
+MapScale scale_for(const LabelledArea& area);
+
+// The steps before and after the test together, if they may take that many seconds.
+double steps_for(const LabelledArea& area, const MapScale& scale, double seconds);
+
+struct MapJob {
+  MapScale scale;
+  std::string from;  // empty: random weights
+  double steps = 0;  // of all nodes together
+  double share_of_rate = 1;
+  std::int64_t workers = 1;
+  std::uint64_t seed = 1;
+};
+
+// The content of a job file without mirrors.
+std::string plan_map_job(const MapJob& job, const std::string& name);
+
+}  // namespace frag::trainer
