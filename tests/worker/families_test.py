@@ -71,7 +71,8 @@ def main():
     torch.set_num_threads(1)
     with tempfile.TemporaryDirectory() as folder:
         used = set().union(*(check(card, Path(folder, "weights")) for card in CARDS))
-    assert set(OPERATORS) - used == {"adapted_linear"}, used  # parity_test.py has that one
+    in_parity_test = {"adapted_linear", "pixel_shuffle", "upsample_bilinear2d"}
+    assert set(OPERATORS) - used == in_parity_test, used
 
 
 if __name__ == "__main__":

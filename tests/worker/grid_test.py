@@ -16,6 +16,7 @@ from pathlib import Path
 import psutil
 from fragworker.web import Server, read_invitation
 from garments import MANY, require_garments, write_garments, write_transformer
+from phases import VALUES, write_phases
 from services import Service, until
 from standing_grid import StandingGrid, jobs, run
 
@@ -151,6 +152,16 @@ def check_auto(grid, worker):
     until(lambda: not rendered_files(), "the end of the mirror's copy")
 
 
+def check_maps():
+    """The pip worker is the only one."""
+    write_phases("phases", range(6))
+    line = f"fragtrain auto phases -o mapper --from-scratch --independent {VALUES} --threads 1"
+    run(f"{line} --minutes 0.8 {ANNA}")
+    record = json.loads(Path("mapper/auto.json").read_text())
+    assert "learned_on" in record["verdict"] and record["verdict"]["mean_iou"] > 0.7, record
+    assert not any(one["refused"] for one in status()["history"])
+
+
 def main():
     require_garments()
     with tempfile.TemporaryDirectory() as folder, StandingGrid() as grid:
@@ -167,6 +178,7 @@ def main():
             check_bad_jobs(worker)
             check_features(grid, worker)
             check_auto(grid, worker)
+            check_maps()
         mirror = own_mirror(grid)
         grid.aggregator.kill()
         until(lambda: not mirror.is_running() or mirror.status() == "zombie", "the mirror's end")

@@ -17,12 +17,14 @@ import tempfile
 from pathlib import Path
 from unittest import mock
 
+import numpy as np
 import torch
 from fragworker import training
 from fragworker.operators import OPERATORS, learning_batch_norm
 from fragworker.options import parse_options
 from fragworker.worker import Worker
 from garments import require_garments, write_transformer
+from PIL import Image
 from ports import free_port
 from safetensors_file import read_safetensors
 from services import Service
@@ -47,6 +49,7 @@ CASES = {
     "adagrad": ({"model": "mlp"}, SLOW | {"optimizer": "adagrad", "layer_decay": 0.5}),
     "muon": ({"input": 16}, {"optimizer": "muon", "weight_decay": 0.1, "learning_rate": 1e-3}),
     "resnet18": ({"model": "resnet18", "input": 48}, AUGMENT | {"learning_rate": 1e-6}),
+    "unet": ({"model": "unet", "input": 32}, {"shrink": 2, "learning_rate": 1e-6}),
 }
 BY_HAND = {
     "dinov2": ({"from": "facebook/dinov2-small", "input": 98}, AUGMENT | TUNING | {"freeze": 4}),
@@ -92,6 +95,11 @@ def cut_photographs():
         os.makedirs(f"images/{name}")
         shutil.copy(f"{os.environ['FRAG_SKIMAGE_DATA']}/{name}.png", f"images/{name}")
     run("frag cut images images.frag --tile 64 --angles 0 --split train")
+    os.mkdir("masks")
+    for file in Path("images").glob("*/*.png"):
+        Image.fromarray(np.array(Image.open(file).convert("L")) // 64).save(f"masks/{file.name}")
+    masks = "--labels ../masks/{stem}.png --values a=0,b=1,c=3"
+    run(f"frag cut images masks.frag --tile 32 --angles 0 --split train {masks}")
 
 
 def write_job(mirror, job, local):
@@ -152,6 +160,7 @@ def main():
         os.environ["XDG_CACHE_HOME"] = f"{folder}/cache"
         cut_photographs()
         _, mirror = stack.enter_context(fragd("images.frag"))
+        _, of_masks = stack.enter_context(fragd("masks.frag"))
         port = free_port()
         stack.enter_context(Service("grid", f"fragagg --state grid --port {port}")).says(
             "listening"
@@ -159,7 +168,7 @@ def main():
         for name in sys.argv[1:] or CASES:
             if name == "vit":
                 write_transformer()
-            write_job(mirror, *(CASES | BY_HAND)[name])
+            write_job(of_masks if name == "unet" else mirror, *(CASES | BY_HAND)[name])
             check(name, f"http://127.0.0.1:{port}")
 
 

@@ -28,6 +28,7 @@ AHEAD = 16 << 20  # no further answer is requested while this many bytes wait
 class Batch:
     facts: Json  # its line of JSON
     levels: npt.NDArray[np.unsignedinteger]  # [rows, edge, edge, channels]
+    masks: npt.NDArray[np.uint8] | None = None  # [rows, edge, edge], for a network of pixels
 
     def normalised(self, calls: Json) -> torch.Tensor:
         """[rows, channels, edge, edge], with the bits that fragtrain computes."""
@@ -179,4 +180,11 @@ def read_batch(response: http.client.HTTPResponse, shape: Json) -> Batch:
         raise ValueError(f"one has {size} bytes")
     content = bytearray(size)
     fill(memoryview(content), response)
-    return Batch(facts, np.frombuffer(content, f"<u{width}").reshape(rows, edge, edge, -1))
+    levels = np.frombuffer(content, f"<u{width}").reshape(rows, edge, edge, -1)
+    if "window" not in shape:
+        return Batch(facts, levels)
+    if not facts.get("masks"):
+        raise ValueError("they have no masks, which need fragd 0.6 or later")
+    masks = bytearray(rows * edge * edge)
+    fill(memoryview(masks), response)
+    return Batch(facts, levels, np.frombuffer(masks, np.uint8).reshape(rows, edge, edge))

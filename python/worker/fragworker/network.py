@@ -176,5 +176,7 @@ class Network:
             raise
         except Exception as error:  # torch has many kinds for wrong arguments
             raise _refusal(f"its calls do not fit together: {str(error)[:200]}") from error
-        if result.dim() != 2 or len(result) != len(x):
-            raise _refusal("it does not give a row of numbers for each image")
+        places = x.shape[2:] if "window" in self.calls.get("input", ()) else ()
+        if result.dim() < 2 or result.shape[2:] != places or len(result) != len(x):
+            each = "pixel" if places else "image"
+            raise _refusal(f"it does not give a row of numbers for each {each}")

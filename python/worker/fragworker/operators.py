@@ -12,8 +12,8 @@ FROM_ATEN = """
     _upsample_bicubic2d_aa adaptive_avg_pool2d add.Scalar add.Tensor avg_pool2d batch_norm cat
     clamp_min constant_pad_nd conv2d div.Tensor dropout flatten.using_ints gelu hardsigmoid
     hardswish layer_norm linear max_pool2d mean.dim mul.Scalar mul.Tensor ones_like permute
-    pow.Tensor_Scalar relu relu6 reshape reshape_as silu slice.Tensor sqrt sub.Tensor transpose.int
-    unflatten.int unsqueeze upsample_bicubic2d
+    pixel_shuffle pow.Tensor_Scalar relu relu6 reshape reshape_as silu slice.Tensor sqrt sub.Tensor
+    transpose.int unflatten.int unsqueeze upsample_bicubic2d upsample_bilinear2d
 """
 
 

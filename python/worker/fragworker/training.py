@@ -20,7 +20,7 @@ from .weights import Weights
 log = logging.getLogger(__name__)
 
 # The keys of a job's [local] that it supports, by the place where they take effect.
-IN_MIRROR = """augment batch batches class_weights epochs learning_rate onward pad schedule
+IN_MIRROR = """augment batch batches class_weights epochs learning_rate onward pad schedule shrink
     step_every step_factor steps warmup"""
 IN_CALLS = "adapters freeze head_rate keep_statistics layer_decay"
 HERE = "clip label_smoothing logit_adjustment momentum precision=auto state=worker weight_decay"
@@ -31,6 +31,7 @@ ABILITIES = [
 ]
 
 DIVERGED_LOSS = 1e300  # tells the aggregator that the training has diverged
+UNLABELLED = 255  # in masks
 
 
 @dataclass
@@ -38,7 +39,7 @@ class Epoch:
     number: int = 0
     rows: int = 0
     loss: float = 0  # summed over them
-    correct: int = 0
+    correct: float = 0
 
 
 class Trainer:
@@ -93,19 +94,14 @@ class Trainer:
 
 def _step(
     network: Network, optimiser: torch.optim.Optimizer, batch: Batch, outline: Json, local: Json
-) -> tuple[float, int]:
+) -> tuple[float, float]:
     """Returns the mean loss, and the number of right answers."""
     rows = len(batch.levels)
-    labels = torch.tensor(batch.facts["labels"], device=network.device)
     torch.manual_seed(batch.facts["seed"])
     optimiser.zero_grad(set_to_none=True)
     logits = network(batch.normalised(network.calls), rows / outline["usual_rows"])
-    loss = functional.cross_entropy(
-        logits + logits.new_tensor(outline["logit_shifts"] or 0),
-        labels,
-        logits.new_tensor(outline["class_weights"]) if outline["class_weights"] else None,
-        label_smoothing=local.get("label_smoothing", 0),
-    )
+    loss_of = _loss_of_items if batch.masks is None else _loss_of_pixels
+    loss, correct = loss_of(logits, batch, outline, local)
     loss.backward()
     if local["clip"] > 0:
         torch.nn.utils.clip_grad_norm_(network.tensors.values(), local["clip"])
@@ -113,7 +109,45 @@ def _step(
         group["lr"] = batch.facts["rate"] * group["share_of_rate"]
         group["share_of_batch"] = rows / local["batch"]
     optimiser.step()
-    return loss.item(), int((logits.argmax(1) == labels).sum())
+    return loss.item(), correct
+
+
+def _loss_of_items(
+    logits: Tensor, batch: Batch, outline: Json, local: Json
+) -> tuple[Tensor, float]:
+    labels = torch.tensor(batch.facts["labels"], device=logits.device)
+    loss = functional.cross_entropy(
+        logits + logits.new_tensor(outline["logit_shifts"] or 0),
+        labels,
+        logits.new_tensor(outline["class_weights"]) if outline["class_weights"] else None,
+        label_smoothing=local.get("label_smoothing", 0),
+    )
+    return loss, int((logits.argmax(1) == labels).sum())
+
+
+def _loss_of_pixels(
+    logits: Tensor, batch: Batch, outline: Json, local: Json
+) -> tuple[Tensor, float]:
+    """Cross entropy plus Dice loss, as in trainer/nn/training/loss.cc."""
+    logits = logits.contiguous()
+    labels = torch.from_numpy(batch.masks).to(logits.device, torch.long)
+    labelled = int((labels != UNLABELLED).sum())
+    entropy = functional.cross_entropy(
+        logits,
+        labels,
+        logits.new_tensor(outline["class_weights"]) if outline["class_weights"] else None,
+        ignore_index=UNLABELLED,
+        reduction="mean" if labelled else "sum",
+        label_smoothing=local.get("label_smoothing", 0),
+    )
+    classes = torch.arange(logits.shape[1], device=logits.device)
+    truth = (labels[:, None] == classes[:, None, None]).float()
+    said = logits.softmax(1) * truth.sum(1, keepdim=True)
+    both, sizes = (said * truth).sum((0, 2, 3)), (said + truth).sum((0, 2, 3))
+    right = int((logits.max(1).indices == labels).sum())
+    return entropy + 1 - ((2 * both + 1) / (sizes + 1)).mean(), len(labels) * right / max(
+        1, labelled
+    )
 
 
 def _change(network: Network, start: Weights) -> dict[str, Tensor]:
