@@ -46,7 +46,8 @@ Settings settings_of(const Json& json, const std::string& what) {
                     .own = json_get_or(json, "own", usual.own, what),
                     .replaced = json.is_object() ? json.value("replaced", Json()) : Json(),
                     .per = json_get_or(json, "per", usual.per, what),
-                    .knows_specimens = json_get_or(json, "knows_specimens", false, what)};
+                    .knows_specimens = json_get_or(json, "knows_specimens", false, what),
+                    .network = json_get_or(json, "network", usual.network, what)};
   const auto refuse = [&what](const char* problem) {
     throw Error(Errc::bad_input, what + ": " + problem);
   };
@@ -68,7 +69,8 @@ Json to_json(const Settings& settings) {
           {"ignored", settings.ignored}, {"minutes", settings.minutes},
           {"encoder", settings.encoder}, {"from_scratch", settings.from_scratch},
           {"own", settings.own},         {"replaced", settings.replaced},
-          {"per", settings.per},         {"knows_specimens", settings.knows_specimens}};
+          {"per", settings.per},         {"knows_specimens", settings.knows_specimens},
+          {"network", settings.network}};
 }
 
 }  // namespace frag::workbench

@@ -28,6 +28,7 @@ struct Settings {
   Json replaced{};    // the recipe's labels before those; null: it had none
   std::string per{};  // "group" or "pixel", as `fragtrain auto --per`; empty: image or fragment
   bool knows_specimens = false;  // the user has answered which images belong together
+  bool network = false;          // pixels are learned by a network too, as on a grid
 
   // The keys with the defaults of `frag cut`. Errors as parse_recipe().
   Recipe recipe() const;

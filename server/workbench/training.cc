@@ -21,6 +21,8 @@ namespace {
 
 namespace fs = std::filesystem;
 
+constexpr const char* kNetworkOfLastRun = "auto-training/tested.safetensors";
+
 void keep_model(Project& project, int number, Json made) {
   const fs::path folder = project.work() / kModels / std::to_string(number);
   remove_tree(folder);  // of a task that did not succeed
@@ -85,10 +87,17 @@ TaskPlan plan_training(Project& project, int number) {
     command.push_back("--only-split=" + splits);
   if (fs::exists(project.work() / kLabelHistory)) add("--history", kLabelHistory);
   if (fs::exists(project.work() / kClassTable)) add("--colours", kClassTable);
-  if (const std::string unit = unit_to_learn(settings); !unit.empty()) add("--per", unit);
-  if (settings.minutes != Settings().minutes) add("--minutes", Json(settings.minutes).dump());
-  if (json_get_or(made, "grid", false, kMade))
-    add("--invitation", project.consents().invitation_file());
+  const std::string unit = unit_to_learn(settings);
+  if (!unit.empty()) add("--per", unit);
+  const bool on_grid = json_get_or(made, "grid", false, kMade);
+  const bool has_network = unit == "pixel" && (settings.network || on_grid);
+  // With --minutes, it trains a network also where it would not by itself.
+  if (has_network || settings.minutes != Settings().minutes)
+    add("--minutes", Json(settings.minutes).dump());
+  if (unit == "pixel" && !has_network) command.emplace_back("--frozen");
+  if (has_network && fs::exists(project.work() / kTraining / kNetworkOfLastRun))
+    command.emplace_back("--warm-start");
+  if (on_grid) add("--invitation", project.consents().invitation_file());
   if (settings.from_scratch) {
     command.emplace_back("--from-scratch");
   } else if (std::string from = project.encoder_option(settings); !from.empty()) {

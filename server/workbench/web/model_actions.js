@@ -21,8 +21,9 @@ import { start_task } from "./task.js";
 import { place, show_view } from "./views.js";
 import { is_confirmed, option } from "./words.js";
 
+const trains_network = () => learns_pixels() && project.settings.network;
 const can_use_grid = () =>
-  Boolean(project.grid) && !learns_pixels() && !project.settings.from_scratch;
+  Boolean(project.grid) && (learns_pixels() ? trains_network() : !project.settings.from_scratch);
 
 export async function train() {
   suit_settings(place.task);
@@ -55,7 +56,8 @@ function show_grid() {
         (project.shared
           ? "until the grid is turned off under Project."
           : "until you remove the job there.")
-      : "Pixels and random weights are trained on this machine, not on the grid.";
+      : `${learns_pixels() ? "A quick classifier" : "A model from random weights"} is trained on ` +
+        "this machine, not on the grid.";
   $("invite").textContent = project.grid ? "Train on this machine" : "Use a grid's invitation …";
   $("invite").hidden = project.shared;
   $("privacy").hidden = can_use_grid();
@@ -73,9 +75,12 @@ async function take_invitation(file) {
 }
 
 function show_settings() {
-  const { from_scratch, minutes, encoder, per, own } = project.settings;
+  const { from_scratch, minutes, encoder, per, own, network } = project.settings;
   $("begin").value = from_scratch ? "scratch" : "encoder";
   $("minutes").value = minutes;
+  $("network-choice").hidden = !learns_pixels() && place.task !== "measure";
+  $("network").value = network ? "network" : "";
+  $("network-note").hidden = $("network-download").hidden = $("network-choice").hidden || !network;
   $("test-pixel-size").value = project.settings.recipe.pixel_size ?? "";
   $("encoder").value = encoder;
   $("encoder-choice").hidden = from_scratch || project.shared;
@@ -91,6 +96,7 @@ function save_settings() {
   const values = {
     from_scratch: $("begin").value === "scratch",
     minutes: Number($("minutes").value),
+    network: $("network").value === "network",
     encoder: $("encoder").value.trim(),
     per: place.task === "measure" ? project.settings.per : $("per").value,
   };
@@ -127,7 +133,8 @@ export function start_model_actions() {
   $("remove-model").onclick = () => attempt(remove);
   on("images", show_settings);
   on("images", show_folders);
-  for (const id of ["begin", "minutes", "encoder", "per"]) $(id).onchange = save_settings;
+  for (const id of ["begin", "minutes", "encoder", "per", "network"])
+    $(id).onchange = save_settings;
   for (const id of ["open-model", "open-first"])
     when_chosen($(id), $("model-input"), (files) => attempt(() => open_model(files)));
   when_chosen($("test-folder"), $("test-input"), (files) =>

@@ -19,7 +19,7 @@ import samples
 import workbench_person as person
 from chromium import browser
 from services import until
-from workbench_page import MARKUP, Page, classes_in, contents_of, workbench
+from workbench_page import MARKUP, Page, classes_in, contents_of, element, workbench
 
 from programs import program
 
@@ -247,6 +247,26 @@ def check_options(page, bench):
         assert measured_with(number) == (size, ["coarse"])
 
 
+def check_network(page, bench):
+    """It is trained only on request, and then from the last one."""
+
+    def choice_of(number):
+        record = json.loads(Path(f"grains.workbench/models/{number}/auto.json").read_text())
+        return next(one["chosen"] for one in record["choices"] if one["topic"] == "network")
+
+    assert choice_of(1) == "none"
+    bench.ask("/v1/settings", bench.ask("/v1/project")["settings"] | {"minutes": 0.7})
+    page.click("#model-tab")
+    page.choose("#network", "a network")
+    page.wait(f"{element('#network-note')}.checkVisibility()")
+    page.train(2)
+    page.screenshots("network")
+    assert choice_of(2) == "a U-Net from random weights"
+    bench.ask("/v1/task", {"do": "train"})
+    bench.wait_for_task()
+    assert choice_of(3) == "that of the last run"
+
+
 def painting(chromium):
     Path("grains").mkdir()
     masks = {}
@@ -275,6 +295,7 @@ def painting(chromium):
         page.screenshots("pixel-verdict")
         check_count(page, bench, masks)
         check_options(page, bench)
+        check_network(page, bench)
         page.close()
     assert contents_of("grains") == before
 
