@@ -10,6 +10,7 @@ import json
 import os
 import subprocess
 import time
+import zipfile
 from pathlib import Path
 
 import cv2
@@ -100,8 +101,10 @@ def compare_maps(host: str, found: list, ours: list, masks: list) -> None:
         return np.array([np.bincount(one.ravel(), None, len(levels)) / one.size for one in maps])
 
     apart = 100 * (fractions(found) - fractions(ours))
+    equal = np.mean(np.concatenate(found, None) == np.concatenate(ours, None))
     print(
-        f"{host}: mean IoU {mean_iou(found):.3f} against {mean_iou(ours):.3f}; fractions within "
+        f"{host}: {100 * equal:.2f} % of the pixels equal; "
+        f"mean IoU {mean_iou(found):.4f} against {mean_iou(ours):.4f}; fractions within "
         f"{abs(apart.mean(0)).max():.2f} points, and {abs(apart).max():.2f} in single images",
         flush=True,
     )
@@ -136,15 +139,25 @@ def pixels(model: Path, folder: Path) -> None:
 
     run("fragtrain", "export", model, "--to", "bioimageio", "-o", "model.zip", "--bits", 8)
     print("bioimageio.core:", core.test_model("model.zip", weight_format="onnx").status, flush=True)
-    described = core.load_description("model.zip")
-    maps = []
-    for one in grey:
-        wide = np.pad(one, [(0, max(0, edge - size)) for size in one.shape], "symmetric")
-        pipeline = core.create_prediction_pipeline(described, weights_format="onnx")
-        said = core.predict(model=pipeline, inputs={"image": as_input(wide)}, blocksize_parameter=0)
-        labels = said.members["probabilities"].data.to_numpy()[0].argmax(0)
-        maps.append(labels[: one.shape[0], : one.shape[1]])
-    compare_maps("bioimageio.core", maps, ours, masks)
+    with zipfile.ZipFile("model.zip") as package:
+        package.extractall("package")
+    described = json.loads(Path("package/rdf.yaml").read_text())
+    print("its own margin:", described["outputs"][0]["axes"][2].get("halo", 0))
+    for margin in 0, json.loads(session.get_modelmeta().custom_metadata_map["margin"]):
+        for axis in described["outputs"][0]["axes"][2:]:
+            axis.pop("halo", None)
+            axis |= {"halo": margin} if margin else {}
+        Path("package/rdf.yaml").write_text(json.dumps(described))
+        opened = core.load_description("package/rdf.yaml")
+        pipeline = core.create_prediction_pipeline(opened, weights_format="onnx")
+        maps = []
+        for one in grey:
+            wide = np.pad(one, [(0, max(0, edge - size)) for size in one.shape], "symmetric")
+            inputs = {"image": as_input(wide)}
+            said = core.predict(model=pipeline, inputs=inputs, blocksize_parameter=0)
+            labels = said.members["probabilities"].data.to_numpy()[0].argmax(0)
+            maps.append(labels[: one.shape[0], : one.shape[1]])
+        compare_maps(f"bioimageio.core with a margin of {margin}", maps, ours, masks)
 
 
 def main() -> None:

@@ -1,91 +1,199 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Measures classifiers of pixels against a forest, for docs/explanation/results.md.
+"""Measures the maps of `auto`, for docs/explanation/results.md.
 
-Needs DINOv2-S, the sets in FRAG_TEST_DATA/regions, tifffile, and what tests/peers/pixel_forest.py
-needs. The programs are on PATH.
+Needs DINOv2-S, ResNet-18, the sets in FRAG_TEST_DATA/regions, tifffile, psutil, torch, and what
+tests/peers/pixel_forest.py needs. The programs are on PATH.
 """
 
 import argparse
 import json
 import os
-import re
+import shutil
 import subprocess
 import sys
+import tempfile
 import time
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import numpy as np
 import tifffile
-from PIL import Image
+from PIL import Image, ImageDraw, ImageOps
 
-FOREST = Path(__file__).resolve().parents[1] / "peers" / "pixel_forest.py"
-SETS = "carbon-steel", "superalloy"
+TESTS = Path(__file__).resolve().parents[1]
+FOREST = TESTS / "peers" / "pixel_forest.py"
+SETS = "carbon-steel", "superalloy", "glands"
+sys.path += [str(TESTS / folder) for folder in ("peers", "programs", "worker")]
 
 
 def run(*words: object) -> str:
     return subprocess.run(list(map(str, words)), check=True, stdout=subprocess.PIPE).stdout.decode()
 
 
-def learn(folder: Path, model: str, *options: str) -> None:
-    if not Path(model, "weights.safetensors").exists():
+def learn(folder: Path, model: str, *options: object) -> None:
+    """Keeps the processor time next to the model."""
+    if not Path(f"{model}.seconds").exists():
+        before = sum(os.times()[2:4])
         run("fragtrain", "auto", folder, "-o", model, *options)
+        Path(f"{model}.seconds").write_text(str(sum(os.times()[2:4]) - before))
 
 
-def figures(model: str, test: Path) -> str:
-    verdict = json.loads(run("fragtrain", "eval", model, test, "--json"))["verdict"]
-    return (
-        f"accuracy {verdict['accuracy']:.3f}, mean IoU {verdict['mean_iou']:.3f}, "
-        f"error of shares {100 * verdict['share_error']:.1f} points "
-        f"(constant guess {100 * verdict['guess']['share_error']:.1f})"
+def dice_per_image(model: str, test: Path) -> float:
+    run("fragtrain", "predict", model, test / "images", "--map", f"{model}.maps")
+    dice = []
+    for mask in (test / "masks").iterdir():
+        (labels,) = Path(f"{model}.maps").glob(f"{mask.stem}.*labels.png")
+        said, truth = (np.array(Image.open(file)) > 0 for file in (labels, mask))
+        dice.append(2 * (said & truth).sum() / (said.sum() + truth.sum()))
+    return float(np.mean(dice))
+
+
+def report(model: str, test: Path) -> None:
+    tested = json.loads(run("fragtrain", "eval", model, test, "--json"))["verdict"]
+    own = json.loads(Path(model, "auto.json").read_text())["verdict"]
+    dice = f", Dice {dice_per_image(model, test):.3f}" if len(tested["classes"]) == 2 else ""
+    print(
+        f"{model}: mean IoU {tested['mean_iou']:.3f}{dice}, "
+        f"error of shares {100 * tested['share_error']:.1f} points; "
+        f"verdict {own['mean_iou']:.3f} {np.round(own['mean_iou_interval'] or [], 3)}, "
+        f"{'a network' if 'learned_on' in own else 'no network'}, "
+        f"{float(Path(f'{model}.seconds').read_text()) / 60:.1f} min of processor time",
+        flush=True,
     )
 
 
-def accuracy(regions: Path) -> None:
-    for name in SETS:
-        test, drawn = regions / name / "test", Path(f"{name}-drawn")
-        print(name, "masks, forest:", run(sys.executable, FOREST, regions / name), end="")
-        learn(regions / name / "train", name)
-        print(name, "masks, ours:", figures(name, test))
-        learn(regions / name / "train", f"{name}-filters", "--from-scratch")
-        print(name, "masks, filters alone:", figures(f"{name}-filters", test))
-        forest = run(sys.executable, FOREST, regions / name, drawn / "strokes")
-        print(name, "strokes, forest:", forest, end="")
-        if not (drawn / "images").exists():
-            (drawn / "images").symlink_to(regions / name / "train" / "images")
-        learn(drawn, f"{name}-strokes")
-        print(name, "strokes, ours:", figures(f"{name}-strokes", test), flush=True)
+def masks(folder: Path) -> None:
+    learn(folder / "train", folder.name)
+    report(folder.name, folder / "test")
 
 
-def seconds_to_predict(model: str, images: Path) -> float:
-    began = time.perf_counter()
-    run("fragtrain", "predict", model, images)
-    return time.perf_counter() - began
+def longer(folder: Path) -> None:
+    learn(folder / "train", f"{folder.name}-longer", "--minutes", 30)
+    report(f"{folder.name}-longer", folder / "test")
 
 
-def speed(regions: Path) -> None:
-    """The forest's time leaves out the start of its program. Ours is given both ways."""
-    tiny = Path("tiny.png")
-    Image.new("L", (8, 8), 128).save(tiny)
-    for name in SETS:
-        learn(regions / name / "train", name)
-        images = regions / name / "test" / "images"
-        megapixels = sum(one.width * one.height for one in map(Image.open, images.iterdir())) / 1e6
-        rows = []
-        for _ in range(3):
-            forest = re.findall(r"([\d.]+) s per", run(sys.executable, FOREST, regions / name))
-            whole, start = seconds_to_predict(name, images), seconds_to_predict(name, tiny)
-            rows.append((float(forest[0]), (whole - start) / megapixels, whole / megapixels))
-        print(name, "forest, ours, with its start:", np.median(rows, axis=0).round(2), flush=True)
+def frozen(folder: Path) -> None:
+    learn(folder / "train", f"{folder.name}-frozen", "--frozen")
+    report(f"{folder.name}-frozen", folder / "test")
 
 
-def slide(regions: Path) -> None:
-    learn(regions / "superalloy" / "train", "superalloy-filters", "--from-scratch")
-    image = np.array(Image.open(min((regions / "superalloy" / "test" / "images").iterdir())))
+def forest(folder: Path) -> None:
+    print(folder.name, "forest:", run(sys.executable, FOREST, folder), end="")
+
+
+def strokes(folder: Path) -> None:
+    drawn = Path(f"{folder.name}-drawn")
+    if not drawn.exists():
+        print(
+            folder.name, "forest:", run(sys.executable, FOREST, folder, drawn / "strokes"), end=""
+        )
+        (drawn / "images").symlink_to(folder / "train" / "images")
+    learn(drawn, f"{folder.name}-strokes")
+    report(f"{folder.name}-strokes", folder / "test")
+
+
+def on_grid(folder: Path) -> None:
+    """The plan of one machine on four workers: one from pip, one slow, and one that is killed."""
+    from pip_workers import PipWorker
+    from services import until
+    from standing_grid import StandingGrid, ask
+
+    model = f"{folder.name}-grid"
+    shutil.rmtree("grid", ignore_errors=True)
+    with StandingGrid() as grid, ThreadPoolExecutor() as pool:
+        grid.open()
+        grid.enter_context(PipWorker("pip"))
+        grid.enter_context(grid.worker("usual"))
+        grid.enter_context(grid.worker("slow", "--priority low"))
+        killed = grid.enter_context(grid.worker("killed"))
+        until(lambda: len(ask("/v1/grid")["workers"]) == 4, "the workers")
+        # Four workers count as four cores, so they take half of the time of two.
+        options = "--invitation", "anna.json", "--minutes", 5.5
+        training = pool.submit(learn, folder / "train", model, *options)
+        until(lambda: "round 6," in killed.log.read_text() or training.done(), "the sixth round")
+        killed.kill()
+        training.result()
+    print(json.loads(Path(model, "auto.json").read_text())["verdict"].get("learned_on"))
+    report(model, folder / "test")
+
+
+def with_data_bar(image: Image.Image) -> Image.Image:
+    bar = image.copy()
+    draw, top = ImageDraw.Draw(bar), image.height * 7 // 8
+    draw.rectangle((0, top, *image.size), "black")
+    draw.text((10, top + 10), "HV 20.00 kV   WD 10.1 mm   mag 5 000 x", "white")
+    draw.rectangle((image.width - 130, top + 14, image.width - 30, top + 18), "white")
+    return bar
+
+
+CHANGES = {
+    "unchanged": lambda image: image,
+    "exchanged channels": lambda image: Image.merge(image.mode, image.split()[::-1]),
+    "gamma 0.5": lambda image: image.point(lambda level: 255 * (level / 255) ** 0.5),
+    "gamma 2": lambda image: image.point(lambda level: 255 * (level / 255) ** 2),
+    "inverted": ImageOps.invert,
+    "half the magnification": lambda image: image.reduce(2),
+    "twice the magnification": lambda image: ImageOps.scale(image, 2),
+    "data bar": with_data_bar,
+}
+
+
+def unfamiliar(folder: Path) -> None:
+    learn(folder / "train", folder.name)
+    shares = {}
+    for name, change in CHANGES.items():
+        with tempfile.TemporaryDirectory() as changed:
+            for file in (folder / "test" / "images").iterdir():
+                change(Image.open(file)).save(f"{changed}/{file.stem}.tif")
+            rows = json.loads(run("fragtrain", "predict", folder.name, changed, "--json"))["images"]
+        shares[name] = np.array([list(row["shares"].values()) for row in rows])
+        moved = np.abs(shares[name] - shares["unchanged"]).max(1) > 0.1
+        marked = np.array([row["unfamiliar"] > 1 for row in rows])
+        print(
+            f"{folder.name}, {name}: {marked.sum()} of {len(rows)} marked, "
+            f"and {(marked & moved).sum()} of {moved.sum()} with a fraction that moved",
+            flush=True,
+        )
+
+
+def margins(folder: Path) -> None:
+    """PyTorch maps whole images, and their quarters with margins. Then `predict` maps a mosaic."""
+    from safetensors_file import read_safetensors
+    from unet_torch import probabilities_by
+
+    learn(folder / "train", folder.name)
+    tensors, card = read_safetensors(Path(folder.name, "weights.safetensors"))
+    network = probabilities_by(tensors, card)
+    files = sorted((folder / "test" / "images").iterdir())[:8]
+    mosaic = np.hstack([np.array(Image.open(file))[:384] for file in files])
+    mosaic = mosaic[:, : mosaic.shape[1] // 192 * 192]
+    small = np.array(Image.fromarray(mosaic).reduce(card["shrink"]))
+    whole, edge = network(small), 512
+    for margin in range(0, 97, 16):
+        parts = [
+            network(small[:, max(0, x - margin) : x + edge + margin])[..., min(x, margin) :]
+            for x in range(0, small.shape[1], edge)
+        ]
+        joined = np.dstack([part[..., :edge] for part in parts])
+        print(f"margin {margin}: {100 * np.mean(joined.argmax(0) == whole.argmax(0)):.3f} % equal")
+    Image.fromarray(mosaic).save("mosaic.tif")
+    run("fragtrain", "predict", folder.name, "mosaic.tif", "--map", "mosaic", "--precision=full")
+    said = np.array(Image.open("mosaic/mosaic.tif.labels.png"))
+    size = said.shape[::-1]
+    large = [np.array(Image.fromarray(one).resize(size, Image.BILINEAR)) for one in whole]
+    numbers = np.searchsorted(np.unique(said), said)
+    print(f"predict: {100 * np.mean(numbers == np.argmax(large, 0)):.3f} % equal", flush=True)
+
+
+def slide(folder: Path) -> None:
+    learn(folder / "train", folder.name)
+    image = np.array(Image.open(min((folder / "test" / "images").iterdir())).convert("L"))
+    image = np.pad(image, (0, 512), "symmetric")[:512, :512]
     mirrored = [np.flip(image, axes) for axes in ((), 1, 0, (0, 1))]
     tiles = (mirrored[i // 40 % 2 * 2 + i % 2] for i in range(40 * 40))
     tifffile.imwrite("slide.tif", tiles, shape=(20000, 20000), dtype="u1", tile=image.shape)
     began = time.perf_counter()
-    predict = "fragtrain predict superalloy-filters slide.tif --map maps --geojson maps"
+    predict = f"fragtrain predict {folder.name} slide.tif --map maps --geojson maps"
     with subprocess.Popen(predict.split()) as process:
         _, status, used = os.wait4(process.pid, 0)
     print(
@@ -95,15 +203,18 @@ def slide(regions: Path) -> None:
 
 
 def main() -> None:
-    parts = {"accuracy": accuracy, "speed": speed, "slide": slide}
+    all_parts = masks, longer, frozen, forest, strokes, on_grid, unfamiliar, margins, slide
+    parts = {part.__name__: part for part in all_parts}
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("part", choices=parts)
+    parser.add_argument("sets", nargs="+", choices=SETS)
     parser.add_argument("--work", type=Path, required=True, help="keeps the models for all parts")
     options = parser.parse_args()
     options.work.mkdir(exist_ok=True)
     data = Path(os.environ.get("FRAG_TEST_DATA", "../shared/data")).resolve()
     os.chdir(options.work)
-    parts[options.part](data / "regions")
+    for name in options.sets:
+        parts[options.part](data / "regions" / name)
 
 
 if __name__ == "__main__":
