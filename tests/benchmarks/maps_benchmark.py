@@ -93,11 +93,11 @@ def main():
     large = np.pad(Image.open(options.image).convert("L"), (0, EDGE), "symmetric")[:EDGE, :EDGE]
     with tempfile.TemporaryDirectory() as work:
         os.chdir(work)
-        files = {"large": large, "tiny": large[:8, :8], "set/image": large, "mask": large // 64}
+        files = {"large": large, "tiny": large[:8, :8], "set/image": large, "image": large // 64}
         os.mkdir("set")
         for name, pixels in files.items():
             Image.fromarray(pixels).save(f"{name}.png")
-        masks = "--labels", "../mask.png", "--values", "a=0,b=1,c=2,d=3", "--min-share", 0.01
+        masks = "--labels", "../{stem}.png", "--values", "a=0,b=1,c=2,d=3", "--min-share", 0.01
         run("frag", "cut", "set", "set.frag", *masks, "--tile", 64, "--split", "train")
         for n in 1, 2:
             peer = {f"PyTorch {torch.__version__}": partial(step_of_pytorch, n)}
