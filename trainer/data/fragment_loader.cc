@@ -66,8 +66,7 @@ std::optional<std::uint64_t> PassAugmenter::free_turns() const {
 }
 
 TileView PassAugmenter::window(FragmentId id, std::uint64_t place) const {
-  return window_of(catalog_, id, plan_.shape.window,
-                   plan_.augment.rotate ? std::optional(seed_at(place)) : std::nullopt);
+  return window_of(catalog_, id, plan_.shape.window, seed_at(place), plan_.augment.rotate);
 }
 
 Image PassAugmenter::changed(const Image& pixels, std::uint64_t place) const {

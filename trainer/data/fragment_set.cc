@@ -143,7 +143,7 @@ FragmentSet read_fragments(Access& access, const SampleSpec& spec, InputShape sh
       .spec = spec, .instead = instead, .masks = shape.window > 0, .cancelled = cancelled};
   if (request.masks)
     request.view = [&](const Fragment& one) {
-      return window_of(access.catalog(), one.id, shape.window);
+      return window_of(access.catalog(), one.id, shape.window, one.number, false);
     };
   access.read(request, [&](Fragment fragment) {
     throw_if_stopped();

@@ -11,8 +11,8 @@
 
 namespace frag::trainer {
 
-TileView window_of(const Catalog& catalog, FragmentId id, std::int64_t edge,
-                   std::optional<std::uint64_t> seed) {
+TileView window_of(const Catalog& catalog, FragmentId id, std::int64_t edge, std::uint64_t seed,
+                   bool rotates) {
   constexpr double kMostZoom = 0.2;
   // Interpolation blurs, so some windows keep the pixels that a prediction will see.
   constexpr double kShareUnturned = 0.25;
@@ -21,17 +21,15 @@ TileView window_of(const Catalog& catalog, FragmentId id, std::int64_t edge,
   const SourcePoint centre = place_of(catalog, address).centre;
   SquarePlace place{centre.x / kPositionUnit, centre.y / kPositionUnit, edge, edge / 2};
   Angle angle;
-  if (seed) {
-    SplitMix64 random(mix64(~*seed));
-    const auto up_to = [&random](double most) { return most * (2 * random.uniform() - 1); };
-    const TileFrame tile = tiling.frame(address.tile);
-    place.x += std::llround(up_to(static_cast<double>(std::max(tile.width, edge / 2)) / 2));
-    place.y += std::llround(up_to(static_cast<double>(std::max(tile.height, edge / 2)) / 2));
-    if (random.uniform() >= kShareUnturned) {
-      angle = drawn_angle(*seed);
-      place.edge = std::llround(static_cast<double>(edge) * (1 + up_to(kMostZoom)));
-      place.inset = place.edge * 2 / 5;  // so that the source's corners are seen too
-    }
+  SplitMix64 random(mix64(~seed));
+  const auto up_to = [&random](double most) { return most * (2 * random.uniform() - 1); };
+  const TileFrame tile = tiling.frame(address.tile);
+  place.x += std::llround(up_to(static_cast<double>(std::max(tile.width, edge / 2)) / 2));
+  place.y += std::llround(up_to(static_cast<double>(std::max(tile.height, edge / 2)) / 2));
+  if (rotates && random.uniform() >= kShareUnturned) {
+    angle = drawn_angle(seed);
+    place.edge = std::llround(static_cast<double>(edge) * (1 + up_to(kMostZoom)));
+    place.inset = place.edge * 2 / 5;  // so that the source's corners are seen too
   }
   return {angle, frame_around(tiling.width(), tiling.height(), place, angle)};
 }

@@ -50,6 +50,11 @@ std::uint64_t count_of_epoch(const FitConfig& config, const Catalog& catalog,
 
 }  // namespace
 
+Target target_of(const FitConfig& config) {
+  const std::string model = name_of_model(config, pretrained_for(config));
+  return names_module_file(model) ? Target::item : model_info(model).target;
+}
+
 FitTask::FitTask(const FitConfig& config, Access& access, const FitPlan& plan)
     : config_(config),
       access_(access),
@@ -79,14 +84,15 @@ FitTask::FitTask(const FitConfig& config, Access& access, const FitPlan& plan)
   }
   if (settings_.freeze != 0 && !pretrained_ && !module_)
     throw Error(Errc::usage, "--freeze would keep random weights; give learned ones with --from");
-  if (!settings_.pad && parse_augmentation(settings_.augment).rotate &&
+  if (model_.target == Target::item && !settings_.pad &&
+      parse_augmentation(settings_.augment).rotate &&
       access.catalog().recipe().fit == frag::Fit::whole) {
     throw Error(Errc::usage,
                 "--augment rotate needs the surroundings of a fragment, but here a fragment is a "
                 "whole image; use turns instead, or add --pad true if each shows one object on a "
                 "plain ground");
   }
-  check_rotation(settings_, access.catalog());
+  check_rotation(settings_, access.catalog(), model_.target);
 }
 
 Json FitTask::identity() const {

@@ -82,4 +82,7 @@ class FitTask {
   const std::uint64_t count_;
 };
 
+// What the model of that run gives a class to. It reads the weights of `from`.
+Target target_of(const FitConfig& config);
+
 }  // namespace frag::trainer

@@ -236,3 +236,35 @@ TEST_CASE("the labels of a batch follow their pixels through every turn and shif
   // more.
   CHECK(equal / labelled > 0.9);
 }
+
+TEST_CASE("windows reach the rim of a fragment that is larger than they are") {
+  const TempDir dir;
+  std::filesystem::create_directories(dir / "images/masks");
+  Image framed(96, 96, 1);
+  for (std::int64_t y = 0; y < 96; ++y) {
+    for (std::int64_t x = 0; x < 96; ++x) framed.row(y)[x] = x < 16 || x >= 80 ? 100 : 0;
+  }
+  for (const char* name : {"images/a.png", "images/masks/a.png"})
+    test::write_png(dir / name, framed);
+  CutOptions options = test::small_cut(dir);
+  options.recipe = with_keys(options.recipe, std::vector<KeyText>{{"tile", "96"},
+                                                                  {"angles", "0"},
+                                                                  {"split", "train"},
+                                                                  {"labels", "masks/{stem}.png"},
+                                                                  {"values", "middle=0,rim=100"},
+                                                                  {"min_share", "0.1"}});
+  cut(options);
+  const auto access = open_access({(dir / "dataset").string()});
+  LoaderPlan plan = plan_of(20, parse_augmentation(GENERATE("none", "rotate")));
+  plan.shape.edge = plan.shape.window = 32;
+  plan.sample = sample_for(plan.sample, plan.shape);
+  const Normaliser normaliser = plain_normaliser();
+  FragmentLoader loader(*access, normaliser, plan);
+  loader.begin(0, 0);
+  std::int64_t trained = 0, validated = 0;
+  while (const Batch* batch = loader.next()) trained += std::ranges::count(batch->labels, 1);
+  const FragmentSet set = read_fragments(*access, plan.sample, plan.shape, "validation");
+  for (std::size_t i = 0; i < set.size(); ++i) validated += std::ranges::count(set.mask(i), 1);
+  CHECK(trained > 20 * 32 * 32 / 10);
+  CHECK(validated > 20 * 32 * 32 / 10);
+}

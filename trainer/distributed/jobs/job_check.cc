@@ -92,9 +92,9 @@ void check_settings(const rounds::JobSpec& job) {
   plan_task(lease);
 }
 
-void check_job(const rounds::JobSpec& job, const Catalog& catalog) {
+void check_job(const rounds::JobSpec& job, const Catalog& catalog, Target target) {
   check_settings(job);
-  check_rotation(job.local, catalog);
+  check_rotation(job.local, catalog, target);
   check_samples(job, catalog);
 }
 

@@ -9,6 +9,7 @@
 
 #include "libfrag/dataset/catalog.h"
 #include "libfrag/rounds/job_spec.h"
+#include "trainer/data/settings/target.h"
 
 namespace frag::trainer {
 
@@ -25,6 +26,6 @@ void check_settings(const rounds::JobSpec& job);
 
 // The same, and throws Errc::bad_input or Errc::not_found, naming the node or the evaluation, if
 // the dataset lacks the fragments that a sample asks for.
-void check_job(const rounds::JobSpec& job, const Catalog& catalog);
+void check_job(const rounds::JobSpec& job, const Catalog& catalog, Target target = Target::item);
 
 }  // namespace frag::trainer

@@ -18,7 +18,7 @@ constexpr std::uint64_t kEvaluationCount = 1000;
 
 }  // namespace
 
-JobData::JobData(const JobSettings& settings, const std::vector<std::string>& places)
+JobData::JobData(const JobSettings& settings, const std::vector<std::string>& places, Target target)
     : job(settings.job),
       access(open_access(places.empty() ? job.mirrors : places, job.dataset)),
       sampler(std::make_shared<const Sampler>(access->catalog())) {
@@ -29,7 +29,7 @@ JobData::JobData(const JobSettings& settings, const std::vector<std::string>& pl
         dirichlet_weights(access->catalog().classes(), job.nodes, *settings.dirichlet, sample.seed);
     sample.parts = sample.part_weights.size();
   }
-  check_job(job, access->catalog());
+  check_job(job, access->catalog(), target);
   if (job.evaluation && !job.evaluation->sample.count) {
     SampleSpec& sample = job.evaluation->sample;
     sample.count = std::min(kEvaluationCount, sampler->draw(sample).size());

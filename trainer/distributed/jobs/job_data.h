@@ -17,7 +17,8 @@ struct JobData {
   // Finds the dataset, draws the class weights and checks the job. If `places` (a dataset folder,
   // tars, or mirrors) is not empty, the dataset comes from there instead of the job's mirrors.
   // Errors as open_access and check_job.
-  explicit JobData(const JobSettings& settings, const std::vector<std::string>& places = {});
+  explicit JobData(const JobSettings& settings, const std::vector<std::string>& places = {},
+                   Target target = Target::item);
 
   // Of settings that cannot learn, one line each.
   std::vector<std::string> warnings() const;

@@ -66,7 +66,7 @@ void choose_schedule(PreparedJob& job) {
 }
 
 PreparedJob prepare_job(const JobFile& file, const std::vector<std::string>& places) {
-  const JobData data(file, places);
+  const JobData data(file, places, model_info(file.job.model).target);
   for (const std::string& note : data.access->notes()) tell_status(note);
   PreparedJob prepared{.job = data.job,
                        .weights = {},
