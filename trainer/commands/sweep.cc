@@ -9,6 +9,7 @@
 #include "libfrag/cli/connection_options.h"
 #include "trainer/commands/aggregator_access.h"
 #include "trainer/commands/commands.h"
+#include "trainer/fit/fit_task.h"
 #include "trainer/fit/sweep/evolving.h"
 #include "trainer/fit/sweep/sweep.h"
 #include "trainer/fit/sweep/sweep_file.h"
@@ -142,6 +143,13 @@ std::vector<std::string> splits_read(const SweepFile& file, const FitConfig& con
   return {config.split, "val"};
 }
 
+// They leave this machine only if a run learns from them.
+CopyOptions masks_for(const std::vector<const SweepRun*>& runs, const Catalog& catalog) {
+  const auto maps = [](const SweepRun* run) { return target_of(run->config) == Target::pixel; };
+  if (!catalog.has_masks() || std::ranges::none_of(runs, maps)) return {};
+  return {catalog.mask_classes()};
+}
+
 void run(const SweepArguments& arguments) {
   const SweepFile file = read_sweep_file(arguments.file);
   check_values(file);
@@ -154,10 +162,9 @@ void run(const SweepArguments& arguments) {
   const SweepBag bag(arguments.folder);
   std::optional<GridData> data;
   const auto on_grid = [&](const auto& runs, const Sweep::Finished& finished) {
-    const Catalog& catalog = access->catalog();
-    const CopyOptions masks{catalog.has_masks() ? catalog.mask_classes()
-                                                : std::vector<std::string>()};
-    if (!data) data.emplace(first.places, access->store(), splits_read(file, first), masks);
+    const CopyOptions masks = masks_for(runs, access->catalog());
+    if (!data || (!masks.mask_classes.empty() && !data->catalog().has_masks()))
+      data.emplace(first.places, access->store(), splits_read(file, first), masks);
     train_on_grid(*grid, *data, *access, runs, finished);
   };
   if (file.evolves()) planned.clear();

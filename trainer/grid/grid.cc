@@ -186,7 +186,8 @@ void Grid::host(const GridData& data, std::uint64_t bytes_of_job) {
   }
   data.announce({{}, file_, address(), id});
   if (hosted_.emplace(id, data.original()).second) {
-    tell_status(count_of(copy.catalog().sources().size(), "image") + " (" + format_bytes(bytes) +
+    tell_status(count_of(copy.catalog().sources().size(), "image") +
+                (copy.catalog().has_masks() ? " with their masks (" : " (") + format_bytes(bytes) +
                 ") leave this machine for " + address() +
                 ", where its operator and workers can read them. Their names stay here");
   }

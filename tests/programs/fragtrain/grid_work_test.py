@@ -15,6 +15,7 @@ from pathlib import Path
 
 from brakes import Brake, LineByLine
 from garments import require_garments, write_encoder, write_garments, write_transformer
+from phases import VALUES, write_phases
 from services import Service, until
 from standing_grid import StandingGrid, jobs, run, state_of
 
@@ -128,6 +129,21 @@ def check_sweep():
     assert not jobs() and not copies()
 
 
+def check_sweep_with_masks():
+    """They leave this machine only for a model that learns from them."""
+    write_phases("phases", range(4))
+    masks = f"--labels ../masks/{{stem}}.png {VALUES} --min-share 0.5"
+    run(f"frag cut phases/images phases.frag --tile 16 --angles 0 --split 50/50/0 {masks}")
+    for model in "small", "unet":
+        Path("masks.toml").write_text(
+            'dataset = ["phases.frag"]\ninput = 32\nepochs = 1\ncount = 6\nthreads = 1\n'
+            f'[grid]\nmodel = ["{model}"]\n'
+        )
+        with Service(model, f"fragtrain sweep masks.toml -o of-{model} {ANNA}") as sweep:
+            assert sweep.process.wait() == 0
+            assert ("with their masks" in sweep.log.read_text()) == (model == "unet")
+
+
 def check_sweep_with_small_inputs():
     text = SWEEP.replace('"small"\ninput = 16', '"fast"').replace("epochs = 3", "epochs = 1")
     Path("tiny.toml").write_text(text.replace("runs = 5", "runs = 4") + "input = [8, 9]\n")
@@ -209,6 +225,7 @@ def main():
         workers = check_features(grid)
         check_predict()
         check_sweep()
+        check_sweep_with_masks()
         check_sweep_with_small_inputs()
         check_auto(grid, workers)
         check_quota(grid)
