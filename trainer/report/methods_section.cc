@@ -259,10 +259,12 @@ class Methods {
 
   void describe_unet() {
     const std::vector<std::string>& names = card_.seen.published;
-    sentences_.push_back(
-        "The classifier is a U-Net" + cite(kRonneberger) + " on a ResNet-18" + cite(kHe) +
+    const std::string start =
         ", which began with " +
-        (names.empty() ? "random weights." : "the weights of " + join(names, ", ") + "."));
+        (names.empty() ? "random weights" : "the weights of " + join(names, ", "));
+    const bool has_forgotten = card_.seen == SeenSources();
+    sentences_.push_back("The classifier is a U-Net" + cite(kRonneberger) + " on a ResNet-18" +
+                         cite(kHe) + (has_forgotten ? "" : start) + ".");
     sentences_.push_back(
         "It learned from fragments of " + std::to_string(card_.input * card_.shrink) + " px" +
         (card_.shrink > 1 ? ", shrunk by a factor of " + std::to_string(card_.shrink) : "") +
