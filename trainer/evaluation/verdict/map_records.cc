@@ -48,7 +48,8 @@ Json keys(const Verdict& verdict) {
     json["learned_on"] = {{"tested_images", more->tested_images},
                           {"tested_fragments", more->tested_fragments},
                           {"images", more->images},
-                          {"fragments", more->fragments}};
+                          {"fragments", more->fragments},
+                          {"images_by_classifier", more->images_by_classifier}};
   }
   for (const ClassVerdict& one : verdict.classes) {
     Json row{{"name", one.name}, {"groups", one.groups}};
@@ -83,7 +84,8 @@ Verdict read(const Json& figures, const std::vector<std::string>& classes,
         return json_get<std::uint64_t>(figures["learned_on"], key, what);
       };
       verdict.maps->learned_on = {count("tested_images"), count("tested_fragments"),
-                                  count("images"), count("fragments")};
+                                  count("images"), count("fragments"),
+                                  count("images_by_classifier")};
     }
     verdict.no_better_than_chance = rating("mean_iou").value <= verdict.chance;
   }

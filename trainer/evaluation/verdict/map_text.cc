@@ -78,6 +78,10 @@ std::vector<std::string> sentences(const Verdict& verdict) {
                   ". The delivered one went on to " + format_count(more->fragments) +
                   " fragments of all " + format_count(more->images) +
                   ", so it is usually a little better, but it could not be tested again.");
+    if (more->images_by_classifier > 0)
+      all.push_back("For " + count_of(more->images_by_classifier, "image") +
+                    ", the figures are those of a simpler classifier, which did better on the "
+                    "other held-out groups. That makes this verdict cautious.");
     if (verdict.groups == 1)
       all.emplace_back(
           "The one held-out group has also favoured the network over a simpler classifier, which "

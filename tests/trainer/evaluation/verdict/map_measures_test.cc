@@ -94,10 +94,10 @@ TEST_CASE("a few tested groups vary at least as much as all groups do", "[map_me
   CHECK_FALSE(judge(alone).maps.value().accuracy.interval);
   alone.more_groups = std::make_shared<Trial>(
       trial_of_maps({{50, 0, 0, 50}, {40, 10, 10, 40}, {45, 5, 5, 45}, {42, 8, 8, 42}}));
-  alone.learned_on = {3, 600, 4, 1100};
+  alone.learned_on = {3, 600, 4, 1100, 1};
   const Verdict verdict = judge(alone);
   CHECK(verdict.maps.value().accuracy.value == Approx(0.9));
   CHECK(verdict.maps.value().accuracy.interval.value().low < 0.75);
   CHECK_THAT(format_verdict(verdict_of_figures(figures_of(verdict), alone.classes, "it")),
-             Catch::Contains("1,100"));
+             Catch::Contains("1,100") && Catch::Contains("For 1 image, the figures"));
 }
