@@ -150,7 +150,8 @@ class AutoRun {
       tell_note(note);
   }
 
-  MadeClassifier run() {
+  // Both give nothing if the images were cut for a network of pixels, and none can be trained.
+  std::optional<MadeClassifier> run() {
     tell_split();
     show_labels();
     seen_ = seen_by_encoder();
@@ -180,13 +181,14 @@ class AutoRun {
   }
 
   // The steps of run() that decide, without those that learn or write.
-  Json plan() {
+  std::optional<Json> plan() {
     tell_split();
     if (data_.per_pixel) {
       const LabelledImages images(data_, from_.sources);
       const std::unique_ptr<MapStage> stage = consider_network(images);
-      double seconds =
-          plan_pixels(pixel_task(images, encoder_for_pixels(stage != nullptr).get(), stage.get()));
+      if (!stage && data_.has_kept_dyes) return std::nullopt;
+      double seconds = plan_pixels(pixel_task(images, encoder_for_pixels(stage != nullptr).get(),
+                                              stage ? stage->seconds_before() : seconds_));
       if (stage) seconds += stage->plan(seconds);
       tell_choice({"time", "about " + format_seconds(std::round(seconds)) + " on two cores",
                    "estimated from the number of pixels"});
@@ -201,11 +203,11 @@ class AutoRun {
                 .choice);
       }
     }
-    return {{"choices", to_json(choices_in(told_))},
-            {"skipped", skipped_json(data_.skipped)},
-            {"warnings", told_.texts(Event::Kind::warning)},
-            {"notes", told_.texts(Event::Kind::note)},
-            {"notices", to_json(told_.notices())}};
+    return Json{{"choices", to_json(choices_in(told_))},
+                {"skipped", skipped_json(data_.skipped)},
+                {"warnings", told_.texts(Event::Kind::warning)},
+                {"notes", told_.texts(Event::Kind::note)},
+                {"notices", to_json(told_.notices())}};
   }
 
  private:
@@ -235,8 +237,6 @@ class AutoRun {
       warn_of_encoder_options(request_.encoder);
       return nullptr;
     }
-    if (has_many_channels && !request_.frozen)
-      tell_note("with --frozen, the dyes are blended into three channels for the encoder");
     EncoderRequest wanted = request_.encoder;
     wanted.depths = "none";
     std::string problem;
@@ -273,18 +273,21 @@ class AutoRun {
     return stage;
   }
 
-  PixelTask pixel_task(const LabelledImages& images, const Encoder* encoder,
-                       const MapStage* stage) const {
-    return {images, encoder, request_.encoder.precision == Precision::automatic,
-            stage != nullptr ? stage->seconds_before() : seconds_, request_.seed};
+  PixelTask pixel_task(const LabelledImages& images, const Encoder* encoder, double seconds) const {
+    return {images, encoder, request_.encoder.precision == Precision::automatic, seconds,
+            request_.seed};
   }
 
-  MadeClassifier run_for_pixels() {
+  std::optional<MadeClassifier> run_for_pixels() {
     const LabelledImages images(data_, from_.sources);
     const std::unique_ptr<MapStage> stage = consider_network(images);
+    if (!stage && data_.has_kept_dyes) return std::nullopt;
     if (stage) stage->expect();
-    PixelsLearned learned =
-        learn_pixels(pixel_task(images, encoder_for_pixels(stage != nullptr).get(), stage.get()));
+    const std::unique_ptr<Encoder> encoder = encoder_for_pixels(stage != nullptr);
+    const auto learn_in = [&](double seconds) {
+      return learn_pixels(pixel_task(images, encoder.get(), seconds));
+    };
+    PixelsLearned learned = learn_in(stage ? stage->seconds_before() : seconds_);
     tell_choice({"device", compute_device(), reason_for_device()});
     const bool trains = stage && stage->is_worth(learned);
     if (trains) begin_training(request_.model, request_.data.command);
@@ -295,7 +298,11 @@ class AutoRun {
                   "same command continues");
       if (grid_) tell_workers();
       stage->plan(learned.seconds);
-      stage->run(learned);
+      stage->run(learned, learn_in);
+      if (encoder && learned.classifier.network) {
+        warn_of_unused({{"--input", request_.encoder.input.has_value()}},
+                       "the network has replaced the encoder; keep that with --frozen");
+      }
       made = write_model(learned, false);
     }
     if (grid_) grid_->finish();
@@ -730,18 +737,29 @@ class AutoRun {
   std::string key_;                         // of the first stage, then
 };
 
+template <class Result>
+Result carried_out(std::optional<Result> (AutoRun::*work)(), AutoRequest request,
+                   const std::filesystem::path& folder) {
+  if (std::optional<Result> result = (AutoRun(request, folder).*work)()) return std::move(*result);
+  tell_status("it begins again as with --frozen, which blends the dyes for the encoder");
+  request.frozen = true;
+  request.warm_start = false;
+  request.invitation.clear();
+  return (AutoRun(request, folder).*work)().value();
+}
+
 }  // namespace
 
 Json plan_classifier(const AutoRequest& request) {
   const TemporaryFolder folder("fragtrain-plan");
-  return AutoRun(request, folder.path()).plan();
+  return carried_out(&AutoRun::plan, request, folder.path());
 }
 
 MadeClassifier make_classifier(const AutoRequest& request) {
   check_model_folder(request.model, request.data);
   try {
     const WholeRun whole;
-    return AutoRun(request, request.model).run();
+    return carried_out(&AutoRun::run, request, request.model);
   } catch (const Error&) {
     const std::filesystem::path previous = request.model / kModelPrevious;
     if (std::filesystem::exists(previous / kModelWeights))

@@ -107,6 +107,7 @@ def check_warm_start():
 
     assert "--warm-start instead" in run(f"{TRAIN.replace('-scratch', ' model')} --force", status=2)
     assert continues(TRAIN) and not continues(TRAIN.replace("--from-scratch", ""))
+    assert not continues(TRAIN.replace("rough", "coarse")), "its last layer is for other classes"
     for number in range(3):  # at least one of them has trained it
         Path(f"six/images/{number}.tif").unlink()
         Path(f"six/masks/{number}.png").unlink()
@@ -155,6 +156,12 @@ def check_on_request():
     samples.encoder()
     plan = run("fragtrain auto five -o plan --from encoder --minutes 2 --dry-run --independent")
     assert "whereas the network takes all" in " ".join(plan.split())
+    run("fragtrain auto five -o blended --from encoder --minutes 0.1 --independent --threads 1")
+    assert record_of("blended")[1]["encoder"]["chosen"] == "encoder", "no network has the time"
+
+    run(f"frag cut six/images whole.frag --fit whole --labels ../masks/{{stem}}.png {VALUES}")
+    run(f"fragtrain fit whole.frag {FIT} -o of-whole")
+    run("fragtrain up job.toml --data whole.frag -o of-whole-job")
 
     shutil.copytree("five/images", "plain/a")
     shutil.copytree("new/images", "plain/b")

@@ -112,7 +112,7 @@ std::unique_ptr<MapStage> MapStage::consider(const MapTask& task) {
         "remain; label more images");
     return nullptr;
   }
-  stage->measure_regions();
+  if (!continues) stage->measure_regions();
   const double least = kSecondsToChoose * (task.from_scratch ? kShareOfFilters : 1) +
                        stage->scale_.seconds_of_steps(kLeastStepsOfMaps);
   if (task.seconds < least && task.grid == nullptr) {
@@ -130,33 +130,45 @@ bool MapStage::continues_earlier() {
     tested_.reset();
     return false;
   }
-  std::set<std::string> present;
-  for (const std::uint32_t source : sources_)
-    present.insert(task_.images.catalog().sources()[source].pixels);
-  const char* obstacle = "the folder has no network of an earlier run";
-  if (tested_ && tested_->start != start_) {
-    obstacle = "the earlier network began with other weights (--from, --from-scratch)";
-  } else if (tested_ && !std::ranges::includes(present, tested_->learned)) {
-    obstacle = "the earlier network has learned from images that are gone or changed";
-  } else if (tested_) {
-    hold_back();
-    obstacle = "the earlier network has learned from all images that could test it";
-  }
-  if (held_.empty()) {
+  const auto begin_anew = [this](const char* obstacle) {
     tested_.reset();
     tell_note(std::string("there is no warm start, because ") + obstacle);
     return false;
-  }
-  from_ = place_for_job(tested_.value().weights);
-  const Pretrained weights = read_pretrained(from_);
-  scale_ = {weights.card.value().shrink, weights.card.value().input};
+  };
+  if (!tested_) return begin_anew("the folder has no network of an earlier run");
+  const std::string from = place_for_job(tested_->weights);
+  const Pretrained weights = read_pretrained(from);
+  const ModelCard& card = weights.card.value();
+  const bool was_stopped = tested_->key == key_;
+  if (const char* obstacle = obstacle_to(*tested_, card)) return begin_anew(obstacle);
+  from_ = from;
+  scale_ = {card.shrink, card.input};
   // What it has learned from this folder's images is recorded anew.
   seen_ = task_.named != nullptr && can_begin_unet(*task_.named)
               ? task_.named->seen()
               : SeenSources{weights.seen().published};
   tell_choice({"network", "that of the last run",
-               tested_->key == key_ ? "its training was stopped" : "as --warm-start says"});
+               was_stopped ? "its training was stopped" : "as --warm-start says"});
   return true;
+}
+
+// Null if it can go on; the images that test it are then held back.
+const char* MapStage::obstacle_to(const TestedNetwork& earlier, const ModelCard& card) {
+  std::set<std::string> present;
+  for (const std::uint32_t source : sources_)
+    present.insert(task_.images.catalog().sources()[source].pixels);
+  if (earlier.start != start_)
+    return "the earlier network began with other weights (--from, --from-scratch)";
+  if (!std::ranges::includes(present, earlier.learned))
+    return "the earlier network has learned from images that are gone or changed";
+  if (card.classes != task_.images.classes()) return "the earlier network has other classes";
+  hold_back();
+  if (held_.empty()) return "the earlier network has learned from all images that could test it";
+  measure_regions();
+  const bool is_scale_given = task_.named != nullptr && task_.named->maps_pixels();
+  if (scale_.shrink < card.shrink && !is_scale_given)
+    return "the labels now need a higher resolution than the earlier network has";
+  return nullptr;
 }
 
 bool MapStage::choose_start() {
@@ -203,6 +215,7 @@ void MapStage::hold_back() {
     for (std::size_t c = 0; c < window.labelled.size(); ++c)
       all.back().areas[c] += static_cast<double>(window.labelled[c]);
   }
+  held_.clear();
   if (tested_ && tested_->key == key_) {
     for (const LabelledSource& one : all) {
       if (one.may_test) held_.push_back(one.source);
@@ -242,7 +255,7 @@ void MapStage::measure_regions() {
   for (std::size_t c = 0; c < classes; ++c) {
     if (runs[c] > 0) area_.thinnest = std::min(area_.thinnest, 2 * pixels[c] / runs[c]);
   }
-  if (scale_.input == 0) scale_ = scale_for(area_);
+  scale_ = scale_for(area_);
 }
 
 double MapStage::seconds_before() const {
@@ -290,7 +303,9 @@ double MapStage::plan(double seconds_before) {
 bool MapStage::is_worth(const PixelsLearned& learned) const {
   const Verdict& verdict = learned.test.verdict;
   const std::optional<Rating> iou = score_of(verdict);
-  if (task_.has_time || !iou || iou->value < kIouOfEasyMaps || verdict.warns_of("sampled"))
+  const bool is_asked_for =
+      task_.has_time || tested_ || (task_.named != nullptr && task_.named->maps_pixels());
+  if (is_asked_for || !iou || iou->value < kIouOfEasyMaps || verdict.warns_of("sampled"))
     return true;
   expect_phase("training", 0);
   return decline_network(
@@ -307,7 +322,9 @@ std::string MapStage::train(const std::vector<std::uint32_t>& sources, MapJob jo
   const GridData data(*task_.images.data().folder, copied, std::nullopt,
                       task_.folder / kFolderOfCopy,
                       {task_.images.classes(), task_.grid == nullptr});
-  const JobRun run(data, task_.folder, key_ + job.from + std::to_string(fragments), task_.grid);
+  // A grid knows a job by its name, and may still have one that began with another tested network.
+  const std::string first = tested_ ? xxh3_128_hex(read_file(tested_->weights)) : job.from;
+  const JobRun run(data, task_.folder, key_ + first, task_.grid);
   const JobFile file = run.planned([&](const std::string& name, std::int64_t workers) {
     job.workers = workers;
     return plan_map_job(job, name);
@@ -336,7 +353,13 @@ PixelClassifier MapStage::delivered(const std::string& weights) const {
   const Catalog& catalog = task_.images.catalog();
   PixelClassifier made = pixel_classifier_of(network_in(weights));
   std::vector<bool> trained(catalog.sources().size());
-  for (const std::uint32_t source : task_.images.sources()) trained[source] = true;
+  std::vector<double> sizes;  // the job's sample may have missed a rare one
+  for (const std::uint32_t source : task_.images.sources()) {
+    trained[source] = true;
+    sizes.push_back(catalog.sources().micrometres_per_pixel(source));
+  }
+  if (made.card.pixel_sizes)
+    made.card.pixel_sizes = pixel_sizes_of(std::move(sizes)).value_or(*made.card.pixel_sizes);
   record_training(made.card, catalog, trained);
   made.card.seen.inherit(seen_);
   made.card.dataset = origin_of(catalog);
@@ -345,7 +368,32 @@ PixelClassifier MapStage::delivered(const std::string& weights) const {
   return made;
 }
 
-void MapStage::run(PixelsLearned& learned) {
+// All of it, if it has no other images.
+Trial MapStage::without_held(const Trial& trial) const {
+  std::set<std::string_view> names;
+  for (const std::uint32_t source : held_)
+    names.insert(task_.images.catalog().sources().name(source));
+  const ItemRows others = rows_where(
+      all_rows(trial.size()), [&](std::uint32_t row) { return !names.contains(trial.names[row]); });
+  return others.empty() ? trial : part_of(trial, others);
+}
+
+void MapStage::keep_classifier(PixelsLearned& learned, const LearnAgain& learn_again) const {
+  for (const char* phase : {"refining", "describe"}) expect_phase(phase, 0);
+  const double left = task_.seconds - learned.seconds -
+                      std::min(kShareBeforeTest * task_.seconds,
+                               scale_.seconds_of_steps(kShareBeforeTest * steps_));
+  if (learned.windows.size() < windows_.size() && left > learned.seconds) {
+    tell_status("it learns again, from more of the labels");
+    learned = learn_again(left);
+  }
+  const auto all = std::make_shared<const Trial>(std::move(learned.test.trial));
+  learned.test.trial = without_held(*all);
+  learned.test.trial.more_groups = all;
+  learned.test.verdict = judge_after(learned.test.trial, learned.test.verdict, true);
+}
+
+void MapStage::run(PixelsLearned& learned, const LearnAgain& learn_again) {
   train_to_test();
   const TestedNetwork& tested = tested_.value();
   Network network = network_in(read_file(tested.weights));
@@ -355,23 +403,11 @@ void MapStage::run(PixelsLearned& learned) {
                        [&](const Window& one) { return is_held(one.source); });
   NetworkContest contest = test_network(network, task_.images, held, learned);
   tell_contest(contest);
+  if (contest.classifier_stays()) return keep_classifier(learned, learn_again);
 
   const auto earlier = std::make_shared<const Trial>(learned.test.trial);
-  std::set<std::string_view> names;
-  for (const std::uint32_t source : held_)
-    names.insert(task_.images.catalog().sources().name(source));
-  const ItemRows others = rows_where(all_rows(earlier->size()), [&](std::uint32_t row) {
-    return !names.contains(earlier->names[row]);
-  });
-  Trial unseen = others.empty() ? *earlier : part_of(*earlier, others);
-  if (contest.classifier_stays()) {
-    unseen.more_groups = earlier;
-    learned.test.trial = std::move(unseen);
-    learned.test.verdict = judge_after(learned.test.trial, learned.test.verdict, true);
-    return;
-  }
-
-  LearnedOn more{training_.size(), tested.fragments, sources_.size(), tested.fragments};
+  LearnedOn more{training_.size(), tested.fragments, sources_.size(), tested.fragments,
+                 contest.with_classifier.size()};
   const MapJob job{.scale = scale_,
                    .from = place_for_job(tested.weights),
                    .steps = (1 - kShareBeforeTest) * steps_,
@@ -382,11 +418,12 @@ void MapStage::run(PixelsLearned& learned) {
   tell_test(contest);
   Trial& trial = contest.test.trial;
   trial.group_names = earlier->group_names;
-  trial.guessed_shares = mean_shares(unseen);
+  trial.guessed_shares = mean_shares(without_held(*earlier));
   trial.more_groups = earlier;
   trial.learned_on = more;
   contest.test.verdict = judge_after(trial, learned.test.verdict, false);
-  if (contest.share < 1) contest.test.verdict.warnings.push_back(warning_of_sample(contest.share));
+  if (contest.share < 1)
+    contest.test.verdict.warnings.push_back(warning_of_sample(contest.share, false));
   learned.classifier = std::move(made);
   learned.test = std::move(contest.test);
 }

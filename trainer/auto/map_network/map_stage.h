@@ -7,6 +7,7 @@
 
 #include <cstdint>
 #include <filesystem>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -51,19 +52,25 @@ class MapStage {
   // Whether the task is hard enough; else it says so.
   bool is_worth(const PixelsLearned& learned) const;
   // After plan(). It changes the test, and the classifier if the network takes its place.
-  void run(PixelsLearned& learned);
+  // If the classifier stays, but had no time for all labels, it learns again in the seconds that
+  // are left.
+  using LearnAgain = std::function<PixelsLearned(double seconds)>;
+  void run(PixelsLearned& learned, const LearnAgain& learn_again);
 
  private:
   explicit MapStage(const MapTask& task);
 
   bool continues_earlier();
+  const char* obstacle_to(const TestedNetwork& earlier, const ModelCard& card);
   bool choose_start();
   void hold_back();
   void measure_regions();
   bool is_held(std::uint32_t source) const;
   std::string train(const std::vector<std::uint32_t>& sources, MapJob job, const std::string& phase,
                     std::uint64_t& fragments) const;
+  Trial without_held(const Trial& trial) const;
   void train_to_test();
+  void keep_classifier(PixelsLearned& learned, const LearnAgain& learn_again) const;
   PixelClassifier delivered(const std::string& weights) const;
 
   const MapTask task_;

@@ -127,7 +127,9 @@ NetworkContest test_network(Network& network, const LabelledImages& images,
   for (std::size_t i = 0; i < trial.size(); ++i) {
     const TestedMap* other = pairs.at(trial.names[i]).of_classifier;
     if (other == nullptr || !favour_classifier(paired_ious(pairs, trial.groups[i]))) continue;
+    const double part = other->counts.all() / trial.maps[i].counts.all();
     trial.maps[i] = *other;
+    trial.maps[i].coverage *= part;  // a sample of its windows tells no area fractions
     contest.with_classifier.push_back(trial.names[i]);
   }
   return contest;

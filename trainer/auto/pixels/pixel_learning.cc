@@ -346,7 +346,7 @@ class PixelLearner {
     made_.shares = mean_shares(test_.trial);
     test_.verdict = judge(test_.trial);
     if (tested_share_ < 1 && folds_ > 1)
-      test_.verdict.warnings.push_back(warning_of_sample(tested_share_));
+      test_.verdict.warnings.push_back(warning_of_sample(tested_share_, true));
     warn_of_unlabelled_rest();
     if (is_one_group_ && folds_ > 1) {
       test_.verdict.warnings.push_back(

@@ -95,12 +95,12 @@ void show_worst_first(PixelTest& test) {
   test.examples.insert(test.examples.begin(), std::move(worst));
 }
 
-VerdictWarning warning_of_sample(double share) {
-  return {"sampled",
-          "Only " + percent_text(share) +
-              " of the labelled parts were tested, with more of the rare classes, so "
-              "the area fractions here are not those of whole images. Give more --minutes, or "
-              "test other images with fragtrain eval."};
+VerdictWarning warning_of_sample(double share, bool more_time_helps) {
+  return {"sampled", "Only " + percent_text(share) +
+                         " of the labelled parts were tested, with more of the rare classes, so "
+                         "the area fractions here are not those of whole images. " +
+                         (more_time_helps ? "Give more --minutes, or test" : "Test") +
+                         " other images with fragtrain eval."};
 }
 
 bool is_example(std::size_t place, std::size_t images) {

@@ -69,7 +69,7 @@ class WorstImage {
 void show_worst_first(PixelTest& test);
 
 // Only that share of the labelled windows was tested.
-VerdictWarning warning_of_sample(double share);
+VerdictWarning warning_of_sample(double share, bool more_time_helps);
 
 // Whether the image at that place among this many is an example in the report.
 bool is_example(std::size_t place, std::size_t images);

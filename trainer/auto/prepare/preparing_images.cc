@@ -107,7 +107,10 @@ DataRequest with_proposals(DataRequest request, const fs::path& images, Prepared
                     (survey.has_other_labels || scope.labels.states("labels")) &&
                     AskedRecipe(request.recipe, completed).provisional().labels.within_sources());
   for (const Proposal& proposal : survey.proposals) {
-    if (proposal.key == "dyes" && data.per_pixel && request.keeps_dyes_of_pixels) continue;
+    if (proposal.key == "dyes" && data.per_pixel && request.keeps_dyes_of_pixels) {
+      data.has_kept_dyes = true;
+      continue;
+    }
     tell_choice({"survey", proposal.option(), proposal.evidence});
     request.keys.emplace_back(proposal.key, proposal.value);
   }

@@ -84,6 +84,7 @@ struct PreparedData {
   bool is_updated =
       false;  // the model's folder had the dataset, and its sources have kept their splits
   bool per_pixel = false;
+  bool has_kept_dyes = false;  // for a network of pixels; an encoder needs them blended
 };
 
 }  // namespace frag::trainer
