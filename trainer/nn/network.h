@@ -240,6 +240,8 @@ class Network {
   // `image` has its channels and bits, and edges that are multiples of kUnetStride. With 2 or 8
   // `views`, as in probabilities(). side_by_side() may call it. Throws NoNumbers as logits().
   PixelAnswers map_pixels(const Image& image, int views = 1);
+  // Multiplies the odds of each class by its factor, which is positive. Not once it is packed.
+  void weigh_classes(std::span<const double> factors);
   // Against the masks of the set.
   PixelScore score_pixels(const FragmentSet& set);
 

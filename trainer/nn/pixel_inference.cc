@@ -60,6 +60,13 @@ PixelAnswers Network::map_pixels(const Image& image, int views) {
   return {finite_floats(views == 1 ? sum : sum.div_(views)), finite_floats(at::cat(features, 1))};
 }
 
+void Network::weigh_classes(std::span<const double> factors) {
+  const c10::NoGradGuard no_grad;
+  const at::Tensor by_class = impl_->model->head().bias.view({std::ssize(factors), -1});
+  for (std::size_t c = 0; c < factors.size(); ++c)
+    by_class[static_cast<std::int64_t>(c)].add_(std::log(factors[c]));
+}
+
 PixelScore Network::score_pixels(const FragmentSet& set) {
   constexpr double kLeastProbability = 1e-12;
   double labelled = 0;

@@ -16,6 +16,7 @@
 #include "libfrag/dataset/origin.h"
 #include "libfrag/fetch/copies/known_copies.h"
 #include "trainer/auto/map_network/held_sources.h"
+#include "trainer/auto/map_network/mapped_windows.h"
 #include "trainer/auto/map_network/network_contest.h"
 #include "trainer/auto/plan/rules.h"
 #include "trainer/auto/prepare/choices.h"
@@ -47,6 +48,18 @@ Network network_in(const std::string& weights) {
   return {rounds::parse_weights(weights), "the trained network"};
 }
 
+Network packed(Network network) {
+  network.pack(Precision::full);
+  return network;
+}
+
+// The sources ascend.
+std::vector<Window> windows_in(std::vector<Window> all, const std::vector<std::uint32_t>& sources) {
+  std::erase_if(
+      all, [&](const Window& one) { return !std::ranges::binary_search(sources, one.source); });
+  return all;
+}
+
 // The verdict of `trial`, with the warnings of the classifier that are about the labels.
 Verdict judge_after(const Trial& trial, const Verdict& earlier, bool with_sample) {
   Verdict verdict = judge(trial);
@@ -59,10 +72,12 @@ Verdict judge_after(const Trial& trial, const Verdict& earlier, bool with_sample
 
 void tell_contest(const NetworkContest& contest) {
   std::string figures = "the classifier before it was tested on other images";
-  if (contest.ious) {
+  if (const auto ious = contest.ious()) {
     figures = "on the held-out pixels that both have mapped, the mean IoU is " +
-              format_fixed(contest.ious->network, 3) + " for the network and " +
-              format_fixed(contest.ious->classifier, 3) + " for the classifier before it";
+              format_fixed(ious->network, 3) + " for the network and " +
+              format_fixed(ious->classifier, 3) + " for the classifier before it";
+    if (ious->classifier > ious->network && !contest.classifier_stays())
+      figures += ", whose lead is too small to count";
   }
   if (!contest.classifier_stays())
     figures += "; the choices from encoder to measure were those of that classifier";
@@ -70,13 +85,12 @@ void tell_contest(const NetworkContest& contest) {
       {"model", contest.classifier_stays() ? "the classifier stays" : "the network", figures});
 }
 
-void tell_test(const NetworkContest& contest) {
-  const Trial& trial = contest.test.trial;
+void tell_test(const Trial& trial, const std::vector<std::string>& by_classifier) {
   std::string how = "the network had not learned from them";
-  if (!contest.with_classifier.empty()) {
-    how += "; " + join(contest.with_classifier, ", ") +
+  if (!by_classifier.empty()) {
+    how += "; " + join(by_classifier, ", ") +
            " count with the map of the classifier before it, since the other held-out groups "
-           "favour that one, so the verdict is cautious";
+           "favour that one";
   }
   tell_choice({"test", count_of(trial.size(), "held-out image"), how});
 }
@@ -96,11 +110,8 @@ MapStage::MapStage(const MapTask& task)
                            task.warm_start, task.grid != nullptr}
                           .dump())),
       start_(start_of(task)),
-      windows_(labelled_windows(task.images, task.images.classes())) {
-  for (const Window& window : windows_) {
-    if (sources_.empty() || sources_.back() != window.source) sources_.push_back(window.source);
-  }
-}
+      windows_(labelled_windows(task.images, task.images.classes())),
+      sources_(sources_of(windows_)) {}
 
 std::unique_ptr<MapStage> MapStage::consider(const MapTask& task) {
   std::unique_ptr<MapStage> stage(new MapStage(task));
@@ -227,16 +238,11 @@ void MapStage::hold_back() {
   std::ranges::set_difference(sources_, held_, std::back_inserter(training_));
 }
 
-bool MapStage::is_held(std::uint32_t source) const {
-  return std::ranges::binary_search(held_, source);
-}
-
 void MapStage::measure_regions() {
   const std::size_t classes = windows_.front().labelled.size();
   std::vector<double> pixels(classes), runs(classes);
   double area = 0, labelled = 0;
-  for (const Window& window : windows_) {
-    if (is_held(window.source)) continue;
+  for (const Window& window : windows_in(windows_, training_)) {
     area += static_cast<double>(window.box.width * window.box.height);
     for (std::size_t c = 0; c < classes; ++c) {
       pixels[c] += static_cast<double>(window.labelled[c]);
@@ -292,6 +298,10 @@ double MapStage::plan(double seconds_before) {
                "after " + percent_text(kShareBeforeTest) + " of them, " +
                    count_of(held_.size(), "held-out image") + " of " +
                    format_count(sources_.size()) + " test it; then it learns from all"});
+  if (area_.is_sparse) {
+    tell_choice({"odds", "corrected for the area of each class",
+                 "strokes show a rare class too often, so its regions would grow"});
+  }
   const double to_train = scale_.seconds_of_steps(steps_) / speed;
   expect_phase("training", kShareBeforeTest * to_train);
   expect_phase("judge", to_test);
@@ -348,10 +358,19 @@ void MapStage::train_to_test() {
   tested_ = std::move(made);
 }
 
+Network MapStage::finished(const std::string& weights, const std::vector<Window>& learned) const {
+  Network network = network_in(weights);
+  if (area_.is_sparse) {
+    Network as_trained = packed(network_in(weights));
+    network.weigh_classes(odds_after_strokes(mapped_areas(as_trained, task_.images, learned)));
+  }
+  return network;
+}
+
 // The job has known only a copy of the images.
 PixelClassifier MapStage::delivered(const std::string& weights) const {
   const Catalog& catalog = task_.images.catalog();
-  PixelClassifier made = pixel_classifier_of(network_in(weights));
+  PixelClassifier made = pixel_classifier_of(finished(weights, windows_));
   std::vector<bool> trained(catalog.sources().size());
   std::vector<double> sizes;  // the job's sample may have missed a rare one
   for (const std::uint32_t source : task_.images.sources()) {
@@ -396,18 +415,25 @@ void MapStage::keep_classifier(PixelsLearned& learned, const LearnAgain& learn_a
 void MapStage::run(PixelsLearned& learned, const LearnAgain& learn_again) {
   train_to_test();
   const TestedNetwork& tested = tested_.value();
-  Network network = network_in(read_file(tested.weights));
-  network.pack(Precision::full);
-  std::vector<Window> held;
-  std::ranges::copy_if(windows_, std::back_inserter(held),
-                       [&](const Window& one) { return is_held(one.source); });
-  NetworkContest contest = test_network(network, task_.images, held, learned);
+  const std::string weights = read_file(tested.weights);
+  // Strokes favour a map in which rare classes have grown, so neither model is corrected for that.
+  Network network = packed(network_in(weights));
+  const NetworkContest contest(
+      test_network(network, task_.images, windows_in(learned.windows, held_)).trial,
+      learned.test.trial, area_.is_sparse ? kIouToStayWithStrokes : kIouToStay);
   tell_contest(contest);
   if (contest.classifier_stays()) return keep_classifier(learned, learn_again);
 
+  network = packed(finished(weights, windows_in(windows_, training_)));
+  const std::vector<Window> held = windows_in(windows_, held_),
+                            some = windows_for(network, held, kMostTestedPixels);
+  PixelTest test = test_network(network, task_.images, some);
+  const std::vector<std::string> by_classifier = contest.make_fair(test.trial);
+  tell_test(test.trial, by_classifier);
+
   const auto earlier = std::make_shared<const Trial>(learned.test.trial);
   LearnedOn more{training_.size(), tested.fragments, sources_.size(), tested.fragments,
-                 contest.with_classifier.size()};
+                 by_classifier.size()};
   const MapJob job{.scale = scale_,
                    .from = place_for_job(tested.weights),
                    .steps = (1 - kShareBeforeTest) * steps_,
@@ -415,17 +441,16 @@ void MapStage::run(PixelsLearned& learned, const LearnAgain& learn_again) {
                    .seed = task_.seed + 1};
   PixelClassifier made = delivered(train(sources_, job, "refining", more.fragments));
   made.shares = learned.classifier.shares;
-  tell_test(contest);
-  Trial& trial = contest.test.trial;
+  Trial& trial = test.trial;
   trial.group_names = earlier->group_names;
   trial.guessed_shares = mean_shares(without_held(*earlier));
   trial.more_groups = earlier;
   trial.learned_on = more;
-  contest.test.verdict = judge_after(trial, learned.test.verdict, false);
-  if (contest.share < 1)
-    contest.test.verdict.warnings.push_back(warning_of_sample(contest.share, false));
+  test.verdict = judge_after(trial, learned.test.verdict, false);
+  if (some.size() < held.size())
+    test.verdict.warnings.push_back(warning_of_sample(pixels_in(some) / pixels_in(held), false));
   learned.classifier = std::move(made);
-  learned.test = std::move(contest.test);
+  learned.test = std::move(test);
 }
 
 }  // namespace frag::trainer

@@ -65,12 +65,12 @@ class MapStage {
   bool choose_start();
   void hold_back();
   void measure_regions();
-  bool is_held(std::uint32_t source) const;
   std::string train(const std::vector<std::uint32_t>& sources, MapJob job, const std::string& phase,
                     std::uint64_t& fragments) const;
   Trial without_held(const Trial& trial) const;
   void train_to_test();
   void keep_classifier(PixelsLearned& learned, const LearnAgain& learn_again) const;
+  Network finished(const std::string& weights, const std::vector<Window>& learned) const;
   PixelClassifier delivered(const std::string& weights) const;
 
   const MapTask task_;

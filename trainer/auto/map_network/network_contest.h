@@ -1,38 +1,49 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Tests a network of pixels on held-out images, against the classifier from before it.
+// Tests a network of pixels on held-out images, and compares it with the classifier from before it.
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
 
-#include "trainer/auto/pixels/pixel_learning.h"
+#include "trainer/auto/pixels/pixel_test.h"
+#include "trainer/auto/pixels/windows.h"
 
 namespace frag::trainer {
 
-struct NetworkContest {
-  // Each group has the maps of the model that the other held-out groups favour, so that no choice
-  // has seen it. It has no verdict yet.
-  PixelTest test;
-  double share = 1;  // of the held-out windows that were tested
-  // On the windows that both were tested on; absent if there are none.
+// The network is packed. The test has no verdict yet.
+PixelTest test_network(Network& network, const LabelledImages& images,
+                       const std::vector<Window>& windows);
+
+class NetworkContest {
+ public:
+  // Of an image that both trials have, they have mapped the same pixels. The classifier
+  // stays if its mean IoU is higher by `lead`.
+  NetworkContest(const Trial& of_network, const Trial& of_classifier, double lead);
+
   struct MeanIous {
     double network = 0, classifier = 0;
   };
-  std::optional<MeanIous> ious{};
-  std::vector<std::string> with_classifier{};  // the images of `test` that have its maps
+  // Absent if no image is left without that group.
+  std::optional<MeanIous> ious(std::optional<std::uint32_t> without = {}) const;
+  bool classifier_stays(std::optional<std::uint32_t> without = {}) const;
 
-  bool classifier_stays() const;
+  // Gives each group of the network's trial the maps of the model that the other groups favour, so
+  // that no choice has seen it. Returns the images that get those of the classifier.
+  std::vector<std::string> make_fair(Trial& trial) const;
+
+ private:
+  struct PairedMaps {
+    std::uint32_t group;
+    PixelCounts of_network, of_classifier;
+  };
+
+  std::map<std::string, PairedMaps> pairs_;  // by image
+  std::size_t classes_;
+  double lead_;
 };
-
-// `held` are the labelled windows of the held-out images, and the network is packed.
-NetworkContest test_network(Network& network, const LabelledImages& images,
-                            const std::vector<Window>& held, const PixelsLearned& before);
-
-// Describes some of these windows by the network's first stages.
-std::optional<PixelFamiliarity> familiarity_of(Network& network, const LabelledImages& images,
-                                               std::vector<Window> windows, std::uint64_t seed);
 
 }  // namespace frag::trainer

@@ -24,8 +24,8 @@ PixelTest::PixelTest(std::vector<std::string> classes) {
 ImageTest::ImageTest(std::string name, std::uint32_t group, std::size_t classes, bool is_shown)
     : name_(std::move(name)), group_(group), map_{PixelCounts(classes)}, is_shown_(is_shown) {}
 
-PixelCounts ImageTest::add(const DecodedSource& pixels, const Box& box, const Image& labels,
-                           const Image& predicted) {
+void ImageTest::add(const DecodedSource& pixels, const Box& box, const Image& labels,
+                    const Image& predicted) {
   PixelCounts counts(map_.counts.classes());
   for (std::int64_t y = 0; y < box.height; ++y) {
     for (std::int64_t x = 0; x < box.width; ++x) {
@@ -38,7 +38,7 @@ PixelCounts ImageTest::add(const DecodedSource& pixels, const Box& box, const Im
   for (std::size_t c = 0; c < counts.classes(); ++c)
     commonest = std::max(commonest, counts.labelled(c));
   const double variety = counts.all() - commonest;
-  if (counts.all() == 0) return counts;
+  if (counts.all() == 0) return;
   const auto example = [&] {
     return MapExample{name_, on_screen(mirrored_part(pixels, box)), labels.clone(),
                       predicted.clone()};
@@ -47,10 +47,9 @@ PixelCounts ImageTest::add(const DecodedSource& pixels, const Box& box, const Im
     mistakes_ = mistakes;
     mistaken_ = example();
   }
-  if (!is_shown_ || variety <= variety_) return counts;
+  if (!is_shown_ || variety <= variety_) return;
   variety_ = variety;
   example_ = example();
-  return counts;
 }
 
 void ImageTest::move_to(PixelTest& test, std::optional<double> coverage,

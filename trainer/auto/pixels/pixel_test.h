@@ -32,9 +32,9 @@ class ImageTest {
   // also keeps the one with most mistakes.
   ImageTest(std::string name, std::uint32_t group, std::size_t classes, bool is_shown);
 
-  // Both have class numbers, for that box of the pixels. Returns its counts.
-  PixelCounts add(const DecodedSource& pixels, const Box& box, const Image& labels,
-                  const Image& predicted);
+  // Both have class numbers, for that box of the pixels.
+  void add(const DecodedSource& pixels, const Box& box, const Image& labels,
+           const Image& predicted);
 
   const PixelCounts& counts() const { return map_.counts; }
   void forget_mistakes() { mistaken_ = {}; }

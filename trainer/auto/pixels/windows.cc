@@ -88,6 +88,14 @@ std::vector<Window> some_windows(std::vector<Window> all, double pixels) {
   return some;
 }
 
+std::vector<std::uint32_t> sources_of(const std::vector<Window>& windows) {
+  std::vector<std::uint32_t> sources;
+  for (const Window& window : windows) {
+    if (sources.empty() || sources.back() != window.source) sources.push_back(window.source);
+  }
+  return sources;
+}
+
 double pixels_in(const std::vector<Window>& windows) {
   double pixels = 0;
   for (const Window& window : windows)

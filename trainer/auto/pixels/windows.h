@@ -28,6 +28,7 @@ std::vector<Window> labelled_windows(const LabelledImages& images,
 // the windows with most of each class that these would hardly show. Pure function.
 std::vector<Window> some_windows(std::vector<Window> all, double pixels);
 
+std::vector<std::uint32_t> sources_of(const std::vector<Window>& windows);
 double pixels_in(const std::vector<Window>& windows);
 
 }  // namespace frag::trainer

@@ -81,7 +81,7 @@ std::vector<std::string> sentences(const Verdict& verdict) {
     if (more->images_by_classifier > 0)
       all.push_back("For " + count_of(more->images_by_classifier, "image") +
                     ", the figures are those of a simpler classifier, which did better on the "
-                    "other held-out groups. That makes this verdict cautious.");
+                    "other held-out groups. So no image tests a model that it has chosen.");
     if (verdict.groups == 1)
       all.emplace_back(
           "The one held-out group has also favoured the network over a simpler classifier, which "
