@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <map>
 #include <numeric>
 #include <set>
 
@@ -20,7 +21,7 @@ namespace {
 // With a direction per example, the summary would reveal each of them.
 constexpr std::int64_t kMostDirections = 64, kExamplesPerDirection = 4;
 constexpr std::size_t kMostSummarised = 1000;  // the time grows with the cube
-constexpr std::size_t kLeastHeldOut = 8;
+constexpr std::size_t kLeastHeldOut = 8, kLeastImages = 3;
 constexpr double kDirectionPenalty = 0.1;  // per feature
 constexpr double kFamiliarShare = 0.95;
 
@@ -74,6 +75,51 @@ std::vector<double> held_out_distances(const Examples& examples,
   return distances;
 }
 
+double familiar_quantile(std::vector<double> values) {
+  std::ranges::sort(values);
+  return values[static_cast<std::size_t>(kFamiliarShare * static_cast<double>(values.size()))];
+}
+
+// One in forty further values exceeds it, if they are normal.
+double bound_of_next(const std::vector<double>& values) {
+  const auto count = static_cast<double>(values.size());
+  const Spread spread = spread_of(values);
+  return spread.mean + student_quantile(count - 1) * spread.deviation * std::sqrt(1 + 1 / count);
+}
+
+using FeatureRows = std::vector<std::span<const float>>;
+
+FeatureRows rows_outside(std::uint32_t fold, const Examples& examples,
+                         std::span<const std::uint32_t> folds) {
+  FeatureRows rows;
+  for (std::size_t i = 0; i < folds.size(); ++i) {
+    if (folds[i] != fold) rows.push_back(examples.features[i]);
+  }
+  return rows;
+}
+
+// Fisher's discriminant, with the summary for a covariance. It is 0 at the mean of the usual rows,
+// and `top` at that of the changed ones.
+std::optional<LinearHead> discriminant(const FeatureRows& usual, const FeatureRows& changed,
+                                       double top) {
+  if (std::ssize(usual) < kExamplesPerDirection || changed.empty()) return std::nullopt;
+  const auto doubles = [](std::span<const float> row) {
+    return at::tensor(at::ArrayRef<float>(row.data(), row.size())).to(at::kDouble);
+  };
+  const Familiarity summary = summary_of(usual, usual.front().size(), kMostDirections);
+  const at::Tensor mean = doubles(summary.mean), scale = doubles(summary.scale);
+  const at::Tensor directions = doubles(summary.directions).view({-1, mean.size(0)});
+  at::Tensor shift = at::zeros_like(mean);
+  for (const std::span<const float> row : changed) shift += doubles(row) - mean;
+  shift *= scale / std::ssize(changed);
+  const at::Tensor rest = shift - directions.t().mv(directions.mv(shift));
+  const auto length = rest.dot(shift).item<double>();
+  constexpr double kLeastLength = 1e-6;
+  if (length < kLeastLength) return std::nullopt;
+  const at::Tensor weight = rest * scale * (top / length);
+  return LinearHead{floats_in(weight), {-weight.dot(mean).item<float>()}};
+}
+
 }  // namespace
 
 double Familiarity::distance(std::span<const float> features) const {
@@ -94,9 +140,7 @@ std::optional<Familiarity> fit_familiarity(const Examples& examples,
   std::vector<double> distances =
       held_out_distances(examples, folds, examples, folds, most_directions);
   if (distances.size() < kLeastHeldOut) return std::nullopt;
-  std::ranges::sort(distances);
-  const double limit =
-      distances[static_cast<std::size_t>(kFamiliarShare * static_cast<double>(distances.size()))];
+  const double limit = familiar_quantile(std::move(distances));
   if (limit == 0) return std::nullopt;
   return with_limit(summary_of(examples.features, examples.width, most_directions), limit);
 }
@@ -104,7 +148,6 @@ std::optional<Familiarity> fit_familiarity(const Examples& examples,
 std::optional<Familiarity> fit_familiarity_of_means(const Examples& examples,
                                                     std::span<const std::uint32_t> folds,
                                                     std::span<const std::uint32_t> images) {
-  constexpr std::size_t kLeastImages = 3;
   Examples means{.classes = 1, .width = examples.width};
   std::vector<std::vector<float>> rows;
   std::vector<std::uint32_t> of_means;
@@ -123,11 +166,34 @@ std::optional<Familiarity> fit_familiarity_of_means(const Examples& examples,
     if (one > 0) logarithms.push_back(std::log(one));
   }
   if (logarithms.size() < kLeastImages) return std::nullopt;
-  const auto count = static_cast<double>(logarithms.size());
-  const Spread spread = spread_of(logarithms);
-  const double reach = student_quantile(count - 1) * spread.deviation * std::sqrt(1 + 1 / count);
   return with_limit(summary_of(examples.features, examples.width, kMostDirections),
-                    std::exp(spread.mean + reach));
+                    std::exp(bound_of_next(logarithms)));
+}
+
+std::optional<LinearHead> fit_score_of_change(const Examples& examples,
+                                              std::span<const std::uint32_t> folds,
+                                              std::span<const std::uint32_t> images,
+                                              const Examples& changed,
+                                              std::span<const std::uint32_t> folds_of_changed) {
+  std::vector<float> scores;
+  std::map<std::uint32_t, std::vector<double>> by_image;
+  for (const auto& [fold, held] : members_of(folds)) {
+    const std::optional<LinearHead> score = discriminant(
+        rows_outside(fold, examples, folds), rows_outside(fold, changed, folds_of_changed), 1);
+    if (!score) continue;
+    for (const std::uint32_t i : held) {
+      score->apply(examples.features[i], scores);
+      by_image[images[i]].push_back(scores.back());
+    }
+  }
+  if (by_image.size() < kLeastImages) return std::nullopt;
+  std::vector<double> means;
+  means.reserve(by_image.size());
+  for (const auto& [image, own] : by_image) means.push_back(spread_of(own).mean);
+  // A small image may be a single example.
+  const double limit =
+      std::max({0.5, bound_of_next(means), familiar_quantile({scores.begin(), scores.end()})});
+  return discriminant(examples.features, changed.features, 1 / limit);
 }
 
 }  // namespace frag::trainer

@@ -36,4 +36,13 @@ std::optional<Familiarity> fit_familiarity_of_means(const Examples& examples,
                                                     std::span<const std::uint32_t> folds,
                                                     std::span<const std::uint32_t> images);
 
+// A linear score of such a mean that rises towards the `changed` examples, and exceeds 1 if it lies
+// nearer to them, and farther out than held-out examples do. It finds that one change far sooner
+// than a distance in all directions. Absent if fewer than three images can be held out.
+std::optional<LinearHead> fit_score_of_change(const Examples& examples,
+                                              std::span<const std::uint32_t> folds,
+                                              std::span<const std::uint32_t> images,
+                                              const Examples& changed,
+                                              std::span<const std::uint32_t> folds_of_changed);
+
 }  // namespace frag::trainer

@@ -128,6 +128,9 @@ class PixelWeightsReader {
     if (!plan_.contains("mean_directions")) return;
     made.familiarity->of_means = read("familiar_means", "mean_directions");
     made.familiarity->blocks_of_mean = json_get<std::size_t>(plan_, "blocks_of_mean", key_);
+    if (plan_.contains("scales"))
+      made.familiarity->of_scales =
+          layer("familiar_scales", json_get<std::int64_t>(plan_, "scales", key_), width);
   }
 
   void read_patches(PixelClassifier& made) const {
@@ -212,6 +215,10 @@ std::string PixelClassifier::weights() const {
     if (familiarity->of_means) {
       plan["mean_directions"] = put_familiarity("familiar_means", *familiarity->of_means);
       plan["blocks_of_mean"] = familiarity->blocks_of_mean;
+    }
+    if (!familiarity->of_scales.bias.empty()) {
+      plan["scales"] = familiarity->of_scales.bias.size();
+      put_layer(all, "familiar_scales", familiarity->of_scales);
     }
   }
   all.layout.card["pixels"] = std::move(plan);

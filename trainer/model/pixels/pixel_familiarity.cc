@@ -2,6 +2,7 @@
 #include "trainer/model/pixels/pixel_familiarity.h"
 
 #include <algorithm>
+#include <iterator>
 #include <opencv2/core.hpp>
 
 #include "libfrag/image/mat.h"
@@ -41,7 +42,30 @@ double median_by_cells(std::vector<JudgedBlock::Part> parts) {
   return 0;
 }
 
+struct WholeBlocks {
+  WholeBlocks(std::span<const FoldOfBlocks> images, const PixelFamiliarity& familiarity)
+      : examples{.classes = 1, .width = familiarity.of_blocks.mean.size()} {
+    for (std::uint32_t i = 0; i < images.size(); ++i) {
+      for (const DescribedBlock& one : images[i].blocks)
+        examples.features.emplace_back(one.whole.row);
+      folds.resize(examples.features.size(), images[i].fold);
+      numbers.resize(examples.features.size(), i);
+    }
+    examples.targets.resize(folds.size());
+  }
+
+  Examples examples;
+  std::vector<std::uint32_t> folds, numbers;  // of each one's image
+};
+
 }  // namespace
+
+double PixelFamiliarity::score_of_mean(std::span<const float> mean, std::size_t blocks) const {
+  const double distance = of_means && blocks >= blocks_of_mean ? of_means->distance(mean) : 0;
+  std::vector<float> scores{0};
+  if (!of_scales.bias.empty()) of_scales.apply(mean, scores);
+  return std::max<double>(distance, std::ranges::max(scores));
+}
 
 std::int64_t block_for(double pixels) {
   constexpr double kEnoughBlocks = 16;
@@ -115,18 +139,20 @@ std::optional<PixelFamiliarity> fit_pixel_familiarity(std::span<const FoldOfBloc
 }
 
 void fit_means(PixelFamiliarity& familiarity, std::span<const FoldOfBlocks> images) {
-  Examples examples{.classes = 1, .width = familiarity.of_blocks.mean.size()};
-  std::vector<std::uint32_t> folds, numbers;
-  for (std::uint32_t i = 0; i < images.size(); ++i) {
-    for (const DescribedBlock& one : images[i].blocks)
-      examples.features.emplace_back(one.whole.row);
-    folds.resize(examples.features.size(), images[i].fold);
-    numbers.resize(examples.features.size(), i);
-  }
-  examples.targets.resize(folds.size());
-  familiarity.of_means = fit_familiarity_of_means(examples, folds, numbers);
+  const WholeBlocks all(images, familiarity);
+  familiarity.of_means = fit_familiarity_of_means(all.examples, all.folds, all.numbers);
   // The mean of far fewer blocks than these images have would vary more.
-  familiarity.blocks_of_mean = std::max<std::size_t>(1, folds.size() / images.size() / 2);
+  familiarity.blocks_of_mean = std::max<std::size_t>(1, all.folds.size() / images.size() / 2);
+}
+
+void fit_scale(PixelFamiliarity& familiarity, std::span<const FoldOfBlocks> images,
+               std::span<const FoldOfBlocks> scaled) {
+  const WholeBlocks all(images, familiarity), changed(scaled, familiarity);
+  const std::optional<LinearHead> score =
+      fit_score_of_change(all.examples, all.folds, all.numbers, changed.examples, changed.folds);
+  if (!score) return;
+  std::ranges::copy(score->weight, std::back_inserter(familiarity.of_scales.weight));
+  familiarity.of_scales.bias.push_back(score->bias.front());
 }
 
 JudgedBlock::JudgedBlock(const DescribedBlock& block, const PixelFamiliarity& familiarity)

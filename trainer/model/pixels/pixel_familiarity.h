@@ -27,6 +27,11 @@ struct PixelFamiliarity {
   // blocks alike, so their mean shows it long before a single one does. Only networks have it.
   std::optional<Familiarity> of_means{};
   std::size_t blocks_of_mean = 0;
+  // Scores of that mean, one for each other magnification that can be told from the right one.
+  LinearHead of_scales{};
+
+  // The largest that applies to the mean of that many blocks, or 0.
+  double score_of_mean(std::span<const float> mean, std::size_t blocks) const;
 };
 
 // The largest edge that makes enough blocks of this many pixels.
@@ -61,6 +66,9 @@ std::optional<PixelFamiliarity> fit_pixel_familiarity(std::span<const FoldOfBloc
                                                       std::size_t features, std::int64_t block);
 // Adds `of_means`, if the images allow it.
 void fit_means(PixelFamiliarity& familiarity, std::span<const FoldOfBlocks> images);
+// Adds to `of_scales` in the same way. `scaled` are some of the images at one other magnification.
+void fit_scale(PixelFamiliarity& familiarity, std::span<const FoldOfBlocks> images,
+               std::span<const FoldOfBlocks> scaled);
 
 // The distances of a block and of its parts from those of the training.
 struct JudgedBlock {

@@ -183,12 +183,11 @@ PixelMap PixelMapping::finish() && {
       blocks_,
       static_cast<std::uint8_t>(std::ranges::max_element(map_.pixels) - map_.pixels.begin()));
   const std::optional<PixelFamiliarity>& familiar = classifier_.familiarity;
-  if (map_.unfamiliar && familiar && familiar->of_means &&
-      blocks_.size() >= familiar->blocks_of_mean) {
+  if (map_.unfamiliar && familiar && familiar->of_means) {
     const std::vector<double> mean = mean_of_sums(block_sums_, {0, 0, std::ssize(blocks_), 1});
-    map_.unfamiliar =
-        std::max(*map_.unfamiliar,
-                 familiar->of_means->distance(std::vector<float>(mean.begin(), mean.end())));
+    map_.unfamiliar = std::max(
+        *map_.unfamiliar,
+        familiar->score_of_mean(std::vector<float>(mean.begin(), mean.end()), blocks_.size()));
   }
   map_.mean_probabilities = mean_of_sums(probability_sums_, image_);
   for (const double mean : mean_of_sums(feature_sums_, image_))

@@ -55,3 +55,32 @@ TEST_CASE("few or equal examples do not show what is familiar") {
   CHECK_FALSE(familiar_with(correlated_rows(1, 1), 50));
   CHECK_FALSE(familiar_with(FeatureRows(20, correlated_rows(1, 1).front())));
 }
+
+TEST_CASE("the score of a known change finds what the distance misses, and invents none") {
+  const float change = GENERATE(0.0F, 0.1F);
+  const auto changed = [change](FeatureRows rows) {
+    for (std::vector<float>& row : rows) {
+      for (std::size_t i = 0; i < row.size(); ++i) row[i] += i % 2 == 0 ? change : -change;
+    }
+    return rows;
+  };
+  const FeatureRows usual = correlated_rows(200, 1), other = changed(correlated_rows(200, 2));
+  std::vector<std::uint32_t> folds, images;
+  for (std::uint32_t i = 0; i < usual.size(); ++i) folds.push_back(images.emplace_back(i / 10) % 5);
+  Examples examples{.classes = 1, .width = 200}, of_change = examples;
+  examples.features.assign(usual.begin(), usual.end());
+  of_change.features.assign(other.begin(), other.end());
+  const LinearHead score = fit_score_of_change(examples, folds, images, of_change, folds).value();
+  const auto marked = [&](const FeatureRows& rows) {
+    std::vector<float> scores;
+    for (const std::vector<float>& row : rows) score.apply(row, scores);
+    return std::ranges::count_if(scores, [](float one) { return one > 1; });
+  };
+  CHECK(marked(correlated_rows(200, 3)) < 24);
+  if (change == 0) return;
+  const FeatureRows fresh = changed(correlated_rows(200, 4));
+  const Familiarity known = familiar_with(usual).value();
+  CHECK(marked(fresh) > 180);
+  CHECK(std::ranges::count_if(fresh, [&](const auto& row) { return known.distance(row) > 1; }) <
+        140);
+}
