@@ -76,6 +76,7 @@ std::string plain_gelu(const Call& call) {
 }
 
 std::string resized_bilinearly(const Call& call) {
+  if (call.is_true(2)) refuse("it enlarges maps with aligned corners");
   const auto factor = [&](std::int64_t dimension) {
     return static_cast<float>(call.example.size(dimension)) /
            static_cast<float>(call.at(0).toTensor().size(dimension));
