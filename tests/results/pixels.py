@@ -110,7 +110,9 @@ def on_grid(folder: Path) -> None:
         # Four workers count as four cores, so they take half of the time of two.
         options = "--invitation", "anna.json", "--minutes", 5.5
         training = pool.submit(learn, folder / "train", model, *options)
-        until(lambda: "round 6," in killed.log.read_text() or training.done(), "the sixth round")
+        while "round 6," not in killed.log.read_text() and not training.done():
+            time.sleep(0.1)
+        assert not training.done(), training.result() or "the kill came too late"
         killed.kill()
         training.result()
     print(json.loads(Path(model, "auto.json").read_text())["verdict"].get("learned_on"))
