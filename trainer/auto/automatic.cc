@@ -110,13 +110,12 @@ void warn_of_encoder_options(const EncoderRequest& given) {
 }
 
 DataRequest data_request(const AutoRequest& request, const std::optional<Pretrained>& named,
-                         const std::filesystem::path& folder) {
+                         const std::filesystem::path& folder, bool may_train) {
   DataRequest data = request.data;
   data.keeps_groups = request.per_group;
   data.has_history = !request.history.empty();
   data.blends_dyes = !request.from_scratch && (!named || named->mean.size() <= 3);
-  data.keeps_dyes_of_pixels =
-      !request.frozen && (request.has_time || !named || can_begin_unet(*named));
+  data.keeps_dyes_of_pixels = may_train && (request.has_time || !named || can_begin_unet(*named));
   data.before_writing = [folder, command = data.command] { begin_model(folder, command); };
   const auto is_for_pixels = std::make_shared<bool>(false);
   data.before_working = [&, is_for_pixels](const Workload& work, const Recipe& recipe) {
@@ -133,13 +132,15 @@ DataRequest data_request(const AutoRequest& request, const std::optional<Pretrai
 class AutoRun {
  public:
   // A wrong --from or invitation is found before the images are cut into `folder`.
-  AutoRun(const AutoRequest& request, const std::filesystem::path& folder)
+  AutoRun(const AutoRequest& request, const std::filesystem::path& folder,
+          std::optional<Choice> no_network)
       : request_(request),
+        no_network_(std::move(no_network)),
         history_(request.history.empty() ? LabelHistory() : read_label_history(request.history)),
         grid_(request.invitation.empty() ? nullptr : std::make_unique<Grid>(request.invitation)),
         named_(request.encoder.from.empty() ? std::nullopt
                                             : std::optional(read_encoder(request.encoder))),
-        data_(prepare_data(data_request(request, named_, folder), folder)),
+        data_(prepare_data(data_request(request, named_, folder, !no_network_), folder)),
         catalog_(data_.folder->catalog()),
         from_{catalog_, data_.groups,
               sources_in(catalog_, request.split.empty() ? data_.learned_splits : request.split),
@@ -151,6 +152,7 @@ class AutoRun {
   }
 
   // Both give nothing if the images were cut for a network of pixels, and none can be trained.
+  // The last choice then says why.
   std::optional<MadeClassifier> run() {
     tell_split();
     show_labels();
@@ -210,6 +212,8 @@ class AutoRun {
                 {"notices", to_json(told_.notices())}};
   }
 
+  Choice last_choice() const { return choices_in(told_).back(); }
+
  private:
   // Most mistakes in the labels are plain at a glance, so this comes before the long work.
   void show_labels() const {
@@ -259,8 +263,8 @@ class AutoRun {
                    "a classifier of pixels marks no answers to check");
     if (grid_) grid_->expect_features(Precision::full);
     std::unique_ptr<MapStage> stage;
-    if (request_.frozen) {
-      tell_choice({"network", "none", "as --frozen says"});
+    if (no_network_) {
+      tell_choice(*no_network_);
     } else {
       stage = MapStage::consider({images, request_.model / kModelTraining, seconds_,
                                   request_.has_time, request_.encoder.from,
@@ -722,6 +726,7 @@ class AutoRun {
   }
 
   const AutoRequest& request_;
+  const std::optional<Choice> no_network_;  // why pixels get none, if that is known beforehand
   const Transcript told_{};
   const LabelHistory history_;
   const std::unique_ptr<Grid> grid_;
@@ -738,14 +743,16 @@ class AutoRun {
 };
 
 template <class Result>
-Result carried_out(std::optional<Result> (AutoRun::*work)(), AutoRequest request,
+Result carried_out(std::optional<Result> (AutoRun::*work)(), const AutoRequest& request,
                    const std::filesystem::path& folder) {
-  if (std::optional<Result> result = (AutoRun(request, folder).*work)()) return std::move(*result);
-  tell_status("it begins again as with --frozen, which blends the dyes for the encoder");
-  request.frozen = true;
-  request.warm_start = false;
-  request.invitation.clear();
-  return (AutoRun(request, folder).*work)().value();
+  std::optional<Choice> no_network;
+  if (request.frozen) no_network = {"network", "none", "as --frozen says"};
+  while (true) {
+    AutoRun run(request, folder, no_network);
+    if (std::optional<Result> result = (run.*work)()) return std::move(*result);
+    no_network = run.last_choice();
+    tell_status("it begins again, since without a network the dyes are blended for the encoder");
+  }
 }
 
 }  // namespace

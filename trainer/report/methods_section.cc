@@ -55,6 +55,10 @@ constexpr Work kRonneberger{
     "Ronneberger et al. 2015",
     "Ronneberger O, Fischer P, Brox T (2015). U-Net: convolutional networks for biomedical image "
     "segmentation. Medical Image Computing and Computer-Assisted Intervention, 234-241."};
+constexpr Work kSaerens{
+    "Saerens et al. 2002",
+    "Saerens M, Latinne P, Decaestecker C (2002). Adjusting the outputs of a classifier to new a "
+    "priori probabilities: a simple procedure. Neural Computation 14, 21-41."};
 constexpr Work kVarma{"Varma and Simon 2006",
                       "Varma S, Simon R (2006). Bias in error estimation when using "
                       "cross-validation for model selection. BMC Bioinformatics 7, 91."};
@@ -269,6 +273,11 @@ class Methods {
         "It learned from fragments of " + std::to_string(card_.input * card_.shrink) + " px" +
         (card_.shrink > 1 ? ", shrunk by a factor of " + std::to_string(card_.shrink) : "") +
         ", with the sum of the cross entropy and the Dice loss on their labelled pixels.");
+    if (chosen("odds").empty()) return;
+    sentences_.push_back(
+        "The odds of classes that the strokes over-represent were then lowered, in a "
+        "variant of the correction of priors" +
+        cite(kSaerens) + ".");
   }
 
   void describe_pixels() {

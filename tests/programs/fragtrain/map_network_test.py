@@ -87,7 +87,9 @@ def check_maps():
     assert [one["unfamiliar"] > 1 for one in said["images"]] == [True, False], said
     familiar = json.loads(run("fragtrain predict model new/images --json"))["images"]
     assert sum(one["unfamiliar"] > 1 for one in familiar) <= 1, familiar
-    whole = probabilities_by(*read_safetensors(Path("model/weights.safetensors")))(image)
+    tensors, card = read_safetensors(Path("model/weights.safetensors"))
+    assert card["pixels"]["scales"] == 2, "it knows half and twice the magnification"
+    whole = probabilities_by(tensors, card)(image)
     is_rough = np.array(Image.open("maps/own.png.labels.png")) == 1
     assert np.mean((whole[0] > 0.5) == is_rough) > 0.999
 
@@ -157,7 +159,8 @@ def check_on_request():
     plan = run("fragtrain auto five -o plan --from encoder --minutes 2 --dry-run --independent")
     assert "whereas the network takes all" in " ".join(plan.split())
     run("fragtrain auto five -o blended --from encoder --minutes 0.1 --independent --threads 1")
-    assert record_of("blended")[1]["encoder"]["chosen"] == "encoder", "no network has the time"
+    _, choices = record_of("blended")
+    assert choices["encoder"]["chosen"] == "encoder" and "--minutes" in choices["network"]["reason"]
 
     run(f"frag cut six/images whole.frag --fit whole --labels ../masks/{{stem}}.png {VALUES}")
     run(f"fragtrain fit whole.frag {FIT} -o of-whole")

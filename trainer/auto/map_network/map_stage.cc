@@ -18,6 +18,7 @@
 #include "trainer/auto/map_network/held_sources.h"
 #include "trainer/auto/map_network/mapped_windows.h"
 #include "trainer/auto/map_network/network_contest.h"
+#include "trainer/auto/map_network/stroke_odds.h"
 #include "trainer/auto/plan/rules.h"
 #include "trainer/auto/prepare/choices.h"
 #include "trainer/auto/training/job_run.h"
@@ -107,7 +108,7 @@ MapStage::MapStage(const MapTask& task)
       key_(sha256_hex(Json{task.images.catalog().id(), task.images.data().groups,
                            task.images.sources(), task.seconds, task.seed,
                            task.named != nullptr ? task.named->digest : "", task.from_scratch,
-                           task.warm_start, task.grid != nullptr}
+                           task.grid != nullptr}
                           .dump())),
       start_(start_of(task)),
       windows_(labelled_windows(task.images, task.images.classes())),
@@ -137,7 +138,7 @@ std::unique_ptr<MapStage> MapStage::consider(const MapTask& task) {
 // With the tested network of a run that was stopped, or of the last one for a warm start.
 bool MapStage::continues_earlier() {
   tested_ = read_tested_network(task_.folder);
-  if (!task_.warm_start && (!tested_ || tested_->key != key_)) {
+  if (!task_.warm_start && (!was_stopped() || is_warm())) {
     tested_.reset();
     return false;
   }
@@ -150,7 +151,6 @@ bool MapStage::continues_earlier() {
   const std::string from = place_for_job(tested_->weights);
   const Pretrained weights = read_pretrained(from);
   const ModelCard& card = weights.card.value();
-  const bool was_stopped = tested_->key == key_;
   if (const char* obstacle = obstacle_to(*tested_, card)) return begin_anew(obstacle);
   from_ = from;
   scale_ = {card.shrink, card.input};
@@ -159,7 +159,7 @@ bool MapStage::continues_earlier() {
               ? task_.named->seen()
               : SeenSources{weights.seen().published};
   tell_choice({"network", "that of the last run",
-               was_stopped ? "its training was stopped" : "as --warm-start says"});
+               was_stopped() ? "its training was stopped" : "as --warm-start says"});
   return true;
 }
 
@@ -227,7 +227,7 @@ void MapStage::hold_back() {
       all.back().areas[c] += static_cast<double>(window.labelled[c]);
   }
   held_.clear();
-  if (tested_ && tested_->key == key_) {
+  if (was_stopped()) {
     for (const LabelledSource& one : all) {
       if (one.may_test) held_.push_back(one.source);
     }
@@ -286,7 +286,7 @@ double MapStage::plan(double seconds_before) {
       task_.grid != nullptr ? std::max(1.0, static_cast<double>(task_.grid->workers()) / 2) : 1;
   steps_ =
       steps_for(area_, scale_, speed * (task_.seconds - seconds_before - to_test - to_describe));
-  if (task_.warm_start && tested_) steps_ = std::max(kLeastStepsOfMaps, kShareOfWarmStart * steps_);
+  if (is_warm()) steps_ = std::max(kLeastStepsOfMaps, kShareOfWarmStart * steps_);
   tell_choice({"fragments",
                std::to_string(scale_.input * scale_.shrink) + " px at random angles" +
                    (scale_.shrink > 1 ? ", shrunk to " + std::to_string(scale_.input) + " px" : ""),
@@ -298,10 +298,6 @@ double MapStage::plan(double seconds_before) {
                "after " + percent_text(kShareBeforeTest) + " of them, " +
                    count_of(held_.size(), "held-out image") + " of " +
                    format_count(sources_.size()) + " test it; then it learns from all"});
-  if (area_.is_sparse) {
-    tell_choice({"odds", "corrected for the area of each class",
-                 "strokes show a rare class too often, so its regions would grow"});
-  }
   const double to_train = scale_.seconds_of_steps(steps_) / speed;
   expect_phase("training", kShareBeforeTest * to_train);
   expect_phase("judge", to_test);
@@ -344,8 +340,8 @@ std::string MapStage::train(const std::vector<std::uint32_t>& sources, MapJob jo
 }
 
 void MapStage::train_to_test() {
-  if (tested_ && tested_->key == key_) return expect_phase("training", 0);
-  TestedNetwork made{{}, {}, tested_ ? tested_->fragments : 0, start_, key_};
+  if (was_stopped()) return expect_phase("training", 0);
+  TestedNetwork made{{}, {}, tested_ ? tested_->fragments : 0, start_, key_, is_warm()};
   for (const std::uint32_t source : training_)
     made.learned.insert(task_.images.catalog().sources()[source].pixels);
   const MapJob job{.scale = scale_,
@@ -359,12 +355,16 @@ void MapStage::train_to_test() {
 }
 
 Network MapStage::finished(const std::string& weights, const std::vector<Window>& learned) const {
-  Network network = network_in(weights);
-  if (area_.is_sparse) {
-    Network as_trained = packed(network_in(weights));
-    network.weigh_classes(odds_after_strokes(mapped_areas(as_trained, task_.images, learned)));
-  }
-  return network;
+  if (!area_.is_sparse) return network_in(weights);
+  const auto weighed = [&weights](std::span<const double> factors) {
+    Network network = network_in(weights);
+    network.weigh_classes(factors);
+    return network;
+  };
+  return weighed(odds_after_strokes(labelled_in(learned), [&](std::span<const double> factors) {
+    Network network = packed(weighed(factors));
+    return mapped_areas(network, task_.images, learned);
+  }));
 }
 
 // The job has known only a copy of the images.
@@ -402,8 +402,10 @@ void MapStage::keep_classifier(PixelsLearned& learned, const LearnAgain& learn_a
   const double left = task_.seconds - learned.seconds -
                       std::min(kShareBeforeTest * task_.seconds,
                                scale_.seconds_of_steps(kShareBeforeTest * steps_));
-  if (learned.windows.size() < windows_.size() && left > learned.seconds) {
-    tell_status("it learns again, from more of the labels");
+  if (learned.windows.size() < windows_.size() &&
+      left > std::max(learned.seconds, kSecondsBeforeNetwork)) {
+    tell_choice({"training", "the classifier again, on more of the labels",
+                 "the choices that follow replace its earlier ones"});
     learned = learn_again(left);
   }
   const auto all = std::make_shared<const Trial>(std::move(learned.test.trial));
@@ -424,6 +426,11 @@ void MapStage::run(PixelsLearned& learned, const LearnAgain& learn_again) {
   tell_contest(contest);
   if (contest.classifier_stays()) return keep_classifier(learned, learn_again);
 
+  if (area_.is_sparse) {
+    tell_choice({"odds", "corrected for the area of each class",
+                 "strokes show a rare class too often, so its regions would grow; the verdict "
+                 "tests the corrected network"});
+  }
   network = packed(finished(weights, windows_in(windows_, training_)));
   const std::vector<Window> held = windows_in(windows_, held_),
                             some = windows_for(network, held, kMostTestedPixels);

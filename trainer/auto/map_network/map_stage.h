@@ -60,6 +60,8 @@ class MapStage {
  private:
   explicit MapStage(const MapTask& task);
 
+  bool was_stopped() const { return tested_ && tested_->key == key_; }  // after its first job
+  bool is_warm() const { return tested_ && (!was_stopped() || tested_->is_warm); }
   bool continues_earlier();
   const char* obstacle_to(const TestedNetwork& earlier, const ModelCard& card);
   bool choose_start();

@@ -72,9 +72,14 @@ std::vector<std::string> NetworkContest::make_fair(Trial& trial) const {
     const auto pair = pairs_.find(trial.names[i]);
     if (pair == pairs_.end() || !classifier_stays(trial.groups[i])) continue;
     TestedMap& map = trial.maps[i];
-    // The classifier may have mapped only a part of it, which tells no area fractions.
-    map.coverage *= std::min(1.0, pair->second.of_classifier.all() / map.counts.all());
-    map.counts = pair->second.of_classifier;
+    // The classifier may have mapped only a part, which stands for all but tells no area fractions.
+    const PixelCounts& other = pair->second.of_classifier;
+    const double part = std::min(1.0, other.all() / map.counts.all());
+    map = {PixelCounts(classes_), part * map.coverage};
+    for (std::size_t label = 0; label < classes_; ++label) {
+      for (std::size_t c = 0; c < classes_; ++c)
+        map.counts.add(label, c, other.at(label, c) / part);
+    }
     names.push_back(pair->first);
   }
   return names;

@@ -22,6 +22,7 @@ std::optional<TestedNetwork> read_tested_network(const std::filesystem::path& fo
     network.learned = json_get<std::set<std::string>>(json, "learned", record);
     network.fragments = json_get<std::uint64_t>(json, "fragments", record);
     network.start = json_get<std::string>(json, "start", record);
+    network.is_warm = json_get<bool>(json, "warm", record);
   } catch (const Error& error) {
     if (error.code() != Errc::bad_input) throw;
     return std::nullopt;
@@ -39,7 +40,8 @@ void keep_tested_network(const std::filesystem::path& folder, TestedNetwork& net
   const Json record{{"weights", xxh3_128_hex(file)},
                     {"learned", network.learned},
                     {"fragments", network.fragments},
-                    {"start", network.start}};
+                    {"start", network.start},
+                    {"warm", network.is_warm}};
   write_file_atomic(folder / kTrainingTestedRecord, json_text(record) + "\n");
   write_file_atomic(folder / kTrainingTestedKey, network.key);
 }

@@ -18,6 +18,7 @@ struct TestedNetwork {
   std::uint64_t fragments = 0;    // of all its trainings
   std::string start = {};         // stands for the weights that the first of them began with
   std::string key = {};           // of the run that has trained it, until that has ended
+  bool is_warm = false;           // that run began with the network of an earlier one
 };
 
 // `folder` is that of the second stage. Absent if it has none, or a damaged one.

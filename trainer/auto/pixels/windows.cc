@@ -96,6 +96,15 @@ std::vector<std::uint32_t> sources_of(const std::vector<Window>& windows) {
   return sources;
 }
 
+std::vector<double> labelled_in(const std::vector<Window>& windows) {
+  std::vector<double> pixels(windows.front().labelled.size());
+  for (const Window& window : windows) {
+    for (std::size_t c = 0; c < pixels.size(); ++c)
+      pixels[c] += static_cast<double>(window.labelled[c]);
+  }
+  return pixels;
+}
+
 double pixels_in(const std::vector<Window>& windows) {
   double pixels = 0;
   for (const Window& window : windows)

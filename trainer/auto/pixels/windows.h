@@ -29,6 +29,8 @@ std::vector<Window> labelled_windows(const LabelledImages& images,
 std::vector<Window> some_windows(std::vector<Window> all, double pixels);
 
 std::vector<std::uint32_t> sources_of(const std::vector<Window>& windows);
+// By class. There is at least one window.
+std::vector<double> labelled_in(const std::vector<Window>& windows);
 double pixels_in(const std::vector<Window>& windows);
 
 }  // namespace frag::trainer

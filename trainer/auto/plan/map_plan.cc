@@ -64,10 +64,4 @@ std::string plan_map_job(const MapJob& job, const std::string& name) {
                    {"seed", job.seed & INT64_MAX}});
 }
 
-std::vector<double> odds_after_strokes(std::vector<double> areas) {
-  const double largest = std::ranges::max(areas);
-  for (double& area : areas) area = std::max(kLeastFactorOfOdds, area / largest);
-  return areas;
-}
-
 }  // namespace frag::trainer

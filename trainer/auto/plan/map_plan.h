@@ -5,7 +5,6 @@
 
 #include <cstdint>
 #include <string>
-#include <vector>
 
 namespace frag::trainer {
 
@@ -43,9 +42,5 @@ struct MapJob {
 
 // The content of a job file without mirrors.
 std::string plan_map_job(const MapJob& job, const std::string& name);
-
-// Training shows all classes about equally often, and strokes leave open where a rare one ends, so
-// it grows. These factors for the odds undo that (Saerens et al. 2002), from the areas in the maps.
-std::vector<double> odds_after_strokes(std::vector<double> areas);
 
 }  // namespace frag::trainer

@@ -145,8 +145,6 @@ inline constexpr double kIouOfEasyMaps = 0.95;
 inline constexpr double kIouToStay = 0.01;
 // Strokes hardly show regions that have grown, so a small lead on them says nothing about the map.
 inline constexpr double kIouToStayWithStrokes = 0.05;
-// After strokes, the odds of a rare class fall by at most this factor, so that it cannot vanish.
-inline constexpr double kLeastFactorOfOdds = 1.0 / 20;
 // The share of the images that tests it, and the groups among them if there are enough.
 inline constexpr double kShareOfTestedMaps = 0.2;
 inline constexpr std::size_t kTestedGroups = 3;

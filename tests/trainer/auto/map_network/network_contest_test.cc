@@ -41,6 +41,7 @@ TEST_CASE("the group that has decided for the network does not test it") {
   Trial whole = trial_with_mistakes({0, 20, 20}, 200);
   CHECK(contest.make_fair(whole) == std::vector<std::string>{"0"});
   CHECK(whole.maps[0].counts.accuracy() == Approx(0.7));
+  CHECK(whole.maps[0].counts.all() == Approx(400));
   CHECK_FALSE(whole.maps[0].is_complete());
   CHECK(whole.maps[1].counts.accuracy() == Approx(0.9));
 }

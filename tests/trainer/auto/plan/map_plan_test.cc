@@ -42,7 +42,3 @@ TEST_CASE("a short training of pixels is not spread over many workers", "[map_pl
   CHECK_THAT(job(200, 50), Catch::Contains("nodes = 2"));
   CHECK_THAT(job(40, 50), Catch::Contains("nodes = 1") && Catch::Contains("count = 240"));
 }
-
-TEST_CASE("after strokes, the odds follow the areas, and no class vanishes") {
-  CHECK(odds_after_strokes({200, 800, 1, 0}) == std::vector{0.25, 1.0, 0.05, 0.05});
-}

@@ -96,3 +96,15 @@ TEST_CASE("with all views, a turned image has the turned map", "[network_tiles]"
   CHECK(gap_with(8) < 1e-3);
   CHECK(gap_with(1) > 0.01);
 }
+
+TEST_CASE("a factor changes the odds of its class at every pixel", "[network_tiles]") {
+  constexpr std::size_t kEdge = 32, kPixels = kEdge * kEdge;
+  const Image image = tissue_strip(kEdge, kEdge);
+  Network network = random_unet(1);
+  const std::vector<float> before = network.map_pixels(image).probabilities;
+  network.weigh_classes(std::vector{1.0, 0.25, 1.0});
+  const std::vector<float> after = Network(network.numbers(), "it").map_pixels(image).probabilities;
+  for (std::size_t i = 0; i < kPixels; ++i)
+    REQUIRE(after[kPixels + i] / after[i] ==
+            Approx(0.25 * before[kPixels + i] / before[i]).epsilon(1e-3));
+}
