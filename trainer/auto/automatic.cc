@@ -41,6 +41,7 @@
 #include "trainer/auto/with_encoder.h"
 #include "trainer/evaluation/trials.h"
 #include "trainer/nn/compute.h"
+#include "trainer/nn/models/unet_shape.h"
 #include "trainer/report/report.h"
 
 namespace frag::trainer {
@@ -85,6 +86,10 @@ bool is_part_of(const std::filesystem::path& folder, const std::filesystem::path
 }
 
 void check_options_for_pixels(const AutoRequest& request, const std::optional<Pretrained>& named) {
+  if (request.encoder.model == models::kUnet)
+    throw Error(
+        Errc::usage,
+        "--model names the encoder; leave it out, since auto trains the model unet by itself");
   if (named && named->maps_pixels() && is_part_of(request.model, request.encoder.from))
     throw Error(Errc::usage,
                 "the new model would replace the weights of --from before its network reads them; "

@@ -175,6 +175,7 @@ def check_on_request():
         (f"fit five.frag {FIT} --mixup 0.2", "mixup"),
         ("fit five.frag --shrink 2", "shrink"),
         ("auto plain --from-scratch --frozen", "give one of them"),
+        ("auto six --model unet", "leave it out"),
         ("probe five.frag --from fitted", "pixel"),
     ):
         assert words in run(f"fragtrain {line} -o refused", status=2), line

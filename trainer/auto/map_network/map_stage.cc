@@ -80,8 +80,9 @@ void tell_contest(const NetworkContest& contest) {
     if (ious->classifier > ious->network && !contest.classifier_stays())
       figures += ", whose lead is too small to count";
   }
-  if (!contest.classifier_stays())
-    figures += "; the choices from encoder to measure were those of that classifier";
+  figures += contest.classifier_stays()
+                 ? "; with more --minutes or labels, the network may win"
+                 : "; the choices from encoder to measure were those of that classifier";
   tell_choice(
       {"model", contest.classifier_stays() ? "the classifier stays" : "the network", figures});
 }
@@ -203,7 +204,7 @@ bool MapStage::choose_start() {
     if (const std::optional<Pretrained> usual = read_encoder_of_maps(from, why)) {
       begin_with(*usual, from);
       tell_choice({"network", "a U-Net on ResNet-18",
-                   "its maps are more exact, and faster; --frozen leaves it out"});
+                   "its maps are usually more exact, and faster; --frozen leaves it out"});
       return true;
     }
   }
@@ -411,6 +412,9 @@ void MapStage::keep_classifier(PixelsLearned& learned, const LearnAgain& learn_a
   const auto all = std::make_shared<const Trial>(std::move(learned.test.trial));
   learned.test.trial = without_held(*all);
   learned.test.trial.more_groups = all;
+  std::erase_if(learned.test.examples, [&](const MapExample& one) {
+    return std::ranges::count(learned.test.trial.names, one.name) == 0;
+  });
   learned.test.verdict = judge_after(learned.test.trial, learned.test.verdict, true);
 }
 

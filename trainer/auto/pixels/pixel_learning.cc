@@ -140,8 +140,7 @@ class PixelLearner {
                  format_fixed(taken / 1e6, 2) + " megapixels in " +
                      count_of(images_.size(), "image") + ", " + format_fixed(100 * share, 1) +
                      " % labelled",
-                 taken < area ? "of " + format_fixed(area / 1e6, 1) +
-                                    "; only these are tested too, and more --minutes take more"
+                 taken < area ? "of " + format_fixed(area / 1e6, 1) + "; only these are tested too"
                               : "all windows of 512 px that have labels"});
     return taken;
   }

@@ -96,7 +96,7 @@ void show_worst_first(PixelTest& test) {
 
 VerdictWarning warning_of_sample(double share, bool more_time_helps) {
   return {"sampled", "Only " + percent_text(share) +
-                         " of the labelled parts were tested, with more of the rare classes, so "
+                         " of the labelled parts were tested, with some of every class, so "
                          "the area fractions here are not those of whole images. " +
                          (more_time_helps ? "Give more --minutes, or test" : "Test") +
                          " other images with fragtrain eval."};
