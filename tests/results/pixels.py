@@ -104,7 +104,8 @@ def on_grid(folder: Path) -> None:
         grid.open()
         grid.enter_context(PipWorker("pip"))
         grid.enter_context(grid.worker("usual"))
-        grid.enter_context(grid.worker("slow", "--priority low"))
+        slow = grid.enter_context(grid.worker("slow"))
+        os.setpriority(os.PRIO_PROCESS, slow.process.pid, 4)  # on two cores, 0.4 of the others
         killed = grid.enter_context(grid.worker("killed"))
         until(lambda: len(ask("/v1/grid")["workers"]) == 4, "the workers")
         # Four workers count as four cores, so they take half of the time of two.
