@@ -103,7 +103,7 @@ TEST_CASE("a factor changes the odds of its class at every pixel", "[network_til
   Network network = random_unet(1);
   const std::vector<float> before = network.map_pixels(image).probabilities;
   network.weigh_classes(std::vector{1.0, 0.25, 1.0});
-  const std::vector<float> after = Network(network.numbers(), "it").map_pixels(image).probabilities;
+  const std::vector<float> after = network.map_pixels(image).probabilities;
   for (std::size_t i = 0; i < kPixels; ++i)
     REQUIRE(after[kPixels + i] / after[i] ==
             Approx(0.25 * before[kPixels + i] / before[i]).epsilon(1e-3));
