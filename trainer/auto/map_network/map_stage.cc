@@ -74,8 +74,9 @@ Verdict judge_after(const Trial& trial, const Verdict& earlier, bool with_sample
 void tell_contest(const NetworkContest& contest) {
   std::string figures = "the classifier before it was tested on other images";
   if (const auto ious = contest.ious()) {
-    figures = "on the held-out pixels that both have mapped, the mean IoU is " +
-              format_fixed(ious->network, 3) + " for the network and " +
+    figures = std::string(contest.has_unpaired() ? "on samples of held-out pixels"
+                                                 : "on the held-out pixels that both have mapped") +
+              ", the mean IoU is " + format_fixed(ious->network, 3) + " for the network and " +
               format_fixed(ious->classifier, 3) + " for the classifier before it";
     if (ious->classifier > ious->network && !contest.classifier_stays())
       figures += ", whose lead is too small to count";
@@ -424,9 +425,13 @@ void MapStage::run(PixelsLearned& learned, const LearnAgain& learn_again) {
   const std::string weights = read_file(tested.weights);
   // Strokes favour a map in which rare classes have grown, so neither model is corrected for that.
   Network network = packed(network_in(weights));
-  const NetworkContest contest(
-      test_network(network, task_.images, windows_in(learned.windows, held_)).trial,
-      learned.test.trial, area_.is_sparse ? kIouToStayWithStrokes : kIouToStay);
+  const std::vector<Window> held = windows_in(windows_, held_),
+                            common = windows_in(learned.windows, held_),
+                            some = windows_for(network, held, kMostTestedPixels);
+  PixelTest test = test_network(network, task_.images, some);
+  NetworkContest contest(test_network(network, task_.images, common).trial, learned.test.trial,
+                         area_.is_sparse ? kIouToStayWithStrokes : kIouToStay);
+  if (2 * pixels_in(common) < pixels_in(held)) contest.add_unpaired(test.trial, learned.test.trial);
   tell_contest(contest);
   if (contest.classifier_stays()) return keep_classifier(learned, learn_again);
 
@@ -434,11 +439,9 @@ void MapStage::run(PixelsLearned& learned, const LearnAgain& learn_again) {
     tell_choice({"odds", "corrected for the area of each class",
                  "strokes show a rare class too often, so its regions would grow; the verdict "
                  "tests the corrected network"});
+    network = packed(finished(weights, windows_in(windows_, training_)));
+    test = test_network(network, task_.images, some);
   }
-  network = packed(finished(weights, windows_in(windows_, training_)));
-  const std::vector<Window> held = windows_in(windows_, held_),
-                            some = windows_for(network, held, kMostTestedPixels);
-  PixelTest test = test_network(network, task_.images, some);
   const std::vector<std::string> by_classifier = contest.make_fair(test.trial);
   tell_test(test.trial, by_classifier);
 

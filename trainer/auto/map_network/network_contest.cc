@@ -7,6 +7,23 @@
 #include "trainer/model/pixels/planes.h"
 
 namespace frag::trainer {
+namespace {
+
+PixelCounts counts_without(const Trial& trial, std::optional<std::uint32_t> group) {
+  PixelCounts sum(trial.classes.size());
+  for (std::size_t i = 0; i < trial.size(); ++i) {
+    if (trial.groups[i] != group) sum.add(trial.maps[i].counts);
+  }
+  return sum;
+}
+
+std::optional<NetworkContest::MeanIous> mean_ious(const PixelCounts& network,
+                                                  const PixelCounts& classifier) {
+  if (network.all() == 0 || classifier.all() == 0) return std::nullopt;
+  return NetworkContest::MeanIous{network.mean_iou(), classifier.mean_iou()};
+}
+
+}  // namespace
 
 PixelTest test_network(Network& network, const LabelledImages& images,
                        const std::vector<Window>& windows) {
@@ -49,6 +66,10 @@ NetworkContest::NetworkContest(const Trial& of_network, const Trial& of_classifi
   }
 }
 
+void NetworkContest::add_unpaired(Trial of_network, Trial of_classifier) {
+  unpaired_.emplace(std::move(of_network), std::move(of_classifier));
+}
+
 std::optional<NetworkContest::MeanIous> NetworkContest::ious(
     std::optional<std::uint32_t> without) const {
   PixelCounts network(classes_), classifier(classes_);
@@ -57,8 +78,12 @@ std::optional<NetworkContest::MeanIous> NetworkContest::ious(
     network.add(pair.of_network);
     classifier.add(pair.of_classifier);
   }
-  if (classifier.all() == 0) return std::nullopt;
-  return MeanIous{network.mean_iou(), classifier.mean_iou()};
+  const std::optional<MeanIous> common = mean_ious(network, classifier);
+  if (!unpaired_) return common;
+  const std::optional<MeanIous> all = mean_ious(counts_without(unpaired_->first, without),
+                                                counts_without(unpaired_->second, without));
+  if (!common || !all) return common ? common : all;
+  return MeanIous{(common->network + all->network) / 2, (common->classifier + all->classifier) / 2};
 }
 
 bool NetworkContest::classifier_stays(std::optional<std::uint32_t> without) const {

@@ -7,6 +7,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "trainer/auto/pixels/pixel_test.h"
@@ -23,6 +24,11 @@ class NetworkContest {
   // Of an image that both trials have, they have mapped the same pixels. The classifier
   // stays if its mean IoU is higher by `lead`.
   NetworkContest(const Trial& of_network, const Trial& of_classifier, double lead);
+
+  // If the classifier has mapped only a sample, few pixels may be common, and chance would decide.
+  // Then all maps of each model count as much as the common ones.
+  void add_unpaired(Trial of_network, Trial of_classifier);
+  bool has_unpaired() const { return unpaired_.has_value(); }
 
   struct MeanIous {
     double network = 0, classifier = 0;
@@ -41,7 +47,8 @@ class NetworkContest {
     PixelCounts of_network, of_classifier;
   };
 
-  std::map<std::string, PairedMaps> pairs_;  // by image
+  std::map<std::string, PairedMaps> pairs_;          // by image
+  std::optional<std::pair<Trial, Trial>> unpaired_;  // of the network, and of the classifier
   std::size_t classes_;
   double lead_;
 };

@@ -45,3 +45,13 @@ TEST_CASE("the group that has decided for the network does not test it") {
   CHECK_FALSE(whole.maps[0].is_complete());
   CHECK(whole.maps[1].counts.accuracy() == Approx(0.9));
 }
+
+TEST_CASE("one lucky window does not keep a classifier that is far worse elsewhere") {
+  const Trial classifier = trial_with_mistakes({18, 21, 21, 21});
+  NetworkContest contest(trial_with_mistakes({21}), classifier, 0.01);
+  contest.add_unpaired(trial_with_mistakes({7, 7}), classifier);
+  CHECK_FALSE(contest.classifier_stays());
+  CHECK(contest.ious(0).value().network == Approx(93.0 / 107));
+  contest.add_unpaired(trial_with_mistakes({20, 20}), classifier);
+  CHECK(contest.classifier_stays());
+}
