@@ -89,7 +89,7 @@ void add_auto(cli::Command& program) {
   command
       .option("--minutes", options.minutes,
               "Time to plan for on two cores; few images take less. If it is given, what "
-              "the heads leave of it goes to tuning the encoder. More minutes give a better map")
+              "the heads leave of it goes to tuning the encoder. For pixels, it goes to a U-Net")
       .range(0.01, 100000.0)
       .default_text("10");
   add_grid(command, options.invitation, "compute the features and train");
