@@ -108,8 +108,8 @@ def on_grid(folder: Path) -> None:
         os.setpriority(os.PRIO_PROCESS, slow.process.pid, 4)  # on two cores, 0.4 of the others
         killed = grid.enter_context(grid.worker("killed"))
         until(lambda: len(ask("/v1/grid")["workers"]) == 4, "the workers")
-        # Four workers count as four cores, so they take half of the time of two.
-        options = "--invitation", "anna.json", "--minutes", 5.5
+        # The quorum counts as three cores, so this plans the fragments of ten minutes on two.
+        options = "--invitation", "anna.json", "--minutes", 7.1
         training = pool.submit(learn, folder / "train", model, *options)
         while "round 6," not in killed.log.read_text() and not training.done():
             time.sleep(0.1)

@@ -285,7 +285,7 @@ double MapStage::plan(double seconds_before) {
       scale_.seconds_to_map(std::min(most * kMostDescribedPixels, area_.pixels));
   // Each worker counts as one core.
   const double speed =
-      task_.grid != nullptr ? std::max(1.0, static_cast<double>(task_.grid->workers()) / 2) : 1;
+      task_.grid != nullptr ? std::max(1.0, workers_in_quorum(task_.grid->workers()) / 2) : 1;
   steps_ =
       steps_for(area_, scale_, speed * (task_.seconds - seconds_before - to_test - to_describe));
   if (is_warm()) steps_ = std::max(kLeastStepsOfMaps, kShareOfWarmStart * steps_);
@@ -337,7 +337,8 @@ std::string MapStage::train(const std::vector<std::uint32_t>& sources, MapJob jo
     job.workers = workers;
     return plan_map_job(job, name);
   });
-  fragments += fragments_of(file.job);
+  fragments += fragments_of(file.job) / static_cast<std::uint64_t>(file.job.nodes) *
+               static_cast<std::uint64_t>(file.job.needed());
   return network_in(run.train(file, phase)).weights();
 }
 

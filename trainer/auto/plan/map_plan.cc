@@ -40,28 +40,37 @@ double steps_for(const LabelledArea& area, const MapScale& scale, double seconds
   return std::max(kLeastStepsOfMaps, std::min(enough, seconds / scale.seconds_of_steps(1)));
 }
 
+double workers_in_quorum(std::int64_t workers) {
+  return std::ceil(kQuorum * static_cast<double>(std::min(workers, kMostNodes)));
+}
+
 std::string plan_map_job(const MapJob& job, const std::string& name) {
   // Each node should take enough steps of its own. They drift apart in a round; one alone cannot.
   constexpr double kLeastStepsOfNode = 100, kStepsTogether = 20, kStepsAlone = 100;
   constexpr double kRateOfEncoder = 1e-3;
   const std::int64_t nodes = std::clamp<std::int64_t>(std::llround(job.steps / kLeastStepsOfNode),
                                                       1, std::min(job.workers, kMostNodes));
-  const double own_steps = job.steps / static_cast<double>(nodes);
+  // A short training lacks steps more than large batches. So nodes halve theirs, and the
+  // aggregator's momentum lengthens what they agree on.
+  const std::int64_t batch = job.scale.batch() / (nodes == 1 ? 1 : 2);
+  const Json rule = nodes == 1 ? Json{{"name", "mean"}}
+                               : Json{{"name", "fedavgm"}, {"momentum", 0.5}, {"average", 0}};
+  const double own_steps = job.steps * static_cast<double>(job.scale.batch()) /
+                           static_cast<double>(batch) / workers_in_quorum(nodes);
   const double rounds = std::ceil(own_steps / (nodes == 1 ? kStepsAlone : kStepsTogether));
-  const double rate =
-      kRateOfEncoder * job.share_of_rate * std::min(kMostFaster, static_cast<double>(nodes));
+  const double rate = kRateOfEncoder * job.share_of_rate;
   Json keys{{"name", name}, {"model", models::kUnet}};
   if (!job.from.empty()) keys["from"] = job.from;
   keys.update({{"input", job.scale.input},
                {"nodes", nodes},
                {"rounds", std::llround(rounds)},
                {"quorum", kQuorum}});
-  return job_text(keys,
-                  {{"batch", job.scale.batch()},
-                   {"shrink", job.scale.shrink},
-                   {"learning_rate", std::round(1e5 * rate) / 1e5}},
-                  {{"count", job.scale.batch() * std::llround(own_steps / rounds)},
-                   {"seed", job.seed & INT64_MAX}});
+  return job_text(
+      keys,
+      {{"batch", batch},
+       {"shrink", job.scale.shrink},
+       {"learning_rate", std::round(1e5 * rate) / 1e5}},
+      {{"count", batch * std::llround(own_steps / rounds)}, {"seed", job.seed & INT64_MAX}}, rule);
 }
 
 }  // namespace frag::trainer

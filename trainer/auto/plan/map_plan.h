@@ -31,10 +31,13 @@ MapScale scale_for(const LabelledArea& area);
 // The steps before and after the test together, if they may take that many seconds.
 double steps_for(const LabelledArea& area, const MapScale& scale, double seconds);
 
+// How many of them deliver a result that counts, in each round.
+double workers_in_quorum(std::int64_t workers);
+
 struct MapJob {
   MapScale scale;
   std::string from;  // empty: random weights
-  double steps = 0;  // of all nodes together
+  double steps = 0;  // as one machine would take them, on the fragments of the results that count
   double share_of_rate = 1;
   std::int64_t workers = 1;
   std::uint64_t seed = 1;

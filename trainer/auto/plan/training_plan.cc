@@ -110,11 +110,11 @@ double seconds_worth_views(const TrainingBudget& budget) {
                           std::max(kFragmentsWorthViews, budget.images));
 }
 
-std::string job_text(const Json& keys, const Json& local, const Json& sample) {
+std::string job_text(const Json& keys, const Json& local, const Json& sample, const Json& rule) {
   return "# fragtrain auto trains this job. To repeat it on one machine:\n"
          "#   fragtrain simulate job.toml --data copy.frag --weights tuned.safetensors\n" +
          toml_lines(keys) + "\n[local]\n" + toml_lines(local) + "\n[sample]\n" +
-         toml_lines(sample) + "\n[rule]\nname = \"mean\"\n";
+         toml_lines(sample) + "\n[rule]\n" + toml_lines(rule);
 }
 
 std::string plan_training(const TrainingBudget& budget, double seconds, const std::string& name) {
@@ -148,7 +148,7 @@ std::string plan_training(const TrainingBudget& budget, double seconds, const st
                     {"balance", budget.natural_frequencies ? "none" : "class"},
                     {"repeats", true},
                     {"seed", budget.seed & INT64_MAX}};
-  return job_text(job, local_settings(budget, nodes, batch), sample);
+  return job_text(job, local_settings(budget, nodes, batch), sample, {{"name", "mean"}});
 }
 
 }  // namespace frag::trainer

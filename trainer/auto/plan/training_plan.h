@@ -34,8 +34,8 @@ double seconds_worth_views(const TrainingBudget& budget);
 // What that many fragments take.
 double training_seconds(const TrainingBudget& budget, std::int64_t input, std::uint64_t fragments);
 
-// A job file with these keys, those of [local] and those of [sample].
-std::string job_text(const Json& keys, const Json& local, const Json& sample);
+// A job file with these keys, and those of [local], [sample] and [rule].
+std::string job_text(const Json& keys, const Json& local, const Json& sample, const Json& rule);
 
 // The content of a job file without mirrors; `seconds` are at least the least.
 std::string plan_training(const TrainingBudget& budget, double seconds, const std::string& name);

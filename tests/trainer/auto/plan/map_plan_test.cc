@@ -42,3 +42,11 @@ TEST_CASE("a short training of pixels is not spread over many workers", "[map_pl
   CHECK_THAT(job(200, 50), Catch::Contains("nodes = 2"));
   CHECK_THAT(job(40, 50), Catch::Contains("nodes = 1") && Catch::Contains("count = 240"));
 }
+
+TEST_CASE("the results of a quorum have the fragments of one machine", "[map_plan]") {
+  const auto [workers, rounds, count] = GENERATE(
+      table<int, std::string, std::string>({{1, "12", "600"}, {2, "60", "60"}, {4, "40", "60"}}));
+  CHECK_THAT(
+      plan_map_job({.scale = {2, 160}, .from = "", .steps = 1200, .workers = workers}, "maps"),
+      Catch::Contains("rounds = " + rounds + "\n") && Catch::Contains("count = " + count + "\n"));
+}
