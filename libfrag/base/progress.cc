@@ -102,6 +102,12 @@ void Progress::add(std::uint64_t count) {
   tell_if_due();
 }
 
+void Progress::within(double share) {
+  const std::lock_guard lock(mutex_);
+  reached_ = std::max(reached_, static_cast<double>(done_) + share);
+  tell_if_due();
+}
+
 void Progress::say(std::string words) {
   const std::lock_guard lock(mutex_);
   words_ = std::move(words);
@@ -112,7 +118,7 @@ void Progress::tell_if_due() {
   const Clock::time_point now = Clock::now();
   if (told_ != Clock::time_point() && now - told_ < std::chrono::milliseconds(200)) return;
   told_ = now;
-  const auto done = static_cast<double>(done_);
+  const double done = std::max(reached_, static_cast<double>(done_));
   const double share = total_ > 0 ? std::min(1.0, done / static_cast<double>(total_)) : 0;
   Event event = event_of_phase(what_, {done_, total_, unit_});
   const bool is_part = within_run([&](RunState& run, double /*now*/) {

@@ -24,6 +24,8 @@ class Progress {
   Progress& operator=(const Progress&) = delete;
 
   void add(std::uint64_t count);
+  // That share of the next unit is done, as of a slide among images.
+  void within(double share);
   // Sets the text at the end of the line.
   void say(std::string words);
 
@@ -40,6 +42,7 @@ class Progress {
   std::mutex mutex_;  // guards everything below
   std::string words_;
   std::uint64_t done_ = 0;
+  double reached_ = 0;  // with that share
   Clock::time_point told_{};
 };
 

@@ -5,6 +5,7 @@
 #include <cmath>
 #include <iterator>
 #include <limits>
+#include <numeric>
 #include <set>
 #include <utility>
 
@@ -120,7 +121,9 @@ std::unique_ptr<MapStage> MapStage::consider(const MapTask& task) {
   std::unique_ptr<MapStage> stage(new MapStage(task));
   const bool continues = stage->continues_earlier();
   if (!continues) stage->hold_back();
-  if (stage->held_.empty()) {
+  const bool is_one_slide = stage->sources_.size() == 1 && stage->is_of_slides() &&
+                            pixels_in(stage->windows_) >= kLeastLearnedPixels;
+  if (stage->held_.empty() && !is_one_slide) {
     decline_network(
         "testing one needs whole groups that can be spared, while a third of each class's labels "
         "remain; label more images");
@@ -135,6 +138,13 @@ std::unique_ptr<MapStage> MapStage::consider(const MapTask& task) {
     return nullptr;
   }
   return continues || stage->choose_start() ? std::move(stage) : nullptr;
+}
+
+bool MapStage::is_of_slides() const {
+  const Catalog& catalog = task_.images.catalog();
+  return !catalog.in_place().empty() || std::ranges::all_of(sources_, [&](std::uint32_t one) {
+    return catalog.sources()[one].level > 0;
+  });
 }
 
 // With the tested network of a run that was stopped, or of the last one for a warm start.
@@ -243,9 +253,10 @@ void MapStage::hold_back() {
 void MapStage::measure_regions() {
   const std::size_t classes = windows_.front().labelled.size();
   std::vector<double> pixels(classes), runs(classes);
-  double area = 0, labelled = 0;
+  double area = 0, labelled = 0, borders = 0;
   for (const Window& window : windows_in(windows_, training_)) {
     area += static_cast<double>(window.box.width * window.box.height);
+    borders += static_cast<double>(window.borders);
     for (std::size_t c = 0; c < classes; ++c) {
       pixels[c] += static_cast<double>(window.labelled[c]);
       runs[c] += static_cast<double>(window.runs[c]);
@@ -263,6 +274,10 @@ void MapStage::measure_regions() {
   for (std::size_t c = 0; c < classes; ++c) {
     if (runs[c] > 0) area_.thinnest = std::min(area_.thinnest, 2 * pixels[c] / runs[c]);
   }
+  const Recipe& recipe = task_.images.catalog().recipe();
+  area_.lacks_borders =
+      !area_.is_sparse && borders < kShareOfBorders * std::reduce(runs.begin(), runs.end());
+  area_.is_reduced = is_of_slides() && (recipe.micrometres_per_pixel > 0 || recipe.level > 0);
   scale_ = scale_for(area_);
 }
 
@@ -297,13 +312,20 @@ double MapStage::plan(double seconds_before) {
   tell_choice({"training",
                "about " + format_count(static_cast<std::uint64_t>(std::round(steps_ / 10) * 10)) +
                    " steps of " + std::to_string(scale_.batch()) + " fragments",
-               "after " + percent_text(kShareBeforeTest) + " of them, " +
-                   count_of(held_.size(), "held-out image") + " of " +
-                   format_count(sources_.size()) + " test it; then it learns from all"});
+               held_.empty()
+                   ? "one slide leaves nothing to test it on"
+                   : "after " + percent_text(kShareBeforeTest) + " of them, " +
+                         count_of(held_.size(), "held-out image") + " of " +
+                         format_count(sources_.size()) + " test it; then it learns from all"});
+  if (area_.lacks_borders) {
+    tell_choice({"borders", "made by pasting fragments into each other",
+                 "the labels hardly show where one class meets another"});
+  }
   const double to_train = scale_.seconds_of_steps(steps_) / speed;
-  expect_phase("training", kShareBeforeTest * to_train);
-  expect_phase("judge", to_test);
-  expect_phase("refining", (1 - kShareBeforeTest) * to_train);
+  const double first = held_.empty() ? 1 : kShareBeforeTest;
+  expect_phase("training", first * to_train);
+  expect_phase("judge", held_.empty() ? 0 : to_test);
+  expect_phase("refining", (1 - first) * to_train);
   expect_phase("describe", to_describe);
   return to_train + to_test + to_describe;
 }
@@ -335,11 +357,21 @@ std::string MapStage::train(const std::vector<std::uint32_t>& sources, MapJob jo
   const JobRun run(data, task_.folder, key_ + first, task_.grid);
   const JobFile file = run.planned([&](const std::string& name, std::int64_t workers) {
     job.workers = workers;
+    job.pastes = area_.lacks_borders;
     return plan_map_job(job, name);
   });
   fragments += fragments_of(file.job) / static_cast<std::uint64_t>(file.job.nodes) *
                static_cast<std::uint64_t>(file.job.needed());
   return network_in(run.train(file, phase)).weights();
+}
+
+void MapStage::train_untested(PixelsLearned& learned) const {
+  std::uint64_t fragments = 0;
+  const MapJob job{.scale = scale_, .from = from_, .steps = steps_, .seed = task_.seed};
+  learned.classifier = delivered(train(sources_, job, "training", fragments));
+  tell_choice({"model", "the network",
+               "neither it nor the classifier before it could be tested; label a second slide for "
+               "a verdict"});
 }
 
 void MapStage::train_to_test() {
@@ -421,6 +453,7 @@ void MapStage::keep_classifier(PixelsLearned& learned, const LearnAgain& learn_a
 }
 
 void MapStage::run(PixelsLearned& learned, const LearnAgain& learn_again) {
+  if (held_.empty()) return train_untested(learned);
   train_to_test();
   const TestedNetwork& tested = tested_.value();
   const std::string weights = read_file(tested.weights);

@@ -40,7 +40,8 @@ bool can_begin_unet(const Pretrained& weights);
 
 class MapStage {
  public:
-  // Null if no network can be trained and tested; it tells why. May download the first weights.
+  // Null if no network can be trained and tested; it tells why. A single slide gets one without a
+  // test. May download the first weights.
   static std::unique_ptr<MapStage> consider(const MapTask& task);
 
   // What the classifier before it may take.
@@ -62,6 +63,7 @@ class MapStage {
 
   bool was_stopped() const { return tested_ && tested_->key == key_; }  // after its first job
   bool is_warm() const { return tested_ && (!was_stopped() || tested_->is_warm); }
+  bool is_of_slides() const;
   bool continues_earlier();
   const char* obstacle_to(const TestedNetwork& earlier, const ModelCard& card);
   bool choose_start();
@@ -70,6 +72,7 @@ class MapStage {
   std::string train(const std::vector<std::uint32_t>& sources, MapJob job, const std::string& phase,
                     std::uint64_t& fragments) const;
   Trial without_held(const Trial& trial) const;
+  void train_untested(PixelsLearned& learned) const;
   void train_to_test();
   void keep_classifier(PixelsLearned& learned, const LearnAgain& learn_again) const;
   Network finished(const std::string& weights, const std::vector<Window>& learned) const;

@@ -70,16 +70,18 @@ void map_windows(Network& network, const LabelledImages& images, const std::vect
                  const TilesWanted& wanted, const char* phase, const MapVisitor& visit) {
   std::map<std::uint32_t, std::vector<std::size_t>> tiles;
   for (const Window& window : windows) tiles[window.source].push_back(window.tile);
-  images.for_each(sources_of(windows), nullptr, phase, [&](const Picture& picture) {
-    const std::vector<std::size_t>& numbers = tiles.at(picture.source.value());
-    std::vector<MappedTile> made(numbers.size());
-    map_tiles(network, *picture.pixels, numbers, wanted, [&](MappedTile& tile) {
-      tile.probabilities = std::vector<float>();
-      made[static_cast<std::size_t>(std::ranges::lower_bound(numbers, tile.number) -
-                                    numbers.begin())] = std::move(tile);
-    });
-    visit(picture, made);
-  });
+  images.for_each(sources_of(windows), nullptr, phase,
+                  [&](const Picture& picture, const LabelledImages::Advance& advance) {
+                    const std::vector<std::size_t>& numbers = tiles.at(picture.source.value());
+                    std::vector<MappedTile> made(numbers.size());
+                    map_tiles(network, *picture.pixels, numbers, wanted, [&](MappedTile& tile) {
+                      advance(1 / static_cast<double>(numbers.size()));
+                      tile.probabilities = std::vector<float>();
+                      made[static_cast<std::size_t>(std::ranges::lower_bound(numbers, tile.number) -
+                                                    numbers.begin())] = std::move(tile);
+                    });
+                    visit(picture, made);
+                  });
 }
 
 std::vector<double> mapped_areas(Network& network, const LabelledImages& images,

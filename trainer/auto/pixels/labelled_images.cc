@@ -2,6 +2,7 @@
 #include "trainer/auto/pixels/labelled_images.h"
 
 #include <algorithm>
+#include <atomic>
 #include <set>
 #include <utility>
 
@@ -72,6 +73,12 @@ std::vector<std::uint32_t> LabelledImages::folds_of(const std::vector<std::uint3
 void LabelledImages::for_each(const std::vector<std::uint32_t>& sources, const ModelCard* card,
                               const std::string& phase,
                               const std::function<void(const Picture&)>& work) const {
+  for_each(sources, card, phase, [&](const Picture& picture, const Advance&) { work(picture); });
+}
+
+void LabelledImages::for_each(
+    const std::vector<std::uint32_t>& sources, const ModelCard* card, const std::string& phase,
+    const std::function<void(const Picture&, const Advance&)>& work) const {
   PictureRules rules =
       card != nullptr ? rules_of(*card) : PictureRules{.recipe = {}, .as_cut = true};
   rules.for_views = true;
@@ -83,7 +90,8 @@ void LabelledImages::for_each(const std::vector<std::uint32_t>& sources, const M
       all, true,
       [&](std::span<const Picture> pictures) {
         for_each_picture(pictures, [&](std::size_t i) {
-          work(pictures[i]);
+          std::atomic<double> done = 0;
+          work(pictures[i], [&](double share) { progress.within(done += share); });
           progress.add(1);
         });
       },

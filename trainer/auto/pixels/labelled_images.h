@@ -50,6 +50,11 @@ class LabelledImages {
   // cut. A source that cannot be read is an error.
   void for_each(const std::vector<std::uint32_t>& sources, const ModelCard* card,
                 const std::string& phase, const std::function<void(const Picture&)>& work) const;
+  // The same for long work, which tells the share of its image that it has added, from any thread.
+  using Advance = std::function<void(double share)>;
+  void for_each(const std::vector<std::uint32_t>& sources, const ModelCard* card,
+                const std::string& phase,
+                const std::function<void(const Picture&, const Advance&)>& work) const;
 
  private:
   const PreparedData& data_;

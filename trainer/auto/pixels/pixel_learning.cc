@@ -76,6 +76,8 @@ class PixelLearner {
   }
 
  private:
+  using Advance = LabelledImages::Advance;
+
   const std::vector<std::string>& classes() const { return made_.card.classes; }
   const SourceTable& table() const { return task_.images.catalog().sources(); }
   Box extent(std::uint32_t source) const {
@@ -200,20 +202,24 @@ class PixelLearner {
   void draw_sample() {
     std::map<std::uint32_t, std::vector<PixelSample>> drawn;  // by source and window
     for (const auto& [source, image] : images_) drawn[source].resize(image.boxes.size());
-    task_.images.for_each(sources_, nullptr, "features", [&](const Picture& picture) {
-      const std::uint32_t source = picture.source.value();
-      LearnedImage& image = images_.at(source);
-      std::vector<Box> known;
-      for (const Box& box : image.boxes)
-        known.push_back(box_to_classify(box, extent(source), kMostSmoothing));
-      for (const PatchScale& scale : scales_)
-        image.maps.emplace_back(scale, extent(source))
-            .prepare(made_.encoder.value(), *picture.pixels, known);
-      const PixelLabels labels = task_.images.labels_of(source, extent(source), classes());
-      side_by_side(image.boxes.size(), [&](std::size_t i) {
-        drawn.at(source)[i] = sample_of_window(picture, labels, i);
-      });
-    });
+    task_.images.for_each(
+        sources_, nullptr, "features", [&](const Picture& picture, const Advance& advance) {
+          const std::uint32_t source = picture.source.value();
+          LearnedImage& image = images_.at(source);
+          std::vector<Box> known;
+          for (const Box& box : image.boxes)
+            known.push_back(box_to_classify(box, extent(source), kMostSmoothing));
+          const double of_step = 1 / static_cast<double>(scales_.size() + 1);
+          for (const PatchScale& scale : scales_)
+            image.maps.emplace_back(scale, extent(source))
+                .prepare(made_.encoder.value(), *picture.pixels, known,
+                         [&](double share) { advance(of_step * share); });
+          const PixelLabels labels = task_.images.labels_of(source, extent(source), classes());
+          side_by_side(image.boxes.size(), [&](std::size_t i) {
+            drawn.at(source)[i] = sample_of_window(picture, labels, i);
+            advance(of_step / static_cast<double>(image.boxes.size()));
+          });
+        });
     for (auto& [source, windows] : drawn) {
       for (const PixelSample& one : std::exchange(windows, {})) {
         sample_.rows.insert(sample_.rows.end(), one.rows.begin(), one.rows.end());
@@ -232,7 +238,7 @@ class PixelLearner {
 
   // Tests one image with each smoothing.
   void test_image(const Picture& picture, const PixelContest& contest,
-                  std::vector<ImageTest>& tests) {
+                  std::vector<ImageTest>& tests, const Advance& advance) {
     const std::uint32_t source = picture.source.value();
     LearnedImage& image = images_.at(source);
     const std::size_t k = best_of(contest.counts, image.fold);
@@ -243,6 +249,7 @@ class PixelLearner {
       const Box known = box_to_classify(box, extent(source), kMostSmoothing);
       const std::vector<float> planes = pixel_features(made_.filters, maps, *picture.pixels, known);
       const std::vector<float> probabilities = contest.heads[k][image.fold].probabilities(planes);
+      advance(1 / static_cast<double>(image.boxes.size()));
       const Image truth = labels.part(box);
       for (std::size_t i = 0; i < kSmoothings.size(); ++i) {
         const Image map = classes_in(box, probabilities, known, kSmoothings[i]);
@@ -265,10 +272,11 @@ class PixelLearner {
                                  classes().size(), is_example(place, sources_.size()));
     }
     WorstImage worst;
-    task_.images.for_each(sources_, nullptr, "validate", [&](const Picture& picture) {
-      test_image(picture, contest, tests.at(picture.source.value()));
-      worst.consider(tests.at(picture.source.value()));
-    });
+    task_.images.for_each(sources_, nullptr, "validate",
+                          [&](const Picture& picture, const Advance& advance) {
+                            test_image(picture, contest, tests.at(picture.source.value()), advance);
+                            worst.consider(tests.at(picture.source.value()));
+                          });
     std::vector smoothed(kSmoothings.size(), HeldOutCounts(folds_, PixelCounts(classes().size())));
     for (const auto& [source, own] : tests) {
       for (std::size_t i = 0; i < own.size(); ++i)

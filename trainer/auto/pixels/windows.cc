@@ -16,18 +16,25 @@ constexpr std::size_t kWindowsOfRareClass = 5;
 
 Window counted_window(const Image& numbers, std::size_t classes) {
   PerLabel<std::uint64_t> pixels{}, runs{};
+  std::uint64_t borders = 0;
+  const auto step = [&](std::uint8_t from, std::uint8_t to) {
+    if (from == to || to == kUnlabelled) return;
+    ++runs[to];
+    borders += from == kUnlabelled ? 0 : 1;
+  };
   for (std::int64_t y = 0; y < numbers.height(); ++y) {
     const std::uint8_t *row = numbers.row(y), *above = y > 0 ? numbers.row(y - 1) : nullptr;
     for (std::int64_t x = 0; x < numbers.width(); ++x) {
       ++pixels[row[x]];
-      if (x == 0 || row[x - 1] != row[x]) ++runs[row[x]];
-      if (above == nullptr || above[x] != row[x]) ++runs[row[x]];
+      step(x > 0 ? row[x - 1] : kUnlabelled, row[x]);
+      step(above != nullptr ? above[x] : kUnlabelled, row[x]);
     }
   }
   const auto count = static_cast<std::ptrdiff_t>(classes);
   return {.box = {},
           .labelled = {pixels.begin(), pixels.begin() + count},
-          .runs = {runs.begin(), runs.begin() + count}};
+          .runs = {runs.begin(), runs.begin() + count},
+          .borders = borders};
 }
 
 std::vector<Window> windows_of_source(const LabelledImages& images, std::uint32_t source,

@@ -18,6 +18,7 @@ struct Window {
   std::vector<std::uint64_t> labelled;  // pixels per class
   std::vector<std::uint64_t> runs{};    // per class, along rows and along columns
   std::size_t tile = 0;                 // its number
+  std::uint64_t borders = 0;            // the runs that begin at another class
 };
 
 // By source, then row by row.

@@ -29,7 +29,7 @@ MapScale scale_for(const LabelledArea& area) {
   constexpr std::int64_t kStride = models::kUnetStride;
   const auto by_regions = static_cast<std::int64_t>(area.thinnest / kPixelsAcrossRegion);
   const std::int64_t shrink = std::clamp<std::int64_t>(
-      std::min(by_regions, area.edge / kInputOfMaps), 1, kMostShrinkOfMaps);
+      std::min(by_regions, area.edge / kInputOfMaps), 1, area.is_reduced ? 1 : kMostShrinkOfMaps);
   return {shrink, std::clamp(area.edge / shrink / kStride * kStride, 2 * kStride, kInputOfMaps)};
 }
 
@@ -65,11 +65,12 @@ std::string plan_map_job(const MapJob& job, const std::string& name) {
                {"nodes", nodes},
                {"rounds", std::llround(rounds)},
                {"quorum", kQuorum}});
+  Json local{{"batch", batch},
+             {"shrink", job.scale.shrink},
+             {"learning_rate", std::round(1e5 * rate) / 1e5}};
+  if (job.pastes) local["cutmix"] = 1;
   return job_text(
-      keys,
-      {{"batch", batch},
-       {"shrink", job.scale.shrink},
-       {"learning_rate", std::round(1e5 * rate) / 1e5}},
+      keys, local,
       {{"count", batch * std::llround(own_steps / rounds)}, {"seed", job.seed & INT64_MAX}}, rule);
 }
 

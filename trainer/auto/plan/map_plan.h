@@ -10,10 +10,12 @@ namespace frag::trainer {
 
 // Of the images that train.
 struct LabelledArea {
-  double pixels = 0;       // of the windows that have labels
-  double thinnest = 0;     // the least mean intercept length of a class, in pixels
-  std::int64_t edge = 0;   // the median shorter edge
-  bool is_sparse = false;  // the labels are strokes
+  double pixels = 0;           // of the windows that have labels
+  double thinnest = 0;         // the least mean intercept length of a class, in pixels
+  std::int64_t edge = 0;       // the median shorter edge
+  bool is_sparse = false;      // the labels are strokes
+  bool lacks_borders = false;  // they are boxes or outlines that hardly touch each other
+  bool is_reduced = false;  // the images are slides whose resolution was chosen when they were cut
 };
 
 // What the network sees.
@@ -41,6 +43,7 @@ struct MapJob {
   double share_of_rate = 1;
   std::int64_t workers = 1;
   std::uint64_t seed = 1;
+  bool pastes = false;  // parts of fragments into each other, which makes borders
 };
 
 // The content of a job file without mirrors.

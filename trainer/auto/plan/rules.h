@@ -133,6 +133,14 @@ inline constexpr double kLeastLearnedPixels = 2e6, kMostLearnedPixels = 500e6;
 // Labels that cover less of their windows are strokes, which leave most pixels open on purpose.
 inline constexpr double kShareOfStrokes = 0.1;
 
+// ---- Slides
+
+// Squares up to this size are taken for tiles of a slide, and larger ones for fields of a camera.
+inline constexpr std::int64_t kLargestReadyTile = 768;
+// A slide is reduced by no more than this factor, and to no larger pixels than these micrometres.
+// That is about what an objective of 5x shows, in which nuclei are still a texture.
+inline constexpr double kMostReductionOfSlide = 8, kCoarsestSlide = 2.2;
+
 // ---- A network of pixels
 
 // To train on one pixel of its input, and to map one.
@@ -155,6 +163,8 @@ inline constexpr std::int64_t kInputOfMaps = 160, kBatchOfMaps = 6;
 // factor, textures would vanish.
 inline constexpr double kPixelsAcrossRegion = 32;
 inline constexpr std::int64_t kMostShrinkOfMaps = 4;
+// Labels show no borders if less than this share of their outlines lies between two classes.
+inline constexpr double kShareOfBorders = 0.02;
 // Fewer steps do not reach the classifier. The passes over the labelled windows after which masks
 // and strokes have little more to teach.
 inline constexpr double kLeastStepsOfMaps = 100, kPassesOfMasks = 200, kPassesOfStrokes = 30;

@@ -10,6 +10,7 @@
 
 #include "libfrag/base/error.h"
 #include "libfrag/base/file.h"
+#include "libfrag/base/formats/csv_text.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
 #include "libfrag/dataset/recipe/cell_grid.h"
@@ -25,6 +26,7 @@
 #include "trainer/auto/prepare/choices.h"
 #include "trainer/auto/prepare/model_dataset.h"
 #include "trainer/auto/prepare/preparing.h"
+#include "trainer/auto/prepare/slide_resolution.h"
 #include "trainer/data/data_card.h"
 
 namespace frag::trainer {
@@ -138,6 +140,12 @@ SettledRecipe recipe_for_pixels(const DataRequest& request, const AskedRecipe& c
         "pixels need no tile, overlap, angles, fit, anchor, min_share, min_detail or "
         "min_foreground; they are not used");
   return {recipe, "each pixel has its own class"};
+}
+
+bool is_resolution_open(const DataRequest& request) {
+  const AskedRecipe own(request.recipe, request.keys);
+  return request.surveys_layout && request.surveys_pixels && !own.states("micrometres_per_pixel") &&
+         !own.states("level") && !own.states("resize");
 }
 
 Survey survey_for_model(const fs::path& images, const Recipe& recipe) {
@@ -289,10 +297,16 @@ bool cut_for_model(const DataRequest& asked, const fs::path& model, PreparedData
   request = with_proposals(std::move(request), images, data);
   if (data.per_pixel) request.before_pixels();
   const Recipe provisional = with_auto_defaults(request, false).provisional();
-  const Survey survey = survey_for_model(images, provisional);
+  Survey survey = survey_for_model(images, provisional);
   require_apart(images, fs::absolute(model), survey.scan);
   if (!request.allows_one_class) require_two_classes_in(survey, provisional.labels);
   const SlideCount slides = count_slides(survey);
+  if (data.per_pixel && slides.are_usual() && is_resolution_open(request)) {
+    if (const auto size = resolution_for_slides(survey, provisional.labels, request.decoder)) {
+      request.keys.emplace_back("micrometres_per_pixel", shortest_text(static_cast<float>(*size)));
+      survey = survey_for_model(images, with_auto_defaults(request, false).provisional());
+    }
+  }
   const AskedRecipe completed = with_auto_defaults(request, slides.are_usual());
   const SettledRecipe settled =
       data.per_pixel ? recipe_for_pixels(request, completed) : settle_recipe(completed, survey);

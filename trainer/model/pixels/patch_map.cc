@@ -135,7 +135,8 @@ std::vector<float> PatchMap::patches(Network& encoder, const DecodedSource& pixe
   return features;
 }
 
-void PatchMap::prepare(Network& encoder, const DecodedSource& pixels, std::span<const Box> boxes) {
+void PatchMap::prepare(Network& encoder, const DecodedSource& pixels, std::span<const Box> boxes,
+                       const std::function<void(double)>& done) {
   std::map<std::size_t, std::vector<float>> needed;
   for (const Box& box : boxes) {
     for (const std::size_t fragment : fragments_of(box)) {
@@ -151,6 +152,7 @@ void PatchMap::prepare(Network& encoder, const DecodedSource& pixels, std::span<
   side_by_side(missing.size(), [&](std::size_t i) {
     components_.at(missing[i]) =
         apply_layer(scale_->components, patches(encoder, pixels, missing[i]));
+    if (done) done(1 / static_cast<double>(missing.size()));
   });
 }
 

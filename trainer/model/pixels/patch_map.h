@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <span>
 #include <vector>
@@ -50,8 +51,10 @@ class PatchMap {
   std::vector<float> patches(Network& encoder, const DecodedSource& pixels,
                              std::size_t fragment) const;
 
-  // Computes the fragments of these boxes, on all threads, and forgets all others.
-  void prepare(Network& encoder, const DecodedSource& pixels, std::span<const Box> boxes);
+  // Computes the fragments of these boxes, on all threads, and forgets all others. `done` gets the
+  // share of each.
+  void prepare(Network& encoder, const DecodedSource& pixels, std::span<const Box> boxes,
+               const std::function<void(double)>& done = {});
   // For a box within a prepared one; `planes` is [components, its pixels]. Any thread.
   void apply(const Box& box, std::span<float> planes) const;
 

@@ -53,7 +53,7 @@ void check_target(const TrainSettings& settings, const ModelCard& card) {
   }
   for (const auto& [key, is_set] :
        {std::pair{"mixup", settings.mixup > 0},
-        {"cutmix", settings.cutmix > 0},
+
         {"pad", settings.pad},
         {"logit_adjustment", settings.logit_adjustment > 0},
         {"balanced class_weights", settings.class_weighting == ClassWeighting::balanced}}) {
@@ -147,6 +147,16 @@ struct Training::Impl {
     return network.model->forward(pixels).to(at::kFloat);
   }
 
+  Step step_on(const Batch& batch, std::uint64_t seed, double learning_rate,
+               std::int64_t fragments) {
+    const Mixture input = mixed(network.tensor_of(batch), settings, seed);
+    const at::Tensor targets = task_loss.labels_of(batch, network.card.input).to(network.device);
+    if (network.card.target == Target::item) return step(input, targets, learning_rate, fragments);
+    // The same seed gives the masks the same rectangle.
+    return step({input.pixels}, mixed(targets.unsqueeze(1), settings, seed).pixels.squeeze(1),
+                learning_rate, fragments);
+  }
+
   // `fragments`: those of all ranks.
   Step step(const Mixture& input, const at::Tensor& targets, double learning_rate,
             std::int64_t fragments) {
@@ -213,12 +223,8 @@ struct Training::Impl {
       const auto usual = std::min(settings.batch, static_cast<std::int64_t>(positions));
       models::set_share_of_batch(*network.model,
                                  static_cast<double>(count) / static_cast<double>(usual));
-      const Step done =
-          batch.size() == 0
-              ? step_without_fragments(rate, count)
-              : step(mixed(network.tensor_of(batch), settings, seed),
-                     task_loss.labels_of(batch, network.card.input).to(network.device), rate,
-                     count);
+      const Step done = batch.size() == 0 ? step_without_fragments(rate, count)
+                                          : step_on(batch, seed, rate, count);
       if (!std::isfinite(done.loss)) refuse_loss(batch, position);
       position.fragments += count;
       position.loss += done.loss * static_cast<double>(count);

@@ -1,0 +1,17 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The resolution at which `fragtrain auto` reads slides for a classifier of pixels.
+#pragma once
+
+#include <optional>
+
+#include "libfrag/ingest/cut/survey.h"
+
+namespace frag::trainer {
+
+// In micrometres per pixel: the coarsest that the outlines allow. It reads no pixels, and tells its
+// choice. Absent if the slides keep their full resolution, at which they were surveyed.
+std::optional<double> resolution_for_slides(const Survey& survey, const LabelRule& labels,
+                                            Decoder decoder);
+
+}  // namespace frag::trainer
