@@ -56,7 +56,7 @@ frag_library(trainer/encoders
 frag_library(trainer/model
   USES libfrag/report trainer/encoders
   LIBRARIES ${TORCH_LIBRARIES} onnx_proto opencv_core opencv_imgproc protobuf::libprotobuf
-  O3 pixels/filters pixels/patch_map pixels/pixel_map pixels/planes
+  O3 pixels/box_maps pixels/filters pixels/patch_map pixels/pixel_map pixels/planes
   UNITS heads/,export/ portable/  # a change of the others need not compile LibTorch's headers
   WITHOUT ${FRAG_MODEL_WITHOUT})
 
@@ -69,7 +69,7 @@ frag_library(trainer/grid USES trainer/distributed trainer/report)
 frag_library(trainer/auto USES trainer/grid UNITS prepare/)  # its test links that unit alone
 
 # c10 for c10::Error, and for the version of LibTorch.
-frag_library(trainer/api USES trainer/auto LIBRARIES c10)
+frag_library(trainer/api USES trainer/auto LIBRARIES c10 DEFINITIONS ${FRAG_VERSION_MACRO})
 target_include_directories(trainer_api SYSTEM PRIVATE ${TORCH_INCLUDE_DIRS})
 
 frag_library(trainer/federated

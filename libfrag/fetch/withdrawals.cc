@@ -11,6 +11,7 @@
 #include "libfrag/dataset/layout.h"
 #include "libfrag/dataset/withdrawn.h"
 #include "libfrag/fetch/file_cache.h"
+#include "libfrag/fetch/kept_results.h"
 #include "libfrag/fetch/private_folder.h"
 #include "libfrag/http/client/client.h"
 #include "libfrag/http/client/url.h"
@@ -81,6 +82,7 @@ void forget_withdrawn_sources(const Marks& marks) {
   std::error_code absent;
   if (std::filesystem::exists(usual_cache_folder(), absent))
     FileCache(usual_cache_folder(), kUsualCacheBytes).drop_withdrawn(marks);
+  forget_withdrawn_results(marks);
 }
 
 std::uint64_t forget_withdrawn(const Marks& marks, std::vector<std::filesystem::path> more_features,

@@ -18,7 +18,7 @@
 
 namespace frag {
 
-// Deletes those images from the usual cache of sources. Errc::io.
+// Deletes those images from the usual cache of sources, and from stopped predictions. Errc::io.
 void forget_withdrawn_sources(const Marks& marks);
 
 // The same, and their features from the usual folder and from `more_features`. Returns the number

@@ -98,7 +98,25 @@ std::vector<cli::FileKey> keys_of_recipe_file() {
   return keys;
 }
 
+cli::Option add_option_of_key(cli::Command& command, const RecipeKey& key,
+                              std::vector<KeyText>& keys) {
+  std::string name = key.name;
+  std::replace(name.begin(), name.end(), '_', '-');
+  return command
+      .on(
+          "--" + name,
+          [&keys, &key](const std::string& text) { keys.emplace_back(key.name, text); }, key.help)
+      .value_name(value_name(key));
+}
+
 }  // namespace
+
+void add_options_of_reading(cli::Command& command, std::vector<KeyText>& keys) {
+  for (const RecipeKey& key : recipe_keys()) {
+    if (std::ranges::count(kKeysOfReading, key.name) > 0)
+      add_option_of_key(command, key, keys).default_text("as in training");
+  }
+}
 
 void RecipeOptions::add_to(cli::Command& command,
                            const std::map<std::string, std::string>& defaults) {
@@ -107,14 +125,8 @@ void RecipeOptions::add_to(cli::Command& command,
       .value_name("FILE")
       .group("Recipe");
   for (const RecipeKey& key : recipe_keys()) {
-    std::string name = key.name;
-    std::replace(name.begin(), name.end(), '_', '-');
-    command
-        .on(
-            "--" + name,
-            [this, &key](const std::string& text) { keys.emplace_back(key.name, text); }, key.help)
+    add_option_of_key(command, key, keys)
         .default_text(defaults.contains(key.name) ? defaults.at(key.name) : default_text(key))
-        .value_name(value_name(key))
         .group("Recipe");
   }
   const auto add_of_labels = [&](const std::string& key, const char* help) {

@@ -3,6 +3,7 @@
 // A recipe from the command line: a TOML file, and one option per key, which overrides the file.
 #pragma once
 
+#include <array>
 #include <map>
 #include <string>
 #include <utility>
@@ -13,6 +14,12 @@
 #include "libfrag/dataset/recipe/recipe.h"
 
 namespace frag {
+
+// The keys that say how a file is read, in which new images may differ from those of a training.
+inline constexpr std::array<std::string_view, 5> kKeysOfReading{"channels", "page", "range", "crop",
+                                                                "contrast"};
+// Adds their options, with the default "as in training". `keys` must outlive `command`.
+void add_options_of_reading(cli::Command& command, std::vector<KeyText>& keys);
 
 struct RecipeOptions {
   // Adds --recipe and one option per key: min_detail becomes --min-detail. This object must outlive

@@ -16,7 +16,9 @@ void add_needs_of_training(const JobSpec& job, Abilities& needs) {
   const Json settings = write_train_keys(job.local);
   for (const auto& [key, value] : settings.items()) {
     const bool is_choice = key == "optimizer" || key == "precision" || key == "state";
-    needs.push_back("local." + key + (is_choice ? "=" + value.get<std::string>() : ""));
+    const bool is_of_masks = key == "cutmix" && job.calls.value("input", Json()).contains("window");
+    needs.push_back((is_of_masks ? "masks." : "local.") + key +
+                    (is_choice ? "=" + value.get<std::string>() : ""));
   }
   needs.push_back("wire=" + to_json(job.compression).at("wire").get<std::string>());
   if (const LocalPull pull = local_pull(job.rule, job.local); pull.elastic || pull.proximal > 0)

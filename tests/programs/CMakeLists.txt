@@ -234,6 +234,10 @@ if(FRAG_TRAINER)
     SCRIPT fragtrain/map_network_test.py)
   frag_script_test("a grid computes for embed, predict, sweep and auto" PRELOADED
     SCRIPT fragtrain/grid_work_test.py)
+  frag_script_test("a prediction is the same after kills, in parts and on a grid" PRELOADED
+    SCRIPT fragtrain/predict_parts_test.py)
+  frag_script_test("fragtrain learns from slides, and maps regions, glass and tiles" PRELOADED
+    SCRIPT fragtrain/predict_slides_test.py)
   frag_script_test("a faulty worker does not spoil a job" PRELOADED
     SCRIPT fragtrain/faulty_worker_test.py)
   frag_script_test("fragagg works behind nginx" SCRIPT fragagg/fragagg_nginx_test.sh)

@@ -14,6 +14,7 @@
 #include "trainer/auto/test_images.h"
 #include "trainer/fit/run_folder.h"
 #include "trainer/model/export/export.h"
+#include "trainer/model/predict/view_rows.h"
 
 namespace frag::trainer {
 namespace {
@@ -110,12 +111,13 @@ class ImageMethod final : public Method {
 
   // Packing takes longer than a small image, so it serves all calls.
   Predictions predict(const PredictInput& input, const PredictOptions& options) override {
-    if (!predictor_) classifier_.pack(precision_);
+    if (!predictor_) packed_in_ = classifier_.pack(precision_);
     if (!predictor_ || views_ != options.views) {
       views_ = options.views;
       predictor_.emplace(classifier_, views_);
+      seconds_ = ViewRows(classifier_, {views_}).seconds();
     }
-    return predict_images({name(), classifier_, *predictor_, precision_}, input, options);
+    return predict_images({name(), classifier_, *predictor_, packed_in_, seconds_}, input, options);
   }
 
   std::unique_ptr<Test> test(const std::vector<std::string>& places, const EvaluateOptions& options,
@@ -157,6 +159,8 @@ class ImageMethod final : public Method {
   Classifier classifier_;
   std::optional<Predictor> predictor_;
   int views_ = 1;  // of that predictor
+  Precision packed_in_ = Precision::full;
+  std::vector<double> seconds_;
 };
 
 }  // namespace

@@ -90,7 +90,7 @@ Image overview_for_page(const Picture& picture) {
   constexpr std::int64_t kEdge = 256;
   const DecodedSource& pixels = *picture.pixels;
   return pixels.whole ? thumbnail(*pixels.whole, kEdge)
-                      : thumbnail(pixels.by_region->overview(kEdge), kEdge);
+                      : thumbnail(overview_of_slide(picture, kEdge), kEdge);
 }
 
 }  // namespace
@@ -126,6 +126,7 @@ void add_maps(Prediction& to, const Picture& picture, const PixelMap& pixels,
   const Image labels = pixels.labels.part(all);
   begin_maps(to, picture, planes)
       .for_each_in(all, [&](std::size_t place, std::int64_t x, std::int64_t y) {
+        if (labels.row(y)[x] == kUnlabelled) return;
         to.map[place] = labels.row(y)[x];
         const auto own = static_cast<std::size_t>(y * all.width + x);
         for (std::size_t c = 0; c < planes; ++c)

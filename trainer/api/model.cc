@@ -3,6 +3,7 @@
 
 #include <set>
 
+#include "libfrag/base/digest.h"
 #include "libfrag/base/events.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/option_names.h"
@@ -90,16 +91,22 @@ struct Model::Impl {
   fs::path path;  // absolute, for the record of its run
   std::optional<Precision> precision;
   std::unique_ptr<trainer::Method> method;
+  std::string digest;  // of its weights
 };
 
 Model::Model(const fs::path& path, const std::string& precision) {
   with_errors_of_libfrag([&] {
     const std::optional<Precision> wanted = trainer::precision_named(precision);
-    rounds::ModelWeights weights = rounds::read_weights(trainer::load_weights(path));
+    std::string digest;
+    rounds::ModelWeights weights = [&] {
+      const rounds::WeightsFile file = trainer::load_weights(path);
+      digest = xxh3_128_hex(file.file);
+      return rounds::read_weights(file);
+    }();
     const auto open = trainer::classifies_pixels(weights.layout.card) ? trainer::method_of_pixels
                                                                       : trainer::method_of_images;
     impl_ = std::make_unique<Impl>(
-        Impl{fs::absolute(path), wanted, open(path.string(), std::move(weights), wanted)});
+        Impl{fs::absolute(path), wanted, open(path.string(), std::move(weights), wanted), digest});
   });
 }
 
@@ -132,12 +139,16 @@ std::optional<Verdict> Model::verdict() const {
 }
 
 Predictions Model::predict(const std::vector<std::string>& places, const PredictOptions& options) {
-  return with_errors_of_libfrag([&] { return impl_->method->predict({places, {}}, options); });
+  return with_errors_of_libfrag([&] {
+    return impl_->method->predict({places, {}, impl_->digest}, options);
+  });
 }
 
 Predictions Model::predict_pixels(std::span<const NamedPixels> images,
                                   const PredictOptions& options) {
-  return with_errors_of_libfrag([&] { return impl_->method->predict({{}, images}, options); });
+  return with_errors_of_libfrag([&] {
+    return impl_->method->predict({{}, images, impl_->digest}, options);
+  });
 }
 
 ModelEvaluation Model::evaluate(const std::vector<std::string>& places,

@@ -60,7 +60,7 @@ class PixelMethod final : public Method {
   const ModelCard& card() const override { return classifier_.card; }
 
   Predictions predict(const PredictInput& input, const PredictOptions& options) override {
-    return predict_pixels(name(), classifier_, input, options);
+    return predict_pixels(name(), classifier_, seconds_, input, options);
   }
 
   std::unique_ptr<Test> test(const std::vector<std::string>& places, const EvaluateOptions& options,
@@ -111,6 +111,7 @@ class PixelMethod final : public Method {
   }
 
   PixelClassifier classifier_;
+  const double seconds_ = seconds_of_pixel(classifier_);
 };
 
 }  // namespace

@@ -8,12 +8,13 @@
 
 #include "libfrag/base/option_names.h"
 #include "libfrag/base/text.h"
-#include "libfrag/dataset/layout.h"
+#include "libfrag/image/render.h"
+#include "trainer/api/checked_call.h"
 #include "trainer/api/maps_in_memory.h"
 #include "trainer/api/predictions.h"
-#include "trainer/grid/viewed_parts.h"
 #include "trainer/model/predict/picture_groups.h"
 #include "trainer/model/predict/prediction_table.h"
+#include "trainer/model/predict/viewing.h"
 
 namespace frag::trainer {
 namespace {
@@ -27,7 +28,7 @@ class ImagePrediction final : public PredictRun {
         predictor_(model.predictor),
         called_(model.classifier.card().classes.size()) {
     check_options();
-    predictor_.keep_features(options.features);
+
     const ViewPlan& plan = card().views;
     const bool is_stated = !options.group.empty();
     if (plan.per_group)
@@ -41,24 +42,36 @@ class ImagePrediction final : public PredictRun {
   };
 
   void check_options() const;
-  void ask_grid();
+  std::int64_t tile_for(const Picture& picture) const;
+  Computing computing() override {
+    return {rows_,
+            model_.precision,
+            {{"symmetries", wanted_.symmetries}, {"features", wanted_.features}}};
+  }
   std::string begin() override;
-  bool needs_tiles() { return fragments_ || files() != nullptr || options().shares || wants_map(); }
+  bool needs_tiles() const {
+    const PredictOptions& given = options();
+    return !given.fragments_table.empty() || !given.map_folder.empty() ||
+           !given.outline_folder.empty() || given.shares || wants_map();
+  }
   ImageWork work_on(const Picture& picture) override;
-  void classify(const Picture& picture, const std::string& group,
-                const Predictor::Viewing& viewing);
-  std::filesystem::path add_details(const Predictor::Map& map, Prediction& to);
-  void record(const std::string& name, const Viewed& viewed, Prediction made,
-              const std::filesystem::path& outlines = {});
+  ImageOutcome conclude(const Picture& picture, const std::string& group, const Viewing& viewing);
+  void remark_on_scope(const Picture& picture, std::vector<PictureRemark>& remarks) const;
+  void add_details(const Predictor::Map& map, ImageOutcome& to);
+  void classify(const Viewed& viewed, ImageOutcome& to) const;
+  void add(ImageOutcome outcome) override;
   void remark_on_model() const;
   void name_most_doubtful();
   Json finish() override;
 
   const ReadyClassifier& model_;
   Predictor& predictor_;
-  std::optional<DatasetFolder> dataset_;  // these three only with an invitation
-  std::optional<GridData> on_grid_;
-  std::optional<GridViewings> viewings_;
+  // Pip workers give only features.
+  const RowsWanted wanted_{
+      options().views,
+      card().views.empty() &&
+          (options().features || (!options().invitation.empty() && options().views == 1))};
+  ViewRows rows_{model_.classifier, wanted_, model_.precision};
   std::optional<PictureGroups> group_rule_;  // if it classifies groups
   std::map<std::string, Group> groups_;
   std::optional<AtomicFile> fragments_;
@@ -90,115 +103,126 @@ void ImagePrediction::check_options() const {
             name + " sees whole, padded images, of which there are no maps; leave out --map");
   refuse_if(given.features && model_.classifier.network.feature_count() == 0,
             name + " has no single last layer, so it has no features");
-  refuse_if(given.features && !given.invitation.empty(),
-            "a grid returns only classes; leave out the features or the invitation");
+  if (given.tile.value_or(0) == 0) return;
+  require_range("--tile", static_cast<double>(given.tile.value()), 8, kMaxTile);
+  const std::string without = "; leave out " + spelled("--tile");
+  refuse_if(plan.per_group, name + " classifies groups" + without);
+  refuse_if(plan.empty() && card().fragment > 0, name + " always maps an image in tiles, of " +
+                                                     std::to_string(card().fragment) + " px" +
+                                                     without);
+  refuse_if(card().recipe.value_or(Recipe()).resize.has_value(),
+            name + " resizes every image as a whole first; train it without " +
+                spelled("--resize") + ", or leave out " + spelled("--tile"));
 }
 
-void ImagePrediction::ask_grid() {
-  const std::vector<std::string>& places = input().places;
-  if (places.size() != 1 || !is_dataset_folder(places.front())) {
-    throw Error(
-        Errc::usage,
-        "--invitation needs one dataset; leave it out, or put the images into IMAGES/unknown/ and "
-        "make one: frag cut IMAGES new.frag --fit whole --split test");
-  }
-  const PredictOptions& given = options();
-  Grid grid(given.invitation);
-  const GridData& data =
-      on_grid_.emplace(places, dataset_.emplace(places.front()),
-                       given.split.empty() ? std::vector<std::string>() : std::vector{given.split});
-  viewings_.emplace(
-      grid, data, model_.classifier,
-      ViewingOptions{given.angles, given.pixel_size, given.as_cut, given.views, model_.precision});
-  grid.finish();
+std::int64_t ImagePrediction::tile_for(const Picture& picture) const {
+  return options().tile.value_or(usual_tile(card(), picture));
 }
 
 std::string ImagePrediction::begin() {
   if (!options().fragments_table.empty())
     fragments_.emplace(options().fragments_table).write(fragment_header(card()));
-  if (!options().invitation.empty()) ask_grid();
+
   return picture_header(card(), options().shares || wants_map());
 }
 
 ImageWork ImagePrediction::work_on(const Picture& picture) {
   const std::string group = group_rule_ ? group_rule_->group_of(picture) : picture.group;
-  const auto viewing = std::make_shared<Predictor::Viewing>(
-      predictor_, picture, needs_tiles(), viewings_ ? viewings_->of(picture) : std::nullopt);
-  const std::uint64_t all = card().views.empty() ? picture.tiles.size() : 0;  // 0: unknown
-  return {.parts = viewing->parts(),
-          .compute =
-              [viewing, all, done = std::uint64_t{0}](std::size_t part,
-                                                      const ImageWork::Say& say) mutable {
-                viewing->compute(part, [&](std::uint64_t some) {
-                  done += some;
-                  say(all > 0 ? format_count(done) + " of " + count_of(all, "fragment")
-                              : count_of(done, "fragment"));
-                });
-              },
-          .record = [this, &picture, group, viewing] { classify(picture, group, *viewing); }};
-}
-
-void ImagePrediction::classify(const Picture& picture, const std::string& group,
-                               const Predictor::Viewing& viewing) {
-  Prediction made{.group = group};
-  const Viewed& viewed = viewing.viewed();
-  const std::filesystem::path outlines =
-      needs_tiles() ? add_details(viewing.map(), made) : std::filesystem::path();
-  for (const PictureRemark& remark : viewed.remarks) remarks().add(picture.name, remark);
-  if (!group_rule_) {
-    if (wants_thumbnail() && made.thumbnail.empty()) made.thumbnail = thumbnail_of(picture);
-    return record(picture.name, viewed, std::move(made), outlines);
+  const ViewPlan& plan = card().views;
+  const std::int64_t tile = tile_for(picture);
+  if (picture.region && tile == 0 &&
+      (plan.empty() ? card().fragment : plan.scales[plan.shown()].tile) == 0) {
+    throw Error(Errc::usage,
+                model_.name + " sees each image as a whole; for a region, map it with " +
+                    spelled("--tile") + ", or cut the rest off with " + spelled("--crop"));
   }
-  Group& all = groups_[group];
-  all.viewed.append(viewed);
-  if (all.thumbnail.empty() && groups_.size() <= options().thumbnails)
-    all.thumbnail = thumbnail_of(picture);
+  const auto viewing =
+      std::make_shared<Viewing>(predictor_, rows_, picture,
+                                ViewingWanted{needs_tiles(), options().features,
+                                              !options().compute_all, tile, model_.seconds});
+  return {viewing, [this, &picture, group, viewing] { return conclude(picture, group, *viewing); }};
 }
 
-// What the fragments of an image give besides its class. Returns the file of its outlines, if any.
-std::filesystem::path ImagePrediction::add_details(const Predictor::Map& map, Prediction& to) {
+void ImagePrediction::remark_on_scope(const Picture& picture,
+                                      std::vector<PictureRemark>& remarks) const {
+  const std::int64_t tile = tile_for(picture);
+  if (tile > 0 && !options().tile) {
+    remarks.push_back({{"in_tiles",
+                        "it is mapped in tiles of " + std::to_string(tile) +
+                            " px, which show as much as a training image",
+                        {"to classify it as a whole, give {}", {{"tile", "0"}}}}});
+  }
+  if (tile > 0 && card().recipe.value_or(Recipe()).contrast != Contrast::none)
+    remarks.push_back(
+        {"its contrast is corrected as a whole, but in training each tile had its own", true});
+  if (!picture.region) return;
+  remarks.push_back({"only the tiles whose centre lies in the region count"});
+  if (tile == 0 && std::ranges::count(card().views.scales, 0, &ViewScale::tile) > 0)
+    remarks.push_back(
+        {"its class also depends on a view of the whole image, beyond the region", true});
+}
+
+ImageOutcome ImagePrediction::conclude(const Picture& picture, const std::string& group,
+                                       const Viewing& viewing) {
+  const Viewed viewed = viewing.viewed();
+  ImageOutcome made{.prediction = {.name = picture.name, .group = group},
+                    .remarks = viewed.remarks};
+  remark_on_scope(picture, made.remarks);
+  if (needs_tiles()) add_details(viewing.map(), made);
+  const bool is_shown = group_rule_
+                            ? !groups_.contains(group) && groups_.size() < options().thumbnails
+                            : wants_thumbnail();
+  if (is_shown && made.prediction.thumbnail.empty())
+    made.prediction.thumbnail = thumbnail_of(picture);
+  group_rule_ ? put_viewed(viewed, "viewed.", made.more) : classify(viewed, made);
+  return made;
+}
+
+// What the fragments of an image give besides its class.
+void ImagePrediction::add_details(const Predictor::Map& map, ImageOutcome& to) {
   const Picture& picture = map.picture;
   const PicturePrediction& tiles = map.prediction;
-  if (fragments_) fragments_->write(fragment_lines(picture, tiles, card()));
-  std::filesystem::path outlines;
+  if (fragments_) to.more.blobs["fragments"] = fragment_lines(picture, tiles, card());
   if (files() != nullptr)
-    outlines = files()->write(picture, tiles, card(), [&] { return predictor_.evidence(map); });
-  if (!outlines.empty() && !picture.slice) {
-    remarks().add(picture.name,
-                  {"a dataset does not tell the slice of a page, so its outlines lie on the first "
-                   "one; for --geojson, give the image files",
-                   true});
+    to.files = files()->write(picture, tiles, card(), [&] { return predictor_.evidence(map); });
+  if (!to.files.outlines.empty() && !picture.slice) {
+    to.remarks.push_back(
+        {"a dataset does not tell the slice of a page, so its outlines lie on the first one; for "
+         "--geojson, give the image files",
+         true});
   }
-  if (!options().shares && !wants_map()) return outlines;
-  to.shares = area_shares(picture, tiles, called_.size());
-  if (wants_thumbnail()) to.thumbnail = thumbnail_of(picture, tiles, card());
-  if (!wants_map()) return outlines;
+  if (!options().shares && !wants_map()) return;
+  to.prediction.shares = area_shares(picture, tiles, called_.size());
+  if (wants_thumbnail()) to.prediction.thumbnail = thumbnail_of(picture, tiles, card());
+  if (!wants_map()) return;
   const bool with_probabilities = options().probability_map;
   const std::string obstacle = obstacle_to_maps(picture, with_probabilities ? called_.size() : 0);
-  obstacle.empty() ? add_maps(to, picture, tiles, with_probabilities)
-                   : remarks().add(picture.name, {obstacle, true});
-  return outlines;
+  obstacle.empty() ? add_maps(to.prediction, picture, tiles, with_probabilities)
+                   : to.remarks.push_back({obstacle, true});
 }
 
-void ImagePrediction::record(const std::string& name, const Viewed& viewed, Prediction made,
-                             const std::filesystem::path& outlines) {
-  const PicturePrediction answer = predictor_.predict(name, viewed);
-  made.name = name;
+void ImagePrediction::classify(const Viewed& viewed, ImageOutcome& to) const {
+  Prediction& made = to.prediction;
+  const PicturePrediction answer = predictor_.predict(made.name, viewed);
   made.label = answer.class_number;
   made.probabilities = answer.mean;
   made.unfamiliar = answer.unfamiliarity();
   made.check = answer.check;
   made.doubt = answer.doubt();
   if (options().features) made.features = predictor_.features(viewed);
-  ++called_[answer.class_number];
+  to.line = picture_line(answer, card(), made.shares);
+  to.row = to_json(answer, card());
+  for (std::size_t c = 0; c < made.shares.size(); ++c)
+    to.row["shares"][card().classes[c]] = made.shares[c];
+  if (!to.files.outlines.empty()) to.row["geojson"] = to.files.outlines.string();
+}
 
-  const std::vector<double> shares = made.shares;
-  add(std::move(made), picture_line(answer, card(), shares), [&] {
-    Json row = to_json(answer, card());
-    for (std::size_t c = 0; c < shares.size(); ++c) row["shares"][card().classes[c]] = shares[c];
-    if (!outlines.empty()) row["geojson"] = outlines.string();
-    return row;
-  });
+void ImagePrediction::add(ImageOutcome outcome) {
+  if (fragments_) fragments_->write(outcome.more.blobs["fragments"]);
+  if (!group_rule_) return add_row(std::move(outcome));
+  Group& all = groups_[outcome.prediction.group];
+  all.viewed.append(viewed_in(outcome.more, "viewed.", card()));
+  if (all.thumbnail.empty()) all.thumbnail = std::move(outcome.prediction.thumbnail);
 }
 
 void ImagePrediction::remark_on_model() const {
@@ -232,8 +256,12 @@ void ImagePrediction::name_most_doubtful() {
 }
 
 Json ImagePrediction::finish() {
-  for (auto& [name, group] : groups_)
-    record(name, group.viewed, {.group = name, .thumbnail = std::move(group.thumbnail)});
+  for (auto& [name, group] : groups_) {
+    ImageOutcome made{{.name = name, .group = name, .thumbnail = std::move(group.thumbnail)}};
+    classify(group.viewed, made);
+    add_row(std::move(made));
+  }
+  for (const Prediction& one : result().images) ++called_[one.label];
   if (fragments_) fragments_->commit();
   remark_on_model();
   Predictions& all = result();

@@ -12,6 +12,7 @@
 #include "trainer/api/maps_in_memory.h"
 #include "trainer/api/predictions.h"
 #include "trainer/evaluation/verdict/verdict.h"
+#include "trainer/model/pixels/pixel_parcels.h"
 #include "trainer/model/predict/picture_groups.h"
 #include "trainer/model/predict/point_draw.h"
 
@@ -25,26 +26,29 @@ std::string with_cell(std::string line, const std::string& cell) {
 
 class PixelPrediction final : public PredictRun {
  public:
-  PixelPrediction(const std::string& name, PixelClassifier& classifier, const PredictInput& input,
-                  const PredictOptions& options)
+  PixelPrediction(const std::string& name, PixelClassifier& classifier, double seconds_of_pixel,
+                  const PredictInput& input, const PredictOptions& options)
       : PredictRun(classifier.card, input, options),
         name_(name),
         classifier_(classifier),
+        seconds_of_pixel_(seconds_of_pixel),
         group_rule_(input.places, options.group, !options.group.empty()),
         counted_(classifier.card.classes, options.leave_out) {
     require_views(classifier, options.views);
-    if (options.fragments_table.empty() && options.angles == "0" && options.invitation.empty() &&
+    if (options.fragments_table.empty() && options.angles == "0" && options.tile.value_or(0) == 0 &&
         options.outline_form != "tiles")
       return;
     std::vector<std::string> others;
     for (const char* option : {"--fragments", "--angles", "--geojson-form"})
       others.push_back(spelled(option));
-    throw Error(Errc::usage, name + " classifies pixels, on this machine; leave out " +
-                                 join(others, ", ") + " and " + spelled("--invitation"));
+    throw Error(Errc::usage, name + " classifies pixels; leave out " + join(others, ", ") +
+                                 " and " + spelled("--tile"));
   }
 
  private:
   const std::vector<std::string>& classes() const { return classifier_.card.classes; }
+
+  Computing computing() override { return {parcels_, classifier_.packed_in}; }
 
   std::string begin() override {
     const PredictOptions& given = options();
@@ -87,19 +91,11 @@ class PixelPrediction final : public PredictRun {
         classifier_, *picture.pixels,
         PixelsWanted{.probabilities = options().probability_map && obstacle(picture).empty(),
                      .features = options().features,
-                     .views = options().views});
-    const auto all = static_cast<std::uint64_t>(picture.tiling.width() * picture.tiling.height());
-    return {.parts = mapping->parts(),
-            .compute =
-                [mapping, all, done = std::uint64_t{0}](std::size_t part,
-                                                        const ImageWork::Say& say) mutable {
-                  mapping->compute(part, [&](std::uint64_t pixels) {
-                    done += pixels;
-                    say(std::to_string(100 * done / all) + " %");
-                  });
-                },
-            .record = [this, &picture, group,
-                       mapping] { record(picture, group, std::move(*mapping).finish()); }};
+                     .views = options().views},
+        MapScope{picture.region.get(), !options().compute_all, seconds_of_pixel_});
+    return {mapping, [this, &picture, group, mapping] {
+              return conclude(picture, group, std::move(*mapping).finish());
+            }};
   }
 
   // Empty if it has none.
@@ -113,32 +109,39 @@ class PixelPrediction final : public PredictRun {
                 "in --group '([^/]+)/'");
   }
 
-  void record(const Picture& picture, const std::string& group, const PixelMap& map) {
-    PictureFiles::Written written;
-    if (files() != nullptr) written = files()->write(picture, map, classifier_, counted_);
-    remark_on(picture, written);
+  ImageOutcome conclude(const Picture& picture, const std::string& group, const PixelMap& map) {
+    ImageOutcome made;
+    if (files() != nullptr) made.files = files()->write(picture, map, classifier_, counted_);
+    made.remarks = remarks_on(picture, made.files);
     if (points_) points_->add(picture, map);
     const double size = picture.footprint.value_or(Footprint()).micrometres_per_pixel;
     ClassAreas own(counted_);
     own.add(map.pixels, size);
-    all_.add(map.pixels, size);
-    if (!group.empty()) groups_.try_emplace(group, counted_).first->second.add(map.pixels, size);
-    Prediction made = prediction_of(picture, map);
-    made.group = group;
-    made.shares = own.shares();
-    add(std::move(made),
-        with_cell(own.line({picture.name, group}),
-                  map.unfamiliar ? format_fixed(*map.unfamiliar, 2) : ""),
-        [&] {
-          Json row = own.json({{"image", picture.name}, {"group", group}}, classes());
-          row["unfamiliar"] = map.unfamiliar ? Json(*map.unfamiliar) : Json();
-          if (!written.labels.empty()) row["labels"] = written.labels.string();
-          if (!written.outlines.empty()) row["geojson"] = written.outlines.string();
-          return row;
-        });
+    made.more.set("pixels", map.pixels);
+    made.more.set<double>("size", {size});
+    made.prediction = prediction_of(picture, map, made.remarks);
+    made.prediction.group = group;
+    made.prediction.shares = own.shares();
+    made.line = with_cell(own.line({picture.name, group}),
+                          map.unfamiliar ? format_fixed(*map.unfamiliar, 2) : "");
+    made.row = own.json({{"image", picture.name}, {"group", group}}, classes());
+    made.row["unfamiliar"] = map.unfamiliar ? Json(*map.unfamiliar) : Json();
+    if (!made.files.labels.empty()) made.row["labels"] = made.files.labels.string();
+    if (!made.files.outlines.empty()) made.row["geojson"] = made.files.outlines.string();
+    return made;
   }
 
-  Prediction prediction_of(const Picture& picture, const PixelMap& map) {
+  void add(ImageOutcome outcome) override {
+    const auto pixels = outcome.more.get<std::uint64_t>("pixels");
+    const double size = outcome.more.get<double>("size").at(0);
+    all_.add(pixels, size);
+    if (const std::string& group = outcome.prediction.group; !group.empty())
+      groups_.try_emplace(group, counted_).first->second.add(pixels, size);
+    add_row(std::move(outcome));
+  }
+
+  Prediction prediction_of(const Picture& picture, const PixelMap& map,
+                           std::vector<PictureRemark>& remarks) {
     const auto largest = std::ranges::max_element(map.pixels);
     Prediction made{.name = picture.name,
                     .label = static_cast<std::uint32_t>(largest - map.pixels.begin()),
@@ -149,18 +152,19 @@ class PixelPrediction final : public PredictRun {
     if (!wants_map()) return made;
     const std::string why_not = obstacle(picture);
     why_not.empty() ? add_maps(made, picture, map, options().probability_map)
-                    : remarks().add(picture.name, {why_not, true});
+                    : remarks.push_back({why_not, true});
     return made;
   }
 
-  void remark_on(const Picture& picture, const PictureFiles::Written& written) {
+  std::vector<PictureRemark> remarks_on(const Picture& picture,
+                                        const PictureFiles::Written& written) const {
     constexpr std::int64_t kEdgeForLevels = 256;
     const DecodedSource& pixels = *picture.pixels;
     InputShape shape = shape_of(classifier_.card);
     shape.edge = kEdgeForLevels;
     FragmentSet overview(shape);
     pixels.whole ? overview.add(*pixels.whole, 0, 0)
-                 : overview.add(pixels.by_region->overview(kEdgeForLevels), 0, 0);
+                 : overview.add(overview_of_slide(picture, kEdgeForLevels), 0, 0);
     LevelCounter levels;
     levels.add(overview);
     std::vector<PictureRemark> found;
@@ -176,7 +180,13 @@ class PixelPrediction final : public PredictRun {
         picture.tiling.width() * picture.tiling.height() > kMostOutlinedPixels)
       found.push_back(
           {"its outlines follow a map of 8 megapixels; the labels and areas are exact"});
-    for (const PictureRemark& remark : found) remarks().add(picture.name, remark);
+    if (picture.region) {
+      const std::string outside =
+          ", outside which its labels are " + std::to_string(label_outside_region(classifier_));
+      found.push_back(
+          {"its areas are those of the region" + (written.labels.empty() ? "" : outside)});
+    }
+    return found;
   }
 
   void remark_on_model() {
@@ -226,6 +236,8 @@ class PixelPrediction final : public PredictRun {
 
   const std::string& name_;
   PixelClassifier& classifier_;
+  const double seconds_of_pixel_;
+  PixelParcels parcels_{classifier_, options().views};
   const PictureGroups group_rule_;
   const CountedClasses counted_;
   std::optional<PointDraw> points_;
@@ -237,8 +249,9 @@ class PixelPrediction final : public PredictRun {
 }  // namespace
 
 Predictions predict_pixels(const std::string& name, PixelClassifier& classifier,
-                           const PredictInput& input, const PredictOptions& options) {
-  return PixelPrediction(name, classifier, input, options).run();
+                           double seconds_of_pixel, const PredictInput& input,
+                           const PredictOptions& options) {
+  return PixelPrediction(name, classifier, seconds_of_pixel, input, options).run();
 }
 
 }  // namespace frag::trainer

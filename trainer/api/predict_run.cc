@@ -9,13 +9,10 @@
 #include "libfrag/base/option_names.h"
 #include "libfrag/base/stop.h"
 #include "libfrag/base/text.h"
-#include "libfrag/dataset/layout.h"
 #include "libfrag/export/threads.h"
 #include "trainer/api/checked_call.h"
 #include "trainer/evaluation/verdict/verdict.h"
-#include "trainer/model/predict/open_pictures.h"
 #include "trainer/model/predict/prediction.h"
-#include "trainer/model/predict/predictor.h"
 #include "trainer/model/predict/read_ahead.h"
 #include "trainer/nn/compute.h"
 
@@ -37,29 +34,6 @@ void require_own_files(const PredictOptions& options) {
   }
 }
 
-void warn_of_options_for_other_input(const PredictInput& input, const PredictOptions& options) {
-  const auto datasets = std::ranges::count_if(input.places, is_dataset_folder);
-  const bool are_arrays = input.places.empty();
-  warn_of_unused({{"--as-cut", options.as_cut && datasets == 0},
-                  {"--split", !options.split.empty() && are_arrays}},
-                 "these images are not in a dataset");
-  warn_of_unused(
-      {{"--channel-files", !options.channel_files.empty() && datasets == std::ssize(input.places)},
-       {"--group", !options.group.empty() && are_arrays}},
-      "these images are not read from a folder");
-}
-
-// Images are read by the code of `cut`, whose remedies are keys of a recipe. A prediction takes
-// these from its model, except for the pixel size.
-Notice for_prediction(Notice reason) {
-  const std::vector<Remedy::Setting>& settings = reason.remedy.settings;
-  if (settings.empty() || settings.front().option == "pixel-size") return reason;
-  reason.remedy = {
-      "the model prepares every image as in its training, so save this one like the "
-      "training images, or train a model on images like it"};
-  return reason;
-}
-
 }  // namespace
 
 Json json_of_skipped(const std::vector<SkippedImage>& images) {
@@ -78,31 +52,20 @@ PredictRun::PredictRun(const ModelCard& card, const PredictInput& input,
     require_choice("--geojson-form", options.outline_form, {"tiles", "regions"});
   require_range("--count", static_cast<double>(options.points), 1, 10000);
   require_own_files(options);
-}
-
-void PredictRun::open_images() {
-  PictureRules rules = rules_of(card_);
-  rules.angles = options_.angles;
-  rules.split = options_.split;
-  rules.whole_paths = input_.places.size() > 1;
-  rules.pixel_size = options_.pixel_size;
-  rules.as_cut = options_.as_cut;
-  rules.fields = &fields_;
-  rules.for_views = rules.for_views || of_pixels_;
-  if (!options_.channel_files.empty())
-    rules.recipe.channel_files = channel_marks_of(options_.channel_files);
-  for (const std::string& place : input_.places) sources_.push_back(open_pictures(place, rules));
-  if (!input_.images.empty()) sources_.push_back(pictures_in_memory(input_.images, rules));
-
-  if (options_.pixel_size > 0 && (!rules.trained.pixel_sizes || rules.trained.tile == 0)) {
-    tell_remark({spelled("--pixel-size") +
-                     " scales nothing, because the weights record no pixel size of tiles",
-                 !of_pixels_});
-  }
-  warn_of_unused(
-      {{"--angles", options_.angles != "0" && rules.recipe.fit == Fit::whole && !options_.as_cut}},
-      "the network takes each image as a whole");
-  warn_of_options_for_other_input(input_, options_);
+  const auto refuse_if = [](bool is_wrong, const std::string& why) {
+    if (is_wrong) throw Error(Errc::usage, why);
+  };
+  const bool has_grid = !options.invitation.empty(), has_part = !options.part.empty();
+  refuse_if(has_grid && has_part, "a grid divides the work itself; leave out " + spelled("--part") +
+                                      " or " + spelled("--invitation"));
+  refuse_if(has_part && folder_to_resume(options).empty(),
+            spelled("--part") + " keeps its results beside the table; name that with " +
+                spelled("--output"));
+  refuse_if(of_pixels_ && has_grid && options.features,
+            "a grid returns only classes; leave out the features or the invitation");
+  refuse_if(
+      of_pixels_ && (has_grid || has_part) && options.probability_map,
+      "the probabilities of all pixels are too large to share; leave them out, or compute here");
 }
 
 void PredictRun::open_files() {
@@ -114,30 +77,52 @@ void PredictRun::open_files() {
                                       joins ? OutlineForm::regions : OutlineForm::tiles});
 }
 
-Predictions PredictRun::run() {
-  const ThreadLimit threads(0);
-  open_images();
+Json PredictRun::compute_rest(const PredictReader& reader) {
   open_files();
-  write_line(begin());
+  const std::string header = begin();
+  if (!options_.invitation.empty()) compute_on_grid(reader);
+  write_line(header);
   {
-    std::uint64_t all = 0;
-    for (const auto& source : sources_) all += source->size();
-    Progress progress("predict", all, "images");
-    read_ahead(
-        sources_, of_pixels_ || !card_.views.empty(),
-        [&](std::span<const Picture> pictures) { take(pictures, progress); },
-        std::bind_front(&PredictRun::leave_out, this), [&] { progress.add(1); });
+    PredictProgress progress("predict", reader.files(), options_, of_pixels_);
+    reader.read(kept_ ? &*kept_ : nullptr,
+                {.take = [&](std::span<const Picture> pictures) { take(pictures, progress); },
+                 .left_out = std::bind_front(&PredictRun::leave_out, this),
+                 .file_done = [&] { progress.end_file(); },
+                 .take_kept = std::bind_front(&PredictRun::take_kept, this)});
   }
   remark_on_verdict();
-  const Json more = finish();
-  if (table_) table_->commit();
-  std::vector<SkippedImage> ignored;
-  for (const auto& source : sources_) {
-    for (const auto& [name, reason] : source->ignored()) {
-      ignored.push_back({name, reason});
-      remarks_.add(name, {"ignored: " + reason, true});
-    }
+  Json more = finish();
+  if (table_) {
+    table_->write(lines_);
+    table_->commit();
   }
+  if (kept_) kept_->results().remove();
+  return more;
+}
+
+Predictions PredictRun::run() {
+  const ThreadLimit threads(0);
+  const PredictReader reader(card_, input_, options_);
+  const bool resumes =
+      !folder_to_resume(options_).empty() && !(of_pixels_ && options_.probability_map);
+  if (resumes || !options_.invitation.empty()) {
+    const Computing how = computing();
+    kept_.emplace(Json{input_.weights, name_of(how.precision), how.options}, options_);
+  }
+  Json more = Json::object();
+  try {
+    if (options_.part.empty()) {
+      more = compute_rest(reader);
+    } else {
+      compute_share(reader);
+    }
+  } catch (const Error& error) {
+    if (error.code() != Errc::interrupted || !resumes) throw;
+    throw Error(error.code(), "stopped; the same command goes on with what " +
+                                  folder_to_resume(options_).string() + " has kept");
+  }
+  const std::vector<SkippedImage> ignored = reader.ignored();
+  for (const auto& [name, reason] : ignored) remarks_.add(name, {"ignored: " + reason, true});
   remarks_.tell();
   result_.notes = told_.texts(Event::Kind::note);
   result_.warnings = told_.texts(Event::Kind::warning);
@@ -157,37 +142,83 @@ Predictions PredictRun::run() {
   return std::move(result_);
 }
 
-void PredictRun::take(std::span<const Picture> pictures, Progress& progress) {
+std::optional<Notice> PredictRun::attempt(const std::function<void()>& step) {
+  try {
+    step();
+    return std::nullopt;
+  } catch (const NoNumbers&) {
+    throw;
+  } catch (const Error& error) {
+    if (error.code() != Errc::bad_input) throw;
+    return error.notice();  // a slide shows it only now
+  }
+}
+
+void PredictRun::compute(const Picture& picture, ImageParts& parts, PredictProgress& progress) {
+  take_parts(parts, of_pixels_, [&](std::size_t part) {
+    const std::string key = kept_ ? kept_->key_of(picture, part) : "";
+    std::optional<ComputedPart> result = kept_ ? kept_->part(key) : std::nullopt;
+    if (!result) {
+      result = parts.compute(part, nullptr);
+      if (kept_) kept_->keep(key, picture.marks, *result);
+    }
+    progress.advance(picture, 1 / static_cast<double>(parts.size()));
+    return std::move(*result);
+  });
+}
+
+bool PredictRun::take_kept(const std::string& file_key, const std::string& name) {
+  std::optional<ImageOutcome> outcome = kept_.value().outcome(file_key, name);
+  if (!outcome || (files_ && !files_->claim(outcome->files.stem))) return false;
+  count(std::move(*outcome));
+  return true;
+}
+
+void PredictRun::count(ImageOutcome outcome) {
+  for (const PictureRemark& remark : outcome.remarks) remarks_.add(outcome.prediction.name, remark);
+  add(std::move(outcome));
+}
+
+void PredictRun::take(std::span<const Picture> pictures, PredictProgress& progress) {
   std::vector<ImageWork> works(pictures.size());
   std::vector<std::optional<Notice>> damage(pictures.size());
-  const auto attempt = [&](std::size_t i, const auto& step) {
-    try {
-      if (!damage[i]) step();
-    } catch (const NoNumbers&) {
-      throw;
-    } catch (const Error& error) {
-      if (error.code() != Errc::bad_input) throw;
-      damage[i] = error.notice();  // a slide shows it only now
+  std::vector<bool> is_kept(pictures.size());  // a page of a stack is read all the same
+  double seconds = 0;
+  for (std::size_t i = 0; i < pictures.size(); ++i) {
+    damage[i] = attempt([&] { works[i] = work_on(pictures[i]); });
+    is_kept[i] = kept_ && kept_->has_outcome(pictures[i].file_key, pictures[i].name);
+    for (std::size_t part = 0; !damage[i] && !is_kept[i] && part < works[i].parts->size(); ++part) {
+      if (!kept_ || !kept_->results().has(kept_->key_of(pictures[i], part)))
+        seconds += works[i].parts->seconds_of(part);
     }
+  }
+  progress.announce(pictures, seconds);
+  const auto compute_new = [&](std::size_t i) {
+    if (!damage[i] && !is_kept[i])
+      damage[i] = attempt([&] { compute(pictures[i], *works[i].parts, progress); });
   };
-  for (std::size_t i = 0; i < pictures.size(); ++i)
-    attempt(i, [&] { works[i] = work_on(pictures[i]); });
-  const auto compute = [&](std::size_t i) {
-    const ImageWork::Say say = [&](const std::string& text) {
-      throw_if_stopped();
-      progress.say(pictures[i].name + ": " + text);
-    };
-    attempt(i, [&] {
-      for (std::size_t part = 0; part < works[i].parts; ++part) works[i].compute(part, say);
-    });
+  const auto conclude = [&](std::size_t i) {
+    ImageParts& parts = *works[i].parts;
+    if (is_kept[i] && take_kept(pictures[i].file_key, pictures[i].name)) return;
+    if (is_kept[i]) compute(pictures[i], parts, progress);
+    ImageOutcome outcome = works[i].conclude();
+    if (parts.passed_over() > 0) {
+      outcome.row["passed_over"] = parts.passed_over();
+      outcome.remarks.push_back(
+          {{"passed_over",
+            "its even regions have the class that the model surely gives to samples of them",
+            {"to compute them too, give {}", {{"compute-all"}}}}});
+    }
+    if (kept_) kept_->keep(pictures[i], parts.size(), outcome);
+    count(std::move(outcome));
   };
   // An image has few views, whatever its size. An ordinary network takes one image at a time.
   const std::int64_t side_by_side_up_to = of_pixels_            ? kSmallPicture
                                           : card_.views.empty() ? 0
                                                                 : kMaxEdge * kMaxEdge;
-  for_each_picture(pictures, compute, side_by_side_up_to);
+  for_each_picture(pictures, compute_new, side_by_side_up_to);
   for (std::size_t i = 0; i < pictures.size(); ++i) {
-    attempt(i, works[i].record);
+    if (!damage[i]) damage[i] = attempt([&] { conclude(i); });
     if (const std::optional<Notice>& reason = damage[i]) leave_out(pictures[i].name, *reason);
   }
 }
@@ -204,15 +235,21 @@ void PredictRun::leave_out(const std::string& name, const Notice& reason) {
   tell_left_out(name, found);
 }
 
-void PredictRun::add(Prediction prediction, const std::string& line,
-                     const std::function<Json()>& json) {
-  write_line(line);
-  if (options_.json) rows_.push_back(json());
-  result_.images.push_back(std::move(prediction));
+void PredictRun::add_row(ImageOutcome outcome) {
+  if (kept_ && table_ && !partial_table_)
+    partial_table_.emplace(kept_->results().table()).write(lines_);
+  write_line(outcome.line);
+  if (options_.json) rows_.push_back(std::move(outcome.row));
+  result_.images.push_back(std::move(outcome.prediction));
 }
 
 void PredictRun::write_line(const std::string& line) {
-  if (table_) table_->write(line);
+  if (table_ && kept_) lines_ += line;
+  if (table_ && !kept_) table_->write(line);
+  if (partial_table_) {
+    partial_table_->write(line);
+    partial_table_->flush();
+  }
   if (options_.on_line) options_.on_line(line);
 }
 

@@ -7,7 +7,6 @@
 #include <functional>
 #include <memory>
 #include <optional>
-#include <set>
 #include <span>
 #include <string>
 #include <vector>
@@ -15,28 +14,27 @@
 #include "frag/model.h"
 #include "libfrag/base/events.h"
 #include "libfrag/base/file.h"
-#include "libfrag/base/progress.h"
+#include "trainer/api/predict_input.h"
+#include "trainer/api/predict_progress.h"
+#include "trainer/model/parts/image_parts.h"
 #include "trainer/model/predict/picture_files.h"
 #include "trainer/model/predict/remark_list.h"
 
 namespace frag::trainer {
 
-// Either of the two.
-struct PredictInput {
-  std::vector<std::string> places;
-  std::span<const NamedPixels> images;
+// A model's work on one image.
+struct ImageWork {
+  std::shared_ptr<ImageParts> parts;
+  // After the last part, in the order of the images and on the run's own thread. It writes the
+  // files.
+  std::function<ImageOutcome()> conclude;
 };
 
-// A model's work on one image. A small image is one part, and each part of a large one is a region.
-struct ImageWork {
-  // Tells how far the image is, as "40 %". It throws after a stop signal.
-  using Say = std::function<void(const std::string&)>;
-
-  std::size_t parts = 1;
-  // In ascending order, but side by side with other images.
-  std::function<void(std::size_t part, const Say& say)> compute;
-  // After the last part, in the order of the images and on the run's own thread.
-  std::function<void()> record;
+// How a model computes its parts.
+struct Computing {
+  ParcelModel& model;
+  Precision precision;
+  Json options = Json::object();  // that a worker needs to make the same ParcelModel
 };
 
 // As in the JSON of every command of a model.
@@ -57,7 +55,7 @@ class PredictRun {
   const ModelCard& card() const { return card_; }
   const PredictInput& input() const { return input_; }
   const PredictOptions& options() const { return options_; }
-  RemarkList& remarks() { return remarks_; }
+
   // Null unless maps or outlines are to be written.
   PictureFiles* files() { return files_ ? &*files_ : nullptr; }
   // So far. The kind of model fills in the summary.
@@ -68,20 +66,31 @@ class PredictRun {
 
   // Sets `unfamiliar_batch`. `answers` are "classes" or "shares", of each `unit`.
   void warn_of_unfamiliar(const std::string& answers, const std::string& unit);
-  // `line` is its row of the table. `json` is called only if that is wanted.
-  void add(Prediction prediction, const std::string& line, const std::function<Json()>& json);
+  void add_row(ImageOutcome outcome);
 
  private:
+  virtual Computing computing() = 0;
   // Called once the images are open. Returns the header of the table.
   virtual std::string begin() = 0;
   // If this or the work throws Errc::bad_input, the image is left out.
   virtual ImageWork work_on(const Picture& picture) = 0;
+  // In the order of the images, for those of an earlier run too.
+  virtual void add(ImageOutcome outcome) = 0;
   // Returns its further keys of the JSON.
   virtual Json finish() = 0;
 
-  void open_images();
+  // These two only fill what is kept, for the loop that follows; they are in predict_ahead.cc.
+  void compute_on_grid(const PredictReader& reader);
+  void compute_share(const PredictReader& reader);
+  // Absent if `step` succeeds, and else why its image is left out.
+  static std::optional<Notice> attempt(const std::function<void()>& step);
+
+  Json compute_rest(const PredictReader& reader);
   void open_files();
-  void take(std::span<const Picture> pictures, Progress& progress);
+  void take(std::span<const Picture> pictures, PredictProgress& progress);
+  void compute(const Picture& picture, ImageParts& parts, PredictProgress& progress);
+  bool take_kept(const std::string& file_key, const std::string& name);
+  void count(ImageOutcome outcome);
   void remark_on_verdict() const;
   void leave_out(const std::string& name, const Notice& reason);
   void write_line(const std::string& line);
@@ -92,9 +101,10 @@ class PredictRun {
   const PredictOptions& options_;
   const bool of_pixels_ = card_.target == Target::pixel;
   RemarkList remarks_;
-  std::set<std::string> fields_;
-  std::vector<std::unique_ptr<PictureSource>> sources_;
-  std::optional<AtomicFile> table_;
+  std::optional<KeptWork> kept_;
+  std::optional<AtomicFile> table_;  // gets its lines at the end, if a partial one has them before
+  std::string lines_;
+  std::optional<FileWriter> partial_table_;
   std::optional<PictureFiles> files_;
   Predictions result_;
   Json rows_ = Json::array();

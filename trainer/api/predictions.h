@@ -13,14 +13,16 @@ namespace frag::trainer {
 // The classifier is packed in that precision, and `predictor` has the views of the options.
 struct ReadyClassifier {
   const std::string& name;
-  const Classifier& classifier;
+  Classifier& classifier;
   Predictor& predictor;
-  std::optional<Precision> precision;
+  Precision precision;
+  std::span<const double> seconds;  // as ViewRows::seconds()
 };
 
 Predictions predict_images(const ReadyClassifier& model, const PredictInput& input,
                            const PredictOptions& options);
 Predictions predict_pixels(const std::string& name, PixelClassifier& classifier,
-                           const PredictInput& input, const PredictOptions& options);
+                           double seconds_of_pixel, const PredictInput& input,
+                           const PredictOptions& options);
 
 }  // namespace frag::trainer

@@ -312,6 +312,10 @@ class EncoderLearner {
       plan.least_edge = std::min({plan.least_edge, size.width, size.height});
       plan.most_edge = std::max(plan.most_edge, std::min(size.width, size.height));
     }
+    plan.of_tiles = !plan.per_group && plan.most_edge <= kLargestReadyTile &&
+                    std::ranges::all_of(task_.work.images, [&](const ImageSize& size) {
+                      return size.width == plan.most_edge && size.height == plan.most_edge;
+                    });
     for (std::size_t i = 0; i < choice.heads.size(); ++i) {
       const Member& member = choice.compared.chosen.members[i];
       plan.scales.push_back(budget_.scales[member.scale]);

@@ -3,6 +3,7 @@
 #include <memory>
 
 #include "libfrag/base/text.h"
+#include "libfrag/ingest/recipe_options.h"
 #include "trainer/commands/aggregator_access.h"
 #include "trainer/commands/commands.h"
 #include "trainer/nn/compute.h"
@@ -24,10 +25,11 @@ void run(const PredictArguments& arguments) {
   const Predictions made = arguments.model.open().predict(arguments.places, options);
   if (options.json) {
     std::puts(made.json.c_str());
-  } else if (!options.table.empty()) {
+  } else if (!options.table.empty() || !options.part.empty()) {
     tell_device();
     std::puts(made.summary.c_str());
   }
+  if (!options.part.empty()) return;  // the command that joins them reports what is left out
   if (made.left_out.empty() || (arguments.skip_bad && !made.images.empty())) return;
   throw Error(made.images.empty() ? Errc::bad_input : Errc::partial,
               count_of(made.left_out.size(), "image") + " could not be classified, " +
@@ -115,7 +117,27 @@ void add_predict_options(cli::Command& command, PredictOptions& options) {
   add_views(command, options.views);
   command.option("--split", options.split, "Classify only this split of datasets")
       .value_name("SPLIT");
-  add_grid(command, options.invitation, "classify a dataset");
+  add_options_of_reading(command, options.reading);
+  command
+      .option("--region", options.region,
+              "Measure only this region: X,Y,WIDTH,HEIGHT in pixels of the file, a GeoJSON file, "
+              "or one for each image, as in '{dir}/{stem}.geojson'")
+      .value_name("REGION")
+      .default_text("the whole image");
+  command
+      .option("--tile", options.tile,
+              "For a classifier of whole images: map a larger image in tiles of this many pixels "
+              "per edge; 0: never")
+      .value_name("N")
+      .default_text("by the pixel sizes, if it has learned from tiles");
+  command.flag("--compute-all", options.compute_all,
+               "Also compute the even regions of large images, such as empty glass");
+  command
+      .option("--part", options.part,
+              "Compute only part k of n, as in 1/8, to share the work between machines; the same "
+              "command without it then joins the parts")
+      .value_name("K/N");
+  add_grid(command, options.invitation, "compute");
 }
 
 void add_predict(cli::Command& program) {
@@ -132,7 +154,7 @@ void add_predict(cli::Command& program) {
   command.prints_data([arguments] { return arguments->options.table.empty(); });
   command.shows_details([] { return false; });
   command.main_options({"--output", "--map", "--geojson", "--shares", "--fragments", "--points",
-                        "--pixel-size", "--device"});
+                        "--region", "--pixel-size", "--device"});
   set_action(command, [arguments] { run(*arguments); });
 }
 

@@ -242,6 +242,7 @@ void add_serve(cli::Command& program) {
   command.prints_data([] { return true; });
   set_action(command, [arguments] {
     spell_options_as_keywords();
+    end_with_reader_of_output();
     ModelServer(*arguments).run();
   });
 }

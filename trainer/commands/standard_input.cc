@@ -6,8 +6,11 @@
 
 #include <array>
 #include <cerrno>
+#include <cstdlib>
 #include <string_view>
+#include <thread>
 
+#include "frag/stop.h"
 #include "libfrag/base/error.h"
 #include "libfrag/base/stop.h"
 
@@ -42,6 +45,19 @@ std::optional<std::string> next_input_line() {
     waiting.remove_prefix(end == std::string_view::npos ? waiting.size() : end + 1);
     if (end != std::string_view::npos) return line;
   }
+}
+
+// A pipe without a reader reports an error, whichever events are asked for.
+void end_with_reader_of_output() {
+  std::thread([] {
+    pollfd output{STDOUT_FILENO, 0, 0};
+    while (::poll(&output, 1, -1) < 0) {
+      if (errno != EINTR) return;
+    }
+    request_stop();
+    std::this_thread::sleep_for(std::chrono::seconds(2));
+    std::_Exit(EXIT_FAILURE);
+  }).detach();
 }
 
 void read_input(std::span<std::uint8_t> bytes) {

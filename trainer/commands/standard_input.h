@@ -16,4 +16,8 @@ std::optional<std::string> next_input_line();
 // Fills all of `bytes`. Errc::bad_input if the input ends before.
 void read_input(std::span<std::uint8_t> bytes);
 
+// From now on, the process ends within seconds once nobody can read its answers, also while it is
+// busy. The end of the input says nothing, since requests may be piped in.
+void end_with_reader_of_output();
+
 }  // namespace frag::trainer

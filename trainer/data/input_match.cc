@@ -199,6 +199,21 @@ void LevelCounter::add(const FragmentSet& set) {
   }
 }
 
+std::vector<std::uint64_t> LevelCounter::numbers() const {
+  if (counts_.empty()) return {};
+  std::vector<std::uint64_t> all = counts_.at(0);
+  all.push_back(coloured_ ? 1 : 0);
+  return all;
+}
+
+void LevelCounter::add(const std::vector<std::uint64_t>& numbers) {
+  if (numbers.empty()) return;
+  std::vector<std::uint64_t>& counts = counts_[0];
+  counts.resize(numbers.size() - 1);
+  std::ranges::transform(counts, numbers, counts.begin(), std::plus());
+  coloured_ = coloured_ || numbers.back() != 0;
+}
+
 std::optional<Levels> LevelCounter::levels() const {
   if (counts_.empty()) return std::nullopt;
   std::vector<std::uint64_t> all(counts_.begin()->second.size());

@@ -23,6 +23,10 @@ class LevelCounter {
   // Absent without fragments.
   std::optional<Levels> levels() const;
 
+  // Its state, for fragments of class 0. Adding that to another counter counts them there too.
+  std::vector<std::uint64_t> numbers() const;
+  void add(const std::vector<std::uint64_t>& numbers);
+
  private:
   std::map<std::uint32_t, std::vector<std::uint64_t>> counts_;  // by class, then by level
   bool coloured_ = false;

@@ -10,6 +10,7 @@
 #include "libfrag/fetch/store_reader.h"
 #include "libfrag/settings/train_keys.h"
 #include "trainer/data/feature_entries.h"
+#include "trainer/data/parcel.h"
 #include "trainer/data/settings/class_weights.h"
 #include "trainer/data/settings/schedule.h"
 #include "trainer/data/task_plan.h"
@@ -199,6 +200,38 @@ class FeatureBatches : public TaskBatches {
   std::vector<Row> rows_;
 };
 
+// Each batch is one parcel of a prediction.
+class ParcelBatches : public TaskBatches {
+ public:
+  ParcelBatches(Json entries, BatchSource source)
+      : source_(std::move(source)), entries_(std::move(entries)) {
+    if (!entries_.is_array() || entries_.empty()) refuse_entry();
+  }
+
+  std::uint64_t size() const override { return entries_.size(); }
+  std::uint64_t bytes_of(std::uint64_t number) const override {
+    const Source row =
+        source_.catalog.sources()[source_of_parcel(entries_[number], source_.catalog)];
+    return bytes_of_rows({1, row.channels, row.bits},
+                         static_cast<std::uint64_t>(row.width * row.height));
+  }
+  Json outline() const override { return {{"fragments", size()}}; }
+
+  std::size_t append(std::uint64_t number, std::string& out) override {
+    const auto stored = source_.pixels(source_of_parcel(entries_[number], source_.catalog));
+    const std::optional<Image>& whole = stored->whole;
+    if (!whole) refuse_entry();
+    const Image pixels = pixels_of_parcel(entries_[number], *whole);
+    out += json_text({{"rows", 1}, {"edge", pixels.width()}, {"height", pixels.height()}}) + "\n";
+    out += pixels.packed();
+    return 1;
+  }
+
+ private:
+  const BatchSource source_;
+  const Json entries_;
+};
+
 }  // namespace
 
 bool mirrors_render(const TrainSpec& local, const InputShape& shape, std::uint64_t fragments) {
@@ -213,8 +246,10 @@ std::unique_ptr<TaskBatches> batches_of_task(const Json& request, const BatchSou
   const InputShape shape = requested_shape(fields.at("input"));
   if (lease.dataset != source.catalog.id()) fields.fail("lease", "is for another dataset");
   if (!lease.compute) return std::make_unique<TrainingBatches>(lease, shape, source);
+  if (lease.compute->kind == kPredictedParts)
+    return std::make_unique<ParcelBatches>(lease.compute->parts.front(), source);
   if (lease.compute->kind != kFeatureParts)
-    fields.fail("lease", "is neither for training nor for features");
+    fields.fail("lease", "is neither for training nor for features or predictions");
   return std::make_unique<FeatureBatches>(lease.compute->parts.front(), shape, source);
 }
 

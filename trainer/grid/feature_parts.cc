@@ -10,8 +10,9 @@
 #include "libfrag/dataset/renderer.h"
 #include "libfrag/dataset/withdrawn.h"
 #include "trainer/data/views.h"
-#include "trainer/grid/feature_check.h"
 #include "trainer/grid/part_sizes.h"
+#include "trainer/model/parts/feature_check.h"
+#include "trainer/model/parts/image_parts.h"
 
 namespace frag::trainer {
 namespace {

@@ -9,6 +9,7 @@
 #include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
 #include "trainer/grid/part_sizes.h"
+#include "trainer/model/parts/image_parts.h"
 
 namespace frag::trainer {
 namespace {

@@ -109,7 +109,7 @@ std::int64_t Grid::workers() {
   std::int64_t pip = 0;
   const std::string about_pip =
       suits_pip_workers_ ? " (its pip workers need fragd on that machine)"
-                         : " (its pip workers only train, and compute features in 32 bits)";
+                         : " (its pip workers only train, and run a single network in 32 bits)";
   const auto count = [&] {
     const Json owner = persist([&] { return link_.owner(); });
     resting = json_get_or<std::uint64_t>(owner, "resting", 0, address());
@@ -127,13 +127,18 @@ std::int64_t Grid::workers() {
                   (resting > 0 ? " (" + std::to_string(resting) +
                                      " resting; fragtrain status --grid says why)"
                                : "") +
-                  ", so it waits. Start fragtrain worker or python -m fragworker with the "
-                  "workers' invitation, or leave out --invitation to compute here");
+                  ", so it waits. Start fragtrain worker" +
+                  (suits_pip_workers_ ? " or python -m fragworker" : "") +
+                  " with the workers' invitation, or leave out --invitation to compute here");
     }
     if (wait_for_stop(present == 0 ? kLookAtJobEvery : kGatherFor)) throw_if_stopped();
     before = std::exchange(present, count());
   }
   return std::max<std::int64_t>(1, present - std::ssize(findings_.wrong));
+}
+
+std::uint64_t Grid::quota() {
+  return json_get<std::uint64_t>(persist([&] { return link_.owner(); }), "quota", address());
 }
 
 bool Grid::has_pip_workers() {
@@ -185,11 +190,13 @@ void Grid::host(const GridData& data, std::uint64_t bytes_of_job) {
                                    "the operator for a larger --quota");
   }
   data.announce({{}, file_, address(), id});
-  if (hosted_.emplace(id, data.original()).second) {
-    tell_status(count_of(copy.catalog().sources().size(), "image") +
-                (copy.catalog().has_masks() ? " with their masks (" : " (") + format_bytes(bytes) +
-                ") leave this machine for " + address() +
-                ", where its operator and workers can read them. Their names stay here");
+  if (hosted_.emplace(id, data.originals()).second) {
+    tell_status(
+        count_of(copy.catalog().sources().size(), data.is_of_parcels() ? "piece" : "image") +
+        (data.is_of_parcels() ? " of the images" : "") +
+        (copy.catalog().has_masks() ? " with their masks (" : " (") + format_bytes(bytes) +
+        ") leave this machine for " + address() +
+        ", where its operator and workers can read them. Their names stay here");
   }
   if (there == bytes) return;
   Progress progress("send", bytes, "bytes");
@@ -329,10 +336,11 @@ std::string Grid::train(const GridData& data, const rounds::JobSpec& job,
 void Grid::finish() {
   if (const auto last = std::exchange(computed_, {})) remove(*last);
   const Json copies = json_get<Json>(persist([&] { return link_.owner(); }), "copies", address());
-  for (const auto& [id, original] : std::exchange(hosted_, {})) {
-    if (copies.contains(id)) continue;
-    forget_copy(original, {{}, file_, address(), id});
-    tell_status("the grid has deleted its copy of the images");
+  std::erase_if(hosted_, [&](const auto& one) { return copies.contains(one.first); });
+  if (!hosted_.empty()) tell_status("the grid has deleted its copy of the images");
+  for (const auto& [id, originals] : std::exchange(hosted_, {})) {
+    for (const std::filesystem::path& original : originals)
+      forget_copy(original, {{}, file_, address(), id});
   }
   if (const auto job = std::exchange(trained_, {})) {
     tell_status("the grid keeps the images until: fragtrain job remove --job " +

@@ -49,6 +49,10 @@ class Grid {
   // Processors round 8 and 16 bits so differently that results can hardly be checked, so that is 32
   // bits unless the user names another. Only in 32 bits do pip workers count.
   Precision expect_features(Precision wanted);
+  // Says that its work is a prediction, and whether pip workers can run that model.
+  void expect_prediction(bool suits_pip_workers) { suits_pip_workers_ = suits_pip_workers; }
+  // The bytes that its owner may have there.
+  std::uint64_t quota();
   // The number of workers that can take such work. While there is none, it says so and waits.
   std::int64_t workers();
   // Whether some of them run a job's calls, which they do in 32 bits.
@@ -88,7 +92,8 @@ class Grid {
   AggregatorLink link_;
   std::optional<std::int64_t> computed_;  // its workers wait for the next job until it is removed
   std::optional<std::int64_t> running_, trained_;
-  std::map<std::string, std::filesystem::path> hosted_;  // the dataset of each copy, by id
+  std::map<std::string, std::vector<std::filesystem::path>>
+      hosted_;  // the originals, by id of a copy
   WorkerFindings findings_;
   bool computes_here_ = false, suits_pip_workers_ = false;
 };

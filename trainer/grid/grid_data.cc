@@ -38,10 +38,17 @@ GridData::GridData(const std::vector<std::string>& places, const SourceStore& st
   make_copy(*dataset, sources, std::nullopt, {}, options);
 }
 
+GridData::GridData(std::unique_ptr<const DatasetFolder> copy,
+                   std::vector<std::filesystem::path> originals, Marks marks)
+    : original_(*copy),
+      paths_(std::move(originals)),
+      marks_(std::move(marks)),
+      copy_(std::move(copy)) {}
+
 void GridData::make_copy(const DatasetFolder& dataset, const std::vector<CopiedSource>& sources,
                          const CopiedFragments& fragments, std::filesystem::path folder,
                          const CopyOptions& options) {
-  path_ = dataset.path();
+  paths_ = {dataset.path()};
   const bool lasts = !folder.empty();
   if (lasts) announce({folder});
   if (!lasts) folder = private_.emplace().path() / kFolderOfCopy;
@@ -51,17 +58,22 @@ void GridData::make_copy(const DatasetFolder& dataset, const std::vector<CopiedS
 }
 
 void GridData::announce(const KnownCopy& place) const {
-  Marks withdrawn = history_of(read_file(path_ / kDatasetFile)).withdrawn;
-  withdrawn.merge(recorded_withdrawals(path_, catalog().id()));
-  if (holds_withdrawn(catalog(), withdrawn)) {
-    throw Error(Errc::refused, "images were withdrawn from " + path_.string() +
-                                   " while this command ran; start it again");
-  }
-  try {
-    remember_copy(path_, place);
-  } catch (const Error& error) {
-    if (error.code() == Errc::interrupted) throw;
-    tell_status("frag withdraw will not find " + describe(place) + ": " + error.what());
+  for (const std::filesystem::path& path : paths_) {
+    Marks withdrawn = recorded_withdrawals(path, catalog().id());
+    if (is_dataset_folder(path))
+      withdrawn.merge(history_of(read_file(path / kDatasetFile)).withdrawn);
+    if (holds_withdrawn(catalog(), withdrawn) ||
+        std::ranges::any_of(marks_,
+                            [&](const std::string& one) { return withdrawn.contains(one); })) {
+      throw Error(Errc::refused, "images were withdrawn from " + path.string() +
+                                     " while this command ran; start it again");
+    }
+    try {
+      remember_copy(path, place);
+    } catch (const Error& error) {
+      if (error.code() == Errc::interrupted) throw;
+      tell_status("frag withdraw will not find " + describe(place) + ": " + error.what());
+    }
   }
 }
 

@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "libfrag/dataset/withdrawal_marks.h"
 #include "libfrag/fetch/copies/known_copies.h"
 #include "libfrag/fetch/copies/nameless_copy.h"
 #include "libfrag/fetch/private_folder.h"
@@ -26,15 +27,21 @@ class GridData {
   GridData(const std::vector<std::string>& places, const SourceStore& store,
            const std::vector<std::string>& splits, const CopyOptions& options = {});
 
+  // A copy that was made of these originals, as known_copies.h names them. `marks` would withdraw
+  // its images.
+  GridData(std::unique_ptr<const DatasetFolder> copy, std::vector<std::filesystem::path> originals,
+           Marks marks);
+
   // What the workers see, and the numbers there of a source and a fragment of the original.
   const SourceStore& store() const { return copy_ ? *copy_ : original_; }
   const Catalog& catalog() const { return store().catalog(); }
   std::uint32_t source(std::uint32_t original) const;
   FragmentId fragment(FragmentId original) const;
 
-  // Null, and an empty path, if the workers read the mirrors.
+  // Null, and none, if the workers read the mirrors.
   const DatasetFolder* copy() const { return copy_.get(); }
-  const std::filesystem::path& original() const { return path_; }
+  const std::vector<std::filesystem::path>& originals() const { return paths_; }
+  bool is_of_parcels() const { return &original_ == copy_.get(); }
   const std::vector<std::string>& mirrors() const { return mirrors_; }
 
   // Call it before the images go there. It lets `frag withdraw` find them, or else warns. Throws
@@ -47,7 +54,8 @@ class GridData {
                  const CopyOptions& options);
 
   const SourceStore& original_;
-  std::filesystem::path path_;
+  std::vector<std::filesystem::path> paths_;
+  Marks marks_;
   std::vector<std::string> mirrors_;
   std::optional<PrivateFolder> private_;
   std::unique_ptr<const DatasetFolder> copy_;

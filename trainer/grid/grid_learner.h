@@ -8,6 +8,7 @@
 
 #include "trainer/grid/local_training/network_learner.h"
 #include "trainer/model/classifier.h"
+#include "trainer/model/pixels/pixel_classifier.h"
 
 namespace frag::trainer {
 
@@ -21,8 +22,11 @@ class GridLearner : public NetworkLearner {
  private:
   Classifier& classifier_for(const PartInput& input, std::optional<Precision> precision);
 
+  ComputedPart predict(const PartInput& input);
+
   // That of the last part, with the digest of its weights and its precision.
-  std::optional<Classifier> classifier_;
+  std::optional<Classifier> classifier_;  // one of these two
+  std::optional<PixelClassifier> of_pixels_;
   std::pair<std::string, std::optional<Precision>> made_from_;
   Precision packed_in_ = Precision::full;
 };

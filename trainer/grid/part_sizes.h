@@ -11,12 +11,6 @@
 
 namespace frag::trainer {
 
-// Of one core, for inference.
-inline double seconds_of_operations(double multiply_adds) {
-  constexpr double kPerSecond = 40e9;
-  return multiply_adds / kPerSecond;
-}
-
 // A part is long enough that its requests cost little, and short enough that the others do not
 // wait long for the last one.
 inline constexpr double kSecondsOfPart = 6;

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "trainer/nn/models/script_body.h"
+#include "trainer/nn/models/unet_shape.h"
 #include "trainer/nn/network_impl.h"
 #include "trainer/nn/training/tuning.h"
 
@@ -78,11 +79,27 @@ Json describe_lists(const ModelCard& card, Json lists) {
   return calls;
 }
 
+// The list of a U-Net for any size, and the two results that are its features.
+Json calls_of_maps(const models::Model& model, const ModelCard& card) {
+  Json list = CallList::of(model, card.input), described = Json::array();
+  for (Json& call : list) {
+    if (call[0] == "upsample_bilinear2d") call = Json::array({"doubled", call[1]});
+    if (call[0] == "conv2d" &&
+        (call[2] == "@decoder.across0.0.weight" || call[2] == "@decoder.across1.0.weight"))
+      described.push_back(call[1]);
+  }
+  Json calls = describe_lists(card, {{"0", std::move(list)}});
+  calls["input"].erase("window");
+  calls["maps"] = {{"described", described}, {"shrink", card.shrink}, {"cell", models::kUnetCell}};
+  return calls;
+}
+
 }  // namespace
 
 Json Network::calls_for_features(const std::set<std::int64_t>& edges) {
-  if (feature_count() == 0 || card().precision != Precision::full) return {};
   impl_->model->eval();
+  if (card().target == Target::pixel) return calls_of_maps(*impl_->model, card());
+  if (feature_count() == 0 || card().precision != Precision::full) return {};
   Json lists = Json::object();
   for (const std::int64_t edge : edges) {
     Json& calls = lists[std::to_string(edge)] = CallList::of(*impl_->model, edge);

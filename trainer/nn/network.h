@@ -247,7 +247,8 @@ class Network {
 
   // The network as a job's `calls` (docs/reference/calls.md): view_features() for inputs of these
   // edges, or a training with these settings. Null if it has no features(), or is to compute them
-  // in less than 32 bits. Not while it computes.
+  // in less than 32 bits. A network of pixels gives map_pixels() for any size instead. Not while it
+  // computes.
   Json calls_for_features(const std::set<std::int64_t>& edges);
   Json calls_for_training(const TrainSpec& spec);
 

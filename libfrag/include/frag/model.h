@@ -76,6 +76,9 @@ struct NamedPixels {
   std::string group{};  // a classifier of groups needs it
 };
 
+// Pairs such as {"labels", "labels.csv"}, as on a command line without the dashes.
+using RecipeKeys = std::vector<std::pair<std::string, std::string>>;
+
 struct PredictOptions {
   double pixel_size = 0;  // of the images, in micrometres; 0: what each file states
   std::string angles = "0";
@@ -84,7 +87,7 @@ struct PredictOptions {
   std::string group{};          // the same
   std::string split{};          // of datasets; empty: all
   bool as_cut = false;
-  std::filesystem::path invitation{};  // to a grid that classifies a dataset
+  std::filesystem::path invitation{};  // to a grid that computes
 
   // What each Prediction gets besides its class.
   bool shares = false;           // a classifier of pixels always gives them
@@ -94,7 +97,7 @@ struct PredictOptions {
   std::size_t thumbnails = 0;  // for this many, from the first
   bool json = false;           // for Predictions::json
 
-  // Files and folders to write; empty: none.
+  // Files and folders to write; empty: none. With any of them, the same call resumes after a stop.
   std::filesystem::path table{}, fragments_table{}, groups_table{}, points_table{};
   std::filesystem::path map_folder{}, outline_folder{};
   std::string map_form = "png";  // or "ome-tiff"
@@ -105,6 +108,14 @@ struct PredictOptions {
   std::function<void(const std::string& line)> on_line{};
   // For a classifier of pixels: classes such as glass, whose area does not count in the shares.
   std::vector<std::string> leave_out{};
+
+  RecipeKeys reading{};  // how new files differ: channels, page, range, crop and contrast
+  std::string region{};  // "X,Y,WIDTH,HEIGHT", a file of outlines, or a pattern for such files
+  // For a classifier of whole images: the edge of the tiles in which it maps a larger one; 0: none.
+  std::optional<std::int64_t> tile{};
+  bool compute_all = false;  // also even regions, such as glass
+  // "3/8" only keeps that share of the results beside the output, for a later call without it.
+  std::string part{};
 };
 
 // A larger image gets no map in memory, but a warning. A map of probabilities may have four times
@@ -146,9 +157,6 @@ struct Predictions {
 };
 
 // ---- Tests on labelled images, reports and exports ----
-
-// Pairs such as {"labels", "labels.csv"}, as on a command line without the dashes.
-using RecipeKeys = std::vector<std::pair<std::string, std::string>>;
 
 struct EvaluateOptions {
   RecipeKeys labels{};  // for a folder: labels, columns, values, rest, group and pixel_size

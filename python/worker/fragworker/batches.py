@@ -175,12 +175,13 @@ def _read_line(response: http.client.HTTPResponse) -> Json:
 def read_batch(response: http.client.HTTPResponse, shape: Json) -> Batch:
     facts = _read_line(response)
     rows, edge, width = int(facts["rows"]), int(facts["edge"]), {8: 1, 16: 2}[shape["bits"]]
-    size = rows * edge * edge * int(shape["channels"]) * width
+    height = int(facts.get("height", edge))
+    size = rows * height * edge * int(shape["channels"]) * width
     if not 0 < size <= LARGEST_BATCH:
         raise ValueError(f"one has {size} bytes")
     content = bytearray(size)
     fill(memoryview(content), response)
-    levels = np.frombuffer(content, f"<u{width}").reshape(rows, edge, edge, -1)
+    levels = np.frombuffer(content, f"<u{width}").reshape(rows, height, edge, -1)
     if "window" not in shape:
         return Batch(facts, levels)
     if not facts.get("masks"):

@@ -17,6 +17,7 @@ from .web import Json
 from .weights import Weights
 
 FORMAT = 1
+ANY_EDGE = 0  # names the list of a network of pixels in a prediction
 MOST_CALLS = 10_000
 MOST_ITEMS = 256  # arguments of a call, or items of one
 LARGEST_NUMBER = 1 << 20
@@ -135,7 +136,7 @@ class Network:
         self.calls, self.device, self._memory = calls, device, memory
         self.tensors: dict[str, Tensor] = {}
         self._lists: dict[int, list[Call]] = {}  # by the edge of the input
-        self._checked_rows: dict[int, int] = {}
+        self._checked_pixels: dict[int, int] = {}
 
     def load(self, weights: Weights) -> None:
         before = {name: tensor.shape for name, tensor in self.tensors.items()}
@@ -143,19 +144,27 @@ class Network:
         for name in weights.kinds:
             self.tensors[name] = placed(weights.tensor(name), self.device)
         if before != {name: tensor.shape for name, tensor in self.tensors.items()}:
-            self._checked_rows.clear()
+            self._checked_pixels.clear()
             lists = self.calls["lists"].items()
             self._lists = {int(edge): parse_calls(one, self.tensors) for edge, one in lists}
 
-    def __call__(self, x: Tensor, share: float = 1) -> Tensor:
-        """`share` is that of this batch in a usual one."""
-        rows, _, edge, _ = x.shape
+    def __call__(
+        self, x: Tensor, share: float = 1, describe: Callable[[Tensor], None] | None = None
+    ) -> Tensor:
+        """`share` is that of this batch in a usual one. `describe` gets the features of a map."""
+        edge = ANY_EDGE if "maps" in self.calls else x.shape[2]
         if edge not in self._lists:
             raise _refusal(f"it has no calls for an input of {edge} px")
-        if rows > self._checked_rows.get(edge, 0):
+        if x.numel() > self._checked_pixels.get(edge, 0):
             self._check(self._lists[edge], x)
-            self._checked_rows[edge] = rows
-        return run_calls(self._lists[edge], self.tensors, placed(x, self.device), share)
+            self._checked_pixels[edge] = x.numel()
+
+        def watch(values: dict[str, Any]) -> None:
+            newest = next(reversed(values))
+            if describe and newest in self.calls["maps"]["described"]:
+                describe(values[newest])
+
+        return run_calls(self._lists[edge], self.tensors, placed(x, self.device), share, watch)
 
     def _check(self, calls: list[Call], x: Tensor) -> None:
         """Runs the calls on shapes without numbers, which takes no memory."""
@@ -176,7 +185,8 @@ class Network:
             raise
         except Exception as error:  # torch has many kinds for wrong arguments
             raise _refusal(f"its calls do not fit together: {str(error)[:200]}") from error
-        places = x.shape[2:] if "window" in self.calls.get("input", ()) else ()
+        of_pixels = "maps" in self.calls or "window" in self.calls.get("input", ())
+        places = x.shape[2:] if of_pixels else ()
         if result.dim() < 2 or result.shape[2:] != places or len(result) != len(x):
             each = "pixel" if places else "image"
             raise _refusal(f"it does not give a row of numbers for each {each}")

@@ -66,6 +66,9 @@ OPERATORS: dict[str, Callable[..., Tensor]] = {
     **{name: _from_aten(name) for name in FROM_ATEN.split()},
     "adapted_linear": adapted_linear,
     "attention": attention,
+    "doubled": lambda x: torch.ops.aten.upsample_bilinear2d.default(
+        x, [2 * edge for edge in x.shape[2:]], False
+    ),
     "learning_batch_norm": learning_batch_norm,
     "map_maxima": lambda x: functional.max_pool2d(x, x.shape[2:]).flatten(1),
     "row_dropout": row_dropout,

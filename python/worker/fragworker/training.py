@@ -6,6 +6,7 @@ import logging
 import math
 from dataclasses import dataclass
 
+import numpy as np
 import torch
 from torch import Tensor
 from torch.nn import functional
@@ -27,6 +28,7 @@ HERE = "clip label_smoothing logit_adjustment momentum precision=auto state=work
 ABILITIES = [
     *(f"local.{key}" for key in f"{IN_MIRROR} {IN_CALLS} {HERE}".split()),
     *(f"local.optimizer={name}" for name in optimisers.NAMES),
+    "masks.cutmix",
     "wire=fp32",
 ]
 
@@ -98,6 +100,8 @@ def _step(
     """Returns the mean loss, and the number of right answers."""
     rows = len(batch.levels)
     torch.manual_seed(batch.facts["seed"])
+    if local.get("cutmix", 0) > 0:
+        batch = _pasted(batch, local["cutmix"])
     optimiser.zero_grad(set_to_none=True)
     logits = network(batch.normalised(network.calls), rows / outline["usual_rows"])
     loss_of = _loss_of_items if batch.masks is None else _loss_of_pixels
@@ -110,6 +114,18 @@ def _step(
         group["share_of_batch"] = rows / local["batch"]
     optimiser.step()
     return loss.item(), correct
+
+
+def _pasted(batch: Batch, alpha: float) -> Batch:
+    """CutMix of images and masks, as in trainer/nn/training/mixing.cc, but with other draws."""
+    random, edge = np.random.default_rng(batch.facts["seed"]), batch.levels.shape[1]
+    length = int(edge * math.sqrt(random.beta(alpha, alpha)))
+    starts = random.integers(edge, size=2) - length // 2
+    rows, columns = (slice(max(0, start), start + length) for start in starts)
+    levels, masks = batch.levels.copy(), np.array(batch.masks)
+    for array in (levels, masks):
+        array[:, rows, columns] = array[::-1, rows, columns]
+    return Batch(batch.facts, levels, masks)
 
 
 def _loss_of_items(

@@ -17,12 +17,14 @@ from .machine import name_of_system
 from .network import FORMAT, Network
 from .operators import OPERATORS
 from .options import Options
+from .parcels import compute_parcels
+from .web import Json
 from .weights import Weights, fetch_weights, write_result
 
 log = logging.getLogger(__name__)
 
 ABILITIES = [
-    *("calls", f"format={FORMAT}", "features"),
+    *("calls", f"format={FORMAT}", "features", "predict"),
     *(f"operator={name}" for name in OPERATORS),
     *training.ABILITIES,
 ]
@@ -96,7 +98,12 @@ class Worker:
         self._weights = weights
         began = time.perf_counter()
         self._network.load(weights)
-        if "compute" in lease:
+        card: Json | None
+        if lease.get("compute", {}).get("kind") == "predict":
+            tensors, tiles = compute_parcels(self._network, lease["compute"]["parts"][0], batches)
+            kinds, card = dict.fromkeys(tensors, "index"), {"precision": "full"}
+            report, done = {"fragments": tiles}, "predict,"
+        elif "compute" in lease:
             rows = compute_features(self._network, batches)
             tensors, kinds = {"features": rows.flatten().view(torch.uint8)}, {"features": "index"}
             card = {"entries": lease["compute"]["parts"][0], "precision": "full"}

@@ -65,7 +65,6 @@ def running(name):
 
 def check_refusals():
     assert "not the invitation of an owner" in run(f"{EMBED} --invitation desks.json", status=7)
-    assert "IMAGES/unknown/" in run(f"fragtrain predict encoder large {ANNA}", status=2)
 
 
 def check_early_withdrawal(grid):

@@ -5,7 +5,7 @@
 #include <cmath>
 
 #include "libfrag/base/random.h"
-#include "trainer/grid/feature_check.h"
+#include "trainer/model/parts/feature_check.h"
 
 namespace frag::trainer {
 namespace {

@@ -66,6 +66,7 @@ Json to_json(const ViewPlan& plan) {
   for (const ViewScale& scale : plan.scales) scales.push_back(to_json(scale));
   Json json{{"scales", scales}, {"least_edge", plan.least_edge}, {"most_edge", plan.most_edge}};
   if (plan.per_group) json["group"] = plan.group;
+  if (plan.of_tiles) json["of_tiles"] = true;
   if (plan.shortcut)
     json["shortcut"] = {{"factor", plan.shortcut->factor},
                         {"probability", plan.shortcut->probability}};
@@ -82,7 +83,8 @@ ViewPlan view_plan_from_json(const Json& json, const std::string& what) {
                 .least_edge = view_number(json, "least_edge", 1, kMaxEdge, what),
                 .most_edge = view_number(json, "most_edge", 1, kMaxEdge, what),
                 .per_group = json.contains("group"),
-                .group = json_get_or<std::string>(json, "group", "", what)};
+                .group = json_get_or<std::string>(json, "group", "", what),
+                .of_tiles = json_get_or(json, "of_tiles", false, what)};
   for (const Json& scale : scales) {
     plan.scales.push_back({.tile = view_number(scale, "tile", 0, kMaxTile, what),
                            .input = view_number(scale, "input", 1, kMostViewInput, what),

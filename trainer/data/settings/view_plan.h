@@ -52,6 +52,7 @@ struct ViewPlan {
   bool per_group = false;
   std::string group = {};
   std::optional<Shortcut> shortcut = {};  // only without attention, groups and a network of its own
+  bool of_tiles = false;  // the training images were small squares of one size; from 0.6.0 on
 
   bool empty() const { return scales.empty(); }
   // The number of scales that the encoder sees.

@@ -17,6 +17,9 @@ inline constexpr std::size_t kOctavesOfTexture = 4, kOctavesOfColour = 3;
 inline constexpr std::array<double, 2> kTextureSigmas{2, 6};  // times the octave's own
 inline constexpr double kResponsesPerDeviation = 10, kFlatSlope = 1e-3;
 
+// The filters read this far around whole cells of the last octave.
+inline constexpr std::int64_t kFilterMargin = 224;
+
 // How blurred an octave is, and the blur that makes it so.
 inline double sigma_in_cells(std::size_t octave) {
   return octave == 0 ? 1 : 2;

@@ -19,7 +19,7 @@ namespace frag::trainer {
 namespace {
 
 // In cells of an octave, and in pixels: beyond these, no kernel reaches.
-constexpr std::int64_t kOctaveMargin = 38, kFilterMargin = 224;
+constexpr std::int64_t kOctaveMargin = 38;
 
 constexpr std::size_t kOfOctave = 5, kOfTexture = 2 * kTextureSigmas.size();
 
@@ -168,7 +168,7 @@ std::size_t FilterBank::responses() const {
          (channels > 1 ? static_cast<std::size_t>(channels) * 2 * kOctavesOfColour : 0);
 }
 
-void FilterBank::apply(const DecodedSource& pixels, const Box& box, std::span<float> planes) const {
+void FilterBank::apply(const PixelWindow& pixels, const Box& box, std::span<float> planes) const {
   const Box read = box_to_filter(box);
   const Image image = with_channels(mirrored_part(pixels, read), channels);
   cv::Mat levels;

@@ -10,6 +10,7 @@
 
 #include "libfrag/dataset/source_cache.h"
 #include "libfrag/image/geometry/box.h"
+#include "trainer/model/pixels/planes.h"
 
 namespace frag::trainer {
 
@@ -26,7 +27,7 @@ struct FilterBank {
 
   // `box` lies in the image, and `planes` is [features, its pixels]. Errc::bad_input if the image's
   // channels cannot be converted.
-  void apply(const DecodedSource& pixels, const Box& box, std::span<float> planes) const;
+  void apply(const PixelWindow& pixels, const Box& box, std::span<float> planes) const;
 };
 
 }  // namespace frag::trainer

@@ -11,6 +11,7 @@
 
 #include "libfrag/dataset/source_cache.h"
 #include "trainer/model/pixels/mapped_tile.h"
+#include "trainer/model/pixels/planes.h"
 #include "trainer/nn/network.h"
 
 namespace frag::trainer {
@@ -21,8 +22,27 @@ inline constexpr std::int64_t kMarginOfNetwork = 64;
 struct TilesWanted {
   int views = 1;           // as in Network::map_pixels()
   std::int64_t block = 0;  // as in PixelFamiliarity; 0: no blocks are described
-  bool features = false;
-  std::int64_t margin = kMarginOfNetwork;  // a multiple of the stride
+};
+
+// Whole cells of the stride around the box and its margin, which is a multiple of the stride.
+Box box_for_network(const ModelCard& card, const Box& box, const Box& image,
+                    std::int64_t margin = kMarginOfNetwork);
+MapInput input_of_network(const ModelCard& card, const DecodedSource& pixels, const Box& box);
+
+// The network's answers for such an input.
+class MappedRegion {
+ public:
+  MappedRegion(Network& network, const MapInput& input, int views);
+
+  // For a box within it; `block` as above.
+  MappedTile tile(const Box& box, std::int64_t block, bool with_features) const;
+
+ private:
+  std::vector<float> probabilities_in(const Box& box) const;
+
+  const std::int64_t shrink_;
+  const Box image_, known_;
+  const PixelAnswers answers_;
 };
 
 // Squares of this many tiles per edge are computed together.

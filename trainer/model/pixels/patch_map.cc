@@ -108,7 +108,7 @@ std::vector<std::size_t> PatchMap::fragments_of(const Box& box) const {
   return fragments;
 }
 
-std::vector<float> PatchMap::patches(Network& encoder, const DecodedSource& pixels,
+std::vector<float> PatchMap::patches(Network& encoder, const PixelWindow& pixels,
                                      std::size_t fragment) const {
   throw_if_stopped();
   const std::size_t row = fragment / lefts_.size(), column = fragment % lefts_.size();
@@ -135,7 +135,7 @@ std::vector<float> PatchMap::patches(Network& encoder, const DecodedSource& pixe
   return features;
 }
 
-void PatchMap::prepare(Network& encoder, const DecodedSource& pixels, std::span<const Box> boxes,
+void PatchMap::prepare(Network& encoder, const PixelWindow& pixels, std::span<const Box> boxes,
                        const std::function<void(double)>& done) {
   std::map<std::size_t, std::vector<float>> needed;
   for (const Box& box : boxes) {

@@ -12,6 +12,7 @@
 
 #include "libfrag/dataset/source_cache.h"
 #include "trainer/model/heads/view_head.h"
+#include "trainer/model/pixels/planes.h"
 #include "trainer/nn/network.h"
 
 namespace frag::trainer {
@@ -48,12 +49,12 @@ class PatchMap {
   // The numbers of the fragments that the pixels of `box` need.
   std::vector<std::size_t> fragments_of(const Box& box) const;
   // Before they become components: [patches, features]. Any thread.
-  std::vector<float> patches(Network& encoder, const DecodedSource& pixels,
+  std::vector<float> patches(Network& encoder, const PixelWindow& pixels,
                              std::size_t fragment) const;
 
   // Computes the fragments of these boxes, on all threads, and forgets all others. `done` gets the
   // share of each.
-  void prepare(Network& encoder, const DecodedSource& pixels, std::span<const Box> boxes,
+  void prepare(Network& encoder, const PixelWindow& pixels, std::span<const Box> boxes,
                const std::function<void(double)>& done = {});
   // For a box within a prepared one; `planes` is [components, its pixels]. Any thread.
   void apply(const Box& box, std::span<float> planes) const;

@@ -155,8 +155,8 @@ class PixelWeightsReader {
 }  // namespace
 
 void PixelClassifier::pack(std::optional<Precision> precision) {
-  if (encoder) encoder->pack(precision);
-  if (network) network->pack(precision);
+  if (encoder) packed_in = encoder->pack(precision);
+  if (network) packed_in = network->pack(precision);
 }
 
 bool PixelClassifier::writes_masks() const {

@@ -40,6 +40,7 @@ struct PixelClassifier {
   std::size_t features() const { return network ? models::kUnetFeatures : filters.features(); }
   // As Network::pack(), for whichever network it has.
   void pack(std::optional<Precision> precision);
+  Precision packed_in = Precision::full;
   // Whether the palette has the numbers or colours of the training masks. Else it counts the
   // classes.
   bool writes_masks() const;

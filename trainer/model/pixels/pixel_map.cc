@@ -2,28 +2,44 @@
 #include "trainer/model/pixels/pixel_map.h"
 
 #include <algorithm>
-#include <cmath>
+#include <map>
 #include <numeric>
-#include <opencv2/imgproc.hpp>
-#include <utility>
 
 #include "libfrag/base/option_names.h"
-#include "libfrag/base/stop.h"
-#include "libfrag/image/mat.h"
-#include "trainer/model/pixels/filter_scales.h"
-#include "trainer/model/pixels/network_tiles.h"
-#include "trainer/model/pixels/planes.h"
+#include "libfrag/base/scattered.h"
+#include "trainer/model/parts/even_area.h"
+#include "trainer/model/pixels/pixel_parcels.h"
 
 namespace frag::trainer {
 namespace {
 
-std::vector<double> mean_of_sums(const std::vector<std::vector<double>>& of_tiles,
-                                 const Box& image) {
-  std::vector<double> means(of_tiles.front().size());
-  for (const std::vector<double>& sums : of_tiles) {
-    for (std::size_t i = 0; i < means.size(); ++i)
-      means[i] += sums[i] / static_cast<double>(image.width * image.height);
-  }
+// A perceptron's part has this many tiles per edge. Smaller ones would repeat many fragments.
+constexpr std::size_t kTilesAlongPart = 4;
+// So many tiles tell whether a slide is unfamiliar as well as all of them do.
+constexpr std::uint64_t kMostJudgedTiles = 256;
+// An even tile must also be even this far around it, in pixels of the input.
+constexpr std::int64_t kAroundEven = 32;
+
+double area_of_box(const Box& box) {
+  return static_cast<double>(box.width * box.height);
+}
+
+Box box_of_all(std::span<const BoxToMap> tiles) {
+  Box all = tiles.front().box;
+  for (const BoxToMap& tile : tiles) all = box_around(all, tile.box);
+  return all;
+}
+
+// `rows` are several of the size of `sums`.
+template <class Number>
+void add_rows(const std::vector<Number>& rows, std::vector<double>& sums) {
+  for (std::size_t i = 0; i < rows.size(); ++i) sums[i % sums.size()] += rows[i];
+}
+
+std::vector<float> divided(const std::vector<double>& sums, double count) {
+  std::vector<float> means(sums.size());
+  std::ranges::transform(sums, means.begin(),
+                         [count](double sum) { return static_cast<float>(sum / count); });
   return means;
 }
 
@@ -40,58 +56,43 @@ void interleave_planes(std::span<const float> planes, const Box& box, std::int64
   }
 }
 
-// Narrow images need several rows of tiles to keep the threads busy. A network takes whole rows of
-// its regions.
-std::size_t tiles_of_part(const PixelClassifier& classifier, const LabelImage& labels) {
-  const std::size_t row = labels.tiles_per_row(),
-                    least = 8 * static_cast<std::size_t>(compute_threads());
-  if (!classifier.network) return std::max(row, least);
-  const std::size_t band = row * tiles_per_region(classifier.card);
-  return (least + band - 1) / band * band;
+bool is_surely_of(const MappedSample& sample, std::uint8_t number) {
+  return sample.classes.packed().find_first_not_of(static_cast<char>(number)) ==
+             std::string::npos &&
+         sums_of_planes(sample.probabilities, sample.box, sample.box)[number] >=
+             kSureOfEven * area_of_box(sample.box);
+}
+
+// Adds a tile that is like the sample throughout.
+void add_even_tile(ComputedPart& result, const BoxToMap& tile, const MappedSample& sample,
+                   bool with_probabilities) {
+  const auto& [box, block] = tile;
+  const auto pixels = static_cast<std::size_t>(box.width * box.height);
+  MappedTile made{
+      .classes = Image::from_packed(std::string(pixels, static_cast<char>(*sample.classes.row(0))),
+                                    box.width, box.height, 1),
+      .feature_sums = sample.feature_sums};
+  std::vector<double> sums = sums_of_planes(sample.probabilities, sample.box, sample.box);
+  for (const float mean : divided(sums, area_of_box(sample.box))) {
+    if (with_probabilities) made.probabilities.insert(made.probabilities.end(), pixels, mean);
+  }
+  for (std::vector<double>* list : {&sums, &made.feature_sums}) {
+    for (double& sum : *list) sum *= area_of_box(box) / area_of_box(sample.box);
+  }
+  if (block > 0 && !sample.blocks.empty())
+    made.blocks.assign(pixels / static_cast<std::size_t>(block * block), sample.blocks.front());
+  add_tile(result, box, made, sums);
+  result.head["passed"] = result.head.value("passed", 0.0) + area_of_box(box);
+}
+
+// `region` is 0 or kUnlabelled.
+void unlabel_outside(const Image& region, Image& classes) {
+  for (std::int64_t y = 0; y < classes.height(); ++y)
+    std::transform(region.row(y), region.row(y) + region.width(), classes.row(y), classes.row(y),
+                   std::bit_or());
 }
 
 }  // namespace
-
-Box box_to_classify(const Box& box, const Box& image, double smoothing) {
-  return common_part(widened(box, smoothing_radius(smoothing)), image);
-}
-
-std::vector<float> pixel_features(const FilterBank& filters, std::span<const PatchMap> maps,
-                                  const DecodedSource& pixels, const Box& box) {
-  throw_if_stopped();
-  const auto count = static_cast<std::size_t>(box.width * box.height);
-  std::size_t features = filters.features();
-  for (const PatchMap& map : maps) features += map.features();
-  std::vector<float> planes(features * count);
-  std::span<float> rest = planes;
-  const auto take = [&](std::size_t some) {
-    return std::exchange(rest, rest.subspan(some * count)).first(some * count);
-  };
-  filters.apply(pixels, box, take(filters.features()));
-  for (const PatchMap& map : maps) map.apply(box, take(map.features()));
-  return planes;
-}
-
-Image classes_in(const Box& box, std::span<const float> probabilities, const Box& known,
-                 double smoothing, std::vector<float>* smoothed) {
-  const auto count = static_cast<std::size_t>(known.width * known.height);
-  const int size = 2 * smoothing_radius(smoothing) + 1;
-  std::vector<float> planes;
-  for (std::size_t c = 0; c * count < probabilities.size(); ++c) {
-    const cv::Mat all =
-        cv::Mat(static_cast<int>(known.height), static_cast<int>(known.width), CV_32F,
-                const_cast<float*>(&probabilities[c * count]));  // NOLINT: only read
-    cv::Mat own;
-    cv::GaussianBlur(
-        all(cv::Rect(static_cast<int>(box.x - known.x), static_cast<int>(box.y - known.y),
-                     static_cast<int>(box.width), static_cast<int>(box.height))),
-        own, {size, size}, smoothing);
-    planes.insert(planes.end(), own.ptr<float>(), own.ptr<float>() + own.total());
-  }
-  Image classes = most_probable_classes(planes, box);
-  if (smoothed != nullptr) *smoothed = std::move(planes);
-  return classes;
-}
 
 void require_views(const PixelClassifier& classifier, int views) {
   if (views == 1 || (classifier.network && (views == 2 || views == 8))) return;
@@ -102,103 +103,137 @@ void require_views(const PixelClassifier& classifier, int views) {
 }
 
 PixelMapping::PixelMapping(PixelClassifier& classifier, const DecodedSource& pixels,
-                           PixelsWanted wanted)
+                           PixelsWanted wanted, MapScope scope)
     : classifier_(classifier),
       pixels_(pixels),
       wanted_(wanted),
+      scope_(scope),
       image_(extent_of(pixels)),
-      map_{LabelImage(image_.width, image_.height),
-           std::vector<std::uint64_t>(classifier.card.classes.size())},
-      tiles_of_part_(tiles_of_part(classifier, map_.labels)),
-      probability_sums_(map_.labels.tiles()),
-      feature_sums_(map_.labels.tiles()),
-      block_sums_(map_.labels.tiles()) {
-  if (classifier.patches) patches_.emplace_back(*classifier.patches, image_);
+      map_{.labels =
+               scope.region != nullptr ? *scope.region : LabelImage(image_.width, image_.height),
+           .pixels = {},
+           .mean_probabilities = std::vector<double>(classifier.card.classes.size())},
+      block_sums_(2 * classifier.features()) {
+  std::vector<BoxToMap> tiles;
+  for (std::size_t tile = 0; tile < map_.labels.tiles(); ++tile) {
+    const Box box = map_.labels.box_of(tile);
+    if (scope.region == nullptr || scope.region->part(box).packed().find('\0') != std::string::npos)
+      tiles.push_back({box});
+  }
+  for (const std::uint64_t i : scattered(tiles.size(), kMostJudgedTiles))
+    tiles[i].block = classifier.familiarity ? classifier.familiarity->block : 0;
+  const std::int64_t edge =
+      LabelImage::kTile * static_cast<std::int64_t>(classifier.network
+                                                        ? tiles_per_region(classifier.card)
+                                                        : kTilesAlongPart);
+  std::map<std::pair<std::int64_t, std::int64_t>, std::vector<BoxToMap>> squares;
+  for (const BoxToMap& tile : tiles)
+    squares[{tile.box.y / edge, tile.box.x / edge}].push_back(tile);
+  for (auto& [place, own] : squares) parts_.push_back(std::move(own));
   if (wanted.probabilities)
     map_.probabilities.resize(static_cast<std::size_t>(image_.width * image_.height) *
-                              map_.pixels.size());
+                              classifier.card.classes.size());
 }
 
-MappedTile PixelMapping::by_perceptron(std::size_t tile, const Box& known) const {
-  const Box box = map_.labels.box_of(tile);
-  const std::vector<float> features = pixel_features(classifier_.filters, patches_, pixels_, known);
-  MappedTile made{tile};
-  made.classes = classes_in(box, classifier_.head.probabilities(features), known,
-                            classifier_.smoothing, &made.probabilities);
-  if (wanted_.features) made.feature_sums = sums_of_planes(features, known, box);
-  if (const std::optional<PixelFamiliarity>& familiar = classifier_.familiarity) {
-    made.blocks = describe_blocks(classifier_.features(), features, known, box, image_,
-                                  familiar->block, familiar->of_parts ? &made.classes : nullptr);
-  }
-  return made;
+double PixelMapping::seconds_of(std::span<const BoxToMap> tiles) const {
+  return area_of_box(box_of_all(tiles)) * scope_.seconds_of_pixel * wanted_.views;
 }
 
-void PixelMapping::record(const MappedTile& tile, const Done& done) {
-  const Box box = map_.labels.box_of(tile.number);
-  probability_sums_[tile.number] = sums_of_planes(tile.probabilities, box, box);
-  feature_sums_[tile.number] = tile.feature_sums;
-  if (wanted_.probabilities)
-    interleave_planes(tile.probabilities, box, image_.width, map_.probabilities);
-  map_.labels.set(tile.number, tile.classes);
-  std::vector<JudgedBlock> own;
-  own.reserve(tile.blocks.size());
-  std::vector<double>& sums = block_sums_[tile.number];
-  sums.resize(2 * classifier_.features());
-  for (const DescribedBlock& block : tile.blocks) {
-    own.emplace_back(block, classifier_.familiarity.value());
-    std::ranges::transform(sums, block.whole.row, sums.begin(), std::plus());
+// Removes the tiles that it passes over, and returns their result.
+ComputedPart PixelMapping::pass_over(const MapInput& input, std::vector<BoxToMap>& tiles) const {
+  const std::int64_t shrink = shrink_of(classifier_);
+  EvenArea area(classifier_.card);
+  std::vector<BoxToMap> even, others;
+  for (const BoxToMap& tile : tiles) {
+    const Box around = common_part(widened(tile.box, kAroundEven * shrink), image_);
+    (area.add(0, input.pixels, cells_under(box_within(around, input.known), shrink)) ? even
+                                                                                     : others)
+        .push_back(tile);
   }
-
-  const std::lock_guard lock(counting_);
-  blocks_.insert(blocks_.end(), own.begin(), own.end());
-  for (std::int64_t y = 0; y < box.height; ++y) {
-    const std::uint8_t* row = tile.classes.row(y);
-    for (std::int64_t x = 0; x < box.width; ++x) ++map_.pixels[row[x]];
+  // A network computes all that lies between the other tiles anyway.
+  if (even.empty() ||
+      (classifier_.network && !others.empty() && box_of_all(others) == box_of_all(tiles)))
+    return {};
+  std::vector<MappedSample> samples;
+  for (const EvenArea::Spot& spot : area.samples()) {
+    const Box point{input.known.x + spot.x * shrink, input.known.y + spot.y * shrink, 1, 1};
+    samples.push_back(map_sample(classifier_, input, point, common_part(input.known, image_),
+                                 wanted_, kAroundEven));
+    if (!is_surely_of(samples.back(), *samples.front().classes.row(0))) return {};
   }
-  done(static_cast<std::uint64_t>(box.width * box.height));
+  ComputedPart result;
+  for (std::size_t i = 0; i < even.size(); ++i)
+    add_even_tile(result, even[i], samples[i % samples.size()], wanted_.probabilities);
+  tiles = std::move(others);
+  return result;
 }
 
-void PixelMapping::compute(std::size_t part, const Done& done) {
-  const std::size_t first = part * tiles_of_part_;
-  std::vector<std::size_t> tiles(std::min(tiles_of_part_, map_.labels.tiles() - first));
-  std::iota(tiles.begin(), tiles.end(), first);
-  if (classifier_.network) {
-    const TilesWanted wanted{wanted_.views,
-                             classifier_.familiarity ? classifier_.familiarity->block : 0,
-                             wanted_.features};
-    return map_tiles(*classifier_.network, pixels_, tiles, wanted,
-                     [&](const MappedTile& tile) { record(tile, done); });
+ComputedPart PixelMapping::compute(std::size_t part, Parcel* parcel) const {
+  std::vector<BoxToMap> tiles = parts_[part];
+  MapInput input = read_input(classifier_, pixels_, box_of_all(tiles));
+  const bool may_pass =
+      scope_.passes_over && image_.width * image_.height >= kLeastPixelsToPassOver;
+  ComputedPart result = may_pass ? pass_over(input, tiles) : ComputedPart();
+  if (tiles.empty()) return result;
+  input = narrowed(classifier_, input, box_of_all(tiles));
+  if (parcel == nullptr) {
+    result.append(result_of_boxes(classifier_, input, tiles, wanted_));
+  } else {
+    *parcel = parcel_of_boxes(classifier_, std::move(input), tiles, wanted_.views);
+    parcel->seconds = seconds_of(tiles);
   }
-  std::vector<Box> known;
-  known.reserve(tiles.size());
-  for (const std::size_t tile : tiles)
-    known.push_back(box_to_classify(map_.labels.box_of(tile), image_, classifier_.smoothing));
-  for (PatchMap& one : patches_) one.prepare(classifier_.encoder.value(), pixels_, known);
-  side_by_side(tiles.size(),
-               [&](std::size_t i) { record(by_perceptron(tiles[i], known[i]), done); });
+  return result;
+}
+
+void PixelMapping::take(std::size_t part, const ComputedPart& result) {
+  const auto probabilities = result.get<float>("probabilities");
+  std::span<const float> planes = probabilities;
+  for (const auto& [box, labels] : tiles_of_result(result)) {
+    Image classes = labels.part(box_within(box, box));
+    if (scope_.region != nullptr) unlabel_outside(scope_.region->part(box), classes);
+    const Box place = cells_under(box, LabelImage::kTile);
+    map_.labels.set(static_cast<std::size_t>(place.y) * map_.labels.tiles_per_row() +
+                        static_cast<std::size_t>(place.x),
+                    classes);
+    taken_pixels_ += area_of_box(box);
+    if (!wanted_.probabilities) continue;
+    const std::size_t count =
+        static_cast<std::size_t>(box.width * box.height) * classifier_.card.classes.size();
+    interleave_planes(planes.first(count), box, image_.width, map_.probabilities);
+    planes = planes.subspan(count);
+  }
+  passed_pixels_ += result.head.value("passed", 0.0);
+  add_rows(result.get<double>("sums"), map_.mean_probabilities);
+  if (wanted_.features) {
+    const auto features = result.get<double>("features");
+    feature_sums_.resize(features.size() / parts_[part].size());
+    add_rows(features, feature_sums_);
+  }
+  for (const DescribedBlock& block : blocks_of_result(result, classifier_.features())) {
+    blocks_.emplace_back(block, classifier_.familiarity.value());
+    add_rows(block.whole.row, block_sums_);
+  }
 }
 
 PixelMap PixelMapping::finish() && {
+  const PerLabel<std::uint64_t> areas = map_.labels.areas();
+  map_.pixels.assign(areas.begin(), areas.begin() + std::ssize(classifier_.card.classes));
   map_.unfamiliar = score_of_blocks(
       blocks_,
       static_cast<std::uint8_t>(std::ranges::max_element(map_.pixels) - map_.pixels.begin()));
   const std::optional<PixelFamiliarity>& familiar = classifier_.familiarity;
   if (map_.unfamiliar && familiar && familiar->of_means) {
-    const std::vector<double> mean = mean_of_sums(block_sums_, {0, 0, std::ssize(blocks_), 1});
-    map_.unfamiliar = std::max(
-        *map_.unfamiliar,
-        familiar->score_of_mean(std::vector<float>(mean.begin(), mean.end()), blocks_.size()));
+    const std::vector<float> mean = divided(block_sums_, static_cast<double>(blocks_.size()));
+    map_.unfamiliar = std::max(*map_.unfamiliar, familiar->score_of_mean(mean, blocks_.size()));
   }
-  map_.mean_probabilities = mean_of_sums(probability_sums_, image_);
-  for (const double mean : mean_of_sums(feature_sums_, image_))
-    map_.mean_features.push_back(static_cast<float>(mean));
+  for (double& sum : map_.mean_probabilities) sum /= taken_pixels_;
+  map_.mean_features = divided(feature_sums_, taken_pixels_);
   return std::move(map_);
 }
 
 PixelMap map_pixels(PixelClassifier& classifier, const DecodedSource& pixels, PixelsWanted wanted) {
   PixelMapping mapping(classifier, pixels, wanted);
-  for (std::size_t part = 0; part < mapping.parts(); ++part)
-    mapping.compute(part, [](std::uint64_t) {});
+  take_parts(mapping, true, [&](std::size_t part) { return mapping.compute(part, nullptr); });
   return std::move(mapping).finish();
 }
 

@@ -25,13 +25,39 @@ Box common_part(const Box& one, const Box& other) {
           std::min(one.y + one.height, other.y + other.height) - y};
 }
 
-Image mirrored_part(const DecodedSource& pixels, const Box& box) {
-  const Box all = extent_of(pixels);
+Box cells_under(const Box& box, std::int64_t step) {
+  const std::int64_t x = box.x / step, y = box.y / step;
+  return {x, y, (box.x + box.width - 1) / step + 1 - x, (box.y + box.height - 1) / step + 1 - y};
+}
+
+Box pixels_of_cells(const Box& cells, std::int64_t step) {
+  return {cells.x * step, cells.y * step, cells.width * step, cells.height * step};
+}
+
+Box box_around(const Box& one, const Box& other) {
+  const std::int64_t x = std::min(one.x, other.x), y = std::min(one.y, other.y);
+  return {x, y, std::max(one.x + one.width, other.x + other.width) - x,
+          std::max(one.y + one.height, other.y + other.height) - y};
+}
+
+PixelWindow::PixelWindow(const DecodedSource& all)
+    : pixels_(all.whole ? &*all.whole : nullptr),
+      by_region_(all.by_region ? &*all.by_region : nullptr),
+      known_(extent_of(all)),
+      image_(known_) {}
+
+Image PixelWindow::read(const Box& box) const {
+  return pixels_ != nullptr ? part_of(*pixels_, box_within(box, known_)) : by_region_->region(box);
+}
+
+Image mirrored_part(const PixelWindow& pixels, const Box& box) {
+  const Box& all = pixels.image();
   // What is mirrored into the box may lie outside of it.
   const std::int64_t beyond = std::max<std::int64_t>(
       {0, -box.x, -box.y, box.x + box.width - all.width, box.y + box.height - all.height});
-  const Box read = common_part(widened(box, beyond), all), inside = common_part(box, all);
-  Image part = pixels.whole ? part_of(*pixels.whole, read) : pixels.by_region->region(read);
+  const Box read = common_part(widened(box, beyond), pixels.known()),
+            inside = common_part(box, all);
+  Image part = pixels.read(read);
   if (beyond == 0) return part;
   const auto before = [](std::int64_t from, std::int64_t to) {
     return static_cast<int>(std::max<std::int64_t>(0, to - from));

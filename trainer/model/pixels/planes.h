@@ -13,6 +13,30 @@
 
 namespace frag::trainer {
 
+// A box of an image, with all that a classifier reads for some tiles. A network has it shrunk.
+struct MapInput {
+  Image pixels;
+  Box known, image;  // in pixels of the image; for a network, the first may extend beyond it
+};
+
+// An image, or the box of it that a MapInput has. What it was made from must outlive it.
+class PixelWindow {
+ public:
+  PixelWindow(const DecodedSource& all);  // NOLINT(google-explicit-constructor): it is that image
+  explicit PixelWindow(const MapInput& part)
+      : pixels_(&part.pixels), known_(part.known), image_(part.image) {}
+
+  const Box& known() const { return known_; }
+  const Box& image() const { return image_; }
+  // `box` lies within known().
+  Image read(const Box& box) const;
+
+ private:
+  const Image* pixels_ = nullptr;  // one of these two
+  const SourcePixels* by_region_ = nullptr;
+  Box known_, image_;
+};
+
 // All of it.
 Box extent_of(const DecodedSource& pixels);
 
@@ -20,9 +44,18 @@ Box extent_of(const DecodedSource& pixels);
 Box widened(const Box& box, std::int64_t margin);
 // What both have; they overlap.
 Box common_part(const Box& one, const Box& other);
+// The smallest that has both.
+Box box_around(const Box& one, const Box& other);
+// The cells of `step` pixels that `box` touches, and the pixels of such cells.
+Box cells_under(const Box& box, std::int64_t step);
+Box pixels_of_cells(const Box& cells, std::int64_t step);
+// `inner`, counted from the corner of `outer`.
+inline Box box_within(const Box& inner, const Box& outer) {
+  return {inner.x - outer.x, inner.y - outer.y, inner.width, inner.height};
+}
 
 // `box` overlaps the image. Beyond its edges, the image continues as its mirror image.
-Image mirrored_part(const DecodedSource& pixels, const Box& box);
+Image mirrored_part(const PixelWindow& pixels, const Box& box);
 
 // The cells of `step` x `step` pixels between whose centres the pixels of `box` lie.
 Box cells_around(const Box& box, std::int64_t step);

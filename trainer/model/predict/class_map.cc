@@ -30,7 +30,7 @@ constexpr Colour kInk{40, 44, 52};
 Image overview_of(const Picture& picture, std::int64_t width, std::int64_t height) {
   const DecodedSource& pixels = *picture.pixels;
   return pixels.whole ? resize_area(*pixels.whole, width, height)
-                      : pixels.by_region->overview(std::max(width, height));
+                      : overview_of_slide(picture, std::max(width, height));
 }
 
 // Cell i of `edge` x `edge` in a tile.

@@ -101,6 +101,10 @@ class DatasetPictures : public PictureSource {
   }
 
   std::size_t size() const override { return sources_.size(); }
+  PictureOrigin origin(std::size_t i) const override {
+    const Source row = catalog_.sources()[sources_[i]];
+    return {prefix_ / row.name, {}, catalog_.id(), marks_of(row), row.file.bytes};
+  }
 
   void read(std::size_t i, const Visit& visit, const LeftOut& left_out) const override {
     const std::string name = prefix_ / catalog_.sources().name(sources_[i]);

@@ -156,7 +156,10 @@ std::string geojson_of(const Picture& picture, const LabelImage& labels, const M
   const std::string numbers = labels.resized(columns, rows).packed();
   std::vector<std::optional<std::uint32_t>> cells;
   cells.reserve(numbers.size());
-  for (const char number : numbers) cells.emplace_back(static_cast<std::uint8_t>(number));
+  for (const char byte : numbers) {
+    const auto number = static_cast<std::uint8_t>(byte);
+    cells.push_back(number == kUnlabelled ? std::nullopt : std::optional<std::uint32_t>(number));
+  }
   const double width = static_cast<double>(labels.width()) / static_cast<double>(columns);
   const double height = static_cast<double>(labels.height()) / static_cast<double>(rows);
   const auto point_at = [&](const GridCorner& corner) {

@@ -7,14 +7,17 @@
 #include <numeric>
 #include <utility>
 
+#include "libfrag/base/digest.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/option_names.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
 #include "libfrag/dataset/folder.h"
 #include "libfrag/dataset/layout.h"
+#include "libfrag/fetch/kept_results.h"
 #include "libfrag/image/encode_tiff.h"
 #include "libfrag/image/formats/formats.h"
+#include "libfrag/image/formats/several_files.h"
 #include "libfrag/ingest/cut/channel_files.h"
 #include "libfrag/ingest/cut/prepared_file.h"
 #include "libfrag/ingest/survey/label_source.h"
@@ -59,6 +62,12 @@ class MemoryPictures : public PictureSource {
       : images_(images), rules_(rules_for_files(rules)) {}
 
   std::size_t size() const override { return images_.size(); }
+  PictureOrigin origin(std::size_t i) const override {
+    const NamedPixels& image = images_[i];
+    return {.name = image.name,
+            .content = xxh3_128_hex(encode_tiff(image.pixels)) + image.group,
+            .bytes = image.pixels.bytes.size()};
+  }
 
   void read(std::size_t i, const Visit& visit, const LeftOut& left_out) const override {
     const NamedPixels& image = images_[i];
@@ -97,6 +106,14 @@ class FilePictures : public PictureSource {
 
   std::size_t size() const override { return files_.size(); }
   Ignored ignored() const override { return ignored_; }
+  PictureOrigin origin(std::size_t i) const override {
+    const NamedPath& named = files_[i];
+    PictureOrigin origin{named.name, named.channel_files};
+    if (!origin.files.empty()) return origin;
+    origin.files = other_files_of(named.path);
+    origin.files.insert(origin.files.begin(), named.path);
+    return origin;
+  }
 
   void read(std::size_t i, const Visit& visit, const LeftOut& left_out) const override {
     const NamedPath& named = files_[i];
@@ -133,6 +150,7 @@ class FilePictures : public PictureSource {
               [&] { picture = picture_of_page(*file, entry, page, rules_); });
       if (!picture) continue;
       picture->slice = slices[page];
+      picture->pages = pages.size();
       visit(*picture);
     }
   }
@@ -200,6 +218,7 @@ std::unique_ptr<PictureSource> open_folder(const fs::path& folder, const Picture
   std::vector<std::string> images;
   PictureSource::Ignored ignored;
   for (const std::string& name : walk.files) {
+    if (is_kept_result(name)) continue;
     const FileKind kind = is_map(name) || is_sheet_of_model(name, walk.files)
                               ? FileKind{FileKind::other,
                                          "it is named like a map of predict; to classify "

@@ -145,15 +145,52 @@ class PageCutter {
         true);
   }
 
-  // Examines the page as `frag cut` does, so contrast, scale and exclusions match.
+  // Examines the page as `frag cut` does, so contrast, scale and exclusions match. A slide that
+  // needs none of that is not read.
+  ExaminedSource examined(const Recipe& recipe, const std::vector<Angle>& angles,
+                          std::int64_t whole_bytes) const {
+    if (recipe.contrast == Contrast::none && !recipe.leaves_out()) {
+      ExaminedSource source;
+      source.row = laid_out(recipe);
+      source.row.name = source_name(entry_, file_, page_);
+      if (SourcePixels(file_, source.row, recipe, whole_bytes).by_region()) return source;
+    }
+    return examine_page(file_, entry_, page_,
+                        {.recipe = recipe,
+                         .angles = angles,
+                         .storage = Storage::in_place,
+                         .whole_bytes = whole_bytes,
+                         .decoder = file_.decoder(),
+                         .entry_overrules = rules_.pixel_size > 0});
+  }
+
+  // From the smallest level that still fills a map; absent if that is the source's own.
+  std::optional<SourcePixels> coarse_pixels(Source row, const Recipe& recipe) const {
+    constexpr std::int64_t kLeastCoarseEdge = 2048;
+    const std::vector<PageLevel> levels = file_.info(page_, row.picked).levels;
+    const PageLevel own = levels[row.level];
+    const Box box = row.box.value_or(Box{0, 0, own.width, own.height});
+    std::optional<SourcePixels> coarse;
+    while (++row.level < levels.size()) {
+      const PageLevel& level = levels[row.level];
+      row.width = box.width * level.width / own.width;
+      row.height = box.height * level.height / own.height;
+      if (std::max(row.width, row.height) < kLeastCoarseEdge || std::min(row.width, row.height) < 1)
+        break;
+      row.box = Box{box.x * level.width / own.width, box.y * level.height / own.height, row.width,
+                    row.height};
+      coarse.emplace(file_, row, recipe, 0);
+    }
+    return coarse;
+  }
+
   Picture picture_of(const Recipe& recipe) const {
     const std::vector<Angle> angles = recipe.make_angles();
-    const ExaminedSource source = examine_page(file_, entry_, page_,
-                                               {.recipe = recipe,
-                                                .angles = angles,
-                                                .storage = Storage::in_place,
-                                                .decoder = file_.decoder(),
-                                                .entry_overrules = rules_.pixel_size > 0});
+    const bool needs_all = recipe.resize || file_.decoder() < Decoder::v3 ||
+                           recipe.contrast == Contrast::equalise ||
+                           recipe.contrast == Contrast::clahe;
+    const std::int64_t whole_bytes = needs_all ? SourcePixels::kWholeBytes : rules_.whole_bytes;
+    const ExaminedSource source = examined(recipe, angles, whole_bytes);
     const Source& row = source.row;
     Picture picture{.name = row.name,
                     .pixels = nullptr,
@@ -171,14 +208,17 @@ class PageCutter {
     } else if (page.unlike_imagej != nullptr) {
       picture.remarks.push_back({page.unlike_imagej});
     }
-    const SourcePixels pixels(file_, row, recipe);
+    const SourcePixels pixels(file_, row, recipe, whole_bytes);
     picture.footprint = pixels.footprint();
-    picture.pixels_key = pixels_key(row);
-    picture.marks = marks_of(row);
+    if (!row.pixels.empty()) {
+      picture.pixels_key = pixels_key(row);
+      picture.marks = marks_of(row);
+    }
     picture.is_cropped = row.box.has_value();
     auto decoded = std::make_shared<DecodedSource>();
     if (pixels.by_region()) {
       decoded->by_region = pixels;
+      picture.coarse = coarse_pixels(row, recipe);
     } else {
       decoded->whole = pixels.whole();
     }

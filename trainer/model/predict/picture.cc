@@ -38,6 +38,10 @@ TileFrame own_part(const Picture& picture, const TileAddress& tile) {
   return frame;
 }
 
+Image overview_of_slide(const Picture& picture, std::int64_t edge) {
+  return (picture.coarse ? picture.coarse : picture.pixels->by_region).value().overview(edge);
+}
+
 Image render_tile(const Picture& picture, std::uint64_t number) {
   const TileAddress tile = picture.tiling.locate(number);
   return FragmentRenderer::render(*picture.pixels,

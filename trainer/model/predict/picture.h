@@ -46,7 +46,15 @@ struct Picture {
   std::string marks{};                             // marks_of() the same source
   bool is_cropped = false;                         // it is a box of its page
   std::int64_t page_width = 0, page_height = 0;  // at full resolution; 0 for a source of a dataset
+  std::size_t pages = 1;                         // that are read of its file
+  std::optional<SourcePixels> coarse{};          // of a slide: the same from a small level
+  std::shared_ptr<const LabelImage> region{};    // 0 for the pixels that count; null: all
+  std::size_t file = 0;                          // its number among all that a prediction reads
+  std::string file_key{};                        // changes with the content of that file
 };
+
+// Of an image that is read by region, with at most that many pixels per edge.
+Image overview_of_slide(const Picture& picture, std::int64_t edge);
 
 // The part of the image that is nearer to a tile's centre than to any other's. Without a neighbour
 // it ends at the tile's edge, or at the image's if the tile is upright.
@@ -69,6 +77,17 @@ struct PictureRules {
   std::set<std::string>* fields = nullptr;
   bool for_views = false;  // fragments only say what is left out, so their size does not matter
   std::vector<std::uint32_t> sources = {};  // for datasets: these instead of a split's
+  // Larger images are read by region if their format allows it, and only as far as they are needed.
+  std::int64_t whole_bytes = SourcePixels::kWholeBytes;
+};
+
+// What is known of a file or source before it is read.
+struct PictureOrigin {
+  std::string name;  // also of its image, if it has only one
+  std::vector<std::filesystem::path>
+      files{};                     // that form it; without any, the next says what it is
+  std::string content{}, marks{};  // the second as marks_of()
+  std::uint64_t bytes = 0;         // of a source
 };
 
 class PictureSource {
@@ -77,6 +96,7 @@ class PictureSource {
 
   // The number of files, or of sources in a dataset.
   virtual std::size_t size() const = 0;
+  virtual PictureOrigin origin(std::size_t i) const = 0;
 
   // Calls `visit` for every image in the i-th file or source: a file with pages may have several or
   // none. `left_out` receives the reason why a file or a page of it gave none. Throws Errc::io on a

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "trainer/model/predict/picture_files.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "libfrag/base/file.h"
@@ -9,51 +10,64 @@
 
 namespace frag::trainer {
 
+std::uint8_t label_outside_region(const PixelClassifier& classifier) {
+  const std::vector<PaletteEntry> palette = classifier.palette();
+  std::uint8_t number = kUnlabelled;
+  while (std::ranges::count(palette, number, &PaletteEntry::number) > 0) --number;
+  return number;
+}
+
 PictureFiles::PictureFiles(Wanted wanted) : wanted_(std::move(wanted)) {
   if (!wanted_.maps.empty()) make_folders(wanted_.maps);
   if (!wanted_.outlines.empty()) make_folders(wanted_.outlines);
 }
 
-std::filesystem::path PictureFiles::write(const Picture& picture,
+PictureFiles::Written PictureFiles::write(const Picture& picture,
                                           const PicturePrediction& prediction,
                                           const ModelCard& card,
                                           const std::function<ActivationMaps()>& evidence) {
   const std::string stem = next_stem(picture.name);
-  std::filesystem::path outlines;
+  Written written{stem};
   if (!wanted_.outlines.empty()) {
-    outlines = wanted_.outlines / (stem + ".geojson");
-    write_file_atomic(outlines, geojson_of(picture, prediction, card, wanted_.outline_form));
+    written.outlines = written.all.emplace_back(wanted_.outlines / (stem + ".geojson"));
+    write_file_atomic(written.outlines,
+                      geojson_of(picture, prediction, card, wanted_.outline_form));
   }
-  if (wanted_.maps.empty()) return outlines;
+  if (wanted_.maps.empty()) return written;
   if (picture.tiles.size() > 1)
-    write_overlaid(stem + ".map", picture, overlay_of_classes(picture, prediction, card));
+    written.all.push_back(
+        write_overlaid(stem + ".map", picture, overlay_of_classes(picture, prediction, card)));
   if (const ActivationMaps maps = evidence(); maps.edge > 0)
-    write_overlaid(stem + ".evidence", picture,
-                   overlay_of_evidence(picture, prediction, card, maps));
-  return outlines;
+    written.all.push_back(write_overlaid(stem + ".evidence", picture,
+                                         overlay_of_evidence(picture, prediction, card, maps)));
+  return written;
 }
 
 PictureFiles::Written PictureFiles::write(const Picture& picture, const PixelMap& map,
                                           const PixelClassifier& classifier,
                                           const CountedClasses& counted) {
   constexpr std::int64_t kMostPngPixels = std::int64_t{1} << 26;
+  constexpr Colour kOutside{127, 126, 125};  // unlikely in a mask
   const std::string stem = next_stem(picture.name);
-  Written written;
+  Written written{stem};
   if (!wanted_.outlines.empty()) {
-    written.outlines = wanted_.outlines / (stem + ".geojson");
+    written.outlines = written.all.emplace_back(wanted_.outlines / (stem + ".geojson"));
     write_file_atomic(written.outlines, geojson_of(picture, map.labels, classifier.card));
   }
   if (wanted_.maps.empty()) return written;
+  std::vector<PaletteEntry> palette = classifier.palette();
+  if (picture.region) palette.resize(kUnlabelled + 1, {label_outside_region(classifier), kOutside});
   if (wanted_.ome_tiff || map.labels.width() * map.labels.height() > kMostPngPixels) {
     written.labels = wanted_.maps / (stem + ".labels.ome.tif");
-    write_label_tiff(written.labels, map.labels, classifier.palette(), picture.name,
+    write_label_tiff(written.labels, map.labels, palette, picture.name,
                      picture.footprint ? picture.footprint->micrometres_per_pixel : 0);
   } else {
     written.labels = wanted_.maps / (stem + ".labels.png");
-    write_label_png(written.labels, map.labels, classifier.palette());
+    write_label_png(written.labels, map.labels, palette);
   }
-  write_overlaid(stem + ".map", picture,
-                 overlay_of_pixels(map, classifier.card, wanted_.ome_tiff, counted));
+  written.all.push_back(written.labels);
+  written.all.push_back(write_overlaid(
+      stem + ".map", picture, overlay_of_pixels(map, classifier.card, wanted_.ome_tiff, counted)));
   return written;
 }
 
@@ -72,13 +86,12 @@ std::string PictureFiles::next_stem(const std::string& picture) {
   return name;
 }
 
-void PictureFiles::write_overlaid(const std::string& stem, const Picture& picture,
-                                  const Overlay& overlay) const {
-  if (wanted_.ome_tiff) {
-    write_map(wanted_.maps / (stem + ".ome.tif"), picture, overlay);
-  } else {
-    write_file_atomic(wanted_.maps / (stem + ".png"), encode_png(draw_map(picture, overlay)));
-  }
+std::filesystem::path PictureFiles::write_overlaid(const std::string& stem, const Picture& picture,
+                                                   const Overlay& overlay) const {
+  std::filesystem::path file = wanted_.maps / (stem + (wanted_.ome_tiff ? ".ome.tif" : ".png"));
+  wanted_.ome_tiff ? write_map(file, picture, overlay)
+                   : write_file_atomic(file, encode_png(draw_map(picture, overlay)));
+  return file;
 }
 
 }  // namespace frag::trainer

@@ -13,6 +13,9 @@
 
 namespace frag::trainer {
 
+// What a label image has outside a region: the largest number that no class has.
+std::uint8_t label_outside_region(const PixelClassifier& classifier);
+
 class PictureFiles {
  public:
   struct Wanted {
@@ -24,23 +27,27 @@ class PictureFiles {
   // Creates the folders.
   explicit PictureFiles(Wanted wanted);
 
-  // Calls `evidence` only if there are maps. Errors as geojson_of(), and Errc::io. Returns
-  // the file with the outlines, if there is one.
-  std::filesystem::path write(const Picture& picture, const PicturePrediction& prediction,
-                              const ModelCard& card,
-                              const std::function<ActivationMaps()>& evidence);
+  struct Written {
+    std::string stem;
+    std::filesystem::path labels{}, outlines{};  // if there are any
+    std::vector<std::filesystem::path> all{};
+  };
+
+  // Calls `evidence` only if there are maps. Errors as geojson_of(), and Errc::io.
+  Written write(const Picture& picture, const PicturePrediction& prediction, const ModelCard& card,
+                const std::function<ActivationMaps()>& evidence);
 
   // The same for a map of pixels. Very large labels are an OME-TIFF in any case.
-  struct Written {
-    std::filesystem::path labels, outlines;
-  };
   Written write(const Picture& picture, const PixelMap& map, const PixelClassifier& classifier,
                 const CountedClasses& counted);
 
+  // For an image whose files an earlier run has written. False if another one has that stem by now.
+  bool claim(const std::string& stem) { return taken_.insert(stem).second; }
+
  private:
   std::string next_stem(const std::string& picture);
-  void write_overlaid(const std::string& stem, const Picture& picture,
-                      const Overlay& overlay) const;
+  std::filesystem::path write_overlaid(const std::string& stem, const Picture& picture,
+                                       const Overlay& overlay) const;
 
   const Wanted wanted_;
   std::set<std::string> taken_;

@@ -2,6 +2,7 @@
 #include "trainer/model/predict/point_draw.h"
 
 #include <algorithm>
+#include <numeric>
 #include <utility>
 
 #include "libfrag/base/file.h"
@@ -41,6 +42,31 @@ Image marked_point(const DecodedSource& pixels, const Box& point, std::int64_t r
   return canvas.image().clone();
 }
 
+// The pixel with that number among those of a region, which count tile by tile.
+class PixelsOfRegion {
+ public:
+  explicit PixelsOfRegion(const LabelImage& region) : region_(region) {
+    for (std::size_t tile = 0; tile < region.tiles(); ++tile)
+      before_.push_back(before_.back() +
+                        std::ranges::count(region.part(region.box_of(tile)).packed(), 0));
+  }
+
+  Box at(std::int64_t number) const {
+    const auto tile = std::ranges::upper_bound(before_, number) - 1;
+    const Box box = region_.box_of(static_cast<std::size_t>(tile - before_.begin()));
+    const std::string pixels = region_.part(box).packed();
+    number -= *tile;
+    const std::int64_t place =
+        std::ranges::find_if(pixels, [&](char one) { return one == 0 && number-- == 0; }) -
+        pixels.begin();
+    return {box.x + place % box.width, box.y + place / box.width, 1, 1};
+  }
+
+ private:
+  const LabelImage& region_;
+  std::vector<std::int64_t> before_{0};  // by tile
+};
+
 std::int64_t in_file(std::int64_t at, double start, double pixel) {
   return static_cast<std::int64_t>(start + (static_cast<double>(at) + 0.5) * pixel);
 }
@@ -75,10 +101,13 @@ void PointDraw::add(const Picture& picture, const PixelMap& map) {
   const Footprint footprint = picture.footprint.value_or(Footprint());
   areas_.add(map.pixels, footprint.micrometres_per_pixel);
   const std::int64_t width = map.labels.width();
+  const auto own = static_cast<std::int64_t>(std::reduce(map.pixels.begin(), map.pixels.end()));
+  std::optional<PixelsOfRegion> region;
+  if (picture.region) region.emplace(*picture.region);
   for (std::size_t i = 0; i < pictures_.size(); ++i) {
     const auto pixel = static_cast<std::int64_t>(random_.below(areas_.all_pixels()));
-    if (pixel >= width * map.labels.height()) continue;
-    const Box point{pixel % width, pixel / width, 1, 1};
+    if (pixel >= own) continue;
+    const Box point = region ? region->at(pixel) : Box{pixel % width, pixel / width, 1, 1};
     record_.points[i] = {picture.name, in_file(point.x, footprint.x, footprint.pixel_width),
                          in_file(point.y, footprint.y, footprint.pixel_height),
                          *map.labels.part(point).row(0)};

@@ -5,6 +5,7 @@
 #include <iterator>
 #include <span>
 
+#include "trainer/evaluation/metrics/probabilities.h"
 #include "trainer/evaluation/metrics/shares.h"
 
 namespace frag::trainer {
@@ -16,6 +17,13 @@ std::int64_t channels_of(const DecodedSource& source) {
 }
 
 }  // namespace
+
+void PicturePrediction::take_fragments(std::vector<float> rows, std::size_t classes) {
+  probabilities = std::move(rows);
+  called = most_probable(Probabilities(probabilities, classes));
+  votes.assign(classes, 0);
+  for (const std::uint32_t one : called) ++votes[one];
+}
 
 std::optional<double> PicturePrediction::unfamiliarity() const {
   if (unfamiliar.empty()) return std::nullopt;

@@ -27,6 +27,8 @@ struct PicturePrediction {
   std::optional<bool> check;           // whether a person should check the class; absent if unknown
   std::vector<bool> check_fragments;   // the same per fragment; empty if unknown
 
+  // Sets `probabilities`, `called` and `votes`.
+  void take_fragments(std::vector<float> rows, std::size_t classes);
   std::uint64_t fragments() const { return called.size(); }
   // The median over the fragments.
   std::optional<double> unfamiliarity() const;

@@ -8,61 +8,31 @@
 
 #include "libfrag/base/events.h"
 #include "libfrag/base/text.h"
-#include "trainer/data/texture.h"
 #include "trainer/data/views.h"
 #include "trainer/evaluation/metrics/probabilities.h"
 #include "trainer/evaluation/verdict/verdict.h"
+#include "trainer/model/predict/region.h"
+#include "trainer/model/predict/viewing.h"
 
 namespace frag::trainer {
 namespace {
 
-constexpr double kUsualSizeFactor = 1.3;
-// A multiple of the batches of in_batches(), so that parts change no bit of a result.
-constexpr std::size_t kTilesOfPart = 1024;
-
-std::size_t parts_in(const Picture& scaled) {
-  return std::max<std::size_t>(1, (scaled.tiles.size() + kTilesOfPart - 1) / kTilesOfPart);
-}
-
-std::span<const std::uint64_t> tiles_of_part(const Picture& scaled, std::size_t part) {
-  const auto rest = std::span(scaled.tiles).subspan(part * kTilesOfPart);
-  return rest.first(std::min(rest.size(), kTilesOfPart));
-}
-
-// The whole image is resized and tiles are not, so one of them shows something else than it did in
-// training.
-void compare_size(const ViewPlan& plan, const Tiling& tiling, std::vector<PictureRemark>& remarks) {
-  const auto edge = static_cast<double>(std::min(tiling.width(), tiling.height()));
-  const bool smaller = edge * kUsualSizeFactor < static_cast<double>(plan.least_edge);
-  if (!smaller && edge <= kUsualSizeFactor * static_cast<double>(plan.most_edge)) return;
-  const auto pixels = [](std::int64_t count) { return std::to_string(count); };
-  const std::string most = plan.most_edge > plan.least_edge ? " to " + pixels(plan.most_edge) : "";
-  remarks.push_back({std::string("the image is ") + (smaller ? "smaller" : "larger") +
-                         " than those in training, whose shorter edge has " +
-                         pixels(plan.least_edge) + most +
-                         " px; give images of that size and magnification",
-                     true});
-}
-
-void take_fragments(std::vector<float> probabilities, std::size_t classes,
-                    PicturePrediction& prediction) {
-  prediction.probabilities = std::move(probabilities);
-  prediction.called = most_probable(Probabilities(prediction.probabilities, classes));
-  prediction.votes.assign(classes, 0);
-  for (const std::uint32_t called : prediction.called) ++prediction.votes[called];
+// Calls visit(name, numbers) for each list of numbers; `viewed` may be const.
+template <class Owner, class Visit>
+void for_each_list(Owner& viewed, const std::string& stem, const Visit& visit) {
+  for (std::size_t i = 0; i < viewed.scales.size(); ++i) {
+    visit(stem + "logits." + std::to_string(i), viewed.scales[i].logits);
+    visit(stem + "attention." + std::to_string(i), viewed.scales[i].attention);
+  }
+  visit(stem + "probabilities", viewed.probabilities);
+  visit(stem + "unfamiliar", viewed.unfamiliar);
+  visit(stem + "moments", viewed.moments);
+  visit(stem + "features", viewed.feature_sums);
 }
 
 std::optional<Verdict> verdict_in(const ModelCard& card) {
   if (card.verdict.is_null()) return std::nullopt;
   return verdict_of_figures(card.verdict, card.classes, "the model card");
-}
-
-void add_features(std::span<const float> rows, std::size_t count, std::size_t scale,
-                  std::size_t scales, Viewed& viewed) {
-  const std::size_t width = rows.size() / count;
-  viewed.feature_sums.resize(scales * width);
-  for (std::size_t i = 0; i < rows.size(); ++i)
-    viewed.feature_sums[scale * width + i % width] += rows[i];
 }
 
 // Of the first scales.
@@ -123,6 +93,21 @@ void Viewed::append(const Viewed& more) {
   std::ranges::transform(feature_sums, more.feature_sums, feature_sums.begin(), std::plus());
 }
 
+void put_viewed(const Viewed& viewed, const std::string& stem, ComputedPart& into) {
+  for_each_list(viewed, stem,
+                [&](const std::string& name, const auto& list) { into.set(name, list); });
+}
+
+Viewed viewed_in(const ComputedPart& part, const std::string& stem, const ModelCard& card) {
+  Viewed viewed;
+  viewed.scales.resize(card.views.scales.size());
+  for_each_list(viewed, stem,
+                [&]<class Number>(const std::string& name, std::vector<Number>& list) {
+                  list = part.get<Number>(name);
+                });
+  return viewed;
+}
+
 Predictor::Predictor(Classifier& classifier, int symmetries, const std::optional<FeatureHome>& home)
     : classifier_(classifier),
       card_(classifier.card()),
@@ -142,14 +127,13 @@ Picture Predictor::at_scale(const Picture& picture, std::size_t scale) const {
       picture.angles[picture.tiling.locate(picture.tiles.front()).angle] == Angle();
   scaled.tiles = tiles_within(scaled.tiling, picture.tiling,
                               std::span(picture.tiles).first(upright ? picture.tiles.size() : 0));
+  if (scales_[scale].tile > 0) keep_tiles_in_region(scaled);
   return scaled;
 }
 
 FragmentSet Predictor::render(const Picture& scaled, std::span<const std::uint64_t> tiles,
                               std::size_t scale) const {
-  InputShape shape = scales_.empty() ? shape_of(card_) : classifier_.network_of(scale).input();
-  if (!scales_.empty()) shape.edge = scales_[scale].input;
-  FragmentSet set(shape);
+  FragmentSet set(input_at(classifier_, scale));
   for (const std::uint64_t tile : tiles) {
     set.add(scales_.empty() ? render_tile(scaled, tile)
                             : render_view(*scaled.pixels, scaled.tiling, tile, scales_[scale]),
@@ -158,113 +142,14 @@ FragmentSet Predictor::render(const Picture& scaled, std::span<const std::uint64
   return set;
 }
 
-// Returns their probabilities if that scale is shown.
-std::vector<float> Predictor::answer_views(std::span<const float> features, std::size_t scale,
-                                           Viewed& viewed) const {
-  const ViewOutputs outputs = apply_head(classifier_.heads[scale], features);
-  viewed.scales[scale].append(outputs);
-  if (scale != shown_) return {};
-  return softmax(outputs.logits, card_.classes.size(), card_.temperature);
-}
-
-// With `levels`, the views are also described. All but the network's work is done meanwhile.
-void Predictor::answer(const Picture& scaled, std::span<const std::uint64_t> all, std::size_t scale,
-                       Viewed& viewed, LevelCounter* levels, const Done& done) {
-  const auto prepare = [&](std::span<const std::uint64_t> tiles) {
-    FragmentSet set = render(scaled, tiles, scale);
-    if (levels == nullptr) return set;
-    levels->add(set);
-    if (card_.textures && !classifier_.familiarity)
-      std::ranges::copy(unfamiliarity(*card_.textures, set), std::back_inserter(viewed.unfamiliar));
-    if (viewed.moments.empty())
-      std::copy_n(set.moments().begin(), 2 * card_.channels, std::back_inserter(viewed.moments));
-    return set;
-  };
-  in_batches(all, prepare, [&](std::span<const std::uint64_t> tiles, const auto& set) {
-    std::vector<float> rows;
-    if (scales_.empty()) {
-      FragmentAnswers answers = classifier_.classify(set, symmetries_);
-      rows = std::move(answers.probabilities);
-      std::ranges::copy(answers.unfamiliar, std::back_inserter(viewed.unfamiliar));
-      if (keeps_features_)
-        add_features(classifier_.network.features(set), set.size(), 0, 1, viewed);
-    } else if (scale == card_.views.encoded()) {
-      rows = answer_views(classifier_.trained->view_features(set), scale, viewed);
-    } else {
-      const std::string& key = scaled.pixels_key;
-      const std::vector<float> features = keeper_.of_views(
-          set, key.empty() ? key : series_of_views(key, scales_[scale]), scaled.marks, tiles);
-      add_features(features, set.size(), scale, card_.views.encoded(), viewed);
-      rows = answer_views(features, scale, viewed);
-    }
-    std::ranges::copy(rows, std::back_inserter(viewed.probabilities));
-    done(set.size());
-  });
-}
-
-Predictor::Viewing::Viewing(Predictor& predictor, const Picture& picture, bool maps,
-                            std::optional<Viewed> known)
-    : predictor_(predictor),
-      picture_(picture),
-      maps_(maps),
-      is_known_(known.has_value()),
-      first_(predictor.at_scale(picture, 0)),
-      viewed_(std::move(known).value_or(Viewed())) {
-  const std::vector<ViewScale>& scales = predictor.scales_;
-  viewed_.scales.resize(scales.size());
-  mapped_.scales.resize(scales.size());
-  if (!scales.empty()) first_.tiles = views_among(first_.tiles, scales.front());
-  if (!is_known_) of_class_ = parts_in(first_);
-  if (!maps) return;
-  const Picture& shown = shown_.emplace(predictor.at_scale(picture, predictor.shown_));
-  if (!scales.empty() &&
-      views_among(shown.tiles, scales[predictor.shown_]).size() != shown.tiles.size())
-    of_map_ = parts_in(shown);
-}
-
-void Predictor::Viewing::compute(std::size_t part, const Done& done) {
-  if (part >= of_class_) {
-    const Picture& shown = shown_.value();
-    return predictor_.answer(shown, tiles_of_part(shown, part - of_class_), predictor_.shown_,
-                             mapped_, nullptr, done);
-  }
-  if (!is_known_)
-    predictor_.answer(first_, tiles_of_part(first_, part), 0, viewed_, &levels_, done);
-  if (part + 1 == of_class_) end_class(done);
-}
-
-// The other scales have few views. A shortcut leaves them out, unless more than the class is
-// wanted.
-void Predictor::Viewing::end_class(const Done& done) {
-  const std::vector<ViewScale>& scales = predictor_.scales_;
-  const ModelCard& card = predictor_.card_;
-  const bool needs_all =
-      !scales.empty() && (maps_ || predictor_.keeps_features_ ||
-                          !takes_shortcut(viewed_.scales[0], card.views.shortcut));
-  for (std::size_t i = 1; needs_all && i < scales.size(); ++i) {
-    if (!viewed_.scales[i].attention.empty()) continue;
-    const Picture scaled = predictor_.at_scale(picture_, i);
-    predictor_.answer(scaled, views_among(scaled.tiles, scales[i]), i, viewed_, nullptr, done);
-  }
-  if (is_known_) return;
-  compare_pixels(card, picture_, levels_, viewed_.remarks);
-  if (!scales.empty()) compare_size(card.views, picture_.tiling, viewed_.remarks);
-}
-
-Predictor::Map Predictor::Viewing::map() const {
-  Map made{shown_.value(), predictor_.predict(picture_.name, viewed_), {}};
-  if (predictor_.scales_.empty()) return made;
-  made.prediction.unfamiliar.clear();  // it is known for the image, not for each tile
-  const Viewed& all = of_map_ > 0 ? mapped_ : viewed_;
-  const std::size_t shown = predictor_.shown_;
-  take_fragments(all.probabilities, predictor_.card_.classes.size(), made.prediction);
-  if (predictor_.scales_[shown].attention > 0) made.attention = view_shares(all.scales[shown]);
-  return made;
-}
-
 Viewed Predictor::view(const Picture& picture, const Done& done) {
-  Viewing viewing(*this, picture, false);
-  for (std::size_t part = 0; part < viewing.parts(); ++part) viewing.compute(part, done);
+  ViewRows rows(classifier_, {.symmetries = symmetries_});
+  Viewing viewing(*this, rows, picture, {});
+  take_parts(viewing, false, [&](std::size_t part) {
+    ComputedPart result = viewing.compute(part, nullptr);
+    done(static_cast<std::uint64_t>(result.fragments));
+    return result;
+  });
   return viewing.viewed();
 }
 
@@ -289,28 +174,30 @@ PicturePrediction Predictor::predict(const std::string& name, const Viewed& view
   PicturePrediction prediction;
   prediction.name = name;
   prediction.unfamiliar = viewed.unfamiliar;
-  if (classifier_.familiarity && !scales_.empty())
+  if (classifier_.familiarity && !viewed.scales.empty())
     prediction.unfamiliar = {classifier_.familiarity->distance(
         mean_features(viewed, card_.views.always_encoded(), classifier_.network))};
   prediction.remarks = viewed.remarks;
   std::vector<double>& mean = prediction.mean;
   const std::optional<Shortcut>& shortcut = card_.views.shortcut;
   const std::vector<float> joined =
-      scales_.empty() ? viewed.probabilities
-                      : softmax(pooled_logits(viewed.scales, shortcut), classes, card_.temperature);
-  take_fragments(viewed.probabilities.empty() ? joined : viewed.probabilities, classes, prediction);
+      viewed.scales.empty()
+          ? viewed.probabilities
+          : softmax(pooled_logits(viewed.scales, shortcut), classes, card_.temperature);
+  prediction.take_fragments(viewed.probabilities.empty() ? joined : viewed.probabilities, classes);
   mean.resize(classes);
   for (std::size_t i = 0; i < joined.size(); ++i) mean[i % classes] += joined[i];
   const std::size_t rows = joined.size() / classes;
   for (double& one : mean) one /= static_cast<double>(rows);
   prediction.class_number =
       static_cast<std::uint32_t>(std::ranges::max_element(mean) - mean.begin());
-  mark_for_checking(prediction);
+  mark_for_checking(prediction, viewed.scales.empty());
   return prediction;
 }
 
 std::vector<float> Predictor::features(const Viewed& viewed) const {
-  if (!scales_.empty()) return mean_features(viewed, card_.views.encoded(), classifier_.network);
+  if (!viewed.scales.empty())
+    return mean_features(viewed, card_.views.encoded(), classifier_.network);
   const std::size_t fragments = viewed.probabilities.size() / card_.classes.size();
   std::vector<float> means(viewed.feature_sums.size());
   std::ranges::transform(viewed.feature_sums, means.begin(), [fragments](double sum) {
@@ -320,11 +207,11 @@ std::vector<float> Predictor::features(const Viewed& viewed) const {
 }
 
 // A verdict on fragments says nothing about their mean, and one on images nothing about fragments.
-void Predictor::mark_for_checking(PicturePrediction& prediction) const {
+void Predictor::mark_for_checking(PicturePrediction& prediction, bool of_fragments) const {
   if (prediction.is_unfamiliar()) prediction.check = true;
   if (!verdict_ || !verdict_->answerable) return;
   const Answerable& answerable = *verdict_->answerable;
-  if (verdict_->unit != "fragment" || !scales_.empty()) {
+  if (!of_fragments || (verdict_->unit != "fragment" && scales_.empty())) {
     prediction.check =
         prediction.is_unfamiliar() || !answerable.covers(prediction.mean[prediction.class_number]);
     return;
@@ -344,12 +231,12 @@ ActivationMaps Predictor::evidence(const Map& map) {
 
   ActivationMaps maps{.edge = 1, .values = {}};
   const bool is_tuned = !scales_.empty() && scales_[shown_].shown;
-  if (card_.pads && !is_tuned) return {};  // its maps would cover the padding too
+  if (card_.pads && !is_tuned && !map.is_coarse) return {};  // its maps would cover the padding too
   Network& network = is_tuned ? *classifier_.trained : classifier_.network;
   // The encoder's own last layer is the head of the first scale only. Only the first tile is not
   // turned.
-  if (!scales_.empty() && scales_[shown_].tile > 0 &&
-      (!is_tuned || picture.tiles != std::vector<std::uint64_t>{0})) {
+  if (map.is_coarse || (!scales_.empty() && scales_[shown_].tile > 0 &&
+                        (!is_tuned || picture.tiles != std::vector<std::uint64_t>{0}))) {
     const Probabilities rows(map.prediction.probabilities, card_.classes.size());
     const float chance = 1 / static_cast<float>(rows.classes());
     for (std::size_t i = 0; i < rows.size(); ++i)

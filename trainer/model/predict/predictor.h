@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "trainer/data/input_match.h"
+#include "trainer/data/part_result.h"
 #include "trainer/encoders/embedding/feature_keeper.h"
 #include "trainer/evaluation/verdict/findings.h"
 #include "trainer/model/classifier.h"
@@ -35,6 +36,10 @@ struct Viewed {
   void append(const Viewed& more);
 };
 
+// Its lists of numbers, as blobs whose names begin with `stem`.
+void put_viewed(const Viewed& viewed, const std::string& stem, ComputedPart& into);
+Viewed viewed_in(const ComputedPart& part, const std::string& stem, const ModelCard& card);
+
 class Predictor {
  public:
   // Gets the number of views since its last call; an exception from it stops the work.
@@ -53,9 +58,6 @@ class Predictor {
   // or the whole image if a shortcut has left them out.
   PicturePrediction predict(const std::string& name, const Viewed& viewed) const;
 
-  // From now on, fragments give their features too, for which they pass the network again. Views
-  // are then computed at every scale.
-  void keep_features(bool keeps) { keeps_features_ = keeps; }
   // The mean over the fragments, or over the views of each scale of the encoder.
   std::vector<float> features(const Viewed& viewed) const;
 
@@ -64,35 +66,7 @@ class Predictor {
     Picture picture;
     PicturePrediction prediction;
     std::vector<float> attention;  // per tile, its share; empty without attention
-  };
-
-  // view() in parts, each of which is a run of tiles.
-  class Viewing {
-   public:
-    // Both must outlive it. With `maps`, it also answers for every tile of the shown scale. `known`
-    // is what view() has given elsewhere.
-    Viewing(Predictor& predictor, const Picture& picture, bool maps,
-            std::optional<Viewed> known = {});
-
-    std::size_t parts() const { return of_class_ + of_map_; }
-    // In ascending order. With views, several images may do so side by side.
-    void compute(std::size_t part, const Done& done);
-
-    // After the last part.
-    const Viewed& viewed() const { return viewed_; }
-    Map map() const;
-
-   private:
-    void end_class(const Done& done);
-
-    Predictor& predictor_;
-    const Picture& picture_;
-    const bool maps_, is_known_;
-    Picture first_;                 // with the views of the first scale
-    std::optional<Picture> shown_;  // with all tiles of that scale, if it maps
-    std::size_t of_class_ = 1, of_map_ = 0;
-    LevelCounter levels_;
-    Viewed viewed_, mapped_;  // the second only if the class needs fewer tiles than the map
+    bool is_coarse = false;        // each tile gets one value of evidence, from its probability
   };
 
   // For the tiles of the first angle: the attention, or else what speaks for the image's class.
@@ -101,14 +75,12 @@ class Predictor {
   void finish() { keeper_.finish(); }
 
  private:
+  friend class Viewing;
+
   Picture at_scale(const Picture& picture, std::size_t scale) const;
   FragmentSet render(const Picture& scaled, std::span<const std::uint64_t> tiles,
                      std::size_t scale) const;
-  void answer(const Picture& scaled, std::span<const std::uint64_t> all, std::size_t scale,
-              Viewed& viewed, LevelCounter* levels, const Done& done);
-  std::vector<float> answer_views(std::span<const float> features, std::size_t scale,
-                                  Viewed& viewed) const;
-  void mark_for_checking(PicturePrediction& prediction) const;
+  void mark_for_checking(PicturePrediction& prediction, bool of_fragments) const;
 
   Classifier& classifier_;
   const ModelCard& card_;
@@ -117,7 +89,6 @@ class Predictor {
   const int symmetries_;
   const std::optional<Verdict> verdict_;  // of its training
   FeatureKeeper keeper_;
-  bool keeps_features_ = false;
 };
 
 }  // namespace frag::trainer

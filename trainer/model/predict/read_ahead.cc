@@ -59,7 +59,7 @@ class Handover {
 
 void read_ahead(const std::vector<std::unique_ptr<PictureSource>>& sources, bool side_by_side,
                 const VisitSome& visit, const PictureSource::LeftOut& left_out,
-                const std::function<void()>& file_done) {
+                const std::function<void()>& file_done, const ReadFile& read) {
   Handover handover;
   std::vector<Picture> pictures;
   std::vector<Handover::Call> after_pictures;
@@ -88,7 +88,12 @@ void read_ahead(const std::vector<std::unique_ptr<PictureSource>>& sources, bool
       for (const auto& source : sources) {
         for (std::size_t i = 0; i < source->size(); ++i) {
           throw_if_stopped();
-          source->read(i, add_picture, add_reason);
+          if (!read) {
+            source->read(i, add_picture, add_reason);
+          } else if (Handover::Call instead = read(*source, i, add_picture, add_reason)) {
+            hand_over();
+            handover.put(std::move(instead));
+          }
           in_turn(file_done);
         }
       }

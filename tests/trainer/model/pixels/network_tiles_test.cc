@@ -13,6 +13,7 @@
 #include "tests/support/support.h"
 #include "trainer/model/pixels/pixel_map.h"
 #include "trainer/model/pixels/planes.h"
+#include "trainer/model/pixels/pixel_parcels.h"
 
 using namespace frag;
 using namespace frag::trainer;
@@ -20,7 +21,7 @@ using namespace frag::trainer;
 namespace {
 
 Image tissue_strip(std::int64_t width, std::int64_t height) {
-  return mirrored_part({ImageFile::from_path(test::real_image("ihc.png")).read(0), {}},
+  return mirrored_part(DecodedSource{ImageFile::from_path(test::real_image("ihc.png")).read(0), {}},
                        {0, 0, width, height});
 }
 
@@ -46,13 +47,45 @@ std::vector<float> mapped_in_tiles(const Image& image, std::int64_t shrink, int 
 
 }  // namespace
 
+TEST_CASE("a parcel gives the result of its part, and a wrong answer is found", "[network_tiles]") {
+  const auto sure_of = [](const std::vector<double>& factors) {
+    Network network = random_unet(2);
+    network.weigh_classes(factors);
+    PixelClassifier classifier{.card = network.card(), .network = std::move(network)};
+    classifier.pack(Precision::full);
+    return classifier;
+  };
+  PixelClassifier right = sure_of({1e6, 1, 1}), faulty = sure_of({1, 1e6, 1});
+  const DecodedSource pixels{tissue_strip(2601, 37), {}};
+  const PixelMapping mapping(right, pixels, {});
+  REQUIRE(mapping.size() == 2);
+  Parcel parcel;
+  CHECK(mapping.compute(1, &parcel).blobs.empty());
+  PixelParcels model(right);
+  const ComputedPart answer = model.answer(parcel.order, parcel.pixels);
+  CHECK((answer.blobs == mapping.compute(1, nullptr).blobs));
+  CHECK_NOTHROW(model.require_whole(parcel.order, answer));
+  const ComputedPart wrong = PixelParcels(faulty).answer(parcel.order, parcel.pixels);
+  for (const std::uint64_t choice : {0UL, 12'345UL, UINT64_MAX}) {
+    CHECK(model.fault_of(parcel.order, parcel.pixels, answer, choice).empty());
+    CHECK_THAT(model.fault_of(parcel.order, parcel.pixels, wrong, choice), Catch::Contains("another class"));
+  }
+  for (const auto& [name, bytes] : answer.blobs) {
+    ComputedPart cut = answer;
+    cut.blobs[name].pop_back();
+    CHECK_THROWS_AS(model.require_whole(parcel.order, cut), Error);
+  }
+  parcel.order["tiles"][0]["box"][0] = 0;
+  CHECK_THROWS_AS(model.answer(parcel.order, parcel.pixels), Error);
+}
+
 TEST_CASE("packed regions with their margins give the map of the whole image", "[network_tiles]") {
   constexpr std::size_t kWidth = 1203, kHeight = 21, kWholeWidth = 1216, kWholeHeight = 32;
   const Image image = tissue_strip(kWidth, kHeight);
   const std::vector<float> found = mapped_in_tiles(image, 1);
   const std::vector<float> whole =
       random_unet(1)
-          .map_pixels(mirrored_part({image.clone(), {}}, {0, 0, kWholeWidth, kWholeHeight}))
+          .map_pixels(mirrored_part(DecodedSource{image.clone(), {}}, {0, 0, kWholeWidth, kWholeHeight}))
           .probabilities;
   std::size_t far = 0;
   for (std::size_t i = 0; i < found.size(); ++i) {

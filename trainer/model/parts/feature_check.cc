@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "trainer/grid/feature_check.h"
+#include "trainer/model/parts/feature_check.h"
 
 #include <algorithm>
 #include <cmath>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "trainer/distributed/worker/computed_part.h"
+#include "trainer/data/part_result.h"
 
 namespace frag::trainer {
 

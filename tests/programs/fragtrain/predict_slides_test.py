@@ -1,0 +1,155 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Slides and other new images: their resolution, glass, regions, tiles and ways of reading."""
+
+import csv
+import json
+import os
+import tempfile
+from pathlib import Path
+
+import numpy as np
+import samples
+import tifffile
+from PIL import Image
+from standing_grid import run
+
+
+def predict(words):
+    return json.loads(run(f"fragtrain predict {words} --threads 1 --json"))["images"]
+
+
+def write_slide(path, pixels, size, levels=1):
+    Path(path).parent.mkdir(parents=True, exist_ok=True)
+    with tifffile.TiffWriter(path) as file:
+        for level in range(levels):
+            scale = {"resolution": (1e4 / size / 2**level,) * 2, "resolutionunit": "centimeter"}
+            small = pixels[:: 2**level, :: 2**level]
+            file.write(small, tile=(256, 256), subfiletype=min(level, 1), metadata=None, **scale)
+
+
+def write_boxes(path, *boxes):
+    features = [
+        {
+            "type": "Feature",
+            "geometry": {"type": "Polygon", "coordinates": [[(x, y), (r, y), (r, b), (x, b)]]},
+            "properties": {"classification": {"name": name}} if name else {},
+        }
+        for name, x, y, r, b in boxes
+    ]
+    Path(path).write_text(json.dumps({"type": "FeatureCollection", "features": features}))
+
+
+def check_plans():
+    write_slide("slide/a.tif", np.full((8192, 8192), 200, np.uint8), 0.5, levels=4)
+    for edge, more, size in (3900, "", "2.00"), (60, "", "1.00"), (3900, "--level 2", None):
+        write_boxes("slide/a.geojson", ("a", 0, 0, edge, 8000), ("b", 4100, 0, 8000, 8000))
+        plan = run(f"fragtrain auto slide -o p --from-scratch --minutes 5 --dry-run --json {more}")
+        chosen = [one["chosen"] for one in json.loads(plan)["choices"]]
+        assert [one.split()[2] for one in chosen if "read at" in one] == [size] * bool(size)
+        assert "made by pasting fragments into each other" in chosen, chosen
+        assert "160 px at random angles" in chosen, chosen
+
+
+def check_glass():
+    """A faint spot is as even as the ground, but the model knows it, so its part is computed."""
+    random = np.random.default_rng(1)
+
+    def scene(mask):
+        return np.uint8(random.normal(np.array([220, 210, 60])[mask], 1))
+
+    for number in range(3):
+        mask = np.zeros((400, 400), np.uint8)
+        mask[:60, : 60 + number], mask[20:60, 120:160], mask[130:170, 30:70] = 2, 1, 1
+        for folder, pixels in ("images", scene(mask)), ("masks", mask):
+            Path("pale", folder).mkdir(parents=True, exist_ok=True)
+            Image.fromarray(pixels).save(f"pale/{folder}/{number}.png")
+    run("fragtrain auto pale -o spots --from-scratch --values glass=0,pale=1,dark=2 --threads 1")
+    mask = np.zeros((1030, 4200), np.uint8)
+    mask[100:160, 100:160], mask[700:740, 3000:3040] = 2, 1
+    write_slide("glass.tif", scene(mask), 1)
+    (passed,), (computed,) = (predict(f"spots glass.tif {more}") for more in ("", "--compute-all"))
+    assert 0.3 < passed["passed_over"] < 0.6 and "passed_over" not in computed, passed
+    assert passed["pixels"] == computed["pixels"] and passed["pixels"]["pale"] > 1000
+
+    for number in range(24):
+        tile = random.normal(220 - 80 * (number % 2), 1 + 30 * (number % 2), (64, 64))
+        write_slide(f"tiles/{('glass', 'tissue')[number % 2]}/{number}.tif", np.uint8(tile), 1)
+    run("fragtrain auto tiles -o tiler --from encoder --independent --threads 1")
+    pixels = random.normal(220, 1, (2048, 2048))
+    pixels[:, :512] = random.normal(140, 31, (2048, 512))
+    write_slide("sized.tif", np.uint8(pixels), 1)
+    (passed,), (computed,) = (predict(f"tiler sized.tif {more}") for more in ("", "--compute-all"))
+    assert passed["votes"] == computed["votes"] == {"glass": 768, "tissue": 256}
+    assert passed["passed_over"] > 0.3
+
+
+def check_tiles():
+    """A tile gets the answer that it gets as a file."""
+    files = "tiles/glass/0.tif", "tiles/tissue/1.tif"
+    Image.fromarray(np.tile(np.hstack([tifffile.imread(one) for one in files]), (2, 1))).save("m.png")
+    for words in "m.png", "sized.tif --tile 0":
+        assert "--tile 64" in run(f"fragtrain predict tiler {words} --json")
+    predict("tiler m.png --tile 64 --fragments tiles.csv")
+    said = [float(row["p_glass"]) for row in csv.DictReader(Path("tiles.csv").open())]
+    alone = [row["probabilities"]["glass"] for row in predict(f"tiler {' '.join(files)}")]
+    assert np.allclose(said, alone * 2, atol=1e-3), (said, alone)
+    assert predict("tiler sized.tif --region 384,0,320,64")[0]["votes"] == {"glass": 3, "tissue": 2}
+
+
+def check_regions():
+    steel = np.array(Image.open("steel/images/0.png"))
+    os.mkdir("new")
+    Image.fromarray(np.tile(steel, (1, 9))).save("new/a.png")
+    write_boxes("new/a.geojson", ("", 500, 20, 700, 80), ("Ignore*", 600, 0, 800, 96))
+    (whole,) = predict("mapper new --map whole --crop top=7")
+    expected = np.array(Image.open(whole["labels"]))[13:73, 500:600]
+    for number, region in enumerate(("500,20,100,60", "new/a.geojson", "{dir}/{stem}.geojson")):
+        more = f"--points {number}.csv --count 20 --geojson maps --crop top=7"
+        (row,) = predict(f"mapper new --map maps --region {region} {more}")
+        labels = np.array(Image.open(row["labels"]))
+        assert np.array_equal(labels[13:73, 500:600], expected) and (labels != 254).sum() == 6000
+        assert np.isclose(row["shares"]["austenite"], (expected == 255).mean())
+        for point in csv.DictReader(Path(f"{number}.csv").open(encoding="utf-8-sig")):
+            assert 500 <= int(point["x"]) < 600 and 20 <= int(point["y"]) < 80
+
+
+def check_reading():
+    steel = np.array(Image.open("steel/images/0.png"))
+    stack = np.zeros((2, 2, 106, 128), np.uint16)
+    stack[1, 1, :96] = 16 * np.uint16(steel)
+    tifffile.imwrite("stack.tif", stack, imagej=True, metadata={"axes": "TCYX"})
+    for model, key in ("mapper", "pixels"), ("encoder", "votes"), ("tiler", "probabilities"):
+        (row,) = predict(f"{model} stack.tif --channels 1 --page 1 --range 0:4080 --crop bottom=10")
+        assert row[key] == predict(f"{model} steel/images/0.png")[0][key], model
+
+
+def check_refusals():
+    for words, status, said in (
+        ("mapper stack.tif", 3, "--channels 0"),
+        ("mapper new --region 1,2,3", 2, "X,Y,WIDTH,HEIGHT"),
+        ("mapper new --region 5000,0,9,9", 3, "1152x96"),
+        ("mapper new --region {stem}.json", 3, "a.json, does not exist"),
+        ("mapper new --tile 64", 2, "leave out"),
+        ("encoder new --tile 64", 2, "of 48 px"),
+        ("mapper new --part 1/2", 2, "--output"),
+        ("mapper mapper/dataset.frag --page 1", 2, "already cut"),
+    ):
+        assert said in run(f"fragtrain predict {words}", status=status), words
+
+
+def main():
+    with tempfile.TemporaryDirectory() as folder:
+        os.chdir(folder)
+        os.environ.update(XDG_CACHE_HOME=f"{folder}/cache", XDG_STATE_HOME=f"{folder}/state")
+        for make in samples.steel, samples.mapper, samples.encoder:
+            make()
+        check_plans()
+        check_glass()
+        check_tiles()
+        check_regions()
+        check_reading()
+        check_refusals()
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,124 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/api/kept_work.h"
+
+#include <sys/stat.h>
+
+#include "libfrag/base/digest.h"
+#include "libfrag/base/events.h"
+#include "libfrag/base/file.h"
+#include "trainer/model/parts/image_parts.h"
+
+namespace frag::trainer {
+namespace {
+
+namespace fs = std::filesystem;
+
+std::string key_of_parts(const Json& model, const PredictOptions& given) {
+  return xxh3_128_hex(
+      json_text({kVersionOfParts, FRAG_VERSION, model, given.pixel_size, given.angles, given.views,
+                 given.channel_files, given.as_cut, given.features, given.reading, given.region,
+                 given.tile.value_or(-1), given.compute_all}));
+}
+
+std::string key_of_outputs(const PredictOptions& given) {
+  return xxh3_128_hex(json_text({given.group, given.shares, given.thumbnails,
+                                 given.fragments_table.empty(), given.groups_table.empty(),
+                                 given.map_folder.string(), given.outline_folder.string(),
+                                 given.map_form, given.outline_form, given.leave_out}));
+}
+
+}  // namespace
+
+fs::path folder_to_resume(const PredictOptions& options) {
+  std::error_code unknown;
+  for (fs::path table :
+       {options.table, options.fragments_table, options.groups_table, options.points_table}) {
+    const fs::file_status status = fs::symlink_status(table, unknown);  // /dev/stdout is a link
+    if (table.empty() || (fs::exists(status) && !fs::is_regular_file(status))) continue;
+    return table.extension() == ".csv" ? table.replace_extension(".partial") : table += ".partial";
+  }
+  for (const fs::path& folder : {options.map_folder, options.outline_folder}) {
+    if (!folder.empty()) return folder / "predict.partial";
+  }
+  return {};
+}
+
+KeptWork::KeptWork(const Json& model, const PredictOptions& options)
+    : of_parts_(key_of_parts(model, options)),
+      of_outcomes_(of_parts_ + key_of_outputs(options)),
+      keeps_outcomes_(options.points_table.empty() && !options.map && !options.probability_map),
+      results_(folder_to_resume(options).empty() ? private_.emplace().path() / "predict.partial"
+                                                 : folder_to_resume(options)) {
+  if (!fs::exists(results_.folder()) || !options.part.empty()) return;
+  tell_status(
+      results_.has(of_parts_)
+          ? "going on with the results in " + results_.folder().string()
+          : results_.folder().string() +
+                " has no results of this model with these options, so all is computed anew");
+}
+
+// A large file is read only once, as long as the system shows no change of it.
+std::string KeptWork::digest_of(const fs::path& file) {
+  constexpr std::int64_t kLargeFile = 4 << 20;
+  const FileReader reader(file);
+  struct stat state {};
+  if (::stat(file.c_str(), &state) != 0 || state.st_size < kLargeFile)
+    return sha256_of(reader, 0, reader.size());
+  const std::string key =
+      fs::absolute(file).string() + json_text({state.st_size, state.st_ino, state.st_mtim.tv_sec,
+                                               state.st_ctim.tv_sec, state.st_ctim.tv_nsec});
+  if (std::optional<std::string> known = results_.get(key)) return std::move(*known);
+  std::string digest = sha256_of(reader, 0, reader.size());
+  results_.put(key, withdrawal_mark(digest), digest);
+  return digest;
+}
+
+KeptWork::File KeptWork::identify(const PictureOrigin& origin, const fs::path& region) {
+  const auto is_readable = [](const fs::path& one) {
+    std::error_code unknown;
+    return fs::is_regular_file(one, unknown) && may_read(one);
+  };
+  File known{origin.content, origin.marks};
+  for (const fs::path& file : origin.files) {
+    if (!is_readable(file)) return {random_hex(16), ""};  // its reader says why
+    const std::string digest = digest_of(file);
+    known.key += digest;
+    known.marks += " " + withdrawal_mark(digest);
+  }
+  if (is_readable(region)) known.key += digest_of(region);
+  known.key = xxh3_128_hex(known.key);
+  return known;
+}
+
+std::string KeptWork::key_of(const Picture& picture, std::size_t part) const {
+  return of_parts_ + picture.file_key + std::to_string(part) + " " + picture.name;
+}
+
+std::optional<ComputedPart> KeptWork::part(const std::string& key) const {
+  std::optional<std::string> bytes = results_.get(key);
+  return bytes ? std::optional(read_part(std::move(*bytes))) : std::nullopt;
+}
+
+void KeptWork::keep(const std::string& key, const std::string& marks, const ComputedPart& result) {
+  std::call_once(signed_, [this] { results_.put(of_parts_, "", ""); });
+  results_.put(key, marks, write_part(result, {}));
+}
+
+bool KeptWork::has_outcome(const std::string& file_key, const std::string& name) const {
+  return keeps_outcomes_ && results_.has(of_outcomes_ + file_key + name);
+}
+
+std::optional<ImageOutcome> KeptWork::outcome(const std::string& file_key,
+                                              const std::string& name) const {
+  std::optional<std::string> bytes = results_.get(of_outcomes_ + file_key + name);
+  return bytes && keeps_outcomes_ ? read_outcome(std::move(*bytes)) : std::nullopt;
+}
+
+void KeptWork::keep(const Picture& picture, std::size_t parts, const ImageOutcome& outcome) {
+  if (!keeps_outcomes_) return;
+  results_.put(of_outcomes_ + picture.file_key + picture.name, picture.marks,
+               write_outcome(outcome));
+  for (std::size_t part = 0; part < parts; ++part) results_.erase(key_of(picture, part));
+}
+
+}  // namespace frag::trainer

@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// What a prediction keeps of its work: the results of parts, and then the outcome of each image.
+// The key of each has all that decides it, so nothing stale is ever found. Thread-safe.
+#pragma once
+
+#include <filesystem>
+#include <optional>
+#include <string>
+
+#include "libfrag/fetch/kept_results.h"
+#include "libfrag/fetch/private_folder.h"
+#include "trainer/api/outcome.h"
+
+namespace frag::trainer {
+
+// Beside the first output that is an ordinary file or folder; empty if there is none.
+std::filesystem::path folder_to_resume(const PredictOptions& options);
+
+class KeptWork {
+ public:
+  // `model` says which it is, and how it computes. Without a folder to resume, the results last as
+  // long as this object.
+  KeptWork(const Json& model, const PredictOptions& options);
+
+  KeptResults& results() { return results_; }
+  const std::string& key() const { return of_parts_; }
+
+  struct File {
+    std::string key, marks;
+  };
+  // By its content, and by that of its file of a region.
+  File identify(const PictureOrigin& origin, const std::filesystem::path& region);
+
+  std::string key_of(const Picture& picture, std::size_t part) const;
+  std::optional<ComputedPart> part(const std::string& key) const;
+  void keep(const std::string& key, const std::string& marks, const ComputedPart& result);
+
+  bool has_outcome(const std::string& file_key, const std::string& name) const;
+  std::optional<ImageOutcome> outcome(const std::string& file_key, const std::string& name) const;
+  // In place of its parts, unless a later run needs these for points or for a map in memory.
+  void keep(const Picture& picture, std::size_t parts, const ImageOutcome& outcome);
+
+ private:
+  std::string digest_of(const std::filesystem::path& file);
+
+  const std::string of_parts_, of_outcomes_;
+  const bool keeps_outcomes_;
+  std::optional<PrivateFolder> private_;
+  KeptResults results_;
+  std::once_flag signed_;
+};
+
+}  // namespace frag::trainer

@@ -1,0 +1,150 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The two ways in which other machines compute the parts of a prediction.
+#include <algorithm>
+#include <atomic>
+
+#include "libfrag/base/option_names.h"
+#include "libfrag/base/stop.h"
+#include "libfrag/base/text.h"
+#include "libfrag/dataset/layout.h"
+#include "libfrag/export/pack_order.h"
+#include "trainer/api/predict_run.h"
+#include "trainer/grid/predicted_parts.h"
+#include "trainer/nn/compute.h"
+
+namespace frag::trainer {
+namespace {
+
+struct MissingPart {
+  const Picture& picture;
+  std::shared_ptr<ImageParts> parts;
+  std::size_t number;
+  std::string key;
+
+  double share() const { return 1 / static_cast<double>(parts->size()); }
+};
+
+void add_missing(KeptWork& kept, const Picture& picture, const std::shared_ptr<ImageParts>& parts,
+                 std::vector<MissingPart>& missing,
+                 const std::function<bool(std::size_t)>& is_own) {
+  if (kept.has_outcome(picture.file_key, picture.name)) return;
+  for (std::size_t part = 0; part < parts->size(); ++part) {
+    std::string key = kept.key_of(picture, part);
+    if (is_own(part) && !kept.results().has(key))
+      missing.push_back({picture, parts, part, std::move(key)});
+  }
+}
+
+}  // namespace
+
+// The loop that follows meets the same damage, and names the image.
+void PredictRun::compute_on_grid(const PredictReader& reader) {
+  KeptWork& kept = kept_.value();
+  const Computing how = computing();
+  GridParcels::Task task{
+      kept.key(), how.precision, how.options, {kept.results().original_of_copies()}};
+  for (const std::string& place : input_.places) {
+    task.key += std::filesystem::absolute(place).string();
+    if (is_dataset_folder(place)) task.originals.emplace_back(place);
+  }
+  Grid grid(options_.invitation);
+  GridParcels parcels(grid, how.model, card_, std::move(task));
+  PredictProgress progress("share", reader.files(), options_, of_pixels_);
+  const auto send = [&](std::span<const MissingPart> some) {
+    throw_if_stopped();
+    std::vector<Parcel> packed(some.size());
+    std::vector<std::optional<ComputedPart>> results(some.size());
+    call_each(some.size(), how.model.is_shared(), [&](std::size_t i) {
+      attempt([&] { results[i] = some[i].parts->compute(some[i].number, &packed[i]); });
+    });
+    for (std::size_t i = 0; i < some.size(); ++i) {
+      std::optional<ComputedPart>& own = results[i];
+      if (!own) continue;
+      const std::string &key = some[i].key, &marks = some[i].picture.marks;
+      auto keep = [&kept, key, marks,
+                   result = std::move(*own)](const ComputedPart& answer) mutable {
+        result.append(answer);
+        kept.keep(key, marks, result);
+      };
+      progress.advance(some[i].picture, some[i].share());
+      packed[i].pixels.empty() ? keep({}) : parcels.add(key, packed[i], marks, std::move(keep));
+    }
+  };
+  const auto send_all = [&](std::span<const Picture> pictures) {
+    std::vector<MissingPart> missing;
+    for (const Picture& picture : pictures) {
+      kept.keep("sent " + picture.marks, picture.marks, {});  // so that a withdrawal asks the grid
+      attempt([&] {
+        add_missing(kept, picture, work_on(picture).parts, missing,
+                    [](std::size_t) { return true; });
+      });
+    }
+    const std::size_t at_once = 4 * static_cast<std::size_t>(compute_threads());
+    for (std::size_t first = 0; first < missing.size() && !grid.has_failed(); first += at_once)
+      send(std::span(missing).subspan(first, std::min(at_once, missing.size() - first)));
+  };
+  reader.read(&kept, {.take = send_all,
+                      .left_out = [](const auto&...) {},
+                      .file_done = [&] { progress.end_file(); },
+                      .take_kept = [](const auto&...) { return true; }});
+  parcels.flush();
+  grid.finish();
+}
+
+// Among many files, a small one belongs to one share, so that the others need not read it. The
+// parts of all other files are dealt out in turn.
+void PredictRun::compute_share(const PredictReader& reader) {
+  constexpr std::uint64_t kSmallFile = 32 << 20, kFilesOfShare = 4;
+  KeptWork& kept = kept_.value();
+  const PackPart share = parse_part(options_.part);
+  const auto is_own = [&](std::size_t turn) { return turn % share.count + 1 == share.number; };
+  std::vector<std::atomic<bool>> is_whole(reader.files());
+  const auto wants = [&](std::size_t file, std::uint64_t bytes) {
+    is_whole[file] = bytes < kSmallFile && is_whole.size() >= kFilesOfShare * share.count;
+    return !is_whole[file] || is_own(file);
+  };
+  PredictProgress progress("predict", reader.files(), options_, of_pixels_);
+  std::map<std::size_t, std::size_t> pages;  // so far, by file
+  std::uint64_t computed = 0;
+  const auto compute_own = [&](std::span<const Picture> pictures) {
+    std::vector<MissingPart> missing;
+    std::map<std::string, Notice> damaged;
+    for (const Picture& picture : pictures) {
+      const std::size_t first = picture.file + pages[picture.file]++;
+      const auto takes = [&](std::size_t part) {
+        return is_whole[picture.file] || is_own(first + part);
+      };
+      if (auto why =
+              attempt([&] { add_missing(kept, picture, work_on(picture).parts, missing, takes); }))
+        damaged.emplace(picture.name, std::move(*why));
+    }
+    std::mutex mutex;  // guards `damaged` and `computed`
+    call_each(missing.size(), computing().model.is_shared(), [&](std::size_t i) {
+      throw_if_stopped();
+      const MissingPart& one = missing[i];
+      auto why = attempt(
+          [&] { kept.keep(one.key, one.picture.marks, one.parts->compute(one.number, nullptr)); });
+      progress.advance(
+          one.picture,
+          one.share() * static_cast<double>(is_whole[one.picture.file]
+                                                ? 1
+                                                : std::min(share.count, one.parts->size())));
+      const std::lock_guard lock(mutex);
+      if (why) damaged.emplace(one.picture.name, std::move(*why));
+      if (!why) ++computed;
+    });
+    for (const auto& [name, why] : damaged) leave_out(name, why);
+  };
+  reader.read(&kept, {.take = compute_own,
+                      .left_out = std::bind_front(&PredictRun::leave_out, this),
+                      .file_done = [&] { progress.end_file(); },
+                      .take_kept = [](const auto&...) { return true; },
+                      .wants = wants});
+  result_.summary = "part " + options_.part + " has added " + count_of(computed, "result") +
+                    " to " + kept.results().folder().string() +
+                    "; after all parts, the same command without " + spelled("--part") +
+                    " joins them";
+}
+
+}  // namespace frag::trainer

@@ -1,0 +1,166 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/api/predict_input.h"
+
+#include <algorithm>
+
+#include "libfrag/base/option_names.h"
+#include "libfrag/dataset/layout.h"
+#include "libfrag/dataset/recipe/asked_recipe.h"
+#include "libfrag/ingest/recipe_options.h"
+#include "trainer/model/predict/open_pictures.h"
+#include "trainer/model/predict/predictor.h"
+#include "trainer/model/predict/remark_list.h"
+
+namespace frag::trainer {
+namespace {
+
+// A map reads each part once, so it gains nothing from holding a larger image.
+constexpr std::int64_t kWholeBytesOfMaps = 16 << 20;
+
+void warn_of_options_for_other_input(const PredictInput& input, const PredictOptions& options) {
+  const auto datasets = std::ranges::count_if(input.places, is_dataset_folder);
+  const bool are_arrays = input.places.empty();
+  warn_of_unused({{"--as-cut", options.as_cut && datasets == 0},
+                  {"--split", !options.split.empty() && are_arrays}},
+                 "these images are not in a dataset");
+  warn_of_unused(
+      {{"--channel-files", !options.channel_files.empty() && datasets == std::ssize(input.places)},
+       {"--group", !options.group.empty() && are_arrays}},
+      "these images are not read from a folder");
+}
+
+void read_otherwise(const PredictInput& input, const RecipeKeys& keys, PictureRules& rules) {
+  for (const auto& [key, value] : keys) {
+    if (std::ranges::count(kKeysOfReading, key) == 0)
+      throw Error(
+          Errc::usage,
+          "a prediction takes the keys channels, page, range, crop and contrast, but not " + key);
+    if (std::ranges::any_of(input.places, is_dataset_folder))
+      throw Error(Errc::usage, spelled("--" + key) +
+                                   " says how to read files, but a dataset is already cut; give "
+                                   "its images, or cut it with that option");
+    warn_of_unused({{"--page", key == "page" && input.places.empty()}}, "an array has no pages");
+    if (key == "channels") rules.trained.dyes.clear();  // else their names would pick them
+    // The two exclude each other, and the user's choice replaces that of the training.
+    if (key == "range") rules.recipe.contrast = Contrast::none;
+    if (key == "contrast" && value != "none") rules.recipe.range.clear();
+  }
+  if (!keys.empty()) rules.recipe = with_keys(rules.recipe, keys);
+}
+
+// An image that cannot be listed is left out when it is read.
+std::uint64_t bytes_of_origin(const PictureOrigin& origin) {
+  std::uint64_t bytes = origin.bytes;
+  for (const std::filesystem::path& file : origin.files) {
+    std::error_code gone;
+    const std::uint64_t own = std::filesystem::file_size(file, gone);
+    bytes += gone ? 0 : own;
+  }
+  return bytes;
+}
+
+}  // namespace
+
+// Images are read by the code of `cut`, whose remedies are keys of a recipe.
+Notice for_prediction(Notice reason) {
+  const std::vector<Remedy::Setting>& settings = reason.remedy.settings;
+  if (settings.empty() || settings.front().option == "pixel-size") return reason;
+  if (std::ranges::count(kKeysOfReading, settings.front().option) > 0) {
+    constexpr std::string_view kCut = "cut with";
+    if (reason.remedy.words.starts_with(kCut)) reason.remedy.words.replace(0, kCut.size(), "give");
+    return reason;
+  }
+  reason.remedy = {
+      "the model prepares every image as in its training, so save this one like the training "
+      "images, or train a model on images like it"};
+  return reason;
+}
+
+PredictReader::PredictReader(const ModelCard& card, const PredictInput& input,
+                             const PredictOptions& options)
+    : side_by_side_(card.target == Target::pixel || !card.views.empty()),
+      has_region_(!options.region.empty()),
+      region_(options.region) {
+  const bool of_pixels = card.target == Target::pixel;
+  PictureRules rules = rules_of(card);
+  rules.angles = options.angles;
+  rules.split = options.split;
+  rules.whole_paths = input.places.size() > 1;
+  rules.pixel_size = options.pixel_size;
+  rules.as_cut = options.as_cut;
+  rules.fields = &fields_;
+  rules.for_views = rules.for_views || of_pixels;
+  if (of_pixels) rules.whole_bytes = kWholeBytesOfMaps;
+  read_otherwise(input, options.reading, rules);
+  if (!options.channel_files.empty())
+    rules.recipe.channel_files = channel_marks_of(options.channel_files);
+  for (const std::string& place : input.places) sources_.push_back(open_pictures(place, rules));
+  if (!input.images.empty()) sources_.push_back(pictures_in_memory(input.images, rules));
+
+  if (options.pixel_size > 0 &&
+      (!rules.trained.pixel_sizes || (rules.trained.tile == 0 && !card.views.of_tiles))) {
+    tell_remark({spelled("--pixel-size") +
+                     " scales nothing, because the weights record no pixel size of tiles",
+                 !of_pixels});
+  }
+  warn_of_unused(
+      {{"--angles", options.angles != "0" && rules.recipe.fit == Fit::whole && !options.as_cut}},
+      "the network takes each image as a whole");
+  warn_of_options_for_other_input(input, options);
+}
+
+std::size_t PredictReader::files() const {
+  std::size_t all = 0;
+  for (const auto& source : sources_) all += source->size();
+  return all;
+}
+
+std::vector<SkippedImage> PredictReader::ignored() const {
+  std::vector<SkippedImage> all;
+  for (const auto& source : sources_) {
+    for (const auto& [name, reason] : source->ignored()) all.push_back({name, reason});
+  }
+  return all;
+}
+
+void PredictReader::read(KeptWork* kept, const Calls& calls) const {
+  using Visit = PictureSource::Visit;
+  using Leave = PictureSource::LeftOut;
+  std::size_t next = 0;
+  const ReadFile read_file = [&](const PictureSource& source, std::size_t i, const Visit& visit,
+                                 const Leave& left_out) -> std::function<void()> {
+    const std::size_t number = next++;
+    const PictureOrigin origin =
+        kept != nullptr || has_region_ ? source.origin(i) : PictureOrigin();
+    if (calls.wants && !calls.wants(number, bytes_of_origin(origin))) return {};
+    const KeptWork::File file =
+        kept != nullptr ? kept->identify(origin, region_.file_for(origin)) : KeptWork::File();
+    const auto read_now = [this, &source, i, number, origin, file](const Visit& take,
+                                                                   const Leave& leave) {
+      const auto complete = [&](Picture picture) {
+        picture.file = number;
+        picture.file_key = file.key;
+        picture.marks += " " + file.marks;
+        try {
+          region_.apply(origin, picture);
+        } catch (const Error& error) {
+          if (error.code() != Errc::bad_input) throw;
+          return leave(picture.name, error.notice());
+        }
+        take(picture);
+      };
+      source.read(i, complete, leave);
+    };
+    if (kept == nullptr || !kept->has_outcome(file.key, origin.name)) {
+      read_now(visit, left_out);
+      return {};
+    }
+    return [&calls, read_now, key = file.key, name = origin.name] {
+      if (!calls.take_kept(key, name))
+        read_now([&](const Picture& one) { calls.take({&one, 1}); }, calls.left_out);
+    };
+  };
+  read_ahead(sources_, side_by_side_, calls.take, calls.left_out, calls.file_done, read_file);
+}
+
+}  // namespace frag::trainer

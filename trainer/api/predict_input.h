@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Reads the images of a prediction as its options say, each with its region and its key.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <set>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "trainer/api/kept_work.h"
+#include "trainer/model/predict/read_ahead.h"
+#include "trainer/model/predict/region.h"
+
+namespace frag::trainer {
+
+struct PredictInput {
+  std::vector<std::string> places;  // either of these two
+  std::span<const NamedPixels> images;
+  std::string weights;  // a digest of them
+};
+
+// The same reason, with a remedy that a prediction has.
+Notice for_prediction(Notice reason);
+
+class PredictReader {
+ public:
+  // All must outlive it. Errors as open_pictures(); Errc::usage for an invalid option.
+  PredictReader(const ModelCard& card, const PredictInput& input, const PredictOptions& options);
+
+  std::size_t files() const;
+  std::vector<SkippedImage> ignored() const;
+
+  struct Calls {
+    VisitSome take;
+    PictureSource::LeftOut left_out;
+    std::function<void()> file_done;
+    // For an image whose outcome is kept. If it returns false, the image is read all the same.
+    std::function<bool(const std::string& file_key, const std::string& name)> take_kept;
+    // Whether to read the file with that number and size; on another thread. Empty: all.
+    std::function<bool(std::size_t file, std::uint64_t bytes)> wants{};
+  };
+  // As read_ahead(). `kept` may be null.
+  void read(KeptWork* kept, const Calls& calls) const;
+
+ private:
+  const bool side_by_side_, has_region_;
+  const RegionRule region_;
+  std::set<std::string> fields_;
+  std::vector<std::unique_ptr<PictureSource>> sources_;
+};
+
+}  // namespace frag::trainer

@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/api/predict_progress.h"
+
+#include <algorithm>
+
+#include "libfrag/base/events.h"
+#include "libfrag/base/option_names.h"
+#include "libfrag/base/text.h"
+#include "libfrag/base/time_left.h"
+#include "trainer/api/kept_work.h"
+#include "trainer/nn/compute.h"
+
+namespace frag::trainer {
+
+PredictProgress::PredictProgress(const std::string& phase, std::size_t files,
+                                 const PredictOptions& options, bool of_pixels)
+    : files_(files), options_(options), of_pixels_(of_pixels), progress_(phase, files, "images") {}
+
+std::string PredictProgress::ways_to_shorten() const {
+  std::vector<std::string> ways;
+  if (options_.compute_all) ways.push_back("leave out " + spelled("--compute-all"));
+  if (options_.views > 1) ways.push_back("leave out " + spelled("--views"));
+  if (options_.region.empty()) ways.push_back("limit it with " + spelled("--region"));
+  ways.push_back("share it with " + spelled("--invitation") + " or " + spelled("--part"));
+  if (of_pixels_) ways.push_back("train again with a larger " + spelled("--micrometres-per-pixel"));
+  return join(ways, ", or ");
+}
+
+void PredictProgress::announce(std::span<const Picture> pictures, double seconds) {
+  constexpr double kWorthSaying = 30, kLong = 3600, kFarLonger = 3;
+  double these = 0;
+  for (const Picture& one : pictures) these += 1 / static_cast<double>(one.pages);
+  const double left = std::max(these, static_cast<double>(files_) - reached_);
+  const double all = seconds * left / these / compute_threads();
+  if (all < std::max(kWorthSaying, kFarLonger * announced_)) return;
+  announced_ = all;
+  std::string text = "this takes about " + rough_seconds(all) + " on " +
+                     count_of(static_cast<std::uint64_t>(compute_threads()), "core");
+  if (left > these) text += ", if the other images are like " + pictures.back().name;
+  if (compute_device() != "cpu") text += "; the GPU is faster";
+  if (!options_.compute_all) text += "; even regions such as glass take less";
+  if (all >= kLong) text += ". To shorten it, " + ways_to_shorten();
+  tell_status(text + (folder_to_resume(options_).empty()
+                          ? ". Only with " + spelled("--output") + " can it go on after a stop"
+                          : ". After a stop, the same command goes on"));
+}
+
+void PredictProgress::advance(const Picture& picture, double share) {
+  const std::lock_guard lock(mutex_);
+  reached_ += share / static_cast<double>(picture.pages);
+  progress_.say(picture.name + ", " +
+                std::to_string(static_cast<int>(100 * reached_ / static_cast<double>(files_))) +
+                " % of all");
+  progress_.within(reached_ - ended_);
+}
+
+void PredictProgress::end_file() {
+  const std::lock_guard lock(mutex_);
+  reached_ = std::max(reached_, ++ended_);
+  progress_.add(1);
+}
+
+}  // namespace frag::trainer

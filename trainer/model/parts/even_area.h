@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Finds what a prediction may pass over, such as empty glass: pieces of an image that are even and
+// alike. Whether it does is for the model to say, on the spots where they differ most.
+#pragma once
+
+#include <cstdint>
+#include <vector>
+
+#include "libfrag/image/image.h"
+#include "trainer/data/settings/model_card.h"
+
+namespace frag::trainer {
+
+// Smaller images are always computed in full.
+inline constexpr std::int64_t kLeastPixelsToPassOver = std::int64_t{1} << 22;
+// The probability with which the model must give all samples one class.
+inline constexpr float kSureOfEven = 0.9F;
+
+class EvenArea {
+ public:
+  struct Spot {
+    std::size_t piece = 0;
+    std::int64_t x = 0, y = 0;  // in its image
+    bool operator==(const Spot&) const = default;
+  };
+
+  // The levels of training are the yardstick. Without them, nothing is even.
+  explicit EvenArea(const ModelCard& card);
+
+  // Adds that box of the image as a piece, if the area then is still even.
+  bool add(std::size_t piece, const Image& image, const Box& box);
+  // The darkest and the brightest in the channel that varies most, and the roughest. None without
+  // pieces.
+  std::vector<Spot> samples() const;
+
+ private:
+  struct Range {
+    double low = 0, high = 0;
+    Spot lowest, highest;
+  };
+
+  const double tolerance_;
+  std::vector<Range> ranges_;  // over small cells: the mean of each channel, then the roughness
+};
+
+}  // namespace frag::trainer

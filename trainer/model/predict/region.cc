@@ -1,0 +1,144 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/model/predict/region.h"
+
+#include <algorithm>
+#include <cmath>
+
+#include "libfrag/base/option_names.h"
+#include "libfrag/base/text.h"
+#include "libfrag/dataset/recipe/label_pattern.h"
+#include "libfrag/export/fragment_table.h"
+#include "libfrag/labels/masks/label_map.h"
+#include "libfrag/labels/outlines/annotations.h"
+#include "libfrag/labels/outlines/shown_outlines.h"
+
+namespace frag::trainer {
+namespace {
+
+constexpr const char* kInsideRegion = "inside";
+
+Box box_of_region(const std::string& text) {
+  std::vector<std::int64_t> numbers;
+  for (const std::string& one : split_text(text, ','))
+    numbers.push_back(parse_integer(trimmed(one)).value_or(-1));
+  if (numbers.size() != 4 || std::ranges::min(numbers) < 0 ||
+      std::ranges::max(numbers) > kMaxEdge || numbers[2] * numbers[3] == 0) {
+    throw Error(Errc::usage, spelled("--region") + " is " + in_quotes(text) +
+                                 "; give a box as X,Y,WIDTH,HEIGHT in whole pixels of the file, as "
+                                 "in 0,0,800,600, or a file of outlines");
+  }
+  return {numbers[0], numbers[1], numbers[2], numbers[3]};
+}
+
+Annotations outline_of_box(const Box& box) {
+  const std::int64_t left = box.x * kAnnotationUnit, right = left + box.width * kAnnotationUnit;
+  const std::int64_t top = box.y * kAnnotationUnit, bottom = top + box.height * kAnnotationUnit;
+  Annotations outline;
+  outline.regions.push_back(
+      {kInsideRegion, {{{left, top}, {right, top}, {right, bottom}, {left, bottom}}}});
+  return outline;
+}
+
+// All count, with or without a class, and QuPath's Ignore* cuts out. If they lie on one slice of a
+// stack, they serve every slice.
+Annotations outlines_of_region(const std::filesystem::path& file, const Picture& picture) {
+  if (!std::filesystem::is_regular_file(file))
+    throw Error(Errc::bad_input, "the file of its region, " + file.string() + ", does not exist");
+  Annotations outlines = read_annotations(file);
+  if (outlines.odd > 0)
+    throw Error(Errc::bad_input, file.string() + ": " + outlines.first_odd + "; draw it again");
+  std::vector<Region>& all = outlines.regions;
+  std::ranges::move(outlines.unknown, std::back_inserter(all));
+  outlines.unclassified = 0;
+  if (std::ranges::adjacent_find(all, std::not_equal_to(), &Region::plane) != all.end())
+    std::erase_if(
+        all, [&](const Region& one) { return !picture.slice || !picture.slice->has(one.plane); });
+  for (Region& one : all) {
+    one.plane = {};
+    if (without_case(one.class_name) != "ignore*") one.class_name = kInsideRegion;
+  }
+  if (std::ranges::count(all, kInsideRegion, &Region::class_name) == 0)
+    throw Error(Errc::bad_input,
+                file.string() + " has no outline of an area for it; export annotations as GeoJSON");
+  return outlines;
+}
+
+Placement placement_on_page(const Picture& picture, const Footprint& place) {
+  const std::int64_t width = picture.tiling.width(), height = picture.tiling.height();
+  const Box box{std::llround(place.x), std::llround(place.y),
+                std::llround(static_cast<double>(width) * place.pixel_width),
+                std::llround(static_cast<double>(height) * place.pixel_height)};
+  return {width, height, box, std::max(picture.page_width, box.x + box.width),
+          std::max(picture.page_height, box.y + box.height)};
+}
+
+}  // namespace
+
+RegionRule::RegionRule(std::string text) : text_(std::move(text)) {
+  if (text_.empty() || std::filesystem::is_regular_file(text_)) return;
+  if (text_.find_first_not_of("0123456789,.- ") == std::string::npos) {
+    box_ = box_of_region(text_);
+  } else if (const std::string problem = pattern_problem(text_); !problem.empty()) {
+    throw Error(Errc::usage, spelled("--region") + " " + problem);
+  } else if (text_.find('{') == std::string::npos) {
+    throw Error(Errc::not_found, text_ + ": this file does not exist; " + spelled("--region") +
+                                     " takes X,Y,WIDTH,HEIGHT, a file of outlines, or a pattern "
+                                     "such as '{dir}/{stem}.geojson'");
+  }
+}
+
+// At the start, {dir} is the folder in which the image lies. Elsewhere it is that in its name.
+std::filesystem::path RegionRule::file_for(const PictureOrigin& origin) const {
+  if (text_.empty() || box_) return {};
+  if (std::filesystem::is_regular_file(text_)) return text_;
+  if (text_.starts_with("{dir}") && !origin.files.empty()) {
+    const std::filesystem::path& image = origin.files.front();
+    return image.parent_path() / sidecar_name(text_, image.filename().string());
+  }
+  return sidecar_name(text_, origin.name);
+}
+
+void RegionRule::apply(const PictureOrigin& origin, Picture& picture) const {
+  if (text_.empty()) return;
+  if (!picture.footprint)
+    throw Error(Errc::bad_input, "a stripped dataset does not record where its pixels were; for " +
+                                     spelled("--region") + ", give the image files");
+  const Placement placement = placement_on_page(picture, *picture.footprint);
+  OutlinedPage page;
+  page.info.width = placement.original_width;
+  page.info.height = placement.original_height;
+  page.info.origin_x = std::llround(picture.footprint->origin_x);
+  page.info.origin_y = std::llround(picture.footprint->origin_y);
+  page.rest = "outside";  // so that a region beside the image gets the message below
+  Annotations outlines =
+      box_ ? outline_of_box(*box_) : outlines_of_region(file_for(origin), picture);
+  outlines.unknown.clear();
+  ShownOutlines shown = show_outlines(std::move(outlines), page, {});
+  const CellGrid grid(placement, page.info.width, page.info.height, CellGrid::kMaxCell);
+  LabelImage mask = draw_mask(grid, shown.annotations, std::array{std::string(kInsideRegion)});
+  if (mask.areas().front() == 0) {
+    throw Error(Errc::bad_input,
+                "the region has none of its pixels; give it in pixels of the file, which has " +
+                    std::to_string(page.info.width) + "x" + std::to_string(page.info.height));
+  }
+  for (const std::string& note : shown.notes)
+    picture.remarks.push_back({"in its region, " + note, true});
+  picture.region = std::make_shared<const LabelImage>(std::move(mask));
+}
+
+void keep_tiles_in_region(Picture& picture) {
+  if (!picture.region) return;
+  const Tiling& tiling = picture.tiling;
+  std::erase_if(picture.tiles, [&](std::uint64_t number) {
+    const TileAddress tile = tiling.locate(number);
+    const SourcePoint centre =
+        place_of(tiling.width(), tiling.height(), picture.angles[tile.angle], tiling.frame(tile))
+            .centre;
+    return *picture.region->part({centre.x / kPositionUnit, centre.y / kPositionUnit, 1, 1})
+                .row(0) != 0;
+  });
+  if (picture.tiles.empty())
+    throw Error(Errc::bad_input, "no tile has its centre in the region; give a larger one");
+}
+
+}  // namespace frag::trainer

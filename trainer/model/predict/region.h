@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The region of an image that a prediction is limited to: a box, or the outlines in a file.
+// Thread-safe.
+#pragma once
+
+#include <filesystem>
+#include <optional>
+#include <string>
+
+#include "trainer/model/predict/picture.h"
+
+namespace frag::trainer {
+
+class RegionRule {
+ public:
+  // "X,Y,WIDTH,HEIGHT", a file, or a pattern for each image's file; empty: whole images.
+  // Errc::usage, or Errc::not_found for one file that does not exist.
+  explicit RegionRule(std::string text);
+
+  // Empty for a box.
+  std::filesystem::path file_for(const PictureOrigin& origin) const;
+  // Gives the image its region. Errc::bad_input if that cannot be read, or has none of its pixels.
+  void apply(const PictureOrigin& origin, Picture& picture) const;
+
+ private:
+  const std::string text_;
+  std::optional<Box> box_;
+};
+
+// Keeps the tiles whose centre lies in the image's region. Errc::bad_input if there is none.
+void keep_tiles_in_region(Picture& picture);
+
+}  // namespace frag::trainer
