@@ -25,7 +25,11 @@ void CommandLog::clear() {
 
 Json CommandLog::describe() {
   read_new_lines();
-  return {{"output", output_}, {"progress", progress_}, {"notices", notices_}};
+  return {{"output", output_},
+          {"progress", progress_},
+          {"notices", notices_},
+          {"announced", announced_},
+          {"left_out", left_out_}};
 }
 
 std::string CommandLog::why_it_failed(int status) {
@@ -57,6 +61,10 @@ void CommandLog::take(std::string_view line) {
     progress_ = json.value("ended", Json()) == true ? Json() : std::move(json);
     return;
   }
+  // Its further sentences are for a terminal.
+  if (event && event->kind == Event::Kind::status && event->text.starts_with("this takes about "))
+    announced_ = printable(event->text.substr(0, event->text.find(". ")));
+  if (event && event->kind == Event::Kind::left_out && left_out_.is_null()) left_out_ = json;
   if (event && event->kind == Event::Kind::error) {
     error_ = printable(event->text);
     if (json.value("notice", Json()).is_object()) {

@@ -28,7 +28,7 @@ class CommandLog {
   void clear();
 
   // "output" has the last 16 KiB as people would see them. "progress" is the current event of that
-  // kind, or null.
+  // kind, or null, and "left_out" the first of its kind. "announced" says how long it will take.
   Json describe();
   // The command's error, or how it ended.
   std::string why_it_failed(int status);
@@ -39,8 +39,8 @@ class CommandLog {
 
   std::filesystem::path file_;
   std::uint64_t read_ = 0;  // bytes, up to the end of a line
-  std::string output_;
-  Json progress_;
+  std::string output_, announced_;
+  Json progress_, left_out_;
   std::optional<std::string> error_;
   Json notices_ = Json::array();  // that of the error, with its text
 };

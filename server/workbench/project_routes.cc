@@ -39,6 +39,7 @@ Json project_json(Project& project, const std::string& files) {
           {"grid", project.consents().grid_address()},
           {"shared", project.is_shared()},
           {"reviews", digest_of_reviews(project)},
+          {"reading", options_of_reading()},
           {"upload_chunk", kUploadChunk},
           {"most_upload", most_upload_bytes(project)}};
 }
@@ -160,6 +161,12 @@ void add_project_routes(http::Router& router, Project& project, Tasks& tasks, La
     return to_json(settings);
   });
   add("GET", "/v1/images", [&](Asked) { return images_json(project); });
+  add("GET", "/v1/new-images", [&](Asked request) {
+    const Json place = request.param("upload")
+                           ? Json{{"upload", whole_number_in(request, "upload")}}
+                           : Json{{"folder", text_in(request, "folder")}};
+    return Json{{"images", images_to_apply_to(project, place)}};
+  });
   add("GET", "/v1/survey", [&](Asked) {
     const Settings settings = project.settings();
     const std::filesystem::path images = below(project.root(), settings.folder);

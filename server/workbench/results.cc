@@ -2,13 +2,17 @@
 #include "server/workbench/results.h"
 
 #include <algorithm>
+#include <array>
 #include <ctime>
+#include <map>
 #include <string>
 
 #include "libfrag/base/file.h"
 #include "libfrag/base/folder_change.h"
 #include "libfrag/base/text.h"
 #include "libfrag/http/message.h"
+#include "libfrag/ingest/recipe_options.h"
+#include "libfrag/ingest/survey/folder_survey.h"
 #include "libfrag/labels/tables/named_rows.h"
 #include "server/workbench/models.h"
 #include "server/workbench/point_counts.h"
@@ -35,6 +39,43 @@ void add_options_for_pixels(const Json& asked, Words& words) {
     words.push_back("--pixel-size=" + Json(size).dump());
   for (const std::string& name : json_get_or(asked, "leave_out", Words(), "task"))
     words.push_back("--leave-out=" + name);
+}
+
+using DrawnRing = std::vector<std::array<double, 2>>;
+
+// The GeoJSON for each image that has a region, by the path of its file below `folder`.
+std::map<fs::path, Json> files_of_regions(const Json& asked, const fs::path& folder) {
+  using Regions = std::map<std::string, std::vector<DrawnRing>>;
+  std::map<fs::path, Json> files;
+  for (auto& [image, rings] : json_get_or(asked, "regions", Regions(), "task")) {
+    Json features = Json::array();
+    for (DrawnRing& ring : rings) {
+      if (ring.size() < 3)
+        throw http::HttpError(400, "a region of " + in_quotes(image) + " needs three corners");
+      ring.push_back(ring.front());
+      const Json shape{{"type", "Polygon"}, {"coordinates", Json::array({ring})}};
+      features.push_back(
+          {{"type", "Feature"}, {"geometry", shape}, {"properties", Json::object()}});
+    }
+    files[below(folder / "regions", image + ".geojson")] = {{"type", "FeatureCollection"},
+                                                            {"features", features}};
+  }
+  return files;
+}
+
+// Which pixels `predict` reads, and how, for the result in `folder`.
+void add_options_of_scope(const Json& asked, const fs::path& folder, Words& words) {
+  const Words keys(kKeysOfReading.begin(), kKeysOfReading.end());
+  for (const auto& [key, text] :
+       json_get_or(asked, "reading", std::map<std::string, std::string>(), "task")) {
+    if (std::ranges::count(keys, key) == 0) throw http::HttpError(400, is_none_of(key, keys));
+    if (!text.empty()) words.emplace_back("--" + key + "=").append(text);
+  }
+  if (asked.contains("tile"))
+    words.push_back("--tile=" + std::to_string(json_get<int>(asked, "tile", "task")));
+  if (json_get_or(asked, "compute_all", false, "task")) words.emplace_back("--compute-all");
+  if (!files_of_regions(asked, folder).empty())
+    words.push_back("--region=" + (folder / "regions/{dir}/{name}.geojson").string());
 }
 
 // What suits the kind of model.
@@ -81,19 +122,48 @@ Words command_to_apply(Project& project, const Json& asked, const Task& task, bo
                                             folder_of_task(task));
   words.insert(words.begin(), {"fragtrain", tests ? "report" : "predict", model, images});
   add_options_for_pixels(asked, words);
+  if (!tests) add_options_of_scope(asked, folder_of_task(task), words);
   words.emplace_back("--json");
   return project.on_device(std::move(words));
 }
 
-void write_label_values(const Json& found, const fs::path& file) {
+void write_label_values(const Json& found, bool has_regions, const fs::path& file) {
   NamedRows table({}, {"value", "class"});
   for (const Json& value : found.at("label_values"))
     table.rows.push_back(
         {value.dump(), found.at("classes").at(table.rows.size()).get<std::string>()});
+  int outside = 255;  // the highest value that no class has, as in predict
+  while (std::ranges::count(found["label_values"], Json(outside)) > 0) --outside;
+  if (has_regions) table.rows.push_back({std::to_string(outside), "(outside the region)"});
   table.write(file);
 }
 
+Task task_to_resume(Project& project, const Json& asked) {
+  Task task{json_get<std::string>(asked, "do", "task"), json_get<int>(asked, "resume", "task")};
+  const fs::path folder = project.work() / folder_of_task(task);
+  if (!fs::exists(folder / kAsked) || fs::exists(folder / kDone))
+    throw http::HttpError(404, "nothing of this task is left to resume; choose the images again");
+  command_to_apply(project, read_json(folder / kAsked), task,
+                   json_get_or(asked, "trust", false, "task"));  // checks it
+  return task;
+}
+
 }  // namespace
+
+Json options_of_reading() {
+  Json options = Json::array();
+  for (const RecipeKey& key : recipe_keys()) {
+    if (std::ranges::count(kKeysOfReading, key.name) > 0)
+      options.push_back({{"key", key.name}, {"help", key.help}});
+  }
+  return options;
+}
+
+Words images_to_apply_to(const Project& project, const Json& asked) {
+  Words notes;
+  return unlabelled_images(project.work() / images_of_task(project, asked),
+                           AskedRecipe::of_toml(""), notes);
+}
 
 Words command_for_maps(Project& project, int number, const fs::path& folder) {
   const Json asked = describe_result(project, number);
@@ -102,16 +172,22 @@ Words command_for_maps(Project& project, int number, const fs::path& folder) {
   Words words{"fragtrain", "predict", model,       images_of_task(project, asked),
               "--map",     folder,    "--skip-bad"};
   add_options_for_pixels(asked, words);
+  add_options_of_scope(asked, result_folder(project, number), words);
   return project.on_device(std::move(words));
 }
 
 Task prepare_applying(Project& project, const Json& asked) {
+  if (asked.contains("resume")) return task_to_resume(project, asked);
   Task task{json_get<std::string>(asked, "do", "task")};
   task.number = next_number_in(project.work() / folder_of_kind(task.kind), kDone);
   command_to_apply(project, asked, task, json_get_or(asked, "trust", false, "task"));  // checks it
   const fs::path folder = project.work() / folder_of_task(task);
   remove_tree(folder);  // of a task that did not succeed
   make_folders(folder);
+  for (const auto& [file, outlines] : files_of_regions(asked, folder)) {
+    make_folders(file.parent_path());
+    write_json(file, outlines);
+  }
   Json kept = asked;
   // If so, a correction of the project's scale also holds for these images.
   kept["has_project_scale"] =
@@ -131,7 +207,9 @@ TaskPlan plan_applying(Project& project, const Task& task) {
             const Json found = read_json(data);
             Json done = asked;
             if (found.contains("images")) done["images"] = found["images"].size();
-            if (found.contains("label_values")) write_label_values(found, folder / kLabelValues);
+            if (found.contains("label_values"))
+              write_label_values(found, !asked.value("regions", Json()).empty(),
+                                 folder / kLabelValues);
             if (const int earlier = json_get_or(asked, "again", 0, "task"); earlier > 0)
               carry_points(folder.parent_path() / std::to_string(earlier), folder);
             done["when"] = std::time(nullptr);
@@ -151,7 +229,12 @@ void remove_result(Project& project, int number) {
     for (const Json& other : list_results(project, kind))
       is_needed = is_needed || other.value("upload", Json()) == upload;
   }
-  if (!is_needed) remove_tree(project.work() / kUploads / upload.dump());
+  if (is_needed) return;
+  for (const int other : numbered_in(folder.parent_path(), kAsked)) {
+    const fs::path stopped = folder.parent_path() / std::to_string(other);
+    if (read_json(stopped / kAsked).value("upload", Json()) == upload) remove_tree(stopped);
+  }
+  remove_tree(project.work() / kUploads / upload.dump());
 }
 
 }  // namespace frag::workbench

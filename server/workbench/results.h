@@ -14,8 +14,14 @@ namespace frag::workbench {
 // In the folder of a result: the `value` of each `class` in its label images.
 inline constexpr const char* kLabelValues = "label-values.csv";
 
+// The "key" and "help" of each option by which new images may be read otherwise than in training.
+Json options_of_reading();
+// The names of the images in the "upload" or "folder" of `asked`. HttpError 404.
+std::vector<std::string> images_to_apply_to(const Project& project, const Json& asked);
+
 // `asked` has the kind of task as "do", the number of a "model", and that of an "upload" or a
 // "folder" below the root. HttpError 404 if one does not exist; errors as Consents::check_module().
+// With "resume", the number of an unfinished task of that kind, it goes on with that one.
 Task prepare_applying(Project& project, const Json& asked);
 TaskPlan plan_applying(Project& project, const Task& task);
 

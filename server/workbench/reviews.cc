@@ -117,6 +117,11 @@ void review_predictions(Project& project, int result, const Json& reviews,
   for (const Json& row : found.at("images"))
     predicted[row.value("image", "")] = row.value("class", "");
   const Json done = describe_result(project, result);
+  if (!done.value("regions", Json()).empty() || !done.value("reading", Json()).empty() ||
+      json_get_or(done, "tile", 0, "result") > 0)
+    throw http::HttpError(409,
+                          "a training would read these files otherwise; to review them, classify "
+                          "them without regions, tiles and options of reading");
   const double pixel_size = json_get_or(done, "has_project_scale", false, "result")
                                 ? 0
                                 : json_get_or(done, "pixel_size", 0.0, "result");

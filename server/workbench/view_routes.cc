@@ -6,6 +6,7 @@
 #include <memory>
 
 #include "libfrag/base/file.h"
+#include "libfrag/dataset/recipe/asked_recipe.h"
 #include "libfrag/export/archive/zip.h"
 #include "libfrag/image/encode.h"
 #include "server/workbench/exports.h"
@@ -39,7 +40,10 @@ struct AskedImage {
                        ? project.work() / kJoinedImages
                        : folder,
                    name)),
-        page(whole_number_in(request, "page", static_cast<int>(recipe.page.value_or(0)))) {}
+        page(whole_number_in(request, "page", static_cast<int>(recipe.page.value_or(0)))) {
+    if (const auto channels = request.param("read_channels"))
+      recipe.picked = with_keys({}, std::vector<KeyText>{{"channels", *channels}}).picked;
+  }
 
   Settings settings;
   Recipe recipe;

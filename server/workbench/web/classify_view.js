@@ -6,7 +6,7 @@ import { $, get_json, make } from "./asking.js";
 import { show_count } from "./counting.js";
 import { dropped_files, limit_text, upload, when_chosen } from "./dropping.js";
 import { is_model, open_model } from "./model_actions.js";
-import { for_page, kind_of, learn_notices, note_items, sentence } from "./notices.js";
+import { kind_of, learn_notices } from "./notices.js";
 import {
   attempt,
   choose_model,
@@ -25,11 +25,13 @@ import {
   tell,
   work_file,
 } from "./project.js";
+import { ask_for_regions } from "./regions.js";
 import {
   chosen_options,
   scale_of_folder,
   show_options,
   start_result_options,
+  with_remedy,
 } from "./result_options.js";
 import { show_answers } from "./result_table.js";
 import { running, start_task } from "./task.js";
@@ -51,19 +53,34 @@ const MOST_NOTES = 20;
 
 const place_of = ({ upload: number, folder }) => (number ? { upload: number } : { folder });
 
-// A model of whole images has never learned which part of one shows its class.
-const has_shares = (made) => made?.unit !== "image" && made?.unit !== "group";
+// A model of whole images has never learned which part of one shows its class, unless they are
+// tiles of the new images.
+const has_shares = (made, { tile }) => tile > 0 || !["image", "group"].includes(made?.unit);
 
-const classify = (images) =>
+const classify = ({ regions = {}, ...images }) =>
   start_task({
     do: "classify",
     model: project.model.number,
-    shares: has_shares(project.model),
+    shares: has_shares(project.model, chosen_options()),
+    regions: Object.keys(regions).length ? regions : undefined,
     ...chosen_options(),
     ...images,
   });
 
-const classify_folder = (folder) => attempt(() => classify({ folder, ...scale_of_folder() }));
+// Until they have a result, the last images and their regions can be used again.
+async function take_images(images, draws = $("regions-first").checked) {
+  $("last-images").hidden = false;
+  $("last-images").onclick = () => attempt(() => take_images(images, draws || undefined));
+  if (!draws) return classify(images);
+  const from = place_of(images);
+  const { images: files } = await get_json(`v1/new-images?${new URLSearchParams(from)}`);
+  if (!files.length) throw new Error("There is no image in that.");
+  const result = { ...chosen_options(), ...images };
+  const items = files.map((file) => ({ name: file, file, result, ...from }));
+  ask_for_regions(items, (images.regions ??= {}), () => attempt(() => classify(images)));
+}
+
+const classify_folder = (folder) => attempt(() => take_images({ folder, ...scale_of_folder() }));
 export const classify_all = () => classify_folder(project.settings.folder);
 
 // `files` may be a promise.
@@ -73,7 +90,7 @@ const classify_files = (files) =>
       throw new Error("Wait for the task that is running, or stop it.");
     if (is_model(await files)) return open_model(await files);
     if (!project.model) throw new Error("Train a model first, or open one.");
-    await classify(await upload(await files));
+    await take_images(await upload(await files));
   });
 
 let shown = null; // the result, with its `items`, `of_pixels`, `of_groups` and `colour_of`
@@ -98,7 +115,7 @@ function show_counts() {
   const doubtful = items.filter((item) => item.check && !item.review?.has_label && !reviewed(item));
   $("found-title").textContent =
     `${count_of(items.length, of_groups ? "group" : "image")}, ` +
-    `${of_pixels ? "measured" : "classified"} by ` +
+    `${of_pixels ? "measured" : "classified"}${shown.regions ? " in drawn regions" : ""} by ` +
     name_of_model(project.models.find((one) => one.number === model) ?? { number: model }) +
     (doubtful.length ? `; ${doubtful.length} to check` : "");
   const classes = sorted_into(of_pixels ? [] : items, (item) => reviewed(item) ?? item.class);
@@ -168,6 +185,7 @@ function show_model() {
   const { model, models, folders } = project;
   $("cannot-classify").hidden = Boolean(model);
   $("drop").hidden = $("with-model").parentElement.hidden = $("model-grade").hidden = !model;
+  $("draw-regions").hidden = !model;
   show_options(shown);
   $("with-model").replaceChildren(
     ...models
@@ -186,24 +204,29 @@ function show_model() {
   );
 }
 
-function show_notes({ hidden }, found) {
-  const { left_out, warnings, notes, images } = found;
+function show_notes({ hidden, regions }, found) {
+  const { warnings, notes, images } = found;
   learn_notices(found);
+  const is_meant = ({ image }) => !regions || regions[image] || regions[item_for(image, {}).file];
+  const left_out = found.left_out.filter(is_meant);
   const lacking = left_out
     .slice(0, MOST_NOTES)
-    .map(({ image, reason }) => `not classified: ${image}: ${sentence(reason)}`);
+    .map(({ image, reason }) => [`Not classified: ${image}: `, ...with_remedy(reason)]);
   if (left_out.length > MOST_NOTES)
-    lacking.push(`not classified: ${left_out.length - MOST_NOTES} more`);
+    lacking.push([`Not classified: ${left_out.length - MOST_NOTES} more`]);
   const passed = hidden ? [`${count_of(hidden, "hidden file")} passed over`] : [];
+  const others = found.left_out.length - left_out.length;
+  if (others) passed.push(`${count_of(others, "image")} without a region left out`);
   if (images.every((row) => row.check) && images.some((row) => !(row.unfamiliar > 1)))
     passed.push(
       "the model's test was too small or too weak to call any of these answers sure; " +
         "the least sure come first",
     );
   const plain = (texts) =>
-    texts.filter((text) => kind_of(text) !== "all_doubtful").map((text) => for_page(text).text);
+    texts.filter((text) => kind_of(text) !== "all_doubtful").map(with_remedy);
   $("found-notes").replaceChildren(
-    ...note_items([...lacking, ...plain(warnings)], [...plain(notes), ...passed]),
+    ...[...lacking, ...plain(warnings)].map((parts) => make("li", { class: "bad" }, ...parts)),
+    ...plain([...notes, ...passed]).map((parts) => make("li", {}, ...parts)),
   );
 }
 
@@ -229,15 +252,18 @@ export async function choose_result(number = Number(remembered("result"))) {
     ...row,
     colour_of,
     entry: null,
-    shares: of_pixels || has_shares(made) ? row.shares : undefined,
+    shares: of_pixels || has_shares(made, result) ? row.shares : undefined,
     outlines: row.geojson && work_file(row.geojson),
     result,
   }));
-  if (made?.unit === "image" && items.every(({ page, box }) => !page && !box))
+  const is_as_in_training = !result.regions && !result.reading && !result.tile;
+  if (made?.unit === "image" && is_as_in_training && items.every(({ page, box }) => !page && !box))
     await add_reviews(items, result, classes);
   shown = { ...result, items, of_pixels, of_groups, colour_of };
   $("found").hidden = false;
   $("found-count").hidden = !of_pixels;
+  $("fractions-title").textContent =
+    `Area fractions of ${result.regions ? "the drawn regions" : "all these images"}`;
   show_counts();
   $("found-more").replaceChildren(command_details(project.work, result.command));
   show_notes(result, found);
@@ -294,7 +320,9 @@ export function start_classify_view() {
     $("in-place").value = "";
     if (folder) classify_folder(folder);
   };
-  $("again").onclick = () => attempt(() => classify({ ...place_of(shown), again: shown.number }));
+  const same_images = () => ({ ...place_of(shown), regions: structuredClone(shown.regions) });
+  $("again").onclick = () => attempt(() => classify({ ...same_images(), again: shown.number }));
+  $("draw-regions").onclick = () => attempt(() => take_images(same_images(), true));
   $("remove-result").onclick = () => attempt(remove_result);
   start_result_options();
   on("view", () => is_shown("classify") && show_model());

@@ -59,8 +59,10 @@ function share_row({ name, share, interval, um2, um2_interval }) {
 function show_shares(found) {
   learn_notices(found);
   const notes = (found?.notes ?? []).filter((note) => kind_of(note) !== "unfinished_count");
+  const parts = count.result.regions ? "regions" : "images";
   const text = found
-    ? `From ${count_of(found.points, "point")}, with 95\u00a0% intervals for these images together.`
+    ? `From ${count_of(found.points, "point")}, with 95\u00a0% intervals for these ${parts} ` +
+      "together."
     : "The model's map has errors. Random points correct its area fractions, and give intervals.";
   for (const id of ["counted", "counted-so-far"]) {
     $(id).dataset.points = found?.points ?? 0;

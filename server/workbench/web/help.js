@@ -25,7 +25,9 @@ const OF_PIXELS = {
     describe these images, not other specimens.
 
     To leave glass or another class out of the fractions, remove its tick on the left, and press
-    Repeat. Your points are kept.`,
+    Repeat. Your points are kept.
+
+    To measure only a part of an image, tick Let me draw regions first before you choose it.`,
 };
 
 const TEXTS = {

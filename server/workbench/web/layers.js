@@ -156,9 +156,19 @@ async function found_regions({ item, info: { origin }, signal }) {
   }));
 }
 
+// The outlines of what is measured, whose points count as QuPath's do.
+export function region_layer(rings, { origin }) {
+  const points = rings.map((ring) => ring.map(([x, y]) => [y + origin[1], x + origin[0]]));
+  const line = (color, weight) => L.polygon(points, { ...QUIET, color, weight, fill: false });
+  return L.layerGroup([line("#000", 5), line("#ffd23f", 2)]);
+}
+
 export async function add_marks(layers, shown) {
   const { item, signal } = shown;
-  if (item.outlines) return add_regions(layers, await found_regions(shown), item.colour_of);
+  if (item.outlines) {
+    add_regions(layers, await found_regions(shown), item.colour_of);
+    return layers.addLayer(region_layer(item.result?.regions?.[item.file] ?? [], shown.info));
+  }
   if (item.box)
     layers.addLayer(
       L.polygon(corners_of(item.box), { ...QUIET, color: "#fff", dashArray: "6 4", fill: false }),

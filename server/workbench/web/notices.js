@@ -36,6 +36,7 @@ export function learn_notices(record) {
     known.set(notice.text, notice);
 }
 
+export const settings_of = (text) => known.get(text)?.settings ?? [];
 export const kind_of = (text) => known.get(text)?.kind ?? "";
 
 const OPTION = /(?<=^|\s)--([a-z][a-z-]*)/g;

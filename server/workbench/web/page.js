@@ -27,7 +27,10 @@ import { follow_address, show_view } from "./views.js";
 
 async function show_done({ kind, number }) {
   await load_project();
-  if (kind === "classify") return choose_result(number);
+  if (kind === "classify") {
+    $("last-images").hidden = true;
+    return choose_result(number);
+  }
   if (kind === "test") return show_tests(number);
   if (kind === "export") {
     take_export(number);

@@ -118,14 +118,15 @@ export function item_for(source, place) {
   return { name: source, file, page, box: box?.split(",").map(Number), entry, ...place };
 }
 
-export function address(kind, { file, folder, upload, page, box }, more = {}) {
+export function address(kind, { file, folder, upload, page, box, result }, more = {}) {
   // The channels are part of it, so that the browser keeps no image of others.
   const values = {
     image: file,
     folder,
     upload,
-    page,
+    page: page ?? result?.reading?.page,
     box,
+    read_channels: result?.reading?.channels,
     channels: project.settings.recipe.channels,
   };
   const given = Object.entries({ ...values, ...more }).filter(([, value]) => value !== undefined);

@@ -126,7 +126,7 @@ function about(item) {
         { class: "soft" },
         "The map judges each part alone, so less surely than the image.",
       ),
-    item.shares && make("h2", {}, "Area fractions"),
+    item.shares && make("h2", {}, `Area fractions${item.result.regions ? " in the region" : ""}`),
     item.shares && make("ul", { class: "list" }, ...[...shares_of(item), ...left_out()].map(line)),
     item.review && make("p", {}, review_control(item)),
   ].filter((part) => part);

@@ -3,6 +3,7 @@
 // Set scale: a person types the size of a pixel, or drags along a scale bar and types its length.
 import { $, get_json, number } from "./asking.js";
 import { own, own_item } from "./own_labels.js";
+import { take_pointer } from "./pointer.js";
 import { address, change_settings, on, project } from "./project.js";
 import { view_items } from "./viewer.js";
 import { is_shown } from "./views.js";
@@ -11,13 +12,11 @@ import { scale_text } from "./words.js";
 const LEAST_PIXELS = 5, // less is a click
   LEVEL = 0.05; // a line with less slope is meant to be level or upright
 
-let map = null,
-  line = null,
-  from = null,
-  moved_from = null,
+let line = null,
+  release = null,
   pixels = 0;
 
-function show_line(to) {
+function show_line(from, to) {
   let [down, across] = [to.lat - from.lat, to.lng - from.lng];
   if (Math.abs(down) < LEVEL * Math.abs(across)) down = 0;
   if (Math.abs(across) < LEVEL * Math.abs(down)) across = 0;
@@ -32,51 +31,27 @@ function compute() {
     $("pixel-size").value = Number((length / pixels).toPrecision(5));
 }
 
-const pointer = {
-  pointerdown(event) {
-    if (event.target.closest(".leaflet-control")) return;
-    $("slide").setPointerCapture(event.pointerId);
-    if (event.button === 0) from = map.mouseEventToLatLng(event);
-    else moved_from = event;
-  },
-  pointermove(event) {
-    if (from) show_line(map.mouseEventToLatLng(event));
-    if (!moved_from) return;
-    map.panBy([moved_from.clientX - event.clientX, moved_from.clientY - event.clientY], {
-      animate: false,
-    });
-    moved_from = event;
-  },
-  pointerup() {
-    if (from && pixels >= LEAST_PIXELS) $("bar-length").focus();
-    from = moved_from = null;
-    compute();
-  },
-  contextmenu: (event) => event.preventDefault(),
-};
+function end_line() {
+  if (pixels >= LEAST_PIXELS) $("bar-length").focus();
+  compute();
+}
 
 const tool = {
   id: "scaling",
-  enter(of_viewer) {
-    [map, pixels] = [of_viewer, 0];
-    map.dragging.disable();
+  enter(map) {
+    [release, pixels] = [take_pointer(map, show_line, end_line), 0];
     line = L.polyline([], {
       color: "#ffd23f",
       weight: 3,
       lineCap: "butt",
       interactive: false,
     }).addTo(map);
-    $("slide").classList.add("painting");
     $("bar-pixels").textContent = "No line is drawn yet.";
-    for (const entry of Object.entries(pointer)) $("slide").addEventListener(...entry);
   },
   leave() {
-    if (!map) return;
-    for (const entry of Object.entries(pointer)) $("slide").removeEventListener(...entry);
-    $("slide").classList.remove("painting");
-    line.remove();
-    map.dragging.enable();
-    map = null;
+    release?.();
+    line?.remove();
+    release = null;
   },
 };
 

@@ -6,8 +6,9 @@ import { curves_of } from "./curves.js";
 import { learn_notices, sentence } from "./notices.js";
 import { attempt, on, project, saved, send, tell, text_of_error } from "./project.js";
 import { TASK_NAMES as NAMES, time_left } from "./queue.js";
+import { with_remedy } from "./result_options.js";
 import { is_shown, place } from "./views.js";
-import { button, command_details, count_of, is_confirmed } from "./words.js";
+import { button, command_details, count_of, is_confirmed, percent } from "./words.js";
 
 const BUSY_MS = 300,
   IDLE_MS = 2000;
@@ -45,7 +46,8 @@ export const running = () => (task?.state === "running" ? task.kind : null);
 function show_busy(text, share) {
   $("busy").hidden = !text;
   $("stop").hidden = !running() && !copying;
-  for (const id of ["train", "drop", "again"]) $(id).disabled = Boolean(copying || running());
+  for (const id of ["train", "drop", "again", "draw-regions"])
+    $(id).disabled = Boolean(copying || running());
   $("adding").disabled = Boolean(copying);
   $("busy-text").textContent = text;
   if (share === undefined) $("busy-bar").removeAttribute("value");
@@ -62,7 +64,8 @@ export function progress_of(event, name) {
   // The bar stands for the whole task, so the counts of a later phase would contradict it.
   const is_counted = total && ["cut", "download", "predict"].includes(phase);
   const counts = is_counted ? `: ${count(done / size)} of ${count(total / size)} ${units}` : "";
-  return { text: doing + counts + time_left(seconds_left), share: fraction ?? undefined };
+  const part = phase === "predict" && fraction ? `, ${percent(fraction)}` : "";
+  return { text: doing + counts + part + time_left(seconds_left), share: fraction ?? undefined };
 }
 
 // The page has one bar, so a command that starts in the background borrows it. Null frees it.
@@ -91,6 +94,16 @@ function show_progress() {
 function state_line() {
   learn_notices(task);
   const name = NAMES[task.kind];
+  if (task.state === "failed" && task.kind === "classify" && task.left_out) {
+    const { image, reason, notice } = task.left_out;
+    learn_notices({ notices: [{ ...notice, text: reason }] });
+    const failure = `${name} has failed: ${sentence(task.problem)}. ${image}: `;
+    return make("p", { class: "bad" }, failure, ...with_remedy(reason));
+  }
+  if (task.state === "stopped" && task.kind === "classify") {
+    const resume = () => attempt(() => start_task({ do: task.kind, resume: task.number }));
+    return make("p", {}, `${name} was stopped. `, button({ id: "resume" }, resume, "Resume"));
+  }
   if (task.state === "failed")
     return make("p", { class: "bad" }, `${name} has failed: ${sentence(task.problem)}`);
   if (task.state === "stopped") {
@@ -106,15 +119,17 @@ function state_line() {
     task.resumed
       ? `${name} was interrupted when the workbench ended, and continues.`
       : `${name} ${task.waiting ? "is queued" : "is running"}. You can close this page.`,
+    task.announced ? ` ${sentence(task.announced)}.` : "",
   );
 }
 
 // The details stay the same element while a task runs, so that they stay open.
 function show_panel() {
   const panel = $("task-note");
-  const { command, state = "done", problem, waiting } = task ?? {};
-  const key = state === "done" ? "" : JSON.stringify([command, state, problem, waiting]);
-  const is_relevant = running() ? is_shown("model") && running() === "train" : Boolean(place.view);
+  const { command, state = "done", problem, waiting, announced } = task ?? {};
+  const key = state === "done" ? "" : JSON.stringify([command, state, problem, waiting, announced]);
+  const has_news = running() === "train" ? is_shown("model") : announced && is_shown("classify");
+  const is_relevant = running() ? has_news : Boolean(place.view);
   const frame = place.view && ($(place.view).querySelector(".content") ?? $(place.view));
   if (frame && panel.parentElement !== frame) frame.prepend(panel);
   panel.hidden = !key || key === dismissed || !is_relevant;

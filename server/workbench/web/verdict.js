@@ -135,7 +135,8 @@ function causes_of({ verdict, warnings = [], notes = [] }, actions) {
   const kinds = verdict.warnings.flatMap(({ kind, also = [] }) => [kind, ...also]);
   const is_about_scale = (text) => kind_of(text) === "mixed_scales";
   const of_scale = kinds.includes("pixel_size") ? [] : notes.filter(is_about_scale);
-  for (const message of [...warnings, ...of_scale]) {
+  const of_time = notes.filter((text) => kind_of(text) === "full_resolution");
+  for (const message of [...warnings, ...of_scale, ...of_time]) {
     const { text, selector } = for_page(message);
     let cure = selector && cure_at("Change that", selector);
     if (kind_of(message) === "copies_in_two_classes") cure = ["Show the copies", actions?.copies];

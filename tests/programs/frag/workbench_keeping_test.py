@@ -2,6 +2,7 @@
 """The workbench loses no label: not by a kill, by two pages at once, or by renamed files."""
 
 import csv
+import fcntl
 import http.client
 import json
 import os
@@ -203,6 +204,26 @@ def check_reviews():
     assert {row[0] for row in model["held_out"][1:]} == set(names[1:])
 
 
+def check_resumed_result():
+    """The lock of tasks holds the command, so the stop cannot come too late."""
+    asked = {"do": "classify", "model": 1, "folder": "cells", "tile": 64}
+    with workbench("mended") as bench:
+        for wrong in {"reading": {"output": "x"}}, {"regions": {"../a": [[[0, 0]] * 3]}}:
+            assert bench.request("POST", "/v1/task", asked | wrong)[0] == 400
+        with open("mended.workbench/task.lock", "wb") as lock:
+            fcntl.flock(lock, fcntl.LOCK_EX)
+            bench.ask("/v1/task", asked)
+            bench.ask("/v1/task/stop", {})
+            resume = {"do": "classify", "resume": bench.wait_for_task("stopped")["number"]}
+        kept = Path("mended.workbench/results/1/classes.partial")
+        kept.mkdir()
+        bench.ask("/v1/task", resume)
+        task = bench.wait_for_task()
+        assert "--tile=64" in task["command"] and kept.name in task["output"] and not kept.exists()
+        assert bench.request("POST", "/v1/task", resume)[0] == 404
+        assert bench.request("POST", "/v1/results/1/reviews", {"reviews": []})[0] == 409
+
+
 def check_bad_models():
     whole = Path("mended.workbench/models/1/weights.safetensors").read_bytes()
     header = json.dumps({"w": {"dtype": "F32", "shape": [1], "data_offsets": [0, 4]}}).encode()
@@ -261,6 +282,7 @@ with tempfile.TemporaryDirectory() as work:
     check_renamed_table_of_0_3_0()
     check_first_labels()
     check_reviews()
+    check_resumed_result()
     check_bad_models()
     check_patients()
     check_grid()

@@ -247,6 +247,39 @@ def check_options(page, bench):
         assert measured_with(number) == (size, ["coarse"])
 
 
+def check_regions(page, bench, shape):
+    """A box and a triangle that overlap, on one of two images."""
+
+    def at(x, y):
+        return person.place_of_pixel(page, shape, x - 0.5, y - 0.5)
+
+    page.click("#regions-first")
+    page.drop("#drop", ["grains/2.png", "grains/3.png"])
+    page.wait_for("#slide[data-loaded='2.png']")
+    page.drag(at(60, 60), at(20, 30))
+    for corner in (40, 40), (80, 40), (80, 80), (40, 40):
+        page.drag(at(*corner), at(*corner))
+    page.screenshots("regions")
+    page.click("#use-regions")
+    page.wait_for("#found-title", "1 image, measured in drawn regions")
+    assert "1 image without a region" in page.text("#found-notes")
+    number = bench.ask("/v1/project")["results"][-1]["number"]
+    folder = Path(f"grains.workbench/results/{number}")
+    (row,) = json.loads((folder / "classes.json").read_text())["images"]
+    assert abs(sum(row["pixels"].values()) - 1800) <= 20  # the pixels on the diagonal
+    assert "255,(outside the region)" in (folder / "label-values.csv").read_text()
+    points = bench.ask(f"/v1/results/{number}/points")
+    assert all(20 <= one["x"] < 80 and 30 <= one["y"] < 80 for one in points)
+    page.click("#new-options summary")
+    page.click("#new-crop")
+    page.enter("left=30")
+    page.click("#again")
+    page.wait_for(f"#found[data-result='{number + 1}']")
+    (cropped,) = json.loads((folder / f"../{number + 1}/classes.json").read_text())["images"]
+    assert sum(cropped["pixels"].values()) == sum(row["pixels"].values()) - 300
+    page.screenshots("region-result")
+
+
 def check_network(page, bench):
     """It is trained only on request, and then from the last one."""
 
@@ -295,6 +328,7 @@ def painting(chromium):
         page.screenshots("pixel-verdict")
         check_count(page, bench, masks)
         check_options(page, bench)
+        check_regions(page, bench, masks["2.png"].shape)
         check_network(page, bench)
         page.close()
     assert contents_of("grains") == before
