@@ -27,6 +27,8 @@ def text(value: object) -> str:
         return str(value).lower()
     if isinstance(value, (list, tuple)):
         return ",".join(map(text, value))
+    if isinstance(value, Mapping):
+        return ",".join(f"{key}={text(one)}" for key, one in value.items())
     return os.fsdecode(value) if isinstance(value, os.PathLike) else str(value)
 
 

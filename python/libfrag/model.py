@@ -21,7 +21,8 @@ from .events import Event, Listener, Printer, in_notebook
 from .results import SHOWN_IMAGES, Result, Results, Verdict
 
 _SECONDS_BEFORE_PROGRESS = 2
-_FLAGS = ("as_cut", "forget_sources", "tile_map", "shares")  # only these are True or False
+# Only these are True or False.
+_FLAGS = ("as_cut", "compute_all", "forget_sources", "tile_map", "shares")
 _FORMS = {".onnx": "onnx", ".pt": "torchscript", ".safetensors": "safetensors"}
 _FORMS |= {".zip": "bioimageio", ".json": "qupath"}
 
@@ -91,6 +92,9 @@ class Model:
         probability_maps: bool = False,
         features: bool = False,
         map_folder: Path | None = None,
+        region: tuple[int, int, int, int] | Path | None = None,
+        tile: int | None = None,
+        compute_all: bool = False,
         **options: object,
     ) -> Result | Results:
         """Returns a Result for one array, and Results for a list of arrays or for paths.
@@ -110,7 +114,16 @@ class Model:
         probability_maps: the same, with the probabilities of each pixel.
         features: also return what the last layer reads, as the mean over the image.
         map_folder: write the maps as images there, also for slides.
-        options: the others of `fragtrain predict`, such as views=8 or geojson="folder".
+        region: measure only this box (x, y, width, height) in pixels, or the outlines in a GeoJSON
+            file. A pattern such as "{dir}/{stem}.geojson" names one file for each image.
+        tile: a classifier of whole images maps a larger image in tiles of this edge; 0: never.
+            Default: by the pixel sizes, if it has learned from tiles.
+        compute_all: also compute the even regions of large images, such as empty glass.
+        options: the others of `fragtrain predict`, such as views=8 or geojson="folder". Images are
+            read as in training, unless you give channels=[0, 2], page=1, range="100:4095",
+            crop={"bottom": 64} or contrast="stretch". With output="table.csv", the same call
+            resumes after a stop. invitation="anna.json" shares the work with a grid. part="1/8"
+            computes one part and returns no result; the same call without it joins the parts.
         """
         is_single = is_array(images)
         given: list[Any] = [images]
@@ -143,11 +156,12 @@ class Model:
         if "map" in options:
             raise Error('give maps=True for arrays, or map_folder="maps" for files', "usage")
         options = {"pixel_size": pixel_size, "map": map_folder, **options}
+        options |= {"region": region, "tile": tile, "compute_all": compute_all or None}
         results = self._results(self._ask("predict", paths, options, request, arrays))
         if arrays and results.left_out:
             name, reason = next(iter(results.left_out.items()))
             raise Error(f"{name}: {reason}", "bad_input")
-        return results[0] if is_single else results
+        return results[0] if is_single and not options.get("part") else results
 
     def evaluate(self, images: Path | Sequence[Path], **options: object) -> Verdict:
         """Measures the model on a folder of labelled images, a dataset, tars or mirrors.

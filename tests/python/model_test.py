@@ -6,8 +6,10 @@ import io
 import json
 import os
 import pickle
+import select
 import shutil
 import signal
+import subprocess
 import sys
 import tempfile
 import unittest
@@ -122,6 +124,44 @@ class WithModels(unittest.TestCase):
         self.assertEqual(
             (first.label, list(first.fractions.values())), (one.label, [*one.fractions])
         )
+
+    def test_options_choose_the_pixels_that_count(self):
+        image, predict = np.asarray(Image.open("images/new-steel/0.png")), self.pixels.predict
+        whole, boxed = predict(image), predict(image, region=(8, 4, 40, 30), compute_all=True)
+        expected = np.full_like(whole.map, -1)
+        expected[4:34, 8:48] = whole.map[4:34, 8:48]
+        np.testing.assert_array_equal(boxed.map, expected)
+        self.assertAlmostEqual(boxed.fractions[0], np.mean(whole.map[4:34, 8:48] == 0))
+        padded = np.pad(image, ((0, 9), (0, 0)))
+        pages = np.zeros((2, *padded.shape, 3), np.uint8)
+        pages[1, :, :, 2] = padded
+        tifffile.imwrite("other.tif", pages, photometric="rgb", metadata=None)
+        (read,) = predict("other.tif", page=1, channels=[2], crop={"bottom": 9}, contrast="none")
+        np.testing.assert_array_equal(read.fractions, whole.fractions)
+        deep = predict(image.astype(np.uint16) + 100, range="100:355")
+        np.testing.assert_array_equal(deep.map, whole.map)
+        self.assertIn("tile", self.refusal(self.views.predict, TISSUE, tile=3))
+        self.assertEqual(len(predict(image, output="parts.csv", part="1/2")), 0)
+        np.testing.assert_array_equal(predict(image, output="parts.csv").map, whole.map)
+
+    def test_a_busy_model_ends_when_its_python_is_killed(self):
+        code = """import os, libfrag, numpy
+def die(event):
+    if event.kind == "progress" or "takes about" in event.text:
+        os.kill(os.getpid(), 9)
+model = libfrag.Model("models/patches", threads=1, on_event=die)
+print(model._server._command.process.pid, flush=True)
+input()
+image = numpy.random.default_rng(1).integers(0, 256, (5000, 5000), numpy.uint8)
+model.predict(image, maps=False, output="orphan.csv")"""
+        pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE}
+        with subprocess.Popen([sys.executable, "-c", code], env=real_starts(), **pipes) as python:
+            model = os.pidfd_open(int(python.stdout.readline()))
+            self.addCleanup(os.close, model)
+            python.communicate(b"\n")
+        select.select([model], [], [])
+        self.assertFalse(Path("orphan.csv").exists(), "it has computed to the end")
+        self.assertEqual(python.returncode, -signal.SIGKILL)
 
     def test_it_evaluates_reports_and_exports(self):
         for model, images in (self.views, "images/new"), (self.pixels, "images/steel"):
