@@ -4,9 +4,8 @@
 import copy
 import logging
 import math
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
-import numpy as np
 import torch
 from torch import Tensor
 from torch.nn import functional
@@ -100,10 +99,11 @@ def _step(
     """Returns the mean loss, and the number of right answers."""
     rows = len(batch.levels)
     torch.manual_seed(batch.facts["seed"])
+    x = batch.normalised(network.calls)
     if local.get("cutmix", 0) > 0:
-        batch = _pasted(batch, local["cutmix"])
+        x, batch = _pasted(x, batch, local["cutmix"])
     optimiser.zero_grad(set_to_none=True)
-    logits = network(batch.normalised(network.calls), rows / outline["usual_rows"])
+    logits = network(x, rows / outline["usual_rows"])
     loss_of = _loss_of_items if batch.masks is None else _loss_of_pixels
     loss, correct = loss_of(logits, batch, outline, local)
     loss.backward()
@@ -116,16 +116,23 @@ def _step(
     return loss.item(), correct
 
 
-def _pasted(batch: Batch, alpha: float) -> Batch:
-    """CutMix of images and masks, as in trainer/nn/training/mixing.cc, but with other draws."""
-    random, edge = np.random.default_rng(batch.facts["seed"]), batch.levels.shape[1]
-    length = int(edge * math.sqrt(random.beta(alpha, alpha)))
-    starts = random.integers(edge, size=2) - length // 2
-    rows, columns = (slice(max(0, start), start + length) for start in starts)
-    levels, masks = batch.levels.copy(), np.array(batch.masks)
-    for array in (levels, masks):
-        array[:, rows, columns] = array[::-1, rows, columns]
-    return Batch(batch.facts, levels, masks)
+def _pasted(x: Tensor, batch: Batch, alpha: float) -> tuple[Tensor, Batch]:
+    """As pasted() in trainer/nn/training/mixing.cc, but with other draws."""
+
+    def noise(cells: int) -> Tensor:
+        coarse = torch.randn(len(x), 1, cells, cells)
+        return functional.interpolate(coarse, x.shape[2:], mode="bicubic", align_corners=True)
+
+    def blurred(planes: Tensor) -> Tensor:
+        return functional.avg_pool2d(planes, 3, 1, 1, count_include_pad=False)
+
+    grey, masks = x.mean(1, keepdim=True), torch.from_numpy(batch.masks)
+    detail = blurred(blurred((grey - blurred(grey)).abs()))
+    field = noise(3) + 0.12 * noise(12) + 0.15 * (detail.flip(0) - detail) / (detail.mean() + 1e-6)
+    share = torch.distributions.Beta(float(alpha), float(alpha)).sample()
+    is_pasted = field > 2 * share - 0.5
+    masks = torch.where(is_pasted[:, 0], masks.flip(0), masks)
+    return x.lerp(x.flip(0), blurred(is_pasted.float())), replace(batch, masks=masks.numpy())
 
 
 def _loss_of_items(

@@ -142,8 +142,11 @@ std::unique_ptr<MapStage> MapStage::consider(const MapTask& task) {
 
 bool MapStage::is_of_slides() const {
   const Catalog& catalog = task_.images.catalog();
-  return !catalog.in_place().empty() || std::ranges::all_of(sources_, [&](std::uint32_t one) {
-    return catalog.sources()[one].level > 0;
+  constexpr std::int64_t kPixelsOfReducedSlide = 1 << 24;
+  return std::ranges::all_of(sources_, [&](std::uint32_t one) {
+    const Source row = catalog.sources()[one];
+    return row.level > 0 ||
+           (!catalog.in_place().empty() && row.width * row.height >= kPixelsOfReducedSlide);
   });
 }
 

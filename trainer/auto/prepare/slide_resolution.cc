@@ -20,7 +20,8 @@ namespace {
 struct OutlinedArea {
   double area = 0, perimeter = 0;
 
-  void add(const Region& region, double unit) {
+  // In the other formats, later rings may be further parts as well as holes.
+  void add(const Region& region, double unit, bool is_geojson) {
     for (const AnnotationRing& ring : region.rings) {
       double doubled = 0;
       AnnotationPoint last = ring.back();
@@ -29,7 +30,8 @@ struct OutlinedArea {
         perimeter += unit * std::hypot(point.x - last.x, point.y - last.y);
         last = point;
       }
-      area += (&ring == &region.rings.front() ? 1 : -1) * std::abs(doubled) / 2 * unit * unit;
+      area += (&ring == &region.rings.front() || !is_geojson ? 1 : -1) * std::abs(doubled) / 2 *
+              unit * unit;
     }
   }
 
@@ -62,7 +64,8 @@ std::optional<double> resolution_for_slides(const Survey& survey, const LabelRul
           outlines_of_image(survey.scan.files[i], !is_per_source(labels.annotations), decoder);
       for (const Region& region : outlines.regions) {
         if (!region.class_name.ends_with('*'))
-          classes[region.class_name].add(region, size / kAnnotationUnit);
+          classes[region.class_name].add(region, size / kAnnotationUnit,
+                                         outlines.format == OutlineFormat::geojson);
       }
     } catch (const Error& error) {  // the cut names that slide
       if (error.code() != Errc::bad_input && error.code() != Errc::not_found) throw;

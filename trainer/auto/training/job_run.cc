@@ -51,6 +51,9 @@ std::string JobRun::train(const JobFile& job, const std::string& phase) const {
   KeptSimulation simulation(folder_ / kTrainingProgress, prepared, fleet, work);
   std::int64_t kept = simulation.kept_rounds();
   Progress bar(phase, static_cast<std::uint64_t>(prepared.job.rounds - kept), "rounds");
+  work.after_each_step([&](const TaskProgress& task) {
+    bar.within(static_cast<double>(task.steps) / static_cast<double>(task.all * fleet.workers));
+  });
   simulation.run([&](const auto&...) { bar.add(kept-- > 0 ? 0 : 1); });
   return work.newest_weights();
 }

@@ -83,7 +83,7 @@ TrainedResult SimulatedTraining::train(std::int64_t worker, const rounds::Lease&
                           .module = module_,
                           .start_digest = weights_.digest(),
                           .timed = false};
-    return deliver(lease, do_task(input, memories_[worker]).file);
+    return deliver(lease, do_task(input, memories_[worker], after_step_).file);
   } catch (const LossNotFinite& error) {
     throw Error(Errc::unavailable,
                 "the job diverges in round " + std::to_string(lease.round) + ": " + error.what());

@@ -15,6 +15,7 @@
 
 #include "libfrag/base/temporary_folder.h"
 #include "trainer/data/sample_reader.h"
+#include "trainer/distributed/worker/learner.h"
 #include "trainer/distributed/worker/task_memory.h"
 #include "trainer/distributed/worker/version_in_memory.h"
 #include "trainer/grid/simulation/sample_sizes.h"
@@ -45,6 +46,8 @@ class SimulatedTraining : public SimulatedWork {
   // The file of the newest version.
   std::string newest_weights() const;
 
+  void after_each_step(AfterStep call) { after_step_ = std::move(call); }
+
  private:
   std::filesystem::path weights_path(std::int64_t version) const;
   std::filesystem::path memory_path(std::int64_t version) const;
@@ -63,6 +66,7 @@ class SimulatedTraining : public SimulatedWork {
   std::set<std::int64_t> versions_;              // versions with weights in the folder
   VersionInMemory weights_;
   std::optional<FragmentSet> measured_on_;
+  AfterStep after_step_;
   SampleSizes sizes_;
 };
 

@@ -43,6 +43,30 @@ Mixture cut(const at::Tensor& pixels, double share, std::mt19937_64& random) {
 
 }  // namespace
 
+at::Tensor pasted(const at::Tensor& pixels, at::Tensor& masks, const TrainSettings& settings,
+                  std::uint64_t seed) {
+  if (settings.cutmix <= 0) return pixels;
+  std::mt19937_64 random(mix64(seed));
+  const std::int64_t rows = pixels.size(0), edge = pixels.size(2);
+  const auto noise = [&](std::int64_t cells) {
+    std::vector<float> numbers(static_cast<std::size_t>(rows * cells * cells));
+    std::normal_distribution<float> normal;
+    for (float& one : numbers) one = normal(random);
+    return at::upsample_bicubic2d(
+        at::tensor(numbers).view({rows, 1, cells, cells}).to(pixels.device()), {edge, edge}, true);
+  };
+  const auto blurred = [](const at::Tensor& x) { return at::avg_pool2d(x, 3, 1, 1, false, false); };
+  const at::Tensor grey = pixels.mean(1, true).contiguous();
+  const at::Tensor detail = blurred(blurred((grey - blurred(grey)).abs()));
+  constexpr double kOfRipples = 0.12, kOfDetail = 0.15;
+  at::Tensor field = noise(3);
+  field += kOfRipples * noise(12) + kOfDetail * (detail.flip(0) - detail) / (detail.mean() + 1e-6);
+  const at::Tensor is_pasted = field > 2 * drawn_share(settings.cutmix, random) - 0.5;
+  masks = at::where(is_pasted.squeeze(1), masks.flip(0), masks);
+  return at::lerp(pixels, pixels.flip(0), blurred(is_pasted.to(at::kFloat)))
+      .contiguous(pixels.suggest_memory_format());
+}
+
 Mixture mixed(const at::Tensor& pixels, const TrainSettings& settings, std::uint64_t seed) {
   if (settings.mixup <= 0 && settings.cutmix <= 0) return {pixels};
   std::mt19937_64 random(mix64(seed));

@@ -20,4 +20,10 @@ struct Mixture {
 // settings name both, the seed chooses. Without either, `pixels` are returned as they are.
 Mixture mixed(const at::Tensor& pixels, const TrainSettings& settings, std::uint64_t seed);
 
+// CutMix for a network of pixels, which changes its `masks` too. It pastes irregular patches
+// (French et al., 2020) whose edges follow the structures, or the network would learn that borders
+// are straight.
+at::Tensor pasted(const at::Tensor& pixels, at::Tensor& masks, const TrainSettings& settings,
+                  std::uint64_t seed);
+
 }  // namespace frag::trainer

@@ -149,12 +149,12 @@ struct Training::Impl {
 
   Step step_on(const Batch& batch, std::uint64_t seed, double learning_rate,
                std::int64_t fragments) {
-    const Mixture input = mixed(network.tensor_of(batch), settings, seed);
-    const at::Tensor targets = task_loss.labels_of(batch, network.card.input).to(network.device);
-    if (network.card.target == Target::item) return step(input, targets, learning_rate, fragments);
-    // The same seed gives the masks the same rectangle.
-    return step({input.pixels}, mixed(targets.unsqueeze(1), settings, seed).pixels.squeeze(1),
-                learning_rate, fragments);
+    const at::Tensor pixels = network.tensor_of(batch);
+    at::Tensor targets = task_loss.labels_of(batch, network.card.input).to(network.device);
+    const Mixture input = network.card.target == Target::item
+                              ? mixed(pixels, settings, seed)
+                              : Mixture{pasted(pixels, targets, settings, seed)};
+    return step(input, targets, learning_rate, fragments);
   }
 
   // `fragments`: those of all ranks.
