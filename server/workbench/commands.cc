@@ -62,7 +62,7 @@ void CommandLog::take(std::string_view line) {
     return;
   }
   // Its further sentences are for a terminal.
-  if (event && event->kind == Event::Kind::status && event->text.starts_with("this takes about "))
+  if (event && json.value(Json::json_pointer("/notice/kind"), Json()) == "expected_time")
     announced_ = printable(event->text.substr(0, event->text.find(". ")));
   if (event && event->kind == Event::Kind::left_out && left_out_.is_null()) left_out_ = json;
   if (event && event->kind == Event::Kind::error) {

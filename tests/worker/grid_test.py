@@ -113,7 +113,7 @@ def check_features(grid, worker):
     worker.says("joined")
     until(lambda: server_of("anna").ask("GET", "/v1/owner").json["pip_workers"], "its request")
     with Service("coarse", f"{EMBED} --precision int8") as coarse:
-        coarse.says("its pip workers only train, and compute features in 32 bits")
+        coarse.says("its pip workers only train, and run a single network in 32 bits")
     own_mirror(grid).kill()
     with Service("embed", EMBED) as embed:
         assert embed.process.wait() == 0

@@ -6,6 +6,7 @@
 #include "libfrag/base/digest.h"
 #include "libfrag/base/events.h"
 #include "libfrag/base/file.h"
+#include "libfrag/base/text.h"
 #include "trainer/model/parts/image_parts.h"
 
 namespace frag::trainer {
@@ -20,8 +21,14 @@ std::string key_of_parts(const Json& model, const PredictOptions& given) {
                  given.tile.value_or(-1), given.compute_all}));
 }
 
-std::string key_of_outputs(const PredictOptions& given) {
-  return xxh3_128_hex(json_text({given.group, given.shares, given.thumbnails,
+// The folder of an image may decide its group.
+std::string key_of_outputs(const PredictOptions& given, const std::vector<std::string>& places) {
+  std::string folders;
+  for (const std::string& place : places) {
+    if (fs::is_directory(place)) folders += place + "\n";
+  }
+  return xxh3_128_hex(folders + fs::current_path().string() +
+                      json_text({given.group, given.shares, given.thumbnails,
                                  given.fragments_table.empty(), given.groups_table.empty(),
                                  given.map_folder.string(), given.outline_folder.string(),
                                  given.map_form, given.outline_form, given.leave_out}));
@@ -29,7 +36,7 @@ std::string key_of_outputs(const PredictOptions& given) {
 
 }  // namespace
 
-fs::path folder_to_resume(const PredictOptions& options) {
+fs::path folder_to_resume(const PredictOptions& options, const std::vector<std::string>& places) {
   std::error_code unknown;
   for (fs::path table :
        {options.table, options.fragments_table, options.groups_table, options.points_table}) {
@@ -38,17 +45,19 @@ fs::path folder_to_resume(const PredictOptions& options) {
     return table.extension() == ".csv" ? table.replace_extension(".partial") : table += ".partial";
   }
   for (const fs::path& folder : {options.map_folder, options.outline_folder}) {
-    if (!folder.empty()) return folder / "predict.partial";
+    if (!folder.empty())
+      return folder / ("predict-" + xxh3_128_hex(join(places, "\n")).substr(0, 8) + ".partial");
   }
   return {};
 }
 
-KeptWork::KeptWork(const Json& model, const PredictOptions& options)
+KeptWork::KeptWork(const Json& model, const PredictOptions& options,
+                   const std::vector<std::string>& places)
     : of_parts_(key_of_parts(model, options)),
-      of_outcomes_(of_parts_ + key_of_outputs(options)),
+      of_outcomes_(of_parts_ + key_of_outputs(options, places)),
       keeps_outcomes_(options.points_table.empty() && !options.map && !options.probability_map),
       results_(folder_to_resume(options).empty() ? private_.emplace().path() / "predict.partial"
-                                                 : folder_to_resume(options)) {
+                                                 : folder_to_resume(options, places)) {
   if (!fs::exists(results_.folder()) || !options.part.empty()) return;
   tell_status(
       results_.has(of_parts_)

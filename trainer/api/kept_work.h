@@ -14,14 +14,17 @@
 
 namespace frag::trainer {
 
-// Beside the first output that is an ordinary file or folder; empty if there is none.
-std::filesystem::path folder_to_resume(const PredictOptions& options);
+// Beside the first output that is an ordinary file or folder; empty if there is none. Predictions
+// of other `places` may share a folder of maps.
+std::filesystem::path folder_to_resume(const PredictOptions& options,
+                                       const std::vector<std::string>& places = {});
 
 class KeptWork {
  public:
   // `model` says which it is, and how it computes. Without a folder to resume, the results last as
   // long as this object.
-  KeptWork(const Json& model, const PredictOptions& options);
+  KeptWork(const Json& model, const PredictOptions& options,
+           const std::vector<std::string>& places);
 
   KeptResults& results() { return results_; }
   const std::string& key() const { return of_parts_; }

@@ -48,9 +48,16 @@ void PredictRun::compute_on_grid(const PredictReader& reader) {
     task.key += std::filesystem::absolute(place).string();
     if (is_dataset_folder(place)) task.originals.emplace_back(place);
   }
+  std::set<std::string> sent;  // keys of empty results, by which a withdrawal finds the grid
+  task.before_sending = [&] {
+    if (!std::ranges::all_of(sent, std::bind_front(&KeptResults::has, &kept.results())))
+      throw Error(Errc::refused,
+                  "images were withdrawn while this command ran; remove them, and start it again");
+  };
   Grid grid(options_.invitation);
   GridParcels parcels(grid, how.model, card_, std::move(task));
-  PredictProgress progress("share", reader.files(), options_, of_pixels_);
+  PredictProgress progress("prepare", reader.files(), options_, of_pixels_);
+  const std::int64_t workers = grid.workers();  // it waits for one that can run the model
   const auto send = [&](std::span<const MissingPart> some) {
     throw_if_stopped();
     std::vector<Parcel> packed(some.size());
@@ -74,12 +81,15 @@ void PredictRun::compute_on_grid(const PredictReader& reader) {
   const auto send_all = [&](std::span<const Picture> pictures) {
     std::vector<MissingPart> missing;
     for (const Picture& picture : pictures) {
-      kept.keep("sent " + picture.marks, picture.marks, {});  // so that a withdrawal asks the grid
+      kept.keep(*sent.insert(picture.marks).first, picture.marks, {});
       attempt([&] {
         add_missing(kept, picture, work_on(picture).parts, missing,
                     [](std::size_t) { return true; });
       });
     }
+    double seconds = 0;
+    for (const MissingPart& one : missing) seconds += one.parts->seconds_of(one.number);
+    progress.announce(pictures, seconds, workers);
     const std::size_t at_once = 4 * static_cast<std::size_t>(compute_threads());
     for (std::size_t first = 0; first < missing.size() && !grid.has_failed(); first += at_once)
       send(std::span(missing).subspan(first, std::min(at_once, missing.size() - first)));
@@ -119,6 +129,11 @@ void PredictRun::compute_share(const PredictReader& reader) {
               attempt([&] { add_missing(kept, picture, work_on(picture).parts, missing, takes); }))
         damaged.emplace(picture.name, std::move(*why));
     }
+    double seconds = 0;  // the whole files that follow are mostly those of other shares
+    for (const MissingPart& one : missing)
+      seconds += one.parts->seconds_of(one.number) /
+                 static_cast<double>(is_whole[one.picture.file] ? share.count : 1);
+    progress.announce(pictures, seconds, compute_threads());
     std::mutex mutex;  // guards `damaged` and `computed`
     call_each(missing.size(), computing().model.is_shared(), [&](std::size_t i) {
       throw_if_stopped();

@@ -43,6 +43,12 @@ class ImagePrediction final : public PredictRun {
 
   void check_options() const;
   std::int64_t tile_for(const Picture& picture) const;
+  // Pip workers give only features, and a run should resume with or without them.
+  bool goes_by_features() const {
+    constexpr std::int64_t kMostKeptFeatures = 2048;
+    return options().views == 1 && model_.precision == Precision::full &&
+           model_.classifier.network.feature_count() <= kMostKeptFeatures;
+  }
   Computing computing() override {
     return {rows_,
             model_.precision,
@@ -66,11 +72,8 @@ class ImagePrediction final : public PredictRun {
 
   const ReadyClassifier& model_;
   Predictor& predictor_;
-  // Pip workers give only features.
-  const RowsWanted wanted_{
-      options().views,
-      card().views.empty() &&
-          (options().features || (!options().invitation.empty() && options().views == 1))};
+  const RowsWanted wanted_{options().views,
+                           card().views.empty() && (options().features || goes_by_features())};
   ViewRows rows_{model_.classifier, wanted_, model_.precision};
   std::optional<PictureGroups> group_rule_;  // if it classifies groups
   std::map<std::string, Group> groups_;
@@ -185,6 +188,8 @@ void ImagePrediction::add_details(const Predictor::Map& map, ImageOutcome& to) {
   if (fragments_) to.more.blobs["fragments"] = fragment_lines(picture, tiles, card());
   if (files() != nullptr)
     to.files = files()->write(picture, tiles, card(), [&] { return predictor_.evidence(map); });
+  if (map.is_coarse && !options().map_folder.empty())
+    to.remarks.push_back({"its heatmap shows only the probability of each tile"});
   if (!to.files.outlines.empty() && !picture.slice) {
     to.remarks.push_back(
         {"a dataset does not tell the slice of a page, so its outlines lie on the first one; for "

@@ -40,12 +40,25 @@ void read_otherwise(const PredictInput& input, const RecipeKeys& keys, PictureRu
                                    " says how to read files, but a dataset is already cut; give "
                                    "its images, or cut it with that option");
     warn_of_unused({{"--page", key == "page" && input.places.empty()}}, "an array has no pages");
+    const bool lacks_contrast = key == "range" && rules.recipe.contrast != Contrast::none,
+               lacks_range = key == "contrast" && !rules.recipe.range.empty();
+    const std::string other = lacks_contrast ? "contrast" : "range";
+    if ((lacks_contrast || lacks_range) && std::ranges::count(keys, other, &KeyText::first) == 0)
+      throw Error(Errc::usage, "the model has learned with " + spelled("--" + other) +
+                                   "; to replace that, also give " +
+                                   spelled("--" + other, lacks_contrast ? "none" : "full"));
     if (key == "channels") rules.trained.dyes.clear();  // else their names would pick them
-    // The two exclude each other, and the user's choice replaces that of the training.
-    if (key == "range") rules.recipe.contrast = Contrast::none;
-    if (key == "contrast" && value != "none") rules.recipe.range.clear();
   }
-  if (!keys.empty()) rules.recipe = with_keys(rules.recipe, keys);
+  if (keys.empty()) return;
+  const std::size_t trained = rules.recipe.picked.size();
+  rules.recipe = with_keys(rules.recipe, keys);
+  if (const std::size_t given = rules.recipe.picked.size();
+      given != trained && std::max(given, trained) > 3) {
+    throw Error(Errc::usage,
+                spelled("--channels") + " must pick as many as in training: " +
+                    std::to_string(trained > 0 ? trained
+                                               : static_cast<std::size_t>(rules.trained.channels)));
+  }
 }
 
 // An image that cannot be listed is left out when it is read.

@@ -181,10 +181,12 @@ class PixelPrediction final : public PredictRun {
       found.push_back(
           {"its outlines follow a map of 8 megapixels; the labels and areas are exact"});
     if (picture.region) {
-      const std::string outside =
-          ", outside which its labels are " + std::to_string(label_outside_region(classifier_));
+      const std::string outside = "; outside the region, its labels are " +
+                                  std::to_string(label_outside_region(classifier_));
       found.push_back(
-          {"its areas are those of the region" + (written.labels.empty() ? "" : outside)});
+          {"its areas are those of the region, but \"unfamiliar\" and any probabilities cover the "
+           "squares of 512 px that touch it" +
+           (written.labels.empty() ? "" : outside)});
     }
     return found;
   }

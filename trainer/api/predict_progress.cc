@@ -21,37 +21,44 @@ std::string PredictProgress::ways_to_shorten() const {
   if (options_.compute_all) ways.push_back("leave out " + spelled("--compute-all"));
   if (options_.views > 1) ways.push_back("leave out " + spelled("--views"));
   if (options_.region.empty()) ways.push_back("limit it with " + spelled("--region"));
-  ways.push_back("share it with " + spelled("--invitation") + " or " + spelled("--part"));
+  ways.push_back(options_.invitation.empty() && options_.part.empty()
+                     ? "share it with " + spelled("--invitation") + " or " + spelled("--part")
+                     : "add machines");
   if (of_pixels_) ways.push_back("train again with a larger " + spelled("--micrometres-per-pixel"));
   return join(ways, ", or ");
 }
 
-void PredictProgress::announce(std::span<const Picture> pictures, double seconds) {
+void PredictProgress::announce(std::span<const Picture> pictures, double seconds,
+                               std::int64_t cores) {
   constexpr double kWorthSaying = 30, kLong = 3600, kFarLonger = 3;
   double these = 0;
   for (const Picture& one : pictures) these += 1 / static_cast<double>(one.pages);
   const double left = std::max(these, static_cast<double>(files_) - reached_);
-  const double all = seconds * left / these / compute_threads();
+  const double all = seconds * left / these / static_cast<double>(cores);
   if (all < std::max(kWorthSaying, kFarLonger * announced_)) return;
   announced_ = all;
   std::string text = "this takes about " + rough_seconds(all) + " on " +
-                     count_of(static_cast<std::uint64_t>(compute_threads()), "core");
+                     count_of(static_cast<std::uint64_t>(cores), "core");
   if (left > these) text += ", if the other images are like " + pictures.back().name;
   if (compute_device() != "cpu") text += "; the GPU is faster";
   if (!options_.compute_all) text += "; even regions such as glass take less";
   if (all >= kLong) text += ". To shorten it, " + ways_to_shorten();
-  tell_status(text + (folder_to_resume(options_).empty()
-                          ? ". Only with " + spelled("--output") + " can it go on after a stop"
-                          : ". After a stop, the same command goes on"));
+  text += folder_to_resume(options_).empty()
+              ? ". Only with " + spelled("--output") + " can it go on after a stop"
+              : ". After a stop, the same command goes on";
+  tell({.kind = Event::Kind::status,
+        .text = text,
+        .notice = {"expected_time", text, {}, {{"seconds", all}}}});
 }
 
 void PredictProgress::advance(const Picture& picture, double share) {
   const std::lock_guard lock(mutex_);
   reached_ += share / static_cast<double>(picture.pages);
+
+  progress_.within(reached_ - ended_);
   progress_.say(picture.name + ", " +
                 std::to_string(static_cast<int>(100 * reached_ / static_cast<double>(files_))) +
                 " % of all");
-  progress_.within(reached_ - ended_);
 }
 
 void PredictProgress::end_file() {

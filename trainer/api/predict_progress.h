@@ -21,7 +21,7 @@ class PredictProgress {
 
   // Before it computes images that take these seconds of one core. It takes the files after them to
   // be alike, and speaks whenever that makes the run far longer than it has said.
-  void announce(std::span<const Picture> pictures, double seconds);
+  void announce(std::span<const Picture> pictures, double seconds, std::int64_t cores);
   // That share of the image was added. Any thread.
   void advance(const Picture& picture, double share);
   void end_file();

@@ -21,10 +21,12 @@ namespace {
 
 void require_own_files(const PredictOptions& options) {
   std::map<std::filesystem::path, std::string> owners;
-  for (const auto& [option, file] : {std::pair{"--output", options.table},
-                                     {"--fragments", options.fragments_table},
-                                     {"--by-group", options.groups_table},
-                                     {"--points", options.points_table}}) {
+  for (const auto& [option, file] :
+       {std::pair{"--output", options.table},
+        {"--fragments", options.fragments_table},
+        {"--by-group", options.groups_table},
+        {"--points", options.points_table},
+        {"--output", KeptResults(folder_to_resume(options)).table()}}) {
     if (file.empty()) continue;
     const auto [owner, is_new] =
         owners.emplace(std::filesystem::weakly_canonical(std::filesystem::absolute(file)), option);
@@ -107,7 +109,8 @@ Predictions PredictRun::run() {
       !folder_to_resume(options_).empty() && !(of_pixels_ && options_.probability_map);
   if (resumes || !options_.invitation.empty()) {
     const Computing how = computing();
-    kept_.emplace(Json{input_.weights, name_of(how.precision), how.options}, options_);
+    kept_.emplace(Json{input_.weights, name_of(how.precision), how.options}, options_,
+                  input_.places);
   }
   Json more = Json::object();
   try {
@@ -119,7 +122,7 @@ Predictions PredictRun::run() {
   } catch (const Error& error) {
     if (error.code() != Errc::interrupted || !resumes) throw;
     throw Error(error.code(), "stopped; the same command goes on with what " +
-                                  folder_to_resume(options_).string() + " has kept");
+                                  kept_.value().results().folder().string() + " has kept");
   }
   const std::vector<SkippedImage> ignored = reader.ignored();
   for (const auto& [name, reason] : ignored) remarks_.add(name, {"ignored: " + reason, true});
@@ -155,7 +158,7 @@ std::optional<Notice> PredictRun::attempt(const std::function<void()>& step) {
 }
 
 void PredictRun::compute(const Picture& picture, ImageParts& parts, PredictProgress& progress) {
-  take_parts(parts, of_pixels_, [&](std::size_t part) {
+  take_parts(parts, [&](std::size_t part) {
     const std::string key = kept_ ? kept_->key_of(picture, part) : "";
     std::optional<ComputedPart> result = kept_ ? kept_->part(key) : std::nullopt;
     if (!result) {
@@ -192,7 +195,7 @@ void PredictRun::take(std::span<const Picture> pictures, PredictProgress& progre
         seconds += works[i].parts->seconds_of(part);
     }
   }
-  progress.announce(pictures, seconds);
+  progress.announce(pictures, seconds, compute_threads());
   const auto compute_new = [&](std::size_t i) {
     if (!damage[i] && !is_kept[i])
       damage[i] = attempt([&] { compute(pictures[i], *works[i].parts, progress); });
@@ -202,8 +205,8 @@ void PredictRun::take(std::span<const Picture> pictures, PredictProgress& progre
     if (is_kept[i] && take_kept(pictures[i].file_key, pictures[i].name)) return;
     if (is_kept[i]) compute(pictures[i], parts, progress);
     ImageOutcome outcome = works[i].conclude();
+    outcome.row["passed_over"] = parts.passed_over();
     if (parts.passed_over() > 0) {
-      outcome.row["passed_over"] = parts.passed_over();
       outcome.remarks.push_back(
           {{"passed_over",
             "its even regions have the class that the model surely gives to samples of them",

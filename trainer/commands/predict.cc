@@ -120,8 +120,8 @@ void add_predict_options(cli::Command& command, PredictOptions& options) {
   add_options_of_reading(command, options.reading);
   command
       .option("--region", options.region,
-              "Measure only this region: X,Y,WIDTH,HEIGHT in pixels of the file, a GeoJSON file, "
-              "or one for each image, as in '{dir}/{stem}.geojson'")
+              "Measure only this region: X,Y,WIDTH,HEIGHT in pixels as QuPath shows them, a "
+              "GeoJSON file, or one for each image, as in '{dir}/{stem}.geojson'")
       .value_name("REGION")
       .default_text("the whole image");
   command

@@ -102,7 +102,6 @@ GridParcels::GridParcels(Grid& grid, ParcelModel& model, const ModelCard& card, 
             .calls = model.calls()} {
   work_.compute.common["precision"] = static_cast<int>(task_.precision);
   grid_.expect_prediction(!work_.calls.is_null());
-  grid_.workers();
 }
 
 GridParcels::~GridParcels() = default;
@@ -185,6 +184,7 @@ void GridParcels::flush() {
   grid_.rejoin(work_.name, taker);
   for (int attempt = 0; attempt < kMostAttempts && !waiting_.empty(); ++attempt) {
     divide();
+    task_.before_sending();
     if (!grid_.compute(data, work_, taker)) break;
   }
   waiting_.clear();

@@ -23,9 +23,10 @@ class GridParcels {
     Precision precision = Precision::full;
     Json common = Json::object();                    // what else a worker needs for the ParcelModel
     std::vector<std::filesystem::path> originals{};  // as in GridData
+    std::function<void()> before_sending = [] {};
   };
 
-  // The grid and the model must outlive it. It waits for a worker that can run the model.
+  // The grid and the model must outlive it.
   GridParcels(Grid& grid, ParcelModel& model, const ModelCard& card, Task task);
   ~GridParcels();
   GridParcels(const GridParcels&) = delete;

@@ -3,9 +3,13 @@
 // A network of pixels applied to images, and to fragments with masks.
 #include <ATen/Functions.h>
 
+#include <malloc.h>
+#include <unistd.h>
 #include <algorithm>
 #include <array>
+#include <atomic>
 #include <cmath>
+#include <fstream>
 #include <mutex>
 #include <vector>
 
@@ -23,6 +27,24 @@ std::vector<float> finite_floats(const at::Tensor& tensor) {
   return {dense.data_ptr<float>(), dense.data_ptr<float>() + dense.numel()};
 }
 
+std::int64_t resident_bytes() {
+  std::int64_t all = 0, resident = 0;
+  std::ifstream("/proc/self/statm") >> all >> resident;
+  return resident * ::sysconf(_SC_PAGESIZE);
+}
+
+// glibc seldom reuses the hole of an aligned block, so region after region would grow its heap by
+// gigabytes. Returning the holes each time would cost a seventh of the speed.
+void limit_freed_memory() {
+  constexpr std::int64_t kMostGrowth = 450 << 20;
+  static std::atomic<std::int64_t> after_last = 0;
+  if (resident_bytes() < after_last + kMostGrowth) return;
+#ifdef __GLIBC__
+  ::malloc_trim(0);
+#endif
+  after_last = resident_bytes();
+}
+
 // Each step undoes itself, so the same steps in reverse bring the answer back.
 at::Tensor in_symmetry(at::Tensor x, int symmetry, bool back) {
   const bool transposes = (symmetry & kTranspose) != 0;
@@ -35,6 +57,7 @@ at::Tensor in_symmetry(at::Tensor x, int symmetry, bool back) {
 }  // namespace
 
 PixelAnswers Network::map_pixels(const Image& image, int views) {
+  limit_freed_memory();
   std::unique_lock lock(impl_->computing, std::defer_lock);
   if (!impl_->packed) lock.lock();
   const c10::NoGradGuard no_grad;

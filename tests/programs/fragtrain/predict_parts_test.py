@@ -135,6 +135,13 @@ def check_nothing_stale(expected):
     assert outputs() == expected
 
 
+def check_shared_folder():
+    line = "fragtrain predict mapper --map both --threads 1"
+    run(f"{line} new/1.png --part 1/1")
+    run(f"{line} new/2.tif")
+    assert "added 0" in run(f"{line} new/1.png --part 1/1")
+
+
 def check_withdrawal(grid):
     shutil.copytree("new", "lab/cases")
     run("frag cut lab lab.frag --tile 32 --angles 0 --split test")
@@ -168,6 +175,7 @@ def main():
                 assert json.loads(way(line_of(kind))) == said, (kind, way)
                 assert outputs() == expected[kind], (kind, way)
         check_nothing_stale(expected["filters"])
+        check_shared_folder()
         grid.open()
         with PipWorker("pip") as worker:
             for kind in "fragments", "views", "network":
@@ -178,9 +186,7 @@ def main():
         with grid.worker("usual") as worker:
             for kind in MODELS:
                 on_grid(line_of(kind), worker)
-                files = outputs()
-                assert_close(files["a.csv"], expected[kind]["a.csv"])
-                assert kind == "fragments" or files == expected[kind], kind
+                assert outputs() == expected[kind], kind
         check_withdrawal(grid)
 
 

@@ -68,7 +68,7 @@ def check_glass():
     mask[100:160, 100:160], mask[700:740, 3000:3040] = 2, 1
     write_slide("glass.tif", scene(mask), 1)
     (passed,), (computed,) = (predict(f"spots glass.tif {more}") for more in ("", "--compute-all"))
-    assert 0.3 < passed["passed_over"] < 0.6 and "passed_over" not in computed, passed
+    assert 0.3 < passed["passed_over"] < 0.8 and not computed["passed_over"], passed
     assert passed["pixels"] == computed["pixels"] and passed["pixels"]["pale"] > 1000
 
     for number in range(24):
@@ -129,6 +129,8 @@ def check_refusals():
         ("mapper new --region 1,2,3", 2, "X,Y,WIDTH,HEIGHT"),
         ("mapper new --region 5000,0,9,9", 3, "1152x96"),
         ("mapper new --region {stem}.json", 3, "a.json, does not exist"),
+        ("encoder stack.tif --channels 0,1,0,1", 2, "as many as in training"),
+        ("mapper new -o a.csv --by-group a.partial.csv", 2, "name two files"),
         ("mapper new --tile 64", 2, "leave out"),
         ("encoder new --tile 64", 2, "of 48 px"),
         ("mapper new --part 1/2", 2, "--output"),

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <vector>
 
 #include "libfrag/image/image.h"
@@ -28,8 +29,12 @@ class EvenArea {
   // The levels of training are the yardstick. Without them, nothing is even.
   explicit EvenArea(const ModelCard& card);
 
-  // Adds that box of the image as a piece, if the area then is still even.
-  bool add(std::size_t piece, const Image& image, const Box& box);
+  // Adds that box of the image as a piece, if the area then is still even. Up to `most_specks` of
+  // its squares may have something else, such as dust; it returns these, for the model to look at
+  // too.
+  static constexpr int kEdgeOfSpeck = 32;
+  std::optional<std::vector<Spot>> add(std::size_t piece, const Image& image, const Box& box,
+                                       std::size_t most_specks = 0);
   // The darkest and the brightest in the channel that varies most, and the roughest. None without
   // pieces.
   std::vector<Spot> samples() const;

@@ -15,8 +15,8 @@ void call_each(std::size_t count, bool at_once, const std::function<void(std::si
 }
 
 // Results wait for their turn, so that the order of the threads changes no bit of a sum.
-void take_parts(ImageParts& parts, bool at_once,
-                const std::function<ComputedPart(std::size_t)>& result_of) {
+void take_parts(ImageParts& parts, const std::function<ComputedPart(std::size_t)>& result_of) {
+  const bool at_once = parts.go_side_by_side();
   std::mutex mutex;  // guards `parts` and the next two
   std::map<std::size_t, ComputedPart> waiting;
   std::size_t next = 0;

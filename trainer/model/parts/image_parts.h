@@ -32,6 +32,8 @@ class ImageParts {
   virtual std::size_t size() const = 0;
   // Of one core, as estimated for a part without even regions.
   virtual double seconds_of(std::size_t part) const = 0;
+  // Whether each thread should take parts of its own, instead of helping with one.
+  virtual bool go_side_by_side() const { return false; }
   // With `parcel`, the model's work goes there instead, and its answer must be appended.
   virtual ComputedPart compute(std::size_t part, Parcel* parcel) const = 0;
 
@@ -45,9 +47,8 @@ class ImageParts {
 
 // Calls work(i) for each i below `count`: in turn, or `at_once` by side_by_side().
 void call_each(std::size_t count, bool at_once, const std::function<void(std::size_t)>& work);
-// Lets it take the result of each part that it needs. With `at_once`, they come from all threads.
-void take_parts(ImageParts& parts, bool at_once,
-                const std::function<ComputedPart(std::size_t)>& result_of);
+// Lets it take the result of each part that it needs. `result_of` may be called on any thread.
+void take_parts(ImageParts& parts, const std::function<ComputedPart(std::size_t)>& result_of);
 
 // A packed model as the two sides of a grid use it. Orders and answers may come from strangers, so
 // Errc::bad_input says that one does not fit.

@@ -88,7 +88,7 @@ std::int64_t shrink_of(const PixelClassifier& classifier) {
 }
 
 double seconds_of_pixel(const PixelClassifier& classifier) {
-  constexpr double kOfNetwork = 0.9e-6, kOfFilters = 1e-6, kOverlapOfFragments = 2;
+  constexpr double kOfNetwork = 1.1e-6, kOfFilters = 2.5e-6, kOverlapOfFragments = 2;
   const auto square = [](std::int64_t edge) { return static_cast<double>(edge * edge); };
   if (classifier.network) return kOfNetwork / square(classifier.card.shrink);
   if (!classifier.patches) return kOfFilters;
@@ -137,8 +137,9 @@ void map_boxes(PixelClassifier& classifier, const MapInput& input, std::span<con
 
 // Its edge divides the margin of an input, so a sample near the mapped box is covered too.
 MappedSample map_sample(PixelClassifier& classifier, const MapInput& input, const Box& point,
-                        const Box& bounds, const PixelsWanted& wanted, std::int64_t margin) {
-  const std::int64_t edge = kMarginOfNetwork * shrink_of(classifier);
+                        const Box& bounds, const PixelsWanted& wanted, std::int64_t edge,
+                        std::int64_t margin) {
+  edge *= shrink_of(classifier);
   const BoxToMap one{common_part(pixels_of_cells(cells_under(point, edge), edge), bounds),
                      classifier.familiarity ? edge : 0};
   MappedSample made;

@@ -54,11 +54,13 @@ struct PixelsWanted {
 void map_boxes(PixelClassifier& classifier, const MapInput& input, std::span<const BoxToMap> boxes,
                const PixelsWanted& wanted, const std::function<void(MappedTile&)>& visit);
 
-// The map of a small square around that point of the image, within `bounds`, as one block.
+// The map of a small square around that point of the image, within `bounds`, as one block. Its edge
+// divides kMarginOfNetwork; like the margin, it counts pixels of the input.
 struct MappedSample : MappedTile {
   Box box;
 };
 MappedSample map_sample(PixelClassifier& classifier, const MapInput& input, const Box& point,
-                        const Box& bounds, const PixelsWanted& wanted, std::int64_t margin);
+                        const Box& bounds, const PixelsWanted& wanted, std::int64_t edge,
+                        std::int64_t margin);
 
 }  // namespace frag::trainer

@@ -13,12 +13,22 @@
 namespace frag::trainer {
 namespace {
 
-// A perceptron's part has this many tiles per edge. Smaller ones would repeat many fragments.
-constexpr std::size_t kTilesAlongPart = 4;
 // So many tiles tell whether a slide is unfamiliar as well as all of them do.
 constexpr std::uint64_t kMostJudgedTiles = 256;
 // An even tile must also be even this far around it, in pixels of the input.
-constexpr std::int64_t kAroundEven = 32;
+constexpr std::int64_t kAroundEven = EvenArea::kEdgeOfSpeck;
+
+// A part should take seconds, but small ones would compute many fragments of the patches twice.
+std::size_t tiles_along_part(const PixelClassifier& classifier) {
+  if (classifier.network) return tiles_per_region(classifier.card);
+  if (!classifier.patches) return 2;
+  return classifier.patches->factor == 1 ? 3 : 4;
+}
+
+// To look at more specks in a tile would save too little of its time.
+std::size_t most_specks(const PixelClassifier& classifier) {
+  return classifier.network ? 16 : classifier.patches ? 1 : 4;
+}
 
 double area_of_box(const Box& box) {
   return static_cast<double>(box.width * box.height);
@@ -123,9 +133,7 @@ PixelMapping::PixelMapping(PixelClassifier& classifier, const DecodedSource& pix
   for (const std::uint64_t i : scattered(tiles.size(), kMostJudgedTiles))
     tiles[i].block = classifier.familiarity ? classifier.familiarity->block : 0;
   const std::int64_t edge =
-      LabelImage::kTile * static_cast<std::int64_t>(classifier.network
-                                                        ? tiles_per_region(classifier.card)
-                                                        : kTilesAlongPart);
+      LabelImage::kTile * static_cast<std::int64_t>(tiles_along_part(classifier));
   std::map<std::pair<std::int64_t, std::int64_t>, std::vector<BoxToMap>> squares;
   for (const BoxToMap& tile : tiles)
     squares[{tile.box.y / edge, tile.box.x / edge}].push_back(tile);
@@ -139,27 +147,53 @@ double PixelMapping::seconds_of(std::span<const BoxToMap> tiles) const {
   return area_of_box(box_of_all(tiles)) * scope_.seconds_of_pixel * wanted_.views;
 }
 
+// A perceptron can also share the tiles of one part, which suits an image of few, unequal ones.
+bool PixelMapping::go_side_by_side() const {
+  return classifier_.network || std::ssize(parts_) >= Network::kEnoughSideBySide;
+}
+
 // Removes the tiles that it passes over, and returns their result.
 ComputedPart PixelMapping::pass_over(const MapInput& input, std::vector<BoxToMap>& tiles) const {
   const std::int64_t shrink = shrink_of(classifier_);
   EvenArea area(classifier_.card);
   std::vector<BoxToMap> even, others;
+  std::vector<std::pair<BoxToMap, std::vector<EvenArea::Spot>>> with_specks;
   for (const BoxToMap& tile : tiles) {
     const Box around = common_part(widened(tile.box, kAroundEven * shrink), image_);
-    (area.add(0, input.pixels, cells_under(box_within(around, input.known), shrink)) ? even
-                                                                                     : others)
-        .push_back(tile);
+    const Box squares = common_part(
+        pixels_of_cells(cells_under(around, kAroundEven * shrink), kAroundEven * shrink),
+        common_part(input.known, image_));
+    if (auto specks =
+            area.add(0, input.pixels, cells_under(box_within(squares, input.known), shrink),
+                     most_specks(classifier_))) {
+      with_specks.emplace_back(tile, std::move(*specks));
+    } else {
+      others.push_back(tile);
+    }
   }
   // A network computes all that lies between the other tiles anyway.
-  if (even.empty() ||
-      (classifier_.network && !others.empty() && box_of_all(others) == box_of_all(tiles)))
-    return {};
-  std::vector<MappedSample> samples;
-  for (const EvenArea::Spot& spot : area.samples()) {
+  const auto is_in_vain = [&] {
+    return classifier_.network && !others.empty() && box_of_all(others) == box_of_all(tiles);
+  };
+  if (with_specks.empty() || is_in_vain()) return {};
+  const auto sample_at = [&](const EvenArea::Spot& spot, std::int64_t edge) {
     const Box point{input.known.x + spot.x * shrink, input.known.y + spot.y * shrink, 1, 1};
-    samples.push_back(map_sample(classifier_, input, point, common_part(input.known, image_),
-                                 wanted_, kAroundEven));
-    if (!is_surely_of(samples.back(), *samples.front().classes.row(0))) return {};
+    return map_sample(classifier_, input, point, common_part(input.known, image_), wanted_, edge,
+                      edge / 2);
+  };
+  std::vector<MappedSample> samples;
+  const auto agrees = [&](const MappedSample& one) {
+    return is_surely_of(one, *samples.front().classes.row(0));
+  };
+  for (const EvenArea::Spot& spot : area.samples()) {
+    if (!agrees(samples.emplace_back(sample_at(spot, kMarginOfNetwork)))) return {};
+  }
+  for (const auto& [tile, specks] : with_specks) {
+    const bool is_empty = std::ranges::all_of(specks, [&](const EvenArea::Spot& one) {
+      return agrees(sample_at(one, EvenArea::kEdgeOfSpeck));
+    });
+    (is_empty ? even : others).push_back(tile);
+    if (is_in_vain()) return {};
   }
   ComputedPart result;
   for (std::size_t i = 0; i < even.size(); ++i)
@@ -233,7 +267,7 @@ PixelMap PixelMapping::finish() && {
 
 PixelMap map_pixels(PixelClassifier& classifier, const DecodedSource& pixels, PixelsWanted wanted) {
   PixelMapping mapping(classifier, pixels, wanted);
-  take_parts(mapping, true, [&](std::size_t part) { return mapping.compute(part, nullptr); });
+  take_parts(mapping, [&](std::size_t part) { return mapping.compute(part, nullptr); });
   return std::move(mapping).finish();
 }
 

@@ -43,6 +43,7 @@ class PixelMapping final : public ImageParts {
 
   std::size_t size() const override { return parts_.size(); }
   double seconds_of(std::size_t part) const override { return seconds_of(parts_[part]); }
+  bool go_side_by_side() const override;
   ComputedPart compute(std::size_t part, Parcel* parcel) const override;
   void take(std::size_t part, const ComputedPart& result) override;
   double passed_over() const override { return passed_pixels_ / taken_pixels_; }

@@ -191,9 +191,13 @@ void PixelParcels::require_whole(const Json& order, const ComputedPart& answer) 
         "probabilities");
     own += classes;
   }
-  require_of_map(
-      blocks_of_result(answer, classifier_.features()).empty() || classifier_.familiarity,
-      "blocks");
+  const bool needs_blocks = std::ranges::any_of(boxes_in(order), [](const BoxToMap& one) {
+    return one.block > 0 && std::min(one.box.width, one.box.height) >= one.block;
+  });
+  require_of_map(blocks_of_result(answer, classifier_.features()).empty()
+                     ? !needs_blocks
+                     : classifier_.familiarity.has_value(),
+                 "blocks");
 }
 
 // Rounding and the smaller surroundings only change a class that was close.
@@ -209,7 +213,7 @@ std::string PixelParcels::fault_of(const Json& order, const Image& pixels,
   const auto& [box, labels] = *std::next(tiles.begin(), pick(std::ssize(tiles)));
   const Box point{box.x + pick(box.width), box.y + pick(box.height), 1, 1};
   const MappedSample own = map_sample(classifier_, input_of(order, pixels), point, box,
-                                      wanted_in(order), kMarginOfNetwork);
+                                      wanted_in(order), kMarginOfNetwork, kMarginOfNetwork);
   const std::string right = own.classes.packed(),
                     said = labels.part(box_within(own.box, box)).packed();
   double wrong = 0;

@@ -208,6 +208,10 @@ class PageCutter {
     } else if (page.unlike_imagej != nullptr) {
       picture.remarks.push_back({page.unlike_imagej});
     }
+    if (const std::optional<Recipe>& trained = rules_.trained.recipe;
+        trained && !rules_.as_cut && !recipe.range.empty() && recipe.range != trained->range &&
+        file_.info(page_, row.picked).bits == 8)
+      picture.remarks.push_back({"the file has 8 bits, so the range does not apply to it", true});
     const SourcePixels pixels(file_, row, recipe, whole_bytes);
     picture.footprint = pixels.footprint();
     if (!row.pixels.empty()) {

@@ -145,7 +145,7 @@ FragmentSet Predictor::render(const Picture& scaled, std::span<const std::uint64
 Viewed Predictor::view(const Picture& picture, const Done& done) {
   ViewRows rows(classifier_, {.symmetries = symmetries_});
   Viewing viewing(*this, rows, picture, {});
-  take_parts(viewing, false, [&](std::size_t part) {
+  take_parts(viewing, [&](std::size_t part) {
     ComputedPart result = viewing.compute(part, nullptr);
     done(static_cast<std::uint64_t>(result.fragments));
     return result;
