@@ -3,6 +3,7 @@
 
 spark-submit frag_spark.py worker --tasks 8 --aggregator http://edge1:8090
 spark-submit frag_spark.py embed --tasks 32 gels.frag --from run --features features
+spark-submit frag_spark.py predict --tasks 32 model slides -o areas.csv
 spark-submit frag_spark.py sweep --tasks 4 sweep.toml -o sweep
 """
 
@@ -74,8 +75,8 @@ def invited_worker(invitation: str, name: str, options: list[str], number: int) 
         return fragtrain("worker", *own, "--keep", f"keep/{name}", *options, env=env)
 
 
-def embed(marker: Path, parts: int, options: list[str], number: int) -> Outcome:
-    return in_shared_folder(marker, "embed", *options, "--part", f"{number}/{parts}")
+def in_parts(marker: Path, parts: int, options: list[str], number: int) -> Outcome:
+    return in_shared_folder(marker, *options, "--part", f"{number}/{parts}")
 
 
 def sweep(marker: Path, options: list[str], _number: int) -> Outcome:
@@ -133,6 +134,8 @@ def parse_arguments() -> tuple[argparse.Namespace, list[str]]:
     parts.add_argument("--features", type=shared_folder, required=True, help="Folder to fill")
     # Each precision has its own features, and `auto` would follow each executor's processor.
     parts.add_argument("--precision", choices=["full", "mixed"], default="full")
+    table = add_command("predict", "parts")
+    table.add_argument("-o", "--output", type=shared_folder, required=True, help="Table to fill")
     runs = add_command("sweep", "runs at a time")
     runs.add_argument("-o", "--output", type=shared_folder, required=True, help="Folder of runs")
 
@@ -161,7 +164,10 @@ def main() -> int:
         with tempfile.NamedTemporaryFile(prefix=".frag-spark-", dir=Path.cwd()) as marker:
             if arguments.command == "embed":
                 options += ["--features", arguments.features, "--precision", arguments.precision]
-                task = partial(embed, Path(marker.name), arguments.tasks, options)
+                task = partial(in_parts, Path(marker.name), arguments.tasks, ["embed", *options])
+            elif arguments.command == "predict":
+                options += ["--output", arguments.output]
+                task = partial(in_parts, Path(marker.name), arguments.tasks, ["predict", *options])
             else:
                 task = partial(sweep, Path(marker.name), [*options, "--output", arguments.output])
             return run_tasks(spark, arguments.tasks, task)

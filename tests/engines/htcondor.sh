@@ -100,6 +100,11 @@ submit worker.sub "aggregator=$aggregator" token_file=frag.token
 eventually queue_is_empty
 grep "the newest job has ended" "frag-worker-$cluster-0.out" || fail "a late worker"
 
+say "Predict in two parts"
+submit predict.sub "options=run gels.frag -o joined.csv" parts=2
+eventually queue_is_empty
+check_prediction
+
 say "Embed in four parts, in a shared folder"
 submit embed.sub dataset=gels.frag from=run parts=4
 eventually queue_is_empty

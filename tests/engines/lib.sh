@@ -123,6 +123,11 @@ check_weights() {
   echo "the weights equal those of plain workers, byte for byte"
 }
 
+# The parts have left nothing to compute for joined.csv.
+check_prediction() {
+  fragtrain predict run gels.frag -o joined.csv --part 1/1 | grep "added 0" || fail "missing parts"
+}
+
 # embed_here FOLDER: computes the features that it lacks, and prints their number.
 embed_here() {
   fragtrain embed gels.frag --from run --features "$1" --precision full --threads 1 --json |

@@ -97,6 +97,10 @@ submit embed embed --tasks 4 gels.frag --from run --features features
 check_two_executors embed
 check_features features
 
+say "Predict in two parts"
+submit predict predict --tasks 2 run gels.frag -o joined.csv
+check_prediction
+
 say "Invited workers compute an owner's features, and end"
 embed_on_grid
 submit invited worker --tasks 2 --invitation cluster.json
