@@ -20,6 +20,7 @@ from unittest import mock
 import numpy as np
 import torch
 from fragworker import training
+from fragworker.batches import Batch
 from fragworker.operators import OPERATORS, learning_batch_norm
 from fragworker.options import parse_options
 from fragworker.worker import Worker
@@ -152,7 +153,17 @@ def check(name, url):
         assert found <= limit and (planted > limit or kind in ("counters", "losses"))
 
 
+def check_pasting():
+    """Its draws are not those of fragtrain, so this only shows that masks follow their pixels."""
+    torch.manual_seed(1)
+    masks = np.arange(6, dtype=np.uint8).repeat(64 * 64).reshape(6, 64, 64)
+    x, batch = training._pasted(torch.tensor(masks).float()[:, None], Batch({}, masks, masks), 9)
+    assert 0.05 < (batch.masks != masks).mean() < 0.7
+    assert (x[:, 0].round().numpy() == batch.masks).mean() > 0.9
+
+
 def main():
+    check_pasting()
     require_garments()
     with tempfile.TemporaryDirectory() as folder, contextlib.ExitStack() as stack:
         os.chdir(folder)

@@ -19,6 +19,21 @@
 namespace frag::trainer {
 namespace {
 
+// The score of the image is the median of its tiles, which glass may decide.
+void remark_on_tiles(const PicturePrediction& tiles, const ModelCard& card,
+                     std::vector<PictureRemark>& remarks) {
+  std::vector<std::uint64_t> unfamiliar(card.classes.size());
+  for (std::size_t i = 0; i < tiles.unfamiliar.size(); ++i)
+    unfamiliar[tiles.called[i]] += tiles.unfamiliar[i] > 1 ? 1 : 0;
+  for (std::size_t c = 0; c < unfamiliar.size(); ++c) {
+    if (is_foreign_batch(unfamiliar[c], tiles.votes[c]))
+      remarks.push_back({"many of its tiles of the class " + in_quotes(card.classes[c]) +
+                             " are unlike the training images; " + spelled("--fragments") +
+                             " lists their scores",
+                         true});
+  }
+}
+
 class ImagePrediction final : public PredictRun {
  public:
   ImagePrediction(const ReadyClassifier& model, const PredictInput& input,
@@ -88,8 +103,10 @@ void ImagePrediction::check_options() const {
   const auto refuse_if = [](bool is_wrong, const std::string& why) {
     if (is_wrong) throw Error(Errc::usage, why);
   };
-  refuse_if(!given.leave_out.empty(),
-            spelled("--leave-out") + " is for classifiers of pixels; " + name + " is none");
+  refuse_if(!given.leave_out.empty(), spelled("--leave-out") + " is for classifiers of pixels; " +
+                                          name + " is none, so limit it with " +
+                                          spelled("--region") +
+                                          ", or divide its shares by their sum without that class");
   refuse_if(!given.groups_table.empty() || !given.points_table.empty(),
             spelled("--by-group") + " and " + spelled("--points") +
                 " are for classifiers of `fragtrain auto --per pixel`; " + name + " is none");
@@ -171,6 +188,7 @@ ImageOutcome ImagePrediction::conclude(const Picture& picture, const std::string
   ImageOutcome made{.prediction = {.name = picture.name, .group = group},
                     .remarks = viewed.remarks};
   remark_on_scope(picture, made.remarks);
+  if (tile_for(picture) > 0) remark_on_tiles(predictor_.predict("", viewed), card(), made.remarks);
   if (needs_tiles()) add_details(viewing.map(), made);
   const bool is_shown = group_rule_
                             ? !groups_.contains(group) && groups_.size() < options().thumbnails

@@ -170,6 +170,14 @@ class PixelPrediction final : public PredictRun {
     std::vector<PictureRemark> found;
     compare_pixels(classifier_.card, picture, levels, found);
     const Footprint place = picture.footprint.value_or(Footprint());
+    constexpr std::int64_t kFewestScaledPixels = 32;
+    if (place.pixel_width > 1 &&
+        std::max(picture.tiling.width(), picture.tiling.height()) < kFewestScaledPixels) {
+      found.push_back({{"other_scale",
+                        "scaling leaves only a few of its pixels, so its areas mean nothing",
+                        {"if the file's pixel size is wrong, give {}", {{"pixel-size"}}}},
+                       true});
+    }
     if (picture.is_cropped)
       found.push_back({"its areas and labels are those of the cropped image"});
     if (!written.labels.empty() && place.pixel_width != 1)
@@ -214,8 +222,10 @@ class PixelPrediction final : public PredictRun {
     if (counted_.has_all() && (lacks_class || (verdict.maps && !tested_shares))) {
       tell_remark(
           {"its labels covered only a part of the images, but these area fractions are of "
-           "the whole image: all that is not one of " +
-               one_line(join(classifier_.card.classes, ", "), 200) + " is counted among them",
+           "the whole " +
+               std::string(options().region.empty() ? "image" : "region") +
+               ": all that is not one of " + one_line(join(classifier_.card.classes, ", "), 200) +
+               " is counted among them",
            lacks_class});
     }
   }

@@ -108,9 +108,7 @@ def _blocks(features: Floats, classes: Classes, block: int) -> Iterator[Floats]:
 
 def _parts_of_block(features: Floats, classes: Classes) -> Iterator[Floats]:
     """The whole block, and then for each class the cells that it does not fill alone."""
-    rows, columns = (
-        ((np.arange(edge) + 1) * CELLS_OF_EDGE - 1) // edge for edge in classes.shape
-    )
+    rows, columns = (((np.arange(edge) + 1) * CELLS_OF_EDGE - 1) // edge for edge in classes.shape)
     cells, count = rows[:, None] * CELLS_OF_EDGE + columns, CELLS_OF_EDGE**2
     sizes = np.bincount(cells.ravel(), minlength=count)
     for number in (WHOLE_BLOCK, *map(int, np.unique(classes))):

@@ -50,6 +50,25 @@ def check_plans():
         assert "160 px at random angles" in chosen, chosen
 
 
+def check_one_slide():
+    """Its boxes show no border, but the map follows one."""
+    y, x = np.ogrid[:2048, :2048]
+    tissue = x > 1024 + 60 * np.sin(y / 40)
+    pixels = np.random.default_rng(1).normal(230 - 100 * tissue, 2 + 20 * tissue)
+    write_slide("one/a.tif", np.uint8(pixels).repeat(2, 0).repeat(2, 1), 1, levels=2)
+    write_boxes("one/a.geojson", ("glass", 0, 0, 1500, 2000), ("tissue", 2600, 0, 4096, 2000))
+    run("fragtrain auto one -o single --from-scratch --minutes 0.7 --micrometres-per-pixel 2")
+    assert "label a second slide" in Path("single/auto.json").read_text()
+    (row,) = predict("single one/a.tif --region 1800,3100,500,900 --map border")
+    assert (np.array(Image.open(row["labels"])) == tissue)[1550:2000, 900:1150].mean() > 0.97
+    empty = np.pad(pixels[:, :900], ((0, 0), (0, 1148)), "reflect")
+    empty[500:530, 700:730] = pixels[:30, -30:]  # across the border of two tiles
+    write_slide("speck.tif", np.uint8(empty), 2)
+    (few,), (whole,) = (predict(f"single speck.tif {more}") for more in ("", "--compute-all"))
+    assert few["passed_over"] > 0.9 and whole["pixels"]["tissue"] > 500, (few, whole)
+    assert np.isclose(few["pixels"]["tissue"], whole["pixels"]["tissue"], 0.02)
+
+
 def check_glass():
     """A faint spot is as even as the ground, but the model knows it, so its part is computed."""
     random = np.random.default_rng(1)
@@ -66,6 +85,7 @@ def check_glass():
     run("fragtrain auto pale -o spots --from-scratch --values glass=0,pale=1,dark=2 --threads 1")
     mask = np.zeros((1030, 4200), np.uint8)
     mask[100:160, 100:160], mask[700:740, 3000:3040] = 2, 1
+    mask[300:308, 1500:1508] = 2  # a speck
     write_slide("glass.tif", scene(mask), 1)
     (passed,), (computed,) = (predict(f"spots glass.tif {more}") for more in ("", "--compute-all"))
     assert 0.3 < passed["passed_over"] < 0.8 and not computed["passed_over"], passed
@@ -86,7 +106,9 @@ def check_glass():
 def check_tiles():
     """A tile gets the answer that it gets as a file."""
     files = "tiles/glass/0.tif", "tiles/tissue/1.tif"
-    Image.fromarray(np.tile(np.hstack([tifffile.imread(one) for one in files]), (2, 1))).save("m.png")
+    Image.fromarray(np.tile(np.hstack([tifffile.imread(one) for one in files]), (2, 1))).save(
+        "m.png"
+    )
     for words in "m.png", "sized.tif --tile 0":
         assert "--tile 64" in run(f"fragtrain predict tiler {words} --json")
     predict("tiler m.png --tile 64 --fragments tiles.csv")
@@ -123,6 +145,17 @@ def check_reading():
         assert row[key] == predict(f"{model} steel/images/0.png")[0][key], model
 
 
+def check_warnings():
+    Image.fromarray(np.uint8(np.indices((192, 192)).sum(0) // 9 % 2 * 255)).save("foreign.png")
+    for words, said in (
+        ("mapper new --region 1100,0,99,9", "extends beyond"),
+        ("mapper new --range 0:99", "does not apply"),
+        ("single new --pixel-size 0.01", "only a few of its pixels"),
+        ("tiler foreign.png --tile 64", "many of its tiles"),
+    ):
+        assert said in run(f"fragtrain predict {words} --json"), words
+
+
 def check_refusals():
     for words, status, said in (
         ("mapper stack.tif", 3, "--channels 0"),
@@ -146,10 +179,12 @@ def main():
         for make in samples.steel, samples.mapper, samples.encoder:
             make()
         check_plans()
+        check_one_slide()
         check_glass()
         check_tiles()
         check_regions()
         check_reading()
+        check_warnings()
         check_refusals()
 
 

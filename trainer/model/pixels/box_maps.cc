@@ -123,6 +123,12 @@ MapInput narrowed(const PixelClassifier& classifier, const MapInput& input, cons
           known, input.image};
 }
 
+Box box_of_all(std::span<const BoxToMap> tiles) {
+  Box all = tiles.front().box;
+  for (const BoxToMap& tile : tiles) all = box_around(all, tile.box);
+  return all;
+}
+
 void map_boxes(PixelClassifier& classifier, const MapInput& input, std::span<const BoxToMap> boxes,
                const PixelsWanted& wanted, const std::function<void(MappedTile&)>& visit) {
   if (!classifier.network)
@@ -135,13 +141,14 @@ void map_boxes(PixelClassifier& classifier, const MapInput& input, std::span<con
   }
 }
 
-// Its edge divides the margin of an input, so a sample near the mapped box is covered too.
-MappedSample map_sample(PixelClassifier& classifier, const MapInput& input, const Box& point,
-                        const Box& bounds, const PixelsWanted& wanted, std::int64_t edge,
-                        std::int64_t margin) {
+Box square_at(const PixelClassifier& classifier, const Box& point, std::int64_t edge) {
   edge *= shrink_of(classifier);
-  const BoxToMap one{common_part(pixels_of_cells(cells_under(point, edge), edge), bounds),
-                     classifier.familiarity ? edge : 0};
+  return pixels_of_cells(cells_under(point, edge), edge);
+}
+
+MappedSample map_sample(PixelClassifier& classifier, const MapInput& input, const Box& box,
+                        const PixelsWanted& wanted, std::int64_t margin) {
+  const BoxToMap one{box, classifier.familiarity ? std::max(box.width, box.height) : 0};
   MappedSample made;
   map_boxes(classifier, narrowed(classifier, input, one.box, margin), {&one, 1}, wanted,
             [&](MappedTile& tile) {

@@ -44,6 +44,9 @@ struct BoxToMap {
   std::int64_t block = 0;  // as in PixelFamiliarity; 0: no blocks are described
 };
 
+// The smallest around them; there is at least one.
+Box box_of_all(std::span<const BoxToMap> tiles);
+
 struct PixelsWanted {
   bool probabilities = false, features = false;
   int views = 1;  // of a network, as in Network::map_pixels()
@@ -54,13 +57,15 @@ struct PixelsWanted {
 void map_boxes(PixelClassifier& classifier, const MapInput& input, std::span<const BoxToMap> boxes,
                const PixelsWanted& wanted, const std::function<void(MappedTile&)>& visit);
 
-// The map of a small square around that point of the image, within `bounds`, as one block. Its edge
-// divides kMarginOfNetwork; like the margin, it counts pixels of the input.
+// The squares of a grid that touch that point or box of the image. `edge` counts pixels of the
+// input.
+Box square_at(const PixelClassifier& classifier, const Box& point, std::int64_t edge);
+
+// The map of a small box that the input serves, as one block.
 struct MappedSample : MappedTile {
   Box box;
 };
-MappedSample map_sample(PixelClassifier& classifier, const MapInput& input, const Box& point,
-                        const Box& bounds, const PixelsWanted& wanted, std::int64_t edge,
-                        std::int64_t margin);
+MappedSample map_sample(PixelClassifier& classifier, const MapInput& input, const Box& box,
+                        const PixelsWanted& wanted, std::int64_t margin);
 
 }  // namespace frag::trainer

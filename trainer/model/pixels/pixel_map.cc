@@ -8,6 +8,7 @@
 #include "libfrag/base/option_names.h"
 #include "libfrag/base/scattered.h"
 #include "trainer/model/parts/even_area.h"
+#include "trainer/model/pixels/even_tiles.h"
 #include "trainer/model/pixels/pixel_parcels.h"
 
 namespace frag::trainer {
@@ -15,29 +16,12 @@ namespace {
 
 // So many tiles tell whether a slide is unfamiliar as well as all of them do.
 constexpr std::uint64_t kMostJudgedTiles = 256;
-// An even tile must also be even this far around it, in pixels of the input.
-constexpr std::int64_t kAroundEven = EvenArea::kEdgeOfSpeck;
 
 // A part should take seconds, but small ones would compute many fragments of the patches twice.
 std::size_t tiles_along_part(const PixelClassifier& classifier) {
   if (classifier.network) return tiles_per_region(classifier.card);
   if (!classifier.patches) return 2;
   return classifier.patches->factor == 1 ? 3 : 4;
-}
-
-// To look at more specks in a tile would save too little of its time.
-std::size_t most_specks(const PixelClassifier& classifier) {
-  return classifier.network ? 16 : classifier.patches ? 1 : 4;
-}
-
-double area_of_box(const Box& box) {
-  return static_cast<double>(box.width * box.height);
-}
-
-Box box_of_all(std::span<const BoxToMap> tiles) {
-  Box all = tiles.front().box;
-  for (const BoxToMap& tile : tiles) all = box_around(all, tile.box);
-  return all;
 }
 
 // `rows` are several of the size of `sums`.
@@ -64,35 +48,6 @@ void interleave_planes(std::span<const float> planes, const Box& box, std::int64
       for (std::int64_t x = 0; x < box.width; ++x) row[x * count] = *from++;
     }
   }
-}
-
-bool is_surely_of(const MappedSample& sample, std::uint8_t number) {
-  return sample.classes.packed().find_first_not_of(static_cast<char>(number)) ==
-             std::string::npos &&
-         sums_of_planes(sample.probabilities, sample.box, sample.box)[number] >=
-             kSureOfEven * area_of_box(sample.box);
-}
-
-// Adds a tile that is like the sample throughout.
-void add_even_tile(ComputedPart& result, const BoxToMap& tile, const MappedSample& sample,
-                   bool with_probabilities) {
-  const auto& [box, block] = tile;
-  const auto pixels = static_cast<std::size_t>(box.width * box.height);
-  MappedTile made{
-      .classes = Image::from_packed(std::string(pixels, static_cast<char>(*sample.classes.row(0))),
-                                    box.width, box.height, 1),
-      .feature_sums = sample.feature_sums};
-  std::vector<double> sums = sums_of_planes(sample.probabilities, sample.box, sample.box);
-  for (const float mean : divided(sums, area_of_box(sample.box))) {
-    if (with_probabilities) made.probabilities.insert(made.probabilities.end(), pixels, mean);
-  }
-  for (std::vector<double>* list : {&sums, &made.feature_sums}) {
-    for (double& sum : *list) sum *= area_of_box(box) / area_of_box(sample.box);
-  }
-  if (block > 0 && !sample.blocks.empty())
-    made.blocks.assign(pixels / static_cast<std::size_t>(block * block), sample.blocks.front());
-  add_tile(result, box, made, sums);
-  result.head["passed"] = result.head.value("passed", 0.0) + area_of_box(box);
 }
 
 // `region` is 0 or kUnlabelled.
@@ -152,62 +107,13 @@ bool PixelMapping::go_side_by_side() const {
   return classifier_.network || std::ssize(parts_) >= Network::kEnoughSideBySide;
 }
 
-// Removes the tiles that it passes over, and returns their result.
-ComputedPart PixelMapping::pass_over(const MapInput& input, std::vector<BoxToMap>& tiles) const {
-  const std::int64_t shrink = shrink_of(classifier_);
-  EvenArea area(classifier_.card);
-  std::vector<BoxToMap> even, others;
-  std::vector<std::pair<BoxToMap, std::vector<EvenArea::Spot>>> with_specks;
-  for (const BoxToMap& tile : tiles) {
-    const Box around = common_part(widened(tile.box, kAroundEven * shrink), image_);
-    const Box squares = common_part(
-        pixels_of_cells(cells_under(around, kAroundEven * shrink), kAroundEven * shrink),
-        common_part(input.known, image_));
-    if (auto specks =
-            area.add(0, input.pixels, cells_under(box_within(squares, input.known), shrink),
-                     most_specks(classifier_))) {
-      with_specks.emplace_back(tile, std::move(*specks));
-    } else {
-      others.push_back(tile);
-    }
-  }
-  // A network computes all that lies between the other tiles anyway.
-  const auto is_in_vain = [&] {
-    return classifier_.network && !others.empty() && box_of_all(others) == box_of_all(tiles);
-  };
-  if (with_specks.empty() || is_in_vain()) return {};
-  const auto sample_at = [&](const EvenArea::Spot& spot, std::int64_t edge) {
-    const Box point{input.known.x + spot.x * shrink, input.known.y + spot.y * shrink, 1, 1};
-    return map_sample(classifier_, input, point, common_part(input.known, image_), wanted_, edge,
-                      edge / 2);
-  };
-  std::vector<MappedSample> samples;
-  const auto agrees = [&](const MappedSample& one) {
-    return is_surely_of(one, *samples.front().classes.row(0));
-  };
-  for (const EvenArea::Spot& spot : area.samples()) {
-    if (!agrees(samples.emplace_back(sample_at(spot, kMarginOfNetwork)))) return {};
-  }
-  for (const auto& [tile, specks] : with_specks) {
-    const bool is_empty = std::ranges::all_of(specks, [&](const EvenArea::Spot& one) {
-      return agrees(sample_at(one, EvenArea::kEdgeOfSpeck));
-    });
-    (is_empty ? even : others).push_back(tile);
-    if (is_in_vain()) return {};
-  }
-  ComputedPart result;
-  for (std::size_t i = 0; i < even.size(); ++i)
-    add_even_tile(result, even[i], samples[i % samples.size()], wanted_.probabilities);
-  tiles = std::move(others);
-  return result;
-}
-
 ComputedPart PixelMapping::compute(std::size_t part, Parcel* parcel) const {
   std::vector<BoxToMap> tiles = parts_[part];
   MapInput input = read_input(classifier_, pixels_, box_of_all(tiles));
   const bool may_pass =
       scope_.passes_over && image_.width * image_.height >= kLeastPixelsToPassOver;
-  ComputedPart result = may_pass ? pass_over(input, tiles) : ComputedPart();
+  ComputedPart result =
+      may_pass ? pass_over_even(classifier_, input, wanted_, tiles) : ComputedPart();
   if (tiles.empty()) return result;
   input = narrowed(classifier_, input, box_of_all(tiles));
   if (parcel == nullptr) {

@@ -52,7 +52,6 @@ class PixelMapping final : public ImageParts {
 
  private:
   double seconds_of(std::span<const BoxToMap> tiles) const;
-  ComputedPart pass_over(const MapInput& input, std::vector<BoxToMap>& tiles) const;
 
   PixelClassifier& classifier_;
   const DecodedSource& pixels_;

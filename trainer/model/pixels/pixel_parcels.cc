@@ -155,9 +155,7 @@ Json PixelParcels::calls() {
 
 MapInput PixelParcels::input_of(const Json& order, const Image& pixels) const {
   const Box image = box_in(order, "image"), known = box_in(order, "known");
-  const std::vector<BoxToMap> boxes = boxes_in(order);
-  Box all = boxes.front().box;
-  for (const BoxToMap& one : boxes) all = box_around(all, one.box);
+  const Box all = box_of_all(boxes_in(order));
   require_of_map(image.x + image.y == 0 && box_around(all, image) == image &&
                      known == box_to_read(classifier_, all, image),
                  "boxes");
@@ -212,8 +210,10 @@ std::string PixelParcels::fault_of(const Json& order, const Image& pixels,
   const std::vector<TileOfResult> tiles = tiles_of_result(answer);
   const auto& [box, labels] = *std::next(tiles.begin(), pick(std::ssize(tiles)));
   const Box point{box.x + pick(box.width), box.y + pick(box.height), 1, 1};
-  const MappedSample own = map_sample(classifier_, input_of(order, pixels), point, box,
-                                      wanted_in(order), kMarginOfNetwork, kMarginOfNetwork);
+  const MappedSample own =
+      map_sample(classifier_, input_of(order, pixels),
+                 common_part(square_at(classifier_, point, kMarginOfNetwork), box),
+                 wanted_in(order), kMarginOfNetwork);
   const std::string right = own.classes.packed(),
                     said = labels.part(box_within(own.box, box)).packed();
   double wrong = 0;

@@ -40,6 +40,9 @@ class PixelWindow {
 // All of it.
 Box extent_of(const DecodedSource& pixels);
 
+inline double area_of_box(const Box& box) {
+  return static_cast<double>(box.width * box.height);
+}
 // With `margin` more pixels on each side.
 Box widened(const Box& box, std::int64_t margin);
 // What both have; they overlap.

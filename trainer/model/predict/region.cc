@@ -59,7 +59,9 @@ Annotations outlines_of_region(const std::filesystem::path& file, const Picture&
   }
   if (std::ranges::count(all, kInsideRegion, &Region::class_name) == 0)
     throw Error(Errc::bad_input,
-                file.string() + " has no outline of an area for it; export annotations as GeoJSON");
+                file.string() +
+                    " has no annotation with an area for it; draw one around the region (Ignore* "
+                    "only cuts out, and detections and TMA cores do not count)");
   return outlines;
 }
 
@@ -118,11 +120,21 @@ void RegionRule::apply(const PictureOrigin& origin, Picture& picture) const {
   LabelImage mask = draw_mask(grid, shown.annotations, std::array{std::string(kInsideRegion)});
   if (mask.areas().front() == 0) {
     throw Error(Errc::bad_input,
-                "the region has none of its pixels; give it in pixels of the file, which has " +
+                "the region lies beside it, or is smaller than a pixel after scaling; give it in "
+                "pixels of the file, which has " +
                     std::to_string(page.info.width) + "x" + std::to_string(page.info.height));
   }
   for (const std::string& note : shown.notes)
     picture.remarks.push_back({"in its region, " + note, true});
+  const auto is_beyond = [&](const AnnotationPoint& point) {
+    return point.x > (page.info.width + 1) * kAnnotationUnit ||
+           point.y > (page.info.height + 1) * kAnnotationUnit;
+  };
+  if (std::ranges::any_of(shown.annotations.regions, [&](const Region& one) {
+        return one.class_name == kInsideRegion && std::ranges::any_of(one.rings.front(), is_beyond);
+      }))
+    picture.remarks.push_back(
+        {"the region extends beyond the image; only its part inside counts", true});
   picture.region = std::make_shared<const LabelImage>(std::move(mask));
 }
 
