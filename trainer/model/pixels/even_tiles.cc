@@ -59,10 +59,31 @@ class EvenTiles {
  private:
   char ground() const { return static_cast<char>(*samples_.front().classes.row(0)); }
 
-  MappedSample sample_at(const EvenArea::Spot& spot, std::int64_t edge) const {
+  Box square_of(const EvenArea::Spot& spot, std::int64_t edge) const {
     const Box point{input_.known.x + spot.x * shrink_, input_.known.y + spot.y * shrink_, 1, 1};
-    return map_sample(classifier_, input_, common_part(square_at(classifier_, point, edge), known_),
-                      wanted_, edge / 2);
+    return common_part(square_at(classifier_, point, edge), known_);
+  }
+
+  MappedSample sample_at(const EvenArea::Spot& spot, std::int64_t edge) const {
+    return map_sample(classifier_, input_, square_of(spot, edge), wanted_, edge / 2);
+  }
+
+  // A network is slow on a tiny input, so it sees the specks below each other, each with a margin.
+  MappedRegion map_together(Network& network, const std::vector<EvenArea::Spot>& specks) const {
+    const Image& all = input_.pixels;
+    const Box extent{0, 0, all.width(), all.height()};
+    const MapInput shrunk{all.clone(), extent, extent};
+    std::string strip;
+    for (const EvenArea::Spot& one : specks)
+      strip +=
+          mirrored_part(PixelWindow(shrunk), widened({one.x, one.y, kSpeck, kSpeck}, kSpeck / 2))
+              .packed();
+    const Box box{0, 0, 2 * kSpeck, 2 * kSpeck * std::ssize(specks)},
+        known = pixels_of_cells(box, shrink_);
+    return {network,
+            {Image::from_packed(strip, box.width, box.height, all.channels(), all.bits()), known,
+             known},
+            wanted_.views};
   }
 
   bool is_ground(const MappedSample& one) const {
@@ -74,14 +95,21 @@ class EvenTiles {
   // False if the tile must be computed. Only a network is much faster on a small patch.
   bool look_at_specks(EvenTile& even) const {
     constexpr double kLargestPatch = 0.4;
+    if (!classifier_.network || even.specks.empty())
+      return std::ranges::all_of(even.specks, [this](const EvenArea::Spot& one) {
+        return is_ground(sample_at(one, kSpeck));
+      });
+    const MappedRegion strip = map_together(*classifier_.network, even.specks);
     std::optional<Box> patch;
+    std::int64_t top = kSpeck / 2;
     for (const EvenArea::Spot& speck : even.specks) {
-      const MappedSample one = sample_at(speck, kSpeck);
-      if (is_ground(one)) continue;
-      const Box reached = common_part(widened(one.box, kMarginOfNetwork * shrink_), even.tile.box);
+      const Box place = pixels_of_cells({kSpeck / 2, top, kSpeck, kSpeck}, shrink_);
+      top += 2 * kSpeck;
+      if (is_ground({strip.tile(place, 0, false), place})) continue;
+      const Box reached =
+          common_part(widened(square_of(speck, kSpeck), kMarginOfNetwork * shrink_), even.tile.box);
       patch = box_around(patch.value_or(reached), reached);
-      if (!classifier_.network || wanted_.probabilities ||
-          area_of_box(*patch) > kLargestPatch * area_of_box(even.tile.box))
+      if (wanted_.probabilities || area_of_box(*patch) > kLargestPatch * area_of_box(even.tile.box))
         return false;
     }
     if (patch) even.patch = map_sample(classifier_, input_, *patch, wanted_, kSpeck);
