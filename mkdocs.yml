@@ -57,6 +57,7 @@ nav:
       - scientists/areas.md
       - scientists/judge.md
       - scientists/predict.md
+      - scientists/slides.md
       - scientists/elsewhere.md
       - scientists/publish.md
       - scientists/python.md

@@ -17,7 +17,6 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import numpy as np
-import tifffile
 from PIL import Image, ImageDraw, ImageOps
 
 TESTS = Path(__file__).resolve().parents[1]
@@ -188,25 +187,8 @@ def margins(folder: Path) -> None:
     print(f"predict: {100 * np.mean(numbers == np.argmax(large, 0)):.3f} % equal", flush=True)
 
 
-def slide(folder: Path) -> None:
-    learn(folder / "train", folder.name)
-    image = np.array(Image.open(min((folder / "test" / "images").iterdir())).convert("L"))
-    image = np.pad(image, (0, 512), "symmetric")[:512, :512]
-    mirrored = [np.flip(image, axes) for axes in ((), 1, 0, (0, 1))]
-    tiles = (mirrored[i // 40 % 2 * 2 + i % 2] for i in range(40 * 40))
-    tifffile.imwrite("slide.tif", tiles, shape=(20000, 20000), dtype="u1", tile=image.shape)
-    began = time.perf_counter()
-    predict = f"fragtrain predict {folder.name} slide.tif --map maps --geojson maps"
-    with subprocess.Popen(predict.split()) as process:
-        _, status, used = os.wait4(process.pid, 0)
-    print(
-        f"status {status}, {used.ru_maxrss / 1024:.0f} MiB, {time.perf_counter() - began:.0f} s, "
-        f"{used.ru_utime + used.ru_stime:.0f} s of processor time"
-    )
-
-
 def main() -> None:
-    all_parts = masks, longer, frozen, forest, strokes, on_grid, unfamiliar, margins, slide
+    all_parts = masks, longer, frozen, forest, strokes, on_grid, unfamiliar, margins
     parts = {part.__name__: part for part in all_parts}
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("part", choices=parts)
