@@ -89,7 +89,7 @@ def check_channel_files(images):
     assert "no fixed white" in program("frag", "cut", *words, "--split", "train", status=3)
     words = "predict", "run", "plate", "--channel-files", ",".join(marks), "--json"
     said = program("fragtrain", *words, status=8)
-    assert "no fixed white" in said and "--contrast" not in said, "predict has no such option"
+    assert "no fixed white" in said and "give --contrast stretch" in said, said
 
 
 def main():

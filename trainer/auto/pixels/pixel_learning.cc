@@ -155,7 +155,8 @@ class PixelLearner {
     folds_ = std::ranges::max(folds) + 1;
   }
 
-  // Those whose fragments are not much larger than the usual image. One image cannot choose among them.
+  // Those whose fragments are not much larger than the usual image. One image cannot choose among
+  // them.
   void list_scales(const Network& encoder) {
     std::vector<std::int64_t> edges;
     edges.reserve(sources_.size());
@@ -163,7 +164,8 @@ class PixelLearner {
       edges.push_back(std::min(table().width(source), table().height(source)));
     std::ranges::sort(edges);
     for (const std::int64_t factor : {1, 2, 4}) {
-      if (factor > 1 && (folds_ == 1 || 3 * edges[edges.size() / 2] < 2 * factor * kPatchTile)) break;
+      if (factor > 1 && (folds_ == 1 || 3 * edges[edges.size() / 2] < 2 * factor * kPatchTile))
+        break;
       scales_.push_back(patch_scale(encoder, factor));
     }
   }
@@ -209,14 +211,17 @@ class PixelLearner {
           std::vector<Box> known;
           for (const Box& box : image.boxes)
             known.push_back(box_to_classify(box, extent(source), kMostSmoothing));
-          // Each scale has a quarter of the fragments of the one before, and the filters take the rest.
-      constexpr double kOfFirstScale = 0.7;
-      double rest = 1;
+          // Each scale has a quarter of the fragments of the one before, and the filters take the
+          // rest.
+          constexpr double kOfFirstScale = 0.7;
+          double rest = 1;
           for (const PatchScale& scale : scales_) {
-  const double own = kOfFirstScale / static_cast<double>(scale.factor * scale.factor);
-  rest -= own;
-  image.maps.emplace_back(scale, extent(source)).prepare(made_.encoder.value(), *picture.pixels, known, [&](double share) { advance(own * share); });
-}
+            const double own = kOfFirstScale / static_cast<double>(scale.factor * scale.factor);
+            rest -= own;
+            image.maps.emplace_back(scale, extent(source))
+                .prepare(made_.encoder.value(), *picture.pixels, known,
+                         [&](double share) { advance(own * share); });
+          }
           const PixelLabels labels = task_.images.labels_of(source, extent(source), classes());
           side_by_side(image.boxes.size(), [&](std::size_t i) {
             drawn.at(source)[i] = sample_of_window(picture, labels, i);

@@ -12,8 +12,8 @@
 #include "libfrag/image/resize.h"
 #include "tests/support/support.h"
 #include "trainer/model/pixels/pixel_map.h"
-#include "trainer/model/pixels/planes.h"
 #include "trainer/model/pixels/pixel_parcels.h"
+#include "trainer/model/pixels/planes.h"
 
 using namespace frag;
 using namespace frag::trainer;
@@ -68,7 +68,8 @@ TEST_CASE("a parcel gives the result of its part, and a wrong answer is found", 
   const ComputedPart wrong = PixelParcels(faulty).answer(parcel.order, parcel.pixels);
   for (const std::uint64_t choice : {0UL, 12'345UL, UINT64_MAX}) {
     CHECK(model.fault_of(parcel.order, parcel.pixels, answer, choice).empty());
-    CHECK_THAT(model.fault_of(parcel.order, parcel.pixels, wrong, choice), Catch::Contains("another class"));
+    CHECK_THAT(model.fault_of(parcel.order, parcel.pixels, wrong, choice),
+               Catch::Contains("another class"));
   }
   for (const auto& [name, bytes] : answer.blobs) {
     ComputedPart cut = answer;
@@ -83,10 +84,10 @@ TEST_CASE("packed regions with their margins give the map of the whole image", "
   constexpr std::size_t kWidth = 1203, kHeight = 21, kWholeWidth = 1216, kWholeHeight = 32;
   const Image image = tissue_strip(kWidth, kHeight);
   const std::vector<float> found = mapped_in_tiles(image, 1);
-  const std::vector<float> whole =
-      random_unet(1)
-          .map_pixels(mirrored_part(DecodedSource{image.clone(), {}}, {0, 0, kWholeWidth, kWholeHeight}))
-          .probabilities;
+  const std::vector<float> whole = random_unet(1)
+                                       .map_pixels(mirrored_part(DecodedSource{image.clone(), {}},
+                                                                 {0, 0, kWholeWidth, kWholeHeight}))
+                                       .probabilities;
   std::size_t far = 0;
   for (std::size_t i = 0; i < found.size(); ++i) {
     const std::size_t y = i / 3 / kWidth, x = i / 3 % kWidth;
