@@ -72,7 +72,8 @@ def main():
     with tempfile.TemporaryDirectory() as folder:
         used = set().union(*(check(card, Path(folder, "weights")) for card in CARDS))
     in_parity_test = {"adapted_linear", "pixel_shuffle", "upsample_bilinear2d"}
-    assert set(OPERATORS) - used == in_parity_test, used
+    in_predictions = {"doubled"}
+    assert set(OPERATORS) - used == in_parity_test | in_predictions, set(OPERATORS) - used
 
 
 if __name__ == "__main__":
