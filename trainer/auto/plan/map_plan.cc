@@ -68,7 +68,9 @@ std::string plan_map_job(const MapJob& job, const std::string& name) {
   Json local{{"batch", batch},
              {"shrink", job.scale.shrink},
              {"learning_rate", std::round(1e5 * rate) / 1e5}};
-  if (job.pastes) local["cutmix"] = 1;
+  // A few boxes show neither the borders of a class nor how its staining varies.
+  if (job.pastes)
+    local.update({{"cutmix", 1}, {"augment", std::string(models::kUnetAugment) + ",stain"}});
   return job_text(
       keys, local,
       {{"count", batch * std::llround(own_steps / rounds)}, {"seed", job.seed & INT64_MAX}}, rule);

@@ -173,7 +173,7 @@ std::vector<Kind> unet_kinds() {
                                      {"schedule", "linear"},
                                      {"warmup", "2%"},
                                      {"head_rate", 4},
-                                     {"augment", "rotate,turns,light,blur:0.7,noise:0.03,colour"},
+                                     {"augment", kUnetAugment},
                                      {"keep_statistics", false},
                                      {"logit_adjustment", 0}}},
            .build = build_unet,

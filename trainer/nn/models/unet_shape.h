@@ -20,4 +20,6 @@ inline constexpr std::int64_t kUnetStride = 16;
 // Its first two stages describe each cell of this many pixels per edge by that many numbers.
 inline constexpr std::int64_t kUnetCell = 8, kUnetFeatures = 128;
 
+inline constexpr const char* kUnetAugment = "rotate,turns,light,blur:0.7,noise:0.03,colour";
+
 }  // namespace frag::models
