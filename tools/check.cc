@@ -17,6 +17,7 @@
 #include "libfrag/dataset/split/audit.h"
 #include "libfrag/ingest/cut/group_notes.h"
 #include "libfrag/ingest/recipe_options.h"
+#include "libfrag/report/table_output.h"
 #include "libfrag/similarity/view_search.h"
 #include "tools/commands.h"
 
@@ -129,7 +130,7 @@ void write_groups(const std::string& file, const AuditReport& report) {
     text += csv_field(source) + "," + csv_field(group) + "\n";
     groups.insert(group);
   }
-  write_file_atomic(file, text);
+  write_table_output(file, text);
   tell_note(file + " unites " + count_of(report.united.size(), "source") + " in " +
             count_of(groups.size(), "group"));
 }

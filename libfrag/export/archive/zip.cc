@@ -15,7 +15,8 @@
 
 namespace frag {
 
-void write_zip(std::span<const std::filesystem::path> files, const ByteSink& sink) {
+void write_zip(std::span<const std::filesystem::path> files, const ByteSink& sink,
+               const std::filesystem::path& root) {
   const Utf8Locale locale;
   std::string written;  // the sink may throw, so libarchive does not call it
   const std::unique_ptr<archive, decltype(&archive_write_free)> zip(archive_write_new(),
@@ -36,7 +37,8 @@ void write_zip(std::span<const std::filesystem::path> files, const ByteSink& sin
     const FileReader file(path);
     const std::unique_ptr<archive_entry, decltype(&archive_entry_free)> entry(archive_entry_new(),
                                                                               archive_entry_free);
-    archive_entry_set_pathname(entry.get(), path.filename().c_str());
+    archive_entry_set_pathname(
+        entry.get(), (root.empty() ? path.filename() : path.lexically_relative(root)).c_str());
     archive_entry_set_mode(entry.get(), AE_IFREG | 0644);
     archive_entry_set_mtime(entry.get(), file.modified(), 0);
     archive_entry_set_size(entry.get(), static_cast<la_int64_t>(file.size()));

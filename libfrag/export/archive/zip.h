@@ -10,8 +10,9 @@
 
 namespace frag {
 
-// Each file is a member under the last part of its path. Errors as read_file(), and those of
-// `sink`.
-void write_zip(std::span<const std::filesystem::path> files, const ByteSink& sink);
+// Each file is a member under its path from `root`, or else under the last part of its path. Errors
+// as read_file(), and those of `sink`.
+void write_zip(std::span<const std::filesystem::path> files, const ByteSink& sink,
+               const std::filesystem::path& root = {});
 
 }  // namespace frag
