@@ -5,7 +5,6 @@
 #include <ATen/Parallel.h>
 #include <ATen/autocast_mode.h>
 #include <dlfcn.h>
-#include <malloc.h>
 #include <torch/version.h>
 
 #include <algorithm>
@@ -62,14 +61,6 @@ int compute_threads() {
 int spare_threads() {
   const int all = usable_processors();
   return g_device.is_cpu() ? std::max(1, all - compute_threads()) : all;
-}
-
-void keep_freed_memory() {
-#ifdef __GLIBC__
-  constexpr int kKept = 1 << 30;
-  mallopt(M_MMAP_THRESHOLD, kKept);
-  mallopt(M_TRIM_THRESHOLD, kKept);
-#endif
 }
 
 void set_compute_device(const std::string& name, int turn) {

@@ -36,7 +36,7 @@ std::int64_t resident_bytes() {
 // glibc seldom reuses the hole of an aligned block, so region after region would grow its heap by
 // gigabytes. Returning the holes each time would cost a seventh of the speed.
 void limit_freed_memory() {
-  constexpr std::int64_t kMostGrowth = 350 << 20;
+  constexpr std::int64_t kMostGrowth = 450 << 20;
   static std::atomic<std::int64_t> after_last = 0;
   if (resident_bytes() < after_last + kMostGrowth) return;
 #ifdef __GLIBC__
