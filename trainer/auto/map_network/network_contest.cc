@@ -29,7 +29,7 @@ PixelTest test_network(Network& network, const LabelledImages& images,
                        const std::vector<Window>& windows) {
   const std::vector<std::string>& classes = network.card().classes;
   const std::vector<std::uint32_t> sources = sources_of(windows);
-  PixelTest all(classes);
+  PixelTest all(classes, images);
   if (sources.empty()) return all;
   std::map<std::uint32_t, ImageTest> tests;
   for (const std::uint32_t source : sources) {

@@ -380,7 +380,7 @@ class PixelLearner {
   std::uint32_t folds_ = 1;
   std::int64_t block_ = kLargestBlock;
   PixelSample sample_;
-  PixelTest test_{classes()};
+  PixelTest test_{classes(), task_.images};
 };
 
 }  // namespace

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "libfrag/base/scattered.h"
+#include "libfrag/image/connected_regions.h"
 #include "libfrag/report/on_screen.h"
 #include "trainer/evaluation/trials.h"
 #include "trainer/evaluation/verdict/wording.h"
@@ -16,9 +17,16 @@
 
 namespace frag::trainer {
 
-PixelTest::PixelTest(std::vector<std::string> classes) {
+PixelTest::PixelTest(std::vector<std::string> classes, const LabelledImages& images) {
   trial.target = Target::pixel;
   trial.classes = std::move(classes);
+  // Objects have an outline each, or numbers from 1 on.
+  const LabelRule& rule = images.catalog().recipe().labels;
+  if (rule.from == LabelsFrom::geojson) trial.classes_of_objects = trial.classes;
+  std::erase(trial.classes_of_objects, rule.rest);
+  for (const auto& [name, values] : rule.values) {
+    if (values.text().starts_with("1-")) trial.classes_of_objects.push_back(name);
+  }
 }
 
 ImageTest::ImageTest(std::string name, std::uint32_t group, std::size_t classes, bool is_shown)
@@ -27,11 +35,24 @@ ImageTest::ImageTest(std::string name, std::uint32_t group, std::size_t classes,
 void ImageTest::add(const DecodedSource& pixels, const Box& box, const Image& labels,
                     const Image& predicted) {
   PixelCounts counts(map_.counts.classes());
+  Image compared = predicted.clone();
   for (std::int64_t y = 0; y < box.height; ++y) {
     for (std::int64_t x = 0; x < box.width; ++x) {
-      if (labels.row(y)[x] != kUnlabelled) counts.add(labels.row(y)[x], predicted.row(y)[x]);
+      if (labels.row(y)[x] != kUnlabelled) {
+        counts.add(labels.row(y)[x], predicted.row(y)[x]);
+      } else {
+        compared.row(y)[x] = kUnlabelled;
+      }
     }
   }
+  if (joined_.empty()) joined_.assign(2, {extent_of(pixels).width, extent_of(pixels).height});
+  const std::size_t tile =
+      static_cast<std::size_t>(box.y / LabelImage::kTile) * joined_[0].tiles_per_row() +
+      static_cast<std::size_t>(box.x / LabelImage::kTile);
+  joined_[0].set(tile, labels);
+  joined_[1].set(tile, compared);
+  is_joined_.resize(joined_[0].tiles());
+  is_joined_[tile] = true;
   area_ += static_cast<double>(box.width * box.height);
   map_.counts.add(counts);
   double commonest = 0;
@@ -52,6 +73,24 @@ void ImageTest::add(const DecodedSource& pixels, const Box& box, const Image& la
   example_ = example();
 }
 
+void ImageTest::measure_regions() {
+  std::vector<LabelImage> both = std::exchange(joined_, {});
+  if (map_.counts.all() < kCompleteShare * area_) return;
+  for (LabelImage& one : both) {
+    for (std::size_t tile = 0; tile < one.tiles(); ++tile) {
+      if (is_joined_[tile]) continue;
+      const Box box = one.box_of(tile);
+      const std::string none(static_cast<std::size_t>(box.width * box.height),
+                             static_cast<char>(kUnlabelled));
+      one.set(tile, Image::from_packed(none, box.width, box.height, 1));
+    }
+    const MapRegions regions = connected_regions(one, kLeastRegionArea);
+    auto& sizes = &one == both.data() ? map_.labelled_sizes : map_.mapped_sizes;
+    for (std::size_t c = 0; c < map_.counts.classes(); ++c)
+      sizes.emplace_back(regions, c, map_.counts.all());
+  }
+}
+
 void ImageTest::move_to(PixelTest& test, std::optional<double> coverage,
                         std::optional<std::uint32_t> fold) {
   if (map_.counts.all() == 0) return;
@@ -67,6 +106,7 @@ void ImageTest::move_to(PixelTest& test, std::optional<double> coverage,
 
 // It is not known yet which of an image's tests will count, so one stays while it could be worst.
 void WorstImage::consider(std::span<ImageTest> tests) {
+  for (ImageTest& test : tests) test.measure_regions();
   if (tests.front().counts().all() == 0) return;
   const auto range_of = [](std::span<ImageTest> some) {
     const auto accuracy = [](const ImageTest& one) { return one.counts().accuracy(); };
@@ -130,7 +170,7 @@ PixelTest test_pixels(PixelClassifier& classifier, const LabelledImages& images,
     }
     worst.consider({&tests.at(source), 1});
   });
-  PixelTest test(classes);
+  PixelTest test(classes, images);
   test.trial.guessed_shares = classifier.shares;
   test.trial.group_names = images.data().group_names;
   test.trial.is_foreign = is_foreign_batch(unfamiliar, sources.size());

@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "libfrag/image/label_image.h"
 #include "trainer/auto/pixels/labelled_images.h"
 #include "trainer/model/pixels/pixel_classifier.h"
 #include "trainer/report/report.h"
@@ -17,7 +18,7 @@
 namespace frag::trainer {
 
 struct PixelTest {
-  explicit PixelTest(std::vector<std::string> classes);
+  PixelTest(std::vector<std::string> classes, const LabelledImages& images);
 
   Trial trial;
   Verdict verdict{};
@@ -32,10 +33,12 @@ class ImageTest {
   // also keeps the one with most mistakes.
   ImageTest(std::string name, std::uint32_t group, std::size_t classes, bool is_shown);
 
-  // Both have class numbers, for that box of the pixels.
+  // Both have class numbers, for that box of the pixels, which is a tile of a LabelImage.
   void add(const DecodedSource& pixels, const Box& box, const Image& labels,
            const Image& predicted);
 
+  // After the last window. Regions go on from one window into the next.
+  void measure_regions();
   const PixelCounts& counts() const { return map_.counts; }
   void forget_mistakes() { mistaken_ = {}; }
   // Nothing, if it has no labelled pixel. `coverage` as in TestedMap; default: that of its
@@ -52,12 +55,15 @@ class ImageTest {
   double variety_ = -1;  // the labelled pixels of the example, without its commonest class
   double mistakes_ = -1;
   MapExample example_, mistaken_;
+  // Until then: the labels and the map, with the tiles that they have so far.
+  std::vector<LabelImage> joined_;
+  std::vector<bool> is_joined_;
 };
 
 // Lets only the worst images so far keep the windows with their mistakes. Thread-safe.
 class WorstImage {
  public:
-  // The tests of one image, which are complete and must not move.
+  // The tests of one image, which are complete and must not move. It has their regions measured.
   void consider(std::span<ImageTest> tests);
 
  private:

@@ -14,6 +14,7 @@
 #include "trainer/evaluation/verdict/answerable.h"
 #include "trainer/evaluation/verdict/class_rates.h"
 #include "trainer/evaluation/verdict/estimate.h"
+#include "trainer/evaluation/verdict/size_verdict.h"
 #include "trainer/evaluation/verdict/trial.h"
 
 namespace frag::trainer {
@@ -44,6 +45,7 @@ struct ClassVerdict {
   // with complete labels, and their error is the mean absolute difference.
   std::optional<Rating> iou{};  // absent if no pixel has this label
   double labelled_share = 0, predicted_share = 0, share_error = 0;
+  SizeVerdict sizes{};
 
   // How many of its items got another class.
   std::size_t mistaken() const {

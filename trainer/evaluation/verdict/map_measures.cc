@@ -161,6 +161,19 @@ void measure_shares(const Trial& trial, Verdict& verdict, MapRatings& maps) {
   if (!of_guess.empty()) maps.guess_error = std::reduce(of_guess.begin(), of_guess.end()) / count;
 }
 
+void measure_sizes(const Trial& trial, Verdict& verdict) {
+  for (std::size_t c = 0; c < verdict.classes.size(); ++c) {
+    RegionSizes labelled, mapped;
+    for (const TestedMap& map : trial.maps) {
+      if (!map.is_complete() || map.labelled_sizes.empty()) continue;
+      labelled.add(map.labelled_sizes[c]);
+      mapped.add(map.mapped_sizes[c]);
+    }
+    verdict.classes[c].sizes = judge_sizes(
+        labelled, mapped, std::ranges::count(trial.classes_of_objects, trial.classes[c]) > 0);
+  }
+}
+
 void warn(Verdict& verdict, const MapRatings& maps) {
   std::vector<std::string> scarce, off;
   for (const ClassVerdict& one : verdict.classes) {
@@ -192,6 +205,7 @@ void measure(const Trial& trial, Verdict& verdict) {
   maps.learned_on = trial.learned_on;
   measure_overlap(trial, verdict, maps);
   measure_shares(trial, verdict, maps);
+  measure_sizes(trial, verdict);
   warn(verdict, maps);
 }
 

@@ -17,6 +17,10 @@ inline constexpr double kGoodIou = 0.7;
 std::string omitted_text(const Verdict& verdict);
 // The table of its classes, with its header first; empty without images.
 std::vector<std::vector<std::string>> class_rows(const Verdict& verdict);
+// The same for the sizes of their regions; empty if none was tested.
+std::vector<std::vector<std::string>> size_rows(const Verdict& verdict);
+inline constexpr const char* kCaptionOfSizes =
+    "How the number and the sizes of regions in the maps differ from the masks";
 
 std::vector<std::string> sentences(const Verdict& verdict);
 std::vector<std::string> short_sentences(const Verdict& verdict);

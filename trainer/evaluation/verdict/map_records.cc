@@ -58,6 +58,7 @@ Json keys(const Verdict& verdict) {
     row["labelled_share"] = or_null(has_shares, one.labelled_share);
     row["predicted_share"] = or_null(has_shares, one.predicted_share);
     row["share_error"] = or_null(has_shares, one.share_error);
+    row["sizes"] = to_json(one.sizes);
     json["classes"].push_back(std::move(row));
   }
   return json;
@@ -96,7 +97,8 @@ Verdict read(const Json& figures, const std::vector<std::string>& classes,
          .iou = rating_at(row, "iou", what),
          .labelled_share = number_at(row, "labelled_share", what).value_or(0),
          .predicted_share = number_at(row, "predicted_share", what).value_or(0),
-         .share_error = number_at(row, "share_error", what).value_or(0)});
+         .share_error = number_at(row, "share_error", what).value_or(0),
+         .sizes = size_verdict_from_json(row.value("sizes", Json()), what)});
   }
   if (verdict.classes.size() != classes.size())
     throw Error(Errc::bad_input, what + ": key \"classes\" must have a row for each class");

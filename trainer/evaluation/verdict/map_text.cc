@@ -2,6 +2,7 @@
 //
 // A verdict on maps, for people.
 #include <algorithm>
+#include <map>
 
 #include "libfrag/base/formats/text_table.h"
 #include "libfrag/base/text.h"
@@ -38,6 +39,33 @@ std::string sentence_on_shares(const MapRatings& maps, std::size_t images) {
          ".";
 }
 
+// By the number and D50; the table has the other measures.
+std::string sentence_on_sizes(const Verdict& verdict) {
+  std::map<std::string, std::vector<std::string>> names;
+  for (const ClassVerdict& one : verdict.classes) {
+    const std::string of_median = one.sizes.grade(kMedianMeasure);
+    names[of_median == "off" ? of_median : one.sizes.grade(kNumberMeasure)].push_back(
+        short_name(one.name));
+  }
+  std::vector<std::string> parts;
+  for (const auto& [grade, words] : {std::pair{"good", "within 10 % of the masks' for "},
+                                     {"off", "not both within 10 % of the masks' for "},
+                                     {"doubtful", "doubtful, since objects seem to touch, for "}}) {
+    if (names.contains(grade)) parts.push_back(words + one_line(join(names[grade], ", "), 200));
+  }
+  if (parts.empty()) return "The numbers and sizes of regions are untested.";
+  return "The number and the median size of regions are " + join(parts, "; they are ") + ".";
+}
+
+std::string text_of_class_rows(std::vector<std::vector<std::string>> rows) {
+  TextTable classes(rows.front());
+  for (std::size_t i = 1; i < rows.size(); ++i) {
+    rows[i].front() = short_name(rows[i].front());
+    classes.add(std::move(rows[i]));
+  }
+  return classes.text();
+}
+
 }  // namespace
 
 std::string omitted_text(const Verdict& verdict) {
@@ -65,7 +93,7 @@ std::vector<std::string> sentences(const Verdict& verdict) {
           (omitted.empty() ? "." : ", without " + omitted + "."),
       "Calling every pixel the commonest class gives " + format_fixed(verdict.chance, 3) + " and " +
           in_points(maps.guess_accuracy) + " %.",
-      sentence_on_shares(maps, verdict.items),
+      sentence_on_shares(maps, verdict.items), sentence_on_sizes(verdict),
       "This was measured on " + count_of(verdict.items, "image") + " in " +
           count_of(verdict.groups, "group") +
           (verdict.cross_validated ? ", each by a classifier that had not learned from it." : ".")};
@@ -119,15 +147,27 @@ std::vector<std::vector<std::string>> class_rows(const Verdict& verdict) {
   return rows;
 }
 
-std::vector<std::string> details(const Verdict& verdict) {
-  std::vector<std::vector<std::string>> rows = class_rows(verdict);
-  if (rows.empty()) return {};
-  TextTable classes(rows.front());
-  for (std::size_t i = 1; i < rows.size(); ++i) {
-    rows[i].front() = short_name(rows[i].front());
-    classes.add(std::move(rows[i]));
+std::vector<std::vector<std::string>> size_rows(const Verdict& verdict) {
+  std::vector<std::vector<std::string>> rows{
+      {"class", "regions", "number", "D10", "D50", "D90", "aspect", "intercept"}};
+  for (const ClassVerdict& one : verdict.classes) {
+    if (one.sizes.grade(kInterceptMeasure) == "untested") continue;
+    rows.push_back(
+        {one.name, one.sizes.labelled[kNumberMeasure] ? format_count(one.sizes.regions) : "-"});
+    for (std::size_t m = 0; m < kSizeMeasures.size(); ++m)
+      rows.back().push_back(one.sizes.grade(m) == "untested" ? "-" : one.sizes.deviation(m));
   }
-  return {"IoU is the overlap of map and labels, divided by their union.\n" + classes.text()};
+  if (rows.size() == 1) rows.clear();
+  return rows;
+}
+
+std::vector<std::string> details(const Verdict& verdict) {
+  if (!verdict.maps) return {};
+  std::vector<std::string> all{"IoU is the overlap of map and labels, divided by their union.\n" +
+                               text_of_class_rows(class_rows(verdict))};
+  if (const auto rows = size_rows(verdict); !rows.empty())
+    all.push_back(kCaptionOfSizes + (":\n" + text_of_class_rows(rows)));
+  return all;
 }
 
 }  // namespace frag::trainer::of_pixels

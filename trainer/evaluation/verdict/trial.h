@@ -12,6 +12,7 @@
 
 #include "trainer/data/settings/target.h"
 #include "trainer/evaluation/metrics/pixel_counts.h"
+#include "trainer/evaluation/metrics/region_sizes.h"
 
 namespace frag::trainer {
 
@@ -34,6 +35,8 @@ inline constexpr double kCompleteShare = 0.8;
 struct TestedMap {
   PixelCounts counts;   // at least one pixel
   double coverage = 1;  // the share of all its pixels that have a label
+  // By class; empty unless its labels are complete.
+  std::vector<RegionSizes> labelled_sizes{}, mapped_sizes{};
 
   // Whether its labels cover enough of it to tell area fractions.
   bool is_complete() const { return coverage >= kCompleteShare; }
@@ -100,6 +103,7 @@ struct Trial {
   // are taken to vary at least as much as those.
   std::shared_ptr<const Trial> more_groups;
   std::optional<LearnedOn> learned_on;
+  std::vector<std::string> classes_of_objects;  // their labels tell single objects apart
 
   std::size_t size() const { return target == Target::pixel ? maps.size() : truth.size(); }
   // Its name, or else its number; empty if groups are unknown.
