@@ -78,11 +78,13 @@ frag_library(trainer/federated
   DEFINITIONS ${FRAG_VERSION_MACRO}
   O3 statistics/moments statistics/summed_change)
 
+frag_library(trainer/study USES trainer/report DEFINITIONS ${FRAG_VERSION_MACRO})
+
 # LibTorch takes most of a second to load, so commands that compute are a program of their own,
 # which fragtrain starts.
 frag_program(fragtrain-learn trainer/commands HELPER
   WITHOUT control job_watch main status
-  USES trainer/api trainer/federated
+  USES trainer/api trainer/federated trainer/study
   LIBRARIES frag_blas frag_gpus)
 frag_skip_unused(fragtrain-learn)
 if(FRAG_SANITIZE)

@@ -27,6 +27,7 @@ constexpr TrainerCommand kTrainerCommands[] = {
     {"export", "Export a model for Python, QuPath, Fiji and others"},
     {"predict", "Classify images with a run or weights file"},
     {"serve", "Keep a model open, and answer the requests of a program on standard input"},
+    {"study", "Compare specimens and conditions, with tables, plots and a report"},
     {"count", "Correct area fractions by points that you have named, with intervals"},
     {"sort", "Offer the images that are worth a label, and propose classes for the others"},
     {"paint", "Show at once which classes your strokes would give to an image"},

@@ -18,7 +18,7 @@ std::string key_of_parts(const Json& model, const PredictOptions& given) {
   return xxh3_128_hex(
       json_text({kVersionOfParts, FRAG_VERSION, model, given.pixel_size, given.angles, given.views,
                  given.channel_files, given.as_cut, given.features, given.reading, given.region,
-                 given.tile.value_or(-1), given.compute_all}));
+                 given.tile.value_or(-1), given.compute_all, given.default_pixel_size}));
 }
 
 // The folder of an image may decide its group.
@@ -27,11 +27,12 @@ std::string key_of_outputs(const PredictOptions& given, const std::vector<std::s
   for (const std::string& place : places) {
     if (fs::is_directory(place)) folders += place + "\n";
   }
-  return xxh3_128_hex(folders + fs::current_path().string() +
-                      json_text({given.group, given.shares, given.thumbnails,
-                                 given.fragments_table.empty(), given.groups_table.empty(),
-                                 given.map_folder.string(), given.outline_folder.string(),
-                                 given.map_form, given.outline_form, given.leave_out}));
+  return xxh3_128_hex(
+      folders + fs::current_path().string() +
+      json_text({given.group, given.shares, given.thumbnails, given.fragments_table.empty(),
+                 given.groups_table.empty(), given.map_folder.string(),
+                 given.outline_folder.string(), given.map_form, given.outline_form, given.leave_out,
+                 given.result_folder.string()}));
 }
 
 }  // namespace
@@ -44,7 +45,8 @@ fs::path folder_to_resume(const PredictOptions& options, const std::vector<std::
     if (table.empty() || (fs::exists(status) && !fs::is_regular_file(status))) continue;
     return table.extension() == ".csv" ? table.replace_extension(".partial") : table += ".partial";
   }
-  for (const fs::path& folder : {options.map_folder, options.outline_folder}) {
+  for (const fs::path& folder :
+       {options.map_folder, options.outline_folder, options.result_folder}) {
     if (!folder.empty())
       return folder / ("predict-" + xxh3_128_hex(join(places, "\n")).substr(0, 8) + ".partial");
   }

@@ -10,6 +10,7 @@
 
 #include "libfrag/base/text.h"
 #include "libfrag/image/encode.h"
+#include "trainer/data/settings/class_colours.h"
 #include "trainer/model/predict/class_map.h"
 #include "trainer/report/thumbnail.h"
 
@@ -154,13 +155,14 @@ std::string thumbnail_of(const Picture& picture, const PicturePrediction& tiles,
       numbers[place] = static_cast<char>(tiles.called[tile]);
     });
   });
-  return encode_png(
-      with_classes(seen, Image::from_packed(numbers, seen.width(), seen.height(), 1), card));
+  return encode_png(with_classes(seen, Image::from_packed(numbers, seen.width(), seen.height(), 1),
+                                 class_colours(card)));
 }
 
 std::string thumbnail_of(const Picture& picture, const PixelMap& pixels, const ModelCard& card) {
   const Image seen = overview_for_page(picture);
-  return encode_png(with_classes(seen, pixels.labels.resized(seen.width(), seen.height()), card));
+  return encode_png(
+      with_classes(seen, pixels.labels.resized(seen.width(), seen.height()), class_colours(card)));
 }
 
 }  // namespace frag::trainer

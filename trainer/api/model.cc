@@ -9,6 +9,7 @@
 #include "libfrag/base/option_names.h"
 #include "libfrag/base/text.h"
 #include "libfrag/export/threads.h"
+#include "libfrag/report/table_output.h"
 #include "trainer/api/checked_call.h"
 #include "trainer/api/method.h"
 #include "trainer/api/portable_export.h"
@@ -92,6 +93,13 @@ struct Model::Impl {
   std::optional<Precision> precision;
   std::unique_ptr<trainer::Method> method;
   std::string digest;  // of its weights
+
+  std::vector<std::string> methods_for(const PredictOptions& options) const {
+    if (options.result_folder.empty()) return {};
+    const std::optional<trainer::Verdict> stored = method->verdict();
+    return trainer::methods_of(
+        {"", method->card(), trainer::read_run_record(path), stored ? &*stored : nullptr});
+  }
 };
 
 Model::Model(const fs::path& path, const std::string& precision) {
@@ -140,14 +148,16 @@ std::optional<Verdict> Model::verdict() const {
 
 Predictions Model::predict(const std::vector<std::string>& places, const PredictOptions& options) {
   return with_errors_of_libfrag([&] {
-    return impl_->method->predict({places, {}, impl_->digest}, options);
+    return impl_->method->predict({places, {}, impl_->digest, impl_->methods_for(options)},
+                                  options);
   });
 }
 
 Predictions Model::predict_pixels(std::span<const NamedPixels> images,
                                   const PredictOptions& options) {
   return with_errors_of_libfrag([&] {
-    return impl_->method->predict({{}, images, impl_->digest}, options);
+    return impl_->method->predict({{}, images, impl_->digest, impl_->methods_for(options)},
+                                  options);
   });
 }
 
@@ -157,7 +167,7 @@ ModelEvaluation Model::evaluate(const std::vector<std::string>& places,
     const ThreadLimit threads(0);
     if (places.empty()) throw Error(Errc::usage, "name the labelled images to evaluate on");
     const trainer::EvaluationRequest request = request_of(options, impl_->precision);
-    std::optional<AtomicFile> table;
+    std::optional<TableOutput> table;
     if (!options.predictions.empty()) table.emplace(options.predictions);
     const auto test = impl_->method->test(places, options, request);
     if (table) {

@@ -9,6 +9,7 @@
 #include "libfrag/base/option_names.h"
 #include "libfrag/base/text.h"
 #include "libfrag/image/render.h"
+#include "libfrag/report/table_output.h"
 #include "trainer/api/checked_call.h"
 #include "trainer/api/maps_in_memory.h"
 #include "trainer/api/predictions.h"
@@ -92,7 +93,7 @@ class ImagePrediction final : public PredictRun {
   ViewRows rows_{model_.classifier, wanted_, model_.precision};
   std::optional<PictureGroups> group_rule_;  // if it classifies groups
   std::map<std::string, Group> groups_;
-  std::optional<AtomicFile> fragments_;
+  std::optional<TableOutput> fragments_;
   std::vector<std::uint64_t> called_;  // images per class
 };
 

@@ -100,6 +100,7 @@ PredictReader::PredictReader(const ModelCard& card, const PredictInput& input,
   rules.split = options.split;
   rules.whole_paths = input.places.size() > 1;
   rules.pixel_size = options.pixel_size;
+  rules.default_pixel_size = options.default_pixel_size;
   rules.as_cut = options.as_cut;
   rules.fields = &fields_;
   rules.for_views = rules.for_views || of_pixels;
@@ -119,6 +120,9 @@ PredictReader::PredictReader(const ModelCard& card, const PredictInput& input,
   warn_of_unused(
       {{"--angles", options.angles != "0" && rules.recipe.fit == Fit::whole && !options.as_cut}},
       "the network takes each image as a whole");
+  warn_of_unused(
+      {{"--default-pixel-size", options.default_pixel_size > 0 && options.pixel_size > 0}},
+      spelled("--pixel-size") + " applies to all images");
   warn_of_options_for_other_input(input, options);
 }
 

@@ -19,7 +19,8 @@ namespace frag::trainer {
 struct PredictInput {
   std::vector<std::string> places;  // either of these two
   std::span<const NamedPixels> images;
-  std::string weights;  // a digest of them
+  std::string weights;                 // a digest of them
+  std::vector<std::string> methods{};  // as in MeasuredResult, if one is written
 };
 
 // The same reason, with a remedy that a prediction has.

@@ -9,6 +9,7 @@
 #include "libfrag/base/shell_word.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
+#include "libfrag/report/table_output.h"
 #include "trainer/api/maps_in_memory.h"
 #include "trainer/api/predictions.h"
 #include "trainer/evaluation/verdict/verdict.h"
@@ -50,10 +51,16 @@ class PixelPrediction final : public PredictRun {
 
   Computing computing() override { return {parcels_, classifier_.packed_in}; }
 
+  std::int64_t shrink() const override {
+    return classifier_.patches ? classifier_.patches->factor
+                               : std::max<std::int64_t>(1, card().shrink);
+  }
+
   std::string begin() override {
     const PredictOptions& given = options();
     if (!given.points_table.empty())
-      points_.emplace(given.points_table, classifier_, given.points, given.seed, given.leave_out);
+      points_.emplace(given.points_table, classes(), shrink(), given.points, given.seed,
+                      given.leave_out);
     if (!given.groups_table.empty()) by_group_.emplace(given.groups_table);
     return with_cell(ClassAreas::header({"image", "group"}, classes()), "unfamiliar");
   }
@@ -112,6 +119,9 @@ class PixelPrediction final : public PredictRun {
   ImageOutcome conclude(const Picture& picture, const std::string& group, const PixelMap& map) {
     ImageOutcome made;
     if (files() != nullptr) made.files = files()->write(picture, map, classifier_, counted_);
+    if (!options().result_folder.empty())
+      std::ranges::move(write_result_map(options().result_folder, picture, map.labels),
+                        std::back_inserter(made.files.all));
     made.remarks = remarks_on(picture, made.files);
     if (points_) points_->add(picture, map);
     const double size = picture.footprint.value_or(Footprint()).micrometres_per_pixel;
@@ -207,12 +217,13 @@ class PixelPrediction final : public PredictRun {
     if (json.is_null()) return;
     const Verdict verdict = verdict_of_figures(json, classes(), name_);
     const bool tested_shares = verdict.maps && verdict.maps->complete > 0;
-    if (!points_ && !tested_shares) {
+    const bool advises = !points_ && options().result_folder.empty();  // a study has its own count
+    if (advises && !tested_shares) {
       tell_remark({{"untested_shares",
                     "this model's area fractions are untested",
                     {"test and correct them with {}", {{"points"}}}},
                    true});
-    } else if (!points_ && verdict.warns_of("shares")) {
+    } else if (advises && verdict.warns_of("shares")) {
       tell_remark({{"wrong_shares",
                     "in its test, some of this model's area fractions were far off",
                     {"correct them with {}", {{"points"}}}},
@@ -224,8 +235,9 @@ class PixelPrediction final : public PredictRun {
           {"its labels covered only a part of the images, but these area fractions are of "
            "the whole " +
                std::string(options().region.empty() ? "image" : "region") +
-               ": all that is not one of " + one_line(join(classifier_.card.classes, ", "), 200) +
-               " is counted among them",
+               ": every pixel counts as one of " +
+               one_line(join(classifier_.card.classes, ", "), 200) +
+               ", even if it shows something else",
            lacks_class});
     }
   }
@@ -253,7 +265,7 @@ class PixelPrediction final : public PredictRun {
   const PictureGroups group_rule_;
   const CountedClasses counted_;
   std::optional<PointDraw> points_;
-  std::optional<AtomicFile> by_group_;
+  std::optional<TableOutput> by_group_;
   ClassAreas all_{counted_};
   std::map<std::string, ClassAreas> groups_;
 };

@@ -5,12 +5,14 @@
 #include <map>
 #include <utility>
 
+#include "libfrag/base/digest.h"
 #include "libfrag/base/notice.h"
 #include "libfrag/base/option_names.h"
 #include "libfrag/base/stop.h"
 #include "libfrag/base/text.h"
 #include "libfrag/export/threads.h"
 #include "trainer/api/checked_call.h"
+#include "trainer/data/settings/class_colours.h"
 #include "trainer/evaluation/verdict/verdict.h"
 #include "trainer/model/predict/prediction.h"
 #include "trainer/model/predict/read_ahead.h"
@@ -36,6 +38,17 @@ void require_own_files(const PredictOptions& options) {
   }
 }
 
+MeasuredImage with_areas(const Picture& picture, const ImageOutcome& outcome) {
+  MeasuredImage image = measured_image_of(picture);
+  for (const std::uint64_t count : outcome.more.get<std::uint64_t>("pixels"))
+    image.pixels.push_back(static_cast<double>(count));
+  if (!image.pixels.empty()) return image;
+  const double area = picture.region ? static_cast<double>(picture.region->areas()[0])
+                                     : static_cast<double>(image.width * image.height);
+  for (const double share : outcome.prediction.shares) image.pixels.push_back(share * area);
+  return image;
+}
+
 }  // namespace
 
 Json json_of_skipped(const std::vector<SkippedImage>& images) {
@@ -48,6 +61,8 @@ PredictRun::PredictRun(const ModelCard& card, const PredictInput& input,
                        const PredictOptions& options)
     : card_(card), input_(input), options_(options) {
   if (options.pixel_size != 0) require_range("--pixel-size", options.pixel_size, 1e-6, 1e6);
+  if (options.default_pixel_size != 0)
+    require_range("--default-pixel-size", options.default_pixel_size, 1e-6, 1e6);
   require_choice("--views", std::to_string(options.views), {"1", "2", "6", "8"});
   require_choice("--map-form", options.map_form, {"png", "ome-tiff"});
   if (!options.outline_form.empty())
@@ -98,6 +113,7 @@ Json PredictRun::compute_rest(const PredictReader& reader) {
     table_->write(lines_);
     table_->commit();
   }
+  if (!measured_.folder.empty()) finish_for_study();
   if (kept_) kept_->results().remove();
   return more;
 }
@@ -105,6 +121,7 @@ Json PredictRun::compute_rest(const PredictReader& reader) {
 Predictions PredictRun::run() {
   const ThreadLimit threads(0);
   const PredictReader reader(card_, input_, options_);
+  if (!measured_.folder.empty()) begin_result(measured_.folder, input_.places);
   const bool resumes =
       !folder_to_resume(options_).empty() && !(of_pixels_ && options_.probability_map);
   if (resumes || !options_.invitation.empty()) {
@@ -205,6 +222,8 @@ void PredictRun::take(std::span<const Picture> pictures, PredictProgress& progre
     if (is_kept[i] && take_kept(pictures[i].file_key, pictures[i].name)) return;
     if (is_kept[i]) compute(pictures[i], parts, progress);
     ImageOutcome outcome = works[i].conclude();
+    if (!measured_.folder.empty())
+      outcome.more.blobs["measured"] = json_text(to_json(with_areas(pictures[i], outcome)));
     outcome.row["passed_over"] = parts.passed_over();
     if (parts.passed_over() > 0) {
       outcome.remarks.push_back(
@@ -235,10 +254,44 @@ void PredictRun::remark_on_verdict() const {
 void PredictRun::leave_out(const std::string& name, const Notice& reason) {
   const Notice found = for_prediction(reason);
   result_.left_out.push_back({name, found.text()});
+  measured_.images.push_back({name, found.text()});
   tell_left_out(name, found);
 }
 
+void PredictRun::keep_for_study(const ImageOutcome& outcome) {
+  const Prediction& made = outcome.prediction;
+  const std::string what = "a kept result";
+  MeasuredImage& image = measured_.images.emplace_back(
+      card_.views.per_group
+          ? MeasuredImage{.name = made.name, .key = xxh3_128_hex(outcome.line)}
+          : measured_image_from_json(parse_json(outcome.more.blobs.at("measured"), what), what));
+  image.label = made.label;
+  image.unfamiliar = made.unfamiliar;
+}
+
+void PredictRun::finish_for_study() {
+  measured_.model = input_.weights;
+  measured_.unit = of_pixels_ ? "pixel" : card_.views.per_group ? "group" : "image";
+  measured_.classes = card_.classes;
+  measured_.leave_out = options_.leave_out;
+  measured_.colours = class_colours(card_);
+  measured_.verdict = card_.verdict;
+  measured_.options = {{"views", options_.views},
+                       {"angles", options_.angles},
+                       {"precision", name_of(computing().precision)},
+                       {"tile", options_.tile.value_or(-1)},
+                       {"region", !options_.region.empty()}};
+  for (const auto& [key, value] : options_.reading) measured_.options[key] = value;
+  measured_.methods = input_.methods;
+  measured_.shrink = shrink();
+  const Transcript held(Transcript::Mode::holds_back);
+  remarks_.tell();
+  measured_.warnings = held.texts(Event::Kind::warning);
+  finish_result(measured_);
+}
+
 void PredictRun::add_row(ImageOutcome outcome) {
+  if (!measured_.folder.empty()) keep_for_study(outcome);
   if (kept_ && table_ && !partial_table_)
     partial_table_.emplace(kept_->results().table()).write(lines_);
   write_line(outcome.line);

@@ -14,11 +14,13 @@
 #include "frag/model.h"
 #include "libfrag/base/events.h"
 #include "libfrag/base/file.h"
+#include "libfrag/report/table_output.h"
 #include "trainer/api/predict_input.h"
 #include "trainer/api/predict_progress.h"
 #include "trainer/model/parts/image_parts.h"
 #include "trainer/model/predict/picture_files.h"
 #include "trainer/model/predict/remark_list.h"
+#include "trainer/model/predict/result_folder.h"
 
 namespace frag::trainer {
 
@@ -70,6 +72,8 @@ class PredictRun {
 
  private:
   virtual Computing computing() = 0;
+  // As in MeasuredResult.
+  virtual std::int64_t shrink() const { return 1; }
   // Called once the images are open. Returns the header of the table.
   virtual std::string begin() = 0;
   // If this or the work throws Errc::bad_input, the image is left out.
@@ -87,6 +91,8 @@ class PredictRun {
 
   Json compute_rest(const PredictReader& reader);
   void open_files();
+  void keep_for_study(const ImageOutcome& outcome);
+  void finish_for_study();
   void take(std::span<const Picture> pictures, PredictProgress& progress);
   void compute(const Picture& picture, ImageParts& parts, PredictProgress& progress);
   bool take_kept(const std::string& file_key, const std::string& name);
@@ -102,10 +108,11 @@ class PredictRun {
   const bool of_pixels_ = card_.target == Target::pixel;
   RemarkList remarks_;
   std::optional<KeptWork> kept_;
-  std::optional<AtomicFile> table_;  // gets its lines at the end, if a partial one has them before
+  std::optional<TableOutput> table_;  // gets its lines at the end, if a partial one has them before
   std::string lines_;
   std::optional<FileWriter> partial_table_;
   std::optional<PictureFiles> files_;
+  MeasuredResult measured_{options_.result_folder};
   Predictions result_;
   Json rows_ = Json::array();
 };

@@ -33,6 +33,7 @@ void add_export(cli::Command& program);
 void add_predict(cli::Command& program);
 void add_serve(cli::Command& program);
 void add_count(cli::Command& program);
+void add_study(cli::Command& program);
 void add_sort(cli::Command& program);
 void add_paint(cli::Command& program);
 void add_report(cli::Command& program);

@@ -11,6 +11,7 @@
 #include "libfrag/base/notice.h"
 #include "libfrag/base/text.h"
 #include "libfrag/cli/help.h"
+#include "libfrag/report/table_output.h"
 #include "trainer/commands/commands.h"
 #include "trainer/evaluation/point_count/point_table.h"
 #include "trainer/evaluation/verdict/wording.h"
@@ -18,24 +19,11 @@
 namespace frag::trainer {
 namespace {
 
-constexpr std::uint64_t kMostPointBytes = std::uint64_t{64} << 20;
-
 struct CountArguments {
   std::filesystem::path table, output;
   std::vector<std::string> left_out;
   bool json = false;
 };
-
-PointRecord read_point_record(const std::filesystem::path& table) {
-  const std::filesystem::path file = record_of_table(table);
-  if (!std::filesystem::exists(file)) {
-    throw Error(Errc::not_found, file.string() +
-                                     " does not exist; fragtrain predict --points writes it next "
-                                     "to the table, and both must keep one name");
-  }
-  return point_record_from_json(parse_json(read_file(file, kMostPointBytes), file.string()),
-                                file.string());
-}
 
 std::string count_percent(double share) {
   return std::isnan(share) ? "-" : format_fixed(100 * share, 1) + " %";
@@ -73,6 +61,10 @@ std::string count_table(const Json& classes) {
 void run_count(const CountArguments& arguments) {
   const std::string bytes = read_file(arguments.table, kMostPointBytes);
   PointRecord record = read_point_record(arguments.table);
+  if (record.is_of_study())
+    throw Error(
+        Errc::usage,
+        "these points belong to a study; run the same fragtrain study again, which then uses them");
   if (std::error_code absent;
       std::filesystem::equivalent(arguments.table, arguments.output, absent))
     throw Error(Errc::usage, "--output would replace your points; name another file");
@@ -112,10 +104,19 @@ void run_count(const CountArguments& arguments) {
          {"um2", area > 0 ? Json(area * of_whole[c].share) : Json()},
          {"um2_interval", area > 0 ? ends_of(of_whole[c].interval, area) : Json()}});
   }
+  json["methods"] =
+      "The area fractions of " + count_of(record.images, "image") +
+      " were corrected by a count of " + count_of(named.points.size(), "random point") + ". " +
+      kMethodOfCount +
+      " The 95 % intervals combine exact binomial intervals (Clopper and Pearson 1934) by the "
+      "method of Zou and Donner (2008). They describe these images together, and not the variation "
+      "among specimens." +
+      (left_out.empty() ? ""
+                        : " The fractions are of the area without " + join(left_out, ", ") + ".");
   json["notes"] = named.notes;
   json["notices"] = to_json(named.notices);
   tell_notes(named.notes, named.notices);
-  if (!arguments.output.empty()) write_file_atomic(arguments.output, count_table(json["classes"]));
+  if (!arguments.output.empty()) write_table_output(arguments.output, count_table(json["classes"]));
   const std::string text = arguments.json
                                ? json_text(json, 2)
                                : table.text() + "\n" + cli::wrapped(scope, kTerminalWidth, 0, 0);
@@ -135,9 +136,8 @@ void add_count(cli::Command& program) {
           "Table of predict --points, with your classes in it; CSV, or a workbook of that name")
       .required();
   command
-      .option(
-          "-o,--output", arguments->output,
-          "CSV file to write, with the area fraction and area of each class and their intervals")
+      .option("-o,--output", arguments->output,
+              "Table to write, with the area fraction and area of each class and their intervals")
       .value_name("FILE");
   command
       .option("--leave-out", arguments->left_out,

@@ -88,7 +88,7 @@ void add_eval_options(cli::Command& command, EvaluateOptions& options) {
   add_views(command, options.views);
   command
       .option("--predictions", options.predictions,
-              "Write the class and probabilities of each fragment, image or group to this CSV file")
+              "Write the class and probabilities of each fragment, image or group to this table")
       .value_name("FILE");
 }
 

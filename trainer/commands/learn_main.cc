@@ -151,6 +151,7 @@ int main(int argc, char** argv) {
   frag::trainer::add_predict(program);
   frag::trainer::add_serve(program);
   frag::trainer::add_count(program);
+  frag::trainer::add_study(program);
   frag::trainer::add_sort(program);
   frag::trainer::add_paint(program);
   frag::trainer::add_report(program);

@@ -63,7 +63,7 @@ int main(int argc, char** argv) {
   add_control(program);
   add_status(program);
   program.group_commands("to make and use a classifier",
-                         {"auto", "predict", "count", "eval", "report", "export"});
+                         {"auto", "predict", "study", "count", "eval", "report", "export"});
   frag::cli::group_training_commands(program);
   program.group_commands("about this installation", {"doctor"});
   return frag::cli::run_program(program, argc, argv);

@@ -20,12 +20,13 @@ struct PredictArguments {
 
 void run(const PredictArguments& arguments) {
   PredictOptions options = arguments.options;
-  if (options.table.empty() && !options.json)
+  const bool prints_table = options.table.empty() && options.result_folder.empty();
+  if (prints_table && !options.json)
     options.on_line = [](const std::string& line) { std::fputs(line.c_str(), stdout); };
   const Predictions made = arguments.model.open().predict(arguments.places, options);
   if (options.json) {
     std::puts(made.json.c_str());
-  } else if (!options.table.empty() || !options.part.empty()) {
+  } else if (!prints_table || !options.part.empty()) {
     tell_device();
     std::puts(made.summary.c_str());
   }
@@ -39,11 +40,17 @@ void run(const PredictArguments& arguments) {
 }  // namespace
 
 void add_predict_options(cli::Command& command, PredictOptions& options) {
-  command.option("-o,--output", options.table, "CSV file to write, one line per image")
+  command
+      .option("-o,--output", options.table,
+              "Table to write, one line per image: .csv, .tsv or .xlsx")
       .value_name("FILE")
       .default_text("standard output");
-  command.option("--fragments", options.fragments_table, "CSV file to write, one line per fragment")
+  command.option("--fragments", options.fragments_table, "Table to write, one line per fragment")
       .value_name("FILE");
+  command
+      .option("--result", options.result_folder,
+              "Folder to write, with all that fragtrain study needs of these images")
+      .value_name("DIR");
   command.flag("--shares", options.shares, "Also give the area fraction of each class in an image");
   const cli::Option maps =
       command
@@ -83,6 +90,12 @@ void add_predict_options(cli::Command& command, PredictOptions& options) {
       .range(1e-6, 1e6)
       .default_text("what each file states");
   command
+      .option("--default-pixel-size", options.default_pixel_size,
+              "The same, but only for the files that state none")
+      .value_name("SIZE")
+      .range(1e-6, 1e6)
+      .default_text("unknown");
+  command
       .option("--channel-files", options.channel_files,
               "Join one file per channel: what marks the path of each channel, as in _w1,_w2,_w3")
       .default_text("as in training");
@@ -94,7 +107,7 @@ void add_predict_options(cli::Command& command, PredictOptions& options) {
       .default_text("as in training");
   command
       .option("--by-group", options.groups_table,
-              "For a classifier of pixels: CSV file to write, with the areas in each group")
+              "For a classifier of pixels: table to write, with the areas in each group")
       .value_name("FILE");
   const cli::Option points = command
                                  .option("--points", options.points_table,
@@ -151,10 +164,12 @@ void add_predict(cli::Command& program) {
   arguments->model.add_options(command);
   command.flag("--skip-bad", arguments->skip_bad, "Exit with 0 although images were left out");
   command.flag("--json", arguments->options.json, "Print JSON");
-  command.prints_data([arguments] { return arguments->options.table.empty(); });
+  command.prints_data([arguments] {
+    return arguments->options.table.empty() && arguments->options.result_folder.empty();
+  });
   command.shows_details([] { return false; });
-  command.main_options({"--output", "--map", "--geojson", "--shares", "--fragments", "--points",
-                        "--region", "--pixel-size", "--device"});
+  command.main_options({"--output", "--result", "--map", "--geojson", "--shares", "--fragments",
+                        "--points", "--region", "--pixel-size", "--device"});
   set_action(command, [arguments] { run(*arguments); });
 }
 

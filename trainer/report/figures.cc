@@ -8,6 +8,7 @@
 #include "libfrag/base/text.h"
 #include "libfrag/report/html.h"
 #include "trainer/evaluation/verdict/wording.h"
+#include "trainer/report/drawing.h"
 
 namespace frag::trainer {
 namespace {
@@ -15,47 +16,6 @@ namespace {
 constexpr const char *kBlue = "#0072b2", *kOrange = "#d55e00";
 constexpr std::size_t kNameWidth = 28;
 constexpr double kLetter = 7;  // a generous width, in pixels
-
-class Drawing {
- public:
-  void rectangle(double x, double y, double edge, const std::string& style) {
-    content_ +=
-        "<rect" + at(x, y) + number("width", edge) + number("height", edge) + " " + style + "/>";
-  }
-
-  void text(double x, double y, const char* anchor, const std::string& words, int degrees = 0) {
-    content_ += "<text" + at(x, y) + " text-anchor=\"" + anchor + "\"";
-    if (degrees != 0)
-      content_ += " transform=\"rotate(" + std::to_string(degrees) + " " + point(x, y) + ")\"";
-    content_ += ">" + html_text(words) + "</text>";
-  }
-
-  // `points` as point() gives them.
-  void line(const std::vector<std::string>& points, const std::string& style) {
-    content_ += "<path d=\"M" + join(points, "L") + "\" " + style + "/>";
-  }
-
-  static std::string point(double x, double y) {
-    return format_fixed(x, 1) + " " + format_fixed(y, 1);
-  }
-
-  Figure finish(std::string name, std::string caption, double width, double height) const {
-    const std::string size = number("width", width) + number("height", height);
-    std::string svg =
-        "<svg" + size + " viewBox=\"0 0 " + point(width, height) +
-        R"(" font-family="Arial, Helvetica, sans-serif" font-size="12" role="img" aria-label=")" +
-        html_text(caption) + "\"><rect" + size + " fill=\"white\"/>" + content_ + "</svg>";
-    return {std::move(name), std::move(caption), std::move(svg)};
-  }
-
- private:
-  static std::string number(const char* name, double value) {
-    return std::string(" ") + name + "=\"" + format_fixed(value, 1) + "\"";
-  }
-  static std::string at(double x, double y) { return number("x", x) + number("y", y); }
-
-  std::string content_;
-};
 
 std::string fill_of(const char* colour, double opacity) {
   return std::string("fill=\"") + colour + "\" fill-opacity=\"" + format_fixed(opacity, 3) + "\"";

@@ -31,6 +31,14 @@ std::string pixel_classes(const Verdict& verdict, const std::vector<Colour>& col
                     headings, rows);
 }
 
+std::string pixel_sizes_table(const Verdict& verdict) {
+  std::vector<std::vector<std::string>> rows = of_pixels::size_rows(verdict);
+  if (rows.empty()) return "";
+  for (std::size_t i = 1; i < rows[0].size(); ++i) rows[0][i].insert(0, "#");
+  for (std::vector<std::string>& row : rows) row[0] = html_text(row[0]);
+  return html_table(of_pixels::kCaptionOfSizes, rows[0], {rows.begin() + 1, rows.end()});
+}
+
 std::string pixel_confusion(const Trial& trial) {
   PixelCounts all(trial.classes.size());
   for (const TestedMap& map : trial.maps) all.add(map.counts);
@@ -60,8 +68,8 @@ std::string pixel_examples(std::span<const MapExample> examples, const ModelCard
   };
   for (const MapExample& one : examples) {
     add(one.pixels, one.name);
-    add(with_classes(one.pixels, one.labels, card), "Its labels");
-    add(with_classes(one.pixels, one.predicted, card), "Its map");
+    add(with_classes(one.pixels, one.labels, class_colours(card)), "Its labels");
+    add(with_classes(one.pixels, one.predicted, class_colours(card)), "Its map");
   }
   return html + "</div>\n";
 }
@@ -95,7 +103,8 @@ const char* const kMapStyle = R"(
 
 std::string map_sections(const Report& report) {
   if (!report.verdict->maps) return "";
-  std::string html = pixel_classes(*report.verdict, class_colours(report.card));
+  std::string html = pixel_classes(*report.verdict, class_colours(report.card)) +
+                     pixel_sizes_table(*report.verdict);
   if (report.trial == nullptr) return html;
   return html + pixel_confusion(*report.trial) + pixel_examples(report.examples, report.card) +
          pixel_images(*report.trial);

@@ -71,7 +71,7 @@ class Methods {
  public:
   explicit Methods(const Report& report) : report_(report), card_(report.card) {}
 
-  std::string html() && {
+  std::vector<std::string> paragraphs() && {
     const bool maps = card_.target == Target::pixel;
     sentences_.push_back(std::string(maps ? "Pixels" : "Images") + " were classified into " +
                          format_count(card_.classes.size()) +
@@ -83,17 +83,12 @@ class Methods {
       maps ? describe_test_of_maps(*verdict) : describe_test(*verdict);
       describe_limits(*verdict);
     }
-    return paragraph();
+    std::vector<std::string> all{join(sentences_, " ")};
+    all.insert(all.end(), references_.begin(), references_.end());
+    return all;
   }
 
  private:
-  std::string paragraph() const {
-    std::string html = "<h2>Methods</h2>\n<p>" + html_text(join(sentences_, " ")) + "</p>\n";
-    for (const std::string& reference : references_)
-      html += "<p class=\"soft\">" + html_text(reference) + "</p>\n";
-    return html;
-  }
-
   std::string cite(const Work& work) {
     references_.insert(work.reference);
     return std::string(" (") + work.cited + ")";
@@ -385,8 +380,16 @@ class Methods {
 
 }  // namespace
 
+std::vector<std::string> methods_of(const Report& report) {
+  return Methods(report).paragraphs();
+}
+
 std::string methods_section(const Report& report) {
-  return Methods(report).html();
+  std::string html;
+  for (const std::string& text : methods_of(report))
+    html += (html.empty() ? "<h2>Methods</h2>\n<p>" : "<p class=\"soft\">") + html_text(text) +
+            "</p>\n";
+  return html;
 }
 
 }  // namespace frag::trainer

@@ -61,7 +61,9 @@ void add_measurement(Report& report, const Measurement& measured, Network& netwo
 // The HTML. It loads no resources, and all external text in it is escaped.
 std::string write_report(const Report& report);
 
-// Its paragraph of methods, with the references.
+// Its paragraph of methods, and then the references, as plain text.
+std::vector<std::string> methods_of(const Report& report);
+// The same as HTML.
 std::string methods_section(const Report& report);
 
 }  // namespace frag::trainer

@@ -116,6 +116,8 @@ struct PredictOptions {
   bool compute_all = false;  // also even regions, such as glass
   // "3/8" only keeps that share of the results beside the output, for a later call without it.
   std::string part{};
+  double default_pixel_size = 0;          // as `pixel_size`, but only for files that state none
+  std::filesystem::path result_folder{};  // to write, for `fragtrain study`; empty: none
 };
 
 // A larger image gets no map in memory, but a warning. A map of probabilities may have four times

@@ -58,18 +58,6 @@ Interval interval_of_strata(const std::array<PointStratum, 2>& strata) {
   return {std::max(0.0, least - below), std::min(1.0, most + above)};
 }
 
-// Each class of the map is divided as its named points are. Without any, it stays as it is.
-std::vector<double> corrected_shares(std::span<const double> mapped,
-                                     std::span<const CountedPoint> points) {
-  std::vector<double> named(mapped.size()), shares(mapped.size());
-  for (const CountedPoint& point : points) named[point.predicted] += point.named ? 1 : 0;
-  for (const CountedPoint& point : points) {
-    if (point.named) shares[*point.named] += mapped[point.predicted] / named[point.predicted];
-  }
-  for (std::size_t c = 0; c < mapped.size(); ++c) shares[c] += named[c] == 0 ? mapped[c] : 0;
-  return shares;
-}
-
 // The points and intervals of some classes as one, as shares of the whole map.
 template <class IsMeant>
 CountedShare count_together(std::span<const double> mapped, std::span<const CountedPoint> points,
@@ -100,6 +88,17 @@ Interval part_of_both(const Interval& part, const Interval& rest) {
 }
 
 }  // namespace
+
+std::vector<double> corrected_shares(std::span<const double> mapped,
+                                     std::span<const CountedPoint> points) {
+  std::vector<double> named(mapped.size()), shares(mapped.size());
+  for (const CountedPoint& point : points) named[point.predicted] += point.named ? 1 : 0;
+  for (const CountedPoint& point : points) {
+    if (point.named) shares[*point.named] += mapped[point.predicted] / named[point.predicted];
+  }
+  for (std::size_t c = 0; c < mapped.size(); ++c) shares[c] += named[c] == 0 ? mapped[c] : 0;
+  return shares;
+}
 
 Interval exact_interval(std::uint64_t hits, std::uint64_t trials) {
   return {1 - exact_upper_limit(trials - hits, trials), exact_upper_limit(hits, trials)};

@@ -15,6 +15,12 @@
 
 namespace frag::trainer {
 
+// For the Methods of a paper.
+inline constexpr const char* kMethodOfCount =
+    "The class at each point was named without seeing the map. The mapped area of each class was "
+    "then divided among the classes as its points were, which is a form of prediction-powered "
+    "inference (Angelopoulos et al. 2023).";
+
 struct CountedPoint {
   std::uint32_t predicted = 0;
   std::optional<std::uint32_t> named{};  // absent: the person could not tell
@@ -29,6 +35,10 @@ struct CountedShare {
 
 // The exact 95 % interval of Clopper and Pearson (1934); from 0 to 1 without trials.
 Interval exact_interval(std::uint64_t hits, std::uint64_t trials);
+
+// Each class of the map is divided as its named points are. Without any, it stays as it is.
+std::vector<double> corrected_shares(std::span<const double> mapped,
+                                     std::span<const CountedPoint> points);
 
 // `mapped` has the share of each class in the whole map; `points` are drawn evenly from it, and are
 // at least one. The shares sum to 1. An interval holds whichever classes the unnamed points have.

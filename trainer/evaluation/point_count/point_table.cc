@@ -74,7 +74,7 @@ class PointTableReader {
     named_.points.resize(counted_);
     const auto unclear = static_cast<std::size_t>(
         std::ranges::count_if(named_.points, [](const CountedPoint& one) { return !one.named; }));
-    if (unclear == counted_) {
+    if (unclear == counted_ && !record_.is_of_study()) {
       throw Error(Errc::bad_input, name_ + ": no point has a class yet; write one of " +
                                        join(record_.classes, ", ") + " into the column class");
     }

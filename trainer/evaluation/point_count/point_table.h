@@ -28,7 +28,7 @@ struct NamedPoints {
 };
 
 // In any format of read_table(), with its rows in any order. Errc::bad_input with `name` and the
-// line for an unknown class or point, and if no point is named.
+// line for an unknown class or point, and if no point is named, except in a study.
 NamedPoints read_point_table(std::string_view bytes, const std::string& name,
                              const PointRecord& record);
 

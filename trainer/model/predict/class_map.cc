@@ -179,9 +179,8 @@ class OverlayPainter {
   std::int64_t width_ = 0, height_ = 0;
 };
 
-Overlay tint_of_classes(const Image& numbers, const ModelCard& card) {
+Overlay tint_of_classes(const Image& numbers, const std::vector<Colour>& palette) {
   constexpr double kTint = 0.75;
-  const std::vector<Colour> palette = class_colours(card);
   Overlay overlay{
       Image(numbers.width(), numbers.height(), 3), Image(numbers.width(), numbers.height(), 1), {}};
   for (std::int64_t y = 0; y < numbers.height(); ++y) {
@@ -204,7 +203,8 @@ std::int64_t text_width(const Picture& picture, const std::vector<Overlay::Line>
   return width + 2 * kMargin;
 }
 
-// It is 1, 2 or 5 times a power of ten long, and at most a quarter of the image's `width`.
+}  // namespace
+
 void draw_scale_bar(Canvas& canvas, std::int64_t baseline, std::int64_t width, double micrometres) {
   constexpr std::int64_t kThickness = 8;
   const double power = std::pow(10, std::floor(std::log10(micrometres / 4)));
@@ -217,8 +217,6 @@ void draw_scale_bar(Canvas& canvas, std::int64_t baseline, std::int64_t width, d
   canvas.text(kMargin + pixels + 10, baseline,
               shortest_text(static_cast<float>(length / unit)) + name, kInk, kTextScale);
 }
-
-}  // namespace
 
 Overlay overlay_of_classes(const Picture& picture, const PicturePrediction& prediction,
                            const ModelCard& card) {
@@ -249,7 +247,7 @@ Overlay overlay_of_pixels(const PixelMap& map, const ModelCard& card, bool is_fi
   Overlay overlay =
       tint_of_classes(map.labels.resized(std::max<std::int64_t>(1, width * edge / longer),
                                          std::max<std::int64_t>(1, height * edge / longer)),
-                      card);
+                      class_colours(card));
   const std::vector<Colour> palette = class_colours(card);
   const std::vector<double> shares = counted.shares_of({map.pixels.begin(), map.pixels.end()});
   for (std::size_t c = 0; c < palette.size(); ++c) {
@@ -263,8 +261,8 @@ std::string share_text(double share) {
   return std::isnan(share) ? "left out" : format_fixed(100 * share, 1) + " %";
 }
 
-Image with_classes(const Image& image, const Image& numbers, const ModelCard& card) {
-  return laid_over(to_rgb(image), 0, 0, image.width(), tint_of_classes(numbers, card));
+Image with_classes(const Image& image, const Image& numbers, const std::vector<Colour>& colours) {
+  return laid_over(to_rgb(image), 0, 0, image.width(), tint_of_classes(numbers, colours));
 }
 
 Overlay overlay_of_evidence(const Picture& picture, const PicturePrediction& prediction,

@@ -139,7 +139,8 @@ class DatasetPictures : public PictureSource {
     }
     // The table does not tell a fragment without a class from one that is background.
     const bool unclear = catalog_.recipe().labels.within_sources() && own.leaves_out();
-    cuts_again_ = !is_fixed(catalog_) && (!keys.empty() || unclear || rules_.pixel_size > 0);
+    cuts_again_ = !is_fixed(catalog_) && (!keys.empty() || unclear || rules_.pixel_size > 0 ||
+                                          rules_.default_pixel_size > 0);
   }
 
   Picture picture_of(std::uint32_t source) const {

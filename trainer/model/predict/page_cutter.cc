@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "trainer/model/predict/page_cutter.h"
 
+#include <cmath>
 #include <memory>
 #include <optional>
 #include <string>
@@ -246,7 +247,24 @@ InputFacts facts_of_image(const Recipe& recipe, double pixel_size) {
 
 Picture cut_page(const ImageFile& file, LabelledFile entry, std::uint32_t page, Recipe recipe,
                  const PictureRules& rules) {
-  return PageCutter(file, std::move(entry), page, rules).run(std::move(recipe));
+  constexpr double kSameSize = 0.01;
+  const bool is_typed = rules.pixel_size > 0 || rules.default_pixel_size > 0;
+  const double stated = entry.micrometres_per_pixel > 0 || !is_typed
+                            ? entry.micrometres_per_pixel
+                            : file.info(page, recipe.picked).micrometres_per_pixel;
+  if (stated <= 0) entry.micrometres_per_pixel = rules.default_pixel_size;
+  Picture picture = PageCutter(file, std::move(entry), page, rules).run(std::move(recipe));
+  if (rules.pixel_size > 0 && stated > 0 && std::abs(rules.pixel_size / stated - 1) > kSameSize) {
+    picture.remarks.push_back(
+        {{"overruled_pixel_size",
+          "the file states pixels of " + pixel_size_text(stated) + ", but is measured with " +
+              pixel_size_text(rules.pixel_size),
+          {"for a size that applies only to files without one, give {} instead",
+           {{"default-pixel-size"}}},
+          {{"stated", stated}, {"used", rules.pixel_size}}},
+         true});
+  }
+  return picture;
 }
 
 }  // namespace frag::trainer

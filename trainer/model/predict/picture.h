@@ -79,6 +79,7 @@ struct PictureRules {
   std::vector<std::uint32_t> sources = {};  // for datasets: these instead of a split's
   // Larger images are read by region if their format allows it, and only as far as they are needed.
   std::int64_t whole_bytes = SourcePixels::kWholeBytes;
+  double default_pixel_size = 0;  // of the images that state none
 };
 
 // What is known of a file or source before it is read.

@@ -20,8 +20,8 @@ namespace frag::trainer {
 class PointDraw {
  public:
   // Errc::usage if the table exists: it may hold a person's work.
-  PointDraw(std::filesystem::path table, const PixelClassifier& classifier, std::size_t count,
-            std::uint64_t seed, std::vector<std::string> left_out);
+  PointDraw(std::filesystem::path table, std::vector<std::string> classes, std::int64_t shrink,
+            std::size_t count, std::uint64_t seed, std::vector<std::string> left_out);
 
   void add(const Picture& picture, const PixelMap& map);
   // Writes the table, its record and a page that shows each point. At least one image was added.
@@ -29,7 +29,7 @@ class PointDraw {
 
  private:
   const std::filesystem::path table_;
-  const std::int64_t reach_;  // of a point's thumbnail, in pixels to each side
+  const std::int64_t shrink_;  // as for picture_of_point()
   PointRecord record_;
   std::vector<std::string> pictures_;  // per point, as HTML
   ClassAreas areas_;

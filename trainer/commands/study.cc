@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: Apache-2.0
+#include <cstdio>
+#include <memory>
+
+#include "libfrag/base/formats/text_table.h"
+#include "libfrag/cli/help.h"
+#include "libfrag/cli/trainer_commands.h"
+#include "trainer/commands/commands.h"
+#include "trainer/study/run.h"
+
+namespace frag::trainer {
+namespace {
+
+struct StudyArguments : studies::StudyOptions {
+  bool json = false;
+};
+
+void print_study(const StudyArguments& arguments) {
+  const studies::StudyOutput made = studies::run_study(arguments);
+  const std::string advice = made.json["count"]["advice"];
+  const std::string text =
+      arguments.json
+          ? json_text(made.json, 2)
+          : made.summary +
+                (advice.empty() ? "" : cli::wrapped(advice, kTerminalWidth, 0, 0) + "\n\n") +
+                "Open " + (arguments.folder / "report.html").string() +
+                " for all measurements, the plots and the Methods.";
+  std::puts(text.c_str());
+}
+
+}  // namespace
+
+void add_study(cli::Command& program) {
+  cli::Command& command = cli::add_trainer_command(
+      program, "study", "fragtrain study march july -o ageing --reference cast");
+  const auto given = std::make_shared<StudyArguments>();
+  command
+      .argument("results", given->results,
+                "Folders that predict --result has written, all with one model")
+      .required();
+  command.option("-o,--output", given->folder, "Folder for the tables, the plots and the report")
+      .value_name("DIR")
+      .required();
+  command
+      .option("--specimen", given->specimen,
+              "Expression whose brackets find the specimen in an image's name")
+      .value_name("TEXT")
+      .default_text("its folder");
+  command.option("--condition", given->condition, "The same for its condition")
+      .value_name("TEXT")
+      .default_text("the folder above, if folders are the specimens");
+  command
+      .option("--table", given->table,
+              "Table with two or three of the columns image, specimen and condition")
+      .value_name("FILE");
+  command
+      .option("--columns", given->columns,
+              "Other titles of these columns, as in specimen=Ingot,condition=Heat")
+      .value_name("LIST");
+  command.option("--reference", given->reference, "Condition with which the others are compared")
+      .value_name("NAME")
+      .default_text("each with each");
+  command.flag("--paired", given->paired,
+               "Compare within specimens, which are the same in all conditions");
+  command.option("--exclude", given->exclude, "Image to leave out; may be repeated")
+      .value_name("IMAGE")
+      .one_value_each();
+  command
+      .option("--leave-out", given->leave_out,
+              "Class that does not count, such as glass; may be repeated")
+      .value_name("CLASS")
+      .one_value_each()
+      .default_text("as in predict");
+  command
+      .option("--min-diameter", given->min_diameter,
+              "Least equivalent diameter of a region, in micrometres, or in pixels if their size "
+              "is unknown")
+      .value_name("SIZE")
+      .range(1e-6, 1e6)
+      .default_text("that of 10 pixels");
+  command
+      .option("--points", given->points,
+              "Draw a point count of this many points in all, to correct the area fractions; named "
+              "points stay")
+      .range(1, 10000)
+      .default_text("no new ones");
+  command.option("--seed", given->seed, "Seed of these points");
+  command
+      .option("--margin", given->margin,
+              "Wanted precision of the count in percentage points, for the advice on their number")
+      .value_name("POINTS")
+      .range(0.01, 50.0);
+  command.option("--name", given->names, "Name of each result, in their order; may be repeated")
+      .value_name("NAME")
+      .one_value_each()
+      .default_text("its folder");
+  command.option("--title", given->title, "Title of the report").value_name("TEXT");
+  command.flag("--json", given->json, "Print JSON");
+  command.main_options(
+      {"--output", "--specimen", "--condition", "--table", "--reference", "--points"});
+  set_action(command, [given] { print_study(*given); });
+}
+
+}  // namespace frag::trainer

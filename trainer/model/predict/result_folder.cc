@@ -1,0 +1,210 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/model/predict/result_folder.h"
+
+#include <algorithm>
+#include <array>
+#include <set>
+
+#include "libfrag/base/digest.h"
+#include "libfrag/base/file.h"
+#include "libfrag/base/option_names.h"
+#include "libfrag/base/own_folder.h"
+#include "libfrag/base/text.h"
+#include "libfrag/image/encode.h"
+#include "libfrag/image/formats/read.h"
+#include "libfrag/image/resize.h"
+#include "libfrag/report/on_screen.h"
+
+namespace frag::trainer {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr int kResultFormat = 1;
+constexpr const char* kResultMaps = "measured";
+
+Json record_of_result(const fs::path& folder) {
+  const fs::path file = folder / kResultRecord;
+  Json json = parse_json(read_file(file), file.string());
+  if (json_get<int>(json, "result_format", file.string()) == kResultFormat) return json;
+  throw Error(Errc::bad_input, file.string() + " is from a later release of libfrag; install that");
+}
+
+bool is_result_key(const std::string& key) {
+  return key.size() == 32 && key.find_first_not_of("0123456789abcdef") == std::string::npos;
+}
+
+bool fits_result(const MeasuredImage& image, const MeasuredResult& result) {
+  if (!image.left_out.empty()) return true;
+  if (!is_result_key(image.key) || image.label >= result.classes.size()) return false;
+  if (image.pixels.empty()) return result.unit != "pixel";
+  return image.pixels.size() == result.classes.size() && std::ranges::min(image.pixels) >= 0 &&
+         std::ranges::max(image.pixels) > 0 && std::min(image.width, image.height) > 0 &&
+         std::max(image.width, image.height) <= kMaxEdge;
+}
+
+}  // namespace
+
+LabelImage MeasuredResult::map_of(const MeasuredImage& image) const {
+  try {
+    LabelImage map = LabelImage::from_bytes(read_file(folder / kResultMaps / (image.key + ".mask")),
+                                            image.width, image.height);
+    PerLabel<std::uint64_t> areas = map.areas();
+    for (std::size_t c = 0; c < kUnlabelled; ++c) {
+      if (static_cast<double>(areas[c]) != (c < image.pixels.size() ? image.pixels[c] : 0))
+        throw Error(Errc::bad_input, "it has other areas than the record");
+    }
+    return map;
+  } catch (const Error& error) {
+    throw Error(error.code(), folder.string() + ": the map of " + image.name + " is damaged (" +
+                                  error.what() + "); measure these images again");
+  }
+}
+
+Image MeasuredResult::picture_of(const MeasuredImage& image) const {
+  return on_screen(decode_image(read_file(folder / kResultMaps / (image.key + ".jpg"))));
+}
+
+MeasuredImage measured_image_of(const Picture& picture) {
+  const std::size_t mark = picture.name.find_last_of("#./");
+  const std::string page =
+      mark != std::string::npos && picture.name[mark] == '#' ? picture.name.substr(mark) : "";
+  const Footprint place = picture.footprint.value_or(Footprint());
+  const std::string part =
+      (picture.region ? picture.region->bytes() : "") + json_text({place.x, place.y});
+  return {.name = picture.name,
+          .key = xxh3_128_hex(picture.file_key + page + part),
+          .width = picture.tiling.width(),
+          .height = picture.tiling.height(),
+          .place = place};
+}
+
+Json to_json(const MeasuredImage& image) {
+  if (!image.left_out.empty()) return {{"image", image.name}, {"left_out", image.left_out}};
+  const Footprint& place = image.place;
+  Json json{{"image", image.name},
+            {"key", image.key},
+            {"label", image.label},
+            {"width", image.width},
+            {"height", image.height},
+            {"place", {place.x, place.y, place.pixel_width, place.pixel_height}},
+            {"pixel_size", place.micrometres_per_pixel},
+            {"pixels", image.pixels}};
+  if (image.unfamiliar) json["unfamiliar"] = *image.unfamiliar;
+  return json;
+}
+
+MeasuredImage measured_image_from_json(const Json& json, const std::string& what) {
+  MeasuredImage image{json_get<std::string>(json, "image", what),
+                      json_get_or(json, "left_out", std::string(), what)};
+  if (!image.left_out.empty()) return image;
+  const auto get = [&]<class T>(const char* key, T& to) { to = json_get<T>(json, key, what); };
+  get("key", image.key);
+  get("label", image.label);
+  get("width", image.width);
+  get("height", image.height);
+  get("pixels", image.pixels);
+  const auto [x, y, across, down] = json_get<std::array<double, 4>>(json, "place", what);
+  image.place = {x, y, across, down, json_get<double>(json, "pixel_size", what)};
+  if (json.contains("unfamiliar")) get("unfamiliar", image.unfamiliar.emplace());
+  return image;
+}
+
+void begin_result(const fs::path& folder, const std::vector<std::string>& places) {
+  const std::string remedy = "; give " + spelled("--result") + " a new folder";
+  if (is_foreign_folder(folder, kResultRecord))
+    throw Error(Errc::usage, folder.string() + " has other files" + remedy);
+  std::string paths;
+  for (const std::string& place : places) paths += (fs::weakly_canonical(place) / "").string();
+  const Json record{{"result_format", kResultFormat}, {"places", xxh3_128_hex(paths)}};
+  if (fs::exists(folder / kResultRecord)) {
+    Json earlier = record_of_result(folder);
+    if (earlier.contains("images") && (places.empty() || earlier["places"] != record["places"]))
+      throw Error(Errc::usage, folder.string() + " has the result of other images" + remedy +
+                                   ", since a study can join several");
+    if (earlier == record) return;
+  }
+  make_folders(folder);
+  write_file_atomic(folder / kResultRecord, json_text(record));
+}
+
+std::vector<fs::path> write_result_map(const fs::path& folder, const Picture& picture,
+                                       const LabelImage& map) {
+  constexpr std::int64_t kLargestKeptEdge = 6000;
+  const std::int64_t edge = std::max({map.width(), map.height(), kLargestKeptEdge});
+  const auto shown = [edge](std::int64_t length) {
+    return std::max<std::int64_t>(1, length * kLargestKeptEdge / edge);
+  };
+  const DecodedSource& pixels = *picture.pixels;
+  const Image seen =
+      pixels.whole ? resize_area(*pixels.whole, shown(map.width()), shown(map.height()))
+                   : pixels.by_region.value().overview(shown(std::max(map.width(), map.height())));
+  make_folders(folder / kResultMaps);
+  const std::string stem = folder / kResultMaps / measured_image_of(picture).key;
+  write_file_atomic(stem + ".mask", map.bytes());
+  write_file_atomic(stem + ".jpg", encode_jpeg(on_screen(seen)));
+  return {stem + ".mask", stem + ".jpg"};
+}
+
+void finish_result(const MeasuredResult& result) {
+  Json json = record_of_result(result.folder);
+  json.update({{"model", result.model},
+               {"unit", result.unit},
+               {"classes", result.classes},
+               {"leave_out", result.leave_out},
+               {"verdict", result.verdict},
+               {"options", result.options},
+               {"methods", result.methods},
+               {"warnings", result.warnings},
+               {"shrink", result.shrink},
+               {"colours", Json::array()},
+               {"images", Json::array()}});
+  for (const Colour& one : result.colours)
+    json["colours"].push_back({one.red, one.green, one.blue});
+  std::set<std::string> keys;
+  for (const MeasuredImage& image : result.images) {
+    json["images"].push_back(to_json(image));
+    keys.insert(image.key);
+  }
+  write_file_atomic(result.folder / kResultRecord, json_text(json) + "\n");
+  std::error_code absent;
+  for (const auto& file : fs::directory_iterator(result.folder / kResultMaps, absent)) {
+    if (is_result_key(file.path().stem()) && !keys.contains(file.path().stem())) fs::remove(file);
+  }
+}
+
+MeasuredResult read_result(const fs::path& folder) {
+  const std::string what = folder / kResultRecord;
+  if (!fs::exists(what))
+    throw Error(Errc::not_found, folder.string() +
+                                     " is no result; first measure the images with: fragtrain "
+                                     "predict MODEL IMAGES --result FOLDER");
+  const Json json = record_of_result(folder);
+  if (!json.contains("images"))
+    throw Error(Errc::bad_input, folder.string() + " is unfinished; run its prediction again");
+  MeasuredResult result{folder};
+  const auto get = [&]<class T>(const char* key, T& to) { to = json_get<T>(json, key, what); };
+  get("model", result.model);
+  get("unit", result.unit);
+  get("classes", result.classes);
+  get("leave_out", result.leave_out);
+  get("verdict", result.verdict);
+  get("options", result.options);
+  get("methods", result.methods);
+  get("warnings", result.warnings);
+  get("shrink", result.shrink);
+  for (const auto& [red, green, blue] :
+       json_get<std::vector<std::array<std::uint8_t, 3>>>(json, "colours", what))
+    result.colours.push_back({red, green, blue});
+  for (const Json& image : json["images"])
+    result.images.push_back(measured_image_from_json(image, what));
+  constexpr std::int64_t kMostResultShrink = 64;
+  if (result.methods.empty() || result.colours.size() != result.classes.size() ||
+      result.shrink < 1 || result.shrink > kMostResultShrink ||
+      !std::ranges::all_of(result.images,
+                           [&](const auto& one) { return fits_result(one, result); }))
+    throw Error(Errc::bad_input, what + " is damaged; measure these images again");
+  return result;
+}
+
+}  // namespace frag::trainer

@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// What `predict --result` keeps of its images, so that a study needs neither them nor the model.
+// docs/reference/studies.md describes the folder.
+#pragma once
+
+#include <filesystem>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "libfrag/base/json.h"
+#include "libfrag/image/draw.h"
+#include "trainer/model/predict/picture.h"
+
+namespace frag::trainer {
+
+inline constexpr const char* kResultRecord = "result.json";
+
+struct MeasuredImage {
+  std::string name;
+  std::string left_out{};  // the reason; such an image has nothing else
+  std::string key{};       // equal for the same page and region of equal files
+  std::uint32_t label = 0;
+  std::optional<double> unfamiliar{};
+  std::int64_t width = 0, height = 0;  // as the model saw it
+  Footprint place{};
+  std::vector<double> pixels{};  // by class; empty without area fractions
+};
+
+struct MeasuredResult {
+  std::filesystem::path folder;
+  std::string model{};  // a digest of its weights
+  std::string unit{};   // as Model::unit()
+  std::vector<std::string> classes{}, leave_out{};
+  std::vector<Colour> colours{};
+  Json verdict{};                       // as the card has it
+  Json options{};                       // those that change the answers
+  std::vector<std::string> methods{};   // a paragraph on the model, and then its references
+  std::vector<std::string> warnings{};  // on single images
+  std::int64_t shrink = 1;              // how much coarser than a map's pixels the model looks
+  std::vector<MeasuredImage> images{};
+
+  // Only if the unit is the pixel. The picture is RGB, and may be smaller than the map.
+  LabelImage map_of(const MeasuredImage& image) const;
+  Image picture_of(const MeasuredImage& image) const;
+};
+
+// Of the picture, as yet without answers.
+MeasuredImage measured_image_of(const Picture& picture);
+Json to_json(const MeasuredImage& image);
+MeasuredImage measured_image_from_json(const Json& json, const std::string& what);
+
+// Errc::usage if the folder has other files, or the result of other `places`.
+void begin_result(const std::filesystem::path& folder, const std::vector<std::string>& places);
+// Returns the files.
+std::vector<std::filesystem::path> write_result_map(const std::filesystem::path& folder,
+                                                    const Picture& picture, const LabelImage& map);
+// Also removes the maps of images that it no longer has.
+void finish_result(const MeasuredResult& result);
+
+// Errc::not_found, or Errc::bad_input if it is unfinished or damaged.
+MeasuredResult read_result(const std::filesystem::path& folder);
+
+}  // namespace frag::trainer

@@ -1,0 +1,16 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Which specimen and condition each image belongs to: by folders, by its name or by a table.
+#pragma once
+
+#include <vector>
+
+#include "trainer/study/study.h"
+
+namespace frag::trainer::studies {
+
+// Tells what it has assumed. Errc::bad_input for a measured image that fits no rule; a left-out one
+// keeps empty names.
+void assign_specimens(std::vector<StudyImage>& images, const StudyOptions& options);
+
+}  // namespace frag::trainer::studies

@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/study/run.h"
+
+#include <algorithm>
+
+#include "libfrag/base/file.h"
+#include "libfrag/base/file_lock.h"
+#include "libfrag/base/notice.h"
+#include "libfrag/base/own_folder.h"
+#include "libfrag/base/text.h"
+#include "libfrag/image/encode.h"
+#include "trainer/study/counting.h"
+#include "trainer/study/design.h"
+#include "trainer/study/judging.h"
+#include "trainer/study/measuring.h"
+#include "trainer/study/page.h"
+#include "trainer/study/pictures.h"
+#include "trainer/study/tables.h"
+
+namespace frag::trainer::studies {
+
+namespace {
+
+constexpr const char *kStudyRecord = "study.json", *kStudyRegions = "regions.csv";
+
+// No file of an earlier evaluation may be taken for one of this.
+void remove_outdated(const std::filesystem::path& folder, const Json& written) {
+  std::vector<std::string> names{kStudyRegions, "differences.csv", "figure.png", "plot-share.svg"};
+  for (const SizeMeasure& one : kSizeMeasures)
+    names.push_back(std::string("plot-") + one.key + ".svg");
+  for (const std::string& name : names) {
+    if (std::ranges::count(written, Json(name)) == 0) remove(folder / name);
+  }
+}
+
+Json write_study(const Study& study, const Transcript& told, std::size_t lines_of_regions) {
+  constexpr std::size_t kMostRegionsInWorkbook = 100'000;
+  const std::filesystem::path& folder = study.options.folder;
+  Json json = tables_of_study(study), files = Json::array();
+  const auto write = [&](const std::string& name, std::string_view bytes) {
+    write_file_atomic(folder / name, bytes);
+    files.push_back(name);
+  };
+  std::vector<CsvSheet> sheets = sheets_of_study(json);
+  for (const CsvSheet& sheet : sheets) write(sheet.name + ".csv", sheet.csv);
+  if (lines_of_regions > 0) {
+    files.push_back(kStudyRegions);
+    lines_of_regions > kMostRegionsInWorkbook
+        ? tell_note("there are too many regions for the workbook, so only regions.csv lists them")
+        : sheets.push_back({"regions", read_file(folder / kStudyRegions)});
+  }
+  write("study.xlsx", workbook_of(sheets));
+  std::vector<Figure> plots;
+  for (const MeasureKind& kind : kinds_of_measures(study)) {
+    const Figure& plot = plots.emplace_back(plot_of_study(study, kind));
+    write(plot.name, plot.file());
+  }
+  const Image figure = study.has_maps() ? figure_of_study(study) : Image();
+  if (!figure.empty()) write("figure.png", encode_png(figure));
+  const std::string methods = join(methods_of_study(study), "\n\n");
+  write("methods.txt", methods + "\n");
+  write("report.html", page_of_study(study, plots, figure, told));
+  remove_outdated(folder, files);
+  const StudyCount& count = study.count;
+  json.update({{"count",
+                {{"drawn", count.drawn},
+                 {"named", count.named},
+                 {"corrects", count.corrects},
+                 {"needed", count.needed},
+                 {"advice", advice_on_points(study)}}},
+               {"methods", methods},
+               {"files", files},
+               {"warnings", told.texts(Event::Kind::warning)},
+               {"notes", told.texts(Event::Kind::note)},
+               {"notices", to_json(told.notices())}});
+  write_file_atomic(folder / kStudyRecord, json_text(json) + "\n");
+  return json;
+}
+
+}  // namespace
+
+StudyOutput run_study(const StudyOptions& options) {
+  const std::filesystem::path& folder = options.folder;
+  if (is_foreign_folder(folder, kStudyRecord))
+    throw Error(Errc::usage,
+                folder.string() + " has other files than those of a study; name a new folder");
+  for (const char* name : {"images.csv", "specimens.csv", "conditions.csv", "study.xlsx"}) {
+    if (std::error_code absent; equivalent(options.table, folder / name, absent))
+      throw Error(Errc::usage, "the study would overwrite " + options.table.string() +
+                                   "; give that table another name");
+  }
+  const Transcript told;
+  Study study = design_study(options);
+  make_folders(folder);
+  const FileLock lock = FileLock::wait(folder, {LockTarget::folder, WithoutLocks::proceed});
+  if (!exists(folder / kStudyRecord)) write_file_atomic(folder / kStudyRecord, "{}\n");
+  AtomicFile regions(folder / kStudyRegions);
+  std::size_t lines = 0;
+  measure_study(study, [&](const std::string& line) {
+    regions.write(line);
+    ++lines;
+  });
+  count_study(study);
+  judge_measures(study);
+  if (lines > 0) regions.commit();
+  return {summary_of_study(study), write_study(study, told, lines)};
+}
+
+}  // namespace frag::trainer::studies
