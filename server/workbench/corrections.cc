@@ -148,6 +148,15 @@ void CorrectionTable::follow() {
   }
 }
 
+void CorrectionTable::pass_to(const Settings& wider) {
+  if (is_sorted_ || table_.rows.empty()) return;
+  const std::string origin = origin_of_classes(wider.recipe().labels, wider.folder);
+  for (Row& row : table_.rows) {
+    if (table_.cell(row, "labels") == origin_) table_.cell(row, "labels") = origin;
+  }
+  store();
+}
+
 void CorrectionTable::change(const std::vector<Change>& changes, const std::string& person) {
   std::map<std::string, Row> old;
   for (const Change& one : changes) old[one.image];

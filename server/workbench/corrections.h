@@ -40,6 +40,8 @@ class CorrectionTable {
 
   // Lets the rows follow renamed images, tables and folders.
   void follow();
+  // From now on, its rows hold for these settings, which read the same labels in more folders.
+  void pass_to(const Settings& wider);
 
   struct Change {
     std::string image;

@@ -134,7 +134,10 @@ TrainingInput input_for_training(Project& project, const Settings& settings, Cor
   fs::remove(project.work() / kLabelHistory);
   if (settings.own == kOwnPixels) {
     keys["labels"] = labels_of_strokes(project, settings.folder);
-    return {keys};
+    if (measured_images(project, settings.folder).empty()) return {keys};
+    join_measured_images(project, settings.folder, project.work() / kJoinedImages);
+    keys["labels"]["mask"] = pattern_of_joined_strokes();
+    return {keys, true};
   }
   if (recipe.labels.within_sources() || recipe.labels.from == LabelsFrom::set) return {keys};
   SourceScan scan = settings.scan(below(project.root(), settings.folder), true);

@@ -2,6 +2,7 @@
 #include "server/workbench/labelling.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "libfrag/base/digest.h"
 #include "libfrag/base/file.h"
@@ -83,6 +84,7 @@ Json Labelling::state() {
            {{"classes", classes.named(kOwnPixels)},
             {"values", classes.values()},
             {"painted", painted},
+            {"measured", measured_images(project_, settings.folder)},
             {"stamp", stamp_of_strokes(project_)},
             {"authors", painters_of_images(project_)},
             {"notes", stroke_notes}}}};
@@ -227,8 +229,17 @@ Json Labelling::preview(const Json& question) {
   }
   const Settings settings = project_.settings();
   AssistantPlan asked = plan(settings, "paint");
-  asked.command.insert(asked.command.end(),
-                       {"--labels", pattern_of_strokes(project_, settings.folder)});
+  std::string strokes = pattern_of_strokes(project_, settings.folder);
+  if (const auto measured = measured_images(project_, settings.folder); !measured.empty()) {
+    const fs::path joined = project_.work() / kLabelling / kJoinedImages;
+    strokes = pattern_of_joined_strokes();
+    asked.inputs += std::exchange(asked.command.at(2), joined.string()) + join(measured, "\n");
+    asked.before_start = [this, joined, folder = settings.folder, first = asked.before_start] {
+      first();
+      join_measured_images(project_, folder, joined);
+    };
+  }
+  asked.command.insert(asked.command.end(), {"--labels", strokes});
   asked.after_answer = [&](Json& answer) {
     const auto used = answer.value("used", std::array<double, 4>{});
     if (used[2] * used[3] > kMostStrokePixels) has_shown_slide_ = true;

@@ -2,6 +2,7 @@
 #include "server/workbench/listing.h"
 
 #include <algorithm>
+#include <map>
 #include <optional>
 
 #include "libfrag/base/file.h"
@@ -11,6 +12,7 @@
 #include "libfrag/image/formats/formats.h"
 #include "libfrag/ingest/cut/group_rule.h"
 #include "libfrag/labels/file_walk.h"
+#include "libfrag/labels/tables/folder_tables.h"
 #include "libfrag/labels/tables/table_shapes.h"
 
 namespace frag::workbench {
@@ -28,16 +30,28 @@ std::vector<std::string> titles_in(const fs::path& table) {
   }
 }
 
-Json tables_among(const fs::path& images, std::vector<std::string> files) {
+// Namesakes in several folders are also listed as one table, and so are the `chosen` ones.
+Json tables_among(const fs::path& images, std::vector<std::string> files,
+                  const std::string& chosen) {
   constexpr std::size_t kMostTables = 20;
   std::erase_if(files, [](const std::string& name) { return !is_table_name(name); });
   std::ranges::stable_sort(files, {},
                            [](const std::string& name) { return std::ranges::count(name, '/'); });
   files.resize(std::min(files.size(), kMostTables));
   Json tables = Json::array();
+  std::map<std::string, int> namesakes;
   for (const std::string& name : files) {
     const std::vector<std::string> titles = titles_in(images / name);
-    if (titles.size() > 1) tables.push_back({{"name", name}, {"columns", titles}});
+    if (titles.size() < 2) continue;
+    const auto add = [&](const std::string& as) {
+      tables.push_back({{"name", as}, {"columns", titles}});
+    };
+    add(name);
+    if (chosen.starts_with(name + "|")) add(chosen);
+    if (const std::size_t slash = name.find('/'); slash != std::string::npos) {
+      const std::string all = kInEachFolder + name.substr(slash + 1);
+      if (++namesakes[all] == (all == chosen ? 1 : 2)) add(all);
+    }
   }
   return tables;
 }
@@ -114,7 +128,7 @@ Json list_images(const fs::path& images, const Settings& settings) {
     list = without_classes(walk.files, error.what());
   }
   std::erase_if(walk.files, [](const std::string& name) { return !is_utf8(name); });
-  list["tables"] = tables_among(images, walk.files);
+  list["tables"] = tables_among(images, walk.files, settings.recipe().labels.file);
   list["files"] = walk.files;
   return list;
 }

@@ -79,12 +79,12 @@ Json describe_model(const Project& project, int number) {
   return model;
 }
 
-void name_model(Project& project, int number, const std::string& name) {
+void store_name(Project& project, const fs::path& record, const std::string& name) {
   if (one_line(name, kLongestModelName) != name)
-    throw Error(Errc::bad_input, "give the model a name of up to 100 letters, on one line");
+    throw Error(Errc::bad_input, "give a name of up to 100 letters, on one line");
   const auto lock = project.lock();
   project.claim();
-  const fs::path file = project.work() / model_folder(project, number) / kMade;
+  const fs::path file = project.work() / record;
   Json made = read_json(file);
   made["name"] = name;
   write_json(file, made);

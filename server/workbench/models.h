@@ -30,8 +30,9 @@ void finish_model(Project& project, int number, Json made);
 // docs/reference/workbench.md has the keys.
 Json list_models(const Project& project);
 Json describe_model(const Project& project, int number);
+// Names a model or a result, whose `record` is a file below the work folder.
 // Errc::bad_input unless the name has up to 100 printable characters.
-void name_model(Project& project, int number, const std::string& name);
+void store_name(Project& project, const std::filesystem::path& record, const std::string& name);
 
 // Its results stay. Errors as model_folder().
 void remove_model(Project& project, int number);

@@ -30,14 +30,16 @@ void require_own_places(const Settings& settings) {
   if (!settings.encoder.empty())
     throw http::HttpError(403, "the operator chooses the encoder of a laboratory");
   const LabelRule rule = settings.recipe().labels;
-  for (const std::string& path : {rule.file, rule.mask, rule.annotations}) {
-    if (path.starts_with('/') || path.find("..") != std::string::npos ||
-        path.find("=/") != std::string::npos || path.find("|/") != std::string::npos)
-      throw http::HttpError(403, in_quotes(printable(path)) + " leads out of the project");
-  }
+  for (const std::string& path : {rule.file, rule.mask, rule.annotations}) require_own_place(path);
 }
 
 }  // namespace
+
+void require_own_place(const std::string& path) {
+  if (path.starts_with('/') || path.find("..") != std::string::npos ||
+      path.find("=/") != std::string::npos || path.find("|/") != std::string::npos)
+    throw http::HttpError(403, in_quotes(printable(path)) + " leads out of the project");
+}
 
 void check_device(const std::string& name) {
   if (name == "auto" || name == "cpu" || name == "cuda") return;

@@ -75,6 +75,9 @@ class Project {
 // Errc::usage if fragtrain knows no such device. Only it can tell whether the machine has it.
 void check_device(const std::string& name);
 
+// HttpError 403 if that path or pattern of labels can lead out of the folder of images.
+void require_own_place(const std::string& path);
+
 // `folder`/`name`. HttpError 400 if `name` is absolute, or has a part that is hidden or "..".
 std::filesystem::path below(const std::filesystem::path& folder, const std::string& name);
 

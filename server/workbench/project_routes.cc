@@ -7,6 +7,7 @@
 
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
+#include "server/workbench/all_folders.h"
 #include "server/workbench/class_table.h"
 #include "server/workbench/corrections.h"
 #include "server/workbench/exports.h"
@@ -125,6 +126,10 @@ void add_labelling_routes(http::Router& router, Project& project, Labelling& lab
       [&](Asked request) { return labelling.change_class(json_in(request)); });
   add("POST", "/v1/strokes",
       [&](Asked request) { return labelling.paint(json_in(request), person_in(request)); });
+  add("POST", "/v1/measured", [&](Asked request) {
+    add_measured_image(project, json_get<std::string>(json_in(request), "image", "the request"));
+    return labelling.describe();
+  });
   add("POST", "/v1/sorting", [&](Asked) { return labelling.sorting(); });
   add("POST", "/v1/preview", [&](Asked request) { return labelling.preview(json_in(request)); });
   add("GET", "/v1/results/{number}/points",
@@ -160,6 +165,19 @@ void add_project_routes(http::Router& router, Project& project, Tasks& tasks, La
     labelling.stop_if_starting();
     return to_json(settings);
   });
+  add("POST", "/v1/all-folders", [&](Asked) {
+    learn_from_all_folders(project);
+    labelling.stop_if_starting();
+    return to_json(project.settings());
+  });
+  add("GET", "/v1/masks", [&](Asked request) {
+    const std::string pattern = text_in(request, "pattern");
+    if (project.is_shared()) require_own_place(pattern);
+    if (!is_per_source(pattern))
+      throw http::HttpError(400, "give a pattern such as masks/{stem}.png");
+    const Settings settings = project.settings();
+    return describe_masks(below(project.root(), settings.folder), settings, pattern);
+  });
   add("GET", "/v1/images", [&](Asked) { return images_json(project); });
   add("GET", "/v1/new-images", [&](Asked request) {
     const Json place = request.param("upload")
@@ -193,13 +211,18 @@ void add_project_routes(http::Router& router, Project& project, Tasks& tasks, La
   add("GET", "/v1/models/{number}",
       [&](Asked request) { return describe_model(project, whole_number_in(request, "number")); });
   add("POST", "/v1/models/{number}", [&](Asked request) {
-    name_model(project, whole_number_in(request, "number"),
+    store_name(project, model_folder(project, whole_number_in(request, "number")) / kMade,
                json_get<std::string>(json_in(request), "name", "model"));
     return list_models(project);
   });
   add("DELETE", "/v1/models/{number}", [&](Asked request) {
     tasks.between_tasks([&] { remove_model(project, whole_number_in(request, "number")); });
     return Json::object();
+  });
+  add("POST", "/v1/results/{number}", [&](Asked request) {
+    store_name(project, result_folder(project, whole_number_in(request, "number")) / kDone,
+               json_get<std::string>(json_in(request), "name", "result"));
+    return list_results(project, "classify");
   });
   add("DELETE", "/v1/results/{number}", [&](Asked request) {
     tasks.between_tasks([&] { remove_result(project, whole_number_in(request, "number")); });

@@ -13,10 +13,12 @@
 #include "libfrag/http/message.h"
 #include "libfrag/ingest/recipe_options.h"
 #include "libfrag/ingest/survey/folder_survey.h"
+#include "libfrag/labels/tables/folder_tables.h"
 #include "libfrag/labels/tables/named_rows.h"
 #include "server/workbench/models.h"
 #include "server/workbench/point_counts.h"
 #include "server/workbench/reviews.h"
+#include "server/workbench/strokes.h"
 #include "server/workbench/uploads.h"
 
 namespace frag::workbench {
@@ -71,6 +73,9 @@ void add_options_of_scope(const Json& asked, const fs::path& folder, Words& word
     if (std::ranges::count(keys, key) == 0) throw http::HttpError(400, is_none_of(key, keys));
     if (!text.empty()) words.emplace_back("--" + key + "=").append(text);
   }
+  if (const double size = json_get_or(asked, "default_pixel_size", 0.0, "task");
+      size != 0 && json_get_or(asked, "pixel_size", 0.0, "task") == 0)
+    words.push_back("--default-pixel-size=" + Json(size).dump());
   if (asked.contains("tile"))
     words.push_back("--tile=" + std::to_string(json_get<int>(asked, "tile", "task")));
   if (json_get_or(asked, "compute_all", false, "task")) words.emplace_back("--compute-all");
@@ -103,11 +108,16 @@ Words options_to_test(const Project& project, const fs::path& images, const fs::
   Words words{"-o", folder / "report.html"};
   if (!recipe.group.empty()) words.push_back("--group=" + recipe.group);
   if (rule.from == LabelsFrom::path) words.push_back("--labels=" + rule.expression);
-  if (rule.from != LabelsFrom::csv || !fs::exists(project.work() / images / rule.file))
-    return words;
+  if (rule.from != LabelsFrom::csv) return words;
+  std::string table;
+  for (const std::string& one : split_text(rule.file, '|')) {
+    const std::string name = names_several_tables(rule.file) ? one.substr(one.find('/') + 1) : one;
+    if (fs::exists(project.work() / images / name)) table = name;
+  }
+  if (table.empty()) return words;
   Words columns;
   for (const auto& [role, title] : rule.columns) columns.push_back(role + "=" + title);
-  words.push_back("--labels=" + rule.file);
+  words.push_back("--labels=" + table);
   if (!columns.empty()) words.push_back("--columns=" + join(columns, ","));
   return words;
 }
@@ -221,7 +231,8 @@ void remove_result(Project& project, int number) {
   const auto lock = project.lock();
   project.claim();
   const Json upload = describe_result(project, number).value("upload", Json());
-  bool is_needed = upload.is_null() || !list_reviews(project, number).empty();
+  bool is_needed = upload.is_null() || !list_reviews(project, number).empty() ||
+                   has_strokes_in_upload(project, upload.get<int>());
   const fs::path folder = project.work() / result_folder(project, number);
   fs::remove(folder / kDone);
   remove_tree(folder);

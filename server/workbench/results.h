@@ -25,7 +25,7 @@ std::vector<std::string> images_to_apply_to(const Project& project, const Json& 
 Task prepare_applying(Project& project, const Json& asked);
 TaskPlan plan_applying(Project& project, const Task& task);
 
-// With its upload, unless another result or a reviewed prediction needs that.
+// With its upload, unless another result, a reviewed prediction or a stroke needs that.
 void remove_result(Project& project, int number);
 // The command that writes only the maps of a result, into `folder`.
 std::vector<std::string> command_for_maps(Project& project, int number,

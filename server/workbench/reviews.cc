@@ -13,6 +13,7 @@
 #include "server/workbench/class_table.h"
 #include "server/workbench/corrections.h"
 #include "server/workbench/result_folders.h"
+#include "server/workbench/shown_image.h"
 #include "server/workbench/uploads.h"
 
 namespace frag::workbench {
@@ -60,19 +61,19 @@ std::optional<std::string> group_of_review(const GroupRule& rule, const std::str
   }
 }
 
-void link_images(const fs::path& images, const fs::path& joined) {
+}  // namespace
+
+void link_images(const fs::path& images, const fs::path& joined, const char* reserved) {
   remove_tree(joined);
   make_folders(joined);
   for (const fs::directory_entry& entry : fs::directory_iterator(images)) {
     const std::string name = entry.path().filename();
-    if (name == kReviewedImages)
+    if (name == reserved)
       throw Error(Errc::bad_input,
                   "the name " + in_quotes(name) + " is reserved; rename that folder");
     if (!name.starts_with('.')) fs::create_symlink(entry.path(), joined / name);
   }
 }
-
-}  // namespace
 
 Json list_reviews(Project& project, int result) {
   const auto lock = project.lock();
@@ -112,7 +113,7 @@ void review_predictions(Project& project, int result, const Json& reviews,
   const auto lock = project.lock();
   const std::string place = place_of_result(project, result);
   const Json found = read_json(project.work() / result_folder(project, result) / "classes.json");
-  const auto classes = json_get<std::vector<std::string>>(found, "classes", "result");
+  auto classes = json_get<std::vector<std::string>>(found, "classes", "result");
   std::map<std::string, std::string> predicted;
   for (const Json& row : found.at("images"))
     predicted[row.value("image", "")] = row.value("class", "");
@@ -125,11 +126,18 @@ void review_predictions(Project& project, int result, const Json& reviews,
   const double pixel_size = json_get_or(done, "has_project_scale", false, "result")
                                 ? 0
                                 : json_get_or(done, "pixel_size", 0.0, "result");
+  const bool has_own_sizes = json_get_or(done, "pixel_size", 0.0, "result") == 0 &&
+                             json_get_or(done, "default_pixel_size", 0.0, "result") > 0;
   std::vector<std::string> named = ClassTable(project).named(kOwnImages);
   for (const auto& [image, name] :
        CorrectionTable(project, project.settings().with_own(kOwnImages)).classes())
     named.push_back(name);
   NamedRows table = read_reviews(project);
+  for (const NamedRows::Row& row : table.rows) {
+    if (std::ranges::count(classes, table.cell(row, "class")) == 0)
+      classes.push_back(table.cell(row, "class"));
+  }
+  std::vector<std::string> added;
   for (const Json& review : reviews) {
     const auto image = json_get<std::string>(review, "image", "review");
     const fs::path file = file_of_review(project, place + image);
@@ -138,7 +146,11 @@ void review_predictions(Project& project, int result, const Json& reviews,
     std::erase_if(table.rows,
                   [&](const auto& row) { return path_of_review(table, row) == place + image; });
     if (json_get<Json>(review, "class", "review").is_null()) continue;
-    const auto name = json_get<std::string>(review, "class", "review");
+    auto name = json_get<std::string>(review, "class", "review");
+    if (json_get_or(review, "new", false, "review")) {
+      name = checked_class(name);
+      for (auto* names : {&classes, &named, &added}) names->push_back(name);
+    }
     if (std::ranges::count(classes, name) == 0)
       throw http::HttpError(400, is_none_of(name, classes));
     if (project.settings().own == kOwnImages && std::ranges::count(named, name) == 0) {
@@ -147,7 +159,12 @@ void review_predictions(Project& project, int result, const Json& reviews,
                                      "under Labels");
     }
     NamedRows::Row& row = table.add_row();
-    if (pixel_size > 0) table.cell(row, "pixel_size") = Json(pixel_size).dump();
+    // Without its own size in the table, a training would give the file the project's.
+    const double size =
+        has_own_sizes
+            ? ShownImage(file, 0, project.settings().recipe()).info().micrometres_per_pixel
+            : pixel_size;
+    if (size > 0) table.cell(row, "pixel_size") = Json(size).dump();
     table.cell(row, "place") = place;
     table.cell(row, "image") = image;
     table.cell(row, "class") = name;
@@ -156,6 +173,7 @@ void review_predictions(Project& project, int result, const Json& reviews,
     if (project.is_shared()) table.cell(row, kAuthor) = person;
   }
   project.claim();
+  for (const std::string& name : added) ClassTable(project).add(kOwnImages, name);
   table.write(project.work() / kReviewTable);
 }
 
@@ -216,7 +234,7 @@ fs::path apply_reviews(Project& project, const Settings& settings, SourceScan& s
     const bool is_new = !places.contains(file);
     LabelledFile& entry = is_new ? scan.files.emplace_back() : scan.files[places[file]];
     if (is_new) {
-      if (images != joined) link_images(std::exchange(images, joined), joined);
+      if (images != joined) link_images(std::exchange(images, joined), joined, kReviewedImages);
       entry.name = std::string(kReviewedImages) + "/" + path;
       entry.path = joined / entry.name;
       entry.group = group_of_review(groups, table.cell(row, "image"), entry.name);

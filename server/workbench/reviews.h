@@ -18,13 +18,18 @@ inline constexpr const char* kReviewTable = "reviewed.csv";
 // folder links to all images, and its subfolder kReviewedImages to the reviewed ones.
 inline constexpr const char *kJoinedImages = "joined", *kReviewedImages = "reviewed predictions";
 
+// Fills `joined` anew with links to all in `images`. Errc::bad_input if one is named `reserved`.
+void link_images(const std::filesystem::path& images, const std::filesystem::path& joined,
+                 const char* reserved);
+
 // By the names of a result's images: the `class` that a person has given, and `by` whom.
 Json list_reviews(Project& project, int result);
 // The table of a result. If it has reviews, the column `reviewed` has their classes, and
 // `final_class` has these or else the predictions.
 std::string table_with_reviews(Project& project, int result);
 // `reviews` is a list of {"image", "class"}; a class of null takes one back. All or none. HttpError
-// 400 unless the result is for whole files, and has these images and classes.
+// 400 unless the result is for whole files, and has these images. A class must be one of the
+// model or of an earlier review, unless the review has "new": true.
 void review_predictions(Project& project, int result, const Json& reviews,
                         const std::string& person);
 void rename_in_reviews(Project& project, const std::string& from, const std::string& to);

@@ -7,11 +7,15 @@
 
 #include "libfrag/base/digest.h"
 #include "libfrag/base/file.h"
+#include "libfrag/base/folder_change.h"
 #include "libfrag/base/text.h"
 #include "libfrag/http/message.h"
 #include "libfrag/image/encode.h"
 #include "libfrag/image/formats/read.h"
+#include "libfrag/ingest/cut/group_rule.h"
 #include "libfrag/ingest/cut/prepared_file.h"
+#include "server/workbench/reviews.h"
+#include "server/workbench/uploads.h"
 
 namespace frag::workbench {
 namespace {
@@ -22,7 +26,19 @@ constexpr const char *kStrokes = "strokes", *kStrokeTable = "strokes.csv";
 constexpr std::size_t kMostUndone = 200;
 
 NamedRows read_stroke_table(const Project& project) {
-  return {project.work() / kStrokeTable, {"path"}, project.with_author({"content", "was"})};
+  std::vector<std::string> further = project.with_author({"content", "was"});
+  further.emplace_back("measured");
+  return {project.work() / kStrokeTable, {"path"}, further};
+}
+
+fs::path file_to_paint(const Project& project, const std::string& image) {
+  return image.starts_with(kDroppedFiles)
+             ? below(project.work() / kUploads, image.substr(kDroppedFiles.size()))
+             : below(project.root(), image);
+}
+
+bool lies_in_folder(const std::string& image, const std::string& folder) {
+  return !image.starts_with(kDroppedFiles) && image.starts_with(below_root(folder, ""));
 }
 
 // A mask waits there while its image is nowhere, and between two names.
@@ -39,7 +55,7 @@ void move_mask(const fs::path& from, const fs::path& to) {
 PageInfo page_to_paint(const Project& project, const std::string& image) {
   const Recipe recipe = project.settings().recipe();
   LabelledFile entry;
-  entry.path = below(project.root(), image);
+  entry.path = file_to_paint(project, image);
   entry.name = image;
   const PreparedFile prepared = prepare_file(entry, recipe, kNewestDecoder);
   const ImageFile file = ImageFile::from_path(prepared.path);
@@ -98,6 +114,76 @@ fs::path mask_of_strokes(const Project& project, const std::string& image) {
   return below(project.work() / kStrokes, image + ".png");
 }
 
+void add_measured_image(Project& project, const std::string& image) {
+  const auto lock = project.lock();
+  page_to_paint(project, image);  // checks it
+  try {
+    if (const GroupRule rule(project.settings().recipe().group); rule.is_given())
+      rule.group_of(below_root(kMeasuredImages, image));
+  } catch (const Error&) {
+    throw http::HttpError(409,
+                          "the name of this image tells no specimen; choose another answer under "
+                          "Specimens, or rename the file");
+  }
+  project.claim();
+  NamedRows table = read_stroke_table(project);
+  const auto found = std::ranges::find_if(
+      table.rows, [&](const auto& row) { return table.cell(row, "path") == image; });
+  NamedRows::Row& row = found == table.rows.end() ? table.add_row() : *found;
+  const std::string content = project.contents().of(file_to_paint(project, image));
+  // The number of a deleted upload can be used again.
+  if (image.starts_with(kDroppedFiles) && table.cell(row, "content") != content) {
+    fs::remove(mask_of_strokes(project, image));
+    std::ranges::fill(row, "");
+  }
+  if (table.cell(row, "content").empty()) table.cell(row, "content") = content;
+  table.cell(row, "path") = image;
+  table.cell(row, "measured") = "1";
+  table.write(project.work() / kStrokeTable);
+}
+
+std::vector<std::string> measured_images(Project& project, const std::string& folder) {
+  const NamedRows table = read_stroke_table(project);
+  std::vector<std::string> images;
+  for (const NamedRows::Row& row : table.rows) {
+    const std::string& image = table.cell(row, "path");
+    if (!image.empty() && !table.cell(row, "measured").empty() && !lies_in_folder(image, folder) &&
+        project.contents().of(file_to_paint(project, image)) == table.cell(row, "content"))
+      images.push_back(image);
+  }
+  return images;
+}
+
+void join_measured_images(Project& project, const std::string& folder, const fs::path& joined) {
+  const fs::path masks = joined.parent_path() / kJoinedStrokes, all = project.work() / kStrokes;
+  link_images(below(project.root(), folder), joined, kMeasuredImages);
+  remove_tree(masks);
+  make_folders(masks);
+  for (const fs::directory_entry& entry : fs::directory_iterator(joined)) {
+    std::error_code ignored;
+    const std::string name =
+        entry.path().filename().string() + (entry.is_directory(ignored) ? "" : ".png");
+    fs::create_symlink(all / folder / name, masks / name);
+  }
+  fs::create_symlink(all, masks / kMeasuredImages);
+  for (const std::string& image : measured_images(project, folder)) {
+    const fs::path link = joined / kMeasuredImages / image;
+    make_folders(link.parent_path());
+    fs::create_symlink(file_to_paint(project, image), link);
+  }
+}
+
+std::string pattern_of_joined_strokes() {
+  return std::string("../") + kJoinedStrokes + "/{dir}/{name}.png";
+}
+
+bool has_strokes_in_upload(Project& project, int upload) {
+  const std::string start = std::string(kDroppedFiles) + std::to_string(upload) + "/";
+  return std::ranges::any_of(measured_images(project, "."), [&](const std::string& image) {
+    return image.starts_with(start) && fs::exists(mask_of_strokes(project, image));
+  });
+}
+
 std::vector<std::string> follow_strokes(Project& project, const std::string& folder,
                                         std::vector<std::string>& notes) {
   const auto lock = project.lock();
@@ -109,7 +195,11 @@ std::vector<std::string> follow_strokes(Project& project, const std::string& fol
   const auto waiting = [&](std::size_t i) {
     return waiting_mask(project, table.cell(*rows[i], "content"), i);
   };
-  if (follow_contents(table, rows, project.root(), folder, project.contents())) {
+  std::vector<NamedRows::Row*> movable = rows;
+  std::erase_if(movable, [&](const auto* row) {
+    return table.cell(*row, "path").starts_with(kDroppedFiles);
+  });
+  if (follow_contents(table, movable, project.root(), folder, project.contents())) {
     project.claim();
     for (std::size_t i = 0; i < rows.size(); ++i) {
       const std::string& was = table.cell(before[i], "path");
@@ -118,6 +208,7 @@ std::vector<std::string> follow_strokes(Project& project, const std::string& fol
     }
     table.write(project.work() / kStrokeTable);
   }
+  const std::vector<std::string> measured = measured_images(project, folder);
   std::vector<std::string> painted;
   for (std::size_t i = 0; i < rows.size(); ++i) {
     const std::string& image = table.cell(*rows[i], "path");
@@ -129,9 +220,11 @@ std::vector<std::string> follow_strokes(Project& project, const std::string& fol
       continue;
     }
     move_mask(waiting(i), mask_of_strokes(project, image));
-    if (!fs::exists(mask_of_strokes(project, image)) || !image.starts_with(below_root(folder, "")))
+    const bool is_inside = lies_in_folder(image, folder);
+    if (!fs::exists(mask_of_strokes(project, image)) ||
+        (!is_inside && table.cell(*rows[i], "measured").empty()))
       continue;
-    if (fs::exists(project.root() / image)) {
+    if (is_inside ? fs::exists(project.root() / image) : std::ranges::count(measured, image) > 0) {
       painted.push_back(image);
     } else {
       notes.push_back("not applied: the strokes on " + image + ", which is not here");
@@ -229,7 +322,7 @@ void Brush::write_mask(const std::string& image, const Image& mask, const std::s
   NamedRows::Row& row = has_changed ? table.add_row() : *found;
   if (has_changed) {
     table.cell(row, "path") = image;
-    table.cell(row, "content") = project_.contents().of(project_.root() / image);
+    table.cell(row, "content") = project_.contents().of(file_to_paint(project_, image));
   }
   if (project_.is_shared() && !person.empty()) {
     std::string& painters = table.cell(row, kAuthor);

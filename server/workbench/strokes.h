@@ -12,6 +12,7 @@
 #include <map>
 #include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "libfrag/image/image.h"
@@ -21,6 +22,12 @@
 namespace frag::workbench {
 
 inline constexpr double kMostStrokePixels = 1 << 24;  // a larger image is a slide
+
+// A dropped file is named as if kDroppedFiles were a folder of the root: "(dropped)/2/a.png".
+inline constexpr std::string_view kDroppedFiles = "(dropped)/";
+// Commands find the measured images from outside the folder of the settings in this subfolder.
+inline constexpr const char* kMeasuredImages = "measured images";
+inline constexpr const char* kJoinedStrokes = "joined-strokes";
 
 struct Stroke {
   std::string image;                          // below the root
@@ -39,7 +46,20 @@ std::string pattern_of_strokes(const Project& project, const std::string& folder
 // It need not exist. Errors as below().
 std::filesystem::path mask_of_strokes(const Project& project, const std::string& image);
 
-// Lets the masks follow renamed images. Returns the images below that folder that have one.
+// Lets a person paint on an image outside the folder of the settings. Errors as Brush::paint(), and
+// HttpError 409 if the settings find no specimen in its name.
+void add_measured_image(Project& project, const std::string& image);
+// Those of them that still exist, and lie outside that folder.
+std::vector<std::string> measured_images(Project& project, const std::string& folder);
+// Links `joined` to the images of that folder and the measured ones, and kJoinedStrokes next to it
+// to their masks, which then have the pattern_of_joined_strokes().
+void join_measured_images(Project& project, const std::string& folder,
+                          const std::filesystem::path& joined);
+std::string pattern_of_joined_strokes();
+bool has_strokes_in_upload(Project& project, int upload);
+
+// Lets the masks follow renamed images. Returns the measured images and those below that folder
+// that have one.
 std::vector<std::string> follow_strokes(Project& project, const std::string& folder,
                                         std::vector<std::string>& notes);
 // The names of those who have painted on each image; empty unless the project is shared.

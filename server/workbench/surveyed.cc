@@ -5,7 +5,9 @@
 #include <utility>
 
 #include "libfrag/base/error.h"
+#include "libfrag/base/text.h"
 #include "libfrag/dataset/recipe/recipe_toml.h"
+#include "libfrag/labels/masks/mask_census.h"
 
 namespace frag::workbench {
 namespace {
@@ -24,7 +26,87 @@ void leave_choice_of_labels(const std::filesystem::path& images, const AskedReci
                    "; choose where the classes come from";
 }
 
+constexpr std::size_t kMostReadMasks = 200, kMostListedValues = 32;
+
+// If the masks can be read in several ways, it takes the first, and `doubt` says so.
+Json labels_for_masks(const std::filesystem::path& images, Json keys, const std::string& pattern,
+                      std::string& doubt) {
+  keys.erase("labels");
+  std::vector<KeyText> stated{{"labels", pattern}};
+  const FolderSurvey found =
+      survey_folder(images, AskedRecipe::of_toml(keys_to_toml(keys)),
+                    {.labels = {.stated = stated, .most_masks = kMostReadMasks}});
+  doubt = found.problem;
+  std::vector<KeyText> proposed = found.keys();
+  if (!found.readings.empty()) {
+    const Proposal& first = found.readings.front();
+    proposed.assign(first.more.begin(), first.more.end());
+    proposed.emplace_back(first.key, first.value);
+  } else if (!doubt.empty()) {
+    proposed.assign(1, {"values", "dark=0-127,bright=128-"});
+  }
+  for (const KeyText& key : proposed) {
+    if (std::ranges::count(kLabelOptions, key.first) > 0) stated.push_back(key);
+  }
+  return to_json(with_keys({}, stated).labels);
+}
+
+// 0 if only a converter can tell.
+std::uint32_t pages_of_source(const std::filesystem::path& image) {
+  try {
+    return ImageFile::from_path(image).pages();
+  } catch (const Error&) {
+    return 0;
+  }
+}
+
+// The values and ranges that `rule` names, and then the largest of the others.
+Json rows_of_values(const LabelRule& rule, const MaskCensus& census) {
+  const bool has_colours =
+      std::ranges::any_of(rule.values, [](const auto& one) { return one.second.names_colours(); });
+  const MaskAreas& areas = has_colours ? census.colours : census.areas;
+  std::vector<MaskColour> left;
+  left.reserve(areas.pixels.size());
+  for (const auto& [value, count] : areas.pixels) left.push_back(value);
+  std::ranges::stable_sort(left, std::greater(), [&](MaskColour one) { return areas.share(one); });
+  Json rows = Json::array();
+  const auto add = [&](const std::string& text) {
+    const MaskValues values = MaskValues::parse(text).value_or(MaskValues());
+    double share = 0;
+    for (const MaskColour one : left) share += values.contains(one) ? areas.share(one) : 0;
+    std::erase_if(left, [&](MaskColour one) { return values.contains(one); });
+    if (values != MaskValues()) rows.push_back({{"value", text}, {"share", share}});
+  };
+  for (const auto& [name, values] : rule.values) {
+    for (const std::string& part : split_text(values.text(), '+')) add(part);
+  }
+  const std::vector<MaskColour> others = left;
+  for (const MaskColour one : others) {
+    if (rule.rest.empty() && rows.size() < kMostListedValues) add(mask_value_text(one));
+  }
+  return rows;
+}
+
 }  // namespace
+
+Json describe_masks(const std::filesystem::path& images, Settings settings,
+                    const std::string& pattern) {
+  std::string doubt;
+  if (settings.recipe().labels.mask != pattern)
+    settings.keys["labels"] = labels_for_masks(images, settings.keys, pattern, doubt);
+  settings.own.clear();
+  const LabelRule rule = settings.recipe().labels;
+  const std::vector<LabelledFile> files = settings.scan(images).files;
+  MaskCensus census;
+  for (const LabelledFile& file : evenly_chosen(files, kMostReadMasks))
+    census.add(file.labels, {.pages = pages_of_source(file.path), .class_masks = file.class_masks},
+               false);
+  return {{"labels", to_json(rule)},
+          {"values", rows_of_values(rule, census)},
+          {"doubt", doubt.empty() ? census.problem : doubt},
+          {"masks", files.size()},
+          {"read", std::min(files.size(), kMostReadMasks)}};
+}
 
 Surveyed::Surveyed(const std::filesystem::path& images, Settings chosen)
     : settings(std::move(chosen)) {

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <filesystem>
+#include <string>
 
 #include "libfrag/ingest/survey/folder_survey.h"
 #include "server/workbench/settings.h"
@@ -23,5 +24,10 @@ struct Surveyed {
   Settings settings;
   FolderSurvey survey;
 };
+
+// The answer to GET /v1/masks. The survey proposes the `labels`, unless the settings have masks
+// with that pattern already. Errors as Settings::scan().
+Json describe_masks(const std::filesystem::path& images, Settings settings,
+                    const std::string& pattern);
 
 }  // namespace frag::workbench

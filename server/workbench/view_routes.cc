@@ -27,6 +27,11 @@ namespace fs = std::filesystem;
 
 constexpr const char* kCsvType = "text/csv; charset=utf-8";
 
+bool is_joined_name(const std::string& name, const fs::path& folder) {
+  const std::string top = name.substr(0, name.find('/'));
+  return (top == kReviewedImages || top == kMeasuredImages) && !fs::exists(folder / top);
+}
+
 // The image that a query names: `image`, below `folder` or in an `upload`, and its `page`.
 struct AskedImage {
   AskedImage(const Project& project, const http::Request& request)
@@ -36,10 +41,7 @@ struct AskedImage {
                    ? project.work() / upload_folder(project, whole_number_in(request, "upload"))
                    : below(project.root(), request.param("folder").value_or("."))),
         name(text_in(request, "image")),
-        path(below(name.starts_with(kReviewedImages) && !fs::exists(folder / kReviewedImages)
-                       ? project.work() / kJoinedImages
-                       : folder,
-                   name)),
+        path(below(is_joined_name(name, folder) ? project.work() / kJoinedImages : folder, name)),
         page(whole_number_in(request, "page", static_cast<int>(recipe.page.value_or(0)))) {
     if (const auto channels = request.param("read_channels"))
       recipe.picked = with_keys({}, std::vector<KeyText>{{"channels", *channels}}).picked;

@@ -259,8 +259,8 @@ Json withdraw_files(Project& project, NamedFiles named) {
                      {"models", remove_models_since(project, arrival)},
                      {"results", remove_results_with(project, ever, arrival)},
                      {"left_on", grids}};
-  for (const char* name :
-       {kTraining, kJoinedImages, kExports, kPartialUploads, kLabelSheet, kLabelHistory, kMade})
+  for (const char* name : {kTraining, kJoinedImages, kJoinedStrokes, kExports, kPartialUploads,
+                           kLabelSheet, kLabelHistory, kMade})
     remove_tree(work / name);
   remove_unfinished_results(project);
   forget_features(marked.marks);
@@ -268,6 +268,7 @@ Json withdraw_files(Project& project, NamedFiles named) {
     return !names.contains(name) && fs::exists(project.root() / name);
   });
   remove_rows(project, ever.files);
+  for (const std::string& name : ever.uploads) ever.files.insert(std::string(kDroppedFiles) + name);
   remove_strokes(project, ever.files);
   if (fs::exists(work / kRemovedFiles)) write_json(work / kRemovedFiles, removed);
   delete_files(project, named);
