@@ -9,15 +9,18 @@ SELECTED = "#sort-sheet [aria-pressed=true]"
 
 
 def label_selected(page, class_of):
-    """By the key of the class, or by typing a new one."""
+    """By the key of the class, which is added first if it is new."""
     page.wait_for(SELECTED)
     name = class_of(page.each(SELECTED, "one.title")[0])
     saved = int(page.text("#sort-saved").split()[0])
-    known = page.each("#sort-classes .name")
-    if name in known[:9]:
-        page.press(str(known.index(name) + 1))
-    else:
+    if name not in page.each("#sort-classes .name"):
         page.type_class(name)
+        page.wait_until(lambda: name in page.each("#sort-classes .name"), name)
+    number = page.each("#sort-classes .name").index(name) + 1
+    if number < 10:
+        page.press(str(number))
+    else:
+        page.click(f"#sort-classes li:nth-child({number}) button")
     page.wait(f"parseInt(document.querySelector('#sort-saved').textContent) === {saved + 1}")
 
 

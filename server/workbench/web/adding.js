@@ -8,6 +8,7 @@ import {
   attempt,
   change_settings,
   key_of,
+  learn_from_all,
   load_images,
   load_project,
   on,
@@ -21,18 +22,22 @@ import { count_of, is_confirmed, option, some_of } from "./words.js";
 // The first folder becomes that of the images, so that its own folders are the classes.
 async function take_in(was_empty, tops) {
   await load_project();
-  const { folder } = project.settings;
-  const set_folder = (name) => change_settings((settings) => void (settings.folder = name));
+  const { folder, recipe } = project.settings;
+  const { tables } = project.listing;
+  if (was_empty && tops.length === 1 && project.folders.includes(tops[0])) {
+    await change_settings((settings) => void (settings.folder = tops[0]));
+    return load_own();
+  }
+  await load_images();
+  const { listing } = project;
   const is_outside = folder !== "." && tops.some((top) => top !== folder.split("/")[0]);
+  const has_new_table = listing.tables.length > tables.length && listing.left_out.length > 0;
   const question =
-    `So far, the model learns from the folder ${folder}. Shall it learn from all ` +
-    `folders instead? ` +
-    "If not, the new files can still be classified.";
-  if (was_empty && tops.length === 1 && project.folders.includes(tops[0]))
-    await set_folder(tops[0]);
-  else if (is_outside && (await is_confirmed(question, "Learn from all", "No")))
-    await set_folder(".");
-  else await load_images();
+    `So far, the model learns from ${is_outside ? `the folder ${folder}` : "your earlier tables"}` +
+    ". Shall it learn from all folders? Your labels stay, and those of the new files are read in " +
+    "the same way. If not, the new files can still be classified.";
+  const may_add = is_outside || (folder === "." && recipe.labels?.file && has_new_table);
+  if (may_add && (await is_confirmed(question, "Learn from all", "No"))) await learn_from_all();
   await load_own();
 }
 

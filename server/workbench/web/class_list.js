@@ -39,8 +39,8 @@ function start_renaming(line, of, from, done) {
 }
 
 // `prefix` begins the ids of the list, its form and its field. `of` is "images" or "pixels", and
-// `use` takes the name of a class that was clicked or typed. Returns a function that shows
-// [name, count] pairs, and which one is current.
+// `use` takes the name of a class that was clicked; a new class of pixels is used at once. Returns
+// a function that shows [name, count] pairs, and which one is current.
 export function class_list(prefix, of, use) {
   const list = $(`${prefix}-classes`),
     field = $(`${prefix}-new`);
@@ -71,13 +71,14 @@ export function class_list(prefix, of, use) {
   }
 
   // The focus stays in the field, so the next name can be typed too, whatever it begins with.
-  field.onfocus = () => (field.placeholder = "Enter; then Esc for the keys");
-  field.onblur = () => (field.placeholder = "then press Enter");
+  const { placeholder } = field;
+  field.onblur = () => (field.placeholder = placeholder);
   field.form.onsubmit = (event) => {
     event.preventDefault();
     const to = field.value.trim().normalize();
     field.value = "";
-    if (to) change_own("v1/classes", { of, to }, () => use(to));
+    field.placeholder = "Next name, or Esc to finish";
+    if (to) change_own("v1/classes", { of, to }, () => of === "pixels" && use(to));
   };
   return show;
 }

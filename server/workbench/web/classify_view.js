@@ -10,7 +10,9 @@ import { kind_of, learn_notices } from "./notices.js";
 import {
   attempt,
   choose_model,
+  class_of,
   colours_of_model,
+  correct,
   in_order,
   is_learned,
   item_for,
@@ -28,6 +30,7 @@ import {
 import { ask_for_regions } from "./regions.js";
 import {
   chosen_options,
+  scale_for,
   scale_of_folder,
   show_options,
   start_result_options,
@@ -65,6 +68,7 @@ const classify = ({ regions = {}, ...images }) =>
     regions: Object.keys(regions).length ? regions : undefined,
     ...chosen_options(),
     ...images,
+    ...scale_for(images),
   });
 
 // Until they have a result, the last images and their regions can be used again.
@@ -75,13 +79,22 @@ async function take_images(images, draws = $("regions-first").checked) {
   const from = place_of(images);
   const { images: files } = await get_json(`v1/new-images?${new URLSearchParams(from)}`);
   if (!files.length) throw new Error("There is no image in that.");
-  const result = { ...chosen_options(), ...images };
+  const result = { ...chosen_options(), ...images, ...scale_for(images) };
   const items = files.map((file) => ({ name: file, file, result, ...from }));
   ask_for_regions(items, (images.regions ??= {}), () => attempt(() => classify(images)));
 }
 
 const classify_folder = (folder) => attempt(() => take_images({ folder, ...scale_of_folder() }));
 export const classify_all = () => classify_folder(project.settings.folder);
+
+// The dropped folder, or the first of several things.
+function name_for(files) {
+  const [first, ...others] = new Set(files.map(({ name }) => name.split("/")[0]));
+  return [...first].slice(0, 80).join("") + (others.length ? ` and ${others.length} more` : "");
+}
+
+const name_of_result = ({ name, folder, when }) =>
+  name || (folder === "." ? "All images" : (folder ?? time_text(when)));
 
 // `files` may be a promise.
 const classify_files = (files) =>
@@ -90,7 +103,7 @@ const classify_files = (files) =>
       throw new Error("Wait for the task that is running, or stop it.");
     if (is_model(await files)) return open_model(await files);
     if (!project.model) throw new Error("Train a model first, or open one.");
-    await take_images(await upload(await files));
+    await take_images({ ...(await upload(await files)), name: name_for(await files) });
   });
 
 let shown = null; // the result, with its `items`, `of_pixels`, `of_groups` and `colour_of`
@@ -111,10 +124,10 @@ function mapped_areas({ classes, images }, left_out = []) {
 // A review counts in place of the prediction.
 function show_counts() {
   const { items, of_pixels, of_groups, colour_of, model } = shown;
-  const reviewed = (item) => item.review?.given()?.class;
+  const reviewed = (item) => (item.review?.has_label ? undefined : item.review?.given()?.class);
   const doubtful = items.filter((item) => item.check && !item.review?.has_label && !reviewed(item));
   $("found-title").textContent =
-    `${count_of(items.length, of_groups ? "group" : "image")}, ` +
+    `${count_of(items.length, of_groups ? "specimen" : "image")}, ` +
     `${of_pixels ? "measured" : "classified"}${shown.regions ? " in drawn regions" : ""} by ` +
     name_of_model(project.models.find((one) => one.number === model) ?? { number: model }) +
     (doubtful.length ? `; ${doubtful.length} to check` : "");
@@ -131,28 +144,48 @@ function show_counts() {
 async function add_reviews(items, { number }, classes) {
   const path = `v1/results/${number}/reviews`;
   let reviews = await get_json(path);
-  const store = (image, name) =>
+  const store = (image, name, is_new) =>
     in_order(async () => {
-      reviews = await send(path, { json: { reviews: [{ image, class: name }] } });
+      reviews = await send(path, { json: { reviews: [{ image, class: name, new: is_new }] } });
       await load_project();
       if (shown) show_counts();
       tell("progress");
     });
-  const labelled = new Set(project.listing.images.filter(is_learned).map(key_of));
+  const labelled = new Map(
+    project.listing.images.filter(is_learned).map((entry) => [key_of(entry), entry]),
+  );
+  // Further classes follow those of the model, and keep their keys.
+  const known = new Set(classes);
   for (const item of items) {
+    const entry = item.folder && labelled.get(key_of({ folder: item.folder, name: item.image }));
+    const review = () => (Object.hasOwn(reviews, item.image) ? reviews[item.image] : undefined);
+    const given = () => (entry ? { class: class_of(entry) } : review());
+    const note_class = () => given()?.class && known.add(given().class);
+    note_class();
     item.review = {
-      classes,
-      has_label:
-        Boolean(item.folder) && labelled.has(key_of({ folder: item.folder, name: item.image })),
-      given: () => (Object.hasOwn(reviews, item.image) ? reviews[item.image] : undefined),
-      store: (name) => store(item.image, name),
+      classes: () => [...known],
+      has_label: Boolean(entry),
+      given,
+      async store(name, is_new) {
+        if (!entry) await store(item.image, name, is_new || !classes.includes(name));
+        else if (name && name !== class_of(entry)) await correct(entry, name);
+        note_class();
+      },
     };
   }
 }
 
+async function rename_result() {
+  const result = shown,
+    name = $("result-name").value.trim();
+  await send(`v1/results/${result.number}`, { json: { name } });
+  result.name = name;
+  await load_project();
+}
+
 async function remove_result() {
   const images = shown.upload
-    ? "Its dropped images are deleted too, unless you have reviewed their predictions."
+    ? "Its dropped images are deleted too, unless you have reviewed or painted on some."
     : "The images stay.";
   const question =
     `Delete this ` + `result${shown.of_pixels ? ", with its counted points" : ""}? ${images}`;
@@ -170,7 +203,7 @@ function show_list() {
       list_button(
         { "aria-current": one.number === shown?.number },
         () => attempt(() => choose_result(one.number)),
-        `${one.number}: ${one.folder === "." ? "All images" : (one.folder ?? time_text(one.when))}`,
+        `${one.number}: ${name_of_result(one)}`,
         count_of(one.images, "image"),
       ),
     ),
@@ -222,8 +255,9 @@ function show_notes({ hidden, regions }, found) {
       "the model's test was too small or too weak to call any of these answers sure; " +
         "the least sure come first",
     );
-  const plain = (texts) =>
-    texts.filter((text) => kind_of(text) !== "all_doubtful").map(with_remedy);
+  // The page has its own words for the first, and a button for the second.
+  const is_needless = (text) => kind_of(text) === "all_doubtful" || /fragtrain count /.test(text);
+  const plain = (texts) => texts.filter((text) => !is_needless(text)).map(with_remedy);
   $("found-notes").replaceChildren(
     ...[...lacking, ...plain(warnings)].map((parts) => make("li", { class: "bad" }, ...parts)),
     ...plain([...notes, ...passed]).map((parts) => make("li", {}, ...parts)),
@@ -261,6 +295,8 @@ export async function choose_result(number = Number(remembered("result"))) {
     await add_reviews(items, result, classes);
   shown = { ...result, items, of_pixels, of_groups, colour_of };
   $("found").hidden = false;
+  $("result-name").value = name_of_result(result);
+  $("review").hidden = !items[0]?.review;
   $("found-count").hidden = !of_pixels;
   $("fractions-title").textContent =
     `Area fractions of ${result.regions ? "the drawn regions" : "all these images"}`;
@@ -320,10 +356,16 @@ export function start_classify_view() {
     $("in-place").value = "";
     if (folder) classify_folder(folder);
   };
-  const same_images = () => ({ ...place_of(shown), regions: structuredClone(shown.regions) });
+  const same_images = () => ({
+    ...place_of(shown),
+    name: shown.name,
+    regions: structuredClone(shown.regions),
+  });
   $("again").onclick = () => attempt(() => classify({ ...same_images(), again: shown.number }));
   $("draw-regions").onclick = () => attempt(() => take_images(same_images(), true));
   $("remove-result").onclick = () => attempt(remove_result);
+  $("result-name").onchange = () => attempt(rename_result);
+  $("review").onclick = () => $("answers").querySelector(".thumbnail").click();
   start_result_options();
   on("view", () => is_shown("classify") && show_model());
   $("with-model").onchange = () => attempt(() => choose_model(Number($("with-model").value)));

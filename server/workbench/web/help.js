@@ -19,6 +19,7 @@ const OF_PIXELS = {
 
     Choose the images of one specimen. The model gives each pixel a class, and the table has the
     area fraction of each class. With a scale, it also has the areas. A thumbnail opens the map.
+    If the map is wrong, press Paint on this image there, add strokes, and train again.
 
     A map has errors. To correct them, press Count points, and name the class at random points.
     The 95 % intervals then hold however poor the model is, and more points make them narrower. They
@@ -47,9 +48,9 @@ const TEXTS = {
     open one and press Drag what to keep, or the model may learn from it.`,
   sort: `Labels
 
-    Type a class for the selected image, and press Enter. Each class then has a number key; press
-    Escape to leave the field and use the keys. Space accepts a proposal, Delete leaves an image
-    out, and Ctrl+Z takes the last step back.
+    Add your classes on the left, and press Escape to leave that field. To label the selected image,
+    click a class or press its number. Space accepts a proposal, Delete leaves an image out, and
+    Ctrl+Z takes the last step back.
 
     Give each class about eight labels. Then label the random sample, whose images come without a
     proposal. Only these can test the model fairly. The sample grows until every class can be
@@ -84,7 +85,10 @@ const TEXTS = {
     that is unlike the training images.
 
     You can confirm or correct each prediction. The next training learns from these images, but is
-    not tested on them, because you have seen the prediction. Export saves the table.`,
+    not tested on them, because you have seen the prediction. Export saves the table.
+
+    Review one by one shows each image large. Space confirms its prediction, and a number gives it
+    that class. You can also type a class that the model does not know yet.`,
   project: `Project
 
     Only the members can see this project. Tasks of all projects wait in one queue, and run one at a

@@ -4,7 +4,7 @@
 // and `text` that people see, and its `value` for the recipe (docs/reference/labels.md).
 import { count_of, some_of, sorted_into } from "./words.js";
 
-const LEVELS = [0, 1, 2, 3],
+const FOLDERS = ["Top folder", "Subfolder", "Third-level folder", "Fourth-level folder"],
   PARTS = [0, 1, 2, 3, 4];
 const WORD = "[^-_. /]+",
   GAP = "[-_. ]";
@@ -46,9 +46,11 @@ function path_choice(heading, title, expression, names, most) {
 }
 
 function path_choices(names, role, most) {
+  const depths = new Set(names.map((name) => name.split("/").length).filter((one) => one > 1));
   const starts = role === "group" ? PARTS.slice(1) : [];
   return [
-    ...LEVELS.map((level) => ["Folders", `Folder ${level + 1}`, in_folder(level, role)]),
+    ...FOLDERS.map((title, level) => ["Folders", title, in_folder(level, role)]),
+    ...(depths.size > 1 ? [["Folders", "Innermost folder", `(?P<${role}>[^/]+)/[^/]*$`]] : []),
     ...PARTS.map((part) => ["Names", `Word ${part + 1}`, in_name(part, part, role)]),
     ...starts.map((to) => ["Names", `Words 1 to ${to + 1}`, in_name(0, to, role)]),
   ]
@@ -95,11 +97,10 @@ function sidecar_choice(pattern) {
   if (/\.(geojson|json|xml|roi|zip)$/i.test(pattern)) {
     return { heading: "Outlines", text, value: { from: "geojson", annotations: pattern } };
   }
-  const values = { marked: 255, other: 0 };
-  return { heading: "Masks", text, value: { from: "mask", mask: pattern, values } };
+  return { heading: "Masks", text, value: { from: "mask", mask: pattern } };
 }
 
-// The value is the table `labels`; that of the first folder is the default.
+// The value is the table `labels`; that of the first folder is the default. Masks lack `values`.
 export function class_choices(names, { files, tables }) {
   const by_path = path_choices(names, "class", names.length - 1).map((choice) => ({
     ...choice,
@@ -112,7 +113,7 @@ export function class_choices(names, { files, tables }) {
     columns
       .filter((title) => title)
       .map((title) => ({
-        heading: name,
+        heading: name.replace(/^\*\/(.*)/, "$1 of all folders").replaceAll("|", " and "),
         text: `Column ${title}`,
         value: { from: "csv", file: name, columns: { class: title } },
       })),

@@ -3,7 +3,8 @@
 // The controls that say where classes and groups are, and how images are cut.
 import { $, make } from "./asking.js";
 import { class_choices, group_choices } from "./label_choices.js";
-import { change_settings, on, project } from "./project.js";
+import { read_masks, show_mask_names } from "./mask_names.js";
+import { change_settings, learn_from_all, on, project } from "./project.js";
 import { place } from "./views.js";
 import { count_of, option, some_of } from "./words.js";
 
@@ -11,6 +12,14 @@ const OWN_CHOICES = [
   { heading: "Your own labels", text: "Your labels on this page", value: { own: "images" } },
   { heading: "Your own labels", text: "Your strokes on this page", value: { own: "pixels" } },
 ];
+
+const ORIGINS = {
+  folder: "The name of the top folder",
+  path: "The names of folders or files",
+  mask: "The masks of the images",
+  geojson: "The outlines of the images",
+  set: "The files themselves",
+};
 
 // Selects the choice whose value has the same `key` as `current`, or else shows `otherwise`.
 function offer(select, choices, current, key, otherwise, take) {
@@ -34,7 +43,7 @@ function offer_classes(names, labels) {
   const key = ({ own, from, expression, file, mask, annotations, columns }) =>
     JSON.stringify([own, from, expression, file, mask, annotations, columns?.class]);
   const { replaced } = project.settings;
-  let otherwise = labels.from === "folder" ? "Folder 1" : "As settings.json says";
+  let otherwise = labels.file ? `The table ${labels.file}` : ORIGINS[labels.from];
   if (labels.from === "folder" && project.listing.problem) otherwise = "Nowhere yet";
   if (labels === project.listing.proposed?.labels)
     otherwise = labels.from ? "As the folders suggest" : "Choose one";
@@ -48,7 +57,9 @@ function offer_classes(names, labels) {
     labels,
     key,
     otherwise,
-    (settings, value) => {
+    async (settings, chosen) => {
+      const is_unread = chosen.mask && !chosen.values;
+      const value = is_unread ? (await read_masks(chosen.mask, true)).labels : chosen;
       settings.ignored = [];
       if (place.task === "measure") settings.per = "pixel";
       settings.own = value.own ?? "";
@@ -95,7 +106,7 @@ function offer_groups(names, { group, labels }, columns) {
 function offer_table_and_masks(labels, columns) {
   $("path-choice").hidden = !columns;
   $("path-from").replaceChildren(
-    option("", "found by its title"),
+    option("", "Find it automatically"),
     ...(columns ?? []).map((one) => option(one)),
   );
   $("path-from").value = labels.columns?.path ?? "";
@@ -126,6 +137,8 @@ function show_controls() {
     ),
   );
   $("folder").value = folder;
+  $("all-folders").hidden = folder === ".";
+  show_mask_names();
   offer_classes(names, labels);
   offer_groups(images.length ? images : names, recipe, columns);
   offer_table_and_masks(labels, columns);
@@ -141,6 +154,7 @@ export function start_label_controls() {
     };
   };
   when_changed($("folder"), (settings, folder) => Object.assign(settings, { folder }));
+  $("all-folders").onclick = learn_from_all;
   when_changed($("path-from"), ({ recipe: { labels } }, path) => {
     labels.columns = { ...labels.columns, path: path || undefined };
   });

@@ -204,7 +204,7 @@ export async function show_tests(number) {
 function show_map({ items, verdict, columns, colour_of }) {
   map.show(items, [
     ["class", (item) => item.class, colour_of],
-    ["group", (item) => item.group ?? ""],
+    ["specimen", (item) => item.group ?? ""],
     ...(verdict.estimated ? [["answer", (item) => item.predicted ?? "", colour_of]] : []),
     ...columns.map((title, i) => [title, (item) => item.columns[i]]),
   ]);

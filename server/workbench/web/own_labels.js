@@ -61,7 +61,10 @@ export function note_on_replacing(kind) {
 
 let folder = null; // of the images that `own` lists
 on("images", () => {
-  if (folder !== null && folder !== project.settings.folder) load_own();
+  if (folder !== null && folder !== project.settings.folder) {
+    own.images = []; // their names count from the other folder
+    load_own();
+  }
   ({ folder } = project.settings);
 });
 on("view", () => {

@@ -145,12 +145,18 @@ export const in_order = (work) => (saving = saving.then(() => attempt(work)));
 export const change_settings = (change) =>
   in_order(async () => {
     const json = (await get_json("v1/project")).settings;
-    change(json);
     try {
+      await change(json);
       project.settings = await send("v1/settings", { json });
     } finally {
       await load_images();
     }
+  });
+
+export const learn_from_all = () =>
+  in_order(async () => {
+    project.settings = await send("v1/all-folders");
+    await load_images();
   });
 
 export const has_marks = () => ["mask", "geojson"].includes(project.settings.recipe.labels?.from);
@@ -159,7 +165,8 @@ export const learns_pixels = ({ own, per } = project.settings) =>
 
 // --- Corrections ---------------------------------------------------------------------------------
 
-export const key_of = ({ folder, name }) => (folder === "." ? name : `${folder}/${name}`);
+export const key_of = ({ key, folder, name }) =>
+  key ?? (folder === "." ? name : `${folder}/${name}`);
 
 // With its correction; "" if that leaves it out.
 export function class_of(entry) {

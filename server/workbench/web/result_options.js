@@ -2,11 +2,11 @@
 //
 // The scale and the other options with which a model is applied, on the left of the last view.
 import { $, make } from "./asking.js";
-import { for_page, settings_of } from "./notices.js";
+import { for_page, kind_of, settings_of } from "./notices.js";
 import { name_of_model, project } from "./project.js";
 import { ask_for_scale } from "./scaling.js";
 import { show_control } from "./views.js";
-import { button, swatch } from "./words.js";
+import { button, scale_text, swatch } from "./words.js";
 
 let result = null; // that is shown
 let origin = ""; // what the fields were filled from
@@ -36,6 +36,11 @@ function fill_advanced({ reading, tile, compute_all = false }) {
 // A message of a prediction, and a button if one of these fields is its remedy.
 export function with_remedy(message) {
   const { text } = for_page(message);
+  if (kind_of(message) === "overruled_pixel_size")
+    return [
+      `${text} To use the size that a file states, empty the scale on the left and repeat. For ` +
+        "the project's own images, choose that under Images, Set scale.",
+    ];
   const { option, value } = settings_of(message).find((one) => $(`new-${one.option}`)) ?? {};
   if (!option || (option === "tile" && !takes_tile())) return [text];
   const lead = () => {
@@ -59,16 +64,24 @@ export function chosen_options() {
 }
 
 // The scale of dropped images is not passed on to the project's own.
-export const scale_of_folder = () =>
-  is_typed || !result?.upload ? {} : { pixel_size: project.settings.recipe.pixel_size ?? 0 };
+export const scale_of_folder = () => (is_typed || !result?.upload ? {} : { pixel_size: 0 });
+
+// The project's scale was set for its own folder. Elsewhere, it only serves files that state none.
+export function scale_for({ folder, pixel_size = chosen_options().pixel_size }) {
+  const { settings } = project;
+  return folder === settings.folder
+    ? { pixel_size: pixel_size || settings.recipe.pixel_size || 0 }
+    : { pixel_size, default_pixel_size: settings.recipe.pixel_size };
+}
 
 function show_again() {
   const { model } = project;
   if (!result) return;
-  const { pixel_size = 0, leave_out = [], tile, compute_all = false } = result;
+  const { pixel_size = 0, default_pixel_size, leave_out = [], tile, compute_all = false } = result;
   const reading = reading_of((key) => result.reading?.[key]);
-  const before = { pixel_size, leave_out, reading, tile, compute_all };
-  const is_same = JSON.stringify(chosen_options()) === JSON.stringify(before);
+  const before = { pixel_size, leave_out, reading, tile, compute_all, default_pixel_size };
+  const now = { ...chosen_options(), ...scale_for({ folder: result.folder }) };
+  const is_same = JSON.stringify(now) === JSON.stringify(before);
   const is_own = result.model === model.number;
   $("again").hidden = is_same && is_own;
   $("again").classList.toggle("primary", is_own);
@@ -83,7 +96,14 @@ export function show_options(shown) {
   $("new-tile").parentElement.hidden = !takes_tile();
   $("counted-classes").hidden = model?.unit !== "pixel";
   if (!model) return;
-  const { pixel_size } = result?.pixel_size && !result.has_project_scale ? result : settings.recipe;
+  const { pixel_size: usual } = settings.recipe;
+  $("new-pixel-size").placeholder = usual ? "automatic" : "as each file states it";
+  $("new-scale-note").textContent = usual
+    ? `The project's ${scale_text(usual)} hold for its own images, and for new files that state ` +
+      "no size. A size that you type here holds for every file."
+    : "";
+  const was_typed = result && (!result.has_project_scale || result.default_pixel_size);
+  const pixel_size = was_typed ? result.pixel_size : 0;
   const now = JSON.stringify([result?.number, result?.when, pixel_size]);
   const { leave_out = [] } = now === origin ? chosen_options() : (result ?? {});
   if (now !== origin) [$("new-pixel-size").value, is_typed] = [pixel_size || "", false];

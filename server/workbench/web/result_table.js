@@ -4,8 +4,11 @@
 // opens the image with its map.
 import { $, make } from "./asking.js";
 import { show_growing, thumbnail } from "./cards.js";
+import { paint_on } from "./paint_view.js";
+import { attempt } from "./project.js";
+import { review_text, reviewing } from "./reviewing.js";
 import { view_items } from "./viewer.js";
-import { area_text, button, colour_at, option, percent, refill, swatch } from "./words.js";
+import { area_text, button, option, percent, refill, swatch } from "./words.js";
 
 const collator = new Intl.Collator("en", { numeric: true });
 
@@ -22,17 +25,16 @@ function share_text({ um2 }, name, share) {
   return percent(share) + (typeof um2?.[name] === "number" ? ` (${area_text(um2[name])})` : "");
 }
 
-// An item's `review` has the `classes` to choose from, its `given` one with its author, and
-// store().
+// An item's `review` has the classes() to choose from, its given() one with its author, and
+// store(). If the image `has_label` for the training, they read and correct that label.
 function review_control(item) {
   const { classes, given, store, has_label } = item.review;
-  if (has_label) return make("span", { class: "soft" }, "it has a label already");
-  const text_of = (name) => (name === item.class ? `Confirmed: ${name}` : `Corrected: ${name}`);
+  const text_of = (name) => (has_label ? `Labelled: ${name}` : review_text(item, name));
   const select = make(
     "select",
     { "aria-label": `Your class for ${item.name}` },
-    option("", "Not reviewed"),
-    ...classes.map((name) => option(name, text_of(name))),
+    has_label ? "" : option("", text_of("")),
+    ...classes().map((name) => option(name, text_of(name))),
   );
   const confirm = button({ title: `Confirm ${item.class}` }, () => take(item.class), "Confirm");
   const author = make("span", { class: "soft" });
@@ -48,19 +50,23 @@ function review_control(item) {
   return make("span", { class: "buttons review" }, confirm, select, author);
 }
 
-function area_cell(item) {
-  const shares = shares_of(item);
-  const parts = shares.map(([name, share]) => {
-    const part = make("span", { title: `${name}: ${percent(share)}` });
-    Object.assign(part.style, { flex: share, background: colour_at(item.colour_of(name)) });
-    return part;
-  });
-  const named = shares
-    .slice(0, 3)
-    .map(([name, share]) => `${name} ${share_text(item, name, share)}`);
-  const text =
-    named.join(", ") + (shares.length > named.length ? ", …" : "") || "all of it is left out";
-  return make("td", {}, make("span", { class: "shares" }, ...parts), text);
+// For each class that counts, a column with its area fraction; with a scale, also with its area.
+function area_columns(items) {
+  const largest = items.reduce((most, { um2 }) => Math.max(most, ...Object.values(um2 ?? {})), 0);
+  const columns = (key, unit, text_of) =>
+    Object.keys(items[0]?.[key] ?? {})
+      .filter((name) => items.some((item) => item[key][name] !== null))
+      .map((name) => [
+        `${name}, ${unit}`,
+        key,
+        (item) => item[key][name] ?? -1,
+        ({ [key]: { [name]: value } }) =>
+          make("td", { class: "figure" }, value === null ? "–" : text_of(value)),
+      ]);
+  return [
+    ...columns("shares", "area fraction", (share) => `${(100 * share).toFixed(1)}\u00a0%`),
+    ...columns("um2", "area", (area) => area_text(area, null, largest)),
+  ];
 }
 
 function check_cell(item) {
@@ -93,10 +99,13 @@ const COLUMNS = [
     (item) => make("td", {}, percent(item.probability)),
   ],
   [
-    "Area fractions in the map",
-    "shares",
-    (item) => Object.values(item.shares).find((one) => one !== null) ?? 0,
-    area_cell,
+    "Unlike the training images",
+    "pixels",
+    (item) => -(item.unfamiliar ?? 0),
+    (item) =>
+      is_unfamiliar(item)
+        ? make("td", { class: "bad" }, "yes")
+        : make("td", { class: "soft" }, item.unfamiliar === null ? "not known" : "no"),
   ],
   [
     "Your review",
@@ -115,6 +124,7 @@ function about(item) {
       `${name}: ${share === null ? "left out" : share_text(item, name, share)}`,
     );
   const left_out = () => Object.entries(item.shares).filter(([, share]) => share === null);
+  const paint = () => attempt(() => paint_on(item));
   const probability = () => `, with a probability of ${percent(item.probability)}`;
   return [
     item.class && make("p", {}, make("b", {}, item.class), probability()),
@@ -124,11 +134,12 @@ function about(item) {
       make(
         "p",
         { class: "soft" },
-        "The map judges each part alone, so less surely than the image.",
+        "The tick below colours each part of the image by its own class. These colours are less " +
+          "reliable than the class of the whole image.",
       ),
     item.shares && make("h2", {}, `Area fractions${item.result.regions ? " in the region" : ""}`),
     item.shares && make("ul", { class: "list" }, ...[...shares_of(item), ...left_out()].map(line)),
-    item.review && make("p", {}, review_control(item)),
+    item.pixels && make("p", {}, button({ id: "paint-on" }, paint, "Paint on this image")),
   ].filter((part) => part);
 }
 
@@ -136,10 +147,10 @@ function row_of(items, index, columns) {
   const item = items[index];
   const open = () => {
     const show_reviews = () => show_answers(items, $("answers").tBodies[0].childElementCount);
-    if (item.review) $("viewer").addEventListener("close", show_reviews, { once: true });
     view_items(
       items.map((one) => ({ ...one, about: () => about(one) })),
       index,
+      item.review ? { ...reviewing, close: show_reviews } : null,
     );
   };
   return make(
@@ -153,6 +164,7 @@ function row_of(items, index, columns) {
 // Items as the viewer takes them, with the keys of `fragtrain predict --json`.
 export function show_answers(items, count = undefined) {
   const columns = COLUMNS.filter(([, key]) => items[0]?.[key] !== undefined);
+  columns.push(...area_columns(items));
   const named = (wanted) => columns.find(([title]) => title === wanted);
   const chosen = named(order?.title);
   const [first, , value_of] = chosen ?? named("Check it") ?? COLUMNS[0];

@@ -206,9 +206,10 @@ function show(keeps) {
   if (!sorting) return;
   const [title, hint, items] = chosen_list();
   $("sort-title").textContent = `${count_of(items.length, "image")} ${title}`;
-  $("sort-hint").textContent = own.sort.classes.length
-    ? hint
-    : "Type a class for the selected image on the left, and press Enter.";
+  const first_step = own.sort.classes.length
+    ? "To label the selected image, click its class on the left, or press the class's number."
+    : "Add your classes on the left: type each name, and press Enter.";
+  $("sort-hint").textContent = own.labels.size ? hint : first_step;
   $("sort-sheet").dataset.list = chosen.kind;
   const class_in = (item) => label_of(item)?.class || proposal_of(item) || "";
   map.show(

@@ -28,7 +28,8 @@ export function say_in_viewer(error) {
 function show_scale() {
   if (!shown) return $("scale").replaceChildren();
   const { item, info } = shown;
-  const size = (item.result ?? project.settings.recipe).pixel_size || info.micrometres_per_pixel;
+  const { pixel_size, default_pixel_size } = item.result ?? project.settings.recipe;
+  const size = pixel_size || info.micrometres_per_pixel || default_pixel_size;
   const per_screen_pixel = (size || 1) / 2 ** map.getZoom();
   const power = 10 ** Math.floor(Math.log10(160 * per_screen_pixel));
   const length = [5, 2, 1].map((step) => step * power).find((one) => one <= 160 * per_screen_pixel);
@@ -36,6 +37,9 @@ function show_scale() {
     `${length.toLocaleString("en", { maximumSignificantDigits: 1 })} ${size ? "µm" : "px"}`;
   $("scale").style.width = `${length / per_screen_pixel}px`;
 }
+
+const switch_marks = () => ($("show-marks").checked ? marks.addTo(map) : marks.remove());
+const shows_marks = () => !tool || tool.has_marks;
 
 function make_map() {
   const crs = L.extend({}, L.CRS.Simple, { transformation: new L.Transformation(1, 0, 1, 0) });
@@ -51,7 +55,7 @@ function make_map() {
   fragments = start_fragments(map, () => shown, say_in_viewer);
   cropping = start_cropping(map, () => shown);
   overview = start_overview(map, () => shown);
-  $("show-marks").onchange = () => ($("show-marks").checked ? marks.addTo(map) : marks.remove());
+  $("show-marks").onchange = switch_marks;
   on("images", () => {
     if (!$("viewer").open) return;
     fragments.update();
@@ -93,7 +97,7 @@ function show_panel(item) {
   const chooser = class_chooser(item);
   for (const panel of document.querySelectorAll("#viewer .tool"))
     panel.hidden = panel.id !== tool?.id;
-  $("viewer-name").textContent = item.name;
+  $("viewer-name").textContent = item.key ? item.file : item.name;
   $("viewer-about").replaceChildren(
     ...(item.about?.() ?? []),
     ...(chooser ? [make("label", {}, "Class", chooser)] : []),
@@ -102,7 +106,7 @@ function show_panel(item) {
   $("previous").disabled = index === 0;
   $("next").disabled = index === items.length - 1;
   $("cutting").hidden = Boolean(item.outlines || tool);
-  $("marks-choice").hidden = Boolean(tool) || (!item.outlines && !has_marks());
+  $("marks-choice").hidden = !shows_marks() || (!item.outlines && !has_marks());
   $("page-choice").hidden = true;
   for (const id of ["viewer-problem", "marks-legend", "fragments-note"]) $(id).replaceChildren();
 }
@@ -121,6 +125,7 @@ async function show(item) {
   overview.update();
   for (const layer of [tiles, fragments]) layer?.remove();
   marks.clearLayers();
+  switch_marks();
   delete $("slide").dataset.loaded;
   const info = await get_json(address("image", item, { box: undefined }), signal);
   map.setMaxBounds(null).invalidateSize();
@@ -136,7 +141,7 @@ async function show(item) {
   show_scale();
   cropping.update();
   fragments.update();
-  await (tool ? tool.enter?.(map, shown) : add_marks(marks, shown));
+  await Promise.all([tool?.enter?.(map, shown), shows_marks() && add_marks(marks, shown)]);
 }
 
 export function step(by) {
@@ -147,12 +152,14 @@ export function step(by) {
 
 // Besides those of project.js, an item may have `about`, which makes elements for the panel, and
 // the address of the `outlines` that a model has found with the `colour_of` their classes.
-// With a tool, the image is plain. A tool may have the `id` of its panel, enter(map, shown),
-// leave(), close(), and press(event), which returns whether it has used the key.
+// With a tool, the image is plain unless that `has_marks`. A tool may have the `id` of its panel,
+// enter(map, shown), leave(), close(), and press(event), which returns whether it has used the key.
 export function view_items(all, first, with_tool = null) {
   tool?.leave?.();
   [items, index, tool] = [all, first, with_tool];
-  $("viewer").showModal();
+  // The tint of a predicted class would hide the colours by which a person judges it.
+  $("show-marks").checked = !(all[first]?.outlines && all[first].class && !all[first].shares);
+  if (!$("viewer").open) $("viewer").showModal();
   step(0);
   $("slide").focus();
 }

@@ -35,9 +35,10 @@ const rounded = (value, digits = 3) =>
 
 export const scale_text = (size) => `${rounded(size, 5)}\u00a0µm per pixel`;
 
-// An area in square micrometres, with the `ends` of its interval if it has one.
-export function area_text(area, ends = null) {
-  const [unit, name] = area >= 1e5 ? [1e6, "mm²"] : [1, "µm²"];
+// An area in square micrometres, with the `ends` of its interval if it has one. Its unit suits
+// the `largest` of the areas that are compared.
+export function area_text(area, ends = null, largest = area) {
+  const [unit, name] = largest >= 1e5 ? [1e6, "mm²"] : [1, "µm²"];
   const range = ends ? ` (${ends.map((end) => rounded(end / unit)).join(" to ")})` : "";
   return `${rounded(area / unit)}\u00a0${name}${range}`;
 }

@@ -16,6 +16,7 @@ from pathlib import Path
 import cv2
 import numpy as np
 import samples
+import tifffile
 import workbench_person as person
 from chromium import browser
 from services import until
@@ -84,6 +85,10 @@ def check_sorting(chromium):
         page.go_on("Next: Labels")
         page.wait_for("#sort:not([hidden]) #sort-title", "to label next")
         page.screenshots("sort-begin")
+        for name in NAMES.values():
+            page.type_class(name)
+            page.wait_for("#sort-classes", name)
+        assert bench.ask("/v1/labels")["sort"]["labels"] == []
         for _ in range(16):
             person.label_selected(page, truth.get)
         page.train(1)
@@ -300,6 +305,43 @@ def check_network(page, bench):
     assert choice_of(3) == "that of the last run"
 
 
+def check_new_files(page, bench):
+    """They keep the scale that they state, and can be painted on where they are."""
+    image, mask = two_grains(7)
+    Path("may").mkdir()
+    cv2.imwrite("may/a.png", image)
+    tifffile.imwrite("may/b.tif", image, resolution=(4000, 4000), resolutionunit="CENTIMETER")
+    bench.ask("/v1/settings", bench.ask("/v1/project")["settings"] | {"network": False})
+    page.tab.load()
+    page.wait_for("#load:empty")
+    page.click("#classify-tab")
+    page.click("#results li:last-child button")
+    page.wait_for("#found[data-result='1']")
+    page.drop("#drop", ["may"])
+    page.wait_for("#answers", "may/b.tif")
+    result = bench.ask("/v1/project")["results"][-1]
+    found = Path(f"grains.workbench/results/{result['number']}/classes.json").read_text()
+    areas = [sum(row["um2"].values()) / image.size for row in json.loads(found)["images"]]
+    assert result["name"] == "may" and np.allclose(areas, [2**2, 2.5**2], rtol=0.02), areas
+    assert {"coarse, area fraction", "coarse, area"} < set(page.each("#answers thead button"))
+    page.place("#answers")
+    page.screenshots("columns")
+    page.click("#new-pixel-size")
+    page.enter("2")
+    page.click("#again")
+    page.wait_for("#found-notes", "empty the scale")
+    page.open_image("#answers .thumbnail")
+    page.click("#paint-on")
+    page.wait_for("#slide[data-loaded^='measured']")
+    person.paint(page, mask, {"coarse": (0, 30), MARKUP: (1, 30)}, 2)
+    page.screenshots("paint-measured")
+    page.press("Escape")
+    page.wait_for("#paint-title", "5 images, 4 of them")
+    for number in result["number"], result["number"] + 1:
+        assert bench.request("DELETE", f"/v1/results/{number}")[0] == 200
+    assert bench.train()["verdict"]["images"] == 4
+
+
 def painting(chromium):
     Path("grains").mkdir()
     masks = {}
@@ -321,7 +363,7 @@ def painting(chromium):
                 page.screenshots("paint")
             page.press("PageDown")
         page.press("Escape")
-        page.wait_for("#paint-title", "saved on 3")
+        page.wait_for("#paint-title", "3 of them with strokes")
         check_preview(bench, masks["0.png"])
         page.train(1)
         assert "mean IoU" in page.text("#verdict") and "--" not in page.text("#verdict")
@@ -330,6 +372,7 @@ def painting(chromium):
         check_options(page, bench)
         check_regions(page, bench, masks["2.png"].shape)
         check_network(page, bench)
+        check_new_files(page, bench)
         page.close()
     assert contents_of("grains") == before
 

@@ -125,6 +125,29 @@ def check_keyboard(page):
     assert page.tab.value("document.activeElement.matches('#sheet .thumbnail')")
 
 
+def check_reviewing(page, bench):
+    page.click("#classify-tab")
+    page.wait_for("#results", "2: drawn-again")
+    page.click("#result-name")
+    page.enter(MARKUP)
+    page.wait_for("#results", MARKUP)
+    names, predicted = page.each("#answers tbody th"), page.text("#answers tbody td:nth-child(4)")
+    page.click("#review")
+    for name, key in zip(names, " 2x", strict=True):
+        page.wait_for(f"#slide[data-loaded='{name}']")
+        page.press(key)
+    page.enter("eno")
+    page.wait_for("#review-state", "Corrected: xeno")
+    assert not page.each("#show-marks:checked")
+    page.screenshots("reviewing")
+    page.press("Escape")
+    page.wait_for("#answers", "Corrected: xeno")
+    reviews = bench.ask("/v1/results/2/reviews")
+    assert [reviews[name]["class"] for name in names] == [predicted, "fibres", "xeno"]
+    page.train(3)
+    assert "xeno" in bench.ask("/v1/models/3")["classes"]
+
+
 def check_main_path(chromium):
     first = synth("images", 6, 1)[0].rename("images/cells/first.png")
     shutil.copy(first, f"images/cells/{MARKUP}.png")
@@ -137,6 +160,7 @@ def check_main_path(chromium):
         check_copies_and_damage(page, bench)
         check_correction(page, bench)
         check_keyboard(page)
+        check_reviewing(page, bench)
         check_views_fit(page)
         page.close()
     assert contents_of("images") == before
@@ -279,9 +303,60 @@ def square(name, left):
     }
 
 
+def name_mask_values(page, bench):
+    page.wait_for("#mask-names", "Value 255: 50")
+    for value, name in (0, "other"), (128, "other"), (255, "marked"):
+        page.click(f"#mask-names [data-value='{value}']")
+        page.press("a", control=True)
+        page.enter(name)
+    page.wait("document.querySelector('#mask-values').value.includes('marked')")
+    values = bench.ask("/v1/project")["settings"]["recipe"]["labels"]["values"]
+    assert {name: set(one.split("+")) for name, one in values.items()} == {
+        "marked": {"255"},
+        "other": {"0", "128"},
+    }
+    page.screenshots("mask-values")
+
+
+def check_second_folder(chromium):
+    """Each kind of labels is read in both folders, and a correction stays."""
+    table = {"from": "csv", "file": "march.csv", "columns": {"class": "kind"}}
+    masks = {"from": "mask", "mask": "masks/{dir}/{name}", "values": {"a": 0, "b": 255}}
+    for seed, month in enumerate(["march", "july"]):
+        rows = "file,kind\n"
+        for drawn in synth(f"months/{month}", 2, seed):
+            file = drawn.rename(drawn.with_name(month + drawn.name))
+            rows += f"{file.name},{file.parent.name}\n"
+        Path(f"months/{month}/{month}.csv").write_text(rows)
+    with workbench("months") as bench:
+
+        def listed_with(**recipe):
+            bench.ask("/v1/settings", {"folder": "march", "recipe": recipe})
+            first = "march/" + bench.ask("/v1/images")["images"][0]["name"]
+            bench.ask("/v1/corrections", {"image": first, "class": "fibres"})
+            page = Page(chromium, bench)
+            page.begin("classify")
+            page.click("#all-folders")
+            page.wait_for("#images:has(#all-folders[hidden]) #images-title", "12 images")
+            page.close()
+            listing = bench.ask("/v1/images")
+            assert listing["corrections"] == {first: "fibres"} and not listing["left_out"], listing
+            return {row["class"] for row in listing["images"]}
+
+        assert listed_with() == listed_with(labels=table) == {"cells", "fibres", "network"}
+        Path("months/july/july.csv").rename("months/july/march.csv")
+        assert len(listed_with(labels=table)) == 3
+        for file in list(Path("months").glob("*/*/*.png")):
+            mask = Path(*file.parts[:2], "masks", *file.parts[2:])
+            mask.parent.mkdir(parents=True, exist_ok=True)
+            Image.new("L", (160, 128)).save(mask)
+        assert listed_with(labels=masks) == {""}
+
+
 def check_marks(chromium):
     mask = np.zeros((128, 160), np.uint8)
     mask[:, :80] = 255
+    mask[:, 140:] = 128
     outlines = {"type": "FeatureCollection", "features": [square("left", 0), square(MARKUP, 80)]}
     for file in synth("marked", 1, 3):
         Image.fromarray(mask).save(file.with_name(f"{file.stem}_mask.png"))
@@ -298,6 +373,8 @@ def check_marks(chromium):
                 f"document.querySelector('#mask-choice').hidden === {json.dumps('geo' in choice)}"
             )
             page.wait_for("#images-title", "with masks or outlines")
+            if "mask" in choice:
+                name_mask_values(page, bench)
             page.open_image("#sheet .thumbnail")
             page.wait_for("#marks-legend", classes[0])
             assert page.each("#marks-legend > span") == classes
@@ -329,6 +406,7 @@ def labels(chromium):
     check_names_and_tables(chromium)
     check_marks(chromium)
     check_survey(chromium)
+    check_second_folder(chromium)
 
 
 if shutil.which("chromium") is None:
