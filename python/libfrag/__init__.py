@@ -23,11 +23,12 @@ from .operations import (
     Check, Cut, Leak, Plan, Prediction, Warned, check, cut, plan, predict, split, undo_split,
 )
 from .results import Result, Results, Score, Verdict
+from .studies import Study, study
 from .worker import TaskLoader, Worker
 
 __all__ = [
     "Auto", "Check", "Choice", "Cut", "Dataset", "Error", "Event", "Features", "Job", "Leak",
-    "Loader", "Model", "Plan", "Prediction", "Result", "Results", "Round", "Score", "TaskLoader",
-    "UNLABELLED", "Verdict", "Warned", "Worker", "auto", "check", "cut", "embed", "plan", "predict",
-    "split", "submit", "undo_split",
+    "Loader", "Model", "Plan", "Prediction", "Result", "Results", "Round", "Score", "Study",
+    "TaskLoader", "UNLABELLED", "Verdict", "Warned", "Worker", "auto", "check", "cut", "embed",
+    "plan", "predict", "split", "study", "submit", "undo_split",
 ]

@@ -124,6 +124,7 @@ class Model:
             crop={"bottom": 64} or contrast="stretch". With output="table.csv", the same call
             resumes after a stop. invitation="anna.json" shares the work with a grid. part="1/8"
             computes one part and returns no result; the same call without it joins the parts.
+            result="folder" keeps what libfrag.study() needs.
         """
         is_single = is_array(images)
         given: list[Any] = [images]
