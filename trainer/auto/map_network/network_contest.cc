@@ -100,7 +100,8 @@ std::vector<std::string> NetworkContest::make_fair(Trial& trial) const {
     // The classifier may have mapped only a part, which stands for all but tells no area fractions.
     const PixelCounts& other = pair->second.of_classifier;
     const double part = std::min(1.0, other.all() / map.counts.all());
-    map = {PixelCounts(classes_), part * map.coverage};
+    map.counts = PixelCounts(classes_);  // the sizes had no part in the choice, so they stay
+    map.coverage *= part;
     for (std::size_t label = 0; label < classes_; ++label) {
       for (std::size_t c = 0; c < classes_; ++c)
         map.counts.add(label, c, other.at(label, c) / part);
