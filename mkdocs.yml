@@ -58,6 +58,7 @@ nav:
       - scientists/judge.md
       - scientists/predict.md
       - scientists/slides.md
+      - scientists/study.md
       - scientists/elsewhere.md
       - scientists/publish.md
       - scientists/python.md
@@ -103,6 +104,7 @@ nav:
           - reference/auto.md
           - reference/evaluation.md
           - reference/pixels.md
+          - reference/studies.md
           - reference/models.md
           - reference/features.md
           - reference/model-card.md
