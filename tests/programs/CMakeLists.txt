@@ -107,6 +107,8 @@ if(FRAG_TRAINER)
   frag_document_test("the reference of models"
     docs/reference/models.md docs/reference/evaluation.md docs/explanation/results.md PRELOADED)
   if(FRAG_PYTHON_PACKAGE)
+    frag_script_test("a study agrees with SciPy and scikit-image" PRELOADED
+      SCRIPT fragtrain/study_test.py)
     frag_document_test(python.md docs/scientists/python.md PRELOADED)
     frag_document_test(encoders.md docs/scientists/encoders.md PRELOADED)
     frag_document_test(jobs.md docs/operators/jobs.md PRELOADED)

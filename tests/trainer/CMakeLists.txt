@@ -2,7 +2,7 @@
 #
 # No test here includes LibTorch's headers. They use the headers in trainer/, as the commands do. A
 # program that starts a server must not load LibTorch, for which its threads have too little stack.
-frag_test(trainer/evaluation USES trainer/evaluation)
+frag_test(trainer/evaluation USES trainer/evaluation CI metrics/region_sizes_test)
 frag_test(trainer/distributed
   USES server/aggregator trainer/distributed
   UNITS boinc/  # its helpers have the names of others
@@ -24,6 +24,7 @@ frag_test(trainer/encoders USES trainer/fit)
 frag_test(trainer/model USES trainer/fit LIBRARIES opencv_dnn CI export/onnx_test)
 frag_test(trainer/fit USES trainer/fit)
 frag_test(trainer/report USES trainer/report)
+frag_test(trainer/study USES trainer/study CI statistics_test)
 frag_test(trainer/grid USES trainer/grid CI simulation/one_node_test)
 frag_test(trainer/auto USES trainer/auto WITHOUT prepare/ CI from_scratch_test)
 frag_test(trainer/auto NAME prepare ONLY prepare/ USES libfrag/api server/mirror)

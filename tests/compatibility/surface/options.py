@@ -17,7 +17,7 @@ PROGRAMS = ("frag", "fragd", "fragagg", "fragtrain", "fragboinc")
 # frag passes these commands to fragtrain, so their options are tried only there.
 OF_TRAINER = """
     auto fit sweep probe embed eval export predict serve count sort paint models worker task boinc
-    simulate submit up lead site status job
+    simulate submit up lead site status job study
 """.split()
 UNKNOWN_OPTION = "--no-such-option"
 # What a command with flags needs before its parser reports an unknown option.
@@ -43,6 +43,7 @@ NEEDED = {
     "fragboinc prepare": "--project a",
     "fragtrain auto": "a -o b",
     "fragtrain count": "a",
+    "fragtrain study": "a -o b",
     "fragtrain eval": "a b",
     "fragtrain export": "a --to onnx -o b",
     "fragtrain lead": "a b -o c",

@@ -40,12 +40,13 @@ def network_of_phases():
 
 def line_of(kind, images="new"):
     model, options = MODELS[kind].split(maxsplit=1)
-    return f"fragtrain predict {model} {images} -o out/a.csv --map out --threads 1 {options}"
+    options += " --threads 1 --result out/kept"
+    return f"fragtrain predict {model} {images} -o out/a.csv --map out {options}"
 
 
 def outputs():
     """Empties their folder."""
-    files = {one.name: one.read_bytes() for one in Path("out").iterdir()}
+    files = {one.name: one.read_bytes() for one in Path("out").rglob("*") if one.is_file()}
     shutil.rmtree("out")
     os.mkdir("out")
     return files
