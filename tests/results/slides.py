@@ -154,7 +154,8 @@ def porous_metal():
 
 def glass():
     tissue = tifffile.imread(SLIDE, key=3)[3072:6144, 1536:4608]
-    mask = np.uint8(stained(3)[3072:6144, 1536:4608])
+    mask = ndimage.binary_opening(stained(3)[3072:6144, 1536:4608], iterations=6)  # without dust
+    mask = np.uint8(mask)
     cases = {"model": SLIDE}
     for name, (pixels, classes) in {
         "pale": (255 - (255 - tissue) // 4, mask),

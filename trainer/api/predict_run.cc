@@ -78,6 +78,8 @@ PredictRun::PredictRun(const ModelCard& card, const PredictInput& input,
   refuse_if(has_part && folder_to_resume(options).empty(),
             spelled("--part") + " keeps its results beside the table; name that with " +
                 spelled("--output"));
+  refuse_if(of_pixels_ && options.probability_map && !options.result_folder.empty(),
+            "a result for a study has no probabilities; ask for them in a call of its own");
   refuse_if(of_pixels_ && has_grid && options.features,
             "a grid returns only classes; leave out the features or the invitation");
   refuse_if(

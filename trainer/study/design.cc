@@ -95,20 +95,22 @@ void drop_repeated(std::vector<StudyImage>& images) {
   std::map<std::string, const StudyImage*> by_key;
   std::set<std::array<std::string, 3>> seen;
   std::vector<StudyImage> kept;
-  std::string repeated, copied;
+  std::string repeated, copied, namesake;
   for (auto one = images.rbegin(); one != images.rend(); ++one) {
     if (one->specimen.empty()) {
       tell_warning(one->name + " is left out, and counts for no specimen: " + one->left_out);
       continue;
     }
     const bool has_new_name = seen.insert({one->condition, one->specimen, one->name}).second;
-    if (one->key.empty() ? !has_new_name
-                         : !seen.insert({one->condition, one->specimen, one->key}).second) {
+    const bool has_no_key = one->key.empty();
+    if (!one->left_out.empty() ? has_no_key && !has_new_name
+                               : !seen.insert({one->condition, one->specimen, one->key}).second) {
       repeated += (repeated.empty() ? "" : ", ") + one->name;
       continue;
     }
     if (one->left_out.empty() && !by_key.try_emplace(one->key, &*one).second)
       copied = one->name + " and " + by_key[one->key]->name;
+    if (one->left_out.empty() && !has_new_name) namesake = one->name;
     kept.push_back(*one);
   }
   if (!repeated.empty())
@@ -117,6 +119,9 @@ void drop_repeated(std::vector<StudyImage>& images) {
   if (!copied.empty())
     tell_warning("different specimens have the same image, such as " + copied +
                  ", so they are not independent");
+  if (!namesake.empty())
+    tell_warning("a specimen has different images or regions of one name, such as " + namesake +
+                 "; each counts unless you leave it out with " + spelled("--exclude"));
   images.assign(kept.rbegin(), kept.rend());
 }
 

@@ -120,6 +120,7 @@ def check_designs():
     lines = [f"{one.parent},{one.parts[0]}\n" for one in names]
     Path("ingots.csv").write_text("specimen,condition\n" + "".join(lines))
     shutil.copytree("july", "again")
+    assert study("again --exclude again/cast/001/cast1-1.tif")["conditions"][1]["images"] == 4
     for options in (
         r"--specimen /(\d+)/ --condition ^(\w+)",
         "--table images.csv --columns specimen=Ingot",
@@ -167,6 +168,8 @@ def check_count():
 
 
 def check_classes_of_images():
+    run("predict encoder gels.frag --result of-dataset")
+    assert len(libfrag.study("of-dataset", "shares").images) == 18
     run("predict classifier gels --result sorted -o classes.csv")
     made = libfrag.study("sorted", "shares", specimen=r"(\d)\.", title="<b>")
     called = [row["class"] for row in rows("classes.csv")]
@@ -191,6 +194,7 @@ def check_refusals():
         ("study sorted -o shares --points 50", 2, "--points"),
         ("count counted/points.csv", 2, "belong to a study"),
         ("predict mapper late --result march", 2, "other images"),
+        ("predict mapper early --result march -o a.xls", 2, ".xlsx"),
         ("predict mapper late --result early", 2, "other files"),
     ):
         assert words in run(line, status), line

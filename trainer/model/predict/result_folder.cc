@@ -72,8 +72,10 @@ MeasuredImage measured_image_of(const Picture& picture) {
   const Footprint place = picture.footprint.value_or(Footprint());
   const std::string part =
       (picture.region ? picture.region->bytes() : "") + json_text({place.x, place.y});
+  // All sources of a dataset have one key of their file.
+  const std::string source = picture.source ? std::to_string(*picture.source) : "";
   return {.name = picture.name,
-          .key = xxh3_128_hex(picture.file_key + page + part),
+          .key = xxh3_128_hex(picture.file_key + page + part + source),
           .width = picture.tiling.width(),
           .height = picture.tiling.height(),
           .place = place};
@@ -119,10 +121,10 @@ void begin_result(const fs::path& folder, const std::vector<std::string>& places
   const Json record{{"result_format", kResultFormat}, {"places", xxh3_128_hex(paths)}};
   if (fs::exists(folder / kResultRecord)) {
     Json earlier = record_of_result(folder);
-    if (earlier.contains("images") && (places.empty() || earlier["places"] != record["places"]))
+    if (earlier["places"] != record["places"] || (places.empty() && earlier.contains("images")))
       throw Error(Errc::usage, folder.string() + " has the result of other images" + remedy +
                                    ", since a study can join several");
-    if (earlier == record) return;
+    return;  // it stays usable until its first map is replaced
   }
   make_folders(folder);
   write_file_atomic(folder / kResultRecord, json_text(record));
@@ -139,6 +141,8 @@ std::vector<fs::path> write_result_map(const fs::path& folder, const Picture& pi
   const Image seen =
       pixels.whole ? resize_area(*pixels.whole, shown(map.width()), shown(map.height()))
                    : pixels.by_region.value().overview(shown(std::max(map.width(), map.height())));
+  if (Json record = record_of_result(folder); record.erase("images") > 0)
+    write_file_atomic(folder / kResultRecord, json_text(record));
   make_folders(folder / kResultMaps);
   const std::string stem = folder / kResultMaps / measured_image_of(picture).key;
   write_file_atomic(stem + ".mask", map.bytes());

@@ -9,7 +9,9 @@ namespace {
 
 // Each image is a group, and has that many pixels of each of two classes.
 Trial trial_with_mistakes(const std::vector<double>& wrong, double pixels = 100) {
-  Trial trial = PixelTest({"matrix", "pore"}).trial;
+  Trial trial;
+  trial.target = Target::pixel;
+  trial.classes = {"matrix", "pore"};
   for (const double mistakes : wrong) {
     trial.groups.push_back(static_cast<std::uint32_t>(trial.size()));
     trial.names.push_back(std::to_string(trial.size()));
