@@ -93,7 +93,7 @@ def after_kills(line):
 def in_parts(line):
     for part in 2, 1:
         assert "added 0" not in run(f"{line} --part {part}/2")
-    assert os.listdir("out") == ["a.partial"]
+    assert sorted(os.listdir("out")) == ["a.partial", "kept"]
     assert "added 0" in run(f"{line} --part 1/1")
     return run(f"{line} --json")
 
