@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <array>
 
+#include "libfrag/base/error.h"
 #include "libfrag/base/text.h"
 #include "libfrag/report/workbook.h"
 

@@ -5,6 +5,7 @@
 #include <array>
 #include <cmath>
 
+#include "libfrag/base/error.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/temporary_folder.h"
 #include "libfrag/base/text.h"

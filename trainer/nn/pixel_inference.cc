@@ -2,6 +2,7 @@
 //
 // A network of pixels applied to images, and to fragments with masks.
 #include <ATen/Functions.h>
+#include <ATen/Parallel.h>
 
 #include <malloc.h>
 #include <unistd.h>
