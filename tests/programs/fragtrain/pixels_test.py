@@ -328,7 +328,7 @@ def check_published_layout():
     partial = auto("paper", "partial", "--values", "gravel=#ff0000,pore=#0000ff", *FILTERS)
     assert "--rest" in partial["verdict_text"]
     said = json.loads(program("fragtrain", "predict", "partial", "paper/test", "--json"))
-    assert any("not one of gravel, pore" in warning for warning in said["warnings"]), said
+    assert any("as one of gravel, pore" in warning for warning in said["warnings"]), said
 
 
 def check_printed_commands():
