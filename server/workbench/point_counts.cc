@@ -10,10 +10,10 @@
 #include "libfrag/base/text.h"
 #include "libfrag/http/message.h"
 #include "libfrag/labels/tables/named_rows.h"
+#include "libfrag/report/html.h"
 #include "server/workbench/result_folders.h"
 
 namespace frag::workbench {
-namespace {
 
 std::filesystem::path file_of_points(const Project& project, int result) {
   std::filesystem::path file = project.work() / result_folder(project, result) / kPointTable;
@@ -21,17 +21,9 @@ std::filesystem::path file_of_points(const Project& project, int result) {
   throw http::HttpError(404, "only a classifier of pixels draws points; paint one under Paint");
 }
 
-constexpr const char* kPointAnswers = "points.answers.json";
-
-NamedRows read_points(const Project& project, const std::filesystem::path& file) {
-  return {file, {"point", "image", "x", "y", "class"}, project.with_author({})};
-}
-
-}  // namespace
-
-Json list_points(Project& project, int result) {
+Json list_points(Project& project, const std::filesystem::path& file) {
   const auto lock = project.lock();
-  NamedRows table = read_points(project, file_of_points(project, result));
+  NamedRows table(file, {"point", "x", "y", "class"}, {"image"});
   const auto number = [&](const NamedRows::Row& row, const char* title) {
     return parse_number(table.cell(row, title)).value_or(0);
   };
@@ -48,16 +40,15 @@ Json list_points(Project& project, int result) {
   return points;
 }
 
-void name_point(Project& project, int result, int point, const std::string& name,
-                const std::string& person) {
+void name_point(Project& project, const std::filesystem::path& file, int point,
+                const std::string& name, const std::string& person) {
   const auto lock = project.lock();
-  const std::filesystem::path file = file_of_points(project, result);
   auto names = json_get<std::vector<std::string>>(read_json(file.parent_path() / kPointAnswers),
                                                   "classes", "the points");
   names.insert(names.end(), {"other", "?"});
   if (!name.empty() && std::ranges::count(names, name) == 0)
     throw http::HttpError(400, is_none_of(name, names));
-  NamedRows table = read_points(project, file);
+  NamedRows table(file, {"point", "x", "y", "class"}, project.with_author({}));
   const auto row = std::ranges::find_if(table.rows, [&](const NamedRows::Row& one) {
     return parse_number(table.cell(one, "point")) == point;
   });
@@ -82,6 +73,37 @@ std::string table_of_count(const Project& project, int result) {
   run_child({installed_program("fragtrain"), "count", file_of_points(project, result), "-o", table},
             project.work());
   return read_file(table);
+}
+
+std::string report_of_count(const Project& project, int result) {
+  const Json count = count_points(project, result);
+  const auto percent = [](const Json& share) {
+    return share.is_null() ? "-" : format_fixed(100 * share.get<double>(), 1);
+  };
+  std::vector<std::vector<std::string>> rows;
+  for (Json one : count.at("classes")) {
+    if (one["share"].is_null()) continue;
+    rows.push_back({html_text(one["name"].get<std::string>()), percent(one["share"]),
+                    percent(one["interval"][0]) + " to " + percent(one["interval"][1]),
+                    percent(one["share_of_map"])});
+  }
+  std::string body = html_table("Area fraction (%)",
+                                {"class", "#corrected", "#95 % interval", "#map alone"}, rows);
+  for (const Json& note : count.at("notes"))
+    body += "<p>Note: " + html_text(note.get<std::string>()) + ".</p>\n";
+  std::vector<std::string> methods{"The report of the model describes its training."};
+  const auto record =
+      project.work() / result_folder(project, result) / kKeptForStudies / "result.json";
+  if (exists(record)) methods = json_get_or(read_json(record), "methods", methods, "the result");
+  // The count takes the place of that test, as in the Methods of a study.
+  const std::string outdated =
+      " Area fractions were not tested, because no image had complete labels.";
+  if (const std::size_t at = methods.at(0).find(outdated); at != std::string::npos)
+    methods[0].erase(at, outdated.size());
+  methods.insert(methods.begin() + 1, json_get<std::string>(count, "methods", "the count"));
+  body += "<h2>Methods</h2>\n";
+  for (const std::string& text : methods) body += "<p>" + html_text(text) + "</p>\n";
+  return html_page("Point count", "", "<h1>Area fractions after a point count</h1>\n", body);
 }
 
 void carry_points(const std::filesystem::path& from, const std::filesystem::path& to) {

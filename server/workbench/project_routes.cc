@@ -18,6 +18,7 @@
 #include "server/workbench/query.h"
 #include "server/workbench/results.h"
 #include "server/workbench/reviews.h"
+#include "server/workbench/studies.h"
 #include "server/workbench/surveyed.h"
 #include "server/workbench/training.h"
 #include "server/workbench/uploads.h"
@@ -37,6 +38,7 @@ Json project_json(Project& project, const std::string& files) {
           {"models", list_models(project)},
           {"results", list_results(project, "classify")},
           {"tests", list_results(project, "test")},
+          {"studies", list_studies(project)},
           {"grid", project.consents().grid_address()},
           {"shared", project.is_shared()},
           {"reviews", digest_of_reviews(project)},
@@ -53,13 +55,14 @@ Json task_json(const Project& project, const Tasks& tasks) {
 }
 
 void start_task(Project& project, Tasks& tasks, const Json& asked, const std::string& person) {
-  const std::vector<std::string> kinds{"train", "open", "test", "classify", "export"};
+  const std::vector<std::string> kinds{"train", "open", "test", "classify", "study", "export"};
   const auto kind = json_get<std::string>(asked, "do", "task");
   if (std::ranges::count(kinds, kind) == 0) throw http::HttpError(400, is_none_of(kind, kinds));
   tasks.start(
       [&] {
         const int used = highest_in_results(project, "model");
         if (kind == "train") return prepare_training(project, asked, used);
+        if (kind == "study") return prepare_study(project, asked);
         if (kind == "export") return prepare_export(project, asked);
         return kind == "open" ? prepare_opening(project, asked, used)
                               : prepare_applying(project, asked);
@@ -112,6 +115,7 @@ void add_json(http::Router& router, const char* method, const char* path, const 
 
 TaskPlan plan_task(Project& project, const Task& task) {
   if (task.kind == "train") return plan_training(project, task.number);
+  if (task.kind == "study") return plan_study(project, task);
   if (task.kind == "export") return plan_export(project, task.number);
   return task.kind == "open" ? plan_opening(project, task.number) : plan_applying(project, task);
 }
@@ -132,12 +136,22 @@ void add_labelling_routes(http::Router& router, Project& project, Labelling& lab
   });
   add("POST", "/v1/sorting", [&](Asked) { return labelling.sorting(); });
   add("POST", "/v1/preview", [&](Asked request) { return labelling.preview(json_in(request)); });
-  add("GET", "/v1/results/{number}/points",
-      [&](Asked request) { return list_points(project, whole_number_in(request, "number")); });
+  add("GET", "/v1/results/{number}/points", [&](Asked request) {
+    return list_points(project, file_of_points(project, whole_number_in(request, "number")));
+  });
   add("POST", "/v1/results/{number}/points", [&](Asked request) {
     const Json asked = json_in(request);
-    name_point(project, whole_number_in(request, "number"), json_get<int>(asked, "point", "point"),
+    name_point(project, file_of_points(project, whole_number_in(request, "number")),
+               json_get<int>(asked, "point", "point"),
                json_get<std::string>(asked, "class", "point"), person_in(request));
+    return Json::object();
+  });
+  add("GET", "/v1/studies/{number}/points", [&](Asked request) {
+    return list_points_of_study(project, whole_number_in(request, "number"));
+  });
+  add("POST", "/v1/studies/{number}/points", [&](Asked request) {
+    name_point_of_study(project, whole_number_in(request, "number"), json_in(request),
+                        person_in(request));
     return Json::object();
   });
   add("GET", "/v1/results/{number}/count",
@@ -227,6 +241,14 @@ void add_project_routes(http::Router& router, Project& project, Tasks& tasks, La
   add("DELETE", "/v1/results/{number}", [&](Asked request) {
     tasks.between_tasks([&] { remove_result(project, whole_number_in(request, "number")); });
     return Json::object();
+  });
+  add("DELETE", "/v1/studies/{number}", [&](Asked request) {
+    tasks.between_tasks([&] { remove_study(project, whole_number_in(request, "number")); });
+    return Json::object();
+  });
+  add("GET", "/v1/uploads/{number}/columns", [&](Asked request) {
+    return columns_of_upload(project, {{"upload", whole_number_in(request, "number")},
+                                       {"name", text_in(request, "name")}});
   });
   add("POST", "/v1/uploads", [&](Asked) {
     return Json{{"upload", begin_upload(project, highest_in_results(project, "upload"))}};

@@ -12,6 +12,7 @@ namespace frag::workbench {
 namespace fs = std::filesystem;
 
 fs::path folder_of_kind(const std::string& kind) {
+  if (kind == "study") return "studies";
   return kind == "test" ? "tests" : "results";
 }
 
@@ -26,6 +27,8 @@ Json list_results(const Project& project, const std::string& kind) {
     results.back()["number"] = number;
     results.back()["has_maps"] =
         fs::exists(project.work() / folder_of_task({kind, number}) / kMapsOfResult);
+    results.back()["suits_studies"] =
+        fs::exists(project.work() / folder_of_task({kind, number}) / kKeptForStudies);
   }
   return results;
 }

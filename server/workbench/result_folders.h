@@ -15,8 +15,9 @@ namespace frag::workbench {
 // In the folder of a task: what was asked for, and the same once it has succeeded.
 inline constexpr const char *kAsked = "asked.json", *kDone = "done.json";
 inline constexpr const char* kMapsOfResult = "maps";
+inline constexpr const char* kKeptForStudies = "result";  // the folder of `predict --result`
 
-// Below the work folder, for the kinds "classify" and "test".
+// Below the work folder, for the kinds "classify", "test" and "study".
 std::filesystem::path folder_of_kind(const std::string& kind);
 std::filesystem::path folder_of_task(const Task& task);
 

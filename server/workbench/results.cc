@@ -19,6 +19,7 @@
 #include "server/workbench/point_counts.h"
 #include "server/workbench/reviews.h"
 #include "server/workbench/strokes.h"
+#include "server/workbench/studies.h"
 #include "server/workbench/uploads.h"
 
 namespace frag::workbench {
@@ -86,7 +87,7 @@ void add_options_of_scope(const Json& asked, const fs::path& folder, Words& word
 // What suits the kind of model.
 Words options_to_classify(const Json& facts, const Json& asked, const fs::path& folder) {
   const Json verdict = facts.at("verdict").is_object() ? facts["verdict"] : Json::object();
-  Words words{"-o", folder / "classes.csv", "--skip-bad"};
+  Words words{"-o", folder / "classes.csv", "--result", folder / kKeptForStudies, "--skip-bad"};
   if (verdict.value("unit", "") == "group") {
     if (facts.at("views").value("group", "").empty()) words.emplace_back("--group=([^/]+)/[^/]*$");
     return words;
@@ -234,6 +235,7 @@ void remove_result(Project& project, int number) {
   bool is_needed = upload.is_null() || !list_reviews(project, number).empty() ||
                    has_strokes_in_upload(project, upload.get<int>());
   const fs::path folder = project.work() / result_folder(project, number);
+  remove_from_studies(project, number);
   fs::remove(folder / kDone);
   remove_tree(folder);
   for (const char* kind : {"classify", "test"}) {

@@ -18,8 +18,8 @@
 namespace frag::workbench {
 
 struct Task {
-  std::string kind;  // "train", "open", "test", "classify" or "export"
-  int number = 0;    // of the model, test, result or export that it makes
+  std::string kind;  // "train", "open", "test", "classify", "study" or "export"
+  int number = 0;    // of the model, test, result, study or export that it makes
 };
 
 struct TaskPlan {

@@ -18,6 +18,7 @@
 #include "server/workbench/results.h"
 #include "server/workbench/reviews.h"
 #include "server/workbench/strokes.h"
+#include "server/workbench/studies.h"
 #include "server/workbench/uploads.h"
 
 namespace frag::workbench {
@@ -101,28 +102,35 @@ Json marks_json(const ShownImage& image, const AskedImage& asked) {
                      asked.recipe);
 }
 
+http::Response without_scripts(http::Response response) {
+  response.headers.emplace_back(
+      "Content-Security-Policy",
+      "default-src 'none'; img-src data:; style-src 'unsafe-inline'; sandbox");
+  response.headers.emplace_back("X-Content-Type-Options", "nosniff");
+  return response;
+}
+
 http::Response work_file(const Project& project, const std::string& name) {
   static const std::map<std::string, const char*> kTypes = {
       {".csv", kCsvType},
       {".geojson", "application/geo+json"},
       {".html", "text/html; charset=utf-8"},
       {".json", "application/json"},
-      {".safetensors", "application/octet-stream"}};
+      {".png", "image/png"},
+      {".safetensors", "application/octet-stream"},
+      {".svg", "image/svg+xml"},
+      {".txt", "text/plain; charset=utf-8"},
+      {".xlsx", "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"}};
   const fs::path path = below(project.work(), name);
   const auto type = kTypes.find(path.extension());
   const std::string top = name.substr(0, name.find('/'));
   const bool is_offered = top == "models" || top == "results" || top == "tests" ||
-                          name == "sorted.csv" || name == "corrections.csv" ||
+                          top == "studies" || name == "sorted.csv" || name == "corrections.csv" ||
                           name == "strokes.csv" || name == kReviewTable ||
                           name == "labelling/sort/proposals.csv";
   if (type == kTypes.end() || !is_offered)
     throw http::HttpError(404, "this is not a file of a model or a result");
-  http::Response response = http::Response::text(read_file(path), type->second);
-  response.headers.emplace_back(
-      "Content-Security-Policy",
-      "default-src 'none'; img-src data:; style-src 'unsafe-inline'; sandbox");
-  response.headers.emplace_back("X-Content-Type-Options", "nosniff");
-  return response;
+  return without_scripts(http::Response::text(read_file(path), type->second));
 }
 
 }  // namespace
@@ -177,6 +185,14 @@ void add_view_routes(http::Router& router, Project& project) {
   });
   add("fractions.csv", [&project](Asked request) {
     return Response::text(table_of_count(project, whole_number_in(request, "result")), kCsvType);
+  });
+  add("count.html", [&project](Asked request) {
+    return without_scripts(Response::text(
+        report_of_count(project, whole_number_in(request, "result")), "text/html; charset=utf-8"));
+  });
+  add("specimens.csv", [&project](Asked request) {
+    return Response::text(table_of_specimens(project, whole_number_in(request, "result")),
+                          kCsvType);
   });
   add("verdict.csv", [&project](Asked request) {
     return Response::text(table_of_verdict(project, whole_number_in(request, "model")), kCsvType);

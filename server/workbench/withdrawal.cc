@@ -25,6 +25,7 @@
 #include "server/workbench/result_folders.h"
 #include "server/workbench/reviews.h"
 #include "server/workbench/strokes.h"
+#include "server/workbench/studies.h"
 #include "server/workbench/training.h"
 #include "server/workbench/uploads.h"
 #include "server/workbench/withdrawn_files.h"
@@ -192,6 +193,8 @@ std::uint64_t remove_results_with(Project& project, const NamedFiles& named, std
                                       : result.at("when") >= arrival &&
                                             std::ranges::any_of(named.files, is_in_folder);
       if (!has_them) continue;
+      if (result.value("suits_studies", false))
+        remove_studies_with(project, result.at("number").get<int>());
       remove_tree(project.work() / folder_of_task({kind, result.at("number").get<int>()}));
       ++count;
     }

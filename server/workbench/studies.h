@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The task "study", which runs `fragtrain study` on results. A study keeps its number and its named
+// points when it is evaluated again. docs/reference/workbench.md lists its keys.
+#pragma once
+
+#include <filesystem>
+#include <string>
+
+#include "server/workbench/project.h"
+#include "server/workbench/tasks.h"
+
+namespace frag::workbench {
+
+// What was last asked for each, with its "number". If that has succeeded, it also has "command",
+// "when" and "has_new_points".
+Json list_studies(Project& project);
+
+// HttpError 404 if the study, a result or the table does not exist, and 400 for a result that was
+// measured before 0.6.0.
+Task prepare_study(Project& project, const Json& asked);
+TaskPlan plan_study(const Project& project, const Task& task);
+
+// The titles in a dropped table, which has an "upload" and a "name". Errors as read_table().
+Json columns_of_upload(const Project& project, const Json& table);
+// The specimens.csv of a study of one result, with the specimens of the project's recipe.
+std::string table_of_specimens(const Project& project, int result);
+
+// As list_points(), with the number of the "result" of each, and without those of deleted results.
+// This and the next throw HttpError 409 unless the study is evaluated.
+Json list_points_of_study(Project& project, int study);
+// `asked` has the "point" and its "class". HttpError 409 if its "x" and "y" are no longer those.
+void name_point_of_study(Project& project, int study, const Json& asked, const std::string& person);
+
+void remove_study(Project& project, int study);
+// Deletes the pictures and names of a result's images. The choices and the named points stay.
+void remove_from_studies(Project& project, int result);
+// Deletes every study that has ever had this result.
+void remove_studies_with(Project& project, int result);
+
+}  // namespace frag::workbench
