@@ -37,6 +37,7 @@ import {
   with_remedy,
 } from "./result_options.js";
 import { show_answers } from "./result_table.js";
+import { use_table } from "./study_view.js";
 import { running, start_task } from "./task.js";
 import { accuracy_text, grade_text } from "./verdict.js";
 import { is_shown, place, show_view } from "./views.js";
@@ -71,6 +72,17 @@ const classify = ({ regions = {}, ...images }) =>
     ...scale_for(images),
   });
 
+// With the options of that result, as far as they suit the model. `begun` is as in start_task().
+export async function measure_again(result, model, begun) {
+  const { name, regions, reading, pixel_size, default_pixel_size, compute_all } = result;
+  const { classes } = await get_json(`v1/models/${model.number}`);
+  const tile = model.unit === "image" ? result.tile : undefined;
+  const leave_out = result.leave_out?.filter((one) => classes.includes(one));
+  const same = { name, regions, reading, pixel_size, default_pixel_size, compute_all, tile };
+  const task = { do: "classify", model: model.number, again: result.number, ...place_of(result) };
+  await start_task({ ...task, ...same, leave_out, shares: has_shares(model, same) }, begun);
+}
+
 // Until they have a result, the last images and their regions can be used again.
 async function take_images(images, draws = $("regions-first").checked) {
   $("last-images").hidden = false;
@@ -93,7 +105,7 @@ function name_for(files) {
   return [...first].slice(0, 80).join("") + (others.length ? ` and ${others.length} more` : "");
 }
 
-const name_of_result = ({ name, folder, when }) =>
+export const name_of_result = ({ name, folder, when }) =>
   name || (folder === "." ? "All images" : (folder ?? time_text(when)));
 
 // `files` may be a promise.
@@ -189,7 +201,9 @@ async function remove_result() {
     : "The images stay.";
   const question =
     `Delete this ` + `result${shown.of_pixels ? ", with its counted points" : ""}? ${images}`;
-  if (!(await is_confirmed(question, "Delete it"))) return;
+  const is_studied = project.studies.some(({ ever }) => ever.includes(shown.number));
+  const more = is_studied ? " Its studies lose these images, and must be evaluated again." : "";
+  if (!(await is_confirmed(question + more, "Delete it"))) return;
   await send(`v1/results/${shown.number}`, { method: "DELETE" });
   await load_project();
   await choose_result();
@@ -338,7 +352,9 @@ function start_dropping() {
     document.body.classList.remove("dropping");
     const files = await dropped_files(event.dataTransfer);
     await loaded;
-    if (project.shared && !is_shown("classify") && !is_model(files)) {
+    const is_table = files.length === 1 && /\.(csv|tsv|xlsx)$/i.test(files[0].name);
+    if (is_shown("study") && is_table) return use_table(files);
+    if (project.shared && !is_shown("classify") && !is_shown("study") && !is_model(files)) {
       if (!is_shown("start")) show_view("images");
       return add_images(files);
     }

@@ -17,10 +17,14 @@ const NO_CLASSES = [
 
 // The `number` of the result, its `classes` with their `colour_of`, and its `points`.
 let count = null;
+let open = null; // the count in the viewer: that one, or one with the number of a `study`
 let shown = null, // the point
   cross = null;
 let is_counting = false,
   is_due = false;
+
+const path_of = ({ study, number: result }) =>
+  study ? `v1/studies/${study}/points` : `v1/results/${result}/points`;
 
 const tenths = (share) => (100 * share).toFixed(1);
 
@@ -106,17 +110,18 @@ function name_point(name) {
   const point = shown;
   if (!point) return;
   shown = null;
+  const own = open;
   in_order(async () => {
     try {
-      const json = { point: point.point, class: name };
-      await send(`v1/results/${count.number}/points`, { json });
+      const json = { point: point.point, x: point.x, y: point.y, class: name };
+      await send(path_of(own), { json });
     } finally {
       shown = point;
     }
     point.class = name;
     show_names();
-    update_shares().catch(say_in_viewer);
-    if (point !== count.points.at(-1)) step(1);
+    if (!own.study) update_shares().catch(say_in_viewer);
+    if (point !== own.points.at(-1) && $("viewer").open) step(1);
   });
 }
 
@@ -134,10 +139,10 @@ function show_names() {
       ),
     );
   refill($("count-classes"), [
-    ...count.classes.map((name, i) => line(name, name, key_mark(i), swatch(count.colour_of(name)))),
+    ...open.classes.map((name, i) => line(name, name, key_mark(i), swatch(open.colour_of(name)))),
     ...NO_CLASSES.map(([name, text, key]) => line(name, text, make("kbd", {}, key))),
   ]);
-  const named = count.points.filter((point) => point.class).length;
+  const named = open.points.filter((point) => point.class).length;
   $("count-title").textContent = `Point ${shown.point}; ${number(named)} saved`;
 }
 
@@ -164,33 +169,52 @@ const tool = {
   press(event) {
     if (event.key === "Backspace") return !step(-1);
     const special = NO_CLASSES.find(([, , key]) => key === event.key)?.[0];
-    const name = special ?? class_of_key(event, count.classes);
+    const name = special ?? class_of_key(event, open.classes);
     if (name !== undefined && !event.repeat) name_point(name);
     return name !== undefined;
   },
 };
 
+async function with_points(given) {
+  // In the order of their colours, which is that of their keys under Paint.
+  const classes = [...given.classes].sort((a, b) => given.colour_of(a) - given.colour_of(b));
+  return { ...given, classes, points: await get_json(path_of(given)) };
+}
+
+function view_points(chosen, item_of, with_tool) {
+  open = chosen;
+  $("counted-so-far").hidden = $("count-hint").hidden = Boolean(open.study);
+  $("blind-hint").hidden = !open.study;
+  const items = open.points.map((point) => ({
+    ...item_of(point),
+    entry: null,
+    box: [point.x - REACH, point.y - REACH, 2 * REACH + 1, 2 * REACH + 1],
+    point,
+  }));
+  const first = open.points.findIndex((point) => !point.class);
+  view_items(items, Math.max(0, first), with_tool);
+}
+
 // `result` has its `number`, `classes`, `colour_of`, the `place` of its images, the `result`
 // itself, and the `mapped` area of each class.
 export async function show_count(result) {
-  const load = async () => {
-    // In the order of their colours, which is that of their keys under Paint.
-    const classes = [...result.classes].sort((a, b) => result.colour_of(a) - result.colour_of(b));
-    count = { ...result, classes, points: await get_json(`v1/results/${result.number}/points`) };
-  };
-  await load();
+  count = await with_points(result);
   $("count").onclick = () =>
     in_order(async () => {
-      await load(); // another tab may have counted
-      const items = count.points.map((point) => ({
-        ...item_for(point.image, result.place),
-        entry: null,
-        result: result.result,
-        box: [point.x - REACH, point.y - REACH, 2 * REACH + 1, 2 * REACH + 1],
-        point,
-      }));
-      const first = count.points.findIndex((point) => !point.class);
-      view_items(items, Math.max(0, first), tool);
+      count = await with_points(result); // another tab may have counted
+      const item_of = ({ image }) => ({ ...item_for(image, result.place), result: result.result });
+      view_points(count, item_of, tool);
     });
   await update_shares();
+}
+
+// The count of a `study`, with its `classes` and their `colour_of`. No figure is shown meanwhile,
+// because its change would tell the condition of a point.
+export async function count_blindly(study, close) {
+  const item_of = (point) => {
+    const result = project.results.find((one) => one.number === point.result);
+    const { upload, folder } = result;
+    return { ...item_for(point.image, { upload, folder }), result, key: "", name: "Blind count" };
+  };
+  view_points(await with_points(study), item_of, { ...tool, is_blind: true, close });
 }

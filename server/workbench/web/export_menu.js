@@ -6,6 +6,7 @@ import { shown_result } from "./classify_view.js";
 import { counted_points } from "./counting.js";
 import { own, own_item } from "./own_labels.js";
 import { address, attempt, name_of_model, on, project, work_file } from "./project.js";
+import { entries_of_study } from "./study_view.js";
 import { start_task } from "./task.js";
 import { button, file_name } from "./words.js";
 
@@ -35,6 +36,8 @@ function entries_of_result(result) {
     return [{ id: "table", title: "Tables and images", lacks: "Use a model on images first." }];
   const { number, of_pixels, of_groups, has_maps } = result;
   const query = `?result=${number}`;
+  const { folder, recipe } = project.settings;
+  const has_specimens = result.suits_studies && result.folder === folder && recipe.group;
   const maps = (kind) => ({
     name: `${kind}-${number}.zip`,
     href: has_maps
@@ -51,11 +54,27 @@ function entries_of_result(result) {
       name: `${of_pixels ? "areas" : "classes"}-${number}.csv`,
     },
     of_pixels && {
+      id: "specimens",
+      title: "Area fractions of each specimen",
+      about: "A CSV table, not corrected. The step Study adds verdicts and intervals.",
+      href: `${project.files}specimens.csv${query}`,
+      name: `specimens-${number}.csv`,
+      lacks: !has_specimens && "The step Study names the specimens, and has this table.",
+    },
+    of_pixels && {
       id: "fractions",
       title: "Area fractions with intervals",
       about: "A CSV table, corrected by your points.",
       href: `${project.files}fractions.csv${query}`,
       name: `fractions-${number}.csv`,
+      lacks: !counted_points() && "Count points first.",
+    },
+    of_pixels && {
+      id: "count",
+      title: "Report of the point count",
+      about: "One page with these area fractions and their Methods.",
+      href: `${project.files}count.html${query}`,
+      name: `count-${number}.html`,
       lacks: !counted_points() && "Count points first.",
     },
     of_pixels && {
@@ -175,6 +194,7 @@ async function open_menu() {
     make(
       "div",
       {},
+      ...section("Study", entries_of_study()),
       ...section("Results", entries_of_result(shown_result())),
       ...section("Labels", entries_of_labels()),
     ),

@@ -17,6 +17,7 @@ import {
   project,
 } from "./project.js";
 import { sample_state, show_sample } from "./sort_view.js";
+import { lack_of_study } from "./study_view.js";
 import { running } from "./task.js";
 import { TASKS, is_shown, place, show_view } from "./views.js";
 import { button, count_of, refill, some_of, sorted_into } from "./words.js";
@@ -100,6 +101,7 @@ function lack_of_results() {
     return { text: "This model has not been used yet.", action };
   }
   if (project.model.unit !== "pixel" || counted_points()) return undefined;
+  if (project.studies.some(({ model }) => model === result.model)) return undefined;
   return {
     text: "The area fractions have no intervals yet.",
     action: ["Count points", press("count")],
@@ -113,6 +115,7 @@ const LACKS = {
   specimens: lack_of_specimens,
   model: lack_of_model,
   classify: lack_of_results,
+  study: lack_of_study,
 };
 
 // Where a person left off in a task that is under way.
@@ -130,16 +133,17 @@ function way_onward(steps, lacks) {
   const blocks = (view) => lacks[view] && !lacks[view].is_advice;
   // A model makes the steps before it needless.
   const earlier = views.slice(0, here).find(blocks);
-  if (earlier && (blocks("model") || here < views.indexOf("model")) && !running())
+  const needs_model = blocks("model") && !(is_shown("study") && project.results.length);
+  if (earlier && (needs_model || here < views.indexOf("model")) && !running())
     return { text: lacks[earlier].text, action: go(earlier, "Back to") };
   const lack = lacks[place.view];
   if (is_shown("classify") && blocks("model")) return lacks.model;
   if (lack && (lack.action || !lack.is_advice)) return lack;
   const later = views.slice(here + 1),
     next = later.find((view) => lacks[view]) ?? later.at(-1);
-  if (!next) {
+  if (!next || is_shown("classify")) {
     const text = lacks.model?.action && `${lacks.model.text} Train again under Model.`;
-    return { text, action: ["Export", press("export")] };
+    return { text, action: next ? go(next, "Next") : ["Export", press("export")] };
   }
   const trains = next === "model" && lacks.model.action;
   return { text: lack?.text, action: trains || go(next, "Next") };

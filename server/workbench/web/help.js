@@ -17,13 +17,14 @@ const OF_PIXELS = {
     tell whether the area fractions are right; the point count in the last step does.`,
   classify: `Area fractions
 
-    Choose the images of one specimen. The model gives each pixel a class, and the table has the
+    Choose images or a whole folder. The model gives each pixel a class, and the table has the
     area fraction of each class. With a scale, it also has the areas. A thumbnail opens the map.
     If the map is wrong, press Paint on this image there, add strokes, and train again.
 
     A map has errors. To correct them, press Count points, and name the class at random points.
     The 95 % intervals then hold however poor the model is, and more points make them narrower. They
-    describe these images, not other specimens.
+    describe these images, not other specimens. To compare specimens or conditions, count in the
+    step Study instead.
 
     To leave glass or another class out of the fractions, remove its tick on the left, and press
     Repeat. Your points are kept.
@@ -89,6 +90,17 @@ const TEXTS = {
 
     Review one by one shows each image large. Space confirms its prediction, and a number gives it
     that class. You can also type a class that the model does not know yet.`,
+  study: `Study
+
+    Tick the results to compare, which one model must have measured. Say where the specimens and
+    conditions are named, check their list, and press Evaluate. To leave an image out, open its row
+    and remove its tick.
+
+    Each specimen counts once, and an interval needs three specimens. If the interval of a
+    difference includes 0, the study has not shown a difference.
+
+    A map can err more in one condition than in another. Count points to correct the area fractions.
+    Your points are kept when you add later images.`,
   project: `Project
 
     Only the members can see this project. Tasks of all projects wait in one queue, and run one at a

@@ -12,11 +12,11 @@ const WORD = "[^-_. /]+",
 const in_folder = (level, role) => `^(?:[^/]+/){${level}}(?P<${role}>[^/]+)/`;
 
 // The words `from` to `to` of a file's name, without its extension.
-const in_name = (from, to, role) =>
+export const in_name = (from, to, role, ending = "\\.[^/.]+") =>
   `(?:^|/)(?:${WORD}${GAP}+){${from}}` +
-  `(?P<${role}>(?:${WORD}${GAP}+){${to - from}}${WORD})(?:${GAP}[^/]*)?\\.[^/.]+$`;
+  `(?P<${role}>(?:${WORD}${GAP}+){${to - from}}${WORD})(?:${GAP}[^/]*)?${ending}$`;
 
-const pattern_of = (expression) => new RegExp(expression.replace("?P<", "?<"));
+export const pattern_of = (expression) => new RegExp(expression.replace("?P<", "?<"));
 
 // A map from each capture to its names.
 export function groups_by(expression, names) {

@@ -19,7 +19,7 @@ import {
 import { suit_settings } from "./start_view.js";
 import { start_task } from "./task.js";
 import { place, show_view } from "./views.js";
-import { is_confirmed, option } from "./words.js";
+import { is_confirmed, option, scale_text } from "./words.js";
 
 const trains_network = () => learns_pixels() && project.settings.network;
 const can_use_grid = () =>
@@ -40,11 +40,15 @@ export async function open_model(files) {
   await start_task({ do: "open", upload: (await upload(files)).upload });
 }
 
+// The project's scale was set for its own folder, and must not overrule the files of another.
+const scale_of = ({ folder }) =>
+  folder === project.settings.folder && project.settings.recipe.pixel_size;
+
 const test = (images) =>
   start_task({
     do: "test",
     model: project.model.number,
-    pixel_size: Number($("test-pixel-size").value) || 0,
+    pixel_size: Number($("test-pixel-size").value) || scale_of(images) || 0,
     ...images,
   });
 
@@ -81,7 +85,10 @@ function show_settings() {
   $("network-choice").hidden = !learns_pixels() && place.task !== "measure";
   $("network").value = network ? "network" : "";
   $("network-note").hidden = $("network-download").hidden = $("network-choice").hidden || !network;
-  $("test-pixel-size").value = project.settings.recipe.pixel_size ?? "";
+  const { pixel_size } = project.settings.recipe;
+  $("test-scale-note").textContent = pixel_size
+    ? `If these files state no pixel size, type it. The project has ${scale_text(pixel_size)}.`
+    : "";
   $("encoder").value = encoder;
   $("encoder-choice").hidden = from_scratch || project.shared;
   $("download-note").hidden = from_scratch || Boolean(encoder) || project.shared;

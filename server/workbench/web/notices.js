@@ -82,6 +82,23 @@ export function for_page(message) {
   return { text: ended.replaceAll(" %", "\u00a0%"), selector: control?.selector };
 }
 
+const OF_STUDIES = new Map([
+  ["specimen", "“The specimen is in”"],
+  ["condition", "“The condition is in”"],
+  ["table", "“Use a table”"],
+  ["reference", "“Reference”"],
+  ["paired", "the tick “Paired”"],
+  ["exclude", "its tick in the list of specimens"],
+  ["leave-out", "“Classes that count”"],
+  ["points", "“Points in all”"],
+  ["min-diameter", "“Least diameter”"],
+  ["default-pixel-size", "a scale, in the previous step"],
+]);
+
+// The view Study has a control for each option, so its messages keep their remedies.
+export const for_study = (text) =>
+  capitalised(without_paths(text).replace(OPTION, (all, name) => OF_STUDIES.get(name) ?? all));
+
 export function note_items(warnings, notes = []) {
   return [
     ...warnings.map((text) => make("li", { class: "bad" }, sentence(text))),

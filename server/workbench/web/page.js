@@ -21,12 +21,15 @@ import { start_scaling } from "./scaling.js";
 import { start_sort_view } from "./sort_view.js";
 import { start_specimens_view } from "./specimens_view.js";
 import { start_start_view } from "./start_view.js";
+import { start_study_view, update_study } from "./study_view.js";
 import { running, start_watching } from "./task.js";
 import { start_viewer } from "./viewer.js";
 import { follow_address, show_view } from "./views.js";
 
 async function show_done({ kind, number }) {
   await load_project();
+  await update_study({ kind, number });
+  if (kind === "study") return;
   if (kind === "classify") {
     $("last-images").hidden = true;
     return choose_result(number);
@@ -78,6 +81,7 @@ async function start() {
     start_model_view,
     start_model_actions,
     start_classify_view,
+    start_study_view,
     start_export_menu,
     start_help,
     start_guide,

@@ -148,8 +148,8 @@ async function take_out(is_withdrawal) {
   const question = is_withdrawal
     ? `Withdraw ${count_of(names.length, "file")} for good? Copies, labels and features ` +
       `are deleted too, ` +
-      "and so are all models and results that were made since the upload. The project " +
-      "refuses the same files from then on."
+      "and so are all models and results that were made since the upload, with their studies. " +
+      "The project refuses the same files from then on."
     : `Remove ${count_of(names.length, "file")}? Models keep what they have learned ` +
       `from them, and you can add them again.`;
   if (!(await is_confirmed(question, is_withdrawal ? "Withdraw them" : "Remove them"))) return;

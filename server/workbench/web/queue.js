@@ -8,6 +8,7 @@ export const TASK_NAMES = {
   open: "Opening",
   test: "Testing",
   classify: "Applying a model",
+  study: "Evaluating a study",
   export: "Exporting",
 };
 

@@ -3,7 +3,7 @@
 // Starts the one task that runs at a time, and shows its progress, its output and how it has ended.
 import { $, get_json, make, pause, say_problem } from "./asking.js";
 import { curves_of } from "./curves.js";
-import { learn_notices, sentence } from "./notices.js";
+import { for_study, learn_notices, sentence } from "./notices.js";
 import { attempt, on, project, saved, send, tell, text_of_error } from "./project.js";
 import { TASK_NAMES as NAMES, time_left } from "./queue.js";
 import { with_remedy } from "./result_options.js";
@@ -46,7 +46,7 @@ export const running = () => (task?.state === "running" ? task.kind : null);
 function show_busy(text, share) {
   $("busy").hidden = !text;
   $("stop").hidden = !running() && !copying;
-  for (const id of ["train", "drop", "again", "draw-regions"])
+  for (const id of ["train", "drop", "again", "draw-regions", "study-count", "study-estimate"])
     $(id).disabled = Boolean(copying || running());
   $("adding").disabled = Boolean(copying);
   $("busy-text").textContent = text;
@@ -104,6 +104,8 @@ function state_line() {
     const resume = () => attempt(() => start_task({ do: task.kind, resume: task.number }));
     return make("p", {}, `${name} was stopped. `, button({ id: "resume" }, resume, "Resume"));
   }
+  if (task.state === "failed" && task.kind === "study")
+    return make("p", { class: "bad" }, `${name} has failed: ${for_study(task.problem)}`);
   if (task.state === "failed")
     return make("p", { class: "bad" }, `${name} has failed: ${sentence(task.problem)}`);
   if (task.state === "stopped") {

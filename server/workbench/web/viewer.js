@@ -26,7 +26,7 @@ export function say_in_viewer(error) {
 }
 
 function show_scale() {
-  if (!shown) return $("scale").replaceChildren();
+  if (!shown || tool?.is_blind) return $("scale").replaceChildren();
   const { item, info } = shown;
   const { pixel_size, default_pixel_size } = item.result ?? project.settings.recipe;
   const size = pixel_size || info.micrometres_per_pixel || default_pixel_size;
@@ -74,7 +74,9 @@ function add_tiles({ item, info }) {
   map.fitBounds(L.latLngBounds([y, x], [y + height, x + width]).pad(item.box ? 1 : 0.01), {
     animate: false,
   });
-  map.setMaxBounds(bounds.pad(0.5));
+  // The rest of the image may have a data bar or a label that names the specimen.
+  if (tool?.is_blind) map.options.minZoom = Math.max(least, map.getZoom() - 1);
+  map.setMaxBounds((tool?.is_blind ? map.getBounds() : bounds).pad(0.5));
   tiles = L.tileLayer("", {
     tileSize: info.tile,
     bounds,
@@ -129,13 +131,14 @@ async function show(item) {
   delete $("slide").dataset.loaded;
   const info = await get_json(address("image", item, { box: undefined }), signal);
   map.setMaxBounds(null).invalidateSize();
-  const has_overview = add_tiles({ item, info });
+  const has_overview = add_tiles({ item, info }) && !tool?.is_blind;
   shown = { item, info, has_overview, signal, is_plain: Boolean(item.outlines || tool) };
   overview.update();
-  $("viewer-facts").append(
-    `; ${number(info.width)} × ${number(info.height)} pixels`,
-    has_overview ? "" : ". The file has no pyramid, so only a part can be seen at a time.",
-  );
+  if (!tool?.is_blind)
+    $("viewer-facts").append(
+      `; ${number(info.width)} × ${number(info.height)} pixels`,
+      has_overview ? "" : ". The file has no pyramid, so only a part can be seen at a time.",
+    );
   $("page-choice").hidden = info.pages < 2 || Boolean(item.outlines || tool?.id);
   Object.assign($("page"), { max: info.pages - 1, value: info.page });
   show_scale();
@@ -154,6 +157,7 @@ export function step(by) {
 // the address of the `outlines` that a model has found with the `colour_of` their classes.
 // With a tool, the image is plain unless that `has_marks`. A tool may have the `id` of its panel,
 // enter(map, shown), leave(), close(), and press(event), which returns whether it has used the key.
+// If it `is_blind`, nothing but the surroundings of an item's box is shown.
 export function view_items(all, first, with_tool = null) {
   tool?.leave?.();
   [items, index, tool] = [all, first, with_tool];

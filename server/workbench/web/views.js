@@ -14,6 +14,7 @@ export const TASKS = {
       specimens: "Specimens",
       model: "Model",
       classify: "Results",
+      study: "Study",
     },
   },
   measure: {
@@ -25,15 +26,15 @@ export const TASKS = {
       specimens: "Specimens",
       model: "Model",
       classify: "Area fractions",
+      study: "Study",
     },
   },
   use: {
     name: "Use a model",
     about: "Apply a model of yours, or the file of a colleague, to new images.",
-    steps: { model: "Model", classify: "Results" },
+    steps: { model: "Model", classify: "Results", study: "Study" },
   },
 };
-const VIEWS = ["start", "images", "sort", "paint", "specimens", "model", "classify", "project"];
 
 // The `task` is null on the start screen and under Project.
 export const place = { task: null, view: null };
@@ -44,7 +45,7 @@ const address_of = ({ task, view }) => `#/${task ? `${task}/` : ""}${view === "s
 
 function enter(task, view) {
   Object.assign(place, { task, view });
-  for (const name of VIEWS) $(name).hidden = name !== view;
+  for (const one of document.querySelectorAll("main > section")) one.hidden = one.id !== view;
   for (const part of document.querySelectorAll("[data-for]"))
     part.hidden = !part.dataset.for.split(" ").includes(task);
   tell("view");

@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Shows what `fragtrain study` has written. It rounds figures, and computes none.
+import { $, make } from "./asking.js";
+import { for_study } from "./notices.js";
+import { capitalised, project, work_file } from "./project.js";
+import { command_details, file_name, option } from "./words.js";
+
+const UNITS = { um: "µm", px: "px", per_mm2: "per mm²", per_megapixel: "per megapixel" };
+const GRADES = { good: "good", corrected: "good", off: "weak" };
+const MAIN_FILES = {
+  "report.html": "Report of the study",
+  "study.xlsx": "All tables for Excel",
+  "plot.svg": "Plot",
+  "figure.png": "Figure",
+  "methods.txt": "Methods",
+};
+
+export const file_of_study = ({ number }, name) => work_file(`studies/${number}/study/${name}`);
+
+const is_share = ({ measure }) => measure.endsWith("share");
+
+function title_of(measure) {
+  const unit = is_share(measure) ? "%" : UNITS[measure.unit];
+  return capitalised(measure.name) + (unit ? ` (${unit})` : "");
+}
+
+function figure_text(measure, value) {
+  if (value === null) return "–";
+  const shown = is_share(measure) ? 100 * value : value;
+  return Math.abs(shown) >= 100 ? Math.round(shown).toLocaleString("en") : shown.toPrecision(3);
+}
+
+// The first `names` columns are text.
+function table_of(titles, rows, names = 1) {
+  const look = (i) => (i < names ? {} : { class: "number" });
+  const line = (tag, cells) => make("tr", {}, ...cells.map((text, i) => make(tag, look(i), text)));
+  const body = make("tbody", {}, ...rows.map((cells) => line("td", cells)));
+  const table = make("table", {}, make("thead", {}, line("th", titles)), body);
+  return make("div", { class: "wide", tabindex: 0 }, table);
+}
+
+function section_of_class({ conditions, differences }, measure) {
+  const text = (value) => figure_text(measure, value);
+  const rows = [...conditions, ...differences]
+    .filter((row) => row.measure === measure.measure && row.class === measure.class)
+    .map((row) => [
+      row.reference ? `${row.condition} minus ${row.reference}` : row.condition,
+      text(row.reference ? row.difference : row.mean),
+      row.low === null ? "none" : `${text(row.low)} to ${text(row.high)}`,
+      row.specimens,
+    ]);
+  const grade = { "data-grade": GRADES[measure.verdict] ?? "unknown" };
+  return make(
+    "section",
+    {},
+    make("h3", {}, measure.class),
+    make("p", grade, make("b", {}, measure.verdict), ` (${measure.reason})`),
+    table_of(["Condition", "Mean", "95 % interval", "Specimens"], rows),
+  );
+}
+
+function show_measure(study, found) {
+  const key = $("study-measure").value;
+  const measures = found.measures.filter((one) => one.measure === key);
+  const plot = measures[0] === found.measures[0] ? "plot.svg" : `plot-${key}.svg`;
+  $("study-plot").src = `${file_of_study(study, plot)}?at=${found.loaded}`;
+  $("study-classes").replaceChildren(...measures.map((one) => section_of_class(found, one)));
+  const titles = ["Condition", "Specimen", "Images", "Unfamiliar", "Left out"];
+  const rows = found.specimens.map((row) => [
+    ...[row.condition, row.specimen, row.images, row.unfamiliar, row.left_out],
+    ...measures.map((one) => figure_text(one, row.values[found.measures.indexOf(one)])),
+  ]);
+  $("study-specimens").replaceChildren(
+    make("h3", {}, `${title_of(measures[0])} of each specimen`),
+    table_of([...titles, ...measures.map((one) => one.class)], rows, 2),
+  );
+}
+
+// As the entries of export_menu.js, with the main ones first.
+export function files_of_study(study, { files }) {
+  return [...new Set([...Object.keys(MAIN_FILES), ...files])]
+    .filter((file) => files.includes(file))
+    .map((file) => ({
+      id: `study-${file.replace(".", "-")}`,
+      title: MAIN_FILES[file],
+      about: file,
+      href: file_of_study(study, file),
+      name: file_name(`${study.title || `study-${study.number}`}-${file}`),
+    }));
+}
+
+export function show_output(study, found) {
+  const kinds = new Map(found.measures.map((one) => [one.measure, title_of(one)]));
+  const before = $("study-measure").value;
+  $("study-measure").replaceChildren(...[...kinds].map((pair) => option(...pair)));
+  if (kinds.has(before)) $("study-measure").value = before;
+  $("study-measure").onchange = () => show_measure(study, found);
+  show_measure(study, found);
+  $("study-notes").replaceChildren(
+    ...found.warnings.map((text) => make("li", { class: "bad" }, for_study(text))),
+    ...found.notes.map((text) => make("li", {}, for_study(text))),
+  );
+  $("study-files").replaceChildren(
+    ...files_of_study(study, found).map(({ id, title, about, href, name }) =>
+      make("a", { id, href, download: name, class: title ? "button" : "" }, title ?? about),
+    ),
+  );
+  $("study-methods").replaceChildren(
+    ...found.methods.split("\n\n").map((text) => make("p", {}, text)),
+    command_details(project.work, study.command),
+  );
+}

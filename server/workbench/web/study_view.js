@@ -1,0 +1,357 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The view Study: which results are compared and how, and the task that evaluates them.
+import { $, get_json, make } from "./asking.js";
+import { measure_again, name_of_result } from "./classify_view.js";
+import { count_blindly } from "./counting.js";
+import { upload, when_chosen } from "./dropping.js";
+import {
+  attempt,
+  colours_of_model,
+  in_order,
+  load_project,
+  name_of_model,
+  on,
+  project,
+  remember,
+  remembered,
+  send,
+  tell,
+  work_file,
+} from "./project.js";
+import {
+  design_by_table,
+  lack_of_design,
+  options_of_design,
+  preview,
+  show_assignment,
+  show_choices,
+  usual_design,
+} from "./study_design.js";
+import { file_of_study, files_of_study, show_output } from "./study_output.js";
+import { running, start_task } from "./task.js";
+import { is_shown, show_view } from "./views.js";
+import { button, count_of, is_confirmed, list_button, option, refill } from "./words.js";
+
+const FIRST_POINTS = 600; // after these, the estimate of the needed ones is much better
+
+let draft = null; // the keys of the task, as the person has chosen them so far
+let records = [], // the result.json of each of its results
+  images = [],
+  found = null; // the study.json of its last evaluation
+let loads = 0,
+  counts_next = false,
+  joins_next = 0; // the number of a result that is being measured for it
+
+const stored = () => project.studies.find(({ number }) => number === draft?.study);
+const result_of = ({ number }) => project.results.find((one) => one.number === number);
+const model_of = (number) => project.models.find((one) => one.number === number);
+const fits = (result) => result.suits_studies && result.model === draft.model;
+const is_same = (one, other) => JSON.stringify(one) === JSON.stringify(other);
+
+// Only different regions of the same images may both count.
+const is_repeat = (one, other) =>
+  is_same([one.upload, one.folder], [other.upload, other.folder]) &&
+  (!one.regions || !other.regions || is_same(one.regions, other.regions));
+
+// It takes the place of an earlier measurement, whose images stay left out.
+function join(result) {
+  const earlier = draft.results.filter((one) => is_repeat(result_of(one), result));
+  const exclude = [...new Set(earlier.flatMap((one) => one.exclude))];
+  draft.results = draft.results.filter((one) => !earlier.includes(one));
+  draft.results.push({ number: result.number, exclude });
+  draft.results.sort((one, other) => one.number - other.number);
+}
+
+function keys_of_task() {
+  const { title, model, results, from, reference, paired, leave_out } = draft;
+  const { points, margin, min_diameter } = draft;
+  const keys = { title, model, results, from, reference, paired, leave_out, points, margin };
+  return { ...keys, min_diameter, ...options_of_design(draft) };
+}
+
+const is_current = (study = stored()) =>
+  Boolean(found && study?.when && !study.has_new_points) &&
+  Object.entries(keys_of_task()).every(([key, value]) => is_same(value, study[key]));
+
+// If it `counts`, the point count opens afterwards.
+async function evaluate(counts = false) {
+  await start_task({ do: "study", study: draft.study, ...keys_of_task() }, ({ number }) => {
+    remember("study", (draft.study = number));
+    [found, counts_next] = [null, counts];
+    show_state();
+  });
+  await load_project();
+  show_list();
+}
+
+// As the functions of guide.js.
+export function lack_of_study() {
+  if (!project.results.length) {
+    const action = ["Choose images", () => show_view("classify")];
+    return { text: "Apply a model to images first.", action };
+  }
+  if (!draft || !is_shown("study"))
+    return project.studies.some(({ when }) => when) ? undefined : { text: "" };
+  if (is_current()) return undefined;
+  if (running()) return { text: "Wait for the task that is running." };
+  if (!draft.results.length) return { text: "Tick a result, or measure its images again." };
+  if (!draft.results.map(result_of).every((one) => one && fits(one)))
+    return { text: "Measure the results of another model again, or remove their ticks." };
+  const text = lack_of_design(draft.from, images);
+  if (text) return { text };
+  const action = ["Evaluate", () => attempt(evaluate)];
+  return { text: stored()?.when ? "The study has changed." : "Check the specimens.", action };
+}
+
+export const entries_of_study = () =>
+  is_shown("study") && is_current()
+    ? files_of_study(stored(), found).filter(({ title }) => title)
+    : [];
+
+// Figures are never shown next to choices that did not give them.
+function show_state() {
+  $("study-output").hidden = !is_current();
+  tell("progress");
+}
+
+const change = (edit) =>
+  attempt(async () => {
+    draft.is_touched = true;
+    await edit();
+    await load();
+  });
+
+function tick(text, checked, take) {
+  const box = Object.assign(make("input", { type: "checkbox", value: text }), { checked });
+  box.onchange = () => change(() => take(box.checked));
+  return make("label", { class: "tick" }, box, ` ${text}`);
+}
+
+function line_of_result(result) {
+  const others = draft.results.filter(({ number }) => number !== result.number);
+  const is_joined = others.length < draft.results.length;
+  const text = `${result.number}: ${name_of_result(result)}, ${count_of(result.images, "image")}`;
+  const line = tick(text, is_joined, (joins) => (joins ? join(result) : (draft.results = others)));
+  if (fits(result)) return [line];
+  const has_successor = (one) =>
+    is_repeat(one, result) && (fits(one) || one.number > result.number);
+  if (!is_joined && project.results.some(has_successor)) return [];
+  line.firstChild.disabled = !is_joined;
+  const model = model_of(draft.model);
+  const begun = ({ number }) => (joins_next = number);
+  const again = () => attempt(() => measure_again(result, model, begun));
+  const maker = result.suits_studies ? "Another model" : "An earlier version of libfrag";
+  const way = model ? button({}, again, "Measure again") : "Choose a model that still exists.";
+  return [line, make("p", {}, `${maker} has measured these. `, way)];
+}
+
+function show_list() {
+  const line = ({ number, title }) => {
+    const current = { "aria-current": number === draft.study };
+    const choose = () => attempt(() => choose_study(number));
+    return make("li", {}, list_button(current, choose, title || `Study ${number}`, ""));
+  };
+  refill($("studies"), project.studies.map(line));
+  $("remove-study").hidden = $("new-study").hidden = !stored();
+}
+
+// After an evaluation, it is the command that says where each image belongs.
+function assigned_images() {
+  if (!is_current()) return preview(draft.from, images);
+  const rows = new Map(found.images.map((row) => [`${row.result}\n${row.image}`, row]));
+  return images.map((one) => {
+    const { specimen, condition } = rows.get(`${one.result.name}\n${one.image}`) ?? {};
+    return { ...one, specimen, condition };
+  });
+}
+
+function show_comparison(assigned) {
+  const is_read = found && is_same(stored().from, draft.from);
+  const named = draft.from.condition?.column ? (is_read ? found.images : []) : assigned;
+  const names = new Set([...named.map((one) => one.condition), draft.reference].filter(Boolean));
+  $("study-reference").replaceChildren(
+    option("", "None: each with each"),
+    ...[...names].map((name) => option(name)),
+  );
+  const { classes = [], leave_out: usual = [], unit } = records[0] ?? {};
+  const out = draft.leave_out?.length ? draft.leave_out : usual;
+  const take = (name) => (counts) =>
+    (draft.leave_out = counts ? out.filter((one) => one !== name) : [...out, name]);
+  const ticks = classes.map((name) => tick(name, !out.includes(name), take(name)));
+  const hint = "To count every class, tick all in the previous step, and repeat the measurement.";
+  refill($("study-counted"), [...ticks, make("p", { class: "soft" }, usual.length ? hint : "")]);
+  $("study-counting").hidden = $("study-advanced").hidden = unit !== "pixel";
+  // New specimens may need more points, and a study that fails shows no other field for them.
+  $("study-drawn").hidden = !draft.points;
+  for (const field of document.querySelectorAll("[data-study]"))
+    field[field.type === "checkbox" ? "checked" : "value"] = draft[field.dataset.study] ?? "";
+}
+
+function show() {
+  show_list();
+  const numbers = [...project.models.map((one) => one.number), draft.model];
+  const models = new Set([...numbers, ...project.results.map((one) => one.model)].filter(Boolean));
+  $("study-model").replaceChildren(
+    ...[...models].map((number) => option(number, name_of_model(model_of(number) ?? { number }))),
+  );
+  $("study-model").value = draft.model;
+  refill($("study-results"), project.results.flatMap(line_of_result));
+  const newest = draft.results.at(-1)?.number;
+  const later = project.results.filter((one) => one.number > newest).map(name_of_result);
+  $("study-later").textContent = later.length
+    ? `Later results are not in this study until you add them on the left: ${later.join(", ")}.`
+    : "";
+  const reviewed = images.filter((one) => one.is_overruled).length;
+  $("study-reviews").textContent = reviewed
+    ? `Your reviews give ${count_of(reviewed, "image")} another class, but a study and its files ` +
+      "count the model's own answers. To improve those, train again and measure again."
+    : "";
+  const assigned = assigned_images();
+  show_choices(draft, images);
+  show_assignment(assigned, () => {
+    draft.is_touched = true;
+    show_state();
+  });
+  show_comparison(assigned);
+  if (found) {
+    show_output(stored(), found);
+    $("study-advice").textContent = found.count.advice;
+    $("study-points").min = found.specimens.length;
+    $("study-margin").value = draft.margin ?? 2;
+    $("study-points").value = draft.points ?? Math.min(found.count.needed, FIRST_POINTS);
+  }
+  show_state();
+}
+
+async function record_of({ number }) {
+  const record = await get_json(work_file(`results/${number}/result/result.json`));
+  const reviews = record.unit === "image" ? await get_json(`v1/results/${number}/reviews`) : {};
+  for (const row of record.images) {
+    const given = reviews[row.image]?.class;
+    row.is_overruled = Boolean(given) && given !== record.classes[row.label];
+  }
+  return record;
+}
+
+async function load() {
+  const turn = ++loads;
+  const results = (draft.results = draft.results.filter(result_of));
+  const read = await Promise.all(results.map(record_of));
+  const output = stored()?.when && (await get_json(file_of_study(stored(), "study.json")));
+  if (turn !== loads) return;
+  [records, found] = [read, output && stored()?.when ? { ...output, loaded: Date.now() } : null];
+  const names = results.map((one) => name_of_result(result_of(one)));
+  images = results.flatMap((result, i) => {
+    const own = records[i].images;
+    result.name = names.indexOf(names[i]) < i ? `${names[i]} (${result.number})` : names[i];
+    result.exclude = (result.exclude ?? []).filter((name) => own.some((one) => one.image === name));
+    return own.map((row) => ({ ...row, result }));
+  });
+  if (!Object.keys(draft.from).length) draft.from = usual_design(images);
+  show();
+}
+
+// An unknown number begins a new one, with the results of the model that was used last.
+function choose_study(number) {
+  const study = project.studies.find((one) => one.number === number);
+  const model = project.results.at(-1)?.model;
+  draft = { model, results: [], from: {}, ...structuredClone(study), study: study?.number };
+  found = null;
+  remember("study", study?.number ?? 0);
+  if (!study) project.results.filter(fits).forEach(join);
+  show_state();
+  return load();
+}
+
+async function enter() {
+  await load_project();
+  if (draft?.is_touched && (!draft.study || stored())) return load();
+  return choose_study(Number(remembered("study") ?? project.studies.at(-1)?.number));
+}
+
+function open_count() {
+  const { classes } = records[0];
+  const colour_of = colours_of_model(model_of(draft.model), classes);
+  const use_points = async () => {
+    await load_project();
+    show_state();
+    if (stored()?.has_new_points) attempt(evaluate); // it waits for this to end
+  };
+  return count_blindly({ study: draft.study, classes, colour_of }, () => in_order(use_points));
+}
+
+async function draw_points(counts) {
+  if (!$("study-margin").reportValidity() || !$("study-points").reportValidity()) return;
+  const margin = Number($("study-margin").value);
+  if (margin !== (draft.margin ?? 2)) draft.margin = margin;
+  if (counts) draft.points = Number($("study-points").value);
+  if (is_current()) return counts && open_count();
+  await evaluate(counts);
+}
+
+// Call when a task has succeeded, and the project is loaded again.
+export async function update_study({ kind, number }) {
+  if (!draft) return;
+  if (kind === "classify" && number === joins_next)
+    return change(() => join(result_of({ number })));
+  if (kind !== "study" || number !== draft.study) return is_shown("study") && enter();
+  await load();
+  if (!is_current()) return;
+  draft.is_touched = false;
+  $("study-output").scrollIntoView();
+  if (counts_next && is_shown("study")) await open_count();
+}
+
+async function take_table(files) {
+  const [{ name }] = files;
+  const { upload: number } = await upload(files);
+  const titles = await get_json(`v1/uploads/${number}/columns?${new URLSearchParams({ name })}`);
+  if (!is_same(titles, draft.table?.titles))
+    Object.assign(draft, { from: design_by_table(titles, draft.from), reference: undefined });
+  draft.table = { upload: number, name, titles };
+}
+
+export const use_table = (files) => change(() => take_table(files));
+
+function take_model() {
+  const before = model_of(draft.model)?.unit;
+  Object.assign(draft, { model: Number($("study-model").value), leave_out: undefined });
+  if (before === "pixel" && model_of(draft.model)?.unit !== before) delete draft.points;
+  const joined = draft.results.map(result_of);
+  const is_wanted = (one) => fits(one) && joined.some((other) => is_repeat(one, other));
+  project.results.filter(is_wanted).forEach(join);
+}
+
+async function remove_study() {
+  const question = "Delete this study, with its counted points? Its results stay.";
+  if (!(await is_confirmed(question, "Delete it"))) return;
+  await send(`v1/studies/${draft.study}`, { method: "DELETE" });
+  await load_project();
+  await choose_study(project.studies.at(-1)?.number);
+}
+
+export function start_study_view() {
+  for (const field of document.querySelectorAll("[data-study]")) {
+    const key = { checkbox: "checked", number: "valueAsNumber" }[field.type] ?? "value";
+    field.onchange = () => change(() => (draft[field.dataset.study] = field[key] || undefined));
+  }
+  for (const key of ["specimen", "condition", "rows"])
+    $(`study-${key}`).onchange = ({ target }) =>
+      change(() => {
+        draft.from[key] = target.value ? JSON.parse(target.value) : undefined;
+        if (key === "condition") delete draft.reference;
+      });
+  when_chosen($("study-table"), $("study-table-input"), use_table);
+  $("study-model").onchange = () => change(take_model);
+  $("study-count").onclick = () => attempt(() => draw_points(true));
+  $("study-estimate").onclick = () => attempt(() => draw_points(false));
+  $("new-study").onclick = () => attempt(() => choose_study(0));
+  $("remove-study").onclick = () => attempt(remove_study);
+  $("study-more").onclick = () => show_view("classify");
+  $("compare").onclick = () => show_view("study");
+  on("view", () => is_shown("study") && attempt(enter));
+  on("task", () => {
+    if (!running()) [counts_next, joins_next] = [false, 0];
+  });
+}
