@@ -219,6 +219,8 @@ if(FRAG_TRAINER)
     SCRIPT frag/laboratory_page_test.py ARGS images)
   frag_script_test("frag laboratory leads from a slide to area fractions"
     SCRIPT frag/laboratory_page_test.py ARGS slide)
+  frag_script_test("frag laboratory leads from two deliveries to the study of the command"
+    SCRIPT frag/laboratory_study_test.py)
   frag_script_test("frag laboratory loses nothing of two people when it is killed"
     SCRIPT frag/laboratory_page_test.py ARGS kills)
   frag_script_test("fragtrain up runs a job on one machine" TIER check SCRIPT fragtrain/up_test.py)
