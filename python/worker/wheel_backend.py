@@ -15,6 +15,8 @@ from pathlib import Path
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parent.parent
 
+# torch does not tell pip which NumPy it can use. From 2.4.1 on, it takes NumPy 2 on every system,
+# but its last release for Intel Macs is 2.2.2.
 METADATA = """\
 Metadata-Version: 2.4
 Name: libfrag-worker
@@ -23,9 +25,11 @@ Summary: Lends a Windows, macOS or Linux desktop to a laboratory's libfrag grid
 License-Expression: Apache-2.0
 License-File: LICENSE
 Requires-Python: >=3.10
-Requires-Dist: numpy
+Requires-Dist: torch>=2.2.2,<3
+Requires-Dist: torch>=2.4.1; sys_platform != "darwin" or platform_machine != "x86_64"
+Requires-Dist: numpy>=1.26,<3
+Requires-Dist: numpy<2; sys_platform == "darwin" and platform_machine == "x86_64"
 Requires-Dist: psutil
-Requires-Dist: torch
 Requires-Dist: xxhash
 """
 WHEEL = "Wheel-Version: 1.0\nGenerator: libfrag\nRoot-Is-Purelib: true\nTag: py3-none-any\n"
