@@ -7,7 +7,7 @@ import signal
 import sys
 from pathlib import Path
 
-from . import login
+from . import login, variables
 from .errors import UsageError, WorkerError
 from .guest import Guest
 from .options import Options, parse_options
@@ -39,6 +39,11 @@ def _start_at_login(options: Options, words: list[str]) -> None:
     entry = login.add([word for word in words if word != "--start-at-login"], options.invitation)
     log.info("from your next login on, the worker starts by itself, through %s", entry)
     log.info("its copy of the invitation and its log are in %s", login.usual_folder())
+    log.info("it keeps these variables of this terminal: %s", ", ".join(variables.of_worker()))
+    if sys.platform == "win32" and (lost := ", ".join(variables.of_python())):
+        log.info("it cannot keep %s; if Python needs that, set it for your account with setx", lost)
+    if sys.platform == "darwin":
+        log.info("if macOS asks whether Python may use the local network, allow it")
     log.info("it has not joined yet; to try that, run this command without --start-at-login")
 
 
@@ -46,7 +51,12 @@ def _stay_as_saved(folder: Path) -> None:
     """Follows later changes of the saved options, until they are removed."""
 
     def stay_with(words: list[str]) -> None:
-        Guest(parse_options(words), lambda: login.saved_words(folder) == words).stay()
+        def is_unchanged() -> bool:
+            return login.saved_words(folder) == words and login.saved_variables(folder) == saved
+
+        if (saved := login.saved_variables(folder)) is not None:
+            variables.restore(saved)
+        Guest(parse_options(words), is_unchanged).stay()
 
     while words := login.saved_words(folder):
         stay_with(words)

@@ -9,6 +9,8 @@ import subprocess
 import sys
 from pathlib import Path
 
+from . import variables
+
 NAME = "fragworker"
 RUN_KEY = r"Software\Microsoft\Windows\CurrentVersion\Run"
 LONGEST_RUN_VALUE = 260
@@ -19,6 +21,7 @@ Description=libfrag pip worker
 
 [Service]
 ExecStart={command}
+Environment={variables}
 KillMode=mixed
 Slice=background.slice
 """
@@ -43,6 +46,18 @@ def saved_words(folder: Path) -> list[str]:
         return []
 
 
+def saved_variables(folder: Path) -> dict[str, str] | None:
+    """None if there are none, as after a --start-at-login of 0.5.0."""
+    try:
+        return dict(json.loads((folder / "variables.json").read_bytes()))
+    except (FileNotFoundError, ValueError):
+        return None
+
+
+def _for_systemd(words: list[str]) -> str:
+    return " ".join(json.dumps(word, ensure_ascii=False) for word in words).replace("%", "%%")
+
+
 def _unit_and_link() -> tuple[Path, Path]:
     units = usual_folder().parent / "systemd/user"
     return units / f"{NAME}.service", units / f"default.target.wants/{NAME}.service"
@@ -56,11 +71,12 @@ def _write(file: Path, content: bytes) -> None:
 
 
 def add(words: list[str], invitation: Path) -> str:
-    """Saves that command line, and returns where the system finds the worker."""
+    """Saves that command line with its variables, and returns where the system finds the worker."""
     folder = usual_folder()
     folder.mkdir(mode=0o700, parents=True, exist_ok=True)
     copy = folder / "invitation.json"
     _write(copy, invitation.read_bytes())
+    _write(folder / "variables.json", json.dumps(variables.of_worker()).encode())
     _write(folder / "options.json", json.dumps([*words, "--invitation", str(copy)]).encode())
     command = [sys.executable, "-m", NAME, "--saved", str(folder)]
     if sys.platform == "win32":
@@ -77,12 +93,14 @@ def add(words: list[str], invitation: Path) -> str:
         return rf"HKEY_CURRENT_USER\{RUN_KEY}"
     if sys.platform == "darwin":
         agent = {"Label": Path(AGENT).stem, "ProgramArguments": command, "RunAtLoad": True}
+        agent["EnvironmentVariables"] = variables.of_python()
         _write(Path.home() / AGENT, plistlib.dumps(agent))
         return str(Path.home() / AGENT)
     unit, link = _unit_and_link()
     # The colon keeps systemd from replacing variables.
-    quoted = (json.dumps(word, ensure_ascii=False) for word in [f":{command[0]}", *command[1:]])
-    _write(unit, UNIT.format(command=" ".join(quoted).replace("%", "%%")).encode())
+    start = _for_systemd([f":{command[0]}", *command[1:]])
+    settings = _for_systemd([f"{name}={value}" for name, value in variables.of_python().items()])
+    _write(unit, UNIT.format(command=start, variables=settings).encode())
     link.parent.mkdir(exist_ok=True)
     link.unlink(missing_ok=True)
     link.symlink_to(unit)
@@ -93,7 +111,7 @@ def remove() -> bool:
     """Returns whether there was such a start. The log stays."""
     folder = usual_folder()
     existed = bool(saved_words(folder))
-    files = [folder / "options.json", folder / "invitation.json"]
+    files = [folder / "options.json", folder / "invitation.json", folder / "variables.json"]
     if sys.platform == "win32":
         import winreg
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import contextlib
 import http.client
+import importlib.metadata
 import json
 import re
 import ssl
@@ -34,11 +35,19 @@ def _opener(certificate: str) -> urllib.request.OpenerDirector:
     else:
         context.load_default_certs()
     opener = urllib.request.OpenerDirector()
+    with contextlib.suppress(importlib.metadata.PackageNotFoundError):  # it runs from the sources
+        version = importlib.metadata.version("libfrag-worker")
+        opener.addheaders = [("User-Agent", f"libfrag/{version}")]
     opener.add_handler(urllib.request.ProxyHandler())
     opener.add_handler(urllib.request.HTTPHandler())
     opener.add_handler(urllib.request.HTTPSHandler(context=context))
     opener.add_handler(urllib.request.UnknownHandler())
     return opener
+
+
+def forget_proxies() -> None:
+    """Call it after a change of the environment."""
+    _opener.cache_clear()
 
 
 @dataclass(frozen=True)
