@@ -82,11 +82,16 @@ void invite_to_grid(const InviteArguments& arguments) {
   std::fprintf(stderr, "fragagg: %s has the role %s, and tokens for %s\n", arguments.name.c_str(),
                roles_text(roles).c_str(), count_of(invitation.mirrors.size(), "mirror").c_str());
   if ((roles & kWorker) != 0) {
-    std::fprintf(stderr,
-                 "A desktop with Python (Windows, macOS, Linux) and this file joins with:\n"
-                 "  %s\n  python -m fragworker --invitation %s\n",
-                 command_to_install_worker(read_file(tls_folder_in(state) / "address")).c_str(),
-                 file.filename().c_str());
+    const std::string pip = command_to_install_worker(read_file(tls_folder_in(state) / "address"));
+    // In the usual folder of packages, the paths of torch can be too long for Windows.
+    const auto show = [&](const char* system, const char* python, const char* folder) {
+      std::fprintf(stderr,
+                   "On %s, a desktop with this file in its user's home folder joins with:\n"
+                   "  %s -m venv lend\n  %s%s\n  %spython -m fragworker --invitation %s\n",
+                   system, python, folder, pip.c_str(), folder, file.filename().c_str());
+    };
+    show("Windows", "python", R"(.\lend\Scripts\)");
+    show("macOS or Linux", "python3", "lend/bin/");
   }
   std::printf("%s\n", file.c_str());
 }

@@ -53,7 +53,7 @@ http::Response Service::note_absence(http::Request& request) {
   const auto name = json_get<std::string>(json, "name", what);
   const rounds::Absence absence{json_get<std::string>(json, "reason", what),
                                 json_get_or<bool>(json, "failed", false, what)};
-  const rounds::Machine machine = machine_in(json);
+  const rounds::Machine machine = machine_in(request, json);
   coordinate([&](rounds::Coordinator& c) { c.note_absence(name, machine, absence); });
   return http::Response::json({{"state", "noted"}});
 }

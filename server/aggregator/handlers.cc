@@ -70,7 +70,7 @@ http::Response Service::offer(http::Request& request, Roles roles, const Ask& as
   const auto until =
       Steady::now() + std::chrono::duration_cast<Steady::duration>(duration<double>(seconds));
   const auto wait = static_cast<rounds::Millis>(seconds * 1000);
-  const rounds::Machine machine = machine_in(asked);
+  const rounds::Machine machine = machine_in(request, asked);
   WaitingRoom::Seat seat;
   std::unique_lock lock(mutex_);
   coordinator_.describe(worker, machine);

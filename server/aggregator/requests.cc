@@ -34,9 +34,13 @@ http::Response with_offset(int status, std::uint64_t offset) {
   return response;
 }
 
-rounds::Machine machine_in(const Json& body) {
-  return {json_get_or<std::string>(body, "system", "", "the request's body"),
-          json_get_or<std::string>(body, "device", "", "the request's body")};
+rounds::Machine machine_in(const http::Request& request, const Json& body) {
+  constexpr std::string_view kOurs = "libfrag/";
+  auto system = json_get_or<std::string>(body, "system", "", "the request's body");
+  // Earlier releases of fragtrain send this header too.
+  if (const std::string agent = request.header("user-agent").value_or(""); agent.starts_with(kOurs))
+    system += (system.empty() ? "libfrag " : ", libfrag ") + agent.substr(kOurs.size());
+  return {system, json_get_or<std::string>(body, "device", "", "the request's body")};
 }
 
 }  // namespace frag::aggregator

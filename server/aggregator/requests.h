@@ -21,8 +21,8 @@ Json read_optional_json(const http::Request& request);
 // The capture `name` of the route.
 std::int64_t number_in_path(const http::Request& request, const char* name);
 
-// What a worker says about its machine in such a body.
-rounds::Machine machine_in(const Json& body);
+// What a worker says about its machine in such a body. Its system ends with its version.
+rounds::Machine machine_in(const http::Request& request, const Json& body);
 
 // Tells how many bytes of an upload have arrived.
 http::Response with_offset(int status, std::uint64_t offset);

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A pip worker joins with the two commands of `fragagg invite`, and works next to fragtrain's."""
+"""A pip worker joins with the commands of `fragagg invite`, and works next to fragtrain's."""
 
 from pip_workers import SOURCES, PipWorker, python  # noqa: I001
 
@@ -45,7 +45,10 @@ def submit(mirrors, more="", rounds=2):
 def install():
     invite = [f"{BIN}/fragagg", "invite", "desks", "--state", "grid"]
     said = subprocess.run(invite, capture_output=True, text=True).stderr
-    first, second = re.findall("python .*", said)
+    lines = re.findall("^  (.*)", said, re.MULTILINE)
+    first, second = (line.removeprefix("lend/bin/") for line in lines[4:])
+    on_windows = [rf".\lend\Scripts\{line}" for line in (first, second)]
+    assert lines[:4] == ["python -m venv lend", *on_windows, "python3 -m venv lend"]
     assert second == "python -m fragworker --invitation desks.json"
     assert server_of("anna").ask("GET", "/v1/grid").json["install"] == first
     *pip, url = shlex.split(first)[1:]
@@ -143,6 +146,9 @@ def check_auto(grid, worker):
             one.start()
             one.says("taken")
         assert auto.process.wait() == 0
+    systems = [one["system"] for one in server_of("anna").ask("GET", "/v1/grid").json["workers"]]
+    version = run("fragagg --version").split()[1]
+    assert [one.rpartition(", ")[2] for one in systems] == [f"libfrag {version}"] * 2, systems
     assert 'precision = "full"' in Path("model/auto-training/job.toml").read_text()
     choices = json.loads(Path("model/auto.json").read_text())["choices"]
     assert "joined with the heads" in [one["chosen"] for one in choices], choices

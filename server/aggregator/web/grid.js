@@ -18,7 +18,7 @@ function show_workers(all) {
   ]);
   const more = all.length > SHOWN_WORKERS ? `; the first ${SHOWN_WORKERS} are shown` : "";
   fill_table($("desktops"), caption ? caption + more : "No worker has been here in the last day.",
-    ["Worker", "State", "Reason", "System", "Device", "Fragments/s", "Last contact"],
+    ["Worker", "State", "Reason", "System and version", "Device", "Fragments/s", "Last contact"],
     [false, false, false, false, false, true, false], rows);
 }
 
@@ -42,24 +42,32 @@ function show_quotas(owners) {
     [false, false, true, true], rows);
 }
 
+// In the usual folder of packages, the paths of torch can be too long for Windows.
+function pip_worker(install, access) {
+  const on = (system, python, folder) => [
+    `# On a desktop with ${system}, in its user's home folder:`,
+    `${python} -m venv lend`, folder + install, `${folder}python -m fragworker ${access}`,
+  ];
+  return [
+    ...on("Windows", "python", ".\\lend\\Scripts\\"),
+    ...on("macOS or Linux", "python3", "lend/bin/"),
+  ];
+}
+
 function commands_of({ invites, install, wheel }) {
   if (!invites) {
     const access = `--aggregator ${location.origin}${token ? " --token TOKEN" : ""}`;
     return [
       `fragtrain worker ${access} --stay`,
       `fragtrain submit job.toml ${access}`,
-      "# A worker for any system that has Python:",
-      `python -m pip install "${location.origin}${wheel}"`,
-      `python -m fragworker ${access}`,
+      ...pip_worker(`python -m pip install "${location.origin}${wheel}"`, access),
     ];
   }
   return [
     "# On this server, with the folder that fragagg has as --state:",
     "fragagg invite desktops --state FOLDER",
     "fragagg invite NAME --state FOLDER --role submit",
-    "# On each desktop that has Python (Windows, macOS, Linux), with the first of those files:",
-    install,
-    "python -m fragworker --invitation desktops.json",
+    ...pip_worker(install, "--invitation desktops.json"),
     "# Or, on Linux with fragtrain:",
     "fragtrain worker --invitation desktops.json",
     "# For each owner, with their own file:",
