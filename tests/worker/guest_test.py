@@ -1,8 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
 """The pip worker's command line, invitations, hours and start at login."""
 
-from pip_workers import WINDOWS, PipWorker, python  # noqa: I001
+from pip_workers import SOURCES, WINDOWS, PipWorker, python  # noqa: I001
 
+import argparse
+import contextlib
 import datetime
 import json
 import os
@@ -11,24 +13,28 @@ import shutil
 import subprocess
 import sys
 import tempfile
-import types
 from pathlib import Path
 from unittest import mock
 
-from fragworker import login
+import psutil
+from fragworker import login, machine
+from fragworker.courtesy import Courtesy, Times
+from fragworker.errors import CrowdedError
 from fragworker.guest import Guest
 from fragworker.options import DAYS, Hours, parse_options
 from fragworker.web import Invitation, Server, read_invitation
+from ports import free_port
 from services import until
 from standing_grid import StandingGrid, ask
 
+RULES = json.loads(Path(__file__).with_name("guest_rules.json").read_text())
 NOT_TODAY = DAYS[(datetime.date.today().weekday() + 3) % 7]
 READ_ENTRY = f"""import winreg as r
 print(r.QueryValueEx(r.OpenKey(r.HKEY_CURRENT_USER, r"{login.RUN_KEY}"), "fragworker")[0])"""
 
 
-def fragworker(line, status=0):
-    return python("-m", "fragworker", *line.split(), status=status)
+def fragworker(line, status=0, **variables):
+    return python("-m", "fragworker", *line.split(), status=status, **variables)
 
 
 def listed(name, state):
@@ -37,6 +43,55 @@ def listed(name, state):
         return [one for one in grid["workers"] if (one["name"], one["state"]) == (name, state)]
 
     return until(entry, f"{name} {state}")[0]
+
+
+class SharedDesktop:
+    """As in courtesy_test.cc: it divides its processors evenly between a worker and the others."""
+
+    def __init__(self, processors, threads, others):
+        self.processors, self.threads, self.others = processors, threads, others
+        self.now = Times(0, 0)
+
+    def times(self):
+        return self.now
+
+    def sleep(self, seconds, wanted=0):
+        own = min(wanted, max(self.processors / 2, self.processors - self.others))
+        used = min(self.others, self.processors - own) * seconds
+        self.now = Times(self.now.wall + seconds, self.now.others + used)
+
+    def share_of_worker(self, courtesy):
+        began, computing = self.now.wall, 0
+        with contextlib.suppress(CrowdedError):
+            while self.now.wall - began < 30:
+                self.sleep(0.05, self.threads)
+                computing += 0.05
+                courtesy.step_aside()
+        return computing / (self.now.wall - began)
+
+
+def check_rules_of_both_workers():
+    for row in RULES["hours"]:
+        for minute in row["computes"] + row["rests"]:
+            moment = datetime.datetime(2023, 1, 1 + row["weekday"], *divmod(minute, 60))
+            assert Hours(row["text"]).include(moment) == (minute in row["computes"]), row
+    for wrong in RULES["wrong_hours"]:
+        with contextlib.suppress(argparse.ArgumentTypeError):
+            raise AssertionError(f"{Hours(wrong).text} was accepted")
+    for number, row in enumerate(RULES["power"]):
+        supplies = Path(f"supplies-{number}")
+        for name, text in row["files"].items():
+            (supplies / name).parent.mkdir(parents=True, exist_ok=True)
+            (supplies / name).write_text(f"{text}\n")
+        assert machine.runs_on_battery(supplies) == row["rests"], row
+    for row in RULES["load"]:
+        desktop = SharedDesktop(row["processors"], row["threads"], row["others"])
+        courtesy = Courtesy(row["threads"], desktop)
+        share = desktop.share_of_worker(courtesy)
+        assert share < 0.02 if row["yields"] else share > 0.85, (row, share)
+        assert courtesy.is_crowded() == row["yields"], row
+        desktop.others = 0
+        assert desktop.share_of_worker(courtesy) > 0.99, row
 
 
 def check_options():
@@ -102,15 +157,17 @@ def check_priority():
     if WINDOWS:
         code = "from fragworker.machine import *; yield_to_others(); print(psutil.Process().nice())"
         assert python("-c", code).strip() == "64"  # IDLE_PRIORITY_CLASS
+        python("-c", "from fragworker.courtesy import *; Courtesy(1).is_crowded()")
         return
     with PipWorker("idle", "--invitation desks.json --priority idle") as worker:
         pid = until(worker.computing, "its process").pid
         until(lambda: os.sched_getscheduler(pid) == os.SCHED_IDLE, "idle priority")
+        assert psutil.Process(pid).ionice().ioclass == psutil.IOPRIO_CLASS_IDLE
 
 
 def check_battery():
     options, looks = parse_options(["--invitation", "desks.json", "--name", "laptop"]), iter("12")
-    with mock.patch("psutil.sensors_battery", lambda: types.SimpleNamespace(power_plugged=False)):
+    with mock.patch("fragworker.machine.runs_on_battery", lambda: True):
         Guest(options, lambda: next(looks, False)).stay()
     assert listed("laptop", "resting")["reason"] == "the machine runs on battery"
 
@@ -139,6 +196,31 @@ def check_login():
         assert [one.name for one in Path("config").rglob("*") if not one.is_dir()] == ["worker.log"]
 
 
+def check_variables_at_login():
+    """The login has a proxy that does not answer, and the terminal had a way around it."""
+    proxy = {"https_proxy": f"http://127.0.0.1:{free_port()}"}
+    plain = {key: one for key, one in os.environ.items() if not key.lower().endswith("_proxy")}
+    for name, terminal in {"excepted": proxy | {"NO_PROXY": "127.0.0.1"}, "unset": {}}.items():
+        with mock.patch.dict(os.environ, plain, clear=True):
+            line = f"--invitation desks.json --hours {NOT_TODAY} --name {name} --start-at-login"
+            said = fragworker(line, **terminal, CUDA_VISIBLE_DEVICES="1", OTHER_SECRET="1")
+            assert "CUDA_VISIBLE_DEVICES" in said and "OTHER_SECRET" not in said
+            folder = said.partition("its log are in ")[2].split()[0]
+            with PipWorker(name, f"--saved {folder}", **proxy):
+                listed(name, "resting")
+    if WINDOWS:
+        assert "cannot keep" in said and "PYTHONPATH" in said
+    else:
+        assert f"PYTHONPATH={SOURCES}" in Path("config/systemd/user/fragworker.service").read_text()
+    fragworker("--remove-from-login")
+
+
+def check_missing_runtime():
+    line = "--invitation desks.json --once --on-battery --priority normal"
+    said = fragworker(line, 1, WITHOUT_DLL="msvcp140")
+    assert "lacks Microsoft's Visual C++ runtime" in said and "vc_redist.x64.exe" in said, said
+
+
 def check_files_for_macos():
     with mock.patch.object(sys, "platform", "darwin"), mock.patch.dict(os.environ, HOME="a & b"):
         agent = Path(login.add(["--hours", "sat"], Path("desks.json")))
@@ -152,6 +234,7 @@ def main():
         os.chdir(folder)
         os.environ["XDG_CONFIG_HOME"] = f"{folder}/config"
         grid.open()
+        check_rules_of_both_workers()
         check_options()
         check_tokens_of_mirrors()
         check_invitations()
@@ -159,6 +242,9 @@ def main():
         check_priority()
         check_battery()
         check_login()
+        check_variables_at_login()
+        if WINDOWS:
+            check_missing_runtime()
         check_files_for_macos()
 
 

@@ -15,7 +15,7 @@ from unittest import mock
 import numpy as np
 import psutil
 import torch
-from fragworker import devices
+from fragworker import devices, rehearsal
 from fragworker.batches import Batch, read_batch
 from fragworker.errors import BadInputError, RefusedError
 from fragworker.features import compute_features
@@ -90,11 +90,20 @@ def check_known_answer():
 
 def check_devices():
     assert "cannot compute there" in refusal(devices.choose_device, "cuda:99", 1)
-    with mock.patch.object(devices, "_gpu_of_torch", lambda: "cuda:99"):
+    with mock.patch.object(devices, "gpu_of_torch", lambda: "cuda:99"):
         device, name = devices.choose_device("auto", 1)
         assert device == CPU and name.startswith("cpu, 1 thread, torch") and "GPU fails" in name
-    with mock.patch.object(devices, "_gpu_of_torch", str), mock.patch("shutil.which", str):
+    with mock.patch.object(devices, "gpu_of_torch", str), mock.patch("shutil.which", str):
         assert devices.choose_device("auto", 1)[1].endswith("its torch lacks its GPU")
+
+
+def check_rehearsal():
+    assert {call[0] for call in rehearsal.TO_ROWS} == set(OPERATORS)
+    used = "torch.from_numpy torch.Tensor.numpy torch.frombuffer torch.optim.AdamW numpy.bincount"
+    used += " torch.linalg.multi_dot torch.distributions.Beta xxhash.xxh3_128_hexdigest"
+    for name in used.split():
+        with mock.patch(name, side_effect=RuntimeError("planted")):
+            assert "planted; install the worker" in refusal(devices.choose_device, "cpu", 1), name
 
 
 def check_hostile_calls():
@@ -177,6 +186,7 @@ def check_order_of_features():
 if __name__ == "__main__":
     check_known_answer()
     check_devices()
+    check_rehearsal()
     check_hostile_calls()
     check_changed_calls()
     check_damaged_bytes()

@@ -35,11 +35,14 @@ def python(*words, status=0, **variables):
 
 
 class PipWorker(Service):
-    def __init__(self, name, options="--invitation desks.json", path=SOURCES, program=PYTHON):
+    def __init__(
+        self, name, options="--invitation desks.json", path=SOURCES, program=PYTHON, **variables
+    ):
         usual = "" if "--saved" in options else f"--name {name} --threads 1 --priority normal"
         self.mark = os.path.abspath(name)
         line = f"{program} -m fragworker {usual} --on-battery {options}"
-        super().__init__(name, line, PYTHONPATH=str(path), PIP_WORKER_OF_TEST=self.mark)
+        variables |= {"PYTHONPATH": str(path), "PIP_WORKER_OF_TEST": self.mark}
+        super().__init__(name, line, **variables)
 
     def start(self):
         """Under Wine, Python starts only if its streams are pipes."""

@@ -12,7 +12,7 @@ from dataclasses import replace
 from functools import partial
 from typing import TypeVar
 
-from .errors import RefusedError, UnavailableError, UnwantedError, WorkerError
+from .errors import MachineError, RefusedError, UnavailableError, UnwantedError, WorkerError
 from .web import Answer, Json, Server, fill
 
 log = logging.getLogger(__name__)
@@ -120,8 +120,10 @@ class Aggregator:
             for job in self._server.briefly().ask("GET", "/v1/jobs").expect_ok()["jobs"]
         )
 
-    def give_up(self, task: Task, failure: str = "") -> None:
-        query = urllib.parse.urlencode({"failure": failure[:LONGEST_REASON]})
+    def give_up(self, task: Task, failure: WorkerError | None) -> None:
+        why = str(failure or "")[:LONGEST_REASON]
+        cause = "machine" if isinstance(failure, MachineError) else ""
+        query = urllib.parse.urlencode({"failure": why, "cause": cause})
         with contextlib.suppress(WorkerError):  # the lease then expires
             self._session.briefly().ask("DELETE", f"{task.path}?{query}")
 

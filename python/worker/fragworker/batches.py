@@ -7,7 +7,7 @@ import json
 import queue
 import threading
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 
 import numpy as np
@@ -80,8 +80,9 @@ class Mirrors:
 class Batches:
     """Waits for the first batch, and so for `outline`. Its thread ends with the task."""
 
-    def __init__(self, task: Task, mirrors: Mirrors) -> None:
+    def __init__(self, task: Task, mirrors: Mirrors, before_step: Callable[[], None]) -> None:
         self.outline: Json = {}
+        self._before_step = before_step
         self._task, self._known, self._mirrors = task, mirrors, mirrors.of(task.lease)
         self._queue: queue.SimpleQueue[Batch | Exception | None] = queue.SimpleQueue()
         self._next = self._bytes_read = 0  # only the thread changes these
@@ -92,6 +93,7 @@ class Batches:
     def __iter__(self) -> Iterator[Batch]:
         while self._batch:
             self._bytes_taken += self._batch.levels.nbytes
+            self._before_step()
             yield self._batch
             self._batch = self._take()
 

@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """The process that computes. Only it loads torch, so all of its memory is free once it has ended.
 
-It sends its parent pairs of a kind and a content. A text from the parent, or the end of the parent,
-makes it give up its task and end; that text is the failure to report, or empty.
+It sends its parent pairs of a kind and a content. A message from the parent, or its end, makes it
+give up its task and end; that message is the failure to report, or None.
 """
 
 from __future__ import annotations
@@ -12,11 +12,13 @@ import logging
 import os
 import signal
 import threading
+from dataclasses import replace
 from multiprocessing.connection import Connection
 from typing import TYPE_CHECKING
 
-from .errors import WorkerError
-from .machine import yield_to_others
+from .courtesy import Courtesy
+from .errors import CrowdedError, MachineError, WorkerError
+from .machine import remedy_for_loading, yield_to_others
 from .options import Options
 
 if TYPE_CHECKING:
@@ -40,10 +42,10 @@ class _Parent(logging.Handler):
         try:
             failure = self._pipe.recv()
         except (EOFError, OSError):
-            failure = ""
+            failure = None
         self.end(failure)
 
-    def end(self, failure: str = "") -> None:
+    def end(self, failure: WorkerError | None = None) -> None:
         """Does not wait for the step that another thread computes."""
         try:
             if self.worker:
@@ -52,7 +54,29 @@ class _Parent(logging.Handler):
             os._exit(0)
 
 
-def compute(options: Options, pipe: Connection) -> None:
+def _join(options: Options, parent: _Parent, *, avoids_gpu: bool) -> Worker:
+    try:
+        from .devices import gpu_of_torch
+        from .worker import Worker
+    except Exception as error:  # a damaged package can raise anything
+        said = str(error).strip().rpartition("\n")[2][:150]
+        problem = f"torch, NumPy or xxhash does not load ({type(error).__name__}: {said})"
+        raise MachineError(f"{problem}; {remedy_for_loading(error)}") from error
+    if avoids_gpu:
+        return Worker(replace(options, device="cpu"), "; its GPU has failed in this job")
+    if options.device == "auto":
+        parent.tell("device", gpu_of_torch())  # its test may crash this process
+    return Worker(options)
+
+
+def _failure_of(error: Exception, worker: Worker | None) -> WorkerError:
+    if isinstance(error, WorkerError):
+        return error
+    kind = MachineError if worker and worker.is_to_blame(error) else WorkerError
+    return kind(f"{type(error).__name__}: {error}")
+
+
+def compute(options: Options, pipe: Connection, *, avoids_gpu: bool) -> None:
     signal.signal(signal.SIGINT, signal.SIG_IGN)  # the parent gets it too
     parent = _Parent(pipe)
     log = logging.getLogger(__package__)
@@ -64,14 +88,15 @@ def compute(options: Options, pipe: Connection) -> None:
         if options.priority == "idle":
             yield_to_others()
         threading.Thread(target=parent.obey, daemon=True).start()
-        from .worker import Worker
-
-        parent.worker = Worker(options)
-        parent.tell("device", parent.worker.device_name)
-        parent.worker.serve()
+        worker = parent.worker = _join(options, parent, avoids_gpu=avoids_gpu)
+        parent.tell("device", worker.device_name)
+        if options.priority == "idle":
+            worker.before_step = Courtesy(worker.threads).step_aside
+        worker.serve()
+    except CrowdedError:
+        parent.tell("crowded", worker.threads)
     except Exception as error:
-        is_ours = isinstance(error, WorkerError)
-        failure = error if is_ours else WorkerError(f"{type(error).__name__}: {error}")
+        failure = _failure_of(error, parent.worker)
         parent.tell("failure", failure)
-        parent.end(str(failure))
+        parent.end(failure)
     parent.end()

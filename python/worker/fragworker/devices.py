@@ -7,11 +7,14 @@ import platform
 import shutil
 import sys
 
+import numpy as np
 import torch
 from torch import Tensor
 
-from .errors import RefusedError
+from .errors import UnfitError
+from .machine import REINSTALL
 from .network import parse_calls, placed, run_calls
+from .rehearsal import rehearse
 
 log = logging.getLogger(__name__)
 
@@ -67,18 +70,20 @@ def answer_on(device: torch.device) -> list[float]:
 
 
 def fault_of(name: str) -> str:
-    """Empty if that device gives the known answer."""
+    """Empty if that device gives the known answer, and can do each kind of task."""
     try:
         answer = answer_on(torch.device(name))
+        rehearse(torch.device(name))
     except Exception as error:  # each backend of torch has kinds of its own
-        return f"torch {torch.__version__} cannot compute there: {str(error).partition('. ')[0]}"
+        packages = f"torch {torch.__version__} with NumPy {np.__version__}"
+        return f"{packages} cannot compute there: {str(error).partition('. ')[0]}"
     for number, known in enumerate(KNOWN_ANSWER):
         if not math.isclose(answer[number], known, rel_tol=TOLERANCE):
             return f"in a test it computes {answer[number]:.5g} instead of {known:.5g}"
     return ""
 
 
-def _gpu_of_torch() -> str:
+def gpu_of_torch() -> str:
     backends = {"cuda": torch.cuda, "mps": torch.backends.mps, "xpu": getattr(torch, "xpu", None)}
     return next((name for name, one in backends.items() if one and one.is_available()), "")
 
@@ -97,7 +102,7 @@ def choose_device(wanted: str, threads: int) -> tuple[torch.device, str]:
     torch.backends.cudnn.allow_tf32 = False  # this worker promises 32 bits
     name, remark = wanted, ""
     if wanted == "auto":
-        name = _gpu_of_torch() or "cpu"
+        name = gpu_of_torch() or "cpu"
         if name != "cpu" and (fault := fault_of(name)):
             log.info("the GPU is not used, because %s; the processor computes instead", fault)
             name, remark = "cpu", "; its GPU fails"
@@ -110,7 +115,8 @@ def choose_device(wanted: str, threads: int) -> tuple[torch.device, str]:
             )
             remark = "; its torch lacks its GPU"
     if fault := fault_of(name):
-        raise RefusedError(f"the device {name} cannot take part, because {fault}")
+        remedy = REINSTALL if name == "cpu" else "leave out --device"
+        raise UnfitError(f"the device {name} cannot take part, because {fault}; {remedy}")
     device, threads = torch.device(name), torch.get_num_threads()
     if device.type == "cpu":
         name += f", {threads} thread{'s' if threads > 1 else ''}"

@@ -30,6 +30,18 @@ class RefusedError(WorkerError):
     status = 7
 
 
+class MachineError(WorkerError):
+    """This machine or its installation has failed, so the failure says nothing about the job."""
+
+
+class UnfitError(MachineError, RefusedError):
+    """It has failed the test at the start."""
+
+
+class CrowdedError(WorkerError):
+    """Other programs have needed the processors for so long that the task is given back."""
+
+
 class UnwantedError(WorkerError):
     """The task's result can no longer count, so the worker asks for the next."""
 

@@ -12,7 +12,8 @@ from multiprocessing.connection import Connection
 from . import machine
 from .aggregator import LONGEST_REASON
 from .computing import compute
-from .errors import RefusedError, WorkerError
+from .courtesy import CROWDED, Courtesy
+from .errors import MachineError, RefusedError, WorkerError
 from .options import Options
 
 log = logging.getLogger(__name__)
@@ -22,12 +23,15 @@ LOOK_EVERY = 0.25
 FIRST_RETRY, LAST_RETRY = 2, 60
 EXCUSE_EVERY = 60
 TIME_TO_LEAVE = 5
+SHORTEST_SLEEP = 3
 
 
 class Guest:
     def __init__(self, options: Options, is_wanted: Callable[[], bool] = lambda: True) -> None:
         self._options, self._is_wanted = options, is_wanted
         self._device = ""
+        self._avoids_gpu = False  # until the job ends
+        self._crowded: Courtesy | None = None  # until the processors are free again
         self._invitation = options.read_invitation()
 
     def stay(self) -> None:
@@ -40,14 +44,20 @@ class Guest:
                 continue
             began = time.monotonic()
             try:
-                if self._serve() and self._options.once:
-                    return
+                if self._serve():
+                    if self._options.once:
+                        return
+                    pause, self._avoids_gpu = FIRST_RETRY, False
             except WorkerError as error:
                 if self._options.once:
                     raise
                 if time.monotonic() - began > 2 * LAST_RETRY:
                     pause = FIRST_RETRY
                 log.info("%s; trying again in %d s", error, pause)
+                had_gpu = self._device and not self._device.startswith("cpu")
+                if isinstance(error, MachineError) and had_gpu and self._options.device == "auto":
+                    log.info("the processor replaces the GPU until this job ends")
+                    self._avoids_gpu, self._device = True, "cpu"
                 self._stay_away(str(error), retry_at=time.monotonic() + pause)
                 pause = min(2 * pause, LAST_RETRY)
 
@@ -56,7 +66,9 @@ class Guest:
             return f"it is outside --hours {self._options.hours.text}"
         if not self._options.on_battery and machine.runs_on_battery():
             return "the machine runs on battery"
-        return ""
+        if self._crowded and not self._crowded.is_crowded():
+            self._crowded = None
+        return CROWDED if self._crowded else ""
 
     def _has_new_invitation(self) -> bool:
         before = self._invitation
@@ -88,14 +100,15 @@ class Guest:
         """Returns whether the job has ended; otherwise this worker had to leave."""
         context = multiprocessing.get_context("spawn")
         pipe, its_end = context.Pipe()
-        process = context.Process(target=compute, args=(self._options, its_end))
+        choice = {"avoids_gpu": self._avoids_gpu}
+        process = context.Process(target=compute, args=(self._options, its_end), kwargs=choice)
         process.start()
         its_end.close()
-        failure = ""
+        failure = None
         try:
             why = self._watch(pipe, process.pid or 0)
         except WorkerError as error:
-            failure = str(error)
+            failure = error
             raise
         finally:
             with contextlib.suppress(OSError):  # it has ended by itself
@@ -107,22 +120,29 @@ class Guest:
         if why:
             log.info("leaving for now, since %s", why)
         elif process.exitcode:
-            raise WorkerError(f"the process that computes has ended with status {process.exitcode}")
+            status = process.exitcode
+            raise MachineError(f"the process that computes has ended with status {status}")
         return not why
 
     def _watch(self, pipe: Connection, pid: int) -> str:
         """Returns why the process must leave, or nothing once it has ended."""
+        asleep = machine.time_asleep()
         while self._is_wanted():
             try:
                 kind, content = pipe.recv() if pipe.poll(LOOK_EVERY) else ("", "")
             except (EOFError, OSError):
                 return ""
+            if machine.time_asleep() - asleep >= SHORTEST_SLEEP:
+                return "the machine was suspended"  # its lease is over, and its GPU may be broken
             if isinstance(content, WorkerError):
                 raise content
             if kind == "line":
                 log.info("%s", content)
             elif kind == "device":
                 self._device = content
+            elif kind == "crowded":
+                self._crowded = Courtesy(int(content))
+                return CROWDED
             if (used := machine.memory_of(pid)) > self._options.memory:
                 raise RefusedError(
                     f"this worker has taken {used >> 20} MiB, but --memory is "

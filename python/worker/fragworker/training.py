@@ -4,14 +4,16 @@
 import copy
 import logging
 import math
+from collections.abc import Iterator
 from dataclasses import dataclass, replace
+from typing import Protocol
 
 import torch
 from torch import Tensor
 from torch.nn import functional
 
 from . import optimisers
-from .batches import Batch, Batches
+from .batches import Batch
 from .errors import BadInputError
 from .network import Network
 from .web import Json
@@ -35,6 +37,14 @@ DIVERGED_LOSS = 1e300  # tells the aggregator that the training has diverged
 UNLABELLED = 255  # in masks
 
 
+class Steps(Protocol):
+    """The batches of a task, and what a mirror says about all of them."""
+
+    outline: Json
+
+    def __iter__(self) -> Iterator[Batch]: ...
+
+
 @dataclass
 class Epoch:
     number: int = 0
@@ -50,7 +60,7 @@ class Trainer:
         self._states: dict[str, Json] = {}  # after the tasks with these names
 
     def train(
-        self, lease: Json, network: Network, start: Weights, batches: Batches
+        self, lease: Json, network: Network, start: Weights, batches: Steps
     ) -> tuple[dict[str, Tensor], Json]:
         """Returns the tensors of the result, and its report."""
         local = lease["local"]

@@ -3,6 +3,7 @@
 
 import logging
 import time
+from collections.abc import Callable
 from functools import partial
 
 import torch
@@ -10,8 +11,15 @@ import torch
 from . import training
 from .aggregator import LONGEST_REASON, Aggregator, Task
 from .batches import Batches, Mirrors
-from .devices import choose_device
-from .errors import BadInputError, RefusedError, UnwantedError, WithdrawnError
+from .devices import choose_device, fault_of
+from .errors import (
+    BadInputError,
+    MachineError,
+    RefusedError,
+    UnwantedError,
+    WithdrawnError,
+    WorkerError,
+)
 from .features import compute_features
 from .machine import name_of_system
 from .network import FORMAT, Network
@@ -33,9 +41,12 @@ ABILITIES = [
 class Worker:
     """Serves one job and its sequels."""
 
-    def __init__(self, options: Options) -> None:
+    def __init__(self, options: Options, remark: str = "") -> None:
         invitation = options.read_invitation()
         self._device, self.device_name = choose_device(options.device, options.threads)
+        self.device_name += remark
+        self.threads: int = torch.get_num_threads() if self._device.type == "cpu" else 1
+        self.before_step: Callable[[], None] = lambda: None
         self._memory = options.memory
         self._aggregator = Aggregator(invitation.aggregator, options.name)
         log.info("joined %s, with %s", invitation.aggregator.address, self.device_name)
@@ -69,10 +80,19 @@ class Worker:
             self._task = None
         log.info("the job has ended")
 
-    def give_up(self, failure: str = "") -> None:
+    def give_up(self, failure: WorkerError | None = None) -> None:
         """Frees its task for other workers, if it has one. Any thread may call it."""
         if task := self._task:
             self._aggregator.give_up(task, failure)
+
+    def is_to_blame(self, error: Exception) -> bool:
+        """Whether an error that is none of ours comes from this machine, and not from the job."""
+        return (
+            not self.device_name.startswith("cpu")
+            or isinstance(error, (ImportError, MemoryError, NotImplementedError, OSError))
+            or "DefaultCPUAllocator" in str(error)  # torch has no MemoryError
+            or bool(fault_of("cpu"))
+        )
 
     def _do(self, task: Task) -> None:
         lease = task.lease
@@ -92,7 +112,7 @@ class Worker:
         lease = task.lease
         if self._network is None or self._network.calls != task.calls:
             self._network = Network(task.calls, self._device, self._memory)
-        batches = Batches(task, self._mirrors)
+        batches = Batches(task, self._mirrors, self.before_step)
         read = partial(self._aggregator.read_weights, task)
         weights = fetch_weights(read, lease["weights_digest"], self._weights, self._memory)
         self._weights = weights
@@ -110,6 +130,8 @@ class Worker:
             report, done = {"fragments": len(rows)}, "features,"
         else:
             tensors, report = self._trainer.train(lease, self._network, weights, batches)
+            if report["loss"] == training.DIVERGED_LOSS and (fault := fault_of(str(self._device))):
+                raise MachineError(f"the device {self._device} has failed, since {fault}")
             kinds, card = weights.kinds, None
             done = f"loss {report['loss']:.3g}, accuracy {report.get('accuracy', 0):.3f},"
         seconds = time.perf_counter() - began

@@ -6,6 +6,8 @@
 #include <algorithm>
 #include <catch2/catch.hpp>
 
+#include "tests/trainer/distributed/service/guest_rules.h"
+
 namespace frag::trainer {
 namespace {
 
@@ -44,23 +46,18 @@ struct SharedDesktop {
 }  // namespace
 
 TEST_CASE("a worker steps aside only if others need the processors that it would use") {
-  const auto [processors, threads, others, yields] =
-      GENERATE(table<int, int, double, bool>({{1, 1, 1, true},
-                                              {1, 1, 0.1, false},
-                                              {2, 2, 1, true},
-                                              {2, 1, 1, false},
-                                              {2, 1, 2, true},
-                                              {8, 8, 1.5, false},
-                                              {8, 8, 3, true},
-                                              {8, 2, 5, false}}));
-  SharedDesktop desktop{processors, threads, others};
-  Courtesy courtesy(threads, desktop.surroundings());
-  const double share = desktop.share_of_worker(courtesy);
-  CAPTURE(processors, threads, others, share);
-  CHECK((yields ? share < 0.02 : share > 0.85));
-  CHECK(courtesy.is_crowded() == yields);
-  desktop.others = 0;
-  CHECK(desktop.share_of_worker(courtesy) > 0.99);
+  for (const Json& row : guest_rules("load")) {
+    const int threads = row.at("threads").get<int>();
+    const bool yields = row.at("yields").get<bool>();
+    SharedDesktop desktop{row.at("processors").get<int>(), threads, row.at("others").get<double>()};
+    Courtesy courtesy(threads, desktop.surroundings());
+    const double share = desktop.share_of_worker(courtesy);
+    CAPTURE(json_text(row), share);
+    CHECK((yields ? share < 0.02 : share > 0.85));
+    CHECK(courtesy.is_crowded() == yields);
+    desktop.others = 0;
+    CHECK(desktop.share_of_worker(courtesy) > 0.99);
+  }
 }
 
 TEST_CASE("a worker that only waits for a task does not step aside") {

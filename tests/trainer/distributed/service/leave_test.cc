@@ -4,49 +4,37 @@
 #include <catch2/catch.hpp>
 
 #include "tests/support/support.h"
+#include "tests/trainer/distributed/service/guest_rules.h"
 
 namespace frag::trainer {
 
 TEST_CASE("hours may pass midnight, and whole days add to them") {
-  constexpr int kSunday = 0, kMonday = 1;
-  const Hours hours("18-07:30, 12:00-13:00,sun");
-  for (const int minute : {0, 7 * 60 + 29, 12 * 60, 18 * 60, 24 * 60 - 1})
-    CHECK(hours.include(kMonday, minute));
-  for (const int minute : {7 * 60 + 30, 13 * 60, 18 * 60 - 1}) {
-    CHECK_FALSE(hours.include(kMonday, minute));
-    CHECK(hours.include(kSunday, minute));
-    CHECK(Hours().include(kMonday, minute));
+  for (const Json& row : guest_rules("hours")) {
+    INFO(json_text(row));
+    const Hours hours(row.at("text").get<std::string>());
+    const int day = row.at("weekday").get<int>();
+    for (const Json& minute : row.at("computes")) CHECK(hours.include(day, minute.get<int>()));
+    for (const Json& minute : row.at("rests")) {
+      CHECK_FALSE(hours.include(day, minute.get<int>()));
+      CHECK(Hours().include(day, minute.get<int>()));
+    }
   }
-  for (const char* wrong : {"18", "18-18", "25-3", "7:60-9", "6pm-7am", "mon-fri", "18-7,"})
-    CHECK_THROWS_WITH(Hours(wrong), Catch::Contains("as in 18:00-07:30"));
+  for (const Json& wrong : guest_rules("wrong_hours"))
+    CHECK_THROWS_WITH(Hours(wrong.get<std::string>()), Catch::Contains("as in 18:00-07:30"));
+  CHECK_THROWS(Hours("18-7,"));
 }
 
-TEST_CASE("a machine runs on battery if its own is drained, not that of a mouse") {
-  const test::TempDir supplies;
-  const auto supply = [&](const std::string& name, const char* file, const char* text) {
-    std::filesystem::create_directories(supplies / name);
-    test::write_text(supplies / name / file, text);
-  };
-  CHECK_FALSE(runs_on_battery(supplies / "missing"));
-  supply("mouse", "status", "Discharging\n");
-  supply("mouse", "scope", "Device\n");
-  supply("BAT0", "status", "Not charging\n");
-  CHECK_FALSE(runs_on_battery(supplies / ""));
-  supply("BAT0", "status", "Discharging\n");
-  CHECK(runs_on_battery(supplies / ""));
-  supply("AC", "type", "Mains\n");
-  supply("AC", "online", "0\n");
-  CHECK(runs_on_battery(supplies / ""));
-  supply("AC", "online", "1\n");
-  CHECK_FALSE(runs_on_battery(supplies / ""));
-}
-
-TEST_CASE("a USB port that feeds a device is no battery") {
-  const test::TempDir supplies;
-  std::filesystem::create_directories(supplies / "port");
-  test::write_text(supplies / "port" / "type", "USB\n");
-  test::write_text(supplies / "port" / "status", "Discharging\n");
-  CHECK_FALSE(runs_on_battery(supplies / ""));
+TEST_CASE("a machine runs on battery if its own is drained, not that of a mouse or a USB port") {
+  for (const Json& row : guest_rules("power")) {
+    INFO(json_text(row));
+    const test::TempDir folder;
+    for (const auto& [name, text] : row.at("files").items()) {
+      const std::filesystem::path file = folder / "supplies" / name;
+      std::filesystem::create_directories(file.parent_path());
+      test::write_text(file, text.get<std::string>() + "\n");
+    }
+    CHECK(runs_on_battery(folder / "supplies") == row.at("rests").get<bool>());
+  }
 }
 
 }  // namespace frag::trainer
