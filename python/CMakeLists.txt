@@ -11,6 +11,7 @@ pybind11_add_module(frag_python MODULE NO_EXTRAS
 set_target_properties(frag_python PROPERTIES
   OUTPUT_NAME _native LIBRARY_OUTPUT_DIRECTORY ${package})
 target_link_libraries(frag_python PRIVATE frag_options libfrag_api trainer_distributed)
+target_compile_definitions(frag_python PRIVATE ${FRAG_VERSION_MACRO})
 # The module only passes calls on.
 target_compile_options(frag_python PRIVATE $<$<CONFIG:Release>:-O1>)
 # Other modules in the process may contain other versions of the same libraries.

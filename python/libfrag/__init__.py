@@ -11,6 +11,7 @@
     for images, labels in libfrag.Loader(train, batch_size=64):
         ...  # uint8 (64, 256, 256, 1) and int64 (64,)
 """
+from . import _native
 from .automatic import Auto, Choice, auto
 from .dataset import UNLABELLED, Dataset
 from .errors import Error
@@ -25,6 +26,8 @@ from .operations import (
 from .results import Result, Results, Score, Verdict
 from .studies import Study, study
 from .worker import TaskLoader, Worker
+
+__version__: str = _native.version
 
 __all__ = [
     "Auto", "Check", "Choice", "Cut", "Dataset", "Error", "Event", "Features", "Job", "Leak",

@@ -19,6 +19,7 @@ from .errors import Error
 from .events import Event, Listener, Printer, text_of
 
 _SECONDS_TO_END = 10  # meanwhile, it keeps what it has computed
+_REPEATED = ("author", "leave-out")  # once for each item of a list
 
 
 def text(value: object) -> str:
@@ -35,7 +36,11 @@ def text(value: object) -> str:
 def options(values: Mapping[str, object]) -> list[str]:
     """Keyword arguments as options. None stands for the program's default."""
     given = {key.replace("_", "-"): value for key, value in values.items() if value is not None}
-    return [f"--{key}={text(value)}" for key, value in given.items()]
+    return [
+        f"--{key}={text(one)}"
+        for key, value in given.items()
+        for one in (value if key in _REPEATED and isinstance(value, (list, tuple)) else [value])
+    ]
 
 
 class Command:

@@ -3,6 +3,8 @@
 
 from __future__ import annotations
 
+import os
+from collections.abc import Iterable
 from typing import Any, TypeAlias
 
 import numpy as np
@@ -21,6 +23,26 @@ def is_array(value: object) -> bool:
     if isinstance(value, str) or getattr(getattr(value, "dtype", None), "kind", "") in {"O", "U"}:
         return False  # such as a column of paths
     return hasattr(value, "__array__") or hasattr(value, "__array_interface__")
+
+
+def is_path(value: object) -> bool:
+    return isinstance(value, (str, os.PathLike))
+
+
+def listed_images(images: object, channel_axis: int | None) -> tuple[list[Any], int | None]:
+    """Only paths or only arrays, and the axis of the channels in each. An array is a batch."""
+    if is_array(images):
+        batch = np.asarray(images)
+        if batch.ndim != 4 and (batch.ndim != 3 or channel_axis is not None):
+            axes = "(images, height, width) without channel_axis, or a fourth axis of channels"
+            raise _refusal("the batch", f"has the shape {batch.shape}; give {axes}")
+        if channel_axis == 0:
+            raise _refusal("the batch", "has its images on axis 0; give channel_axis=1 or -1")
+        return list(batch), channel_axis - 1 if channel_axis and channel_axis > 0 else channel_axis
+    listed = list(images) if isinstance(images, Iterable) and not is_path(images) else [images]
+    if not (all(map(is_array, listed)) or all(map(is_path, listed))):
+        raise Error("give an array, a list of arrays, or paths, but no other things", "usage")
+    return listed, channel_axis
 
 
 def samples_of(
@@ -53,7 +75,7 @@ def _channels_last(array: npt.NDArray[Any], name: str, axis: int | None) -> npt.
     if array.ndim == 2:
         return array[:, :, None]
     shape = f"has the shape {array.shape}"
-    several = "for several images, give a list, such as list(array)"
+    several = "for several images, give list(array), or batch=True to predict()"
     if array.ndim != 3:
         raise _refusal(name, f"{shape}, but an image has two or three axes; {several}")
     if axis is None:

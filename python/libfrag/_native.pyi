@@ -9,6 +9,8 @@ Path = str | PathLike[str]
 Keys = list[tuple[str, str]]
 Tensors = list[tuple[str, np.ndarray, bool]]
 
+version: str
+
 class Dataset:
     def __init__(self, places: list[str], dataset_id: str, cache_bytes: int) -> None: ...
     id: str

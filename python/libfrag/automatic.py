@@ -5,20 +5,19 @@ from __future__ import annotations
 
 import contextlib
 import html
-import os
 import pathlib
 import warnings
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from . import _fragtrain
-from ._images import is_array
+from . import _class_values, _fragtrain
+from ._images import listed_images
+from ._keywords import AutoOptions, Unpack
 from ._training_arrays import LabelledArrays
 from .dataset import Path, _texts
-from .errors import Error
 from .events import Listener, Printer
-from .model import Model
+from .model import Model, ModelOptions
 
 
 @dataclass(frozen=True)
@@ -47,7 +46,7 @@ class Auto:
     warnings: list[str]
     notes: list[str]
 
-    def load(self, **options: Any) -> Model:
+    def load(self, **options: Unpack[ModelOptions]) -> Model:
         """The model, ready to predict. The options are those of Model."""
         return Model(self.model, **options)
 
@@ -56,7 +55,7 @@ class Auto:
 
 
 def auto(
-    images: Path | Sequence[Any],
+    images: Path | Iterable[Any],
     model: Path,
     *,
     minutes: float | None = None,
@@ -71,23 +70,24 @@ def auto(
     value_range: tuple[float, float] | None = None,
     trainer: Path | None = None,
     on_event: Listener | None = None,
-    **options: object,
+    **options: Unpack[AutoOptions],
 ) -> Auto:
     """Makes a classifier in the folder `model`, with `fragtrain`, which must be installed.
 
     Images that cannot be used are left out and listed in the result. Warnings are also said with
     warnings.warn().
 
-    images: a folder in which each subfolder is a class; a dataset, as for Dataset; or a list of
-        arrays, as for Model.predict(). The report names those by their number: 007.tif.
+    images: a folder in which each subfolder is a class; a dataset, as for Dataset; a list of files;
+        or a list or batch of arrays, as for Model.predict(). The report names arrays by their
+        number: 007.tif.
     minutes: the budget of time.
     encoder: as the option --from: OWNER/NAME on the Hugging Face hub, a run, or published weights.
     force: replace an earlier model.
-    labels: with arrays, a name or a number for each; or a mask for each, with the number of a class
-        per pixel and -1 for no label. With a folder, as the option --labels.
-    groups: with arrays, the specimen or patient of each. With a folder, a table as for --groups.
-    classes: with arrays, the names for the numbers in `labels`: a list, or numbers by name. The
-        model's classes have the order of these numbers.
+    labels: with arrays or files, a name or a number for each. With arrays, also a mask for each,
+        with the number of a class per pixel and -1 for no label. With a folder, as --labels.
+    groups: the specimen or patient of each array or file. With a folder, a table as for --groups.
+    classes: the names for the numbers in `labels`: a list, or numbers by name. The model's classes
+        have the order of these numbers.
     pixel_size: micrometres per pixel, of all images.
     channel_axis, value_range: of arrays, as for Model.predict().
     trainer, on_event: as for Model. By default, events are printed.
@@ -95,25 +95,21 @@ def auto(
     """
     given: dict[str, object] = {"output": model, "minutes": minutes, "from": encoder, "seed": seed}
     given |= options
-    if is_array(images):
-        raise Error("give the images as a list of arrays, such as list(array)", "usage")
-    listed: list[Any] = _texts(images) if isinstance(images, (str, os.PathLike)) else list(images)
+    listed, axis = listed_images(images, channel_axis)
+    labelled = LabelledArrays(listed, labels, groups, classes, axis, value_range, pixel_size)
+    values = {}
     with contextlib.ExitStack() as stack:
-        if listed and all(map(is_array, listed)):
+        if labelled.are_listed():
             folder = pathlib.Path(model, "arrays")
-            of_arrays = classes, channel_axis, value_range, pixel_size
-            arrays = LabelledArrays(listed, labels, groups, *of_arrays)
-            given = stack.enter_context(arrays.written(folder, force=force)) | given
-            listed = [folder / "images"]
-        elif any(one is not None for one in (classes, channel_axis, value_range)):
-            problem = "classes, channel_axis and value_range are for arrays"
-            raise Error(f"{problem}; leave them out", "usage")
+            given = stack.enter_context(labelled.written(folder, force=force)) | given
+            listed, values = [folder / "images"], labelled.values()
         else:
             given |= {"labels": labels, "groups": groups, "pixel_size": pixel_size}
         arguments = [*_texts(listed), *_fragtrain.options(given), *(["--force"] if force else [])]
         details = bool(options.get("verbose"))
         listener = on_event or stack.enter_context(Printer(details=details))
         answer = _fragtrain.run("auto", arguments, listener, answers=("partial",), trainer=trainer)
+    _class_values.save(pathlib.Path(answer["weights"]), values)
     for warning in answer["warnings"]:
         warnings.warn(warning, stacklevel=2)
     return Auto(

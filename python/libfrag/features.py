@@ -13,6 +13,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from . import _fragtrain, _native, hdf5
+from ._keywords import EmbedOptions, Unpack
 from .dataset import Path, _texts
 from .errors import Error
 
@@ -78,7 +79,7 @@ def embed(
     encoder: Path,
     *,
     folder: Path | None = None,
-    **options: str | float | Sequence[float],
+    **options: Unpack[EmbedOptions],
 ) -> Features:
     """Computes the features that are not kept yet, with `fragtrain`, which must be installed.
 

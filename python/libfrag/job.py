@@ -15,6 +15,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from . import _native
+from ._keywords import SubmitOptions, Unpack
 from ._tensors import Weights, tensors_of, weights_of
 from .dataset import Path
 from .errors import Error
@@ -154,7 +155,7 @@ def submit(
     std: Sequence[float] | None = None,
     token: str | None = None,
     queue: bool = False,
-    **keys: Any,
+    **keys: Unpack[SubmitOptions],
 ) -> Job:
     """Starts a job whose workers are libfrag.Worker, and returns at once.
 

@@ -5,16 +5,20 @@ from __future__ import annotations
 
 import os
 import pathlib
+import tempfile
 import warnings
 from collections.abc import Iterable, Mapping, Sequence
-from typing import Any, overload
+from typing import Any, Literal, TypedDict, overload
 
 import numpy as np
 import numpy.typing as npt
 
-from . import _fragtrain
-from ._images import Samples, is_array, samples_of
+from . import _class_values, _fragtrain
+from ._class_values import Value
+from ._images import Samples, is_array, is_path, listed_images, samples_of
+from ._keywords import EvaluateOptions, ExportOptions, PredictOptions, ReportOptions, Unpack
 from ._server import Server, wire_text
+from ._training_arrays import LabelledArrays
 from .dataset import Path
 from .errors import Error
 from .events import Event, Listener, Printer, in_notebook
@@ -25,6 +29,28 @@ _SECONDS_BEFORE_PROGRESS = 2
 _FLAGS = ("as_cut", "compute_all", "forget_sources", "tile_map", "shares")
 _FORMS = {".onnx": "onnx", ".pt": "torchscript", ".safetensors": "safetensors"}
 _FORMS |= {".zip": "bioimageio", ".json": "qupath"}
+
+
+class ModelOptions(TypedDict, total=False):
+    device: str
+    threads: int | None
+    precision: str | None
+    trainer: Path | None
+    on_event: Listener | None
+
+
+class _PredictArguments(PredictOptions, total=False):
+    pixel_size: float | None
+    channel_axis: int | None
+    value_range: tuple[float, float] | None
+    groups: Iterable[object] | None
+    maps: bool | None
+    probability_maps: bool
+    features: bool
+    map_folder: Path | None
+    region: tuple[int, int, int, int] | Path | None
+    tile: int | None
+    compute_all: bool
 
 
 class Model:
@@ -65,6 +91,8 @@ class Model:
             about = self._server.start(hear)
         self.path: pathlib.Path = self._server.model
         self.classes: list[str] = about["classes"]
+        # The classes as auto() got them in `labels`, such as numbers; otherwise their names.
+        self.class_values: list[Value] = _class_values.load(self.path, self.classes)
         self.unit: str = about["unit"]  # what gets a class: "image", "group" or "pixel"
         self.device: str = about["device"]
         # Of its own test; None if the weights carry none.
@@ -72,18 +100,25 @@ class Model:
         self._colours: list[list[int]] = about["colours"]
 
     @classmethod
-    def load(cls, path: Path, **options: Any) -> Model:
+    def load(cls, path: Path, **options: Unpack[ModelOptions]) -> Model:
         """The same as Model(path, **options)."""
         return cls(path, **options)
 
     @overload
-    def predict(self, images: npt.NDArray[Any], **options: object) -> Result: ...
+    def predict(
+        self, images: object, *, batch: Literal[True], **options: Unpack[_PredictArguments]
+    ) -> Results: ...
     @overload
-    def predict(self, images: Path | list[Any], **options: object) -> Results: ...
-    def predict(  # type: ignore[misc]
+    def predict(self, images: npt.NDArray[Any], **options: Unpack[_PredictArguments]) -> Result: ...
+    @overload
+    def predict(
+        self, images: Path | list[Any] | tuple[Any, ...], **options: Unpack[_PredictArguments]
+    ) -> Results: ...
+    def predict(
         self,
         images: object,
         *,
+        batch: bool = False,
         pixel_size: float | None = None,
         channel_axis: int | None = None,
         value_range: tuple[float, float] | None = None,
@@ -95,17 +130,18 @@ class Model:
         region: tuple[int, int, int, int] | Path | None = None,
         tile: int | None = None,
         compute_all: bool = False,
-        **options: object,
+        **options: Unpack[PredictOptions],
     ) -> Result | Results:
-        """Returns a Result for one array, and Results for a list of arrays or for paths.
+        """Returns a Result for an array of one image, and Results for a batch, a list or paths.
 
         images: an array, a list of arrays, or paths of files, folders and datasets. An array has
             the shape (height, width) or (height, width, channels), and gets the answer of a file
             with these values. Three channels are red, green and blue, in this order. A file that
             cannot be used is listed in `left_out`; an array that cannot be used is an error.
+        batch: the first axis of the array counts images. With four axes, it always does.
         pixel_size: in micrometres; the images are scaled to that in training. Default: what each
             file states.
-        channel_axis: of arrays, if it is not the last one.
+        channel_axis: of arrays, if it is not the last one. In a batch of torch, it is 1.
         value_range: the values of black and white in arrays, such as (0, 1); they become 0 and
             65535. It is needed unless the type is uint8 or uint16.
         groups: one for each array. A classifier of groups needs them, and sorts its results so.
@@ -126,15 +162,11 @@ class Model:
             computes one part and returns no result; the same call without it joins the parts.
             result="folder" keeps what libfrag.study() needs.
         """
-        is_single = is_array(images)
-        given: list[Any] = [images]
-        if not is_single and not _is_path(images):
-            given = list(images) if isinstance(images, Iterable) else given
+        is_single = is_array(images) and not batch and len(getattr(images, "shape", ())) != 4
+        given, channel_axis = listed_images([images] if is_single else images, channel_axis)
         if not given:
             raise Error("there are no images to classify; the list is empty", "usage")
-        paths = [one for one in given if _is_path(one)]
-        if not all(map(is_array, given)) and len(paths) < len(given):
-            raise Error("give an array, a list of arrays, or paths, but no other things", "usage")
+        paths = [one for one in given if is_path(one)]
         if paths and not (channel_axis is None and value_range is None and groups is None):
             problem = "channel_axis, value_range and groups are for arrays"
             raise Error(f"{problem}; for files, group is an expression that finds theirs", "usage")
@@ -156,23 +188,51 @@ class Model:
         }
         if "map" in options:
             raise Error('give maps=True for arrays, or map_folder="maps" for files', "usage")
-        options = {"pixel_size": pixel_size, "map": map_folder, **options}
-        options |= {"region": region, "tile": tile, "compute_all": compute_all or None}
-        results = self._results(self._ask("predict", paths, options, request, arrays))
+        passed = {"pixel_size": pixel_size, "map": map_folder, **options}
+        passed |= {"region": region, "tile": tile, "compute_all": compute_all or None}
+        results = self._results(self._ask("predict", paths, passed, request, arrays))
         if arrays and results.left_out:
             name, reason = next(iter(results.left_out.items()))
             raise Error(f"{name}: {reason}", "bad_input")
         return results[0] if is_single and not options.get("part") else results
 
-    def evaluate(self, images: Path | Sequence[Path], **options: object) -> Verdict:
-        """Measures the model on a folder of labelled images, a dataset, tars or mirrors.
+    def evaluate(
+        self,
+        images: Path | Iterable[Any],
+        labels: object = None,
+        *,
+        groups: Iterable[object] | None = None,
+        classes: Sequence[str] | Mapping[str, int] | None = None,
+        pixel_size: float | None = None,
+        channel_axis: int | None = None,
+        value_range: tuple[float, float] | None = None,
+        **options: Unpack[EvaluateOptions],
+    ) -> Verdict:
+        """Measures the model on labelled images.
 
-        options: those of `fragtrain eval`, such as labels="labels.csv" or split="val".
+        images: a folder, a dataset, tars or mirrors; a list of files; or a list or batch of arrays.
+        labels, classes, pixel_size, channel_axis, value_range: as for auto(). Numbers need
+            `classes` only if they are not the model's `class_values`.
+        groups: the specimen or patient of each array or listed file.
+        options: the others of `fragtrain eval`, such as split="val".
         """
-        return Verdict.of(self._ask("eval", _listed(images), options)["verdict"], self.classes)
+        places, axis = listed_images(images, channel_axis)
+        labelled = LabelledArrays(places, labels, groups, classes, axis, value_range, pixel_size)
+        if labelled.are_listed():
+            labelled = labelled.for_model(dict(zip(self.classes, self.class_values, strict=True)))
+            with tempfile.TemporaryDirectory() as temporary:
+                folder = pathlib.Path(temporary, "arrays")
+                with labelled.written(folder, force=True, for_eval=True) as reading:
+                    answer = self._ask("eval", [folder / "images"], {**reading, **options})
+        elif groups is not None:
+            raise Error("groups goes with a list of labels; for a folder, give group", "usage")
+        else:
+            passed = {"labels": labels, "pixel_size": pixel_size, **options}
+            answer = self._ask("eval", places, passed)
+        return Verdict.of(answer["verdict"], self.classes)
 
     def report(
-        self, page: Path, images: Path | Sequence[Path] = (), **options: object
+        self, page: Path, images: Path | Sequence[Path] = (), **options: Unpack[ReportOptions]
     ) -> pathlib.Path:
         """Writes a page of HTML on a test with these images, or else on the model's own test.
 
@@ -187,20 +247,24 @@ class Model:
         to: str | None = None,
         *,
         forget_sources: bool = False,
-        **options: object,
+        author: str | list[str] | tuple[str, ...] | None = None,
+        license: str | None = None,
+        **options: Unpack[ExportOptions],
     ) -> str:
         """Writes the model for other programs, and returns lines on the file's input.
 
         to: "portable", "bioimageio" or "qupath", which take raw images, or "onnx", "torchscript" or
             "safetensors". Default: by the ending .zip, .json, .onnx, .pt or .safetensors.
+        author, license: a package's authors, and its licence by its SPDX name, such as "MIT".
         options: others of `fragtrain export`, such as sample="image.png" or tile_map=True.
         """
         to = to or _FORMS.get(pathlib.Path(file).suffix.lower())
         if to is None:
             endings = ", ".join(_FORMS)
             raise Error(f'let the name end in one of {endings}, or add to="onnx"', "usage")
-        options |= {"output": file, "to": to, "forget_sources": forget_sources}
-        return str(self._ask("export", [], options)["text"])
+        passed = {**options, "output": file, "to": to, "forget_sources": forget_sources}
+        passed |= {"author": author, "license": license}
+        return str(self._ask("export", [], passed)["text"])
 
     def close(self) -> None:
         """Frees the model's memory. The next call loads it again."""
@@ -268,6 +332,7 @@ class Model:
             thumbnail=bytes(thumbnail),
             colours=self._colours,
             doubt=one.get("doubt", 0.0),
+            class_values=self.class_values,
         )
 
 
@@ -294,14 +359,10 @@ class _Hearing:
             self._remarks.append(event.text)
 
 
-def _is_path(value: object) -> bool:
-    return isinstance(value, (str, os.PathLike))
-
-
 def _listed(places: Path | Sequence[Path]) -> list[Path]:
     listed = [places] if isinstance(places, (str, os.PathLike)) else list(places)
-    if not all(map(_is_path, listed)):
-        raise Error("this takes the path of labelled images; for arrays, use predict()", "usage")
+    if not all(map(is_path, listed)):
+        raise Error("this takes the path of labelled images; for arrays, use evaluate()", "usage")
     return listed
 
 

@@ -12,6 +12,8 @@ from typing import Any, overload
 import numpy as np
 import numpy.typing as npt
 
+from ._class_values import Value, as_array
+
 SHOWN_IMAGES = 24
 
 
@@ -93,6 +95,18 @@ class Result:
     # How much the class needs a look: the probability of the other classes, plus 1 if the image is
     # unfamiliar. It is 0 with pixels.
     doubt: float = 0.0
+    class_values: Sequence[Value] = ()  # those of the Model
+
+    @property
+    def value(self) -> Value:
+        """`label` as it was given to auto(), such as the number 7."""
+        return (self.class_values or self.classes)[self.classes.index(self.label)]
+
+    @property
+    def value_map(self) -> npt.NDArray[Any] | None:
+        """`map` with the values of the masks that were given to auto(), and -1 as there."""
+        values = as_array([*(self.class_values or self.classes), -1])
+        return None if self.map is None else values[self.map]
 
     def __repr__(self) -> str:
         of_area = "" if self.fractions is None else f", fractions {self.fractions.round(3)}"
@@ -148,6 +162,11 @@ class Results(Sequence[Result]):
     @property
     def labels(self) -> npt.NDArray[np.str_]:
         return np.array([one.label for one in self.all], np.str_)
+
+    @property
+    def values(self) -> npt.NDArray[Any]:
+        """`labels` as they were given to auto(); `(results.values == y).mean()` is the accuracy."""
+        return as_array([one.value for one in self.all])
 
     @property
     def probabilities(self) -> npt.NDArray[np.float64]:

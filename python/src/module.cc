@@ -40,6 +40,7 @@ PYBIND11_MODULE(_native, module) {
   add_operations(module);
   add_job(module);
   add_worker(module);
+  module.attr("version") = FRAG_VERSION;
   module.def("how_to_install", how_to_install);
   module.def("encode_tiff", tiff_of);
 }

@@ -16,7 +16,8 @@ OPENING = """\
 
 These are all names of the package `libfrag`. [The guide](../scientists/python.md) shows them in
 use. In arguments, `Path` is a string or a path, and `Listener` is a function that takes an
-[Event](#libfragevent).
+[Event](#libfragevent). `Unpack[...]` names a function's further keywords for type checkers.
+`libfrag.__version__` is the package's version, as text.
 """
 # "rank, ranks: the share of this process."
 ARGUMENTS = re.compile(r"^([a-z_]+(?:, [a-z_]+)*): ", re.MULTILINE)

@@ -8,6 +8,7 @@ import os
 import pathlib
 import sys
 import tempfile
+import typing
 import unittest
 from unittest import mock
 
@@ -82,6 +83,24 @@ class FragtrainTest(unittest.TestCase):
         self.stand_in("", ["fragtrain: serve is no command"], 2)
         with self.assertRaisesRegex(libfrag.Error, "(?s)older than this package.*no command"):
             libfrag.Model("m")
+
+    def test_each_author_is_an_option_of_its_own(self):
+        words = libfrag._fragtrain.options({"author": ["Roe, A.", "Doe"], "channels": [0, 2]})
+        self.assertEqual(words, ["--author=Roe, A.", "--author=Doe", "--channels=0,2"])
+
+    def test_hints_name_the_real_arguments(self):
+        def keywords(function):
+            hints = typing.get_type_hints(function)
+            if rest := hints.pop("options", None):
+                hints |= typing.get_type_hints(*typing.get_args(rest))
+            return {key: hints[key] for key in hints.keys() - {"return", "images", "batch"}}
+
+        model = libfrag.Model
+        self.assertEqual(keywords(model.load), keywords(model.__init__))
+        for overload in typing.get_overloads(model.predict):
+            self.assertEqual(keywords(overload), keywords(model.predict))
+        for function in libfrag.auto, libfrag.embed, model.evaluate, model.report, model.predict:
+            self.assertIn("split", keywords(function))
 
     def test_a_missing_program_is_named(self):
         with self.assertRaisesRegex(libfrag.Error, r"embed\(\) needs the program fragtrain"):

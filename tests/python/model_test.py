@@ -23,6 +23,7 @@ from html_page import parse
 from PIL import Image
 
 import libfrag
+from libfrag import _class_values
 from libfrag._training_arrays import LabelledArrays
 from programs import BIN, program, real_starts
 
@@ -93,7 +94,8 @@ class WithModels(unittest.TestCase):
         planes, floats = rgb.transpose(2, 0, 1), (rgb / 255).astype(np.float32)
         self.assertIn("channel_axis=0", self.refusal(predict, planes))
         self.assertIn("channel_axis", self.refusal(predict, rgb[:3, :3]))
-        self.assertIn("list(array)", self.refusal(predict, np.stack([rgb, rgb])))
+        self.assertIn("channel_axis=1", self.refusal(predict, planes[None], channel_axis=0))
+        self.assertIn("(images, height", self.refusal(predict, rgb[:, :, 0], batch=True))
         self.assertIn("list(array)", self.refusal(predict, TISSUE[:40, :40, 0][None].repeat(20, 0)))
         for other in floats, rgb.astype(np.int64), rgb > 100:
             self.assertIn("value_range", self.refusal(predict, other))
@@ -174,7 +176,7 @@ model.predict(image, maps=False, output="orphan.csv")"""
         self.assertIn("filters", self.refusal(self.pixels.export, "a.onnx"))
         self.assertIn(".safetensors", self.refusal(self.views.export, "model"))
         self.pixels.export("a.safetensors")
-        self.assertIn("predict()", self.refusal(self.views.evaluate, [TISSUE]))
+        self.assertIn("as many labels", self.refusal(self.views.evaluate, [TISSUE]))
         with (
             libfrag.Model("a.safetensors", threads=1) as model,
             warnings.catch_warnings(action="always", record=True) as told,
@@ -268,8 +270,56 @@ model.predict(image, maps=False, output="orphan.csv")"""
             np.testing.assert_array_equal(one.probabilities, of_file.probabilities[0])
             scaled = model.predict([new.repeat(2, 0).repeat(2, 1)], pixel_size=0.25, maps=True)
         np.testing.assert_allclose(scaled.probabilities[0], one.probabilities, atol=1e-3)
+        self.assertEqual(one.value, made.classes.index(one.label))
         self.assertEqual(scaled.maps[0].shape, (64, 80))
         self.assertIn("12 arrays", self.refusal(libfrag.auto, arrays, "other", labels=[0, 1]))
+
+    def test_every_form_of_images_gives_the_labels_back_as_they_were_given(self):
+        batch = np.stack([stripes(i % 2, i, 3) >> 8 for i in range(24)]).astype(np.uint8)
+        files = [Path(f"listed/{'ab'[i % 4 // 2]}/{i:02}.png") for i in range(24)]
+        for file, image in zip(files, batch, strict=True):
+            file.parent.mkdir(parents=True, exist_ok=True)
+            Image.fromarray(image).save(file)
+        forms = [(batch, {}), (list(batch), {}), (files, {}), (np.array(files, str), {})]
+        forms.append((batch.transpose(0, 3, 1, 2), {"channel_axis": 1}))
+        groups = np.arange(12) // 2
+        usual = {"groups": groups, "encoder": "encoder", "force": True, **QUIET}
+        for learned, pair in (files, [10, 2]), (batch, [True, False]), (batch, ["10", "2"]):
+            y = np.array(pair * 6)
+            libfrag.auto(learned[:12], "typed", labels=y, **usual)
+            with libfrag.Model("typed", **QUIET) as model:
+                self.assertCountEqual(model.class_values, pair)
+                expected = model.predict(list(batch[12:]))
+                self.assertEqual(expected.values.dtype.kind, y.dtype.kind)
+                self.assertEqual(list(map(str, expected.values)), list(expected.labels))
+                y[:2] = pair[::-1]
+                for images, more in forms if learned is files else forms[:1]:
+                    found = model.predict(images[12:], **more)
+                    np.testing.assert_array_equal(found.probabilities, expected.probabilities)
+                    verdict = model.evaluate(images[12:], y, groups=groups, **more)
+                    self.assertAlmostEqual(verdict.score.value, (found.values == y).mean())
+                    self.assertEqual(verdict.figures["groups"], 6)
+        self.assertEqual(len(self.views.predict(batch[:3, :, :, 0], batch=True)), 3)
+        self.assertIn("none of the model's", self.refusal(self.views.evaluate, batch[:2], [0, 1]))
+        for images, labels, said in [
+            (files[:2], [0], "2 files need"),
+            (files[:1] * 2, [0, 1], "listed 2 times"),
+            ([files[0], "typo.png"], [0, 1], "typo.png is no file"),
+            (files[:2], files[2:4], "takes no masks"),
+        ]:
+            self.assertIn(said, self.refusal(libfrag.auto, images, "other", labels=labels))
+
+    def test_the_values_of_classes_belong_to_their_weights(self):
+        weights = Path("replaced.safetensors")
+        weights.write_text("first")
+        _class_values.save(weights, {"7": 7})
+        self.addCleanup(os.remove, "class-values.json")
+        self.assertEqual(_class_values.load(weights, ["7"]), [7])
+        weights.write_text("other")
+        self.assertEqual(_class_values.load(weights, ["7"]), ["7"])
+
+    def test_the_package_has_the_version_of_the_programs(self):
+        self.assertEqual(libfrag.__version__, program("frag", "--version").split()[1])
 
     def test_names_of_classes_may_be_digits(self):
         def written(labels, classes):
@@ -309,14 +359,18 @@ model.predict(image, maps=False, output="orphan.csv")"""
 
     def test_auto_learns_pixels_from_masks(self):
         images = [np.hstack([stripes(j, i + 9 * j, 1) for j in (0, 1)])[:, :, 0] for i in range(2)]
-        mask = np.repeat([[0, 1]], 40, 1).repeat(32, 0)
+        mask = np.repeat([[0, 9]], 40, 1).repeat(32, 0)
         mask[:, 36:44] = -1
         options = {"labels": [mask, mask], "from_scratch": True, "independent": True, **QUIET}
         said = self.refusal(libfrag.auto, images, "phases", classes=["across"], **options)
-        self.assertIn("no name for the value 1", said)
-        made = libfrag.auto(images, "phases", classes=["level", "down, or up"], **options)
+        self.assertIn("no name for the value 9", said)
+        made = libfrag.auto(images, "phases", classes={"level": 0, "down, or up": 9}, **options)
         with made.load(**QUIET) as model:
-            found = model.predict(images[0]).map
+            found = model.predict(images[0]).value_map
+            new = np.stack(images)[:, ::-1] // 8 * 8
+            verdict = model.evaluate(new, np.stack([mask, mask]), groups=["a/b", "a/b"])
+        self.assertEqual(verdict.figures["groups"], 1)
+        self.assertGreater(verdict.score.value, 0.8)
         self.assertGreater((found == mask)[mask >= 0].mean(), 0.9)
 
 

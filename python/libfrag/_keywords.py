@@ -1,0 +1,197 @@
+# SPDX-License-Identifier: Apache-2.0
+# Written by scripts/write_reference.py from the code. Do not edit.
+"""The keywords that functions pass on to `fragtrain`, so that type checkers find misspelt ones."""
+
+import typing
+
+if typing.TYPE_CHECKING:
+    from typing_extensions import Unpack as Unpack
+else:
+    Unpack = getattr(typing, "Unpack", list)  # Python 3.10 lacks it
+
+
+class AutoOptions(typing.TypedDict, total=False):
+    anchor: object
+    angles: object
+    background: object
+    bits: object
+    blank: object
+    ca_file: object
+    cert: object
+    channel_files: object
+    channels: object
+    colours: object
+    columns: object
+    contrast: object
+    crop: object
+    depths: object
+    device: object
+    dyes: object
+    exclude: object
+    expression: object
+    features: object
+    field: object
+    fit: object
+    frequencies: object
+    from_scratch: object
+    frozen: object
+    group: object
+    history: object
+    independent: object
+    input: object
+    invitation: object
+    key: object
+    level: object
+    limit_rate: object
+    links: object
+    micrometres_per_pixel: object
+    min_detail: object
+    min_foreground: object
+    min_share: object
+    mirror_tokens: object
+    only_split: object
+    overlap: object
+    page: object
+    per: object
+    pooling: object
+    precision: object
+    range: object
+    recipe: object
+    resize: object
+    rest: object
+    skip_bad: object
+    split: object
+    stride: object
+    target_accuracy: object
+    threads: object
+    tile: object
+    title: object
+    values: object
+    verbose: object
+    warm_start: object
+
+
+class EmbedOptions(typing.TypedDict, total=False):
+    angles: object
+    ca_file: object
+    cert: object
+    depths: object
+    device: object
+    input: object
+    invitation: object
+    key: object
+    limit_rate: object
+    mirror_tokens: object
+    model: object
+    part: object
+    pooling: object
+    precision: object
+    split: object
+    threads: object
+
+
+class EvaluateOptions(typing.TypedDict, total=False):
+    as_cut: object
+    balance: object
+    blank: object
+    ca_file: object
+    cert: object
+    columns: object
+    count: object
+    group: object
+    key: object
+    limit_rate: object
+    mirror_tokens: object
+    predictions: object
+    rest: object
+    seed: object
+    split: object
+    target_accuracy: object
+    values: object
+    views: object
+
+
+class ExportOptions(typing.TypedDict, total=False):
+    bits: object
+    encoder_licence: object
+    licence: object
+    pixel_size: object
+    sample: object
+    tile_map: object
+
+
+class PredictOptions(typing.TypedDict, total=False):
+    angles: object
+    as_cut: object
+    by_group: object
+    channel_files: object
+    channels: object
+    contrast: object
+    count: object
+    crop: object
+    default_pixel_size: object
+    fragments: object
+    geojson: object
+    geojson_form: object
+    group: object
+    invitation: object
+    leave_out: object
+    map_form: object
+    output: object
+    page: object
+    part: object
+    points: object
+    range: object
+    result: object
+    seed: object
+    shares: object
+    split: object
+    views: object
+
+
+class ReportOptions(typing.TypedDict, total=False):
+    as_cut: object
+    balance: object
+    blank: object
+    ca_file: object
+    cert: object
+    columns: object
+    count: object
+    figures: object
+    group: object
+    key: object
+    labels: object
+    limit_rate: object
+    mirror_tokens: object
+    pixel_size: object
+    rest: object
+    seed: object
+    split: object
+    target_accuracy: object
+    title: object
+    values: object
+
+
+class SubmitOptions(typing.TypedDict, total=False):
+    at_least: object
+    below_quorum: object
+    compression: object
+    dataset: object
+    deadline_s: object
+    evaluation: object
+    input: object
+    keep: object
+    keep_weights: object
+    lease_s: object
+    local: object
+    name: object
+    nodes: object
+    norm_factor: object
+    norm_limit: object
+    pooling: object
+    quorum: object
+    rounds: object
+    rule: object
+    sample: object
+    stop: object
+    work: object
