@@ -11,6 +11,38 @@
 namespace frag {
 namespace {
 
+// The corners of the convex image: the pixels whose centres lie within the hull of the midpoints of
+// these pixels' edges.
+std::vector<cv::Point> convex_image_of(const std::vector<cv::Point>& pixels) {
+  std::vector<cv::Point> doubled, ends;
+  for (const cv::Point& pixel : pixels) {
+    for (const cv::Point& step : {cv::Point(1, 0), {0, 1}, {-1, 0}, {0, -1}})
+      doubled.push_back(2 * pixel + step);
+  }
+  cv::convexHull(std::exchange(doubled, {}), doubled);
+  for (std::size_t i = 0; i < doubled.size(); ++i) {
+    const cv::Point a = doubled[i], b = doubled[(i + 1) % doubled.size()];
+    for (int y = (std::min(a.y, b.y) + 1) / 2; 2 * y < std::max(a.y, b.y); ++y) {
+      const double x = (a.x + (2.0 * y - a.y) * (b.x - a.x) / (b.y - a.y)) / 2;
+      ends.emplace_back(b.y > a.y ? cvFloor(x) : cvCeil(x), y);
+    }
+  }
+  cv::convexHull(std::exchange(ends, {}), ends);
+  return ends;
+}
+
+// The largest `length(dx, dy)` between two of the points, or from one to itself.
+double longest_between(const std::vector<cv::Point>& points, const auto& length) {
+  double most = 0;
+  for (std::size_t i = 0; i < points.size(); ++i) {
+    for (std::size_t j = 0; j <= i; ++j) {
+      const cv::Point gap = points[i] - points[j];
+      most = std::max(most, length(std::abs(gap.x), std::abs(gap.y)));
+    }
+  }
+  return most;
+}
+
 // A region as far as the rows have shown it.
 class GrowingRegion {
  public:
@@ -45,18 +77,16 @@ class GrowingRegion {
     const double xx = mean[2] - made.x * made.x, yy = mean[3] - made.y * made.y;
     const double gap = std::hypot(xx - yy, 2 * (mean[4] - made.x * made.y));
     made.aspect_ratio = std::sqrt((xx + yy + gap) / (xx + yy - gap));
-    double on_hull = 0, by_edges = 0, by_corners = 0;
+    made.largest_diameter = longest_between(convex_image_of(hull_), [](int dx, int dy) {
+      return std::hypot(std::max(dx, dy) + 1, std::min(dx, dy));
+    });
+    made.corner_diameter =
+        longest_between(hull_, [](int dx, int dy) { return std::hypot(dx + 1, dy + 1); });
+    double on_hull = 0;
     for (std::size_t i = 0; i < hull_.size(); ++i) {
       const cv::Point side = hull_[(i + 1) % hull_.size()] - hull_[i];
       on_hull += std::gcd(side.x, side.y);
-      for (std::size_t j = 0; j <= i; ++j) {
-        const double dx = std::abs(hull_[i].x - hull_[j].x), dy = std::abs(hull_[i].y - hull_[j].y);
-        by_edges = std::max(by_edges, dx * dx + dy * dy + 2 * std::max(dx, dy) + 1);
-        by_corners = std::max(by_corners, (dx + 1) * (dx + 1) + (dy + 1) * (dy + 1));
-      }
     }
-    made.largest_diameter = std::sqrt(by_edges);
-    made.corner_diameter = std::sqrt(by_corners);
     made.solidity = area() / (cv::contourArea(hull_) + on_hull / 2 + 1);  // Pick's theorem
     return made;
   }

@@ -13,7 +13,7 @@ from pathlib import Path
 import numpy as np
 import samples
 from PIL import Image
-from scipy import ndimage, spatial, stats
+from scipy import ndimage, stats
 from skimage import measure
 
 import libfrag
@@ -74,8 +74,7 @@ def check_regions(mapped):
             (row,) = (one for one in ours if np.allclose(centre, np.float64([one["y"], one["x"]])))
             assert float(row["area_um2"]) == theirs.area * unit**2
             longest = float(row["largest_diameter_um"]) / unit
-            outline = np.vstack(measure.find_contours(np.pad(theirs.image, 1), 0.5))
-            assert np.isclose(longest, spatial.distance.pdist(outline).max())
+            assert np.isclose(longest, theirs.feret_diameter_max)
             most, least = np.add(theirs.inertia_tensor_eigvals, 1 / 12)
             assert np.isclose(float(row["aspect_ratio"]) ** 2, most / least)
             touches = np.equal(theirs.bbox, (0, 0, *labels.shape)).any()
