@@ -11,7 +11,7 @@
 #include "trainer/auto/plan/scratch_plan.h"
 #include "trainer/auto/prepare/choices.h"
 #include "trainer/auto/scratch_fragments.h"
-#include "trainer/data/dyes.h"
+#include "trainer/data/training_files.h"
 #include "trainer/evaluation/metrics/calibration.h"
 #include "trainer/model/heads/neighbour_map.h"
 #include "trainer/nn/training/training.h"
@@ -82,12 +82,13 @@ class ScratchWatch {
 
 // Even the normalisation and the whitening of its input come from `sources` alone.
 Network train_on_sources(const Catalog& catalog, const FragmentSet& set,
-                         const std::vector<bool>& sources, const std::vector<std::string>& dyes,
+                         const std::vector<bool>& sources, const ModelCard& named,
                          const ScratchPlan& plan, ScratchWatch& watch) {
   const BalancedDraws draws(set, catalog.classes(), sources);
   const FragmentSet sample = draws.draw(plan, 0);
   ModelCard card = make_card(kScratchModel, catalog, sample);
-  card.dyes = dyes;
+  card.dyes = named.dyes;
+  card.files = named.files;
   record_training(card, catalog, sources);
   Network network(std::move(card), plan.settings.seed);
   network.fit_to(sample);
@@ -175,10 +176,10 @@ Learned learn_from_scratch(Access& access, const Items& items, double seconds, s
       read_scratch_fragments(access, items, plan.shape, plan.per_source, seed);
 
   ModelCard named;
-  record_dyes(named, access, fragments.set);
+  record_files(named, access, fragments.set);
   ScratchWatch watch(plan, curves);
   const auto trained_on = [&](const std::vector<bool>& sources) {
-    return train_on_sources(catalog, fragments.set, sources, named.dyes, plan, watch);
+    return train_on_sources(catalog, fragments.set, sources, named, plan, watch);
   };
   ScratchAnswers answers{.of_items = std::vector<std::vector<float>>(items.folds.size())};
   for (std::uint32_t fold = 0; fold < plan.folds; ++fold) {

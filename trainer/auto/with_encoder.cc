@@ -323,6 +323,9 @@ class EncoderLearner {
       plan.scales.back().logistic = member.kind == HeadKind::logistic;
     }
     plan.shortcut = choice.compared.chosen.shortcut;
+    if (const Comparison& compared = choice.compared;
+        !compared.accuracies.empty() && can_be_measured(items_))
+      plan.shown_accuracy = compared.accuracies.at(compared.chosen.members[plan.shown()].scale);
     return plan;
   }
 

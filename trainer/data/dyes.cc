@@ -8,7 +8,6 @@
 
 #include "libfrag/base/events.h"
 #include "libfrag/base/scattered.h"
-#include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
 
 namespace frag::trainer {
@@ -77,15 +76,6 @@ std::vector<std::vector<std::string>> dyes_in(const Access& access, const Fragme
   }
   lists.erase(std::vector<std::string>());
   return {lists.begin(), lists.end()};
-}
-
-void record_dyes(ModelCard& card, const Access& access, const FragmentSet& sample) {
-  const std::vector<std::vector<std::string>> lists = dyes_in(access, sample);
-  if (lists.size() == 1) card.dyes = lists.front();
-  if (lists.size() < 2) return;
-  tell_warning("the picked channels are " + join(lists[0], ", ") + " in some images, but " +
-               join(lists[1], ", ") +
-               " in others; if these are other dyes, save all images in one order");
 }
 
 }  // namespace frag::trainer

@@ -22,7 +22,4 @@ PickedChannels channels_named(const ImageFile& file, std::uint32_t page,
 // The dyes of up to 64 sources of the sample, each list once. Empty if the files are out of reach.
 std::vector<std::vector<std::string>> dyes_in(const Access& access, const FragmentSet& sample);
 
-// Writes them into the card if they agree, and else tells a warning.
-void record_dyes(ModelCard& card, const Access& access, const FragmentSet& sample);
-
 }  // namespace frag::trainer

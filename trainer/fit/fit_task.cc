@@ -3,8 +3,8 @@
 
 #include "libfrag/base/events.h"
 #include "libfrag/base/text.h"
-#include "trainer/data/dyes.h"
 #include "trainer/data/task_sample.h"
+#include "trainer/data/training_files.h"
 #include "trainer/fit/fit_toml.h"
 #include "trainer/fit/probe.h"
 #include "trainer/nn/data_parallel/group.h"
@@ -186,7 +186,7 @@ Network FitTask::new_network() const {
       module_ ? make_card(*module_, catalog, sample) : make_card(model_.name, catalog, sample);
   record_training(card, catalog, plan_.training,
                   watch_ != Watch::nothing ? plan_.validation : std::nullopt);
-  record_dyes(card, access_, sample);
+  record_files(card, access_, sample);
   card.precision = settings_.precision == Precision::mixed ? Precision::mixed : Precision::full;
   if (module_) card.seen.published = {published_name(*module_)};
   if (pretrained_) return begin_with(*pretrained_, std::move(card), config_.seed, sample);

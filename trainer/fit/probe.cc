@@ -8,7 +8,7 @@
 
 #include "libfrag/base/events.h"
 #include "libfrag/base/progress.h"
-#include "trainer/data/dyes.h"
+#include "trainer/data/training_files.h"
 #include "trainer/evaluation/metrics/calibration.h"
 #include "trainer/evaluation/metrics/scores.h"
 #include "trainer/model/heads/fitting.h"
@@ -90,7 +90,7 @@ Probe probe(const ProbeRequest& request, Access& access) {
   warn_about_pool(catalog, training, encoder.pretrained().seen());
   FragmentSet fragments = read_fragments(access, training, shape, "fragments");
   ModelCard card = make_card(encoder.model(), catalog, fragments);
-  record_dyes(card, access, fragments);
+  record_files(card, access, fragments);
   record_training(card, catalog, training, validation);
   Network network = encoder.network(std::move(card));
 

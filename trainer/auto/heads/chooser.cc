@@ -300,6 +300,8 @@ Comparison Chooser::choose(const ScaleList& scales) {
   result.chosen.shortcut = shortcut_for(result.chosen, best);
   const std::vector<float> logits = summed_logits(best);
   result.mistakes = held_out_.mistakes(logits);
+  for (const Tried* head : best)
+    result.accuracies[head->member.scale] = held_out_.balanced_accuracy(head->logits);
   result.hardest_pair = held_out_.hardest_pair(logits, held_out_.scaling(logits).factor);
   return result;
 }

@@ -22,6 +22,8 @@ struct Comparison {
   std::size_t candidates = 1;
   bool tried_attention = false;
   bool tried_logistic = false;
+  std::map<std::size_t, double>
+      accuracies{};  // balanced, of each chosen member alone, by its scale
 };
 
 class Chooser {

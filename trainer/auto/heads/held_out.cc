@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <array>
 #include <cmath>
+#include <map>
 
 namespace frag::trainer {
 
@@ -52,6 +53,17 @@ std::size_t HeldOut::mistakes(std::span<const float> scores) const {
     if (std::ranges::max_element(row) - row.begin() != truth_[i]) ++count;
   }
   return count;
+}
+
+double HeldOut::balanced_accuracy(std::span<const float> scores) const {
+  std::map<std::uint32_t, double> counts;
+  for (const std::uint32_t truth : truth_) ++counts[truth];
+  double sum = 0;
+  for (std::size_t i = 0; i < truth_.size(); ++i) {
+    const std::span<const float> row = scores.subspan(i * classes_, classes_);
+    if (std::ranges::max_element(row) - row.begin() == truth_[i]) sum += 1 / counts[truth_[i]];
+  }
+  return sum / static_cast<double>(counts.size());
 }
 
 double HeldOut::hardest_pair(std::span<const float> scores, double factor) const {

@@ -32,6 +32,9 @@ class HeldOut {
 
   // The number of rows whose class does not have the highest score.
   std::size_t mistakes(std::span<const float> scores) const;
+  // The mean over the classes that occur, of the share of their rows without a mistake.
+  double balanced_accuracy(std::span<const float> scores) const;
+
   // The largest cross entropy of the decision between two classes, which count equally. A guess has
   // log(2).
   double hardest_pair(std::span<const float> scores, double factor) const;

@@ -24,6 +24,7 @@
 #include "trainer/auto/prepare/choices.h"
 #include "trainer/auto/training/job_run.h"
 #include "trainer/auto/usual_encoder.h"
+#include "trainer/data/training_files.h"
 #include "trainer/encoders/timm.h"
 #include "trainer/evaluation/verdict/wording.h"
 #include "trainer/model/heads/bags.h"
@@ -420,6 +421,7 @@ PixelClassifier MapStage::delivered(const std::string& weights) const {
   record_training(made.card, catalog, trained);
   made.card.seen.inherit(seen_);
   made.card.dataset = origin_of(catalog);
+  made.card.files = training_files(*task_.images.data().folder, task_.images.sources());
   made.pack(Precision::full);
   made.familiarity = familiarity_of(made.network.value(), task_.images, windows_, task_.seed);
   return made;

@@ -13,7 +13,7 @@
 #include "trainer/auto/prepare/choices.h"
 #include "trainer/auto/prepare/preparing.h"
 #include "trainer/data/data_card.h"
-#include "trainer/data/dyes.h"
+#include "trainer/data/training_files.h"
 #include "trainer/encoders/embedding/embed.h"
 #include "trainer/model/pixels/planes.h"
 
@@ -26,7 +26,7 @@ ModelCard card_of_pixels(const PixelTask& task, const std::string& model, const 
                          const Access& access) {
   const Catalog& catalog = task.images.catalog();
   ModelCard card = card_of_data(model, catalog, sample);
-  record_dyes(card, access, sample);
+  record_files(card, access, sample);
   std::vector<bool> trained(catalog.sources().size());
   for (const std::uint32_t source : task.images.sources()) trained[source] = true;
   record_training(card, catalog, trained);

@@ -106,6 +106,7 @@ Joining fit_joining(const TwoAnswers& answers, const Labels& labels, const ItemR
   const Outcomes after = outcomes_of(joint_logits(best, answers), labels, rows);
   best.accuracy = after.accuracy;
   best.accuracy_of_heads = before.accuracy;
+  best.accuracy_of_network = held_out.balanced_accuracy(joint_logits(alone, answers));
   best.is_better = is_clear_gain(before, after, groups);
   return best;
 }

@@ -29,7 +29,8 @@ struct Joining {
 
   // Of the items that it was fitted to, which count as Labels::weights() says.
   double accuracy = 0, accuracy_of_heads = 0;
-  bool is_better = false;  // its loss is lower by a standard error over groups
+  bool is_better = false;          // its loss is lower by a standard error over groups
+  double accuracy_of_network = 0;  // always balanced
 
   std::vector<float> probabilities(const TwoAnswers& answers) const;
 };

@@ -108,6 +108,7 @@ void add_scale(Classifier& classifier, Network network, const ViewScale& scale,
   classifier.network.set_head(first.weight, first.bias);
   ViewPlan plan = classifier.card().views;
   plan.scales.push_back(scale);
+  if (scale.shown) plan.shown_accuracy = joining.accuracy_of_network;
   classifier.network.set_views(std::move(plan), classifier.card().levels);
   classifier.trained = std::move(network);
 }

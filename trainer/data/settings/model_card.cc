@@ -60,6 +60,8 @@ Json to_json_for_others(const ModelCard& card) {
   if (card.shrink > 0) json["shrink"] = card.shrink;
   if (card.scales_to_nearest) json["scaling"] = "nearest";
   if (!card.dyes.empty()) json["dyes"] = card.dyes;
+  if (card.files != TrainingFiles())
+    json["files"] = {{"bits", card.files.bits}, {"data_bar", card.files.data_bar}};
   if (!card.colours.empty()) json["colours"] = card.colours;
   if (!card.verdict.is_null()) json["verdict"] = card.verdict;
   if (const auto& levels = card.levels) {
@@ -144,6 +146,12 @@ ModelCard model_card_from_json(const Json& json, const std::string& what) {
   card.dyes = json_get_or<std::vector<std::string>>(json, "dyes", {}, what);
   require(card.dyes.empty() || (card.recipe && card.dyes.size() == card.recipe->picked.size()),
           what, "key \"dyes\" must name each picked channel");
+  if (json.contains("files")) {
+    card.files = {json_get<int>(json["files"], "bits", what),
+                  json_get<std::int64_t>(json["files"], "data_bar", what)};
+    require(card.files.bits == 0 || is_pixel_kind(1, card.files.bits), what,
+            "the bits of key \"files\" must be 0, 8 or 16");
+  }
   card.colours = json_get_or<ColourNumbers>(json, "colours", {}, what);
   card.verdict = json.value("verdict", Json());
   for (const Precision one : {Precision::mixed, Precision::int8}) {

@@ -25,6 +25,7 @@
 //   "views"         it classifies an image from several views (view_plan.h)
 //   "scaling"       "nearest": other pixel sizes become the nearest trained one; absent: the median
 //   "dyes"          the names that its training files give to the picked channels
+//   "files"         {"bits", "data_bar"} of its training files, before any preparation
 //   "colours"       the number of each class's colour, by name; absent: the number of the class
 //   "shrink"        it gives a class to each pixel, and sees images this many times smaller
 //   "labels"        with "shrink": how the masks of its training were read
@@ -73,6 +74,14 @@ struct Levels {
   bool operator==(const Levels&) const = default;
 };
 
+// What the recipe does not say about the training files.
+struct TrainingFiles {
+  int bits = 0;               // 8 or 16; 0 if unknown or mixed
+  std::int64_t data_bar = 0;  // the most rows that one of them has lost at its bottom
+
+  bool operator==(const TrainingFiles&) const = default;
+};
+
 struct ModelCard {
   std::string model;                 // a name that `fragtrain models` lists
   std::vector<std::string> classes;  // by class number; at least 2
@@ -108,6 +117,7 @@ struct ModelCard {
 
   std::int64_t shrink = 0;  // at least 1 for a network of pixels, and else 0
   LabelRule labels = {};    // for such a network
+  TrainingFiles files = {};
 
   bool operator==(const ModelCard&) const = default;
 };

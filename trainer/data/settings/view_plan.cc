@@ -67,6 +67,7 @@ Json to_json(const ViewPlan& plan) {
   Json json{{"scales", scales}, {"least_edge", plan.least_edge}, {"most_edge", plan.most_edge}};
   if (plan.per_group) json["group"] = plan.group;
   if (plan.of_tiles) json["of_tiles"] = true;
+  if (plan.shown_accuracy) json["shown_accuracy"] = *plan.shown_accuracy;
   if (plan.shortcut)
     json["shortcut"] = {{"factor", plan.shortcut->factor},
                         {"probability", plan.shortcut->probability}};
@@ -104,6 +105,8 @@ ViewPlan view_plan_from_json(const Json& json, const std::string& what) {
       throw Error(Errc::bad_input,
                   what + ": only the last of several scales may have a \"network\"");
   }
+  if (json.contains("shown_accuracy"))
+    plan.shown_accuracy = json_get<double>(json, "shown_accuracy", what);
   if (json.contains("shortcut")) plan.shortcut = shortcut_from_json(json["shortcut"], plan, what);
   return plan;
 }

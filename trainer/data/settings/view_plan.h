@@ -53,6 +53,8 @@ struct ViewPlan {
   std::string group = {};
   std::optional<Shortcut> shortcut = {};  // only without attention, groups and a network of its own
   bool of_tiles = false;  // the training images were small squares of one size; from 0.6.0 on
+  // The balanced accuracy of the scale shown() alone, on held-out images; from 0.6.0 on.
+  std::optional<double> shown_accuracy = {};
 
   bool empty() const { return scales.empty(); }
   // The number of scales that the encoder sees.

@@ -9,7 +9,7 @@
 
 #include "libfrag/base/progress.h"
 #include "libfrag/base/stop.h"
-#include "trainer/data/dyes.h"
+#include "trainer/data/training_files.h"
 
 namespace frag::trainer {
 namespace {
@@ -40,7 +40,7 @@ ModelCard card_for(const Encoder& encoder, Access& access) {
   if (ids.empty()) throw Error(Errc::bad_input, "the dataset contains no fragments");
   const FragmentSet sample = render(access, std::move(ids), encoder.shape());
   ModelCard card = make_card(encoder.model(), catalog, sample);
-  record_dyes(card, access, sample);
+  record_files(card, access, sample);
   card.classes.resize(std::max<std::size_t>(2, card.classes.size()));  // the head is not used
   return card;
 }

@@ -2,10 +2,10 @@
 #include "trainer/grid/submit/prepared_job.h"
 
 #include "libfrag/base/events.h"
-#include "trainer/data/dyes.h"
 #include "trainer/data/input_match.h"
 #include "trainer/data/task_batches.h"
 #include "trainer/data/task_plan.h"
+#include "trainer/data/training_files.h"
 #include "trainer/distributed/jobs/job_data.h"
 #include "trainer/distributed/jobs/job_defaults.h"
 #include "trainer/fit/probe.h"
@@ -38,7 +38,7 @@ Network first_network(const JobFile& file, const JobData& data) {
   ModelCard card = file.module ? make_card(*file.module, catalog, fragments)
                                : make_card(file.job.model, catalog, fragments);
   if (const std::string note = magnification_note(card); !note.empty()) tell_note(note);
-  record_dyes(card, *data.access, fragments);
+  record_files(card, *data.access, fragments);
   card.seen.trainings = {data.record()};
   card.precision = file.job.local.precision == Precision::full ? Precision::full : Precision::mixed;
   if (file.module) card.seen.published = {published_name(*file.module)};
