@@ -88,6 +88,54 @@ def images(model: Path, folder: Path) -> None:
     compare(model, exported(model, 16), "16 bits", deep)
 
 
+def squares_of(image: np.ndarray, edge: int) -> np.ndarray:
+    """Those that fit side by side in its middle; a smaller image is mirrored."""
+    missing = [(max(0, edge - size + 1) // 2,) * 2 for size in image.shape[2:]]
+    image = np.pad(image[0], [(0, 0), *missing], "symmetric")
+    ys, xs = (range(size % edge // 2, size - edge + 1, edge) for size in image.shape[1:])
+    return np.stack([image[:, y : y + edge, x : x + edge] for y in ys for x in xs])
+
+
+def answers_in_qupath(model: Path, inputs: list) -> list:
+    """The mean over the squares of each image, from the graph in OpenCV."""
+    said = run("fragtrain", "export", model, "--to", "qupath", "-o", "model.json")
+    print(*(line for line in said.splitlines() if "verdict" in line))
+    stated = json.loads(Path("model.json").read_text())["op"]["op"]
+    network = cv2.dnn.readNetFromONNX(stated["model"]["pathModel"].removeprefix("file:/"))
+    edge = int(said.split("each square of ")[1].split()[0])
+    count, of_images = stated["inputWidth"] // edge, [squares_of(one, edge) for one in inputs]
+    squares, rows = np.concatenate(of_images), []
+    for first in range(0, len(squares), count**2):
+        some = np.resize(squares[first : first + count**2], (count, count, *squares.shape[1:]))
+        network.setInput(some.transpose(2, 0, 3, 1, 4).reshape(1, -1, count * edge, count * edge))
+        rows.extend(network.forward()[0, :, ::edge, ::edge].reshape(-1, count**2).T)
+    ends = np.cumsum([len(one) for one in of_images])
+    return [one.mean(0) for one in np.split(np.array(rows), ends)[:-1]]
+
+
+def forms(model: Path, folder: Path) -> None:
+    """Compares the classes of 90 images with those of `predict`. It needs torch.jit.load."""
+    import torch
+
+    files = sorted(np.random.default_rng(0).permutation(sorted(folder.glob("*/*.*")))[:90])
+    inputs = [as_input(np.array(Image.open(one))) for one in files]
+    said = json.loads(run("fragtrain", "predict", model, *files, "--json"))
+    ours, truth = [one["class"] for one in said["images"]], [one.parent.name for one in files]
+
+    def tell(form: str, answers: list) -> None:
+        found = np.array([said["classes"][one.argmax()] for one in answers])
+        print(f"{form}: {sum(found == ours)} as predict, {sum(found == truth)} right", flush=True)
+
+    print(f"predict: {sum(np.array(ours) == truth)} of {len(files)} right")
+    run("fragtrain", "export", model, "--to", "bioimageio", "-o", "model.zip")
+    with zipfile.ZipFile("model.zip") as package, torch.jit.optimized_execution(False):
+        module = torch.jit.load(package.extract("model.pt"))
+        tell("bioimageio", [module(torch.from_numpy(one))[0] for one in inputs])
+    session = exported(model)
+    tell("portable", [session.run(None, {"image": one})[0] for one in inputs])
+    tell("qupath", answers_in_qupath(model, inputs))
+
+
 def compare_maps(host: str, found: list, ours: list, masks: list) -> None:
     """Each is a list of label images. Masks number the classes in the order of their levels."""
     levels, truth = np.unique(np.concatenate(masks, None), return_inverse=True)
@@ -161,7 +209,7 @@ def pixels(model: Path, folder: Path) -> None:
 
 
 def main() -> None:
-    parts = {"images": images, "pixels": pixels}
+    parts = {"images": images, "forms": forms, "pixels": pixels}
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("part", choices=parts)
     parser.add_argument("model", type=Path)

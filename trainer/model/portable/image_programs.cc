@@ -135,6 +135,51 @@ ImageAnswer answer_by_views(const Classifier& classifier, const Planes& image) {
   return {softmax_of_rows(pooled / card.temperature), unfamiliar};
 }
 
+// The same probabilities for a square whose edge is known, without loops and branches.
+Term answer_for_square(const Classifier& classifier, const Planes& image, std::int64_t edge) {
+  const ModelCard& card = classifier.card();
+  std::vector<Term> logits;
+  for (std::size_t i = 0; i < classifier.heads.size(); ++i) {
+    const ViewScale& scale = card.views.scales[i];
+    const Network& network = classifier.network_of(i);
+    const ViewHead& head = classifier.heads[i];
+    const Term features =
+        features_of(network, views_of_square(image, edge, scale, network.card()), scale.input);
+    logits.push_back(applied_to_rows(head.classes, head.attention.score.empty()
+                                                       ? features.mean(0)
+                                                       : attended(head.attention, features)));
+  }
+  Term pooled = joined(logits, 0).mean(0);
+  if (const auto& shortcut = card.views.shortcut) {
+    const Term first = logits[0] * shortcut->factor;
+    const Term is_sure =
+        ((softmax_of_rows(first) - shortcut->probability).then("sign") + 1.0).sum(1).then("sign");
+    pooled = pooled + (first - pooled) * is_sure;
+  }
+  return softmax_of_rows(pooled / card.temperature);
+}
+
+// [count * count, classes]: what the shown scale says about each square, row by row.
+Term answers_of_shown_scale(const Classifier& classifier, const Planes& image, std::int64_t edge,
+                            std::int64_t count) {
+  const ModelCard& card = classifier.card();
+  std::vector<Term> tiles;
+  for (std::int64_t y = 0; y < count; ++y) {
+    const Term band = image.levels.part(2, y * edge, edge);
+    for (std::int64_t x = 0; x < count; ++x) tiles.push_back(band.part(3, x * edge, edge));
+  }
+  const std::size_t shown = card.views.shown();
+  const ViewScale* scale = card.views.empty() ? nullptr : &card.views.scales[shown];
+  const Network& network = scale != nullptr ? classifier.network_of(shown) : classifier.network;
+  const Resizing resized =
+      to_input(network.card(), scale, Extent::of_square(image.levels.steps(), edge));
+  const Term features = features_of(network, resized(image.with(joined(tiles, 0))),
+                                    scale != nullptr ? scale->input : card.input);
+  if (scale == nullptr) return probabilities_of_fragments(network, features);
+  return softmax_of_rows(applied_to_rows(classifier.heads[shown].classes, features) /
+                         card.temperature);
+}
+
 // As Predictor::mark_for_checking(), for an image that is familiar.
 Term mark_by_verdict(const ModelCard& card, const Term& probabilities) {
   if (card.verdict.is_null()) return -1.0;
@@ -189,6 +234,7 @@ std::vector<Term> classify_image(const Classifier& classifier, const Recipe& rec
 }
 
 std::int64_t edge_of_mapped_tiles(const ModelCard& card) {
+  if (card.views.of_tiles) return card.views.most_edge;
   if (!card.views.empty()) return card.views.scales[card.views.shown()].tile;
   if (!card.recipe) return card.fragment;
   return card.recipe->fit == Fit::whole ? 0 : card.recipe->tile;
@@ -200,22 +246,8 @@ Term classify_tiles(const Classifier& classifier, const Recipe& recipe, const Po
   const ModelCard& card = classifier.card();
   const Planes image = as_source(raw, input, recipe, card);
   const std::int64_t edge = edge_of_mapped_tiles(card), count = input.tile / edge;
-  std::vector<Term> tiles;
-  for (std::int64_t y = 0; y < input.tile; y += edge) {
-    const Term band = image.levels.part(2, y, edge);
-    for (std::int64_t x = 0; x < input.tile; x += edge) tiles.push_back(band.part(3, x, edge));
-  }
-  const std::size_t shown = card.views.shown();
-  const ViewScale* scale = card.views.empty() ? nullptr : &card.views.scales[shown];
-  const Network& network = scale != nullptr ? classifier.network_of(shown) : classifier.network;
-  const Resizing resized = to_input(network.card(), scale, Extent::of_square(steps, edge));
-  const Term features = features_of(network, resized(image.with(joined(tiles, 0))),
-                                    scale != nullptr ? scale->input : card.input);
-  const Term rows =
-      scale == nullptr
-          ? probabilities_of_fragments(network, features)
-          : softmax_of_rows(applied_to_rows(classifier.heads[shown].classes, features) /
-                            card.temperature);
+  const Term rows = card.views.of_tiles ? answer_for_square(classifier, image, edge)
+                                        : answers_of_shown_scale(classifier, image, edge, count);
   const Term spread = repeating(steps, count, edge);
   return separable(rows.then("transpose.int", {0, 1}).shaped({1, -1, count, count}), spread,
                    spread);

@@ -160,6 +160,24 @@ Planes as_source(const Term& raw, const PortableInput& input, const Recipe& reci
   return source.with(where(raw.size(1) < 3, source.levels, in_bits(in_bits(source, 8), 16).levels));
 }
 
+// OpenCV's graphs can neither fail nor branch, so conditions are 0 or 1, and NaN is the root of -1.
+Term unless_misread(const Term& map, std::int64_t classes, const Term& raw,
+                    const PortableInput& input) {
+  const auto any_positive = [&](const Term& x) {
+    const LinearHead sum{std::vector(static_cast<std::size_t>(input.channels), 1.0F), {0}};
+    return applied_to_maps(sum, x.then("relu").then("adaptive_avg_pool2d", {Integers{1, 1}}))
+        .then("sign");
+  };
+  // A black tile may have levels of 1, and at its rim the faint trace of an interpolated neighbour.
+  const std::int64_t rim = input.tile / 16, edge = input.tile - 2 * rim;
+  const Term inner = raw.part(2, rim, edge).part(3, rim, edge);
+  const Term is_normalised =
+      (any_positive(inner - inner * inner) - any_positive(raw - kOvershoot)).then("relu");
+  const Term is_wrong = is_normalised + any_positive(raw - kOvershoot * white_of(input.bits));
+  const std::vector ones(static_cast<std::size_t>(classes), 1.0F);
+  return map * applied_to_maps({ones, ones}, (is_wrong * -1.0).then("sqrt"));
+}
+
 Planes in_channels_of(const ModelCard& card, const Planes& planes) {
   return card.channels == 1 ? in_grey(planes) : in_colour(planes);
 }

@@ -21,6 +21,10 @@ struct Planes {
 Planes as_source(const Term& raw, const PortableInput& input, const Recipe& recipe,
                  const ModelCard& card);
 
+// The map of a tile, [1, classes, tile, tile], but NaN if the raw levels have another scale.
+Term unless_misread(const Term& map, std::int64_t classes, const Term& raw,
+                    const PortableInput& input);
+
 // As in_samples() and padded_to_square(); the latter takes one image.
 Planes in_samples_of(const ModelCard& card, const Planes& planes);
 Planes in_channels_of(const ModelCard& card, const Planes& planes);

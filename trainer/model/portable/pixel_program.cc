@@ -145,12 +145,6 @@ std::vector<Term> filtered(const FilterBank& bank, const Planes& image, std::int
   return responses;
 }
 
-// Clockwise. `reversal` is the matrix that mirrors a row.
-Term turned(Term square, std::size_t quarters, const Term& reversal) {
-  for (std::size_t i = 0; i < quarters % 4; ++i) square = product(square.transposed(), reversal);
-  return square;
-}
-
 // [fragments, components, kPatchGrid, kPatchGrid]
 Term components_of(const Network& encoder, const PatchScale& scale, const Planes& fragments,
                    std::int64_t edge) {

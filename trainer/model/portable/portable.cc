@@ -12,8 +12,10 @@
 #include "trainer/model/pixels/network_tiles.h"
 #include "trainer/model/pixels/pixel_map.h"
 #include "trainer/model/portable/input.h"
+#include "trainer/model/portable/levels.h"
 #include "trainer/model/portable/programs.h"
 #include "trainer/model/portable/sample.h"
+#include "trainer/model/portable/usage.h"
 #include "trainer/model/predict/predictor.h"
 
 namespace frag::trainer {
@@ -92,7 +94,7 @@ std::vector<std::pair<std::string, std::string>> metadata_of(const Portable& mad
                  {"pixel_size", input.pixel_size > 0 ? Json(input.pixel_size) : Json()},
                  {"largest_edge", input.tile > 0 ? input.tile : kLongestEdge},
                  {"margin", input.margin},
-                 {"usage", join(made.usage, " ")}};
+                 {"usage", join(made.duties, " ") + " " + join(made.usage, " ")}};
   std::vector<std::pair<std::string, std::string>> texts;
   for (const auto& [key, value] : all.items()) texts.emplace_back(key, json_text(value));
   return texts;
@@ -111,11 +113,17 @@ Portable write_graph(const GraphSource& source, const PortableRequest& request) 
       source.expect(portable::picture_of_sample(sample, input, source.card, source.recipe));
   const models::Program program = [&](models::ProgramBody& body, const std::string& x) {
     portable::Steps steps(body);
-    for (const Term& output : source.answer({steps, x})) body.output(output.variable());
+    const Term raw(steps, x);
+    std::vector<Term> outputs = source.answer(raw);
+    if (input.tile > 0)
+      outputs[0] =
+          portable::unless_misread(outputs[0], std::ssize(source.card.classes), raw, input);
+    for (const Term& output : outputs) body.output(output.variable());
   };
 
   Portable made{.input = input,
-                .usage = portable::usage_of(input, source.card, source.recipe),
+                .duties = portable::duties_of(input, source.card, source.recipe),
+                .usage = portable::usage_of(input, source.card),
                 .sample = array_of("image", sample)};
   onnx::Graph graph(onnx::EqualConstants::shared, onnx::Readers::recent);
   std::vector<onnx::Size> sizes{1, "channels", "height", "width"};
@@ -138,10 +146,17 @@ Portable write_graph(const GraphSource& source, const PortableRequest& request) 
   return made;
 }
 
+PicturePrediction predicted_for(Classifier& classifier, const Picture& picture) {
+  Predictor predictor(classifier);
+  return predictor.predict("", predictor.view(picture, [](auto) {}));
+}
+
 // [1, classes, tile, tile]
 at::Tensor expected_map_of_tiles(Classifier& classifier, const Picture& picture,
                                  std::int64_t edge) {
   const ModelCard& card = classifier.card();
+  if (card.views.of_tiles)
+    return at::tensor(predicted_for(classifier, picture).mean).view({1, -1, 1, 1});
   const std::int64_t tile = picture.tiling.width();
   const Tiling grid(tile, tile, std::array{Angle()}, central_tiles(edge));
   const std::size_t shown = card.views.shown();
@@ -175,7 +190,10 @@ Portable portable_map_of_tiles(Classifier& classifier, const Recipe& recipe,
                     spelled("--to") + " portable and no " + spelled("--tile-map") +
                     ", or train one with " + spelled("--tile"));
   }
-  const std::int64_t tile = edge * std::clamp<std::int64_t>(kUsualTile / edge, 1, kMostPerEdge);
+  const std::int64_t tile =
+      classifier.card().views.of_tiles
+          ? edge
+          : edge * std::clamp<std::int64_t>(kUsualTile / edge, 1, kMostPerEdge);
   const PortableInput input = input_for(classifier.card(), recipe, request, tile);
   return write_graph(
       {classifier.card(), recipe, input,
@@ -210,8 +228,7 @@ Portable make_portable(Classifier classifier, const PortableRequest& request) {
 
   const PortableInput input = input_for(card, recipe, request);
   const auto expect = [&](const Picture& picture) {
-    Predictor predictor(classifier);
-    const PicturePrediction said = predictor.predict("", predictor.view(picture, [](auto) {}));
+    const PicturePrediction said = predicted_for(classifier, picture);
     return std::vector{at::tensor(said.mean), at::tensor(said.unfamiliarity().value_or(-1))};
   };
   const auto answer = [&](const Term& raw) {

@@ -23,8 +23,8 @@ struct PortableArray {
 struct Portable {
   PortableInput input;
   std::string onnx{}, torchscript{};
-  int opset = 0;                     // of the first
-  std::vector<std::string> usage{};  // sentences on its input and its outputs
+  int opset = 0;                               // of the first
+  std::vector<std::string> duties{}, usage{};  // sentences, as in usage.h
   PortableArray sample{};
   std::vector<PortableArray> answers{};  // for the sample
   double difference = 0;  // the largest, between their probabilities and the classifier's

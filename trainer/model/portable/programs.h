@@ -17,7 +17,8 @@ std::vector<Term> classify_image(const Classifier& classifier, const Recipe& rec
 
 // The edge of the tiles that a map of this classifier shows; 0 if it sees only whole images.
 std::int64_t edge_of_mapped_tiles(const ModelCard& card);
-// [1, classes, tile, tile]: the probabilities of such tiles, upright and side by side.
+// [1, classes, tile, tile]: the probabilities of such tiles, upright and side by side. A classifier
+// that has learned from ready-made tiles takes one of them, with all its views.
 Term classify_tiles(const Classifier& classifier, const Recipe& recipe, const PortableInput& input,
                     const Term& raw);
 

@@ -12,6 +12,9 @@ namespace frag::trainer {
 
 inline constexpr std::int64_t kLongestEdge = 8192;  // of an image that a graph classifies
 
+inline constexpr double kOvershoot =
+    1.5;  // interpolation leaves levels below this many times white
+
 struct PortableRequest {
   bool maps_tiles = false;         // a classifier of images gives the classes of tiles, as a map
   int bits = 0;                    // of the images; 0: those of the sample, or else of the recipe

@@ -169,6 +169,11 @@ Term separable(const Term& x, const Term& along_rows, const Term& along_columns)
   return product(product(x, along_rows).transposed(), along_columns).transposed();
 }
 
+Term turned(Term square, std::size_t quarters, const Term& reversal) {
+  for (std::size_t i = 0; i < quarters % 4; ++i) square = product(square.transposed(), reversal);
+  return square;
+}
+
 Term applied_to_rows(const LinearHead& layer, const Term& rows) {
   Steps& steps = rows.steps();
   return combined("linear", {rows, steps.constant(layer.weight, {std::ssize(layer.bias), -1}),

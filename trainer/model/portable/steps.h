@@ -117,6 +117,9 @@ class Steps {
 Term joined(const std::vector<Term>& parts, std::int64_t dimension);
 // `x` is [n, channels, height, width], and each matrix is [length before, length after].
 Term separable(const Term& x, const Term& along_rows, const Term& along_columns);
+// Clockwise. `reversal` is the matrix that mirrors a row.
+Term turned(Term square, std::size_t quarters, const Term& reversal);
+
 // For [rows, features], and for [n, features, height, width].
 Term applied_to_rows(const LinearHead& layer, const Term& rows);
 Term applied_to_maps(const LinearHead& layer, const Term& maps);

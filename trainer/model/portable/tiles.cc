@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "trainer/model/portable/tiles.h"
 
+#include <ATen/Functions.h>
+
+#include "trainer/data/views.h"
+
 namespace frag::trainer::portable {
 namespace {
 
@@ -100,6 +104,25 @@ Tiles views_of(const Planes& image, const ViewScale& scale, const ModelCard& car
     return resized(image.with(x));
   };
   return {scale.central ? all.steps().tensor_of(scale.most) : least(all, scale.most), view};
+}
+
+Planes views_of_square(const Planes& image, std::int64_t edge, const ViewScale& scale,
+                       const ModelCard& card) {
+  Steps& steps = image.levels.steps();
+  const Tiling grid = view_grid(edge, edge, scale);
+  const std::int64_t tile = grid.frame({}).width;
+  const auto from_corner = [edge](std::int64_t at) {
+    return (at + edge * kSubpixel / 2) / kSubpixel;
+  };
+  const Term reversal = steps.constant(at::eye(tile).flip(0));
+  std::vector<Term> views;
+  for (const std::uint64_t number : views_among(tiles_within(grid, grid, {}), scale)) {
+    const TileFrame frame = view_of_tile(grid, number, false).frame;
+    const Term upright =
+        image.levels.part(2, from_corner(frame.y), tile).part(3, from_corner(frame.x), tile);
+    views.push_back(turned(upright, scale.turned ? 4 - number % 4 : 0, reversal));
+  }
+  return to_input(card, &scale, Extent::of_square(steps, tile))(image.with(joined(views, 0)));
 }
 
 // An image that is smaller than a tile is one fragment.

@@ -22,4 +22,8 @@ Resizing to_input(const ModelCard& card, const ViewScale* scale, const Extent& t
 Tiles views_of(const Planes& image, const ViewScale& scale, const ModelCard& card);
 Tiles fragments_of(const Planes& image, const Recipe& recipe, const ModelCard& card);
 
+// All views of a square whose edge is known, as one batch. OpenCV can run these steps.
+Planes views_of_square(const Planes& image, std::int64_t edge, const ViewScale& scale,
+                       const ModelCard& card);
+
 }  // namespace frag::trainer::portable
