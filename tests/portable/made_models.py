@@ -51,6 +51,7 @@ def with_views(last=None, model="vit", **plan):
 
 def changed(model, **recipe):
     tensors, card = model
+    card = {key: value for key, value in card.items() if key != "files"}
     return tensors, card | {"recipe": card["recipe"] | recipe}
 
 
@@ -74,9 +75,11 @@ def check_package(options=""):
     package = zipfile.ZipFile("model.zip")
     described = json.loads(package.read("rdf.yaml"))
     sample, *answers = (
-        np.load(package.open(one["test_tensor"]["source"]))
+        np.load(package.open(f"{one['id']}.npy"))
         for one in described["inputs"] + described["outputs"]
     )
+    for one, answer in zip(described["outputs"], answers, strict=True):
+        assert ("test_tensor" in one) == (answer.max() >= 0.1)
     module = torch.jit.load(io.BytesIO(package.read("model.pt")))
     with torch.jit.optimized_execution(False):
         scripted = module(torch.from_numpy(sample))

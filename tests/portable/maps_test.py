@@ -46,7 +46,31 @@ def of_pixels(model=None, factor=1, smoothing=0, width=0):
     return tensors, card | {"model": model or "filters", "pixels": plan, "classes": CLASSES}
 
 
-def mapped(name, model, options="", bits=8):
+def check_levels(calls, right, bits):
+    """Levels of another scale give NaN everywhere, and what hosts make of right ones nowhere."""
+    white = 2**bits - 1
+    bordered, faint = right.copy(), np.zeros_like(right)
+    bordered[..., right.shape[3] // 4 :] = 0
+    faint[..., 0] = 0.3
+    edges = np.float32(right[0, 0, ::2, ::2] > right.mean()) * white
+    ringing = 0 * right + cv2.resize(edges, right.shape[2:], interpolation=cv2.INTER_CUBIC)
+    assert ringing.max() > white
+    for name, levels, is_wrong in [
+        ("more bits", right * 257, True),
+        ("from 0 to 1", right / white, True),
+        ("from 0 to 1, with a black border", bordered / white, True),
+        ("from 0 to 1, and rescaled", ringing / white, True),
+        ("a black border", bordered, False),
+        ("black", 0 * right, False),
+        ("black with noise", right % 2, False),
+        ("black beside a rescaled image", faint, False),
+        ("rescaled", ringing, False),
+    ]:
+        for call in calls:
+            assert (np.isnan(call(levels)) == is_wrong).all(), (name, call)
+
+
+def mapped(name, model, options="", bits=8, tries_levels=False):
     """Returns the map of a tile, which it saves as tile.png."""
     write_model(*model)
     export(f"{options} --bits {bits}")
@@ -56,10 +80,20 @@ def mapped(name, model, options="", bits=8):
     if bits == 16:
         pixels = pixels.astype(np.uint16) * 11
     Image.fromarray(pixels).save("tile.png")
-    (found,) = session.run(None, {"image": as_input(pixels)})
     network = cv2.dnn.readNetFromONNX("model.onnx")
-    network.setInput(as_input(pixels))
-    difference = np.abs(network.forward() - found).max()
+
+    def in_runtime(levels):
+        return session.run(None, {"image": levels})[0]
+
+    def in_opencv(levels):
+        network.setInput(levels)
+        return network.forward()
+
+    found = in_runtime(as_input(pixels))
+    difference = np.abs(in_opencv(as_input(pixels)) - found).max()
+    assert np.isnan(in_opencv(as_input(pixels) / 2**bits)).all()
+    if tries_levels:
+        check_levels([in_runtime, in_opencv], as_input(pixels), bits)
     print(f"{name}: OpenCV {cv2.__version__} differs by {difference:.1e}", flush=True)
     assert difference < LIMIT_OF_OPENCV
     return found[0]
@@ -73,20 +107,64 @@ def check_pixels(name, model, bits=8):
     assert (found.max(0) - np.take_along_axis(found, labels[None], 0)).max() < LIMIT
 
 
-def check_tiles(name, model):
-    found = mapped(name, model, "--tile-map")
-    run(f"fragtrain predict {MODEL} tile.png --fragments tiles.csv")
+def check_tiles(name, model, options="", squares=16, bits=8):
+    found = mapped(name, model, "--tile-map", bits, tries_levels=squares > 1)
+    run(f"fragtrain predict {MODEL} tile.png --fragments tiles.csv {options}")
     rows = list(csv.DictReader(Path("tiles.csv").read_text().splitlines()))
-    assert len(rows) == 16
+    assert len(rows) == squares
     for row in rows:
         expected = [float(value) for key, value in row.items() if key.startswith("p_")]
         at_centre = found[:, int(float(row["y"])), int(float(row["x"]))]
         assert np.allclose(at_centre, expected, atol=LIMIT), (name, row, at_centre)
 
 
+def check_whole_models():
+    """A model of ready-made tiles keeps all of its scales. Any other says what it lacks."""
+    tiles = {"tile": 20, "most": 6, "turned": True}
+    shortcut = {"factor": 3, "probability": 0.51}
+    for name, (tensors, card) in {
+        "attention": with_views(),
+        "shortcut": with_views(tiles, "small", shortcut=shortcut | {"factor": 100}),
+        "no shortcut": with_views(tiles, "small", shortcut=shortcut | {"factor": 0.01}),
+        "tuned": with_views(tiles | {"tile": 48, "network": {}, "central": True}, "small"),
+    }.items():
+        card["views"] |= {"least_edge": 75, "most_edge": 75, "of_tiles": True}
+        check_tiles(name, (tensors, card), "--tile 75 --precision full", squares=1)
+        assert "verdict" not in session_of().get_modelmeta().custom_metadata_map["usage"]
+    write_model(*with_views(tiles, "small"))
+    said = export("--bits 8", form="qupath -o part.json")
+    assert "only a part of the model" in said and "has not been measured" in said, said
+
+
+def check_recorded_files():
+    """Each way to train records the bit depth, although its fragments have 8 bits."""
+    for file in Path("gels").glob("*/*.png"):
+        Path("deep", file.parent.name).mkdir(parents=True, exist_ok=True)
+        levels = np.uint16(Image.open(file).convert("L"))[:96] * 257
+        Image.fromarray(levels).save(f"deep/{file.parent.name}/{file.name}")
+    run("frag cut deep deep.frag --tile 28 --overlap 0 --angles 0 --split 50/25/25")
+    for name, command in {
+        "fit": "fit deep.frag --input 16 --epochs 1 --count 12",
+        "probe": "probe deep.frag --from fitted --count 30",
+        "auto": "auto deep --from fitted --tile 28 --independent --frozen",
+    }.items():
+        run(f"fragtrain {command} --threads 1 -o by-{name}")
+        said = run(f"fragtrain export by-{name} --to qupath -o deep.json")
+        assert "raw 16-bit levels" in said.splitlines()[1] and "an image of 8 bits" in said, said
+    accuracy = read_model(f"by-auto/{MODEL}")[1]["views"]["shown_accuracy"]
+    assert f"its balanced accuracy was {100 * accuracy:.1f} %" in said, said
+    check_tiles("16 bits", read_model(f"by-fit/{MODEL}"), bits=16)
+
+
 def check_hosts(model):
     write_model(*model)
-    described, text, _ = check_package("--bits 8")
+    described, text, _ = check_package("--bits 8 --pixel-size 2 --author Lab:1 --licence MIT")
+    assert described["authors"] == [{"name": "Lab:1"}] and described["license"] == "MIT"
+    assert described["id"].islower() and described["cite"][0]["doi"]
+    assert '"scale"' not in json.dumps(described), "Fiji would scale the map by it"
+    assert described["config"]["libfrag"]["pixel_size"] == 2
+    assert text.splitlines()[2].startswith("<p>Give the model an image with raw 8-bit levels")
+    assert "without slashes" in export("--author a/b", 2, "bioimageio -o model.zip")
     assert not any("halo" in axis for axis in described["outputs"][0]["axes"])
     assert all(map(str.isidentifier, described["outputs"][0]["axes"][1]["channel_names"]))
     assert "dark &lt;b&gt;" in text and "<b>" not in text
@@ -130,7 +208,9 @@ def check_network():
     short = "--input 32 --shrink 2 --epochs 1 --count 120 --threads 1"
     run(f"fragtrain fit tissue.frag --model unet {short} -o unet")
     check_pixels("network", read_model(f"unet/{MODEL}"))
-    described, _, _ = check_package("--bits 8")
+    described, text, _ = check_package()
+    assert described["authors"] == [{"name": "not stated"}] and "license" not in described
+    assert "Its licence is not stated" in text
     assert [axis.get("halo") for axis in described["outputs"][0]["axes"]] == [None, None, 128, 128]
 
 
@@ -152,6 +232,8 @@ def main():
         assert of_grey == [{"combineType": "MEAN"}]
         check_tiles("views", with_views({"tile": 20, "most": 16}))
         assert "one answer for each square" in export("--bits 8", form="qupath -o tiles.json")
+        check_whole_models()
+        check_recorded_files()
         check_hosts(filters)
         check_network()
 

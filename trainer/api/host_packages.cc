@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "trainer/api/host_packages.h"
 
-#include <torch/version.h>
-
 #include <algorithm>
 #include <cctype>
 
 #include "libfrag/base/digest.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/temporary_folder.h"
+#include "libfrag/base/text.h"
 #include "libfrag/export/archive/zip.h"
 
 namespace frag::trainer {
@@ -44,9 +43,11 @@ Json leading_axes(const std::vector<std::string>& channels) {
       {{{"type", "batch"}, {"size", 1}}, {{"type", "channel"}, {"channel_names", channels}}});
 }
 
+// JDLL takes the scale of a map's axis for its ratio to the input, so maps state none.
 Json spatial_axis(const char* id, const Json& size, const PortableInput& input) {
   Json axis{{"type", "space"}, {"id", id}, {"size", size}};
-  if (input.pixel_size > 0) axis.update({{"unit", "micrometer"}, {"scale", input.pixel_size}});
+  if (input.pixel_size > 0 && input.tile == 0)
+    axis.update({{"unit", "micrometer"}, {"scale", input.pixel_size}});
   return axis;
 }
 
@@ -71,6 +72,28 @@ Json axes_of_output(const std::vector<std::string>& channels, const Portable& gr
   return axes;
 }
 
+// JDLL needs an id, and ilastik 1.4.1 the others. No identifier of SPDX means "not stated".
+Json credits_of(const Portable& graph, const ExportOptions& options) {
+  Json authors = Json::array();
+  for (const std::string& name : options.authors) authors.push_back({{"name", name}});
+  if (authors.empty()) authors.push_back({{"name", "not stated"}});
+  const Json paper{{"text", "For the format: Ouyang et al. 2022, BioImage Model Zoo"},
+                   {"doi", "10.1101/2022.06.07.495102"}};
+  Json credits{{"id", "libfrag-" + xxh3_128_hex(graph.onnx).substr(0, 8)},
+               {"authors", authors},
+               {"cite", Json::array({paper})}};
+  if (!options.licence.empty()) credits["license"] = options.licence;
+  return credits;
+}
+
+// Hosts show this line, and may hide the documentation.
+std::string summary_of(const PortableInput& input) {
+  return "Give it raw " + std::to_string(input.bits) + "-bit levels" +
+         (input.pixel_size > 0 ? " in pixels of " + pixel_size_text(input.pixel_size) : "") +
+         ", and read README.md first. It gives the probability of each class for " +
+         (input.tile > 0 ? "each pixel." : "an image.");
+}
+
 // QuPath's mean of all channels also takes a grey image that is stored as RGB.
 Json qupath_channels(const PortableInput& input, const Recipe& recipe) {
   if (input.channels == 1 && recipe.picked.empty()) return Json::array({{{"combineType", "MEAN"}}});
@@ -83,7 +106,11 @@ Json qupath_channels(const PortableInput& input, const Recipe& recipe) {
 
 std::string bioimageio_package(const Portable& graph, const std::string& name,
                                const std::vector<std::string>& classes,
-                               const std::string& documentation) {
+                               const std::string& documentation, const ExportOptions& options) {
+  // Fiji picks its engine by this version, and installs no later one. Our modules need no later
+  // one.
+  constexpr const char* kOldestTorch = "1.13";
+  constexpr float kLeastOfTestTensor = 0.1F;
   const TemporaryFolder folder("libfrag-package");
   std::vector<std::filesystem::path> files;
   const auto add = [&](const std::string& file, const std::string& bytes) {
@@ -99,27 +126,29 @@ std::string bioimageio_package(const Portable& graph, const std::string& name,
   for (const PortableArray& answer : graph.answers) {
     const auto channels = outputs.empty() ? numbered_names(classes) : std::vector{answer.name};
     outputs.push_back(tensor(answer, axes_of_output(channels, graph)));
+    // The specification refuses a package whose test tensor is a mark of 0 or -1.
+    if (outputs.size() > 1 && answer.numbers.front() < kLeastOfTestTensor)
+      outputs.back().erase("test_tensor");
   }
   weights["onnx"] = add("model.onnx", graph.onnx);
   weights["onnx"]["opset_version"] = graph.opset;
   if (!graph.torchscript.empty()) {
-    const std::string version =
-        std::to_string(TORCH_VERSION_MAJOR) + "." + std::to_string(TORCH_VERSION_MINOR);
     weights["torchscript"] = add("model.pt", graph.torchscript);
-    weights["torchscript"].update({{"pytorch_version", version}, {"parent", "onnx"}});
+    weights["torchscript"].update({{"pytorch_version", kOldestTorch}, {"parent", "onnx"}});
   }
-  const Json description{
+  const double size = graph.input.pixel_size;
+  Json description{
       {"type", "model"},
       {"format_version", "0.5.3"},
       {"name", plain_word(name) + " (libfrag)"},
-      {"description", std::string("Gives the probability of each class for ") +
-                          (graph.input.tile > 0 ? "each pixel" : "an image") + ", from raw " +
-                          std::to_string(graph.input.bits) + "-bit levels."},
+      {"description", summary_of(graph.input)},
       {"documentation", add("README.md", documentation).at("source")},
       {"inputs", Json::array({tensor(graph.sample, axes_of_input(graph.input))})},
       {"outputs", outputs},
       {"weights", weights},
-      {"config", {{"libfrag", {{"classes", classes}}}}}};
+      {"config",
+       {{"libfrag", {{"classes", classes}, {"pixel_size", size > 0 ? Json(size) : Json()}}}}}};
+  description.update(credits_of(graph, options));
   add("rdf.yaml", json_text(description, 2) + "\n");  // JSON is YAML
   std::string zip;
   write_zip(files, [&](std::string_view bytes) { zip += bytes; });

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "trainer/api/method.h"
 #include "trainer/model/portable/portable.h"
 
 namespace frag::trainer {
@@ -13,7 +14,7 @@ namespace frag::trainer {
 // A zip file in the format 0.5.3 of bioimage.io. `documentation` is Markdown. Errc::io.
 std::string bioimageio_package(const Portable& graph, const std::string& name,
                                const std::vector<std::string>& classes,
-                               const std::string& documentation);
+                               const std::string& documentation, const ExportOptions& options);
 
 struct QupathClassifier {
   std::string json;

@@ -230,7 +230,9 @@ std::string Model::export_to(const fs::path& file, const ExportOptions& options)
     trainer::require_choice(
         "--to", form,
         {kPortable, kBioimageio, kQupath, trainer::kTorchScript, "onnx", "safetensors"});
-    warn_of_unused({{"--encoder-licence", !options.encoder_licence.empty() && form != kBioimageio}},
+    warn_of_unused({{"--encoder-licence", !options.encoder_licence.empty() && form != kBioimageio},
+                    {"--author", !options.authors.empty() && form != kBioimageio},
+                    {"--licence", !options.licence.empty() && form != kBioimageio}},
                    "only a package for bioimageio has documentation");
     if (form == kPortable || form == kBioimageio || form == kQupath) {
       return trainer::export_portable(

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "trainer/api/portable_export.h"
 
+#include <array>
 #include "libfrag/base/events.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/option_names.h"
@@ -8,6 +9,7 @@
 #include "libfrag/report/html.h"
 #include "trainer/api/checked_call.h"
 #include "trainer/api/host_packages.h"
+#include "trainer/model/portable/usage.h"
 
 namespace frag::trainer {
 namespace {
@@ -25,6 +27,31 @@ PortableRequest portable_request(const std::filesystem::path& file, const Export
           .pixel_size = options.pixel_size,
           .sample = options.sample,
           .with_torchscript = options.form == kBioimageio};
+}
+
+// Hosts refuse a package whose licence or authors the specification does not take.
+std::string credits_in_words(const ExportOptions& options) {
+  constexpr std::array kUsual{
+      "Apache-2.0",      "BSD-2-Clause",     "BSD-3-Clause", "CC0-1.0",
+      "CC-BY-4.0",       "CC-BY-SA-4.0",     "CC-BY-NC-4.0", "CC-BY-NC-SA-4.0",
+      "CC-BY-NC-ND-4.0", "GPL-3.0-or-later", "MIT"};
+  const std::string& licence = options.licence;
+  for (const std::string& name : options.authors) {
+    if (name.empty() || name.find_first_of("/\\") != std::string::npos)
+      throw Error(Errc::usage, "give " + spelled("--author") + " a name without slashes");
+  }
+  if (!licence.empty() && std::ranges::count(kUsual, licence) == 0) {
+    tell_warning("hosts refuse the package unless SPDX spells its licence exactly as \"" + licence +
+                 "\"; usual ones are " + join({kUsual.begin(), kUsual.end()}, ", "));
+  }
+  return "Its authors are " +
+         (options.authors.empty() ? "not stated" : join(options.authors, "; ")) +
+         ". Its licence is " +
+         (licence.empty()
+              ? "not stated, so ilastik needs version 1.4.2 or later; for 1.4.1, export it with " +
+                    spelled("--licence")
+              : licence) +
+         ".";
 }
 
 std::string what_it_reveals(const Portable& graph, const ExportOptions& options) {
@@ -64,8 +91,8 @@ std::string licence_of_encoder(const ModelCard& card, const ExportOptions& optio
 }
 
 // Users' text stands in blocks of HTML, where Markdown has no effect.
-std::string documentation_of(const Method& method, const Report& report,
-                             const std::vector<std::string>& usage,
+std::string documentation_of(const Method& method, const Report& report, const Portable& graph,
+                             const std::vector<std::string>& duties,
                              const std::vector<std::string>& terms) {
   const auto paragraph = [](const std::string& text) {
     return "<p>" + html_text(text) + "</p>\n\n";
@@ -73,9 +100,12 @@ std::string documentation_of(const Method& method, const Report& report,
   const std::optional<Verdict> verdict = method.verdict();
   Report stored{report.title, report.card, report.record};
   if (verdict) stored.verdict = &*verdict;
-  return "<h1>" + html_text(report.title) + "</h1>\n\n" +
+  const bool is_whole = portable::caveat_of(graph.input, report.card).empty();
+  return "<h1>" + html_text(report.title) + "</h1>\n\n" + paragraph(join(duties, " ")) +
          paragraph("The classes are, in this order: " + join(report.card.classes, ", ") + ".") +
-         paragraph(join(usage, " ")) + "## Validation\n\n" +
+         paragraph(join(graph.usage, " ")) + "## Validation\n\n" +
+         (is_whole ? ""
+                   : paragraph("The following is about the whole model, and not about this map.")) +
          (verdict ? "<pre>\n" + html_text(format_verdict(*verdict)) + "</pre>\n\n"
                   : paragraph("The model carries no verdict.")) +
          methods_section(stored) + "\n## Licence and privacy\n\n" + paragraph(join(terms, " "));
@@ -87,23 +117,28 @@ std::string export_portable(const Method& method, const Report& report,
                             const std::filesystem::path& file, const ExportOptions& options) {
   const PortableRequest request = portable_request(file, options);
   const ModelCard& card = method.card();
+  const std::string credits = options.form == kBioimageio ? credits_in_words(options) : "";
   AtomicFile output(file);
   const Portable graph = method.portable(request, options.forget_sources);
-  const std::vector terms{licence_of_encoder(card, options), what_it_reveals(graph, options)};
-  std::vector<std::string> lines = graph.usage;
+  std::vector terms{licence_of_encoder(card, options), what_it_reveals(graph, options)};
+  std::vector<std::string> lines = graph.duties;
   std::string names = file.string(), package;
   if (options.form == kBioimageio) {
     if (graph.input.tile == 0) {
-      lines.push_back("Hosts must give it whole images of " + std::to_string(graph.input.channels) +
-                      (graph.input.channels == 1 ? " channel" : " channels") +
-                      ", so turn their tiling off. For a map, export with " +
-                      spelled("--tile-map") + ".");
+      lines.push_back(
+          "Hosts must give it whole images of " + std::to_string(graph.input.channels) +
+          (graph.input.channels == 1 ? " channel" : " channels") +
+          ", so turn their tiling off. Fiji and ilastik need a map; for them, export with " +
+          spelled("--tile-map") + ".");
     }
+    terms.insert(terms.begin(), credits);
     package = bioimageio_package(graph, report.title, card.classes,
-                                 documentation_of(method, report, lines, terms));
+                                 documentation_of(method, report, graph, lines, terms), options);
     output.write(package);
     if (graph.torchscript.empty())
-      tell_note("this build lacks TorchScript, so the package has only ONNX");
+      tell_warning(
+          "this build lacks TorchScript, so the package has only ONNX, which neither Fiji nor "
+          "ilastik can run");
   } else if (options.form == kQupath) {
     const QupathClassifier made = qupath_classifier(graph, report.title, card, method.colours());
     const std::filesystem::path beside = file.parent_path() / made.name_of_graph;
@@ -119,9 +154,13 @@ std::string export_portable(const Method& method, const Report& report,
     output.write(graph.onnx);
   }
   output.commit();
+  lines.insert(lines.end(), graph.usage.begin(), graph.usage.end());
   lines.push_back("On " + (options.sample.empty() ? "a synthetic image" : options.sample.string()) +
-                  ", its steps give the model's 32-bit probabilities within " +
-                  format_fixed(std::max(graph.difference, 1e-4), 4) + ".");
+                  ", its steps give " +
+                  (portable::caveat_of(graph.input, card).empty()
+                       ? "the model's 32-bit probabilities"
+                       : "the 32-bit probabilities of those squares") +
+                  " within " + format_fixed(std::max(graph.difference, 1e-4), 4) + ".");
   if (card.precision != Precision::full)
     lines.push_back("To compare it with predict, give that " + spelled("--precision") + " full.");
   return names + ": " + format_bytes((package.empty() ? graph.onnx : package).size()) +

@@ -48,7 +48,7 @@ void add_export_options(cli::Command& command, std::string& file, ExportOptions&
       .value_name("FILE")
       .default_text("a synthetic one");
   command.option("--bits", options.bits, "Depth of the images that it will get: 8 or 16")
-      .default_text("as the sample, or the recipe");
+      .default_text("as the sample, or as in training");
   command.option("--pixel-size", options.pixel_size, "Micrometres per pixel as the model sees them")
       .value_name("SIZE")
       .range(1e-6, 1e6)
@@ -56,15 +56,24 @@ void add_export_options(cli::Command& command, std::string& file, ExportOptions&
   command
       .option("--encoder-licence", options.encoder_licence,
               "Licence of the encoder, for a package's documentation")
-      .default_text("known only for DINOv2");
+      .default_text("known for the usual encoders");
+  command.option("--author", options.authors, "Author of a package; may be repeated")
+      .value_name("NAME")
+      .one_value_each()
+      .default_text("not stated");
+  command
+      .option("--licence,--license", options.licence,
+              "Licence of a package, as SPDX names it, such as CC-BY-4.0")
+      .value_name("ID")
+      .default_text("not stated");
 }
 
 void add_export(cli::Command& program) {
-  cli::Command& command =
-      cli::add_trainer_command(program, "export",
-                               "fragtrain export model --to portable -o gels.onnx\n"
-                               "  fragtrain export model --to qupath --bits 8 -o gels.json\n"
-                               "  fragtrain export model --to bioimageio --bits 8 -o gels.zip");
+  cli::Command& command = cli::add_trainer_command(
+      program, "export",
+      "fragtrain export model --to portable -o gels.onnx\n"
+      "  fragtrain export model --to qupath -o gels.json\n"
+      "  fragtrain export model --to bioimageio --tile-map --licence MIT -o gels.zip");
   const auto arguments = std::make_shared<ExportArguments>();
   add_weights(command, arguments->model.weights);
   add_export_options(command, arguments->file, arguments->options);

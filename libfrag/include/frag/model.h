@@ -200,9 +200,11 @@ struct ExportOptions {
   // The others are for the last three forms.
   bool tile_map = false;           // the classes of tiles, not of an image; "qupath" implies it
   std::filesystem::path sample{};  // the image that tests the export; empty: a synthetic one
-  int bits = 0;                    // of the images that it will get; 0: as the sample or the recipe
-  double pixel_size = 0;           // of the training images in micrometres; 0: as they state it
-  std::string encoder_licence{};   // for the documentation of "bioimageio"
+  int bits = 0;           // of the images that it will get; 0: as the sample, or in training
+  double pixel_size = 0;  // of the training images in micrometres; 0: as they state it
+  std::string encoder_licence{};       // for the documentation of "bioimageio"
+  std::vector<std::string> authors{};  // of such a package; empty: not stated
+  std::string licence{};               // of such a package, as SPDX names it; empty: not stated
 };
 
 // ---- The model ----
