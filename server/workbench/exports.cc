@@ -47,15 +47,22 @@ std::vector<std::string> command_to_export(Project& project, const Json& asked, 
                           is_none_of(form, {"portable", "qupath", "bioimageio", kMapsOfResult}));
   const int model = json_get<int>(asked, "model", "task");
   project.consents().check_module(project.work() / model_folder(project, model));
-  return {"fragtrain",
-          "export",
-          model_folder(project, model),
-          "--to",
-          form,
-          "--bits",
-          std::to_string(json_get<int>(asked, "bits", "task")),
-          "-o",
-          files / (stem_of_model(project, model) + kEndings.at(form))};
+  std::vector<std::string> words{"fragtrain",
+                                 "export",
+                                 model_folder(project, model),
+                                 "--to",
+                                 form,
+                                 "-o",
+                                 files / (stem_of_model(project, model) + kEndings.at(form))};
+  if (const int bits = json_get_or(asked, "bits", 0, "task"); bits != 0)
+    words.push_back("--bits=" + std::to_string(bits));
+  if (json_get_or(asked, "tile_map", false, "task")) words.emplace_back("--tile-map");
+  for (const char* key : {"author", "licence"}) {
+    const auto text = json_get_or<std::string>(asked, key, "", "task");
+    if (!text.empty() && form == "bioimageio")
+      words.push_back(std::string("--") + key + "=" + text);
+  }
+  return words;
 }
 
 }  // namespace

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // The Export menu: all that can be saved of the result, the model and the labels that are shown.
-import { $, get_json, make } from "./asking.js";
+import { $, make } from "./asking.js";
 import { shown_result } from "./classify_view.js";
 import { counted_points } from "./counting.js";
-import { own, own_item } from "./own_labels.js";
-import { address, attempt, name_of_model, on, project, work_file } from "./project.js";
+import { own } from "./own_labels.js";
+import { attempt, name_of_model, on, project, work_file } from "./project.js";
 import { entries_of_study } from "./study_view.js";
 import { start_task } from "./task.js";
 import { button, file_name } from "./words.js";
@@ -21,7 +21,10 @@ function element_of({ id, title, about, href, name: ending, task, lacks }) {
     attempt(async () => {
       $("exports").close();
       $("exported").replaceChildren();
-      const json = { do: "export", bits: Number($("export-bits").value), ...task };
+      const [bits, author, licence] = ["bits", "author", "licence"].map((key) =>
+        $(`export-${key}`).value.trim(),
+      );
+      const json = { do: "export", bits: Number(bits), author, licence, ...task };
       const link = (number) => make("a", { href: href(number), download: name }, name);
       await start_task(json, ({ number }) => (awaited = { number, link: link(number) }));
     });
@@ -127,6 +130,14 @@ function entries_of_labels() {
   ];
 }
 
+// QuPath, Fiji and ilastik run only maps.
+function obstacle_to(form, { unit, views }) {
+  if (form === "portable") return unit === "group" && "A model of patients is not one graph.";
+  if (!views || views.of_tiles) return false;
+  const shown = views.scales.findLast((scale) => scale.shown || !scale.network);
+  return !shown.tile && "This program needs a map, but the model sees only whole images.";
+}
+
 function entries_of_model(model) {
   if (!model)
     return [{ id: "report", title: "Report and files", lacks: "Train or open a model first." }];
@@ -138,8 +149,8 @@ function entries_of_model(model) {
     about,
     href: (made) => `${project.files}export.zip?export=${made}`,
     name: `${stem}-${form}.zip`,
-    task: { form, model: number },
-    lacks: unit === "group" && form !== "qupath" && "A model of patients cannot go into one graph.",
+    task: { form, model: number, tile_map: form !== "portable" },
+    lacks: obstacle_to(form, model),
   });
   return [
     {
@@ -183,13 +194,8 @@ function section(title, entries) {
   return items.length ? [make("h3", {}, title), make("ul", { class: "exports" }, ...items)] : [];
 }
 
-async function open_menu() {
+function open_menu() {
   const { model } = project;
-  const first = shown_result()?.items[0] ?? (own.images?.length && own_item(own.images[0]));
-  if (model && first && !shown_result()?.of_groups) {
-    const { bits } = await get_json(address("image", first)).catch(() => ({}));
-    if (bits) $("export-bits").value = bits === 16 ? 16 : 8;
-  }
   $("export-lists").replaceChildren(
     make(
       "div",
@@ -223,6 +229,6 @@ export function take_export(number) {
 }
 
 export function start_export_menu() {
-  $("export").onclick = () => attempt(open_menu);
+  $("export").onclick = open_menu;
   on("view", () => $("exported").replaceChildren());
 }
