@@ -140,6 +140,7 @@ void Service::add_routes() {
   }
   router_.add("POST", "/v1/evaluations", to(&Service::next_evaluation));
   router_.add("POST", "/v1/evaluations/{version}/heartbeat", to(&Service::renew_claim));
+  router_.add("POST", "/v1/evaluations/{version}/withdrawn", to(&Service::stop_for_withdrawal));
   router_.add("DELETE", "/v1/evaluations/{version}", to(&Service::give_up_claim));
   router_.add("PUT", "/v1/evaluations/{version}", to(&Service::put_measurement));
   router_.add("POST", "/v1/workers", to(&Service::join));

@@ -172,10 +172,15 @@ Response Service::control_job(Request& request, const std::string& verb) {
 
 // The aggregator knows no datasets, so it takes a worker's word.
 Response Service::stop_for_withdrawal(Request& request) {
-  const std::int64_t worker = require_worker(request, kWorker);
+  const bool evaluates = request.captures.contains("version");
+  const std::int64_t worker = require_worker(request, evaluates ? kEvaluate : kWorker);
   const auto why = json_get<std::string>(read_json(request), "reason", "the request's body");
-  const auto [job, name] = coordinate(
-      [&](rounds::Coordinator& c) { return c.holder_of(worker, request.captures.at("task")); });
+  const auto [job, name] = coordinate([&](rounds::Coordinator& c) {
+    if (!evaluates) return c.holder_of(worker, request.captures.at("task"));
+    const std::int64_t version = number_in_path(request, "version");
+    c.renew_claim(worker, version);  // it refuses unless this worker may measure that version
+    return std::pair(c.weights(version).value().job, c.name_of_worker(worker));
+  });
   const std::string reason = "by the worker " + name + ": " + one_line(why, kJsonLimit);
   stop_job(job, reason);
   std::fprintf(stderr, "fragagg: job %s: stop, %s\n", std::to_string(job).c_str(), reason.c_str());

@@ -6,7 +6,9 @@
 #include <unordered_set>
 
 #include "libfrag/base/events.h"
+#include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
+#include "libfrag/dataset/layout.h"
 #include "libfrag/dataset/sampling/sampler.h"
 #include "libfrag/fetch/places.h"
 #include "libfrag/fetch/withdrawals.h"
@@ -61,6 +63,14 @@ SampleSpec within_size(SampleSpec sample, const Sampler& sampler) {
   return sample;
 }
 
+// Whether the folder has withdrawn an image since `catalog` was read from it.
+bool has_withdrawn(const std::filesystem::path& folder, const Catalog& catalog) {
+  std::error_code absent;
+  if (folder.empty() || !exists(folder / kDatasetFile, absent)) return false;
+  const Marks marks = history_of(read_file(folder / kDatasetFile)).withdrawn;
+  return !marks.empty() && holds_withdrawn(catalog, marks);
+}
+
 }  // namespace
 
 SampleSpec sample_of_own(SampleSpec sample, const Catalog& catalog) {
@@ -74,9 +84,9 @@ SampleReader::SampleReader(SampleReaderOptions options) : options_(std::move(opt
 }
 
 TaskSample SampleReader::open(const WantedSet& wanted, const ModelCard& card) {
-  const Catalog& catalog = connect(wanted).catalog();
-  look_for_withdrawals(wanted);
-  tell_new_notes();
+  if (access_ && has_withdrawn(options_.data, access_->catalog())) access_.reset();
+  use(wanted, [](const auto&) {});
+  const Catalog& catalog = access_->catalog();
   check_classes(card, classes_for(catalog, shape_of(card)),
                 options_.data.empty() ? "dataset " + catalog.id() : options_.data);
   const auto read_on = [this, wanted](const ReadRequest& request,

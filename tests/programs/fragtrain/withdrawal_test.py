@@ -8,7 +8,8 @@ import struct
 import tempfile
 from pathlib import Path
 
-from changing_images import RECIPE, digest, files_of, picture, put, rows_of, wait_for_version
+from changing_images import RECIPE, digest, files_of, id_of, picture, put, rows_of, wait_for_version
+from services import Service
 
 from programs import fragd, program
 
@@ -145,6 +146,33 @@ def check_auto():
         assert not has_views()
 
 
+def check_memory_of_workers():
+    """Only `judge` asks the mirror. The others have a copy, which is withdrawn from first."""
+    program("frag", "cut", "others", "served", *RECIPE, "--split", "train")
+    shutil.copytree("served", "own")
+    names = sorted(rows_of("served"))
+    with fragd("served") as (_, mirror), Service("grid", "fragagg --state s --port 0") as grid:
+        url = grid.says("listening on").says("\n").log.read_text().split()[-1]
+        keys = 'model = "mlp"\ninput = 8\nrounds = 100000\nsample.holdout = 0.4\n'
+        keys += "evaluation.every = 1"
+        Path("job.toml").write_text(f'mirrors = ["{mirror}"]\n{keys}')
+        program("fragtrain", "submit", "job.toml", "--aggregator", url)
+        worker = f"fragtrain worker --aggregator {url} --threads 1"
+        with Service("trainer", f"{worker} --data own --throttle 0.05") as trainer:
+            with Service("site", f"{worker} --data own --evaluate") as site:
+                site.says("accuracy")
+                withdraw("--image", names[0], dataset="own")
+                for one in trainer, site:
+                    one.says(f"own holds dataset {id_of('own')[:12]}")
+                site.says("accuracy")
+            with Service("judge", f"{worker} --evaluate") as judge:
+                judge.says("accuracy")
+                withdraw("--image", names[1], dataset="served")
+                assert judge.says("withdrawn").process.wait() == trainer.process.wait() == 0
+        status = json.loads(program("fragtrain", "status", "--aggregator", url, "--json"))
+        assert status["stopped"] and "withdrawn" in status["reason"], status
+
+
 def main():
     with tempfile.TemporaryDirectory() as work:
         os.chdir(work)
@@ -156,6 +184,7 @@ def main():
         check_features()
         check_features_without_marks()
         check_models()
+        check_memory_of_workers()
         check_another_box_of_the_same_file()
         check_auto()
         os.chdir("/")

@@ -2,6 +2,7 @@
 #include <optional>
 
 #include "libfrag/base/text.h"
+#include "libfrag/dataset/withdrawal_marks.h"
 #include "trainer/data/sample_reader.h"
 #include "trainer/distributed/client/heartbeat.h"
 #include "trainer/distributed/worker/lease_checks.h"
@@ -23,6 +24,8 @@ class Evaluator {
   void run();
 
  private:
+  bool is_done_after_withdrawal();
+  void measure_or_stop(const rounds::EvaluationLease& lease);
   void measure(const rounds::EvaluationLease& lease);
   HeartbeatOptions beating(const rounds::EvaluationLease& lease);
   const FragmentSet& draw(const rounds::EvaluationLease& lease, const ModelCard& card,
@@ -36,8 +39,10 @@ class Evaluator {
 
   // The fragments of the last evaluation: all versions of a job are evaluated on the same ones.
   std::optional<WantedSet> drawn_;
+  std::string drawn_from_;  // the id of their dataset, which may be the worker's own
   std::optional<FragmentSet> set_;
 
+  std::optional<std::int64_t> withdrawn_job_;
   std::int64_t measured_ = 0;
 };
 
@@ -45,12 +50,47 @@ void Evaluator::run() {
   const bool has_ended = membership_.serve<rounds::EvaluationLease>(
       [this](double wait_s) {
         check_();
+        if (is_done_after_withdrawal())
+          return Offered<rounds::EvaluationLease>{.state = TaskState::finished};
         return membership_.link().ask_for_evaluation(wait_s);
       },
-      [this](const rounds::EvaluationLease& lease) { measure(lease); }, wait_);
+      [this](const rounds::EvaluationLease& lease) { measure_or_stop(lease); }, wait_);
   if (!has_ended) return;
   membership_.say("the job has ended; " +
                   count_of(static_cast<std::uint64_t>(measured_), "version") + " measured");
+}
+
+// The aggregator goes on offering the unmeasured versions of a stopped job.
+bool Evaluator::is_done_after_withdrawal() {
+  if (!withdrawn_job_) return false;
+  try {
+    AggregatorLink link(membership_.link().url(), membership_.join_token());
+    return link.brief(*withdrawn_job_).state == "finished";
+  } catch (const Error& error) {
+    if (error.code() != Errc::not_found) throw;
+    return true;
+  }
+}
+
+void Evaluator::measure_or_stop(const rounds::EvaluationLease& lease) {
+  constexpr std::chrono::seconds kPauseUntilStopped{5};
+  try {
+    measure(lease);
+  } catch (const Withdrawn& withdrawn) {
+    set_.reset();
+    withdrawn_job_ = lease.job;
+    try {
+      membership_.persist([&] {
+        membership_.link().report_withdrawal(path_of(lease), withdrawn.what());
+        return true;
+      });
+    } catch (const Error& error) {
+      if (error.code() != Errc::not_found) throw;  // up to 0.5.0, aggregators lack the route
+      membership_.say("the aggregator has not stopped the job; stop it with fragtrain job stop");
+      wait_for_stop(kPauseUntilStopped);
+    }
+    throw GivenUp{withdrawn.what()};
+  }
 }
 
 void Evaluator::measure(const rounds::EvaluationLease& lease) {
@@ -89,13 +129,20 @@ const FragmentSet& Evaluator::draw(const rounds::EvaluationLease& lease, const M
                          .sample = lease.sample,
                          .title = "evaluation",
                          .measures = true};
-  if (set_ && drawn_ == wanted && set_->shape() == shape_of(card)) return *set_;
+  // Opening looks for withdrawals, which the fragments in memory would hide.
+  const std::string dataset = heartbeat.read_while_wanted([&](const std::function<bool()>&) {
+    check_();
+    return std::string(reader_.open(wanted, card).access->catalog().id());
+  });
+  if (set_ && drawn_ == wanted && drawn_from_ == dataset && set_->shape() == shape_of(card))
+    return *set_;
   set_.reset();
   set_ = heartbeat.read_while_wanted([&](const std::function<bool()>& cancelled) {
     check_();
     return reader_.read(wanted, card, cancelled);
   });
   drawn_ = wanted;
+  drawn_from_ = dataset;
   return *set_;
 }
 
