@@ -2,9 +2,17 @@
 #
 # The libraries that conda-forge lacks, from the archives of Debian's source packages. conda/run
 # installs them into its environment. Each is one file of C, so their own builds, which need more
-# tools, are not used.
+# tools, are not used. The scripts of the servers' pages come from their makers' packages for npm.
 cmake_minimum_required(VERSION 3.25)
 project(libfrag_libraries LANGUAGES C)
+
+function(unpack_checked archive digest)
+  file(SHA256 ${archive} found)
+  if(NOT found STREQUAL digest)
+    message(FATAL_ERROR "${archive} has the SHA-256 ${found}, not ${digest}. Get it again.")
+  endif()
+  file(ARCHIVE_EXTRACT INPUT ${archive} ${ARGN})
+endfunction()
 
 # Unpacks an archive from the folder FRAG_ARCHIVES or, by default, from the internet.
 function(unpack name digest)
@@ -25,11 +33,23 @@ function(unpack name digest)
                           "FRAG_ARCHIVES; docs/operators/installing.md lists the archives.")
     endif()
   endif()
-  file(SHA256 ${archive} found)
-  if(NOT found STREQUAL digest)
-    message(FATAL_ERROR "${archive} has the SHA-256 ${found}, not ${digest}. Get it again.")
+  unpack_checked(${archive} ${digest})
+endfunction()
+
+# The same for a package of npm, which goes into the folder `name`. None of its code runs.
+function(unpack_of_npm name version digest)
+  set(archive ${FRAG_ARCHIVES}/${name}-${version}.tgz)
+  if(NOT FRAG_ARCHIVES OR NOT EXISTS ${archive})
+    set(archive ${CMAKE_BINARY_DIR}/${name}-${version}.tgz)
+    execute_process(COMMAND npm pack --ignore-scripts --loglevel error --no-update-notifier
+                            --cache npm-cache ${name}@${version}
+                    WORKING_DIRECTORY ${CMAKE_BINARY_DIR} RESULT_VARIABLE status)
+    if(NOT status EQUAL 0)
+      message(FATAL_ERROR "npm pack ${name}@${version} failed. Run it on another machine, and name "
+                          "the folder with its archive in FRAG_ARCHIVES.")
+    endif()
   endif()
-  file(ARCHIVE_EXTRACT INPUT ${archive})
+  unpack_checked(${archive} ${digest} DESTINATION ${CMAKE_BINARY_DIR}/${name})
 endfunction()
 
 unpack(civetweb_1.16+dfsg.orig.tar.xz
@@ -64,3 +84,14 @@ Libs: -L\${pcfiledir}/.. -lgfshare
 install(FILES ${source}/libgfshare.pc DESTINATION lib/pkgconfig)
 
 install(TARGETS civetweb csv gfshare DESTINATION lib)
+
+# The versions and the names of Debian's packages, with which the pages are tested.
+unpack_of_npm(leaflet 1.7.1 43aca726165904ff73a34571c263b561cec94e6b9992a4414a600f3e984d1b03)
+set(source ${CMAKE_BINARY_DIR}/leaflet/package)
+install(FILES ${source}/dist/leaflet.js DESTINATION share/javascript/leaflet RENAME leaflet.min.js)
+install(FILES ${source}/dist/leaflet.css ${source}/LICENSE DESTINATION share/javascript/leaflet)
+
+unpack_of_npm(chart.js 3.9.1 111e0751796f087a51e94dfed910ccfb1278fd30e584a6e48514dba9ae7e72c6)
+set(source ${CMAKE_BINARY_DIR}/chart.js/package)
+install(FILES ${source}/dist/chart.min.js ${source}/LICENSE.md
+        DESTINATION share/javascript/chart.js)

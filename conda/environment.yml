@@ -44,6 +44,8 @@ dependencies:
   - libsodium
   - libsqlite
   - nginx
+  # Its npm gets the scripts of the servers' pages
+  - nodejs
   # Networks
   - libprotobuf
   - onnx
