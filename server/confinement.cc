@@ -21,7 +21,7 @@ namespace {
 // As in <linux/landlock.h>, which the headers of older kernels lack.
 namespace landlock {
 constexpr long kCreateRuleset = 444, kAddRule = 445, kRestrictSelf = 446;
-constexpr int kAskVersion = 1, kPathBeneath = 1;
+constexpr int kPathBeneath = 1;
 constexpr std::uint64_t kExecute = 1, kWriteFile = 2, kReadFile = 4, kReadFolder = 8;
 constexpr std::uint64_t kAllOfVersion2 = (1 << 14) - 1, kTruncate = 1 << 14;
 struct [[gnu::packed]] Rule {
@@ -44,10 +44,6 @@ void leave_root() {
   if (signal != 0 && ::getppid() != parent) throw Error(Errc::io, "its parent has ended");
 }
 
-long landlock_version() {
-  return ::syscall(landlock::kCreateRuleset, nullptr, 0, landlock::kAskVersion);
-}
-
 void allow_beneath(int rules, const std::filesystem::path& place, std::uint64_t rights) {
   using namespace landlock;
   if (std::error_code absent; !is_directory(place, absent))
@@ -59,10 +55,6 @@ void allow_beneath(int rules, const std::filesystem::path& place, std::uint64_t 
 }
 
 }  // namespace
-
-bool can_confine() {
-  return landlock_version() >= 2;
-}
 
 bool confine(const AllowedPlaces& places) {
   using namespace landlock;

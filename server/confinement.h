@@ -7,6 +7,8 @@
 #include <filesystem>
 #include <vector>
 
+#include "libfrag/base/facilities.h"
+
 namespace frag {
 
 // Files, and folders with all that is in them. Those that do not exist are passed over.
@@ -14,9 +16,6 @@ struct AllowedPlaces {
   std::vector<std::filesystem::path> writable{}, readable{};
   std::vector<std::filesystem::path> programs{};  // may be read and run
 };
-
-// Whether the kernel has Landlock of Linux 5.19 or later.
-bool can_confine();
 
 // From now on, this thread and the threads and processes that it starts can open only these places.
 // Returns false, and changes nothing, if the kernel cannot do that.

@@ -1,7 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
 frag_program(frag tools USES libfrag/api libfrag/report)
 file(RELATIVE_PATH workbench_path /${CMAKE_INSTALL_BINDIR} /${FRAG_HELPER_DIR}/frag-workbench)
-target_compile_definitions(frag PRIVATE FRAG_WORKBENCH_PATH="${workbench_path}")
+set(FRAG_LEAFLET /usr/share/javascript/leaflet
+    CACHE STRING "Folder of Leaflet at run time; a relative one starts at the helpers' folder")
+target_compile_definitions(frag PRIVATE
+  FRAG_WORKBENCH_PATH="${workbench_path}" FRAG_LEAFLET="${FRAG_LEAFLET}")
 
 configure_file(frag-mirror@.service.in frag-mirror@.service @ONLY)
 install(FILES ${CMAKE_CURRENT_BINARY_DIR}/frag-mirror@.service frag-mirror@.timer

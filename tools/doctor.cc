@@ -14,6 +14,8 @@
 #include <iostream>
 #include <memory>
 
+#include "libfrag/base/child_process.h"
+#include "libfrag/base/facilities.h"
 #include "libfrag/base/json.h"
 #include "libfrag/base/processors.h"
 #include "libfrag/base/programs.h"
@@ -107,6 +109,43 @@ Finding port_of(const std::string& server, int port) {
           "unless " + server + " runs there, start it with another --port"};
 }
 
+Finding landlock() {
+  if (can_confine()) return {"Landlock", "keeps a laboratory's projects apart", ""};
+  return {"Landlock", "is missing or too old, so frag laboratory does not start",
+          "use Linux 5.19 or later, with landlock in its boot option lsm; a container must allow "
+          "the system calls landlock_*"};
+}
+
+Finding nginx() {
+  try {
+    return {"nginx", find_nginx() + " provides TLS for a laboratory and a grid", ""};
+  } catch (const Error& error) {
+    return {"nginx", "is missing, so a laboratory and a grid need --behind-proxy", error.what()};
+  }
+}
+
+Finding setpriv() {
+  try {
+    run_child(ending_with_this_thread({"setpriv", "--version"}), "/");
+    return {"setpriv", "ends helper programs with their parent", ""};
+  } catch (const Error&) {
+    throw_if_stopped();
+    return {"setpriv", "is missing or lacks --pdeathsig, so servers cannot start their helpers",
+            "install util-linux 2.33 or later, and put its setpriv on the PATH"};
+  }
+}
+
+Finding viewer() {
+  const std::filesystem::path helpers = (own_folder() / FRAG_WORKBENCH_PATH).parent_path();
+  const std::filesystem::path folder = (helpers / FRAG_LEAFLET).lexically_normal();
+  std::error_code absent;
+  if (exists(folder / "leaflet.min.js", absent) && exists(folder / "leaflet.css", absent))
+    return {"viewer", "uses Leaflet in " + folder.string(), ""};
+  return {"viewer", "lacks Leaflet, so the workbench cannot zoom into images or paint",
+          "install the Debian package libjs-leaflet, or put leaflet.min.js and leaflet.css into " +
+              folder.string()};
+}
+
 // Asks fragtrain, because LibTorch takes most of a second to load.
 Finding training() {
   throw_if_stopped();
@@ -133,9 +172,18 @@ Finding training() {
 }
 
 void run(bool json) {
-  const std::vector<Finding> findings{
-      readable_formats(),     vendor_formats(),         processor(), cache_disk(), open_files(),
-      port_of("fragd", 8080), port_of("fragagg", 8090), training()};
+  const std::vector<Finding> findings{readable_formats(),
+                                      vendor_formats(),
+                                      processor(),
+                                      cache_disk(),
+                                      open_files(),
+                                      port_of("fragd", 8080),
+                                      port_of("fragagg", 8090),
+                                      landlock(),
+                                      nginx(),
+                                      setpriv(),
+                                      viewer(),
+                                      training()};
   constexpr std::size_t kIndent = 12;
   const std::size_t width = cli::help_width();
   Json list = Json::array();

@@ -44,6 +44,22 @@ with_packages() {
   fi
 }
 
+# Names what the workbench and the servers will lack although the packages are installed. It asks
+# what `frag doctor` asks, which is not built yet. Both kinds of packages have the viewer.
+name_what_is_missing() {
+  local landlock='import ctypes; exit(ctypes.CDLL(None).syscall(444, None, 0, 1) < 2)'
+  with_packages python3 -c "$landlock" 2>/dev/null ||
+    echo "Landlock is missing: frag laboratory needs Linux 5.19 or later, with Landlock enabled."
+  setpriv --pdeathsig TERM -- setpriv --version &>/dev/null ||
+    echo "setpriv is missing or too old: the workbench and TLS need util-linux 2.33 or later."
+  if PATH=$PATH:/usr/sbin command -v nginx >/dev/null; then return; fi
+  if [[ $packages == conda ]]; then
+    echo "nginx is only in conda's environment: start a laboratory or a grid through conda/run."
+  else
+    echo "nginx is missing: for the TLS of a laboratory or a grid, apt install nginx-light."
+  fi
+}
+
 # Prints how many compilers or tests may run at once: one per processor, if each gets 2 GiB.
 job_count() {
   local kib processors fitting

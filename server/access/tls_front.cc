@@ -7,7 +7,6 @@
 
 #include <chrono>
 
-#include "libfrag/base/environment.h"
 #include "libfrag/base/error.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/stop.h"
@@ -95,16 +94,6 @@ std::string nginx_settings(const PublicAddress& address, InnerPorts inner) {
 }
 
 }  // namespace
-
-std::string find_nginx() {
-  for (const std::string& folder : split_text(environment("PATH") + ":/usr/sbin", ':')) {
-    const std::filesystem::path file = std::filesystem::path(folder) / "nginx";
-    if (file.is_absolute() && ::access(file.c_str(), X_OK) == 0) return file;
-  }
-  throw Error(Errc::not_found,
-              "nginx is not installed, and TLS needs it; install the Debian package "
-              "nginx-light, or nginx from conda-forge");
-}
 
 TlsFront::TlsFront(const std::filesystem::path& folder, const PublicAddress& address,
                    InnerPorts inner) {

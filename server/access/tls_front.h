@@ -9,12 +9,10 @@
 #include <string>
 
 #include "libfrag/base/child_process.h"
+#include "libfrag/base/facilities.h"
 #include "server/access/public_address.h"
 
 namespace frag {
-
-// Errc::not_found, with the way to install it.
-std::string find_nginx();
 
 // On 127.0.0.1.
 struct InnerPorts {

@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 frag_program(frag-workbench server/workbench HELPER
   USES libfrag/fetch libfrag/report server/access)
-set(FRAG_LEAFLET /usr/share/javascript/leaflet
-    CACHE STRING "Folder of Leaflet at run time; a relative one starts at the helpers' folder")
 target_compile_definitions(frag-workbench PRIVATE FRAG_LEAFLET="${FRAG_LEAFLET}")
 
 file(GLOB pages CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR}

@@ -163,6 +163,15 @@ def test_other_systems():
     assert "no such folder" in run("../quickstart", "docs", cwd="libfrag", status=4, **bare)
 
 
+def test_missing_programs():
+    """./quickstart names them before it compiles, which fails here for lack of CMake."""
+    Path("install-packages").write_text(PROJECT["install-packages"])
+    Path("bin/env").symlink_to(shutil.which("env"))
+    said = run("./quickstart", status=1, PATH=os.path.abspath("bin")).split("Building the")[0]
+    assert "util-linux" in said and "Landlock" in said, said
+    assert ("nginx-light" in said) != Path("/usr/sbin/nginx").exists(), said
+
+
 def test_archives():
     configure = ["cmake", "-G", "Ninja", "-S", "conda", "-B", "build/libraries"]
     configure.append(f"-DFRAG_ARCHIVES={Path.cwd()}")
@@ -179,4 +188,5 @@ with tempfile.TemporaryDirectory() as folder:
     test_steps()
     test_skips()
     test_other_systems()
+    test_missing_programs()
     test_archives()
