@@ -14,7 +14,8 @@ bool is_plain_name(const std::string& name) {
 }
 
 Json to_json(const Invitation& invitation) {
-  Json json{{"invitation", 1},
+  // Earlier releases need a certificate, and so say that version 2 is from a later one.
+  Json json{{"invitation", invitation.certificate.empty() ? 2 : 1},
             {"name", invitation.name},
             {"address", invitation.address},
             {"certificate", invitation.certificate},
@@ -37,16 +38,20 @@ Invitation invitation_from_json(const Json& json, const std::string& what) {
                                      "fragagg invite has written");
   }
   const Fields fields(json, what);
-  if (fields.count("invitation") != 1) fields.fail("invitation", "is from a later release");
-  Invitation invitation{.name = fields.text("name"),
-                        .address = fields.text("address"),
-                        .certificate = fields.filled_text("certificate"),
-                        .token = fields.text("token")};
+  const auto version = fields.count("invitation");
+  if (version != 1 && version != 2) fields.fail("invitation", "is from a later release");
+  Invitation invitation{
+      .name = fields.text("name"),
+      .address = fields.text("address"),
+      .certificate = version == 1 ? fields.filled_text("certificate") : fields.text("certificate"),
+      .token = fields.text("token")};
   if (!is_plain_name(invitation.name)) fields.fail("name", "is not the name of a site");
   if (!is_plain_name(invitation.token)) fields.fail("token", "is not a token");
   if (!invitation.address.starts_with("https://"))
     fields.fail("address", "must begin with https://");
   invitation.of_grid = fields.has("grid") && fields.truth("grid");
+  if (!invitation.of_grid && invitation.certificate.empty())
+    fields.fail("certificate", "must not be empty");
   if (!fields.has("mirrors")) return invitation;
   if (!fields.at("mirrors").is_array()) fields.fail("mirrors", "must be a list");
   for (const Json& entry : fields.at("mirrors")) {

@@ -21,6 +21,9 @@
 namespace frag::aggregator {
 namespace {
 
+constexpr const char* kProxyFile = "proxy.json";
+constexpr std::string_view kSecureScheme = "https://";
+
 struct InviteArguments {
   std::string state;
   std::string name;
@@ -31,11 +34,20 @@ struct InviteArguments {
 
 // Without its token.
 http::Invitation invitation_to(const std::filesystem::path& state, const std::string& name) {
+  if (std::filesystem::exists(state / kProxyFile)) {
+    const Json proxy = parse_if_json(read_file(state / kProxyFile));
+    return {.name = name,
+            .address = "https://" + json_get<std::string>(proxy, "address", kProxyFile),
+            .certificate = json_get<std::string>(proxy, "authority", kProxyFile),
+            .token = "",
+            .of_grid = true};
+  }
   const std::filesystem::path tls = tls_folder_in(state);
   if (!std::filesystem::exists(tls / "address")) {
-    throw Error(Errc::usage, state.string() +
-                                 " has no certificate yet; first start fragagg --state " +
-                                 state.string() + " --address HOST:PORT");
+    throw Error(Errc::usage,
+                state.string() + " has no certificate yet; first start fragagg --state " +
+                    state.string() +
+                    " --address HOST:PORT, with --behind-proxy if your own proxy serves it");
   }
   return {.name = name,
           .address = "https://" + read_file(tls / "address"),
@@ -82,7 +94,8 @@ void invite_to_grid(const InviteArguments& arguments) {
   std::fprintf(stderr, "fragagg: %s has the role %s, and tokens for %s\n", arguments.name.c_str(),
                roles_text(roles).c_str(), count_of(invitation.mirrors.size(), "mirror").c_str());
   if ((roles & kWorker) != 0) {
-    const std::string pip = command_to_install_worker(read_file(tls_folder_in(state) / "address"));
+    const std::string pip =
+        command_to_install_worker(invitation.address.substr(kSecureScheme.size()));
     // In the usual folder of packages, the paths of torch can be too long for Windows.
     const auto show = [&](const char* system, const char* python, const char* folder) {
       std::fprintf(stderr,
@@ -97,6 +110,16 @@ void invite_to_grid(const InviteArguments& arguments) {
 }
 
 }  // namespace
+
+void record_proxy(const std::filesystem::path& state, const std::string& address,
+                  const std::string& authority) {
+  write_file_atomic(state / kProxyFile,
+                    json_text({{"address", address}, {"authority", authority}}, 2) + "\n");
+}
+
+void forget_proxy(const std::filesystem::path& state) {
+  std::filesystem::remove(state / kProxyFile);
+}
 
 void add_invite_command(cli::Command& program) {
   cli::Command& command = program.command(

@@ -10,10 +10,12 @@
 #include <string>
 
 #include "libfrag/base/error.h"
+#include "libfrag/base/file.h"
 #include "libfrag/base/file_lock.h"
 #include "libfrag/base/stop.h"
 #include "libfrag/cli/program.h"
 #include "libfrag/http/server/server.h"
+#include "server/access/authority.h"
 #include "server/access/tls_front.h"
 #include "server/access/token_file.h"
 #include "server/aggregator/command_invite.h"
@@ -39,8 +41,8 @@ constexpr const char* kExamples =
     "  fragtrain worker --aggregator http://127.0.0.1:8090\n"
     "\n"
     "The state directory holds all state. After a restart, fragagg resumes its jobs.\n"
-    "It speaks plain HTTP. For other machines, give --address, or put your own TLS\n"
-    "proxy in front of it, as in share/libfrag/aggregator/nginx.conf.";
+    "It speaks plain HTTP. For other machines, give --address. Add --behind-proxy if\n"
+    "your own proxy provides TLS, as in share/libfrag/aggregator/nginx.conf.";
 
 // Without a token, every machine that reaches the address, or a proxy in front of it, could join
 // and stop jobs.
@@ -76,19 +78,25 @@ ServiceOptions service_options(const Options& options) {
 std::unique_ptr<OwnMirror> start_own_mirror(const Options& options, const http::Server& server) {
   if (options.address.empty()) return nullptr;
   try {
-    return std::make_unique<OwnMirror>(options.state, server.url(), options.cache_mib);
+    return std::make_unique<OwnMirror>(options.state, server.url(), options.cache_mib,
+                                       options.is_behind_proxy ? options.mirror_port : 0);
   } catch (const Error& error) {
     if (error.code() == Errc::interrupted) throw;
+    // The proxy would pass the workers' tokens to whatever has that port.
+    if (options.is_behind_proxy && error.code() == Errc::unavailable)
+      throw Error(error.code(), std::string(error.what()) + "; its port is that of --mirror-port");
     std::fprintf(stderr, "fragagg: pip workers get only jobs with mirrors, because %s\n",
                  error.what());
     return nullptr;
   }
 }
 
-// With `outside`, nginx gives it that address, for those that `guests` names.
+// With `outside`, nginx or the operator's proxy gives it that address, for those that `guests`
+// names.
 void serve(const Options& options, const std::optional<PublicAddress>& outside = {},
            const char* guests = "") {
   raise_file_limit();
+  const std::string authority = options.authority.empty() ? "" : read_authority(options.authority);
   Service service(service_options(options));
   http::ServerOptions listen = server_options(options.listen, options.threads);
   listen.limits.kept = listen.limits.all * 7 / 8;
@@ -102,10 +110,16 @@ void serve(const Options& options, const std::optional<PublicAddress>& outside =
   try {
     const auto mirror = start_own_mirror(options, server);
     service.set_own_mirror(mirror != nullptr);
-    if (outside)
+    if (outside && options.is_behind_proxy) {
+      record_proxy(options.state, outside->text(), authority);
+    } else if (outside) {
       front.emplace(tls_folder_in(options.state), *outside,
                     InnerPorts{server.port(), mirror ? mirror->port() : 0});
+      forget_proxy(options.state);
+    }
     std::printf("fragagg: listening on %s\n", server.url().c_str());
+    if (mirror && options.is_behind_proxy)
+      std::printf("fragagg: let your proxy pass /v1/batches to port %d\n", mirror->port());
     if (outside)
       std::printf("fragagg: %s connect to https://%s\n", guests, outside->text().c_str());
     std::fflush(stdout);
@@ -131,8 +145,16 @@ void run_grid(Options options) {
     throw Error(Errc::usage, "with --address, others connect through TLS alone; leave out --host");
   PublicAddress address = parse_public_address(options.address);
   if (options.tls_port != 0) address.tls_port = options.tls_port;
-  find_nginx();
-  prepare_tls(tls_folder_in(options.state), address);
+  if (options.is_behind_proxy) {
+    constexpr int kPortOfProxies = 443;
+    if (options.address == address.host || options.address.ends_with(']'))
+      address.port = kPortOfProxies;
+    options.address = address.text();
+    make_folders(options.state);
+  } else {
+    find_nginx();
+    prepare_tls(tls_folder_in(options.state), address);
+  }
   start_token_file(token_file_in(options.state));
   options.listen.trust_proxy.emplace_back("127.0.0.1");
   serve(options, address, "those with an invitation");

@@ -19,12 +19,30 @@ void add_options(cli::Command& program, Options& options) {
           .option("--address", options.address,
                   "Also serve TLS, by nginx, under this name and port; see fragagg invite")
           .value_name("HOST:PORT");
+  const cli::Option tls_port =
+      program
+          .option("--tls-port", options.tls_port,
+                  "Port on which nginx listens, if that of --address is forwarded to it")
+          .range(1, 65535)
+          .default_text("that of --address")
+          .needs(address);
+  const cli::Option proxy =
+      program
+          .flag("--behind-proxy", options.is_behind_proxy,
+                "Start no nginx; your own proxy serves --address, whose default port is then 443")
+          .needs(address)
+          .excludes(tls_port);
   program
-      .option("--tls-port", options.tls_port,
-              "Port on which nginx listens, if that of --address is forwarded to it")
-      .range(1, 65535)
-      .default_text("that of --address")
-      .needs(address);
+      .option("--authority", options.authority,
+              "Root certificate that signs the proxy's, in PEM; invitations then hold it")
+      .value_name("FILE")
+      .default_text("each machine's authorities")
+      .needs(proxy);
+  program
+      .option("--mirror-port", options.mirror_port,
+              "Port on 127.0.0.1 to which the proxy passes /v1/batches (0: any free port)")
+      .range(0, 65535)
+      .needs(proxy);
   const cli::Option token =
       program
           .option("--token", options.token,

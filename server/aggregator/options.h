@@ -16,8 +16,11 @@ struct Options {
   ListenOptions listen{.port = 8090};
   std::string token;
   std::string token_file;
-  std::string address = {};  // HOST:PORT for TLS; empty: none
-  int tls_port = 0;          // 0: that of the address
+  std::string address = {};      // HOST:PORT for TLS; empty: none
+  int tls_port = 0;              // 0: that of the address
+  bool is_behind_proxy = false;  // the operator's proxy serves `address`
+  std::string authority = {};    // file with the root of that proxy's certificate; empty: public
+  int mirror_port = 8091;        // where that proxy finds its mirror
   int threads = 512;
   int uploads = 32;
   std::uint64_t quota = kUsualQuota;

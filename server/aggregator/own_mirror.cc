@@ -41,11 +41,12 @@ int announced_port(const std::string& output) {
 }  // namespace
 
 OwnMirror::OwnMirror(const std::filesystem::path& state, std::string aggregator,
-                     std::size_t cache_mib)
+                     std::size_t cache_mib, int port)
     : program_(installed_program("fragd")),
       aggregator_(std::move(aggregator)),
       cache_mib_(cache_mib),
-      log_(absolute(state) / "mirror" / "fragd.log") {
+      log_(absolute(state) / "mirror" / "fragd.log"),
+      port_(port) {
   start();
   while ((port_ = announced_port(fragd_->output())) == 0) {
     if (fragd_->status()) {

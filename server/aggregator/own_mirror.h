@@ -16,9 +16,11 @@ namespace frag::aggregator {
 
 class OwnMirror {
  public:
-  // Returns when it listens on 127.0.0.1. `aggregator` is the address without TLS. Errc::not_found
-  // if fragd is not installed, and Errc::unavailable with its output if it does not start.
-  OwnMirror(const std::filesystem::path& state, std::string aggregator, std::size_t cache_mib);
+  // Returns when it listens on `port` (0: any) of 127.0.0.1. `aggregator` is the address without
+  // TLS. Errc::not_found if fragd is not installed, and Errc::unavailable with its output if it
+  // does not start.
+  OwnMirror(const std::filesystem::path& state, std::string aggregator, std::size_t cache_mib,
+            int port);
 
   int port() const { return port_; }
 

@@ -7,5 +7,6 @@ frag_script_test("a pip worker computes every family of networks"
 frag_script_test("a pip worker trains as fragtrain does" PRELOADED SCRIPT parity_test.py)
 frag_script_test("a pip worker tells the faults of its machine from those of a job"
   PRELOADED SCRIPT faults_test.py)
+frag_script_test("invitations work behind a department's proxy" PRELOADED SCRIPT proxy_test.py)
 frag_script_test("a pip worker is a good guest" SCRIPT guest_test.py)
 frag_script_test("a pip worker joins a grid, and outlasts kills" PRELOADED SCRIPT grid_test.py)

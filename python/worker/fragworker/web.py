@@ -155,6 +155,7 @@ def place_of(address: str) -> str:
 class Invitation:
     aggregator: Server
     mirrors: tuple[Server, ...] = ()
+    is_from_file: bool = False  # its address then also serves the batches of owners' copies
 
     def mirror(self, address: str) -> Server:
         """With the token of the longest address that it begins with. ValueError as place_of()."""
@@ -181,13 +182,15 @@ def read_invitation(file: Path) -> Invitation:
         raise BadInputError(f"cannot read the invitation {file}: {error.strerror}") from error
     try:
         fields = json.loads(content)
-        if fields["invitation"] > 1:
+        if fields["invitation"] > 2:
             raise BadInputError(f"{file} is from a later release; install the worker again")
         if not fields.get("grid"):
             raise BadInputError(f"{file} invites a site; ask for one from fragagg invite")
-        if not fields["address"].startswith("https://") or not fields["certificate"]:
+        has_trust = fields["certificate"] or fields["invitation"] == 2  # 2: that of the system
+        if not fields["address"].startswith("https://") or not has_trust:
             raise ValueError("it lacks TLS")
-        return Invitation(_server_of(fields), tuple(map(_server_of, fields.get("mirrors", []))))
+        mirrors = tuple(map(_server_of, fields.get("mirrors", [])))
+        return Invitation(_server_of(fields), mirrors, is_from_file=True)
     except (ValueError, LookupError, TypeError, AttributeError, RecursionError, OSError) as error:
         raise BadInputError(
             f"{file} is not an invitation, or is damaged; give the file that fragagg invite has "

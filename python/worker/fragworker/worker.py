@@ -52,7 +52,7 @@ class Worker:
         log.info("joined %s, with %s", invitation.aggregator.address, self.device_name)
         self._mirrors = Mirrors(invitation)
         # Only the address in an invitation leads to the mirror of owners' copies.
-        self._abilities = ABILITIES + (["hosted"] if invitation.aggregator.certificate else [])
+        self._abilities = ABILITIES + (["hosted"] if invitation.is_from_file else [])
         self._trainer = training.Trainer()
         self._weights: Weights | None = None
         self._network: Network | None = None
