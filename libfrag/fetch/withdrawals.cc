@@ -4,6 +4,7 @@
 #include <chrono>
 #include <optional>
 
+#include "libfrag/base/shell_word.h"
 #include "libfrag/base/stop.h"
 #include "libfrag/base/text.h"
 #include "libfrag/dataset/features/encoder_folder.h"
@@ -95,17 +96,21 @@ std::uint64_t forget_withdrawn(const Marks& marks, std::vector<std::filesystem::
   return files;
 }
 
-std::vector<RemainingCopy> delete_known_copies(
-    const std::filesystem::path& dataset, std::vector<std::string>& notes,
-    const std::function<bool(const KnownCopy&)>& out_of_reach) {
+std::vector<RemainingCopy> delete_known_copies(const std::filesystem::path& dataset,
+                                               std::vector<std::string>& notes) {
   remove_abandoned_folders();
   std::vector<RemainingCopy> remaining;
   for (const KnownCopy& copy : known_copies(dataset)) {
-    if (out_of_reach && out_of_reach(copy)) continue;
     try {
-      delete_copy(copy);
+      const std::vector<std::int64_t> jobs = delete_copy(copy);
       forget_copy(dataset, copy);
       notes.push_back("deleted " + describe(copy));
+      for (const std::int64_t job : jobs) {
+        notes.push_back(
+            "the grid keeps weights that have learned from that copy; to delete them: "
+            "fragtrain job remove --job " +
+            std::to_string(job) + " --invitation " + shell_word(copy.invitation.string()));
+      }
     } catch (const Error& error) {
       if (error.code() == Errc::interrupted) throw;
       remaining.push_back({copy, error.what()});

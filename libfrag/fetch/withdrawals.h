@@ -7,7 +7,6 @@
 
 #include <cstdint>
 #include <filesystem>
-#include <functional>
 #include <string>
 #include <vector>
 
@@ -31,11 +30,10 @@ struct RemainingCopy {
   std::string reason;
 };
 
-// Deletes the copies that commands have made of the dataset for training, except those that are
-// `out_of_reach`. Returns those whose deleting has failed. The list keeps both for the next call.
-std::vector<RemainingCopy> delete_known_copies(
-    const std::filesystem::path& dataset, std::vector<std::string>& notes,
-    const std::function<bool(const KnownCopy&)>& out_of_reach = {});
+// Deletes the copies that commands have made of the dataset for training. Returns those whose
+// deleting has failed; the list keeps them for the next call.
+std::vector<RemainingCopy> delete_known_copies(const std::filesystem::path& dataset,
+                                               std::vector<std::string>& notes);
 
 // Asks each fragd among `urls` for the newest version of the dataset `id`, and deletes what that
 // has withdrawn from the usual caches. Mirrors that do not answer soon are passed over.

@@ -122,15 +122,23 @@ void forget_copy(const fs::path& dataset, const KnownCopy& copy) {
   });
 }
 
-void delete_copy(const KnownCopy& copy) {
-  if (!copy.folder.empty()) return delete_local_copy(copy.folder);
+std::vector<std::int64_t> delete_copy(const KnownCopy& copy) {
+  if (!copy.folder.empty()) {
+    delete_local_copy(copy.folder);
+    return {};
+  }
   const http::Invitation invited = http::read_invitation(copy.invitation);
-  if (invited.address != copy.address)
+  const std::string& grid = invited.address;
+  if (grid != copy.address)
     throw Error(Errc::refused, copy.invitation.string() + " is now for another grid");
-  http::know_servers({{.address = invited.address, .certificate = invited.certificate}});
-  http::Client({.bearer_token = invited.token, .cancelled = stop_requested})
-      .remove(invited.address + "/v1/data/" + http::percent_encode(copy.id))
-      .expect_ok(invited.address);
+  http::know_servers({{.address = grid, .certificate = invited.certificate}});
+  http::Client client({.bearer_token = invited.token, .cancelled = stop_requested});
+  const http::Answer answer = client.remove(grid + "/v1/data/" + http::percent_encode(copy.id));
+  auto jobs = json_get<std::vector<std::int64_t>>(answer.expect_ok(grid).json(grid), "jobs", grid);
+  std::erase_if(jobs, [&](std::int64_t job) {
+    return client.get(grid + "/v1/jobs/" + std::to_string(job)).status == 404;
+  });
+  return jobs;
 }
 
 std::vector<std::string> delete_copies_again(const fs::path& dataset) {

@@ -4,6 +4,7 @@
 // training, so that a withdrawal finds them. It names invitations, but holds no token.
 #pragma once
 
+#include <cstdint>
 #include <filesystem>
 #include <string>
 #include <vector>
@@ -28,9 +29,9 @@ std::vector<KnownCopy> known_copies(const std::filesystem::path& dataset);
 void remember_copy(const std::filesystem::path& dataset, const KnownCopy& copy);
 void forget_copy(const std::filesystem::path& dataset, const KnownCopy& copy);
 
-// On a grid, this also stops the jobs that read it. Errors as http::read_invitation() and
-// http::Client; Errc::io.
-void delete_copy(const KnownCopy& copy);
+// On a grid, this also stops the jobs that read it, and returns those that keep their weights.
+// Errors as http::read_invitation() and http::Client; Errc::io.
+std::vector<std::int64_t> delete_copy(const KnownCopy& copy);
 
 // A grid's backup may bring back the copies that were deleted there, so the user's record keeps
 // them. Returns a sentence for each grid that fails. A grid whose invitation is gone is not asked.
