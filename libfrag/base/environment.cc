@@ -17,6 +17,8 @@ constexpr EnvironmentVariables kVariables[] = {
     {"FRAG_TRAINER_PATH",
      "Path of fragtrain for frag, the workbench and Python, if it is installed elsewhere"},
     {"FRAG_TOKEN", "Token for the aggregator, if --token is not given"},
+    {"FRAG_JOB_LABEL",
+     "Text that begins the names of the jobs that --invitation submits; a laboratory sets it"},
     {"FRAG_WORKER_AFRESH", "Set by a worker for the new process that replaces it; do not set it"},
     {"FRAG_MIRROR_TOKENS",
      "File with the addresses and tokens of private mirrors, as --mirror-tokens"},

@@ -5,6 +5,7 @@
 
 #include "libfrag/dataset/fragment_shape.h"
 #include "trainer/auto/prepare/choices.h"
+#include "trainer/encoders/hub/hub.h"
 
 namespace frag::trainer {
 namespace {
@@ -53,6 +54,13 @@ std::optional<Pretrained> read_encoder_of_maps(std::string& from, std::string& p
               kEncoderOfMaps.name + " into a folder, and add --from FOLDER";
     return std::nullopt;
   }
+}
+
+std::filesystem::path download_encoder(const std::string& name) {
+  if (name == "images") return fetch_from_hub(kUsualEncoder.place());
+  if (name == "maps") return fetch_from_hub(kEncoderOfMaps.place());
+  if (is_hub_name(name)) return fetch_from_hub(name);
+  throw Error(Errc::usage, "--download " + name + ": give images, maps or OWNER/NAME");
 }
 
 EncoderCosts usual_encoder_costs() {

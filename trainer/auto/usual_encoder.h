@@ -3,6 +3,7 @@
 // The encoders of `fragtrain auto`.
 #pragma once
 
+#include <filesystem>
 #include <memory>
 #include <optional>
 #include <string>
@@ -18,6 +19,10 @@ Pretrained read_usual_encoder(EncoderRequest& request);
 // ResNet-18, with which a network of pixels begins; `from` then names it. Absent if the hub does
 // not deliver it, and `problem` then says so, with the way out. Other errors as read_pretrained().
 std::optional<Pretrained> read_encoder_of_maps(std::string& from, std::string& problem);
+
+// Brings DINOv2-S for "images", ResNet-18 for "maps", or a model of the hub by its name, into the
+// hub's cache, and returns its folder. Errors as fetch_from_hub(); Errc::usage for other words.
+std::filesystem::path download_encoder(const std::string& name);
 
 // Those of DINOv2-S with its usual depths, without reading it.
 EncoderCosts usual_encoder_costs();

@@ -5,6 +5,7 @@
 #include "libfrag/base/energy.h"
 #include "libfrag/base/formats/text_table.h"
 #include "libfrag/base/text.h"
+#include "trainer/auto/usual_encoder.h"
 #include "trainer/commands/commands.h"
 #include "trainer/nn/compute.h"
 #include "trainer/nn/devices.h"
@@ -15,6 +16,7 @@ namespace {
 
 struct ModelsArguments {
   bool json = false;
+  std::string download;
   std::int64_t channels = 1;
   std::int64_t classes = 3;
   std::int64_t input = 0;  // 0: each model's default
@@ -38,6 +40,9 @@ Json describe(const ModelInfo& info, const ModelSize& size, const ModelsArgument
 }
 
 void run(const ModelsArguments& arguments) {
+  if (!arguments.download.empty())
+    return void(
+        std::printf("the encoder is in %s\n", download_encoder(arguments.download).c_str()));
   TextTable table({"model", "input px", "parameters", "M multiply-adds", "learning rate", "batch"});
   std::string summaries;
   Json list = Json::array();
@@ -70,7 +75,12 @@ void add_models(cli::Command& program) {
   cli::Command& command =
       cli::add_trainer_command(program, "models", "fragtrain models --channels 3 --classes 4");
   const auto arguments = std::make_shared<ModelsArguments>();
-  command.flag("--json", arguments->json, "Print JSON");
+  const cli::Option json = command.flag("--json", arguments->json, "Print JSON");
+  command
+      .option("--download", arguments->download,
+              "Only download an encoder: auto's for \"images\" or for \"maps\", or OWNER/NAME")
+      .value_name("NAME")
+      .excludes(json);
   command.option("--channels", arguments->channels, "Channels to count parameters for")
       .range(1, kMostChannels);
   command.option("--classes", arguments->classes, "Classes to count parameters for")

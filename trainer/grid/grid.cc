@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "trainer/grid/grid.h"
 
+#include "libfrag/base/environment.h"
 #include "libfrag/base/events.h"
 #include "libfrag/base/progress.h"
 #include "libfrag/base/shell_word.h"
@@ -36,6 +37,15 @@ std::vector<const DatasetFile*> files_to_send(const DatasetFolder& copy) {
   std::stable_partition(files.begin(), files.end(),
                         [](const DatasetFile* one) { return one->name != kDatasetFile; });
   return files;
+}
+
+// By that, whoever has started this command finds its jobs.
+std::string with_label(const std::string& name) {
+  return environment("FRAG_JOB_LABEL") + name;
+}
+
+bool is_tidied_by_others() {
+  return !with_label("").empty();
 }
 
 bool has_a_worker(const rounds::JobStatus& status) {
@@ -85,7 +95,7 @@ Grid::Grid(const std::filesystem::path& invitation)
 
 Grid::~Grid() {
   const auto job = running_ ? running_ : computed_;
-  if (!job) return;
+  if (!job || is_tidied_by_others()) return;
   const std::string which =
       " --job " + std::to_string(*job) + " --invitation " + shell_word(file_.string());
   tell_status("job " + std::to_string(*job) +
@@ -150,7 +160,8 @@ std::optional<Json> Grid::job_named(const std::string& name) {
   const std::string what = address() + ": list of jobs";
   std::optional<Json> newest;
   for (const Json& job : json_get<Json>(link_.jobs(), "jobs", what)) {
-    if (json_get_or<std::string>(job, "owner", "", what) != invited_.name || job.at("name") != name)
+    if (json_get_or<std::string>(job, "owner", "", what) != invited_.name ||
+        job.at("name") != with_label(name))
       continue;
     if (!newest || job.at("job") > newest->at("job")) newest = job;
   }
@@ -205,12 +216,13 @@ void Grid::host(const GridData& data, std::uint64_t bytes_of_job) {
 }
 
 std::int64_t Grid::submit(const GridData& data, rounds::JobSpec job, const std::string& weights) {
+  const std::string name = std::exchange(job.name, with_label(job.name));
   job.dataset = data.catalog().id();
   job.hosted = data.copy() != nullptr;
   job.mirrors = data.mirrors();
   running_ = persist([&] {
     if (job.hosted) host(data, bytes_to_keep(job, weights.size()));
-    const std::optional<Json> before = job_named(job.name);
+    const std::optional<Json> before = job_named(name);
     const std::int64_t number = link_.submit(job, Turn::in_queue, weights.size());
     for (const auto& [worker, why] : findings_.wrong) link_.bar(number, worker, why);
     send_first_weights(link_, number, weights);
@@ -342,7 +354,7 @@ void Grid::finish() {
     for (const std::filesystem::path& original : originals)
       forget_copy(original, {{}, file_, address(), id});
   }
-  if (const auto job = std::exchange(trained_, {})) {
+  if (const auto job = std::exchange(trained_, {}); job && !is_tidied_by_others()) {
     tell_status("the grid keeps the images until: fragtrain job remove --job " +
                 std::to_string(*job) + " --invitation " + shell_word(file_.string()));
   }
